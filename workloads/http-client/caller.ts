@@ -79,7 +79,7 @@ export class Caller {
     let wasUnsure = false;
     for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(LONGEST_PAUSE_MS, pauseMs * 2)) {
       const answer = await this.attempt(request);
-      if (answer instanceof Response) return (await answer.json()) as T;
+      if (typeof answer === 'string') return JSON.parse(answer) as T;
       const { error, isPassing, isUnsure } = answer;
       const earlier = wasUnsure && !isPassing ? await done?.() : undefined;
       if (earlier !== undefined) return earlier;
@@ -91,16 +91,17 @@ export class Caller {
     }
   }
 
-  private async attempt(request: Call): Promise<Response | Failure> {
-    const answer = await this.send(request).catch((cause: Error) => cause);
-    if (answer instanceof Error) {
-      const sentence = `Nobody answers at ${this.addresses.join(', ')}: ${answer.message}`;
-      const error = new ServiceError('SLUICE_UNREACHABLE', 0, sentence, { cause: answer });
-      return { error, isPassing: true, isUnsure: true };
+  /** Resolves to the body of a good answer. One that breaks off behind its head is as lost as one that never began. */
+  private async attempt(request: Call): Promise<string | Failure> {
+    try {
+      const answer = await this.send(request);
+      if (answer.ok) return await answer.text();
+      const error = await rejectionOf(answer);
+      return { error, isPassing: PASSING.has(answer.status), isUnsure: !NOT_TAKEN.has(error.code) };
+    } catch (cause) {
+      const sentence = `Nobody answers at ${this.addresses.join(', ')}: ${(cause as Error).message}`;
+      return { error: new ServiceError('SLUICE_UNREACHABLE', 0, sentence, { cause }), isPassing: true, isUnsure: true };
     }
-    if (answer.ok) return answer;
-    const error = await rejectionOf(answer);
-    return { error, isPassing: PASSING.has(answer.status), isUnsure: !NOT_TAKEN.has(error.code) };
   }
 
   private async send({ method, path, body, headers }: Call): Promise<Response> {

@@ -81,6 +81,16 @@ test('a lost answer costs a second try, and no second order', async () => {
   expect(lost).toBe(22);
 });
 
+test('an answer that breaks off behind its head is asked for again', async () => {
+  const sent: string[] = [];
+  const between = await startBetween((_request, response, body) => {
+    if (sent.push(body) === 1) response.write('{"id":', () => response.socket?.end());
+    else response.end('{"id":"7"}');
+  });
+  expect(await new OrderBookClient({ addresses: between }).place(order)).toEqual({ id: '7' });
+  expect(sent).toEqual([sent[0], sent[0]]);
+});
+
 test('another address is tried when one does not take the order; patience ends', async () => {
   const { url } = await startBook();
   const follower = await startBetween((_request, response) => {
