@@ -168,7 +168,7 @@ func (s *store) StoreLogs(entries []*raft.Log) error {
 		_, err := s.mark.WriteAt(encodeMark(entries[len(entries)-1].Index), 0)
 		return err
 	})
-	if errors.Is(err, syscall.ENOSPC) {
+	if errors.Is(err, syscall.ENOSPC) || errors.Is(err, syscall.EDQUOT) || errors.Is(err, syscall.EFBIG) {
 		s.fail(coded("DISK_FULL", "The disk of the log is full."))
 	} else if err != nil {
 		s.fail(coded("DISK_FAILED", "The log cannot be written: %v.", err))
