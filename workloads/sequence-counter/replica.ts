@@ -6,7 +6,7 @@ import { connectInCluster, connectKubeconfig } from '@sluice/runtime/kube';
 import { createLogger, type Logger } from '@sluice/runtime/telemetry';
 import { Allocator, type AllocatorOptions, type Ordering } from './core/allocator.ts';
 import { type Identity, identityText } from './core/identity.ts';
-import type { PoolLimits } from './core/pool.ts';
+import { limitsForOutage, type PoolLimits } from './core/pool.ts';
 import { createCounterService } from './counter-service.ts';
 import { createGaplessSource } from './gapless-source.ts';
 import { createLeaseLedger } from './ledger/lease-ledger.ts';
@@ -134,10 +134,10 @@ function allocatorOptions(config: BlockConfig, identity: Identity): AllocatorOpt
   };
 }
 
-/** Unique keeps numbers for the outage that the user wants to outlive: half a block is left when the next is asked for. */
+/** Unique keeps numbers for the outage that the user wants to outlive. */
 function poolLimits({ ordering, outageBudgetSeconds }: BlockConfig): PoolLimits {
   if (ordering !== 'Unique') return { horizonSeconds: 60, smallestBlock: 100, largestBlock: 1_000_000 };
-  return { horizonSeconds: Math.max(60, outageBudgetSeconds * 2), smallestBlock: 100, largestBlock: 100_000_000 };
+  return limitsForOutage(outageBudgetSeconds);
 }
 
 function whoAmI(): { identity: Identity; namespace: string } {

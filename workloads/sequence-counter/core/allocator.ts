@@ -327,7 +327,8 @@ export class Allocator {
   private demands(now: Instant): Demand[] {
     const demands: Demand[] = [];
     for (const { config, pool, waiting, exhausted } of this.counters.values()) {
-      if (exhausted || (!pool.low && waiting <= pool.left)) continue;
+      const isLow = pool.low || (this.options.ordering === 'Unique' && pool.isShort(now.monotonic));
+      if (exhausted || (!isLow && waiting <= pool.left)) continue;
       demands.push({ counter: config, count: pool.blockSize(now.monotonic, waiting) });
     }
     return demands;

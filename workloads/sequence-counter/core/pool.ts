@@ -42,6 +42,15 @@ export class Pool {
     return this.remaining * 2 <= this.lastBlock;
   }
 
+  /**
+   * Whether what is in hand lasts less than half of the horizon at the rate as it is known `now`. A block that was reserved when the rate had
+   * just risen is too small, long before half of it is used.
+   */
+  isShort(now: number): boolean {
+    const { horizonSeconds, largestBlock } = this.limits;
+    return this.remaining * 2 < Math.min(this.rateAt(now) * 1000 * horizonSeconds, largestBlock);
+  }
+
   /** Takes `count` numbers, all or none. The ranges ascend. */
   take(count: number): Range[] | undefined {
     if (count > this.remaining) return undefined;
@@ -109,4 +118,13 @@ export class Pool {
     this.takenSinceRefill = 0;
     this.refilledAt = now;
   }
+}
+
+/** A replica compares what it has with its rate every ten seconds, and knows that rate within some percent. */
+const SLACK = { seconds: 15, factor: 1.05 };
+
+/** The blocks of a replica that shall outlive its store by so many seconds: half of the horizon is left when the next one is asked for. */
+export function limitsForOutage(seconds: number): PoolLimits {
+  const horizonSeconds = Math.max(60, 2 * (seconds * SLACK.factor + SLACK.seconds));
+  return { horizonSeconds, smallestBlock: 100, largestBlock: 100_000_000 };
 }

@@ -1,0 +1,47 @@
+import { expect, test } from 'vitest';
+import { Allocator } from './allocator.ts';
+import type { Instant } from './lease-clock.ts';
+import { limitsForOutage } from './pool.ts';
+import { emptyRecord } from './record.ts';
+
+const BUDGET_SECONDS = 600;
+const TICK_MS = 100;
+const counters = [{ name: 'default', start: 1n, step: 1n }];
+
+test.each([10, 1_000, 10_000])(
+  'at %i numbers a second, those in hand last for the outage budget after one minute',
+  (rate) => {
+    const allocator = new Allocator({
+      ordering: 'Unique',
+      identity: { pod: 'a', podUid: 'a', processNonce: '1' },
+      counters,
+      leaseMs: 0,
+      pool: limitsForOutage(BUDGET_SECONDS),
+      newNonce: () => crypto.randomUUID(),
+    });
+    let record = emptyRecord(counters, 0);
+    /** A driver whose store answers at once. Returns when it is due again. */
+    const drive = (now: Instant): number => {
+      const ask = allocator.next(now);
+      if (ask.kind === 'wait') return ask.until;
+      if (ask.kind === 'read') allocator.readDone({ record, version: '1', id: 'ledger' }, undefined, now);
+      else {
+        record = ask.record;
+        allocator.writeDone('1', now);
+      }
+      return drive(now);
+    };
+    const count = (rate * TICK_MS) / 1_000;
+    allocator.want('default', count);
+    const secondsInHand: number[] = [];
+    for (let ms = 0, dueMs = 0; ms < 3_600_000; ms += TICK_MS) {
+      const now = { monotonic: ms, wall: ms };
+      const taken = allocator.take('default', count, now);
+      if (ms >= 60_000) secondsInHand.push((allocator.view(now).inHand.get('default') ?? 0) / rate);
+      if (taken.kind !== 'taken' || taken.low || ms >= dueMs) dueMs = drive(now);
+    }
+    expect(Math.min(...secondsInHand)).toBeGreaterThanOrEqual(BUDGET_SECONDS);
+    // They are a gap when the process dies.
+    expect(Math.max(...secondsInHand)).toBeLessThan(4 * BUDGET_SECONDS);
+  },
+);
