@@ -1,5 +1,5 @@
 import { globSync } from 'node:fs';
-import { appendFile, chown, readdir, readFile } from 'node:fs/promises';
+import { appendFile, chmod, chown, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { eventually } from '@sluice/runtime/clock';
 import { attempt, run } from '../cluster/command.ts';
@@ -11,12 +11,16 @@ import { type BrokerServer, startBroker } from './server.ts';
 const NOBODY = 65_534;
 const INSTALLED = '/usr/lib/postgresql/*/bin';
 
-/** PostgreSQL of Debian. Anybody who reaches `host` is let in, as user `sluice` of the database `postgres`. */
-export async function startPostgres(host = '127.0.0.1'): Promise<BrokerServer> {
+/** Path of a program of the newest PostgreSQL that is installed. */
+export function postgresProgram(name: string): string {
+  return join(globSync(INSTALLED).sort().at(-1) ?? '', name);
+}
+
+/** PostgreSQL of Debian. Anybody who reaches `host` is let in, as user `sluice` of the database `postgres`. With `primary` it is a standby of that one. */
+export async function startPostgres(host = '127.0.0.1', primary?: BrokerServer): Promise<BrokerServer> {
   if (globSync(INSTALLED).length === 0) {
     await ensureInstalled('postgres', 'postgresql', { log: '/dev/null', signal: new AbortController().signal });
   }
-  const [programs = ''] = globSync(INSTALLED).sort().reverse();
   const [port = 0] = await freePorts(1);
   const isRoot = process.getuid?.() === 0;
   const asNobody = isRoot ? ['setpriv', `--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups'] : [];
@@ -28,26 +32,24 @@ export async function startPostgres(host = '127.0.0.1'): Promise<BrokerServer> {
       const data = join(directory, 'data');
       if (isRoot) for (const path of [directory, data]) await chown(path, NOBODY, NOBODY);
       if ((await readdir(data)).length === 0) {
-        const flags = [
-          '--pgdata',
-          data,
-          '--username',
-          'sluice',
-          '--auth',
-          'trust',
-          '--encoding',
-          'UTF8',
-          '--locale',
-          'C',
-        ];
-        const [program = '', ...rest] = [...asNobody, join(programs, 'initdb'), ...flags];
+        const make =
+          primary === undefined
+            ? [postgresProgram('initdb'), '--auth=trust', '--encoding=UTF8', '--locale=C']
+            : [
+                postgresProgram('pg_basebackup'),
+                `--dbname=${primary.url}`,
+                '--write-recovery-conf',
+                '--checkpoint=fast',
+              ];
+        const [program = '', ...rest] = [...asNobody, ...make, '--pgdata', data, '--username', 'sluice'];
+        await chmod(data, 0o700);
         await run(program, rest, { cwd: directory });
         await appendFile(join(data, 'pg_hba.conf'), 'host all all samenet trust\n');
       } else await childrenGone(data);
-      return [...asNobody, join(programs, 'postgres'), '-D', data, '-k', directory, '-h', host, '-p', String(port)];
+      return [...asNobody, postgresProgram('postgres'), '-D', data, '-k', directory, '-h', host, '-p', String(port)];
     },
     ready: async () => {
-      return (await attempt(join(programs, 'pg_isready'), ['-h', host, '-p', String(port)])).code === 0;
+      return (await attempt(postgresProgram('pg_isready'), ['-h', host, '-p', String(port)])).code === 0;
     },
   });
 }

@@ -45,7 +45,7 @@ export function createEtcdStore({ url, certificates, name }: EtcdStoreOptions): 
     let trouble: unknown;
     for (const member of members) {
       try {
-        return await post(new URL(path, member), files, body, signal);
+        return JSON.parse(await post(new URL(path, member), files, body, signal)) as Answer;
       } catch (error) {
         // A write that took place all the same is a conflict with the next member, and is known again by its nonce.
         trouble = error;
@@ -83,7 +83,7 @@ function base64(text: string): string {
   return Buffer.from(text).toString('base64');
 }
 
-function post(url: URL, certificates: EtcdCertificates, body: object, signal: AbortSignal): Promise<Answer> {
+function post(url: URL, certificates: EtcdCertificates, body: object, signal: AbortSignal): Promise<string> {
   const isSecure = url.protocol === 'https:';
   return new Promise((resolve, reject) => {
     const options = { method: 'POST', signal, timeout: TIMEOUT_MS, ...(isSecure && certificates) };
@@ -94,7 +94,7 @@ function post(url: URL, certificates: EtcdCertificates, body: object, signal: Ab
         if (text.length > LARGEST_ANSWER) request.destroy(new Error('etcd sent too much'));
       });
       response.on('error', reject).on('end', () => {
-        if (response.statusCode === 200) resolve(JSON.parse(text) as Answer);
+        if (response.statusCode === 200) resolve(text);
         else reject(new Error(`etcd says ${response.statusCode}: ${text.slice(0, 200)}`));
       });
     });

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { CodedError } from '@sluice/kit';
-import { Pool, type QueryResultRow } from 'pg';
+import { Pool, type PoolClient, type QueryResultRow } from 'pg';
 import { type CounterConfig, emptyRecord } from '../core/record.ts';
 import { counterErrors } from '../errors.ts';
 import { type Ledger, LedgerConflict, type OutsideStore } from './ledger.ts';
@@ -33,9 +33,19 @@ interface Row {
  */
 export function createPostgresStore({ url, table, name }: PostgresStoreOptions): OutsideStore {
   const pools = new Sessions(url, poolFor, (pool) => void pool.end());
+  /** The version that the last write makes, unless that is known to count. */
+  let doubted: string | undefined;
 
   async function query<R extends QueryResultRow>(sql: string, values: readonly unknown[] = []) {
-    return (await pools.get()).query<R>(sql, [...values]);
+    return withClient(await pools.get(), (client) => client.query<R>(sql, [...values]));
+  }
+
+  /**
+   * Whoever reads its own write takes the block for won. But a primary shows a commit as soon as its wait for the standby was ended, also when
+   * that standby has taken over without it. A commit behind it succeeds only when the standby has both.
+   */
+  async function confirm({ version }: Row, client: PoolClient): Promise<void> {
+    if (version === doubted) await client.query(`UPDATE ${table} SET version = version WHERE name = $1`, [name]);
   }
 
   async function insert(record: string): Promise<boolean> {
@@ -47,7 +57,12 @@ export function createPostgresStore({ url, table, name }: PostgresStoreOptions):
     async read() {
       try {
         const sql = `SELECT id, version, record::text AS record FROM ${table} WHERE name = $1`;
-        const [row] = (await query<Row>(sql, [name])).rows;
+        const row = await withClient(await pools.get(), async (client) => {
+          const [found] = (await client.query<Row>(sql, [name])).rows;
+          if (found !== undefined) await confirm(found, client);
+          return found;
+        });
+        if (row?.version === doubted) doubted = undefined;
         return row === undefined ? undefined : { id: row.id, version: row.version, record: recordFrom(row.record) };
       } catch (error) {
         if (codeOf(error) === UNDEFINED_TABLE) return undefined;
@@ -68,14 +83,44 @@ export function createPostgresStore({ url, table, name }: PostgresStoreOptions):
     async write(record, over) {
       const sql = `UPDATE ${table} SET version = version + 1, record = $4
         WHERE name = $1 AND id = $2 AND version = $3 RETURNING version`;
+      doubted = String(BigInt(over.version) + 1n);
       const { rows } = await query<Pick<Row, 'version'>>(sql, [name, over.id, over.version, recordText(record)]);
       const [row] = rows;
       if (row === undefined) throw new LedgerConflict(`the ledger is no longer at version ${over.version}`);
+      if (row.version === doubted) doubted = undefined;
       return row.version;
     },
     close: async () => pools.close(),
   };
 }
+
+/**
+ * Runs `body` on a connection of the pool, which is not used again after an error. Rejects also when the wait of a commit for its synchronous
+ * standby was cancelled: the server then reports success, and says in a warning only that nobody else may have the transaction.
+ */
+export async function withClient<T>(pool: Pool, body: (client: PoolClient) => Promise<T>): Promise<T> {
+  const client = await pool.connect();
+  let isUnreplicated = false;
+  const onNotice = ({ routine }: { readonly routine: string | undefined }): void => {
+    isUnreplicated ||= routine === 'SyncRepWaitForLSN';
+  };
+  // A connection that ends tells it twice: to the query under way, and to whoever listens, or else it ends the process.
+  client.on('error', ignore).on('notice', onNotice);
+  try {
+    const result = await body(client);
+    if (isUnreplicated) throw new Error('the synchronous standby has not confirmed the commit');
+    client.release();
+    return result;
+  } catch (error) {
+    // With its connection the server ends a transaction that is open.
+    client.release(true);
+    throw error;
+  } finally {
+    client.off('error', ignore).off('notice', onNotice);
+  }
+}
+
+function ignore(): void {}
 
 /** The end of a CREATE TABLE, which "IF NOT EXISTS" does not save from one that runs beside it. */
 export async function unlessMade(creation: Promise<unknown>): Promise<void> {
@@ -92,7 +137,7 @@ export function poolFor(url: string): Pool {
     connectionTimeoutMillis: TIMEOUT_MS,
     query_timeout: TIMEOUT_MS,
     application_name: 'sluice-counter',
-    options: '-c synchronous_commit=on -c idle_in_transaction_session_timeout=2000',
+    options: '-c synchronous_commit=on -c client_min_messages=warning -c idle_in_transaction_session_timeout=2000',
   });
   // An idle connection that ends is opened again by the next call.
   pool.on('error', () => undefined);

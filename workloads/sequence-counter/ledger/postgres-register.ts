@@ -1,7 +1,14 @@
 import { escapeLiteral, type PoolClient, type QueryResult } from 'pg';
 import type { KeyedRequest, NumberEntry, NumberState } from '../core/assignment.ts';
 import type { CounterConfig, LedgerRecord } from '../core/record.ts';
-import { codeOf, type PostgresStoreOptions, poolFor, UNDEFINED_TABLE, unlessMade } from './postgres-ledger.ts';
+import {
+  codeOf,
+  type PostgresStoreOptions,
+  poolFor,
+  UNDEFINED_TABLE,
+  unlessMade,
+  withClient,
+} from './postgres-ledger.ts';
 import { recordFrom, recordText } from './record-json.ts';
 import type { Decision, NumberRegister, Seen } from './register.ts';
 import { Sessions } from './sessions.ts';
@@ -55,22 +62,7 @@ export function createPostgresRegister(options: PostgresRegisterOptions): Number
   const pools = new Sessions(url, poolFor, (pool) => void pool.end());
   let left: Left | undefined;
 
-  async function run<T>(body: (client: PoolClient) => Promise<T>): Promise<T> {
-    const client = await (await pools.get()).connect();
-    // A connection that ends tells it twice: to the query under way, and to whoever listens, or else it ends the process.
-    client.on('error', ignore);
-    try {
-      const result = await body(client);
-      client.release();
-      return result;
-    } catch (error) {
-      // With its connection the server ends a transaction that is open.
-      client.release(true);
-      throw error;
-    } finally {
-      client.off('error', ignore);
-    }
-  }
+  const run = async <T>(body: (client: PoolClient) => Promise<T>): Promise<T> => withClient(await pools.get(), body);
 
   /** The first use makes the table; whoever made it before need not have given us the right to make any. */
   async function withTable<T>(body: (client: PoolClient) => Promise<T>): Promise<T> {
@@ -200,8 +192,6 @@ export function createPostgresRegister(options: PostgresRegisterOptions): Number
 type Write = NonNullable<Decision<unknown>['write']>;
 
 const absent: Seen = { record: undefined, origin: '', given: [] };
-
-function ignore(): void {}
 
 /** The literal of an array, without its type. */
 function arrayOf(values: readonly unknown[]): string {

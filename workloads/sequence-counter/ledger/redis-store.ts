@@ -38,12 +38,13 @@ export function createRedisStore({ url, ca, name }: RedisStoreOptions): OutsideS
   );
 
   async function send(...words: string[]): Promise<unknown> {
-    const client = clients.get();
     try {
-      return await (await client).sendCommand(words);
+      // One that was idle for long, or broke, is not worth a try.
+      if (!(await clients.get()).isReady) clients.close();
+      return await (await clients.get()).sendCommand(words);
     } catch (error) {
-      // The next call begins with a connection of its own.
-      if (!(await client.catch(() => undefined))?.isReady) clients.close();
+      // The next call begins with a connection of its own: this one may lead to a former primary.
+      clients.close();
       throw error;
     }
   }
@@ -68,6 +69,11 @@ export function createRedisStore({ url, ca, name }: RedisStoreOptions): OutsideS
 }
 
 async function connect(address: string, ca: RedisStoreOptions['ca']) {
+  if (!/^rediss?:/.test(address)) {
+    throw new Error(
+      'the address must be redis:// or rediss:// and lead to the primary: Sentinel and Cluster are not supported',
+    );
+  }
   const trusted = await ca();
   const isSecure = address.startsWith('rediss:');
   const client = createClient({
