@@ -103,6 +103,8 @@ const VACANT_POLL_MS = 50;
 const IDLE_POLL_MS = 10_000;
 /** After a hand-over, the named successor goes first; the others step in when it does not. */
 const HOLD_BACK_MS = 300;
+/** The last look before a take-over is several reads. They are made so long before the lease ends: a renewal after them fails the write. */
+const PREPARE_MS = 400;
 const FIRST_RETRY_MS = 50;
 const LONGEST_RETRY_MS = 1_000;
 
@@ -297,9 +299,11 @@ export class Allocator {
     }
     if (this.stopping) this.isReleased = true;
     const freeAt = this.stopping ? Number.POSITIVE_INFINITY : this.freeAt(known);
-    if (now.monotonic < freeAt) return this.poll(now, freeAt);
+    const prepareAt = known.record.holder === '' ? freeAt : freeAt - PREPARE_MS;
+    if (now.monotonic < prepareAt) return this.poll(now, prepareAt);
     // Look again, with the status of the resource: the ledger may have moved while this process was paused.
     if (!known.floorChecked) return this.read(true);
+    if (now.monotonic < freeAt) return { kind: 'wait', until: freeAt };
     const demands = this.demands(now);
     return this.write('acquire', known, acquire(known.record, this.author(), demands, true), demands, now);
   }

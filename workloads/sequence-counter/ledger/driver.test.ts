@@ -93,6 +93,28 @@ describe('the driver', () => {
     expect(calls).toEqual(['read done', 'write done']);
   });
 
+  /** Several calls, each of them in time. */
+  function slowFloor(ms: number): void {
+    ledger.readFloor = () => new Promise((resolve) => clock.setTimer(ms, () => resolve(undefined)));
+  }
+
+  it('takes over while the store is slow', async () => {
+    slowFloor(1_500);
+    driver.advance();
+    await clock.advance(1_500);
+    expect(driver.take('default', 1).kind).toBe('taken');
+  });
+
+  it('takes over when the lease of a silent holder ends, neither sooner nor a look later', async () => {
+    ledger.record = { ...ledger.record, holder: 'c-1/v/b', epoch: 1n };
+    driver.advance();
+    slowFloor(300);
+    await clock.advance(1_999);
+    expect(driver.take('default', 1).kind).toBe('elsewhere');
+    await clock.advance(2);
+    expect(driver.take('default', 1).kind).toBe('taken');
+  });
+
   it('gives up a silent store and does not use the numbers of that write', async () => {
     ledger.failures = ['silence'];
     driver.advance();

@@ -21,6 +21,9 @@ export interface DriverOptions {
 
 export type CallOutcome = 'done' | 'conflict' | 'unknown';
 
+/** A read with the floor is up to so many round trips. With the time of one for all of them, nobody could take over while the API server is slow. */
+const FLOOR_CALLS = 5;
+
 /** Carries out what the allocator asks for, one store call at a time. */
 export class Driver {
   private readonly options: DriverOptions;
@@ -101,7 +104,8 @@ export class Driver {
   }
 
   private async carryOut(ask: Exclude<Ask, { kind: 'wait' }>): Promise<void> {
-    const { ledger, timeoutMs, clock, onCall } = this.options;
+    const { ledger, clock, onCall } = this.options;
+    const timeoutMs = this.options.timeoutMs * (ask.kind === 'read' && ask.withFloor ? FLOOR_CALLS : 1);
     const timeout = new AbortController();
     const startedAt = clock.monotonic();
     const cancel = clock.setTimer(timeoutMs, () => timeout.abort(new Error(`no answer in ${timeoutMs} ms`)));

@@ -32,6 +32,8 @@ export interface WitnessOptions {
 
 /** More than a resource may have: numbers are tried from 0 on until there is no Lease, or none that may be read. */
 const MOST_REPLICAS = 64;
+/** Clients may wait meanwhile: the usual three replicas, and that there is no fourth, take one round trip. */
+const AT_ONCE = 4;
 const LONGEST_SENTENCE = 500;
 
 export function createWitness({ client, log, namespace, name, pod, timeoutMs }: WitnessOptions): Witness {
@@ -47,6 +49,15 @@ export function createWitness({ client, log, namespace, name, pod, timeoutMs }: 
       if (error instanceof KubeApiError && error.status === 403) return undefined;
       throw error;
     }
+  }
+
+  async function memberLeases(signal: AbortSignal): Promise<Lease[]> {
+    const leases: Lease[] = [];
+    for (let from = 0; from === leases.length && from < MOST_REPLICAS; from += AT_ONCE) {
+      const some = await Promise.all(Array.from({ length: AT_ONCE }, (_, index) => memberLease(from + index, signal)));
+      leases.push(...some.filter((lease) => lease !== undefined));
+    }
+    return leases;
   }
 
   async function writeOnce(marks: ReadonlyMap<string, bigint>, signal: AbortSignal): Promise<void> {
@@ -89,9 +100,7 @@ export function createWitness({ client, log, namespace, name, pod, timeoutMs }: 
     },
     read: async (owner, signal) => {
       const largest = new Map<string, bigint>();
-      for (let ordinal = 0; ordinal < MOST_REPLICAS; ordinal += 1) {
-        const lease = await memberLease(ordinal, signal);
-        if (lease === undefined) break;
+      for (const lease of await memberLeases(signal)) {
         const of = controllerOf(lease)?.uid;
         if (owner !== undefined && of !== undefined && of !== owner) continue;
         for (const [counter, high] of marksOf(lease)) largest.set(counter, larger(high, largest.get(counter) ?? 0n));

@@ -102,7 +102,8 @@ export function createPeerServer({ clock, onRejected, log, key, expectedPin, ser
     listen: (port, host) => listen(server, port, host),
     announceRelease: () => {
       let invited = true;
-      for (const socket of replicas) {
+      // The one that connected last is invited: in a rolling upgrade it was replaced already, and need not hand over again.
+      for (const socket of [...replicas].reverse()) {
         const message: Released = { released: true, invited };
         socket.write(encodeFrame(message));
         invited = false;
