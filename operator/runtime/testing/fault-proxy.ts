@@ -20,14 +20,15 @@ export async function startFaultProxy(target: { readonly host: string; readonly 
   let rejecting = false;
   let accepted = 0;
 
-  const server = createServer((near) => {
+  // Nagle's algorithm would add up to 40 ms to every call: a fault that nobody asked for.
+  const server = createServer({ noDelay: true }, (near) => {
     accepted++;
     near.on('error', () => {});
     if (rejecting) {
       near.resetAndDestroy();
       return;
     }
-    const far = connect(target);
+    const far = connect({ ...target, noDelay: true });
     const pair = [near, far] as const;
     pairs.add(pair);
     far.on('error', () => near.resetAndDestroy());
