@@ -546,7 +546,8 @@ spec:
                               message: must be the aud value of your tokens, without spaces, such as "invoices.shop"
                         jwksURL:
                           type: string
-                          description: Where the issuer publishes its public keys; https, or http to a Service of this cluster.
+                          description: "Where the issuer publishes its public keys; https, or http to a Service of this cluster. Absent, and no
+                            jwks: where the issuer says (OpenID Connect Discovery)."
                           minLength: 1
                           maxLength: 512
                           x-kubernetes-validations:
@@ -649,9 +650,30 @@ spec:
                                     message: a key with kty EC must have crv P-256 or P-384, and x and y
                                   - rule: self.kty != 'OKP' || (has(self.crv) && self.crv == 'Ed25519' && has(self.x))
                                     message: a key with kty OKP must have crv Ed25519, and x
+                        revoked:
+                          type: object
+                          description: Tokens that get 401 although they have not expired. A change replaces the pods.
+                          properties:
+                            ids:
+                              type: array
+                              description: Single tokens, at most 256.
+                              minItems: 0
+                              maxItems: 256
+                              x-kubernetes-list-type: atomic
+                              items:
+                                type: string
+                                description: The jti claim of a token.
+                                minLength: 1
+                                maxLength: 128
+                            issuedBefore:
+                              type: string
+                              description: All tokens whose iat claim is earlier, or missing.
+                              format: date-time
                       x-kubernetes-validations:
-                        - rule: has(self.jwksURL) != has(self.jwks)
-                          message: "must have exactly one of jwksURL and jwks: where the keys are published, or the keys themselves"
+                        - rule: "!has(self.jwksURL) || !has(self.jwks)"
+                          message: "may have only one of jwksURL and jwks: where the keys are published, or the keys themselves"
+                        - rule: has(self.jwksURL) || has(self.jwks) || self.issuer.startsWith('https://')
+                          message: must have jwksURL or jwks, or an https:// URL as issuer, which is then asked for its keys
                     allowAnonymous:
                       type: boolean
                       description: "Callers are asked for no token: whoever reaches the Service may do all that it does."

@@ -182,6 +182,38 @@ test('Strict: a rolling change of all pods under load, with tokens, gives no num
   });
 });
 
+test('Strict: from one replica to ten and back under load, for a caller with the token of its ServiceAccount', async () => {
+  await withNamespace(cluster, async (namespace) => {
+    await cluster.kubectl('-n', namespace, 'create', 'serviceaccount', 'billing');
+    const tokenWith = async (...flags: string[]): Promise<string> =>
+      (await cluster.kubectl('-n', namespace, 'create', 'token', 'billing', ...flags)).trim();
+    const jwt = { issuer: 'https://kubernetes.default.svc.cluster.local', audience: 'numbers' };
+    const counters = [{ name: 'default', start: 1, step: 1, subjects: [`system:serviceaccount:${namespace}:billing`] }];
+    await create(namespace, { replicas: 1, auth: { jwt }, counters });
+    await ready(namespace);
+    const options = { baseUrl, clients: 2, pauseMs: 20, token: () => tokenWith('--audience=numbers') };
+    await runCounterLoad({ ...options, numbers: 10 });
+    // The token that every pod has is for the API server.
+    const headers = { authorization: `Bearer ${await tokenWith()}` };
+    expect((await fetch(`${baseUrl}/v1/next`, { method: 'POST', headers })).status).toBe(401);
+    const over = new AbortController();
+    const load = runCounterLoad({ ...options, numbers: 1_000_000, signal: over.signal });
+    try {
+      for (const replicas of [10, 1]) {
+        await cluster.kubectl('-n', namespace, 'scale', 'seqc', name, `--replicas=${replicas}`);
+        const isThere = async (): Promise<boolean> => {
+          const { status } = await read(namespace);
+          return status?.replicas === replicas && status.readyReplicas === replicas;
+        };
+        await waitFor(`${replicas} replicas`, async () => (await isThere()) || undefined, 240_000);
+      }
+    } finally {
+      over.abort();
+    }
+    expect(await load).toMatchObject({ duplicates: 0, inverted: false });
+  });
+});
+
 test('Unique: several counters, each by its own start and step', async () => {
   await withNamespace(cluster, async (namespace) => {
     const counters = [

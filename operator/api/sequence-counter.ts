@@ -84,9 +84,20 @@ const counter = object(
         { min: 1, max: 32 },
       ),
     ),
+    readers: optional(
+      listOf(
+        text('The sub claim of a token.', { max: 256 }),
+        'Further callers, 1 to 32, who may see how far it is and what became of its numbers, and take none.',
+        { min: 1, max: 32 },
+      ),
+    ),
   },
   {
     rules: [
+      {
+        rule: '!has(self.readers) || has(self.subjects)',
+        message: 'readers need subjects: without them every caller may take numbers',
+      },
       {
         rule: '!has(self.min) || !has(self.max) || self.min < self.max',
         message: 'min must be less than max',
@@ -178,7 +189,7 @@ const store = object(
 const spec = object(
   'What numbers are handed out, in which order, and from where.',
   {
-    replicas: integer('Number of pods, 0 to 9.', { min: 0, max: 9, default: 3 }),
+    replicas: integer('Number of pods, 0 to 10.', { min: 0, max: 10, default: 3 }),
     ordering: choice(
       'Strict: each number is greater than all handed out before. Unique: no order between pods, survives a store outage. Confirmed: as Strict, whatever clocks do; each answer waits for the store. Gapless: as Confirmed and without gaps, for requests with an Idempotency-Key; needs Postgres.',
       ['Unique', 'Strict', 'Confirmed', 'Gapless'],

@@ -143,26 +143,40 @@ export function auth() {
               message: 'must be the aud value of your tokens, without spaces, such as "invoices.shop"',
             }),
             jwksURL: optional(
-              textLike('Where the issuer publishes its public keys; https, or http to a Service of this cluster.', {
-                max: 512,
-                expression:
-                  '^(https://[A-Za-z0-9.-]+(:[0-9]{1,5})?(/[!-~]*)?|http://[a-z0-9-]+\\.[a-z0-9-]+\\.svc(\\.cluster\\.local)?(:[0-9]{1,5})?(/[!-~]*)?)$',
-                message:
-                  'must be an https:// URL, or an http:// URL of a Service in this cluster such as "http://issuer.auth.svc/jwks"',
-              }),
+              textLike(
+                'Where the issuer publishes its public keys; https, or http to a Service of this cluster. Absent, and no jwks: where the issuer says (OpenID Connect Discovery).',
+                {
+                  max: 512,
+                  expression:
+                    '^(https://[A-Za-z0-9.-]+(:[0-9]{1,5})?(/[!-~]*)?|http://[a-z0-9-]+\\.[a-z0-9-]+\\.svc(\\.cluster\\.local)?(:[0-9]{1,5})?(/[!-~]*)?)$',
+                  message:
+                    'must be an https:// URL, or an http:// URL of a Service in this cluster such as "http://issuer.auth.svc/jwks"',
+                },
+              ),
             ),
             jwks: optional(
               object('The public keys themselves, for an issuer that publishes none.', {
                 keys: listBy('kid', publicKey, 'Public keys, at most 16.', { min: 1, max: 16 }),
               }),
             ),
+            revoked: optional(
+              object('Tokens that get 401 although they have not expired. A change replaces the pods.', {
+                ids: optional(
+                  listOf(text('The jti claim of a token.', { max: 128 }), 'Single tokens, at most 256.', { max: 256 }),
+                ),
+                issuedBefore: optional(time('All tokens whose iat claim is earlier, or missing.')),
+              }),
+            ),
           },
           {
             rules: [
               {
-                rule: 'has(self.jwksURL) != has(self.jwks)',
-                message:
-                  'must have exactly one of jwksURL and jwks: where the keys are published, or the keys themselves',
+                rule: '!has(self.jwksURL) || !has(self.jwks)',
+                message: 'may have only one of jwksURL and jwks: where the keys are published, or the keys themselves',
+              },
+              {
+                rule: "has(self.jwksURL) || has(self.jwks) || self.issuer.startsWith('https://')",
+                message: 'must have jwksURL or jwks, or an https:// URL as issuer, which is then asked for its keys',
               },
             ],
           },

@@ -38,6 +38,8 @@ export interface AuthSettings {
     readonly jwksURL?: string;
     /** JSON Web Key Set, as it is or as text. */
     readonly jwks?: unknown;
+    /** Tokens that no longer count: by `jti`, and by an `iat` before this time (RFC 3339). */
+    readonly revoked?: { readonly ids?: readonly string[]; readonly issuedBefore?: string };
   };
 }
 
@@ -46,10 +48,10 @@ export function memberName(name: string, ordinal: number): string {
   return `${name}-${ordinal}`;
 }
 
-/** The ordinal in the name of a member; undefined for any other name. Spec allows 9 members: a larger number was made by somebody else. */
-export function ordinalOf(name: string, member: string): number | undefined {
+/** The ordinal in the name of a member; undefined for any other name. Spec allows `most` members, up to 10: a larger number was made by somebody else. */
+export function ordinalOf(name: string, member: string, most = 9): number | undefined {
   const text = member.startsWith(`${name}-`) ? member.slice(name.length + 1) : '';
-  return /^[0-8]$/.test(text) ? Number(text) : undefined;
+  return /^\d$/.test(text) && Number(text) < most ? Number(text) : undefined;
 }
 
 /**

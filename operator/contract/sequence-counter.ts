@@ -1,4 +1,4 @@
-import type { AuthSettings } from './program.ts';
+import { type AuthSettings, ordinalOf } from './program.ts';
 
 /** Variables of the environment that a replica of a counter reads besides those of every program. */
 export const counterVariables = {
@@ -39,6 +39,8 @@ export interface CounterSettings {
     readonly format?: NumberFormat;
     /** Of the tokens that it takes. Absent: of all. */
     readonly subjects?: readonly string[];
+    /** Of further tokens, for reading only. */
+    readonly readers?: readonly string[];
   }[];
   readonly leaseDurationSeconds: number;
   readonly outageBudgetSeconds: number;
@@ -107,3 +109,8 @@ export const REST_PREFIX = 'rest.sluice.dev/';
 
 /** Annotation of the Lease of a replica: fingerprint of the key that the other replicas know it by. */
 export const PIN_KEY = 'sluice.dev/pin';
+
+/** `ordinalOf` for a counter, which may have ten replicas. */
+export function replicaOrdinalOf(name: string, replica: string): number | undefined {
+  return ordinalOf(name, replica, 10);
+}

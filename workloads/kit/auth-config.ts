@@ -1,9 +1,12 @@
+import type { AuthSettings } from '@sluice/contract';
 import type { JSONWebKeySet } from 'jose';
 
-/** `spec.auth` of our resources: tokens of one issuer, for one audience. */
+export type Revoked = NonNullable<AuthSettings['jwt']['revoked']>;
+
+/** `spec.auth` of our resources: tokens of one issuer, for one audience. Without keys or their address, the issuer is asked where they are. */
 export interface AuthConfig {
-  readonly jwt: { readonly issuer: string; readonly audience: string } & (
-    | { readonly jwksURL: string }
+  readonly jwt: { readonly issuer: string; readonly audience: string; readonly revoked?: Revoked } & (
+    | { readonly jwksURL?: string }
     | { readonly jwks: JSONWebKeySet }
   );
 }
@@ -13,17 +16,31 @@ export function parseAuthConfig(value: unknown): AuthConfig {
   const jwt = object(object(value, 'auth').jwt, 'auth.jwt');
   const issuer = text(jwt.issuer, 'auth.jwt.issuer');
   const audience = text(jwt.audience, 'auth.jwt.audience');
-  if (jwt.jwks !== undefined) return { jwt: { issuer, audience, jwks: parseJwks(jwt.jwks) } };
-  return { jwt: { issuer, audience, jwksURL: checkJwksUrl(text(jwt.jwksURL, 'auth.jwt.jwksURL')) } };
+  const common = { issuer, audience, ...(jwt.revoked !== undefined && { revoked: parseRevoked(jwt.revoked) }) };
+  if (jwt.jwks !== undefined) return { jwt: { ...common, jwks: parseJwks(jwt.jwks) } };
+  if (jwt.jwksURL !== undefined) {
+    return { jwt: { ...common, jwksURL: checkJwksUrl(text(jwt.jwksURL, 'auth.jwt.jwksURL')) } };
+  }
+  checkJwksUrl(issuer, 'without jwksURL or jwks, auth.jwt.issuer');
+  return { jwt: common };
 }
 
 /** Keys fetched in clear could be swapped on the way: https, or http to a Service of the cluster or to loopback. */
-export function checkJwksUrl(url: string): string {
+export function checkJwksUrl(url: string, name = 'auth.jwt.jwksURL'): string {
   const { protocol, hostname } = URL.canParse(url) ? new URL(url) : { protocol: '', hostname: '' };
   const near =
     /(\.svc|\.svc\.cluster\.local)$/.test(hostname) || ['127.0.0.1', 'localhost', '[::1]'].includes(hostname);
   if (protocol === 'https:' || (protocol === 'http:' && near)) return url;
-  throw new Error(`auth.jwt.jwksURL must be an https URL, or http to a *.svc host of this cluster, not "${url}"`);
+  throw new Error(`${name} must be an https URL, or http to a *.svc host of this cluster, not "${url}"`);
+}
+
+function parseRevoked(value: unknown): Revoked {
+  const { ids = [], issuedBefore } = object(value, 'auth.jwt.revoked');
+  if (!Array.isArray(ids)) throw new Error('auth.jwt.revoked.ids must be a list');
+  const byId = { ids: ids.map((id) => text(id, 'each of auth.jwt.revoked.ids')) };
+  if (issuedBefore === undefined) return byId;
+  if (typeof issuedBefore === 'string' && !Number.isNaN(Date.parse(issuedBefore))) return { ...byId, issuedBefore };
+  throw new Error('auth.jwt.revoked.issuedBefore must be a time such as 2026-12-24T18:00:00Z');
 }
 
 function parseJwks(value: unknown): JSONWebKeySet {

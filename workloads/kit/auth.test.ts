@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Clock } from '@sluice/runtime/clock';
@@ -5,7 +6,7 @@ import { createRegistry } from '@sluice/runtime/telemetry';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { createTokenVerifier, type TokenVerifier } from './auth.ts';
-import { checkJwksUrl, parseAuthConfig } from './auth-config.ts';
+import { checkJwksUrl, parseAuthConfig, type Revoked } from './auth-config.ts';
 
 const issuer = 'https://issuer.example';
 const audience = 'numbers';
@@ -36,6 +37,7 @@ interface Claims {
   aud?: string | string[];
   /** Claims `scope` and `scp`. */
   scopes?: object;
+  more?: object;
   sub?: string | undefined;
   exp?: number | undefined;
   nbf?: number;
@@ -48,6 +50,7 @@ async function bearer(claims: Claims = {}): Promise<string> {
     iss,
     aud,
     ...scopes,
+    ...claims.more,
     ...('sub' in claims ? claims.sub !== undefined && { sub: claims.sub } : { sub: 'alice' }),
     ...('exp' in claims ? claims.exp !== undefined && { exp: claims.exp } : { exp: start / 1000 + 60 }),
     ...(claims.nbf !== undefined && { nbf: claims.nbf }),
@@ -62,9 +65,13 @@ beforeAll(async () => {
 
 describe('a verifier with inline keys', () => {
   const clock = new StillClock();
-  async function verifier(): Promise<TokenVerifier> {
+  async function verifier(revoked: Revoked = {}): Promise<TokenVerifier> {
     const { keys } = JSON.parse(await jwks(['1', first])) as { keys: [] };
-    return createTokenVerifier({ config: { issuer, audience, jwks: { keys } }, registry: createRegistry(), clock });
+    return createTokenVerifier({
+      config: { issuer, audience, jwks: { keys }, revoked },
+      registry: createRegistry(),
+      clock,
+    });
   }
 
   it('accepts a good token and gives subject and scopes, cached or not', async () => {
@@ -74,6 +81,33 @@ describe('a verifier with inline keys', () => {
       const caller = await auth.verify(token);
       expect(caller).toEqual({ subject: 'alice', scopes: new Set(['read', 'write']) });
     }
+  });
+
+  it('rejects tokens that were revoked, by id or by age, and no others', async () => {
+    const auth = await verifier({ ids: ['stolen'], issuedBefore: new Date(start).toISOString() });
+    const iat = start / 1000;
+    for (const more of [{ iat, jti: 'stolen' }, { iat: iat - 1 }, {}]) {
+      const token = await bearer({ more });
+      await expect(auth.verify(token)).rejects.toMatchObject({ status: 401, message: 'The token was revoked.' });
+      expect(auth.known(token)).toBeUndefined();
+    }
+    for (const more of [{ iat }, { iat, jti: 'other' }]) {
+      expect(await auth.verify(await bearer({ more }))).toMatchObject({ subject: 'alice' });
+    }
+  });
+
+  it('rejects 10,000 tokens with a random part, and still knows the good one', async () => {
+    const auth = await verifier();
+    const good = await bearer();
+    const caller = await auth.verify(good);
+    const parts = good.slice('Bearer '.length).split('.');
+    const answers = new Set<unknown>();
+    for (let index = 0; index < 10_000; index++) {
+      const token = parts.with(index % 3, randomBytes(index % 100).toString('base64url')).join('.');
+      answers.add(await auth.verify(`Bearer ${token}`).catch(({ status }: { status: number }) => status));
+    }
+    expect([...answers]).toEqual([401]);
+    expect(auth.known(good)).toBe(caller);
   });
 
   it('keeps a token once, however its client writes the header', async () => {
@@ -361,6 +395,12 @@ describe('the configuration of tokens', () => {
     expect(() => parseAuthConfig({})).toThrow('auth.jwt must be an object');
     expect(() => parseAuthConfig({ jwt: { issuer } })).toThrow('auth.jwt.audience');
     expect(() => parseAuthConfig({ jwt: { issuer, audience, jwks: { keys: [] } } })).toThrow('auth.jwt.jwks');
+    expect(() => parseAuthConfig({ jwt: { issuer: 'shop', audience } })).toThrow('auth.jwt.issuer must be an https');
+    const revoking = (revoked: object) => parseAuthConfig({ jwt: { issuer, audience, revoked } }).jwt.revoked;
+    expect(() => revoking({ issuedBefore: 'noon' })).toThrow('auth.jwt.revoked.issuedBefore');
+    expect(() => revoking({ ids: [7] })).toThrow('auth.jwt.revoked.ids');
+    const revoked = { ids: ['a'], issuedBefore: '2026-01-01T00:00:00Z' };
+    expect(revoking(revoked)).toEqual(revoked);
     const config = { issuer, audience, jwksURL: 'https://issuer.example/jwks' };
     expect(parseAuthConfig({ jwt: config })).toEqual({ jwt: config });
   });

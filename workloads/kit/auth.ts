@@ -9,8 +9,9 @@ import {
   jwtVerify,
 } from 'jose';
 import type { Registry } from 'prom-client';
-import type { AuthConfig } from './auth-config.ts';
+import type { AuthConfig, Revoked } from './auth-config.ts';
 import { CodedError, serviceErrors } from './errors.ts';
+import { keysOf } from './issuer.ts';
 import { inlineKeys, type KeySource, remoteKeys } from './keys.ts';
 import { authMetrics } from './metrics.ts';
 
@@ -63,7 +64,7 @@ export interface TokenVerifierOptions {
  * token answer for another in other libraries (GHSA-rp9m-7r4c-75qg). Times are checked again on every use.
  */
 export function createTokenVerifier({ config, registry, clock = systemClock }: TokenVerifierOptions): TokenVerifier {
-  const keys: KeySource = 'jwks' in config ? inlineKeys(config.jwks) : remoteKeys(config.jwksURL, clock);
+  const keys: KeySource = 'jwks' in config ? inlineKeys(config.jwks) : remoteKeys(keysOf(config), clock);
   const { authentications } = createMetrics(authMetrics, registry);
   const countKnown = countWith(authentications, { result: 'cached' });
   const cache = new Map<string, CachedToken>();
@@ -112,6 +113,8 @@ export function createTokenVerifier({ config, registry, clock = systemClock }: T
         `The claim "sub" of the token must have 1 to ${LONGEST_SUBJECT} characters.`,
       );
     }
+    if (isRevoked(payload, config.revoked))
+      throw new CodedError(serviceErrors.unauthenticated, 'The token was revoked.');
     const caller = { subject: sub, scopes: scopesOf(payload) };
     remember(token, { caller, expires: exp, notBefore: nbf ?? 0, keySet });
     return caller;
@@ -137,6 +140,11 @@ export function createTokenVerifier({ config, registry, clock = systemClock }: T
     },
     close: () => keys.close(),
   };
+}
+
+/** A token that does not say when it was issued may be of any age. */
+function isRevoked({ jti = '', iat = 0 }: JWTPayload, { ids = [], issuedBefore }: Revoked = {}): boolean {
+  return ids.includes(jti) || (issuedBefore !== undefined && iat * 1000 < Date.parse(issuedBefore));
 }
 
 /** Reads of the keys that one token may wait for. */

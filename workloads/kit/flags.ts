@@ -1,7 +1,7 @@
 import { METRICS_PORT, SERVICE_PORT, variables } from '@sluice/contract';
 import { logLevels } from '@sluice/runtime/telemetry';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { type AuthConfig, checkJwksUrl } from './auth-config.ts';
+import { type AuthConfig, parseAuthConfig } from './auth-config.ts';
 import type { CertificateFiles } from './certificate.ts';
 import { UsageError } from './program.ts';
 
@@ -51,15 +51,19 @@ export function logLevelOption(fallback?: string): Option {
   return fallback === undefined ? option : option.default(fallback);
 }
 
-/** The three flags that turn bearer tokens on; they go together. */
+/** The flags that turn bearer tokens on; the first two go together. */
 export function addAuthOptions(command: Command): Command {
   return command
     .addOption(new Option('--auth-issuer <text>', 'ask for tokens with this "iss"').env('SLUICE_AUTH_ISSUER'))
     .addOption(new Option('--auth-audience <text>', 'and this "aud"').env('SLUICE_AUTH_AUDIENCE'))
-    .addOption(new Option('--auth-jwks-url <url>', 'checked with the keys found here').env('SLUICE_AUTH_JWKS_URL'));
+    .addOption(
+      new Option('--auth-jwks-url <url>', 'checked with the keys found here (default: where the issuer says)').env(
+        'SLUICE_AUTH_JWKS_URL',
+      ),
+    );
 }
 
-/** Undefined when none of the three was given. Throws a UsageError when only some were. */
+/** Undefined when none of the three was given. Throws a UsageError when issuer or audience is missing. */
 export function authFromOptions(options: {
   authIssuer?: string;
   authAudience?: string;
@@ -67,11 +71,11 @@ export function authFromOptions(options: {
 }): AuthConfig | undefined {
   const { authIssuer: issuer, authAudience: audience, authJwksUrl: jwksURL } = options;
   if (issuer === undefined && audience === undefined && jwksURL === undefined) return undefined;
-  if (issuer === undefined || audience === undefined || jwksURL === undefined) {
-    throw new UsageError('--auth-issuer, --auth-audience and --auth-jwks-url go together: give all three or none');
+  if (issuer === undefined || audience === undefined) {
+    throw new UsageError('--auth-issuer and --auth-audience go together: tokens need both');
   }
   try {
-    return { jwt: { issuer, audience, jwksURL: checkJwksUrl(jwksURL) } };
+    return parseAuthConfig({ jwt: { issuer, audience, jwksURL } });
   } catch (error) {
     throw new UsageError(error instanceof Error ? error.message : String(error));
   }

@@ -1,6 +1,7 @@
 import type { Clock } from '@sluice/runtime/clock';
 import { createLocalJWKSet, type JSONWebKeySet, type JWK, type JWTVerifyGetKey } from 'jose';
 import { CodedError, serviceErrors } from './errors.ts';
+import type { ReadKeys } from './issuer.ts';
 
 /** Where the public keys of the issuer come from. */
 export interface KeySource {
@@ -34,14 +35,12 @@ const FIRST_COOL_DOWN_MS = 1_000;
 /** Reads that tokens may cause at once, for an issuer that makes keys quickly; then one in so many ms, whoever guesses keys. */
 const EARLY_READS = 4;
 const EARLY_READ_MS = 10_000;
-const TIMEOUT_MS = 5_000;
-const LONGEST_SET = 256 * 1024;
 
 /**
- * Reads a JWKS by HTTP every 10 minutes and when a token may be signed with a newer key. When the issuer does not answer, or with
+ * Reads a JWKS every 10 minutes and when a token may be signed with a newer key. When the issuer does not answer, or with
  * something else than keys, the last good set stays in use: an outage of the issuer must not become one of the service.
  */
-export function remoteKeys(url: string, clock: Clock): KeySource {
+export function remoteKeys(readKeys: ReadKeys, clock: Clock): KeySource {
   let set: JWTVerifyGetKey | undefined;
   let text: string | undefined;
   let firstTriedAt = Number.NEGATIVE_INFINITY;
@@ -52,10 +51,10 @@ export function remoteKeys(url: string, clock: Clock): KeySource {
 
   async function read(): Promise<void> {
     try {
-      const fresh = await fetchJwks(url);
+      const fresh = await readKeys();
       // A new identity only for new keys, so that cached tokens survive the periodic read.
       if (fresh !== text) {
-        set = createLocalJWKSet(parseJwks(fresh, url));
+        set = createLocalJWKSet(parseJwks(fresh));
         text = fresh;
       }
       lastError = undefined;
@@ -125,11 +124,11 @@ function readBudget(clock: Clock) {
 }
 
 /** A set without a key that could verify anything is a mistake of the issuer: the keys in use stay. */
-function parseJwks(text: string, url: string): JSONWebKeySet {
+function parseJwks(text: string): JSONWebKeySet {
   const parsed = JSON.parse(text) as { keys?: unknown } | null;
   const keys = Array.isArray(parsed?.keys) ? (parsed.keys as unknown[]) : [];
   const usable = keys.filter(isSigningKey);
-  if (usable.length === 0) throw new Error(`${url} answered with no public key for signatures`);
+  if (usable.length === 0) throw new Error('the issuer answered with no public key for signatures');
   return { keys: usable };
 }
 
@@ -137,17 +136,4 @@ function isSigningKey(value: unknown): value is JWK {
   if (typeof value !== 'object' || value === null) return false;
   const { kty, use } = value as JWK;
   return ['RSA', 'EC', 'OKP'].includes(String(kty)) && (use === undefined || use === 'sig');
-}
-
-async function fetchJwks(url: string): Promise<string> {
-  const response = await fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS), redirect: 'error' });
-  if (!response.ok) throw new Error(`${url} answered ${response.status}`);
-  const chunks: Uint8Array[] = [];
-  let length = 0;
-  for await (const chunk of response.body ?? []) {
-    length += chunk.length;
-    if (length > LONGEST_SET) throw new Error(`${url} answered more than ${LONGEST_SET} bytes`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString('utf8');
 }

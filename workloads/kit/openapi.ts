@@ -36,6 +36,7 @@ interface RouteSchema {
   readonly summary?: string;
   readonly body?: object;
   readonly querystring?: Properties;
+  readonly headers?: Properties;
   readonly params?: Properties;
   readonly response?: Readonly<Record<string, object>>;
 }
@@ -84,6 +85,7 @@ function operation(route: RouteOptions, method: string, path: string, secured: b
       ...parameters({ properties: { ...pathParameters(path), ...schema.params?.properties } }, 'path'),
       ...parameters(schema.querystring, 'query'),
       ...parameters({ properties: query, required }, 'query'),
+      ...parameters(schema.headers, 'header'),
       ...parameters({ properties: headers, required }, 'header'),
     ],
     ...(schema.body !== undefined && {

@@ -5,6 +5,8 @@ import { Ajv } from 'ajv';
 import * as Type from 'typebox';
 import type { CounterConfig } from './core/record.ts';
 
+const callers = Type.Optional(Type.Array(Type.String({ minLength: 1, maxLength: 256 }), { minItems: 1 }));
+
 const fields: Record<keyof CounterSettings, Type.TSchema> = {
   name: Type.String({ minLength: 1, maxLength: 253 }),
   ordering: Type.Enum(['Unique', 'Strict', 'Confirmed', 'Gapless']),
@@ -22,7 +24,8 @@ const fields: Record<keyof CounterSettings, Type.TSchema> = {
           encoding: Type.Enum(['Decimal', 'Crockford32']),
         }),
       ),
-      subjects: Type.Optional(Type.Array(Type.String({ minLength: 1, maxLength: 256 }), { minItems: 1 })),
+      subjects: callers,
+      readers: callers,
     }),
     { minItems: 1, maxItems: 32 },
   ),
@@ -84,7 +87,7 @@ export function parseReplicaConfig(text: string): ReplicaConfig {
   return {
     name,
     ordering,
-    counters: counters.map(({ name: counter, start, step, max, cycle, format, subjects }) => ({
+    counters: counters.map(({ name: counter, start, step, max, cycle, format, subjects, readers }) => ({
       name: counter,
       start: BigInt(start),
       step: BigInt(step),
@@ -92,6 +95,7 @@ export function parseReplicaConfig(text: string): ReplicaConfig {
         (cycle ? { cycle: { min: BigInt(cycle.min), max: BigInt(max) } } : { max: BigInt(max) })),
       ...(format !== undefined && { format }),
       ...(subjects !== undefined && { subjects: new Set(subjects) }),
+      ...(readers !== undefined && { readers: new Set(readers) }),
     })),
     leaseMs: leaseDurationSeconds * 1000,
     outageBudgetSeconds,

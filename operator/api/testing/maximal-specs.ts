@@ -1,5 +1,9 @@
 // Every field of each kind at once, as far as the rules let fields stand together; long where there is a limit of length.
 
+const revoked = {
+  ids: Array.from({ length: 256 }, (_, id) => `${id}`.padEnd(128, 'x')),
+  issuedBefore: '2026-12-24T18:00:00Z',
+};
 const jwt = { issuer: 'https://issuer.example', audience: 'shop', jwksURL: 'http://issuer.auth.svc:8080/jwks' };
 
 export const maximalAppDeployment = {
@@ -88,11 +92,12 @@ export const maximalSequenceCounter = {
       encoding: 'Crockford32',
     },
     subjects: Array.from({ length: 32 }, (_, subject) => `${subject}`.padEnd(256, 'x')),
+    readers: Array.from({ length: 32 }, (_, reader) => `${reader}`.padEnd(256, 'y')),
   })),
   leaseDurationSeconds: 60,
   outageBudgetSeconds: 86_400,
   limits: { numbersPerSecondPerSubject: 1_000_000 },
-  auth: { jwt: { issuer: jwt.issuer, audience: jwt.audience, jwks: { keys: publicKeys } } },
+  auth: { jwt: { issuer: jwt.issuer, audience: jwt.audience, jwks: { keys: publicKeys }, revoked } },
   tls: { secretName: 'numbers-tls' },
   networkPolicy,
   expose: { host: 'numbers.example.com', ingressClassName: 'nginx' },

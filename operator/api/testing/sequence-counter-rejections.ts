@@ -12,7 +12,7 @@ const rsa = { kty: 'RSA', kid: 'a', n: 'AQAB', e: 'AQAB' };
 export const sequenceCounterRejections: readonly Rejection[] = [
   ...networkPolicyRejections(create),
   create('negative replicas', { replicas: -1 }, 'should be greater than or equal to 0'),
-  create('ten replicas', { replicas: 10 }, 'should be less than or equal to 9'),
+  create('eleven replicas', { replicas: 11 }, 'should be less than or equal to 10'),
   create('an unknown ordering', { ordering: 'Random' }, 'supported values: "Unique", "Strict", "Confirmed", "Gapless"'),
   create('an unknown store', { store: { type: 'MySQL' } }, 'supported values: "Lease", "Postgres", "Redis", "Etcd"'),
   create(
@@ -98,12 +98,15 @@ export const sequenceCounterRejections: readonly Rejection[] = [
   update('who may call is no longer said', {}, { auth: undefined }, '"auth: {allowAnonymous: true}" for anybody'),
   create('tokens without an issuer', jwt({ issuer: undefined, jwksURL: url }), 'spec.auth.jwt.issuer: Required value'),
   create('tokens without an audience', jwt({ audience: '', jwksURL: url }), 'should be at least 1 chars long'),
-  create('tokens without keys', jwt({}), 'must have exactly one of jwksURL and jwks'),
+  create('tokens without keys', jwt({ issuer: 'shop' }), 'must have jwksURL or jwks, or an https:// URL as issuer'),
+  create('tokens revoked at no time', jwt({ revoked: { issuedBefore: 'noon' } }), 'must be of type date-time'),
+  create('257 revoked tokens', jwt({ revoked: { ids: Array(257).fill('a') } }), 'must have at most 256 items'),
   create(
-    'two sources of keys',
-    jwt({ jwksURL: url, jwks: { keys: [rsa] } }),
-    'must have exactly one of jwksURL and jwks',
+    'readers of a counter for all',
+    { ...jwt({}), counters: [{ name: 'a', readers: ['b'] }] },
+    'readers need subjects',
   ),
+  create('two sources of keys', jwt({ jwksURL: url, jwks: { keys: [rsa] } }), 'may have only one of jwksURL and jwks'),
   create(
     'keys over plain http',
     jwt({ jwksURL: 'http://issuer.example/jwks' }),

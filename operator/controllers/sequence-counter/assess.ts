@@ -1,4 +1,4 @@
-import { ordinalOf } from '@sluice/contract';
+import { replicaOrdinalOf } from '@sluice/contract';
 import { authRejection, type Rejection, runsOpen, saysWhoMayCall, versionRejection } from '../children/acceptance.ts';
 import { type Exposure, exposureBefore, exposureOf } from '../children/exposure.ts';
 import { hasPolicy, isolationOf } from '../children/network-policy.ts';
@@ -69,5 +69,5 @@ function membersInUse({ counter, members, statefulSet, surplusPods }: Observed):
   const seen = (status?.observedGeneration ?? 0) >= (metadata?.generation ?? 1);
   const settled = told && seen && (status?.replicas ?? 0) <= replicas;
   const used = settled ? surplusPods : members.map(({ metadata: { name } }) => name);
-  return Math.max(replicas, ...used.map((name) => (ordinalOf(counter.metadata.name, name) ?? 0) + 1));
+  return Math.max(replicas, ...used.map((name) => (replicaOrdinalOf(counter.metadata.name, name) ?? 0) + 1));
 }

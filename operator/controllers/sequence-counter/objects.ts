@@ -30,12 +30,13 @@ function configText(counter: SequenceCounter, outside: string | undefined): stri
   const settings: CounterSettings = {
     name: metadata.name,
     ordering,
-    counters: counters.map(({ name, start, step, min = start, max, cycle, format, subjects }) => ({
+    counters: counters.map(({ name, start, step, min = start, max, cycle, format, subjects, readers }) => ({
       ...{ name, start, step },
       ...(max !== undefined && { max }),
       ...(cycle && { cycle: { min } }),
       ...(format !== undefined && { format }),
       ...(subjects !== undefined && { subjects }),
+      ...(readers !== undefined && { readers }),
     })),
     leaseDurationSeconds,
     outageBudgetSeconds,

@@ -1,5 +1,5 @@
 import type { ImageCatalog, SequenceCounter } from '@sluice/api';
-import { ledgerName, ordinalOf } from '@sluice/contract';
+import { ledgerName, replicaOrdinalOf } from '@sluice/contract';
 import {
   controllerOf,
   isOwn,
@@ -42,7 +42,7 @@ export async function observe(
   const ledgerKey = { namespace: key.namespace, name: ledgerName(key.name) };
   const cached = ctx.cache.get(Lease, ledgerKey);
   const leases = ctx.cache.ownedBy(Lease, counter.metadata.uid ?? '');
-  const members = leases.filter(({ metadata }) => ordinalOf(key.name, metadata.name) !== undefined);
+  const members = leases.filter(({ metadata }) => replicaOrdinalOf(key.name, metadata.name) !== undefined);
   // A cache may lag behind the status that another operator wrote: look at the server before a ledger is called lost.
   const doubtful =
     cached === undefined || !isOwn(counter, cached) || findRegression(counter, cached, members) !== undefined;
@@ -50,7 +50,7 @@ export async function observe(
   // Another's, as that of an earlier counter of this name that is being collected, is not to be used.
   const ledger = found !== undefined && (isOwn(counter, found) || isOrphan(counter, found)) ? found : undefined;
   const isSurplus = ({ metadata }: KubeObject): boolean =>
-    (ordinalOf(key.name, metadata.name) ?? 0) >= counter.spec.replicas;
+    (replicaOrdinalOf(key.name, metadata.name) ?? 0) >= counter.spec.replicas;
   // Before a Lease goes the server is asked: a cache that lags behind may not show yet that its replica was started.
   const surplus = counter.metadata.deletionTimestamp === undefined && members.some(isSurplus);
   const pods = surplus ? await listLive(ctx, Pod, key.namespace, counterLabels(key.name)) : [];

@@ -1,5 +1,5 @@
 import type { SequenceCounterStatus } from '@sluice/api';
-import { DESTINATION_KEY, ordinalOf } from '@sluice/contract';
+import { DESTINATION_KEY, replicaOrdinalOf } from '@sluice/contract';
 import { Lease, type PlannedApply, type PlannedDelete, selectsLabels } from '@sluice/runtime';
 import type { Rejection } from '../children/acceptance.ts';
 import { lookAgainMs } from '../children/exposure.ts';
@@ -80,7 +80,7 @@ function unwanted(
 ): PlannedDelete[] {
   if (rejection !== undefined || image === undefined) return [];
   const { counter, members, networkPolicy } = observed;
-  const idle = members.filter(({ metadata }) => (ordinalOf(counter.metadata.name, metadata.name) ?? 0) >= used);
+  const idle = members.filter(({ metadata }) => (replicaOrdinalOf(counter.metadata.name, metadata.name) ?? 0) >= used);
   return [
     ...idle.map((object) => ({ resource: Lease, object })),
     ...unwantedPolicy(isolation, counter, networkPolicy),

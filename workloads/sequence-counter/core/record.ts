@@ -14,6 +14,8 @@ export interface CounterConfig {
   readonly format?: NumberFormat;
   /** Callers who may use it. Default: all. */
   readonly subjects?: ReadonlySet<string>;
+  /** Further callers, who may look at it only. */
+  readonly readers?: ReadonlySet<string>;
 }
 
 export interface CounterMark {

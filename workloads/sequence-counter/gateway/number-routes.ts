@@ -4,7 +4,7 @@ import * as Type from 'typebox';
 import { type NumberBook, type NumberEntry, numberStates } from '../core/assignment.ts';
 import type { CounterConfig } from '../core/record.ts';
 import { counterErrors } from '../errors.ts';
-import { counterFor, counterName, decimal } from './routes.ts';
+import { counterFor, counterName, decimal, lookUpErrors } from './routes.ts';
 
 const entry = Type.Object({
   number: decimal,
@@ -46,7 +46,7 @@ export function addNumberRoutes(app: FastifyInstance, counters: readonly Counter
         querystring: listQuery,
         response: { 200: listAnswer },
       },
-      config: { errors: [serviceErrors.forbidden] },
+      config: { errors: lookUpErrors },
     },
     async (request, reply) => {
       const { counter: name, after = '0', limit = 100 } = request.query;
@@ -66,7 +66,14 @@ export function addNumberRoutes(app: FastifyInstance, counters: readonly Counter
         body: settleBody,
         response: { 200: entry },
       },
-      config: { errors: [serviceErrors.foreignOrigin, serviceErrors.forbidden] },
+      config: {
+        errors: [
+          ...lookUpErrors,
+          serviceErrors.foreignOrigin,
+          counterErrors.unknownNumber,
+          counterErrors.numberSettled,
+        ],
+      },
       preValidation: async (request) => rejectForeignPage(request),
     },
     async (request) => {

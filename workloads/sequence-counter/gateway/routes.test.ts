@@ -145,10 +145,21 @@ it('a counter with subjects is for them alone', () => {
   const own = [{ name: 'invoices', start: 1n, step: 1n, subjects: new Set(['shop']) }];
   const of = (subject?: string) => () => {
     const caller = subject === undefined ? undefined : { subject, scopes: new Set<string>() };
-    return counterFor({ caller }, own, undefined).name;
+    return counterFor({ caller, method: 'POST' }, own, undefined).name;
   };
   expect(of('shop')()).toBe('invoices');
   for (const other of ['', 'shop2', undefined]) {
     expect(of(other)).toThrow(expect.objectContaining({ code: 'SLUICE_FORBIDDEN', status: 403 }));
+  }
+});
+
+it('readers of a counter look at it, and change nothing', () => {
+  const own = [{ name: 'invoices', start: 1n, step: 1n, subjects: new Set(['shop']), readers: new Set(['auditor']) }];
+  const ask = (subject: string, method: string) => () => {
+    return counterFor({ caller: { subject, scopes: new Set() }, method }, own, undefined).name;
+  };
+  expect([ask('auditor', 'GET')(), ask('shop', 'GET')()]).toEqual(['invoices', 'invoices']);
+  for (const forbidden of [ask('auditor', 'POST'), ask('auditor', 'PUT'), ask('other', 'GET')]) {
+    expect(forbidden).toThrow(expect.objectContaining({ code: 'SLUICE_FORBIDDEN' }));
   }
 });

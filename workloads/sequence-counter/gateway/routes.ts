@@ -70,6 +70,19 @@ const nextAnswer = Type.Object({
   epoch: Type.String({ description: 'How many times the ledger had been taken over: never falls.' }),
 });
 
+/** Of every route that finds a counter and asks its ledger. */
+export const lookUpErrors = [serviceErrors.forbidden, counterErrors.unknownCounter, counterErrors.noNumbers];
+const nextErrors = [
+  ...lookUpErrors,
+  serviceErrors.foreignOrigin,
+  counterErrors.keyMissing,
+  counterErrors.keyReused,
+  counterErrors.exhausted,
+  counterErrors.rateLimited,
+  counterErrors.overloaded,
+  counterErrors.ledgerRegressed,
+];
+
 const peekQuery = Type.Object({ counter: Type.Optional(counterName) }, { additionalProperties: false });
 
 const peekAnswer = Type.Object({
@@ -109,11 +122,11 @@ export function addCounterRoutes(app: FastifyInstance, { counters, next, record 
         body: nextBody,
         response: { 200: nextAnswer },
       },
-      config: { errors: [serviceErrors.foreignOrigin, serviceErrors.forbidden] },
-      // A browser would send it for any page, and use numbers up.
-      preValidation: async (request) => rejectForeignPage(request),
+      config: { errors: nextErrors },
     },
     async (request, reply) => {
+      // A browser would send it for any page, and use numbers up.
+      rejectForeignPage(request);
       rejectQuery(request.query as object);
       const { counter: name, count } = request.body ?? {};
       const counter = counterFor(request, counters, name);
@@ -127,11 +140,13 @@ export function addCounterRoutes(app: FastifyInstance, { counters, next, record 
       const shown = rangesInCycle(ranges, counter);
       const first = shown[0]?.first ?? 0n;
       reply.header('cache-control', 'no-store');
-      const answer = {
-        ...{ counter: counter.name, value: String(first), epoch: String(epoch) },
-        ...(format !== undefined && { text: textOf(first, format) }),
-        ...(cycle !== undefined && { cycle: String(inCycle(ranges[0]?.first ?? 0n, counter).cycle) }),
+      const answer: Type.Static<typeof nextAnswer> = {
+        counter: counter.name,
+        value: String(first),
+        epoch: String(epoch),
       };
+      if (format !== undefined) answer.text = textOf(first, format);
+      if (cycle !== undefined) answer.cycle = String(inCycle(ranges[0]?.first ?? 0n, counter).cycle);
       if (count === undefined) return answer;
       if (MINIMAL.test(request.headers.prefer ?? '')) {
         reply.header('preference-applied', 'return=minimal');
@@ -151,7 +166,7 @@ export function addCounterRoutes(app: FastifyInstance, { counters, next, record 
     '/v1/peek',
     {
       schema: { summary: 'How far a counter is; takes nothing', querystring: peekQuery, response: { 200: peekAnswer } },
-      config: { errors: [serviceErrors.forbidden] },
+      config: { errors: lookUpErrors },
     },
     async (request, reply) => {
       const counter = counterFor(request, counters, request.query.counter);
@@ -173,7 +188,7 @@ export function addCounterRoutes(app: FastifyInstance, { counters, next, record 
 
 /** The counter of this name, or the first one. Throws SLUICE_UNKNOWN_COUNTER, and SLUICE_FORBIDDEN when it is not for the caller. */
 export function counterFor(
-  { caller }: Pick<FastifyRequest, 'caller'>,
+  { caller, method }: Pick<FastifyRequest, 'caller' | 'method'>,
   counters: readonly CounterConfig[],
   name: string | undefined,
 ): CounterConfig {
@@ -183,6 +198,7 @@ export function counterFor(
     throw new CodedError(counterErrors.unknownCounter, `There is no counter "${name}" here. There are: ${known}.`);
   }
   if (counter.subjects?.has(caller?.subject ?? '') !== false) return counter;
+  if (method === 'GET' && counter.readers?.has(caller?.subject ?? '')) return counter;
   throw new CodedError(serviceErrors.forbidden, `Counter ${counter.name} is not for the subject of this token.`);
 }
 

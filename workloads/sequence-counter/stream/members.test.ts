@@ -61,7 +61,7 @@ it('what was read answers for a short time, a failure too, and then what is publ
   expect(await members.pinOf('counter-1')).toBe('pin of later');
 });
 
-it.each(['counter-9', 'counter-10', 'counter-01', 'counter-', 'other-1', 'counter-1 ', ''])(
+it.each(['counter-10', 'counter-01', 'counter-', 'other-1', 'counter-1 ', ''])(
   'a pod that is no replica, %j, costs no read',
   async (pod) => {
     answer();

@@ -1,4 +1,4 @@
-import { ordinalOf, PIN_KEY } from '@sluice/contract';
+import { PIN_KEY, replicaOrdinalOf } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import { isConflict, type KubeClient, Lease } from '@sluice/runtime/kube';
 import type { Logger } from '@sluice/runtime/telemetry';
@@ -69,7 +69,7 @@ export function createMembers({ client, clock, log, namespace, name, pod }: Memb
     },
     pinOf: async (peer) => {
       // No other name is ever read.
-      if (ordinalOf(name, peer) === undefined) return undefined;
+      if (replicaOrdinalOf(name, peer) === undefined) return undefined;
       const now = clock.monotonic();
       const last = reads.get(peer);
       if (last !== undefined && (last.isUnderWay || now - last.since < PIN_MS)) return last.pin;
