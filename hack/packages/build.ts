@@ -3,10 +3,15 @@ import { join, resolve } from 'node:path';
 import { run } from '../cluster/command.ts';
 
 const root = resolve(import.meta.dirname, '../..');
-const operator = join(root, 'operator');
 
-/** Folders of `operator` that others can use. */
-const published = ['runtime', 'api'] as const;
+/** Folders that others can use. */
+const published = [
+  'operator/runtime',
+  'operator/api',
+  'workloads/http-client',
+  'workloads/order-book-client',
+  'workloads/sequence-counter-client',
+] as const;
 
 interface Manifest {
   readonly exports: Readonly<Record<string, string>>;
@@ -24,14 +29,14 @@ export async function buildPackages(folder: string): Promise<string[]> {
   await mkdir(folder, { recursive: true });
   const manifests = new Map<string, Manifest>();
   for (const name of published) {
-    manifests.set(name, JSON.parse(await readFile(join(operator, name, 'package.json'), 'utf8')) as Manifest);
+    manifests.set(name, JSON.parse(await readFile(join(root, name, 'package.json'), 'utf8')) as Manifest);
   }
   await compile(manifests, folder);
   const tarballs: string[] = [];
   for (const [name, manifest] of manifests) {
     const built = join(folder, name);
     await writeFile(join(built, 'package.json'), JSON.stringify(publishedManifest(manifest), null, 2));
-    await cp(join(operator, name, 'README.md'), join(built, 'README.md'));
+    await cp(join(root, name, 'README.md'), join(built, 'README.md'));
     await cp(join(root, 'LICENSE'), join(built, 'LICENSE'));
     const tarball = await run('npm', ['pack', built, '--pack-destination', folder, '--silent']);
     tarballs.push(join(folder, tarball.trim()));
@@ -47,13 +52,13 @@ async function compile(manifests: ReadonlyMap<string, Manifest>, outDir: string)
       noEmit: false,
       declaration: true,
       rewriteRelativeImportExtensions: true,
-      rootDir: operator,
+      rootDir: root,
       outDir,
       typeRoots: [join(root, 'node_modules/@types')],
     },
     include: [],
     files: [...manifests].flatMap(([name, { exports }]) =>
-      Object.values(exports).map((source) => join(operator, name, source)),
+      Object.values(exports).map((source) => join(root, name, source)),
     ),
   };
   const file = join(outDir, 'tsconfig.json');

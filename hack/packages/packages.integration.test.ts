@@ -27,8 +27,8 @@ beforeAll(async () => {
 }, 300_000);
 afterAll(() => rm(project, { recursive: true }));
 
-test('every import of both packages works', async () => {
-  for (const name of ['runtime', 'api']) {
+test('every import of all packages works', async () => {
+  for (const name of ['runtime', 'api', 'order-book-client', 'sequence-counter-client']) {
     const manifest = JSON.parse(await readFile(join(project, `node_modules/@sluice/${name}/package.json`), 'utf8'));
     const imports = Object.keys(manifest.exports).map((path) => `@sluice/${name}${path.slice(1)}`);
     const program = imports.map((path) => `if (Object.keys(await import('${path}')).length === 0) throw '${path}';`);
