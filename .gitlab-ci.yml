@@ -16,8 +16,8 @@ test:
   # One cluster for a machine: two pipelines take turns.
   resource_group: cluster
   artifacts:
-    when: on_failure
-    paths: [.cache/test-reports]
+    when: always
+    paths: [.cache/test-reports, .cache/histories]
 
 coverage:
   script: make coverage

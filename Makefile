@@ -26,7 +26,7 @@ demo-clean: $(READY) ## Remove the demo's resources (the cluster stays; see kind
 	@$(NODE) hack/demo/main.ts clean
 
 ## Tests
-.PHONY: check watch test unit coverage seeded-bugs integration kind-e2e campaign watch-faults freezes leadership differential fuzz kills port-abuse hostile counter-move counter-faults counter-outages book-logsim book-failover book-upgrade book-scale book-regions rollouts hold rollout-times conformance lint
+.PHONY: check watch test unit coverage seeded-bugs integration kind-e2e campaign watch-faults freezes leadership differential fuzz kills port-abuse hostile counter-model counter-move counter-stores counter-upgrade counter-no-api check-histories counter-faults counter-outages book-logsim book-failover book-upgrade book-scale book-regions rollouts hold rollout-times conformance lint
 check: $(READY) ## What your change breaks, in half a minute: lint, types, imports, generated files, nearest tests
 	@$(NODE) hack/test/check.ts
 
@@ -74,25 +74,40 @@ fuzz: $(READY) ## Both parsers of the order book, guided by coverage: MINUTES=10
 kills: $(READY) ## KILLS=300 kill -9 of book and broker under load; counts what was lost, doubled or missing
 	@$(NODE) workloads/order-book-verification/kills/main.ts --kills $(or $(KILLS),300)
 
-counter-move: $(READY) ## The ledger of a counter goes from store to store while clients take numbers, and replicas die: MOVES=8
+counter-model: $(READY) ## 102,000 schedules of faults against the counter, in virtual time
+	@$(NODE) hack/test/main.ts --only counter-model
+
+check-histories: $(READY) ## Whether what clients of any counter recorded is unique, session, strict, gapless: FILE=x.jsonl REQUIRE=unique STEP=1
+	@$(NODE) hack/histories/main.ts "$(FILE)" --require $(or $(REQUIRE),unique) --step $(or $(STEP),1)
+
+counter-move: $(READY) ## The ledger of a counter goes through all stores under load, with a kill -9 at every step of a move
+	@$(NODE) hack/counter-faults/main.ts --campaign moves
+
+counter-upgrade: $(READY) ## What rolling upgrades, and holders that are killed or paused, cost the clients of a counter: TIMES=10
+	@$(NODE) hack/counter-faults/main.ts --campaign upgrades --times $(or $(TIMES),10)
+
+counter-no-api: $(READY) ## A counter with ordering Unique goes on without the API server: MINUTES=10
+	@$(NODE) hack/counter-faults/main.ts --campaign no-api --minutes $(or $(MINUTES),10)
+
+counter-stores: $(READY) ## On the kind cluster, spec.store of a counter goes from store to store under load, and pods die: MOVES=8
 	@$(NODE) hack/counter-move/main.ts --moves $(or $(MOVES),8)
 
 counter-faults: $(READY) ## Replicas of a counter are killed, paused and cut off while clients take numbers by the thousand: NUMBERS=1e7 FAULTS=30 ORDERING=Strict STORE=Lease
 	@$(NODE) hack/counter-faults/main.ts --numbers $(or $(NUMBERS),1e7) --faults $(or $(FAULTS),30) --ordering $(or $(ORDERING),Strict) --store $(or $(STORE),Lease)
 
-counter-outages: $(READY) ## A counter is upgraded and loses its holder, again and again, while clients take numbers: OUTAGES=30
+counter-outages: $(READY) ## On the kind cluster, a counter is upgraded and loses its holder, again and again, while clients take numbers: OUTAGES=30
 	@$(NODE) hack/counter-outages/main.ts --outages $(or $(OUTAGES),30) --only '$(ONLY)'
 
 book-logsim: $(READY) ## Three members of a book over a simulated log that fails in all ways: RUNS=2000, or RUNS=1 SEED=… to replay one
 	@$(NODE) workloads/order-book-verification/members/main.ts --runs $(or $(RUNS),200) --seed $(or $(SEED),1)
 
-book-failover: $(READY) ## A book with three members on the kind cluster loses its leader again and again, under orders: FAILURES=20; Ctrl-C judges what was done
-	@$(NODE) hack/book-failover/main.ts --failures $(or $(FAILURES),20)
+book-failover: $(READY) ## A book with three members on the kind cluster loses its leader again and again, under orders: FAILURES=20 RATE=160; Ctrl-C judges what was done
+	@$(NODE) hack/book-failover/main.ts --failures $(or $(FAILURES),20) $(if $(RATE),--rate $(RATE))
 
 book-upgrade: $(READY) ## All members of a book are replaced, one after the other, again and again, under orders: ROLLS=5
 	@$(NODE) hack/book-failover/rolls.ts --rolls $(or $(ROLLS),5)
 
-book-scale: $(READY) ## A book goes from three members to five, three, one and three, under orders: ORDERS=1000000 that stay open
+book-scale: $(READY) ## A book goes from one member to three, five, three and one, under orders: ORDERS=1000000 that stay open
 	@$(NODE) hack/book-failover/scale.ts --orders $(or $(ORDERS),100000)
 
 book-regions: $(READY) ## Nine members of a book in three regions lose the region of the leader, and get it back, under orders: LOSSES=3
@@ -201,7 +216,7 @@ generate: $(READY) ## Write CRDs, reference pages, samples and dashboards from t
 images: $(READY) ## Build all images
 	@$(NODE) hack/images/main.ts build
 
-packages: $(READY) ## Pack the runtime and the API for projects of your own, into dist/packages
+packages: $(READY) ## Pack the runtime, the API and the clients for projects of your own, into dist/packages
 	@$(NODE) hack/packages/main.ts
 
 deploy: $(READY) ## Build, load and install the operator into the kind cluster: WATCH_NAMESPACES=a,b for rights in these only

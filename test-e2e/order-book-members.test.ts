@@ -59,6 +59,6 @@ test('a book grows from one member to three and back, and loses two leaders: no 
     await flow.end();
     const verdict = await waitFor('every order to be looked for', async () => (await last())?.verdict);
     console.log(JSON.stringify(verdict));
-    expect(verdict).toEqual({ members: 1, lost: 0, doubled: 0, stale: 0 });
+    expect(verdict).toEqual({ members: 1, lost: 0, doubled: 0, staleAcks: 0, staleReads: 0 });
   });
 }, 1_200_000);

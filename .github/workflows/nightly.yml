@@ -15,7 +15,17 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        campaign: [rollouts, hold, counter-move, book-failover FAILURES=100, book-upgrade ROLLS=20, hostile]
+        campaign:
+          - rollouts
+          - hold
+          - counter-faults NUMBERS=1e8 FAULTS=300
+          - counter-move
+          - counter-stores
+          - counter-upgrade TIMES=100
+          - counter-no-api
+          - book-failover FAILURES=100
+          - book-upgrade ROLLS=20
+          - hostile
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

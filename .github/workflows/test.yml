@@ -36,12 +36,13 @@ jobs:
             ~/.cache/sluice/stamps
           key: programs-${{ hashFiles('hack/go/**', 'hack/cluster/*.ts') }}
       - run: make test
-      - if: failure()
+      - if: always()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: test-reports
           path: |
             .cache/test-reports
+            .cache/histories
             ~/.cache/sluice/logs
           include-hidden-files: true
 

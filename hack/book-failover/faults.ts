@@ -6,6 +6,7 @@ import {
   killContainer,
   killerOf,
   killNode,
+  rejectWrites,
   withoutApiServer,
   withoutNode,
 } from '../deploy/containers.ts';
@@ -21,7 +22,7 @@ export interface Target {
 }
 
 /** `alone`: a process is killed while neither the API server nor the operator can do anything. */
-export const kinds = ['process', 'alone', 'pod', 'network', 'node', 'freeze', 'follower'] as const;
+export const kinds = ['process', 'alone', 'disk', 'pod', 'network', 'node', 'freeze', 'follower'] as const;
 
 /** Something that goes wrong in a book with three members. */
 export interface Fault {
@@ -53,6 +54,11 @@ export const faults: readonly Fault[] = [
     befall: ({ client, namespace, leader: name }) => freezeContainer(client, { namespace, name }, BOOK, AWAY_MS),
   },
   { name: 'kill -9 of the log of a follower', kind: 'follower', befall: kill('follower', LOG) },
+  {
+    name: 'the disk of the leader takes no more bytes',
+    kind: 'disk',
+    befall: ({ client, namespace, leader: name }) => rejectWrites(client, { namespace, name }, LOG),
+  },
   {
     name: 'the pod of the leader deleted without grace',
     kind: 'pod',

@@ -8,6 +8,7 @@ import { countOf } from '../deploy/ground.ts';
 import { gap } from '../deploy/silence.ts';
 import { during } from '../screen/screen.ts';
 import { type Fault, faults, kinds } from './faults.ts';
+import { USUAL_RATE } from './order-flow.ts';
 import { judge, Scene, type Seen } from './scene.ts';
 
 interface Loss extends Seen {
@@ -24,7 +25,11 @@ async function lose(scene: Scene, fault: Fault): Promise<Loss> {
 }
 
 const { values } = parseArgs({
-  options: { failures: { type: 'string', default: '20' }, only: { type: 'string', default: '' } },
+  options: {
+    failures: { type: 'string', default: '20' },
+    only: { type: 'string', default: '' },
+    rate: { type: 'string', default: String(USUAL_RATE) },
+  },
 });
 const failures = countOf('failures', values.failures, 10_000);
 const chosen = faults.filter(({ name }) => name.includes(values.only));
@@ -32,7 +37,7 @@ if (chosen.length === 0) {
   console.error(`--only must be part of one of: ${faults.map(({ name }) => name).join('; ')}`);
   process.exit(2);
 }
-const scene = await Scene.prepare('book-failover');
+const scene = await Scene.prepare('book-failover', { rate: countOf('rate', values.rate, 1_000) });
 // Ctrl-C: no more failures after the one under way, and what was answered until then is judged all the same.
 let isEnough = false;
 process.once('SIGINT', () => {

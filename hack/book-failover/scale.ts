@@ -1,5 +1,5 @@
 /**
- * `make book-scale`: a book goes from three members to five, to three and to one, and back to three, by its field alone, under orders. Prints one
+ * `make book-scale`: a book goes from one member to three, to five, to three and to one, by its field alone, under orders. Prints one
  * line of JSON at its end, and exits with 1 when an order was lost, is there twice, or was not shown.
  */
 import { parseArgs } from 'node:util';
@@ -9,10 +9,10 @@ import { judge, Scene } from './scene.ts';
 
 const { values } = parseArgs({ options: { orders: { type: 'string', default: '100000' } } });
 const openOrders = countOf('orders', values.orders, 5_000_000);
-const scene = await Scene.prepare('book-scale', { resting: openOrders });
+const scene = await Scene.prepare('book-scale', { members: 1, resting: openOrders });
 const steps = await during(scene.screen, 'steps', async (step) => {
   const done: { readonly to: number; readonly seconds: number; readonly gapMs: number }[] = [];
-  for (const to of [5, 3, 1, 3]) {
+  for (const to of [3, 5, 3, 1]) {
     const from = performance.now();
     const { silenceMs } = await scene.watch(async () => {
       await scene.change({ replicas: to });

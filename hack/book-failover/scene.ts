@@ -1,13 +1,14 @@
 import { OrderBook, type OrderBookMember, type OrderBookSpec } from '@sluice/api';
-import { eventually, type KubeClient } from '@sluice/runtime';
+import { eventually, type KubeClient, Pod } from '@sluice/runtime';
 import { loadImages } from '../cluster/env.ts';
 import { Ground, type GroundParts } from '../deploy/ground.ts';
 import { linesOver, longestSilence, moreAnswers } from '../deploy/silence.ts';
 import { buildImages } from '../images/build.ts';
 import { during } from '../screen/screen.ts';
 import { applyBook, leaderWith, turnOf } from './book.ts';
-import { type OrderFlow, startOrderFlow, type Verdict } from './order-flow.ts';
+import { type OrderFlow, startOrderFlow, USUAL_RATE } from './order-flow.ts';
 import { RESTING_PER_ACCOUNT } from './resting.ts';
+import type { Verdict } from './verdict.ts';
 
 const NAME = 'spot';
 const SETTLE_MS = 600_000;
@@ -24,11 +25,13 @@ export interface Seen {
 /** What the client found in the end. */
 export interface Ledger extends Verdict {
   readonly acknowledged: number;
+  /** Answers with an error; each request was sent again. */
+  readonly rejected: number;
 }
 
 /** Ends the program with 1 when something that the client was told is not so. */
-export function judge({ lost, doubled, stale }: Ledger): void {
-  process.exitCode = lost + doubled + stale === 0 ? 0 : 1;
+export function judge({ lost, doubled, staleAcks, staleReads }: Ledger): void {
+  process.exitCode = lost + doubled + staleAcks + staleReads === 0 ? 0 : 1;
 }
 
 /** A book with several members in a namespace of its own on the kind cluster, and a client in the cluster that trades all the time. */
@@ -44,8 +47,8 @@ export class Scene extends Ground {
     this.flow = flow;
   }
 
-  /** `resting`: orders that stay open all the time. */
-  static async prepare(namespace: string, { members = 3, resting = 0 } = {}): Promise<Scene> {
+  /** `resting`: orders that stay open all the time. `rate`: further ones per second. */
+  static async prepare(namespace: string, { members = 3, resting = 0, rate = USUAL_RATE } = {}): Promise<Scene> {
     const parts = await Ground.parts(namespace);
     const { screen, client, kubectl } = parts;
     return during(screen, 'book and orders', async () => {
@@ -55,7 +58,7 @@ export class Scene extends Ground {
       await loadImages([image]);
       await leaderOf(members, client, namespace);
       const pods = Array.from({ length: members }, (_, ordinal) => `${NAME}-${ordinal}`);
-      const flow = await startOrderFlow(client, kubectl, { namespace, book: NAME, image, resting });
+      const flow = await startOrderFlow(client, kubectl, { namespace, book: NAME, image, resting, rate });
       const scene = new Scene(parts, pods, spec, flow);
       await moreAnswers(flow, 100);
       return scene;
@@ -82,22 +85,29 @@ export class Scene extends Ground {
   /** Looks for every order that was answered, and removes the book. */
   async end(): Promise<Ledger> {
     await this.flow.end();
-    const { answers, verdict } = await eventually(
+    const { answers, rejected, verdict } = await eventually(
       'the verdict of the client',
       { limitMs: SETTLE_MS, everyMs: 2_000 },
       async () => {
         const last = (await this.flow.lines()).at(-1);
-        return last?.verdict === undefined ? undefined : { answers: last.answers, verdict: last.verdict };
+        return last?.verdict === undefined ? undefined : { ...last, verdict: last.verdict };
       },
     );
     await this.clear('ob');
-    return { acknowledged: answers, ...verdict };
+    return { acknowledged: answers, rejected, ...verdict };
   }
 
   /** What the operator says of the members. */
   async members(): Promise<readonly OrderBookMember[]> {
     const book = await this.client.get(OrderBook, { namespace: this.namespace, name: NAME });
     return book?.status?.members ?? [];
+  }
+
+  /** The pod that was made last. */
+  async youngest(): Promise<string | undefined> {
+    const pods = await Promise.all(this.pods.map((name) => this.client.get(Pod, { namespace: this.namespace, name })));
+    const madeMs = (pod: Pod | undefined): number => Date.parse(String(pod?.metadata.creationTimestamp));
+    return pods.toSorted((a, b) => madeMs(a) - madeMs(b)).at(-1)?.metadata.name;
   }
 
   private async turn(): Promise<number> {

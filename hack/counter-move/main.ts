@@ -1,5 +1,5 @@
 /**
- * `make counter-move`: the ledger of a SequenceCounter on the kind cluster goes from store to store while clients take numbers, and loses a replica
+ * `make counter-stores`: the ledger of a SequenceCounter on the kind cluster goes from store to store while clients take numbers, and loses a replica
  * during each move. Prints one line of JSON at its end, and exits with 1 when a number came twice or out of order.
  */
 import { parseArgs } from 'node:util';

@@ -5,7 +5,7 @@
  */
 import { existsSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import { countDuplicates, findInversion, type Observation } from '../../workloads/sequence-counter/load/checkers.ts';
+import { countDuplicates, findInversions, type Observation } from '../../workloads/sequence-counter/load/checkers.ts';
 import type { CounterLine } from './counter-line.ts';
 
 const { COUNTER = '', END = '' } = process.env;
@@ -54,4 +54,4 @@ function say(verdict?: CounterLine['verdict']): void {
 const timer = setInterval(say, 500);
 await Promise.all(Array.from({ length: 8 }, client));
 clearInterval(timer);
-say({ duplicates: countDuplicates(seen), isInverted: findInversion(seen) !== undefined });
+say({ duplicates: countDuplicates(seen), isInverted: findInversions(seen).length > 0 });

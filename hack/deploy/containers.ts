@@ -24,9 +24,22 @@ export async function killerOf(client: KubeClient, key: ObjectKey, name?: string
 export async function freezeContainer(client: KubeClient, key: ObjectKey, name: string, ms: number): Promise<void> {
   const { node, id } = await containerOf(client, key, name);
   // By one shell, on the node: a command from here takes as long as the freeze.
-  const pid = `$(ctr -n k8s.io tasks ls | awk '$1 == "${id}" { print $2 }')`;
-  await onNode(node, `pid=${pid}; kill -STOP $pid; sleep ${ms / 1_000}; kill -CONT $pid`);
+  await onNode(node, `pid=${pidOf(id)}; kill -STOP $pid; sleep ${ms / 1_000}; kill -CONT $pid`);
 }
+
+/**
+ * Has the kernel reject each write of the first process of a container to a file, as beyond a quota, until it ends. The volumes of a kind cluster are
+ * folders on the disk of this machine, which cannot be filled for one of them.
+ */
+export async function rejectWrites(client: KubeClient, key: ObjectKey, name: string): Promise<void> {
+  const { node, id } = await containerOf(client, key, name);
+  // As its own user: root on a node may lack the capability for the limits of others.
+  const asOwner = 'setpriv $(stat -c "--reuid %u --regid %g" /proc/$pid) --clear-groups';
+  await onNode(node, `pid=${pidOf(id)}; ${asOwner} prlimit --pid $pid --fsize=0`);
+}
+
+/** For a shell on its node: the first process of a container. */
+const pidOf = (id: string): string => `$(ctr -n k8s.io tasks ls | awk '$1 == "${id}" { print $2 }')`;
 
 /** Stops everything on the node of a pod while `body` runs, as when its machine hangs. */
 export async function withoutNode(client: KubeClient, key: ObjectKey, body: () => Promise<void>): Promise<void> {

@@ -75,3 +75,11 @@ export function countOf(flag: string, value: string, max: number): number {
   console.error(`--${flag} must be 1 to ${max}`);
   process.exit(2);
 }
+
+/** One of some words from the command line; anything else ends the program with 2. */
+export function oneOf<const T extends string>(flag: string, all: readonly T[], value: string): T {
+  const found = all.find((one) => one === value);
+  if (found !== undefined) return found;
+  console.error(`--${flag} must be one of: ${all.join(', ')}`);
+  process.exit(2);
+}

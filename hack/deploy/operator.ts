@@ -1,7 +1,7 @@
 import { type KubeClient, Pod } from '@sluice/runtime';
 import { loadImages } from '../cluster/env.ts';
 import { buildImages } from '../images/build.ts';
-import { catalogImages, catalogYaml, imageCatalog } from '../images/catalog.ts';
+import { catalogImages, catalogYaml, imageCatalog, type LaterBooks } from '../images/catalog.ts';
 import type { Step } from '../screen/screen.ts';
 import { killContainer } from './containers.ts';
 import type { Kubectl } from './kubectl.ts';
@@ -28,7 +28,7 @@ export async function operatorImages(step: Step, { load }: { load: boolean }): P
  */
 export async function installOperator(
   kubectl: Kubectl,
-  refs: OperatorRefs,
+  refs: OperatorRefs & { readonly laterBooks?: LaterBooks },
   step: Step,
   watched: readonly string[] = [],
 ): Promise<void> {

@@ -40,7 +40,11 @@ export async function writeContents(folder: string, files: readonly ContextFile[
  * The program as one ES module, and one for each of its threads. Licence texts and the source maps lie beside them; names are kept, so
  * that stack traces read like the source.
  */
-async function bundle(root: string, name: string, { entry, threads = [] }: NodeProgram): Promise<ContextFile[]> {
+async function bundle(
+  root: string,
+  name: string,
+  { entry, threads = [], readsKubeconfig }: NodeProgram,
+): Promise<ContextFile[]> {
   const { outputFiles } = await build({
     absWorkingDir: root,
     entryPoints: [entry, ...threads],
@@ -62,7 +66,7 @@ async function bundle(root: string, name: string, { entry, threads = [] }: NodeP
       'utf-8-validate',
       // Reads kubeconfigs, and is imported only for that. A program in a pod has a service account instead, and is spared
       // 17 MB of code.
-      '@kubernetes/client-node',
+      ...(readsKubeconfig ? [] : ['@kubernetes/client-node']),
     ],
     // Dependencies in CommonJS call `require` for Node's own modules, which an ES module does not have.
     banner: {

@@ -5,6 +5,8 @@ export interface NodeProgram {
   readonly kind: 'node';
   /** Entry module; one bundle holds the program and everything it imports. */
   readonly entry: string;
+  /** It runs outside of a pod, and brings what reads a kubeconfig. */
+  readonly readsKubeconfig?: true;
   /** Modules that run in threads or processes of their own: each becomes a bundle beside the program's, under its own name. */
   readonly threads?: readonly string[];
   /** Go programs that run in a container of their own, and are of one version with this one. */

@@ -145,6 +145,20 @@ export function stages(node: string): readonly Stage[] {
       limitMinutes: 25,
     },
     {
+      name: 'counter-model',
+      about: '102,000 schedules of faults against all four orders of the counter and the move of its ledger',
+      command: [
+        'env',
+        'SLUICE_SCHEDULES=20000',
+        ...vitest('unit'),
+        ...['core/allocator.model', 'ledger/gapless', 'ledger/movable-ledger'].map(
+          (name) => `sequence-counter/${name}.test.ts`,
+        ),
+      ],
+      counts: 'vitest',
+      limitMinutes: 20,
+    },
+    {
       name: 'integration',
       about: 'against etcd and kube-apiserver (built on first use)',
       command: vitest('integration'),

@@ -199,4 +199,34 @@ export const accessBugs: readonly SeededBug[] = [
       test: 'the admin socket > is for its user alone, and opens what has a scope',
     },
   },
+  {
+    name: 'a reader of a counter takes numbers',
+    guarantee: 'access and secrets',
+    file: 'workloads/sequence-counter/gateway/routes.ts',
+    edits: [["method === 'GET' &&", '']],
+    caughtBy: {
+      file: 'workloads/sequence-counter/gateway/routes.test.ts',
+      test: 'readers of a counter look at it, and change nothing',
+    },
+  },
+  {
+    name: 'a token without iat outlives the revocation of all',
+    guarantee: 'access and secrets',
+    file: 'workloads/kit/auth.ts',
+    edits: [['iat = 0', 'iat = Infinity']],
+    caughtBy: {
+      file: 'workloads/kit/auth.test.ts',
+      test: 'a verifier with inline keys > rejects tokens that were revoked, by id or by age, and no others',
+    },
+  },
+  {
+    name: 'keys are discovered by the document of another issuer',
+    guarantee: 'access and secrets',
+    file: 'workloads/kit/issuer.ts',
+    edits: [['found?.issuer !== issuer', 'found === null']],
+    caughtBy: {
+      file: 'workloads/kit/issuer.test.ts',
+      test: 'no keys are taken from an issuer that names another one',
+    },
+  },
 ];

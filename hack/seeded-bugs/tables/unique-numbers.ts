@@ -335,4 +335,41 @@ export const uniqueNumbersBugs: readonly SeededBug[] = [
       test: 'holds up a subject that takes too many, and nobody else',
     },
   },
+  {
+    name: 'a commit counts whose wait for the standby was cancelled',
+    guarantee: 'unique numbers',
+    file: 'workloads/sequence-counter/ledger/postgres-ledger.ts',
+    edits: [['if (isUnreplicated)', 'if (false)']],
+    caughtBy: {
+      file: 'workloads/sequence-counter/ledger/store-failures.integration.test.ts',
+      test: 'an old primary that still answers gives no block, however its wait for the standby ends',
+    },
+  },
+  {
+    name: 'a write in doubt counts because an old primary shows it',
+    guarantee: 'unique numbers',
+    file: 'workloads/sequence-counter/ledger/postgres-ledger.ts',
+    edits: [['await confirm(found, client);', 'void confirm;']],
+    caughtBy: {
+      file: 'workloads/sequence-counter/ledger/store-failures.integration.test.ts',
+      test: 'an old primary that still answers gives no block, however its wait for the standby ends',
+    },
+  },
+  {
+    name: 'a block that is too small for an outage is kept until half of it is used',
+    guarantee: 'unique numbers',
+    file: 'workloads/sequence-counter/core/allocator.ts',
+    edits: [['pool.isShort(now.monotonic)', 'false']],
+    caughtBy: {
+      file: 'workloads/sequence-counter/core/outage-budget.test.ts',
+      test: 'at 1000 numbers a second, those in hand last for the outage budget after one minute',
+    },
+  },
+  {
+    name: 'all reads before a take-over have the time of one',
+    guarantee: 'unique numbers',
+    file: `${ledger}/driver.ts`,
+    edits: [['FLOOR_CALLS = 5', 'FLOOR_CALLS = 1']],
+    caughtBy: { file: `${ledger}/driver.test.ts`, test: 'the driver > takes over while the store is slow' },
+  },
 ];

@@ -1,11 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { faultPlans } from '../testing/fault-plans.ts';
+import { schedules } from '../testing/schedules.ts';
 import { type Fault, simulate } from '../testing/simulation.ts';
 import { verdictOn } from '../testing/verdict.ts';
 import * as core from './allocator.ts';
-
-const schedules = Number(process.env.SLUICE_SCHEDULES ?? 1_500);
 
 describe('the allocator under faults, in virtual time', () => {
   it.each(['Strict', 'Unique', 'Confirmed'] as const)(
@@ -18,10 +17,10 @@ describe('the allocator under faults, in virtual time', () => {
           answered += answers.length;
           expect(verdictOn(answers, ordering)).toBeUndefined();
         }),
-        { numRuns: schedules },
+        { numRuns: schedules.ofCore },
       );
       // Safety alone would be easy: nobody gets a number.
-      expect(answered / schedules).toBeGreaterThan(300);
+      expect(answered / schedules.ofCore).toBeGreaterThan(300);
     },
     600_000,
   );
@@ -35,7 +34,7 @@ describe('the allocator under faults, in virtual time', () => {
       fc.property(fc.integer(), honest, (seed, faults) => {
         expect(verdict('Confirmed', seed, faults)).toBeUndefined();
       }),
-      { numRuns: schedules },
+      { numRuns: schedules.ofCore },
     );
     expect(Array.from({ length: 50 }, (_, seed) => verdict('Strict', seed, [])).some(Boolean)).toBe(true);
   }, 600_000);
@@ -47,7 +46,7 @@ describe('the allocator under faults, in virtual time', () => {
         const faults = plan.map((fault) => ({ ...fault, kind: kinds[fault.ms % kinds.length] ?? fault.kind }));
         expect(verdictOn(simulate({ core, ordering: 'Unique', seed, faults }), 'Unique')).toBeUndefined();
       }),
-      { numRuns: schedules },
+      { numRuns: schedules.ofCore },
     );
   }, 600_000);
 

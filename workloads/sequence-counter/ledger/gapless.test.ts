@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { countDuplicates, countMissing, findInversion } from '../load/checkers.ts';
+import { countDuplicates, countMissing, findInversions } from '../load/checkers.ts';
 import { GaplessWorld } from '../testing/gapless-world.ts';
+import { schedules } from '../testing/schedules.ts';
 
 /** All requests were answered, with the numbers from 1 on, and none was smaller than one that had been answered before. */
 function expectNoGap({ answers, open }: GaplessWorld): void {
@@ -9,7 +10,7 @@ function expectNoGap({ answers, open }: GaplessWorld): void {
   expect(countDuplicates(answers)).toBe(0);
   expect(answers.some(({ value }) => value === 1n)).toBe(true);
   expect(countMissing(answers)).toBe(0);
-  expect(findInversion(answers)).toBeUndefined();
+  expect(findInversions(answers)).toEqual([]);
 }
 
 describe('numbers without gaps', () => {
@@ -21,7 +22,7 @@ describe('numbers without gaps', () => {
       failsOver: fc.boolean(),
     });
     let answered = 0;
-    const runs = 100;
+    const runs = schedules.withDriver;
     await fc.assert(
       fc.asyncProperty(faults, async ({ seed, loss, kills, failsOver }) => {
         const world = new GaplessWorld(seed);
@@ -41,7 +42,7 @@ describe('numbers without gaps', () => {
       { numRuns: runs },
     );
     expect(answered / runs).toBeGreaterThan(300);
-  }, 120_000);
+  }, 600_000);
 
   it('stop when the database has forgotten some, and go on above them when somebody says so', async () => {
     for (const lostMs of [20, 400]) {
@@ -63,7 +64,7 @@ describe('numbers without gaps', () => {
         await world.finish();
         expect(world.open).toBe(0);
         expect(countDuplicates(world.answers)).toBe(0);
-        expect(findInversion(world.answers)).toBeUndefined();
+        expect(findInversions(world.answers)).toEqual([]);
       }
     }
   }, 120_000);

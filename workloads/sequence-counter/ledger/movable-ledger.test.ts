@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Ordering } from '../core/allocator.ts';
 import { CLOSED_FORMAT, type LedgerRecord } from '../core/record.ts';
 import { MovingWorld, PLACE } from '../testing/moving-world.ts';
+import { schedules } from '../testing/schedules.ts';
 import { verdictOn } from '../testing/verdict.ts';
 
 const orderings: readonly Ordering[] = ['Strict', 'Unique', 'Confirmed'];
@@ -88,7 +89,7 @@ describe('a ledger that moves while numbers are handed out', () => {
         expect(await answeredIn(world, 2_000)).toBeGreaterThan(0);
         expect(verdictOn(world.answers, ordering)).toBeUndefined();
       }),
-      { numRuns: Number(process.env.SLUICE_SCHEDULES ?? 400) / 4 },
+      { numRuns: schedules.withDriver },
     );
   }, 600_000);
 

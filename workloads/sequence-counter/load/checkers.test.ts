@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { countDuplicates, countMissing, findInversion, type Observation } from './checkers.ts';
+import { countDuplicates, countMissing, findInversions, findSessionInversions, type Observation } from './checkers.ts';
 
 const history = fc.array(
   fc.record({
@@ -16,11 +16,31 @@ describe('the checkers', () => {
     fc.assert(
       fc.property(history, (drawn) => {
         const observations = drawn.map(({ value, start, took }): Observation => ({ value, start, end: start + took }));
-        const pairs = observations.some((a) => observations.some((b) => a.end < b.start && a.value > b.value));
-        expect(findInversion(observations) !== undefined).toBe(pairs);
+        const late = observations.filter((b) => observations.some((a) => a.end < b.start && a.value > b.value));
+        expect(findInversions(observations)).toHaveLength(late.length);
       }),
       { numRuns: 2_000 },
     );
+  });
+
+  it('count in ranges what a list of all their numbers has', () => {
+    const ranges = fc.array(fc.record({ first: fc.nat(40), count: fc.integer({ min: 1, max: 9 }) }), { minLength: 1 });
+    fc.assert(
+      fc.property(ranges, (drawn) => {
+        const observations = drawn.map(({ first, count }) => ({ value: BigInt(first), count, start: 0, end: 1 }));
+        const all = drawn.flatMap(({ first, count }) => Array.from({ length: count }, (_, index) => first + index));
+        const { size } = new Set(all);
+        expect(countDuplicates(observations)).toBe(all.length - size);
+        expect(countMissing(observations)).toBe(Math.max(...all) - Math.min(...all) + 1 - size);
+      }),
+    );
+  });
+
+  it('hold a session to its own answers only', () => {
+    const before = { value: 9n, start: 0, end: 1, session: 'a' };
+    const after = { value: 2n, start: 2, end: 3, session: 'a' };
+    expect(findSessionInversions([before, after])).toEqual([{ before, after }]);
+    expect(findSessionInversions([before, { ...after, session: 'b' }])).toEqual([]);
   });
 
   it('count what is there twice and what is not there', () => {

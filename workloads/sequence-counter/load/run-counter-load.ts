@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { Agent, request } from 'node:https';
-import { countDuplicates, countMissing, findInversion, type Observation } from './checkers.ts';
+import { countDuplicates, countMissing, findInversions, type Observation } from './checkers.ts';
 
 export interface CounterLoadOptions {
   /** Where the service is, such as `http://127.0.0.1:8080`; several are used in turn. */
@@ -125,7 +125,7 @@ export async function runCounterLoad(options: CounterLoadOptions): Promise<Count
     retried,
     duplicates: countDuplicates(observations),
     missing: countMissing(observations),
-    inverted: findInversion(observations) !== undefined,
+    inverted: findInversions(observations).length > 0,
     perSecond: Math.round(answers / seconds),
     seconds,
     longestSilenceMs: Math.round(longestSilenceMs),

@@ -29,18 +29,23 @@ export interface Replica {
   readonly url: string;
 }
 
-export interface StartOptions {
+export interface StartOptions extends Partial<Pick<CounterSettings, 'leaseDurationSeconds' | 'outageBudgetSeconds'>> {
   readonly ordering: Ordering;
   readonly podUid?: string;
   /** Another store that the ledger can be sent to. */
   readonly store?: StoreSettings;
   /** Another way to the API server than the one of the test. */
   readonly kubeconfig?: string;
+  /** Runs in the place of main.ts, and hears what is sent to its process. */
+  readonly program?: string;
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 /** Replicas as processes on a real API server. The test stands in for the operator and makes the Leases. */
 export interface ReplicaSet {
   readonly cluster: Cluster;
+  /** Of the SequenceCounter that they take themselves for. */
+  readonly name: string;
   /** The Lease that is the ledger. */
   readonly ledgerKey: { readonly namespace: string; readonly name: string };
   makeLedger(annotations?: Record<string, string>): Promise<void>;
@@ -72,11 +77,12 @@ export async function createReplicaSet(kubeconfig: string): Promise<ReplicaSet> 
   }
 
   async function start(ordinal: number, options: StartOptions): Promise<Replica> {
-    const { ordering, podUid = randomUUID(), store } = options;
+    const { ordering, podUid = randomUUID(), store, program } = options;
+    const { leaseDurationSeconds = 2, outageBudgetSeconds = 60 } = options;
     const pod = `${name}-${ordinal}`;
-    const config = join(folder, `${ordering}.json`);
+    const config = join(folder, `${pod}.json`);
     const counters = [{ name: 'default', start: 1, step: 1 }];
-    const rest = { leaseDurationSeconds: 2, outageBudgetSeconds: 60 };
+    const rest = { leaseDurationSeconds, outageBudgetSeconds };
     await writeFile(config, JSON.stringify({ name, ordering, counters, ...rest, store }));
     const flags = [
       '--config',
@@ -88,9 +94,16 @@ export async function createReplicaSet(kubeconfig: string): Promise<ReplicaSet> 
       '--peer-port',
       '0',
     ];
-    const child = spawn(process.execPath, [main, ...flags], {
-      stdio: ['ignore', 'pipe', 'inherit'],
-      env: { ...process.env, POD_NAME: pod, POD_UID: podUid, POD_NAMESPACE: namespace, SLUICE_LOG_LEVEL: 'info' },
+    const child = spawn(process.execPath, [program ?? main, ...flags], {
+      stdio: ['ignore', 'pipe', 'inherit', program === undefined ? 'ignore' : 'ipc'],
+      env: {
+        ...process.env,
+        ...options.env,
+        POD_NAME: pod,
+        POD_UID: podUid,
+        POD_NAMESPACE: namespace,
+        SLUICE_LOG_LEVEL: 'info',
+      },
     });
     const replica = { pod, process: child, url: await addressOf(child) };
     replicas = [...replicas.filter((other) => other.pod !== pod), replica];
@@ -99,6 +112,7 @@ export async function createReplicaSet(kubeconfig: string): Promise<ReplicaSet> 
 
   return {
     cluster,
+    name,
     ledgerKey: { namespace, name: ledgerName(name) },
     makeLedger: async (annotations) => {
       const first = {
@@ -155,7 +169,7 @@ function addressOf(child: ChildProcess): Promise<string> {
   if (child.stdout === null) throw new Error('no stdout');
   const lines = createInterface({ input: child.stdout });
   return new Promise((resolve, reject) => {
-    child.once('exit', (code) => reject(new Error(`a replica ended with ${code}`)));
+    child.once('close', (code) => reject(new Error(`a replica ended with ${code}`)));
     lines.on('line', (line) => {
       const { msg, address } = JSON.parse(line) as { msg: string; address?: string };
       if (msg === 'started' && address !== undefined) resolve(address);

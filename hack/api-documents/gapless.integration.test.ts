@@ -1,0 +1,24 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { World } from '../counter-faults/world.ts';
+import { checkDocument, python } from './check-document.ts';
+
+const page = join(import.meta.dirname, '../../docs/sequence-counter.md');
+
+test('a counter without gaps answers as its document says, also to the Python client that is made from it', async () => {
+  await World.with({ ordering: 'Gapless', leaseDurationSeconds: 2, outageBudgetSeconds: 60 }, async (world) => {
+    await world.addStore('Postgres');
+    const load = await world.start({ count: 1, isKeyed: true });
+    await load.end();
+    const { folder } = world;
+    const { url } = world.replicas.running(0);
+    const text = (await readFile(page, 'utf8')).replaceAll('http://invoices:8080', url);
+    const [, flags = '', example = ''] =
+      /openapi-python-client (generate .+)\n[\s\S]+?```python\n([\s\S]+?)```/.exec(text) ?? [];
+    await python(folder, '-m', 'openapi_python_client', ...flags.split(' '));
+    // The second run has the same key.
+    for (let run = 0; run < 2; run++) expect(await python(folder, '-c', example)).toBe(`${load.numbers + 1}\n`);
+    expect(await checkDocument(url, folder)).toMatch(/\d+ generated, \d+ passed/);
+  });
+}, 600_000);

@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import { runUpgrades } from './availability.ts';
+import { runFaults } from './faults.ts';
+import { runMoves } from './moves.ts';
+
+// The short forms. Their histories stay in .cache/histories.
+
+const limit = { timeout: 600_000 };
+const quiet = (): void => undefined;
+
+test('a strict counter keeps its order through each kind of fault', limit, async () => {
+  const figures = await runFaults({ ordering: 'Strict', store: 'Lease', numbers: 1_000_000 }, quiet);
+  expect(figures).toMatchObject({ faults: 21, duplicates: 0, inversions: 0 });
+});
+
+test('a ledger goes to PostgreSQL and back, at whichever step its mover is killed', limit, async () => {
+  const figures = await runMoves(['Postgres'], quiet);
+  expect(figures).toMatchObject({ moves: 8, crashes: 10, duplicates: 0, inversions: 0, lostMarks: 0, failed: 0 });
+});
+
+test('no request fails in a rolling upgrade', limit, async () => {
+  expect(await runUpgrades(1, quiet)).toMatchObject({ duplicates: 0, inversions: 0, upgrades: { failed: 0 } });
+});
