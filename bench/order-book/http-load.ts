@@ -24,6 +24,8 @@ export interface HttpLoad {
   readonly seconds: number;
   /** Requests per second of an open loop; 0: each connection sends when it was answered. */
   readonly rate: number;
+  /** Default: WARM_UP_SECONDS, which a server needs that has just started. */
+  readonly warmUpSeconds?: number;
 }
 
 /** What one connection asks for. */
@@ -85,7 +87,7 @@ export async function runHttpLoad(load: HttpLoad, requests: (index: number) => R
   const latencies: number[] = [];
   const counts = { answered: 0, total: 0, rejected: 0, failed: 0 };
   const idle: Connection[] = [];
-  const begin = performance.now() + WARM_UP_SECONDS * 1_000;
+  const begin = performance.now() + (load.warmUpSeconds ?? WARM_UP_SECONDS) * 1_000;
   const end = begin + load.seconds * 1_000;
   let issued = 0;
   const start = performance.now();

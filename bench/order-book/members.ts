@@ -1,3 +1,4 @@
+import { availableParallelism } from 'node:os';
 import { median } from '../../hack/figures/figures.ts';
 import { imageSources } from '../../hack/images/sources.ts';
 import { startMembers } from '../../workloads/order-book/log/replicated/testing/member.ts';
@@ -8,6 +9,7 @@ import { bundled } from './bundled.ts';
 import { jetStreamLog } from './log/jetstream-log.ts';
 import type { Engine } from './log/log-under-test.ts';
 import { raftLog } from './log/raft-log.ts';
+import { cpuSeconds } from './one-core.ts';
 import { conditionsLine, writeSection } from './page.ts';
 import { runBeside } from './pinned-book.ts';
 
@@ -21,6 +23,8 @@ const BATCHES_UNDER_WAY = 8;
 
 interface Server {
   readonly port: number;
+  /** Its processes, by what they are. */
+  readonly parts: Readonly<Record<string, readonly number[]>>;
   stop(): Promise<void>;
 }
 
@@ -32,7 +36,7 @@ const flags = ['--max-pending', '20000', '--max-open-orders', '2000000'];
 async function startAlone(): Promise<Server> {
   const book = new BookProcess({ ...program, binary: true, flags });
   await book.start();
-  return { port: book.ports.binary, stop: () => book.remove() };
+  return { port: book.ports.binary, parts: { 'the book': [book.pid] }, stop: () => book.remove() };
 }
 
 async function startThree(): Promise<Server> {
@@ -54,7 +58,12 @@ async function startThree(): Promise<Server> {
     await Promise.all(books.map((book) => book.remove()));
     await Promise.all(members.map(({ server }) => server.stop()));
   };
-  return { port: leader.ports.binary, stop };
+  const parts = {
+    'the book that leads': [leader.pid],
+    'two books that follow': books.filter((book) => book !== leader).map(({ pid }) => pid),
+    'three logs': members.map(({ server }) => server.pid),
+  };
+  return { port: leader.ports.binary, parts, stop };
 }
 
 /** Commands per second that three servers of a log agree on, without a book behind them. */
@@ -71,19 +80,22 @@ async function measureLog(engine: Engine): Promise<number> {
   return (written * BATCH) / seconds;
 }
 
-const loops = [
-  { title: '10,000/s', rate: 10_000 },
-  { title: '100,000/s', rate: 100_000 },
-  // The last one: it leaves a million orders, and snapshots of them take a while.
-  { title: 'closed, 4 × 3,000 under way', rate: 0 },
-] as const;
+const CLOSED = 'closed, 4 × 3,000 under way';
 const servers = [
   { title: 'one member, durable', start: startAlone },
   { title: 'three members, replicated', start: startThree },
 ] as const;
 
+const cpuOf = (pids: readonly number[]): number => pids.reduce((sum, pid) => sum + cpuSeconds(pid), 0);
+
+function note<T>(all: Map<string, T[]>, key: string, value: T): void {
+  all.set(key, [...(all.get(key) ?? []), value]);
+}
+
 const conditions = await conditionsLine();
 const trials = new Map<string, BinaryFigures[]>();
+/** Microseconds of processor time for one command. */
+const costs = new Map<string, number[]>();
 const logs: number[] = [];
 const jetStream: number[] = [];
 for (let round = 1; round <= rounds; round++) {
@@ -95,14 +107,23 @@ for (let round = 1; round <= rounds; round++) {
       const load: BinaryLoad = { port: server.port, connections: 4, seconds, rate, depth: 3_000, seed: round };
       return runBeside<BinaryFigures>('binary-load.ts', load);
     };
-    for (const loop of loops) {
+    const measure = async (loop: string, rate: number): Promise<number> => {
       // Until a book is some seconds old, the compiler of V8 takes as much as the orders, and three books have three of them.
-      await run(loop.rate);
-      const figures = await run(loop.rate);
-      const key = `${title} | ${loop.title}`;
-      trials.set(key, [...(trials.get(key) ?? []), figures]);
-      console.error(`round ${round} ${key}: ${JSON.stringify(figures)}`);
-    }
+      await run(rate);
+      const parts = Object.entries(server.parts).map(([part, pids]) => ({ part, pids, before: cpuOf(pids) }));
+      const figures = await run(rate);
+      note(trials, `${title} | ${loop}`, figures);
+      console.error(`round ${round} ${title}, ${loop}: ${JSON.stringify(figures)}`);
+      if (loop !== CLOSED) return figures.perSecond;
+      for (const { part, pids, before } of parts) {
+        note(costs, `${title} | ${part}`, (1e6 * (cpuOf(pids) - before)) / figures.total);
+      }
+      note(costs, `${title} | the client`, (1e6 * figures.loadCpu) / figures.perSecond);
+      return figures.perSecond;
+    };
+    await measure('10,000/s', 10_000);
+    const peak = await measure(CLOSED, 0);
+    await measure('half of that', Math.round(peak / 2));
     await server.stop();
   }
 }
@@ -110,7 +131,7 @@ for (let round = 1; round <= rounds; round++) {
 const middle = (figures: readonly BinaryFigures[], value: (one: BinaryFigures) => number): number =>
   median(figures.map(value));
 const closed = servers.map(({ title }) =>
-  middle(trials.get(`${title} | ${loops[2].title}`) ?? [], ({ perSecond }) => perSecond),
+  middle(trials.get(`${title} | ${CLOSED}`) ?? [], ({ perSecond }) => perSecond),
 );
 const [alone = 0, replicated = 0] = closed;
 const rows = [...trials].map(([key, figures]) => {
@@ -125,12 +146,17 @@ const text = [
   `binary port of the leader, as in \`make bench-binary\`. The log alone takes ${Math.round(median(logs))} commands per second, ${BATCH} at a time and ${BATCHES_UNDER_WAY} times as many under way;`,
   `NATS JetStream with three replicas, which syncs too, takes ${Math.round(median(jetStream))} of the same.`,
   '',
-  `With three members: ${(replicated / alone).toFixed(2)} of one member (goal 0.4), and ${(replicated / median(logs)).toFixed(2)} of what the log takes alone. The goal of 0.6 for that was set`,
-  'before the log was measured here: it takes more than one book does by itself, and three books share two cores with it.',
+  `With three members: ${(replicated / alone).toFixed(2)} of one member (goal 0.4), and ${(replicated / median(logs)).toFixed(2)} of what the log takes alone (goal 0.6).`,
   '',
   '| book | loop | commands per second | p50 ms | p99 ms |',
   '|---|---|--:|--:|--:|',
   ...rows,
+  '',
+  `Where the processors go in the closed loop, with the kernel. At 0.6 of the log alone, all parts together would have ${((1e6 * availableParallelism()) / (0.6 * median(logs))).toFixed(2)} µs for a command.`,
+  '',
+  '| book | part | µs of a processor for each command |',
+  '|---|---|--:|',
+  ...Array.from(costs, ([key, all]) => `| ${key} | ${median(all).toFixed(2)} |`),
 ].join('\n');
 console.log(text);
 if (process.env.WRITE === '1') await writeSection('members', text);

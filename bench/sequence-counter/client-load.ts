@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { SequenceCounterClient } from '../../workloads/sequence-counter-client/client.ts';
 import { WARM_UP_SECONDS } from '../order-book/http-load.ts';
 import type { CounterLoad } from './load.ts';
@@ -5,16 +6,19 @@ import type { CounterLoad } from './load.ts';
 /** As many callers as this wait for a number at any moment. */
 const CALLERS = 4_000;
 
-const { port, seconds } = JSON.parse(process.argv[2] ?? '') as CounterLoad;
-const client = new SequenceCounterClient({ addresses: `http://127.0.0.1:${port}` });
-const begin = performance.now() + WARM_UP_SECONDS * 1_000;
-const end = begin + seconds * 1_000;
+const { port, seconds, token } = JSON.parse(process.argv[2] ?? '') as CounterLoad;
+const client = new SequenceCounterClient({ addresses: `http://127.0.0.1:${port}`, ...(token !== '' && { token }) });
 let answered = 0;
-async function caller(): Promise<void> {
-  for (let now = performance.now(); now < end; now = performance.now()) {
+/** It looks at no clock: that would cost as much as its number. */
+async function caller(): Promise<never> {
+  for (;;) {
     await client.next();
-    if (now >= begin) answered += 1;
+    answered += 1;
   }
 }
-await Promise.all(Array.from({ length: CALLERS }, caller));
-process.stdout.write(`${JSON.stringify({ perSecond: answered / seconds, failed: 0 })}\n`, () => process.exit(0));
+for (let index = 0; index < CALLERS; index++) void caller();
+await pause(WARM_UP_SECONDS * 1_000);
+const [before, begin] = [answered, performance.now()];
+await pause(seconds * 1_000);
+const perSecond = (1_000 * (answered - before)) / (performance.now() - begin);
+process.stdout.write(`${JSON.stringify({ perSecond, failed: 0 })}\n`, () => process.exit(0));

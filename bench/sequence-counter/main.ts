@@ -2,22 +2,27 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startPostgres } from '../../hack/brokers/postgres.ts';
 import { startRedis } from '../../hack/brokers/redis.ts';
+import { run } from '../../hack/cluster/command.ts';
 import { median } from '../../hack/figures/figures.ts';
-import type { HttpFigures } from '../order-book/http-load.ts';
+import { type HttpFigures, WARM_UP_SECONDS } from '../order-book/http-load.ts';
 import { conditionsLine } from '../order-book/page.ts';
 import { runBeside, startPinned } from '../order-book/pinned-book.ts';
 import type { CounterLoad } from './load.ts';
+import { rawPostgres, rawRedis } from './raw.ts';
 
 const rounds = Number(process.env.ROUNDS || 3);
 const seconds = 4;
 const connections = 64;
+/** A program that measures the client of another service and prints its numbers per second, see bench/README.md. */
+const { PEER, PEER_NAME = 'the client of another service' } = process.env;
 
 /** By the first argument of server.ts. */
 const servers = [
   ['sluice', 'Sluice, ledger in a file', 'none'],
   ['sluice-token', 'Sluice, and a token with each request', 'none'],
-  ['sluice-client', 'Sluice, 4,000 callers of its TypeScript client', 'none'],
   ['redis', 'Redis `INCR`', 'redis'],
+  ['snowflake', 'a snowflake: the clock, and no store', 'none'],
+  ['sluice-client', 'Sluice, 4,000 callers of its TypeScript client, with a token', 'none'],
   ['nextval', 'PostgreSQL `nextval`', 'postgres'],
   ['sluice-gapless', 'Sluice without gaps, PostgreSQL', 'postgres'],
   ['sluice-gapless-client', 'the same, 4,000 callers of its TypeScript client', 'postgres'],
@@ -32,40 +37,67 @@ const addresses = {
   postgres: `${stores.postgres.url}/postgres?user=sluice`,
 };
 
-async function measure(kind: string, address: string): Promise<HttpFigures> {
+/** These are asked at a steady rate too, in percent of their own peak. */
+const openLoops = ['sluice-token', 'redis', 'nextval'].flatMap((kind) =>
+  [50, 80].map((percent) => ({ kind, percent })),
+);
+/** After the servers, which make sequence and table. */
+const raw = [
+  ['raw-redis', 'Redis `INCR`, `redis-benchmark`', () => rawRedis(stores.redis, connections)],
+  [
+    'raw-nextval',
+    'PostgreSQL `nextval`, `pgbench`',
+    () => rawPostgres(stores.postgres, 16, seconds, "SELECT nextval('bench_sequence')"),
+  ],
+  // More connections would only wait for the lock of the row.
+  [
+    'raw-update',
+    'PostgreSQL, an `UPDATE` for each number, `pgbench`',
+    () => rawPostgres(stores.postgres, 2, seconds, 'UPDATE bench_row SET n = n + 1 RETURNING n'),
+  ],
+] as const;
+
+const measured = new Map<string, Partial<HttpFigures>[]>();
+function note(key: string, figures: Partial<HttpFigures>): void {
+  const all = [...(measured.get(key) ?? []), figures];
+  measured.set(key, all);
+  console.error(`round ${all.length} of ${rounds}, ${key}: ${JSON.stringify(figures)}`);
+}
+
+async function measure(kind: string, address: string): Promise<void> {
   const server = await startPinned(join(import.meta.dirname, 'server.ts'), [kind, address]);
   const [, token = ''] = server.greeting.trim().split(' ');
   const load: CounterLoad = { port: server.port, connections, seconds, rate: 0, token };
-  const figures = await runBeside<HttpFigures>(
-    `../sequence-counter/${kind.endsWith('client') ? 'client-load' : 'load'}.ts`,
-    load,
-  );
+  const program = `../sequence-counter/${kind.endsWith('client') ? 'client-load' : 'load'}.ts`;
+  const peak = await runBeside<HttpFigures>(program, load);
+  note(kind, peak);
+  for (const { percent } of openLoops.filter((loop) => loop.kind === kind)) {
+    const steady: CounterLoad = { ...load, rate: (peak.perSecond * percent) / 100, warmUpSeconds: 2 };
+    note(`${kind} ${percent}`, await runBeside<HttpFigures>(program, steady));
+  }
   await server.stop();
-  return figures;
 }
 
-const measured = new Map<string, HttpFigures[]>();
 for (let round = 1; round <= rounds; round++) {
   for (const [kind, , store] of servers) {
-    const figures = await measure(kind, addresses[store]);
-    measured.set(kind, [...(measured.get(kind) ?? []), figures]);
-    console.error(`round ${round} ${kind}: ${JSON.stringify(figures)}`);
+    await measure(kind, addresses[store]);
+    if (PEER && kind === 'sluice-client') note('peer', { perSecond: Number(await run(PEER, [])) });
   }
+  for (const [kind, , ask] of raw) note(kind, { perSecond: await ask() });
 }
 await Promise.all(Object.values(stores).map((store) => store.stop()));
 
-const perSecond = (kind: string): number => median((measured.get(kind) ?? []).map((one) => one.perSecond));
-const rows = servers.map(([kind, name]) => {
-  const all = measured.get(kind) ?? [];
-  const middle = (value: (figures: HttpFigures) => number): number => median(all.map(value));
-  const failed = all.reduce((sum, one) => sum + one.failed, 0);
-  return [
-    name,
-    Math.round(perSecond(kind)),
-    ...[middle(({ p50 }) => p50), middle(({ p99 }) => p99)].map((ms) => (Number.isNaN(ms) ? '' : ms.toFixed(2))),
-    failed,
-  ];
-});
+const allOf = (key: string, figure: keyof HttpFigures): number[] =>
+  (measured.get(key) ?? []).map((one) => one[figure] ?? Number.NaN);
+const perSecond = (key: string): number => Math.round(median(allOf(key, 'perSecond')));
+function row(key: string, name: string): string {
+  const times = (['p50', 'p99'] as const)
+    .map((time) => median(allOf(key, time)))
+    .map((ms) => (Number.isNaN(ms) ? '' : ms.toFixed(2)));
+  const failed = allOf(key, 'failed').reduce((sum, count) => sum + count, 0);
+  return `| ${[name, perSecond(key), ...times, failed].join(' | ')} |`;
+}
+const nameOf = (kind: string) => servers.find(([one]) => one === kind)?.[1];
 const ratio = (one: string, other: string): string => (perSecond(one) / perSecond(other)).toFixed(2);
 const page = `# Sequence counter: benchmark results
 
@@ -73,18 +105,33 @@ Written by \`make bench-counter\`; do not edit.
 
 ${conditions}
 
-${rounds} interleaved rounds of ${seconds} s after 2 s of warm-up. Each server answers \`POST /v1/next\` through the same HTTP service on one core, for ${connections} keep-alive connections over bare sockets from
+${rounds} interleaved rounds of ${seconds} s after ${WARM_UP_SECONDS} s of warm-up. Each server answers \`POST /v1/next\` through the same HTTP service on one core, for ${connections} keep-alive connections over bare sockets from
 another; Redis and PostgreSQL run beside both. One number for each request, but with the client, which shares requests. A figure is the median of the rounds.
 
 | numbers from | per second | p50 ms | p99 ms | failed |
 |---|--:|--:|--:|--:|
-${rows.map((row) => `| ${row.join(' | ')} |`).join('\n')}
+${servers.map(([kind, name]) => row(kind, name)).join('\n')}
+
+In an open loop, at a share of the peak of each; a latency counts from when its request was due:
+
+| numbers from | per second | p50 ms | p99 ms | failed |
+|---|--:|--:|--:|--:|
+${openLoops.map(({ kind, percent }) => row(`${kind} ${percent}`, `${nameOf(kind)}: ${percent}%`)).join('\n')}
+
+The stores without HTTP, one number for each round trip:
+
+| numbers from | per second |
+|---|--:|
+${raw.map(([kind, name]) => `| ${name} | ${perSecond(kind)} |`).join('\n')}
 
 | | ratio | goal |
 |---|--:|--:|
 | with a token, to Redis without one | ${ratio('sluice-token', 'redis')} | 1.2 |
-| without gaps, to an \`UPDATE\` for each number | ${ratio('sluice-gapless', 'update')} | 10 |
-| the same through the client | ${ratio('sluice-gapless-client', 'update')} | 10 |
+| without gaps, to an \`UPDATE\` for each number, both with a request for each | ${ratio('sluice-gapless', 'update')} | 10 |
+| without gaps through the client, to an \`UPDATE\` for each number without HTTP | ${ratio('sluice-gapless-client', 'raw-update')} | 10 |
+| through the client, in millions a second | ${(perSecond('sluice-client') / 1e6).toFixed(2)} | 2, or 3 times the client of TiKV's PD |
+${PEER ? `| through the client, to ${PEER_NAME}, which takes ${perSecond('peer')} | ${ratio('sluice-client', 'peer')} | 3 |\n` : ''}
+Writes to the API server, and what failures cost: [docs/sequence-counter-failures.md](../docs/sequence-counter-failures.md).
 `;
 console.log(page);
 if (process.env.WRITE === '1') writeFileSync(join(import.meta.dirname, '../RESULTS-sequence-counter.md'), page);

@@ -9,6 +9,7 @@ import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { Pool } from 'pg';
 import { Allocator } from '../../workloads/sequence-counter/core/allocator.ts';
 import { emptyRecord } from '../../workloads/sequence-counter/core/record.ts';
+import { larger } from '../../workloads/sequence-counter/core/value.ts';
 import { createCounterService } from '../../workloads/sequence-counter/counter-service.ts';
 import { createGaplessSource } from '../../workloads/sequence-counter/gapless-source.ts';
 import { openFileLedger } from '../../workloads/sequence-counter/ledger/file-ledger.ts';
@@ -56,8 +57,18 @@ async function tokens() {
   return { token, auth: { jwt: { issuer: 'https://bench.example', audience: 'bench', jwks: { keys: [key] } } } };
 }
 
+/** Milliseconds, a machine and a count, as Twitter's: no store at all, and unique only while the clock never goes back over a restart. */
+function snowflake(): () => Promise<string> {
+  let last = 0n;
+  return async () => {
+    last = larger(last + 1n, BigInt(Date.now()) << 22n);
+    return String(last);
+  };
+}
+
 /** A number for each request from somebody else's counter. */
 async function otherNumbers(kind: string, address: string): Promise<() => Promise<string>> {
+  if (kind === 'snowflake') return snowflake();
   if (kind === 'redis') {
     const client = createClient({ url: address });
     await client.connect();
@@ -75,7 +86,7 @@ async function otherNumbers(kind: string, address: string): Promise<() => Promis
 async function main([kind = '', address = '']: readonly string[]): Promise<void> {
   if (kind.startsWith('sluice')) {
     const { token, auth } = await tokens();
-    const hasTokens = kind === 'sluice-token';
+    const hasTokens = kind === 'sluice-token' || kind === 'sluice-client';
     const source = kind.startsWith('sluice-gapless') ? await gapless(address) : shared;
     const service = createCounterService({ version: '1', log, counters, source, auth: hasTokens ? auth : undefined });
     const url = await service.listen(0, '127.0.0.1');

@@ -70,6 +70,11 @@ export class BookProcess {
     return `127.0.0.1:${this.ports.rest}`;
   }
 
+  /** Of its present or last life; 0 before the first. */
+  get pid(): number {
+    return this.life?.child.pid ?? 0;
+  }
+
   get url(): string {
     return `http://${this.host}`;
   }
