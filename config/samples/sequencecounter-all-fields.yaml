@@ -6,7 +6,7 @@ kind: SequenceCounter
 metadata:
   name: tickets
 spec:
-  # Number of pods, 0 to 9.
+  # Number of pods, 0 to 10.
   replicas: 2
   # Strict: each number is greater than all handed out before. Unique: no order between pods, survives a store outage. Confirmed: as Strict, whatever clocks do; each answer waits for the store. Gapless: as Confirmed and without gaps, for requests with an Idempotency-Key; needs Postgres.
   ordering: Unique
