@@ -36,7 +36,8 @@ export interface ServerRecipe {
   readonly ready: () => Promise<boolean>;
 }
 
-const START_LIMIT_MS = 30_000;
+/** A database that was killed replays its log first. */
+const START_LIMIT_MS = 120_000;
 
 /** Starts a broker with a directory of its own and resolves when it serves. */
 export async function startBroker(recipe: ServerRecipe): Promise<BrokerServer> {

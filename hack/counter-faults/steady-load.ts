@@ -9,7 +9,7 @@ export const CALLS_PER_SECOND = 100;
 const TIMEOUT_MS = 10_000;
 const RETRY_MS = 250;
 /** After so long a call has failed. It also bounds how many are under way. */
-const DEADLINE_MS = 60_000;
+const DEADLINE_MS = 120_000;
 
 /** As the service says it. */
 interface Taken {
