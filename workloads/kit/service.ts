@@ -11,6 +11,7 @@ import { isOverAdminSocket } from './admin-socket.ts';
 import { type Caller, LONGEST_SUBJECT, type TokenVerifier } from './auth.ts';
 import type { ServerCertificate } from './certificate.ts';
 import { CodedError, serviceErrors } from './errors.ts';
+import { keepTicksFast } from './fast-ticks.ts';
 import type { Health } from './health.ts';
 import { parseJsonBodies } from './json-body.ts';
 import { serviceMetrics } from './metrics.ts';
@@ -62,6 +63,7 @@ export interface ServiceOptions {
  */
 export function createService(options: ServiceOptions): FastifyInstance {
   const { log, health, registry, certificate } = options;
+  keepTicksFast();
   const limits = { ...SERVICE_LIMITS, ...options.limits };
   const problemLog = createProblemLog(log, systemClock);
   const app: FastifyInstance = fastify({
