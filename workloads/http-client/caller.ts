@@ -7,6 +7,18 @@ export interface CallerOptions {
   readonly patienceMs?: number;
   /** Milliseconds after which one request counts as lost. Default 5,000. */
   readonly timeoutMs?: number;
+  /** What sends a request, such as a `fetch` with a proxy or authorities of its own. */
+  readonly fetch?: Fetch;
+}
+
+/** As much of `fetch` as is used. */
+export type Fetch = (
+  url: string,
+  init: { method: string; headers: Record<string, string>; body?: string; signal: AbortSignal },
+) => Promise<Reply>;
+
+export interface Reply extends Pick<Response, 'ok' | 'status' | 'text'> {
+  readonly headers: Pick<Headers, 'get'>;
 }
 
 /** The service rejected the request, or nobody answered within the patience of the client. */
@@ -58,12 +70,12 @@ interface Failure {
 export class Caller {
   private readonly options: CallerOptions;
   private readonly addresses: readonly string[];
-  private readonly onResponse: (response: Response) => void;
+  private readonly onResponse: (response: Reply) => void;
   /** The address that answered last. */
   private current = 0;
 
   /** `onResponse` is told of each answer, also of rejections. */
-  constructor(options: CallerOptions, onResponse: (response: Response) => void = () => undefined) {
+  constructor(options: CallerOptions, onResponse: (response: Reply) => void = () => undefined) {
     this.options = options;
     this.onResponse = onResponse;
     this.addresses = [options.addresses].flat().map((address) => address.replace(/\/$/, ''));
@@ -104,8 +116,8 @@ export class Caller {
     }
   }
 
-  private async send({ method, path, body, headers }: Call): Promise<Response> {
-    const { token, timeoutMs = 5_000 } = this.options;
+  private async send({ method, path, body, headers }: Call): Promise<Reply> {
+    const { token, timeoutMs = 5_000, fetch = globalThis.fetch } = this.options;
     const bearer = typeof token === 'function' ? await token() : token;
     const response = await fetch(`${this.addresses[this.current]}${path}`, {
       method,
@@ -122,9 +134,12 @@ export class Caller {
   }
 }
 
-async function rejectionOf(response: Response): Promise<ServiceError> {
+async function rejectionOf(response: Reply): Promise<ServiceError> {
   const { status } = response;
-  const body = (await response.json().catch(() => ({}))) as { code?: string; detail?: string; title?: string };
+  const body = (await response
+    .text()
+    .then(JSON.parse)
+    .catch(() => ({}))) as { code?: string; detail?: string; title?: string };
   const message = body.detail ?? body.title ?? `the service answered ${status}`;
   return new ServiceError(body.code ?? `HTTP_${status}`, status, message);
 }

@@ -58,3 +58,17 @@ test('a request whose answer was lost is sent again with its key, to the next ad
   expect(new Set(keys.slice(1)).size).toBe(1);
   deaf.close();
 });
+
+test('an answer that breaks off or never ends is asked for again, and a redirect is followed', async () => {
+  let requests = 0;
+  const between = createServer((_request, response) => {
+    requests += 1;
+    if (requests === 1) response.write('{', () => response.socket?.end());
+    else if (requests === 2) response.write('{');
+    else response.writeHead(307, { location: `${addresses}/v1/next` }).end();
+  });
+  await once(between.listen(0, '127.0.0.1'), 'listening');
+  const url = `http://127.0.0.1:${(between.address() as AddressInfo).port}`;
+  expect(await new SequenceCounterClient({ addresses: url, timeoutMs: 1_000 }).take(2)).toHaveLength(2);
+  between.close().closeAllConnections();
+});

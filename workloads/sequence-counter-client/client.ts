@@ -1,4 +1,5 @@
 import { Caller, type CallerOptions, ServiceError } from '@sluice/http-client';
+import { lightFetch } from './light-fetch.ts';
 
 export { ServiceError as SequenceCounterError } from '@sluice/http-client';
 
@@ -7,10 +8,8 @@ export interface SequenceCounterClientOptions extends CallerOptions {
   readonly counter?: string;
 }
 
-interface Waiter {
-  readonly resolve: (number: bigint) => void;
-  readonly reject: (error: unknown) => void;
-}
+/** What resolves the promise of a call, or with a rejected one rejects it: nothing else is kept for a number. */
+type Waiter = (number: bigint | Promise<never>) => void;
 
 /** As many as one request may ask for. */
 const MOST_NUMBERS = 1_000;
@@ -35,7 +34,7 @@ export class SequenceCounterClient {
   private isScheduled = false;
 
   constructor(options: SequenceCounterClientOptions) {
-    this.caller = new Caller(options);
+    this.caller = new Caller({ fetch: lightFetch, ...options });
     this.counter = options.counter;
   }
 
@@ -49,7 +48,7 @@ export class SequenceCounterClient {
         reject(new ServiceError('SLUICE_OVERLOADED', 0, `${MOST_WAITING} calls wait for a number already.`));
         return;
       }
-      this.waiting.push({ resolve, reject });
+      this.waiting.push(resolve);
       if (this.isScheduled) return;
       this.isScheduled = true;
       // After what is about to run already, which may ask for more.
@@ -90,9 +89,10 @@ export class SequenceCounterClient {
   private async serve(batch: readonly Waiter[]): Promise<void> {
     try {
       const numbers = await this.take(batch.length);
-      for (const [index, { resolve }] of batch.entries()) resolve(numbers[index] as bigint);
+      for (let index = 0; index < batch.length; index++) batch[index]?.(numbers[index] as bigint);
     } catch (error) {
-      for (const { reject } of batch) reject(error);
+      const rejected = Promise.reject(error);
+      for (const resolve of batch) resolve(rejected);
     }
   }
 }
