@@ -64,20 +64,44 @@ function note(key: string, figures: Partial<HttpFigures>): void {
   console.error(`round ${all.length} of ${rounds}, ${key}: ${JSON.stringify(figures)}`);
 }
 
-async function measure(kind: string, address: string): Promise<void> {
+async function start(kind: string, address: string) {
   const server = await startPinned(join(import.meta.dirname, 'server.ts'), [kind, address]);
   const [, token = ''] = server.greeting.trim().split(' ');
   const load: CounterLoad = { port: server.port, connections, seconds, rate: 0, token };
   const program = `../sequence-counter/${kind.endsWith('client') ? 'client-load' : 'load'}.ts`;
-  const peak = await runBeside<HttpFigures>(program, load);
+  return {
+    stop: server.stop,
+    ask: (change: Partial<CounterLoad> = {}) => runBeside<HttpFigures>(program, { ...load, ...change }),
+  };
+}
+
+/** On a shared machine the speed changes from one round to the next by more than these two differ: they take short turns, and neighbours are compared. */
+async function tokenToRedis(): Promise<number[]> {
+  const both = [await start('sluice-token', ''), await start('redis', addresses.redis)];
+  for (const { ask } of both) await ask({ seconds: 1 });
+  const ratios: number[] = [];
+  while (ratios.length < 5 * rounds) {
+    const rates: number[] = [];
+    for (const { ask } of both) rates.push((await ask({ seconds: 1, warmUpSeconds: 1 })).perSecond);
+    const [ours = 0, theirs = 0] = rates;
+    console.error(`pair ${ratios.push(ours / theirs)} of ${5 * rounds}: ${ours} with a token, ${theirs} from Redis`);
+  }
+  for (const { stop } of both) await stop();
+  return ratios;
+}
+
+async function measure(kind: string, address: string): Promise<void> {
+  const server = await start(kind, address);
+  const peak = await server.ask();
   note(kind, peak);
   for (const { percent } of openLoops.filter((loop) => loop.kind === kind)) {
-    const steady: CounterLoad = { ...load, rate: (peak.perSecond * percent) / 100, warmUpSeconds: 2 };
-    note(`${kind} ${percent}`, await runBeside<HttpFigures>(program, steady));
+    const steady = { rate: (peak.perSecond * percent) / 100, warmUpSeconds: 2 };
+    note(`${kind} ${percent}`, await server.ask(steady));
   }
   await server.stop();
 }
 
+const pairs = await tokenToRedis();
 for (let round = 1; round <= rounds; round++) {
   for (const [kind, , store] of servers) {
     await measure(kind, addresses[store]);
@@ -127,6 +151,7 @@ ${raw.map(([kind, name]) => `| ${name} | ${perSecond(kind)} |`).join('\n')}
 | | ratio | goal |
 |---|--:|--:|
 | with a token, to Redis without one | ${ratio('sluice-token', 'redis')} | 1.2 |
+| the same in ${pairs.length} pairs of one second each, from ${Math.min(...pairs).toFixed(2)} to ${Math.max(...pairs).toFixed(2)} | ${median(pairs).toFixed(2)} | 1.2 |
 | without gaps, to an \`UPDATE\` for each number, both with a request for each | ${ratio('sluice-gapless', 'update')} | 10 |
 | without gaps through the client, to an \`UPDATE\` for each number without HTTP | ${ratio('sluice-gapless-client', 'raw-update')} | 10 |
 | through the client, in millions a second | ${(perSecond('sluice-client') / 1e6).toFixed(2)} | 2, or 3 times the client of TiKV's PD |
