@@ -75,7 +75,7 @@ kills: $(READY) ## KILLS=300 kill -9 of book and broker under load; counts what 
 	@$(NODE) workloads/order-book-verification/kills/main.ts --kills $(or $(KILLS),300)
 
 counter-model: $(READY) ## 102,000 schedules of faults against the counter, in virtual time
-	@$(NODE) hack/test/main.ts --only counter-model
+	@$(NODE) hack/test/main.ts --only model
 
 check-histories: $(READY) ## Whether what clients of any counter recorded is unique, session, strict, gapless: FILE=x.jsonl REQUIRE=unique STEP=1
 	@$(NODE) hack/histories/main.ts "$(FILE)" --require $(or $(REQUIRE),unique) --step $(or $(STEP),1)

@@ -145,7 +145,7 @@ export function stages(node: string): readonly Stage[] {
       limitMinutes: 25,
     },
     {
-      name: 'counter-model',
+      name: 'model',
       about: '102,000 schedules of faults against all four orders of the counter and the move of its ledger',
       command: [
         'env',
