@@ -213,7 +213,7 @@ export const accessBugs: readonly SeededBug[] = [
     name: 'a token without iat outlives the revocation of all',
     guarantee: 'access and secrets',
     file: 'workloads/kit/auth.ts',
-    edits: [['iat = 0', 'iat = Infinity']],
+    edits: [["jti = '', iat = 0", "jti = '', iat = Infinity"]],
     caughtBy: {
       file: 'workloads/kit/auth.test.ts',
       test: 'a verifier with inline keys > rejects tokens that were revoked, by id or by age, and no others',

@@ -339,7 +339,7 @@ export const uniqueNumbersBugs: readonly SeededBug[] = [
     name: 'a commit counts whose wait for the standby was cancelled',
     guarantee: 'unique numbers',
     file: 'workloads/sequence-counter/ledger/postgres-ledger.ts',
-    edits: [['if (isUnreplicated)', 'if (false)']],
+    edits: [["routine === 'SyncRepWaitForLSN'", 'routine === null']],
     caughtBy: {
       file: 'workloads/sequence-counter/ledger/store-failures.integration.test.ts',
       test: 'an old primary that still answers gives no block, however its wait for the standby ends',
