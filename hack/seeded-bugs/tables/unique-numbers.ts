@@ -61,10 +61,20 @@ export const uniqueNumbersBugs: readonly SeededBug[] = [
     },
   },
   {
+    name: 'a short suspension prolongs the lease',
+    guarantee: 'unique numbers',
+    file: `${core}/lease-clock.ts`,
+    edits: [[' + Math.max(drift, 0)', '']],
+    caughtBy: {
+      file: `${core}/lease-clock.test.ts`,
+      test: 'is over before a challenger with a faster clock takes it, however long the machine was suspended',
+    },
+  },
+  {
     name: 'a frozen monotonic clock is believed',
     guarantee: 'unique numbers',
     file: `${core}/lease-clock.ts`,
-    edits: [['Math.abs(drift) <= DISAGREEMENT_MS', 'Math.abs(drift) <= Number.POSITIVE_INFINITY']],
+    edits: [['now.wall - sentAt.wall - (now.monotonic - sentAt.monotonic)', '0']],
     caughtBy: {
       file: `${core}/allocator.model.test.ts`,
       test: 'the allocator under faults, in virtual time > Strict: no schedule gives a number twice or breaks the promised order',

@@ -32,13 +32,11 @@ export function heldLease(sentAt: Instant, leaseMs: number): HeldLease {
  * requests were answered that way in a measurement; none this way).
  */
 export function stands(lease: HeldLease, now: Instant): boolean {
-  return now.monotonic < lease.deadline && clocksAgree(lease.sentAt, now);
-}
-
-/** The monotonic clock may stand still in a suspended machine, the wall clock may be set: then neither is believed. */
-function clocksAgree(since: Instant, now: Instant): boolean {
-  const drift = now.wall - since.wall - (now.monotonic - since.monotonic);
-  return Math.abs(drift) <= DISAGREEMENT_MS;
+  const { sentAt, deadline } = lease;
+  // The monotonic clock may stand still in a suspended machine, the wall clock may be set. Far apart, neither is
+  // believed; otherwise the faster one is, so that a short suspension does not use up the margin.
+  const drift = now.wall - sentAt.wall - (now.monotonic - sentAt.monotonic);
+  return now.monotonic + Math.max(drift, 0) < deadline && Math.abs(drift) <= DISAGREEMENT_MS;
 }
 
 /** Monotonic ms until which a challenger leaves a record alone that it saw change at `observedAt` for the last time. */
