@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { findInversions } from '../load/checkers.ts';
 import { faultPlans } from '../testing/fault-plans.ts';
 import { schedules } from '../testing/schedules.ts';
 import { type Fault, simulate } from '../testing/simulation.ts';
@@ -38,6 +39,22 @@ describe('the allocator under faults, in virtual time', () => {
     );
     expect(Array.from({ length: 50 }, (_, seed) => verdict('Strict', seed, [])).some(Boolean)).toBe(true);
   }, 600_000);
+
+  it('a store that forgets a renewal costs Strict its order for less than a lease, and Confirmed nothing', () => {
+    // The first renewal is due at 500 ms. It is undone before anybody has read it, and its author is cut off.
+    const faults: Fault[] = [
+      { at: 530, kind: 'rollback', process: 0, ms: 0 },
+      { at: 530, kind: 'partition', process: 1, ms: 3_000 },
+    ];
+    const inversionsOf = (ordering: core.Ordering) =>
+      Array.from({ length: 100 }, (_, seed) => {
+        const answers = simulate({ core, ordering, seed, faults, flawless: true });
+        expect(verdictOn(answers, ordering)).toBeUndefined();
+        return findInversions(answers);
+      }).flat();
+    expect(inversionsOf('Strict')).not.toEqual([]);
+    expect(inversionsOf('Confirmed')).toEqual([]);
+  });
 
   it('Unique: what clean stops left over is given once, also when the ledger is restored from a backup', () => {
     const kinds = ['stop', 'stop', 'rollback'] as const;

@@ -41,7 +41,7 @@ export interface PeerServer {
 }
 
 const HELLO_MS = 5_000;
-/** Nine replicas at most have one connection each; the rest is room for reconnects. */
+/** The other replicas, nine at most, have one connection each; the rest is room for reconnects. */
 const MAX_PEERS = 64;
 /** Answers that may wait for one replica, in bytes: more than all that its clients may be waiting for. */
 const UNSENT_BYTES = 8 * 1024 * 1024;

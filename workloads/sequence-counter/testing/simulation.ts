@@ -57,6 +57,8 @@ export interface SimulatedAnswer {
   readonly end: number;
   /** Which incarnation of which process answered. */
   readonly by: string;
+  /** Given within one lease after the store was rolled back into this epoch: it may have forgotten the renewal that the holder counts on. */
+  readonly afterLostRenewal?: boolean;
 }
 
 const LEASE_MS = 2_000;
@@ -122,6 +124,8 @@ class Store {
   private readonly timeline: Timeline;
   private readonly lags: boolean;
   private readonly history: LedgerRecord[] = [];
+  /** When the ledger was last rolled back to a record of each epoch. */
+  private readonly restoredAt = new Map<bigint, number>();
   private record: LedgerRecord;
   private version = 1;
   private id = 1;
@@ -164,6 +168,12 @@ class Store {
     this.mirror();
     this.record = old;
     this.version += 1;
+    this.restoredAt.set(old.epoch, this.timeline.now());
+  }
+
+  mayHaveLostRenewal(epoch: bigint): boolean {
+    const at = this.restoredAt.get(epoch);
+    return at !== undefined && this.timeline.now() < at + LEASE_MS;
   }
 
   recreate(record: LedgerRecord): void {
@@ -316,10 +326,11 @@ class Process {
     allocator.want(this.counter.name, taken.kind === 'refill' ? count : 0);
     if (taken.kind === 'taken') {
       const by = `${this.index}.${this.incarnation}`;
+      const afterLostRenewal = this.store.mayHaveLostRenewal(taken.epoch);
       const answer = (): void => {
         const end = this.timeline.now() + this.latency();
         for (const value of valuesOf(taken.ranges, this.counter.step)) {
-          answers.push({ value, epoch: taken.epoch, start, end, by });
+          answers.push({ value, epoch: taken.epoch, start, end, by, afterLostRenewal });
         }
       };
       if (taken.batch === undefined) answer();
