@@ -10,6 +10,7 @@ test('every test that did not pass is named with the first line of its reason', 
         assertionResults: [
           { fullName: 'a counter counts', status: 'passed', failureMessages: [] },
           { fullName: 'a counter stops', status: 'failed', failureMessages: ['Error: it went on\n    at a.test.ts:3'] },
+          { fullName: 'a law', status: 'failed', failureMessages: ['Error: Property failed\n{ seed: -7, path: "3" }'] },
           { fullName: 'a counter waits', status: 'skipped', failureMessages: null },
         ],
       },
@@ -19,6 +20,7 @@ test('every test that did not pass is named with the first line of its reason', 
   };
   expect(failuresOfVitest(report)).toEqual([
     'a.test.ts: a counter stops: Error: it went on',
+    'a.test.ts: a law: Error: Property failed (seed -7)',
     'a.test.ts: a counter waits: skipped',
     'b.test.ts: SyntaxError: no',
   ]);

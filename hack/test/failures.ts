@@ -24,7 +24,7 @@ export function failuresOfVitest(report: unknown): string[] {
     const file = basename(name);
     const failed = assertionResults
       .filter((test) => test.status !== 'passed')
-      .map((test) => `${file}: ${test.fullName}: ${firstLine(test.failureMessages?.[0] ?? test.status)}`);
+      .map((test) => `${file}: ${test.fullName}: ${gistOf(test.failureMessages?.[0] ?? test.status)}`);
     return failed.length === 0 && status === 'failed' ? [`${file}: ${firstLine(message)}`] : failed;
   });
 }
@@ -45,3 +45,9 @@ export function describeFailures(failures: readonly string[]): string[] {
 }
 
 const firstLine = (text: string): string => text.split('\n', 1)[0] ?? '';
+
+/** A property that failed once in thousands of runs can be replayed by its seed only. */
+function gistOf(message: string): string {
+  const seed = /^\{ seed: (-?\d+)/m.exec(message)?.[1];
+  return seed === undefined ? firstLine(message) : `${firstLine(message)} (seed ${seed})`;
+}
