@@ -38,7 +38,8 @@ export function metricsServerStep({ env }: ClusterEnv, image: string, { server, 
       await run('kubectl', apply, { ...options, input: server.replace('IMAGE', image) });
       await run('kubectl', [...kubectl, 'rollout', 'status', ...deployment, '--timeout=150s'], options);
       await run('kubectl', apply, { ...options, input: api });
-      await run('kubectl', [...kubectl, 'wait', '--for=condition=Available', apiService, '--timeout=60s'], options);
+      // After a restart of the nodes the Deployment still has its old status, while its pod backs off until the API server is reached.
+      await run('kubectl', [...kubectl, 'wait', '--for=condition=Available', apiService, '--timeout=300s'], options);
     },
   };
 }
