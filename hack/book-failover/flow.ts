@@ -76,8 +76,9 @@ async function control(): Promise<void> {
   while (!existsSync(END)) {
     const before = performance.now();
     await resolve4('kubernetes.default.svc.cluster.local').catch(() => undefined);
-    controlMs = Math.max(controlMs, performance.now() - before);
     await pause(PAUSE_MS / 4);
+    // This process may stand still in the pause too.
+    controlMs = Math.max(controlMs, performance.now() - before - PAUSE_MS / 4);
   }
 }
 
