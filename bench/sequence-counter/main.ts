@@ -11,6 +11,7 @@ import type { CounterLoad } from './load.ts';
 import { rawPostgres, rawRedis } from './raw.ts';
 
 const rounds = Number(process.env.ROUNDS || 3);
+const TURNS = 5 * rounds;
 const seconds = 4;
 const connections = 64;
 /** A program that measures the client of another service and prints its numbers per second, see bench/README.md. */
@@ -75,19 +76,26 @@ async function start(kind: string, address: string) {
   };
 }
 
-/** On a shared machine the speed changes from one round to the next by more than these two differ: they take short turns, and neighbours are compared. */
-async function tokenToRedis(): Promise<number[]> {
-  const both = [await start('sluice-token', ''), await start('redis', addresses.redis)];
-  for (const { ask } of both) await ask({ seconds: 1 });
-  const ratios: number[] = [];
-  while (ratios.length < 5 * rounds) {
+/**
+ * On a shared machine the speed changes from one round to the next by more than servers differ: they take short turns, and neighbours are compared.
+ * Resolves to a cell for each of `ours`: the median of its ratios to `theirs`, and their range.
+ */
+async function inTurns(theirs: string, ours: readonly string[], address: string, load: Partial<CounterLoad> = {}) {
+  const kinds = [theirs, ...ours];
+  const all = [];
+  for (const kind of kinds) all.push(await start(kind, address));
+  for (const { ask } of all) await ask({ ...load, seconds: 1 });
+  const turns: number[][] = [];
+  while (turns.length < TURNS) {
     const rates: number[] = [];
-    for (const { ask } of both) rates.push((await ask({ seconds: 1, warmUpSeconds: 1 })).perSecond);
-    const [ours = 0, theirs = 0] = rates;
-    console.error(`pair ${ratios.push(ours / theirs)} of ${5 * rounds}: ${ours} with a token, ${theirs} from Redis`);
+    for (const { ask } of all) rates.push((await ask({ ...load, seconds: 1, warmUpSeconds: 1 })).perSecond);
+    console.error(`turn ${turns.push(rates)} of ${TURNS}, ${kinds.join(', ')}: ${rates.join(', ')}`);
   }
-  for (const { stop } of both) await stop();
-  return ratios;
+  for (const { stop } of all) await stop();
+  return ours.map((_, index) => {
+    const ratios = turns.map(([base = 0, ...others]) => (others[index] ?? 0) / base);
+    return `${median(ratios).toFixed(2)} (${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)})`;
+  });
 }
 
 async function measure(kind: string, address: string): Promise<void> {
@@ -101,7 +109,9 @@ async function measure(kind: string, address: string): Promise<void> {
   await server.stop();
 }
 
-const pairs = await tokenToRedis();
+const [tokenToRedis] = await inTurns('redis', ['sluice-token'], addresses.redis);
+const [gapless, fromMemory] = await inTurns('update', ['sluice-gapless', 'sluice'], addresses.postgres);
+const [gaplessOfMany] = await inTurns('update', ['sluice-gapless'], addresses.postgres, { connections: 256 });
 for (let round = 1; round <= rounds; round++) {
   for (const [kind, , store] of servers) {
     await measure(kind, addresses[store]);
@@ -151,8 +161,11 @@ ${raw.map(([kind, name]) => `| ${name} | ${perSecond(kind)} |`).join('\n')}
 | | ratio | goal |
 |---|--:|--:|
 | with a token, to Redis without one | ${ratio('sluice-token', 'redis')} | 1.2 |
-| the same in ${pairs.length} pairs of one second each, from ${Math.min(...pairs).toFixed(2)} to ${Math.max(...pairs).toFixed(2)} | ${median(pairs).toFixed(2)} | 1.2 |
+| the same in ${TURNS} turns of one second each | ${tokenToRedis} | 1.2 |
 | without gaps, to an \`UPDATE\` for each number, both with a request for each | ${ratio('sluice-gapless', 'update')} | 10 |
+| the same in ${TURNS} turns | ${gapless} | 10 |
+| the same with 256 connections to both | ${gaplessOfMany} | 10 |
+| control, in those ${TURNS} turns with ${connections}: Sluice with numbers in hand, which does little but HTTP, to that \`UPDATE\` | ${fromMemory} | |
 | without gaps through the client, to an \`UPDATE\` for each number without HTTP | ${ratio('sluice-gapless-client', 'raw-update')} | 10 |
 | through the client, in millions a second | ${(perSecond('sluice-client') / 1e6).toFixed(2)} | 2, or 3 times the client of TiKV's PD |
 ${PEER ? `| through the client, to ${PEER_NAME}, which takes ${perSecond('peer')} | ${ratio('sluice-client', 'peer')} | 3 |\n` : ''}
