@@ -279,12 +279,7 @@ export const uniqueNumbersBugs: readonly SeededBug[] = [
     name: 'a process that wrote last goes on over what another one wrote since',
     guarantee: 'unique numbers',
     file: `${ledger}/postgres-register.ts`,
-    edits: [
-      [
-        'const { id, version, origin, record } = before;',
-        "const { id, origin, record } = before; const version = 'version';",
-      ],
-    ],
+    edits: [['AND version = $3', 'AND version >= $3']],
     caughtBy: {
       file: `${ledger}/postgres-register.integration.test.ts`,
       test: 'gives each request its numbers once and leaves no gap, whoever wrote last and however often a request comes',

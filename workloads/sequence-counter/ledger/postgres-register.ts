@@ -32,8 +32,11 @@ interface LedgerRow {
   readonly origin: string;
 }
 
+/** Which version of which ledger, on which server. */
+type Place = Omit<LedgerRow, 'record'>;
+
 /** The ledger as this process left it. */
-interface Left extends Pick<LedgerRow, 'id' | 'version' | 'origin'> {
+interface Left extends Place {
   readonly record: LedgerRecord;
   /** Nobody else had written between this write and the one before. */
   readonly isAlone: boolean;
@@ -60,6 +63,7 @@ export function createPostgresRegister(options: PostgresRegisterOptions): Number
   const steps = new Map(counters.map((counter) => [counter.name, counter.step]));
   const ledger = escapeLiteral(name);
   const pools = new Sessions(url, poolFor, (pool) => void pool.end());
+  const writing = writeStatement(table, numbers);
   let left: Left | undefined;
 
   const run = async <T>(body: (client: PoolClient) => Promise<T>): Promise<T> => withClient(await pools.get(), body);
@@ -81,7 +85,7 @@ export function createPostgresRegister(options: PostgresRegisterOptions): Number
     const results = await client.query(`BEGIN ISOLATION LEVEL READ COMMITTED;
       SET LOCAL enable_seqscan = off;
       SELECT id, version, record::text AS record, ${ORIGIN} AS origin FROM ${table} WHERE name = ${ledger} FOR UPDATE;
-      SELECT request, counter, number FROM ${numbers} WHERE request = ANY(${arrayOf(requests.map(textOf))}::text[]) ORDER BY number`);
+      SELECT request, counter, number FROM ${numbers} WHERE request = ANY(${escapeLiteral(arrayOf(requests.map(textOf)))}::text[]) ORDER BY number`);
     const [, , ledgers, entries] = results as unknown as [never, never, QueryResult<LedgerRow>, QueryResult<GivenRow>];
     const [row] = ledgers.rows;
     if (row === undefined) return [absent];
@@ -93,21 +97,17 @@ export function createPostgresRegister(options: PostgresRegisterOptions): Number
     return [{ record: recordFrom(row.record), origin: row.origin, given }, row];
   }
 
-  /** One statement: the ledger where `condition` holds, and with it the rows of the numbers. Gives the new version. */
-  function writing({ record, made }: Write, condition: string): string {
-    const requests = arrayOf(made.map(textOf));
-    const names = arrayOf(made.map(({ counter }) => counter));
-    const firsts = arrayOf(made.map(({ first }) => first));
-    const counts = arrayOf(made.map(({ count }) => count));
-    const gaps = arrayOf(made.map(({ counter }) => steps.get(counter)));
-    return `WITH written AS (
-        UPDATE ${table} SET version = version + 1, record = ${escapeLiteral(recordText(record))} WHERE name = ${ledger} AND ${condition} RETURNING version
-      ), given AS (
-        INSERT INTO ${numbers} (ledger, request, part, counter, number)
-        SELECT ${ledger}, request, part, counter, first + part * step
-        FROM written, unnest(${requests}::text[], ${names}::text[], ${firsts}::bigint[], ${counts}::int[], ${gaps}::bigint[])
-          AS made (request, counter, first, count, step), generate_series(0, count - 1) AS part
-      ) SELECT version FROM written`;
+  /** For `writing`. */
+  function valuesOf({ record, made }: Write, { id, version, origin }: Place): string[] {
+    return [
+      ...[name, id, version, origin, recordText(record)],
+      // JSON has no line break of its own.
+      made.map(textOf).join('\n'),
+      arrayOf(made.map(({ counter }) => counter)),
+      `{${made.map(({ first }) => first)}}`,
+      `{${made.map(({ count }) => count)}}`,
+      `{${made.map(({ counter }) => steps.get(counter))}}`,
+    ];
   }
 
   async function look<T>(requests: readonly KeyedRequest[], decide: (seen: Seen) => Decision<T>): Promise<T> {
@@ -116,31 +116,31 @@ export function createPostgresRegister(options: PostgresRegisterOptions): Number
     return withTable(async (client) => {
       const [seen, row] = await read(client, requests);
       const { result, write } = decide(seen);
-      const end = write === undefined ? 'COMMIT' : `${writing(write, 'true')}; COMMIT`;
+      // In one message: the lock is held for no further round trip.
+      const end = write && row ? `${inlined(writing, valuesOf(write, row))}; COMMIT` : 'COMMIT';
       const [written] = [await client.query<Pick<LedgerRow, 'version'>>(end)].flat();
       const record = write?.record ?? seen.record;
       if (row === undefined || record === undefined) return result;
-      const version = written?.rows[0]?.version ?? row.version;
+      const version = write === undefined ? row.version : written?.rows[0]?.version;
+      if (version === undefined) throw new Error('the ledger changed while it was locked');
       left = { ...row, version, record, isAlone: row.version === before?.version };
       return result;
     });
   }
 
-  /** All in one message, for `count` requests that should be new. Undefined: nothing was written, and somebody has to look. */
+  /** One prepared statement, for `count` requests that should be new. Undefined: nothing was written, and somebody has to look. */
   async function goOn<T>(count: number, decide: (seen: Seen) => Decision<T>): Promise<Decision<T> | undefined> {
     if (left?.isAlone !== true) return undefined;
     const before = left;
-    const { id, version, origin, record } = before;
+    const { origin, record } = before;
     const decision = decide({ record, origin, given: [] });
     const { write } = decision;
     // Only numbers that are written down show whether their request is new.
     if (write === undefined || write.made.length < count) return undefined;
     left = undefined;
-    const isUnchanged = `id = '${id}' AND version = ${version} AND ${ORIGIN} = ${escapeLiteral(origin)}`;
-    const sql = `BEGIN ISOLATION LEVEL READ COMMITTED; ${writing(write, isUnchanged)}; COMMIT`;
     try {
-      const results = await run((client) => client.query(sql));
-      const [, { rows }] = results as unknown as [never, QueryResult<Pick<LedgerRow, 'version'>>];
+      const query = { name: 'give', text: writing, values: valuesOf(write, before) };
+      const { rows } = await run((client) => client.query<Pick<LedgerRow, 'version'>>(query));
       const [written] = rows;
       if (written !== undefined) left = { ...before, version: written.version, record: write.record };
       return written && decision;
@@ -193,9 +193,27 @@ type Write = NonNullable<Decision<unknown>['write']>;
 
 const absent: Seen = { record: undefined, origin: '', given: [] };
 
-/** The literal of an array, without its type. */
-function arrayOf(values: readonly unknown[]): string {
-  return escapeLiteral(`{${values.map((value) => `"${String(value).replace(/["\\]/g, '\\$&')}"`)}}`);
+/** An array as PostgreSQL reads it. */
+function arrayOf(texts: readonly string[]): string {
+  return `{${texts.map((text) => `"${text.replace(/["\\]/g, '\\$&')}"`)}}`;
+}
+
+/** Writes the ledger if it still is where it was, and with it the rows of the numbers. Gives the new version. */
+function writeStatement(table: string, numbers: string): string {
+  return `WITH written AS (
+      UPDATE ${table} SET version = version + 1, record = $5
+      WHERE name = $1 AND id = $2 AND version = $3 AND ${ORIGIN} = $4 RETURNING version
+    ), given AS (
+      INSERT INTO ${numbers} (ledger, request, part, counter, number)
+      SELECT $1, request, part, counter, first + part * step
+      FROM written, unnest(string_to_array($6, chr(10)), $7::text[], $8::bigint[], $9::int[], $10::bigint[])
+        AS made (request, counter, first, count, step), generate_series(0, count - 1) AS part
+    ) SELECT version FROM written`;
+}
+
+/** A statement with its values in its text, as it has to be where others travel with it. */
+function inlined(statement: string, values: readonly string[]): string {
+  return statement.replace(/\$(\d+)/g, (_, place) => escapeLiteral(values[place - 1] ?? ''));
 }
 
 function schema(numbers: string): string {
