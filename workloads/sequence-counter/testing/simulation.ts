@@ -57,7 +57,7 @@ export interface SimulatedAnswer {
   readonly end: number;
   /** Which incarnation of which process answered. */
   readonly by: string;
-  /** Given within one lease after the store was rolled back into this epoch: it may have forgotten the renewal that the holder counts on. */
+  /** Given within one lease after a rollback undid a renewal of this epoch, which the holder may count on. */
   readonly afterLostRenewal?: boolean;
 }
 
@@ -124,7 +124,9 @@ class Store {
   private readonly timeline: Timeline;
   private readonly lags: boolean;
   private readonly history: LedgerRecord[] = [];
-  /** When the ledger was last rolled back to a record of each epoch. */
+  /** Records that their holder wrote over. */
+  private readonly renewed = new Set<LedgerRecord>();
+  /** When the ledger was last rolled back to such a record, by its epoch. */
   private readonly restoredAt = new Map<bigint, number>();
   private record: LedgerRecord;
   private version = 1;
@@ -156,6 +158,7 @@ class Store {
     const current = over.version === String(this.version) && over.id === String(this.id);
     if (!current) return undefined;
     this.history.push(this.record);
+    if (record.epoch === this.record.epoch) this.renewed.add(this.record);
     this.record = record;
     this.version += 1;
     return String(this.version);
@@ -168,7 +171,7 @@ class Store {
     this.mirror();
     this.record = old;
     this.version += 1;
-    this.restoredAt.set(old.epoch, this.timeline.now());
+    if (this.renewed.has(old)) this.restoredAt.set(old.epoch, this.timeline.now());
   }
 
   mayHaveLostRenewal(epoch: bigint): boolean {
