@@ -198,6 +198,16 @@ export const uniqueNumbersBugs: readonly SeededBug[] = [
     },
   },
   {
+    name: 'a holder believes any ledger that names it',
+    guarantee: 'unique numbers',
+    file: `${core}/allocator.ts`,
+    edits: [['(holds && (cameThrough || this.wasChecked(snapshot)))', 'holds']],
+    caughtBy: {
+      file: `${core}/allocator.model.test.ts`,
+      test: 'the allocator under faults, in virtual time > a holder does not go on from an old copy that hides a take-over',
+    },
+  },
+  {
     name: 'writes do not name the version they replace',
     guarantee: 'unique numbers',
     file: `${testing}/simulation.ts`,
@@ -279,7 +289,7 @@ export const uniqueNumbersBugs: readonly SeededBug[] = [
     name: 'a process that wrote last goes on over what another one wrote since',
     guarantee: 'unique numbers',
     file: `${ledger}/postgres-register.ts`,
-    edits: [['AND version = $3', 'AND version >= $3']],
+    edits: [["'id = $2 AND version = $3'", "'id = $2 AND version >= $3'"]],
     caughtBy: {
       file: `${ledger}/postgres-register.integration.test.ts`,
       test: 'gives each request its numbers once and leaves no gap, whoever wrote last and however often a request comes',

@@ -56,6 +56,20 @@ describe('the allocator under faults, in virtual time', () => {
     expect(inversionsOf('Confirmed')).toEqual([]);
   });
 
+  it('a holder does not go on from an old copy that hides a take-over', () => {
+    // The first rollback undoes renewals, so another process takes over early. The second undoes that, while the first holder still has its lease.
+    const faults: Fault[] = [
+      { at: 4_311, kind: 'rollback', process: 0, ms: 10 },
+      { at: 2_132, kind: 'deafness', process: 0, ms: 1_024 },
+      { at: 2_053, kind: 'crash', process: 1, ms: 4_064 },
+      { at: 3_133, kind: 'partition', process: 2, ms: 211 },
+      { at: 4_071, kind: 'rollback', process: 0, ms: 10 },
+      { at: 100, kind: 'wallClock', process: 0, ms: 10 },
+      { at: 2_524, kind: 'partition', process: 1, ms: 977 },
+    ];
+    expect(verdictOn(simulate({ core, ordering: 'Strict', seed: 6_279_347, faults }), 'Strict')).toBeUndefined();
+  });
+
   it('Unique: what clean stops left over is given once, also when the ledger is restored from a backup', () => {
     const kinds = ['stop', 'stop', 'rollback'] as const;
     fc.assert(

@@ -206,8 +206,10 @@ export class Allocator {
     }
     this.trouble = undefined;
     remember(snapshot, this.memory);
-    this.know(snapshot, withFloor, now);
-    if (doubt !== undefined && snapshot.record.nonce === doubt.record.nonce) this.won(doubt, now);
+    const cameThrough = doubt !== undefined && snapshot.record.nonce === doubt.record.nonce;
+    const holds = this.lease !== undefined && stands(this.lease, now);
+    this.know(snapshot, withFloor || (holds && (cameThrough || this.wasChecked(snapshot))), now);
+    if (cameThrough) this.won(doubt, now);
     // Somebody took over in spite of the lease, or a release of this process came through after all.
     const { holder, epoch } = snapshot.record;
     if (this.lease !== undefined && (holder !== this.self || epoch !== this.epoch)) this.forgetAll();
@@ -285,6 +287,8 @@ export class Allocator {
 
   private nextHeld(known: Known, now: Instant): Ask {
     if (this.lease !== undefined) {
+      // A ledger that names this process, and is not as it left it, may be an old copy from before somebody took over.
+      if (!known.floorChecked) return this.read(true);
       if (this.stopping) return this.release(known, now);
       const demands = this.demands(now);
       const renewAt = this.lease.sentAt.monotonic + this.options.leaseMs / 4;
@@ -418,6 +422,12 @@ export class Allocator {
     this.epoch = undefined;
     this.confirmations.lose();
     for (const { pool } of this.counters.values()) pool.clear();
+  }
+
+  /** Whether this process wrote this very version, or compared it with the floor. */
+  private wasChecked({ version, record }: LedgerSnapshot): boolean {
+    const { known } = this;
+    return known?.floorChecked === true && known.version === version && known.record.nonce === record.nonce;
   }
 
   private know(snapshot: LedgerSnapshot, floorChecked: boolean, now: Instant): void {

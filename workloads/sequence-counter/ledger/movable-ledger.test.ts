@@ -173,7 +173,9 @@ describe('a ledger that went away, and a backup', () => {
           : { ...now, record: { ...now.record, marks }, version: String(Number(now.version) + 1) };
       await world.clock.advance(6_000);
       expect(await answeredIn(world, 2_000)).toBe(0);
-      expect([...world.told.values()].every(({ ledger }) => ledger !== undefined)).toBe(true);
+      // A copy that is closed is reason enough, also where its marks are as high as anybody remembers.
+      const why = kind === 'gone' ? 'the ledger went on in' : 'the mark of counter default';
+      expect([...world.told.values()].map(({ ledger }) => ledger)).toEqual(Array(3).fill(expect.stringContaining(why)));
       const largest = world.answers.reduce((most, { value }) => (value > most ? value : most), 0n);
       raise(world, largest + 500n);
       await world.clock.advance(10_000);

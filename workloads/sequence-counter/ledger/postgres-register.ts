@@ -100,7 +100,11 @@ export function createPostgresRegister(options: PostgresRegisterOptions): Number
   /** For `writing`. */
   function valuesOf({ record, made }: Write, { id, version, origin }: Place): string[] {
     return [
-      ...[name, id, version, origin, recordText(record)],
+      name,
+      id,
+      version,
+      origin,
+      recordText(record),
       // JSON has no line break of its own.
       made.map(textOf).join('\n'),
       arrayOf(made.map(({ counter }) => counter)),
@@ -200,9 +204,10 @@ function arrayOf(texts: readonly string[]): string {
 
 /** Writes the ledger if it still is where it was, and with it the rows of the numbers. Gives the new version. */
 function writeStatement(table: string, numbers: string): string {
+  const isUnchanged = 'id = $2 AND version = $3';
   return `WITH written AS (
       UPDATE ${table} SET version = version + 1, record = $5
-      WHERE name = $1 AND id = $2 AND version = $3 AND ${ORIGIN} = $4 RETURNING version
+      WHERE name = $1 AND ${isUnchanged} AND ${ORIGIN} = $4 RETURNING version
     ), given AS (
       INSERT INTO ${numbers} (ledger, request, part, counter, number)
       SELECT $1, request, part, counter, first + part * step
