@@ -4,7 +4,6 @@
  */
 import { parseArgs } from 'node:util';
 import { loadImages } from '../cluster/env.ts';
-import { withRoomForClients } from '../deploy/containers.ts';
 import { countOf } from '../deploy/ground.ts';
 import { installOperator, operatorImages } from '../deploy/operator.ts';
 import { gap } from '../deploy/silence.ts';
@@ -25,26 +24,24 @@ await during(scene.screen, 'a second version', async (step) => {
   await installOperator(scene.kubectl, { ...usual, laterBooks: { [LATER]: image } }, step);
 });
 let leaderLast = 0;
-const seen = await withRoomForClients(() =>
-  during(scene.screen, 'rolls', async (step) => {
-    const found: Seen[] = [];
-    while (found.length < rolls) {
-      // Another limit is another configuration, and every pod has to be told.
-      const limits = { maxOrdersPerAccount: 100_000, ordersPerSecondPerAccount: 100_001 + found.length };
-      // Every other roll changes the version too: up, and back.
-      const version = found.length % 4 < 2 ? LATER : defaultVersion;
-      const leader = await scene.settled();
-      const roll = await scene.watch(async () => {
-        await scene.change({ version, limits: { ...limits, maxOpenOrders: 250_000, maxPending: 10_000 } });
-        await scene.settled();
-      });
-      found.push(roll);
-      if ((await scene.youngest()) === leader) leaderLast++;
-      step.update(`${found.length} of ${rolls}: ${roll.silenceMs} ms without an answer; DNS ${roll.controlMs} ms`);
-    }
-    return found;
-  }),
-);
+const seen = await during(scene.screen, 'rolls', async (step) => {
+  const found: Seen[] = [];
+  while (found.length < rolls) {
+    // Another limit is another configuration, and every pod has to be told.
+    const limits = { maxOrdersPerAccount: 100_000, ordersPerSecondPerAccount: 100_001 + found.length };
+    // Every other roll changes the version too: up, and back.
+    const version = found.length % 4 < 2 ? LATER : defaultVersion;
+    const leader = await scene.settled();
+    const roll = await scene.watch(async () => {
+      await scene.change({ version, limits: { ...limits, maxOpenOrders: 250_000, maxPending: 10_000 } });
+      await scene.settled();
+    });
+    found.push(roll);
+    if ((await scene.youngest()) === leader) leaderLast++;
+    step.update(`${found.length} of ${rolls}: ${roll.silenceMs} ms without an answer; DNS ${roll.controlMs} ms`);
+  }
+  return found;
+});
 const handOvers = seen.filter(({ hasNewLeader }) => hasNewLeader).length;
 const ledger = await during(scene.screen, 'every order', () => scene.end());
 console.log(

@@ -5,8 +5,6 @@ import { clusterEnv } from '../cluster/env.ts';
 import type { Kubectl } from './kubectl.ts';
 
 const BOOT_LIMIT_MS = 300_000;
-/** Docker's weight of a container. */
-const CPU_SHARES = 1_024;
 
 /**
  * Sends SIGKILL to all processes of a container of the kind cluster, from its node: nothing in it runs any more code, and the kubelet starts it
@@ -75,28 +73,15 @@ export async function cutOffPod(client: KubeClient, key: ObjectKey, ms: number, 
 
 /** Runs `body` while the API server stands still, and a while longer. Only what goes by the nodes works meanwhile. */
 export async function withoutApiServer(ms: number, body: () => Promise<void>): Promise<void> {
-  const node = await controlPlaneNode();
-  const signal = (name: string): Promise<void> => onNode(node, `kill -${name} $(pidof kube-apiserver)`);
+  const { env } = await clusterEnv();
+  const node = await run('docker', ['ps', '--filter', 'name=control-plane', '--format', '{{.Names}}'], { env });
+  const signal = (name: string): Promise<void> => onNode(node.trim(), `kill -${name} $(pidof kube-apiserver)`);
   await signal('STOP');
   try {
     await body();
     await pause(ms);
   } finally {
     await signal('CONT');
-  }
-}
-
-/**
- * Runs `body` while the node of client pods weighs twice as much as each other one. They share it with the API server: with an even part of two
- * processors a client stands still whenever a pod starts, and takes that for silence.
- */
-export async function withRoomForClients<T>(body: () => Promise<T>): Promise<T> {
-  const node = await controlPlaneNode();
-  await onEngine('update', `--cpu-shares=${2 * CPU_SHARES}`, node);
-  try {
-    return await body();
-  } finally {
-    await onEngine('update', `--cpu-shares=${CPU_SHARES}`, node);
   }
 }
 
@@ -114,11 +99,6 @@ export async function replaceWhoWaits(
     const all = [...(status?.containerStatuses ?? []), ...(status?.initContainerStatuses ?? [])];
     if (all.some(({ restartCount }) => restartCount > 1)) await kubectl('-n', namespace, 'delete', 'pod', name);
   }
-}
-
-async function controlPlaneNode(): Promise<string> {
-  const { env } = await clusterEnv();
-  return (await run('docker', ['ps', '--filter', 'name=control-plane', '--format', '{{.Names}}'], { env })).trim();
 }
 
 async function onNode(node: string, script: string): Promise<void> {
