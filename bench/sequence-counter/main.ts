@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { startPostgres } from '../../hack/brokers/postgres.ts';
 import { startRedis } from '../../hack/brokers/redis.ts';
 import { run } from '../../hack/cluster/command.ts';
-import { median } from '../../hack/figures/figures.ts';
+import { median, spread } from '../../hack/figures/figures.ts';
 import { type HttpFigures, WARM_UP_SECONDS } from '../order-book/http-load.ts';
 import { conditionsLine } from '../order-book/page.ts';
 import { runBeside, startPinned } from '../order-book/pinned-book.ts';
@@ -93,8 +93,8 @@ async function inTurns(theirs: string, ours: readonly string[], address: string,
   }
   for (const { stop } of all) await stop();
   return ours.map((_, index) => {
-    const ratios = turns.map(([base = 0, ...others]) => (others[index] ?? 0) / base);
-    return `${median(ratios).toFixed(2)} (${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)})`;
+    const ratios = spread(turns.map(([base = 0, ...others]) => (others[index] ?? 0) / base));
+    return `${ratios.median.toFixed(2)} (${ratios.min.toFixed(2)} to ${ratios.max.toFixed(2)})`;
   });
 }
 

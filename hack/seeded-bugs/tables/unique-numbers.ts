@@ -21,7 +21,7 @@ export const uniqueNumbersBugs: readonly SeededBug[] = [
     file: `${core}/allocator.ts`,
     edits: [
       [
-        "this.options.ordering === 'Unique' || (this.lease !== undefined && stands(this.lease, now))",
+        "this.options.ordering === 'Unique' || this.holds(now)",
         "this.options.ordering === 'Unique' || this.lease !== undefined",
       ],
     ],
@@ -201,7 +201,7 @@ export const uniqueNumbersBugs: readonly SeededBug[] = [
     name: 'a holder believes any ledger that names it',
     guarantee: 'unique numbers',
     file: `${core}/allocator.ts`,
-    edits: [['(holds && (cameThrough || this.wasChecked(snapshot)))', 'holds']],
+    edits: [['(this.holds(now) && (cameThrough || this.wasChecked(snapshot)))', 'this.holds(now)']],
     caughtBy: {
       file: `${core}/allocator.model.test.ts`,
       test: 'the allocator under faults, in virtual time > a holder does not go on from an old copy that hides a take-over',

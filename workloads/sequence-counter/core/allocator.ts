@@ -207,8 +207,7 @@ export class Allocator {
     this.trouble = undefined;
     remember(snapshot, this.memory);
     const cameThrough = doubt !== undefined && snapshot.record.nonce === doubt.record.nonce;
-    const holds = this.lease !== undefined && stands(this.lease, now);
-    this.know(snapshot, withFloor || (holds && (cameThrough || this.wasChecked(snapshot))), now);
+    this.know(snapshot, withFloor || (this.holds(now) && (cameThrough || this.wasChecked(snapshot))), now);
     if (cameThrough) this.won(doubt, now);
     // Somebody took over in spite of the lease, or a release of this process came through after all.
     const { holder, epoch } = snapshot.record;
@@ -272,7 +271,7 @@ export class Allocator {
     const record = this.known?.record;
     return {
       handsOut: this.trouble === undefined && this.mayHandOut(now) && this.epoch !== undefined,
-      holds: this.lease !== undefined && stands(this.lease, now),
+      holds: this.holds(now),
       deadlineInMs: this.lease === undefined ? undefined : this.lease.deadline - now.monotonic,
       trouble: this.trouble,
       record,
@@ -280,9 +279,13 @@ export class Allocator {
     };
   }
 
+  private holds(now: Instant): boolean {
+    return this.lease !== undefined && stands(this.lease, now);
+  }
+
   private mayHandOut(now: Instant): boolean {
     if (this.stopping) return false;
-    return this.options.ordering === 'Unique' || (this.lease !== undefined && stands(this.lease, now));
+    return this.options.ordering === 'Unique' || this.holds(now);
   }
 
   private nextHeld(known: Known, now: Instant): Ask {
