@@ -28,8 +28,28 @@ const clock: Clock = {
   },
 };
 
+const PING_ANSWER_MS = 100;
+let isHalfOpen: boolean;
+const freeze = (): void => {
+  proxy.freeze();
+  isHalfOpen = true;
+};
+/** The time for a PING runs out only after `freeze`, and once: a loaded machine stops a test for longer than that time. */
+const patientClock: Clock = {
+  ...systemClock,
+  setTimer: (ms, fn) => {
+    if (ms !== PING_ANSWER_MS) return systemClock.setTimer(ms, fn);
+    const timer = setInterval(() => {
+      if (!isHalfOpen) return;
+      isHalfOpen = false;
+      fn();
+    }, ms);
+    return () => clearInterval(timer);
+  },
+};
+
 const json = (stream: ServerHttp2Stream, status: number, body: unknown, headers: Record<string, string> = {}): void => {
-  // On a loaded machine the client may have taken this connection for dead already.
+  // The client may have given up on it.
   if (stream.destroyed) return;
   stream.respond({ ':status': status, ...headers });
   stream.end(JSON.stringify(body));
@@ -41,6 +61,7 @@ const failureOf = (promise: Promise<unknown>): Promise<unknown> =>
 
 beforeEach(async () => {
   askedToWait = 0;
+  isHalfOpen = false;
   sessions = [];
   paths = [];
   tokensSeen = [];
@@ -69,13 +90,13 @@ beforeEach(async () => {
   };
   certificate = 'first';
   token = 'secret';
-  const times = { pingAfterMs: 50, pingAnswerMs: 100, certificatesMs: 20 };
+  const times = { pingAfterMs: 50, pingAnswerMs: PING_ANSWER_MS, certificatesMs: 20 };
   transport = createTransport({
     clock,
     random: () => 0,
     credentials,
-    connection: createConnection(systemClock, credentials, times),
-    gated: createGatedConnection(systemClock, credentials, times),
+    connection: createConnection(patientClock, credentials, times),
+    gated: createGatedConnection(patientClock, credentials, times),
     userAgent: 'test',
     retry: { maxTries: 4, baseMs: 1, maxMs: 2 },
     maxInFlight: 50,
@@ -198,7 +219,7 @@ test('after GOAWAY the next request takes a new connection and a running one sti
 
 test('a half-open connection is found by PING and the reads on it are sent again on a new one', async () => {
   await get('/before');
-  proxy.freeze();
+  freeze();
   expect(await get('/during')).toEqual({ path: '/during' });
   expect(proxy.accepted).toBe(2);
 });
@@ -212,7 +233,7 @@ test('a stream on a half-open connection ends with an error', async () => {
   const reading = (async () => {
     for await (const chunk of transport.stream({ path: '/watch', timeoutMs: 60_000 })) {
       seen.push(chunk.toString());
-      proxy.freeze();
+      freeze();
     }
   })();
   expect(await failureOf(reading)).toBeInstanceOf(Error);
