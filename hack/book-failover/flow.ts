@@ -37,7 +37,7 @@ let controlMs = 0;
 /** Reads that did not show an order that was answered before. */
 let staleReads = 0;
 
-subscribe('undici:request:headers', (message) => {
+subscribe('http.client.response.finish', (message) => {
   if ((message as { response: { statusCode: number } }).response.statusCode >= 400) rejected++;
 });
 

@@ -1,3 +1,7 @@
+import { type Fetch, lightFetch, type Reply } from './light-fetch.ts';
+
+export type { Fetch, Reply };
+
 export interface CallerOptions {
   /** Where the service answers, such as `http://spot:8080`. Of several, the next one is tried when one fails. */
   readonly addresses: string | readonly string[];
@@ -9,16 +13,6 @@ export interface CallerOptions {
   readonly timeoutMs?: number;
   /** What sends a request, such as a `fetch` with a proxy or authorities of its own. */
   readonly fetch?: Fetch;
-}
-
-/** As much of `fetch` as is used. */
-export type Fetch = (
-  url: string,
-  init: { method: string; headers: Record<string, string>; body?: string; signal: AbortSignal },
-) => Promise<Reply>;
-
-export interface Reply extends Pick<Response, 'ok' | 'status' | 'text'> {
-  readonly headers: Pick<Headers, 'get'>;
 }
 
 /** The service rejected the request, or nobody answered within the patience of the client. */
@@ -90,6 +84,7 @@ export class Caller {
     const until = performance.now() + (this.options.patienceMs ?? 30_000);
     let wasUnsure = false;
     for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(LONGEST_PAUSE_MS, pauseMs * 2)) {
+      const tried = this.current;
       const answer = await this.attempt(request);
       if (typeof answer === 'string') return JSON.parse(answer) as T;
       const { error, isPassing, isUnsure } = answer;
@@ -97,7 +92,8 @@ export class Caller {
       if (earlier !== undefined) return earlier;
       if (!isPassing || performance.now() > until) throw error;
       wasUnsure ||= isUnsure;
-      this.current = (this.current + 1) % this.addresses.length;
+      // Calls that fail together go on by one address, and not all the way round to the same.
+      if (this.current === tried) this.current = (tried + 1) % this.addresses.length;
       const wait = pauseMs * (0.5 + Math.random());
       await new Promise((resolve) => setTimeout(resolve, wait));
     }
@@ -117,7 +113,7 @@ export class Caller {
   }
 
   private async send({ method, path, body, headers }: Call): Promise<Reply> {
-    const { token, timeoutMs = 5_000, fetch = globalThis.fetch } = this.options;
+    const { token, timeoutMs = 5_000, fetch = lightFetch } = this.options;
     const bearer = typeof token === 'function' ? await token() : token;
     const response = await fetch(`${this.addresses[this.current]}${path}`, {
       method,

@@ -112,6 +112,17 @@ test('another address is tried when one does not take the order; patience ends',
   });
 });
 
+test('calls that fail together all go on to the next address', async () => {
+  const asked: string[] = [];
+  const fetch = async (url: string): Promise<Response> => {
+    asked.push(new URL(url).host);
+    return new Response('{}', { status: url.includes('dead') ? 503 : 200 });
+  };
+  const client = new OrderBookClient({ addresses: ['http://dead', 'http://alive'], fetch });
+  await Promise.all([client.place(order), client.place(order)]);
+  expect(asked).toEqual(['dead', 'dead', 'alive', 'alive']);
+});
+
 test('reads of a session ask for what it was told, and hand that over', async () => {
   const asked: (string | undefined)[] = [];
   const between = await startBetween((request, response) => {

@@ -1,5 +1,4 @@
 import { Caller, type CallerOptions, ServiceError } from '@sluice/http-client';
-import { lightFetch } from './light-fetch.ts';
 
 export { ServiceError as SequenceCounterError } from '@sluice/http-client';
 
@@ -34,7 +33,7 @@ export class SequenceCounterClient {
   private isScheduled = false;
 
   constructor(options: SequenceCounterClientOptions) {
-    this.caller = new Caller({ fetch: lightFetch, ...options });
+    this.caller = new Caller(options);
     this.counter = options.counter;
   }
 

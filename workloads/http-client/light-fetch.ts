@@ -1,9 +1,17 @@
-import type { Fetch } from '@sluice/http-client';
+/** As much of `fetch` as is used. */
+export type Fetch = (
+  url: string,
+  init: { method: string; headers: Record<string, string>; body?: string; signal: AbortSignal },
+) => Promise<Reply>;
+
+export interface Reply extends Pick<Response, 'ok' | 'status' | 'text'> {
+  readonly headers: Pick<Headers, 'get'>;
+}
 
 const http = globalThis.process?.getBuiltinModule?.('node:http');
 
 /**
- * `node:http` where there is one and it does the same: in Node, a request by `fetch` costs more than the 1,000 callers that share it. TLS and
+ * `node:http` where there is one and it does the same: in Node, a request by `fetch` takes about twice the processor time. TLS and
  * redirects stay with `fetch`, and with what a program has set for it.
  */
 export const lightFetch: Fetch = (url, init) => {
