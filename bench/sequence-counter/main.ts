@@ -141,6 +141,7 @@ ${conditions}
 
 ${rounds} interleaved rounds of ${seconds} s after ${WARM_UP_SECONDS} s of warm-up. Each server answers \`POST /v1/next\` through the same HTTP service on one core, for ${connections} keep-alive connections over bare sockets from
 another; Redis and PostgreSQL run beside both. One number for each request, but with the client, which shares requests. A figure is the median of the rounds.
+Sluice sends the answers of one turn of its event loop together, and those from Redis come together too; the snowflake answers one by one, which is slower.
 
 | numbers from | per second | p50 ms | p99 ms | failed |
 |---|--:|--:|--:|--:|
