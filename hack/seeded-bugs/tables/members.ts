@@ -7,6 +7,26 @@ const controller = 'operator/controllers/order-book';
 
 export const membersBugs: readonly SeededBug[] = [
   {
+    name: 'a follower sends an order without an id to the leader twice',
+    guarantee: 'members',
+    file: `${members}/forwarding.ts`,
+    edits: [['options.isRepeatable(request, body)', 'true']],
+    caughtBy: {
+      file: `${members}/members.test.ts`,
+      test: 'a member that misses the answer of the leader sends again only what cannot be done twice',
+    },
+  },
+  {
+    name: 'a follower keeps a body of any length',
+    guarantee: 'members',
+    file: `${members}/forwarding.ts`,
+    edits: [['bytes += chunk.length;', '']],
+    caughtBy: {
+      file: `${members}/forwarding.test.ts`,
+      test: 'a body that does not say its length is rejected at the limit, and not at its end',
+    },
+  },
+  {
     name: 'a follower learns the key of a new member when it happens to look',
     guarantee: 'members',
     file: `${members}/agent.ts`,

@@ -1,7 +1,6 @@
 import { type IncomingHttpHeaders, type IncomingMessage, request as send } from 'node:http';
 import { Socket } from 'node:net';
-import { Readable } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
+import { finished, Readable } from 'node:stream';
 import { PEER_PORT } from '@sluice/contract';
 import {
   CodedError,
@@ -32,6 +31,8 @@ export interface LeaderRoute {
 export interface ForwardingOptions extends LeaderRoute {
   /** Whether only the leader can answer. */
   readonly isForLeader: (request: FastifyRequest) => boolean;
+  /** Whether it may be sent again when nobody knows what came of it. */
+  readonly isRepeatable: (request: FastifyRequest, body: Buffer) => boolean;
   /** Whether this member is about to end. */
   readonly isEnding: () => boolean;
 }
@@ -63,8 +64,6 @@ const HOP_BY_HOP = new Set([
 const NOT_TAKEN = /SLUICE_(NOT_LEADER|STOPPING)\b|"code":-10(01|16)\b/;
 /** Answers of a leader that lost the log while an order was on its way. */
 const UNKNOWN = /SLUICE_OUTCOME_UNKNOWN\b|"code":-1007\b/;
-/** An order that its client gave an id is placed once, however often it is sent. */
-const HAS_ID = /"?(clientOrderId|newClientOrderId|client_oid)"?\s*[:=]/;
 /** Without an answer for so long, the leader is perhaps none any more. */
 const SILENCE_MS = 2_000;
 
@@ -96,8 +95,12 @@ export function addForwarding(app: FastifyInstance, options: ForwardingOptions):
     // What the file system lets somebody do here is no right at another member.
     if (isOverAdminSocket(request.raw)) return undefined;
     if (isEnding()) agent.maxSockets = READY_CONNECTIONS;
-    const body = await readBody(request.raw);
-    const answer = await forward(request.raw, body, options, agent);
+    const body = await readBody(request.raw, MAX_BODY_BYTES).catch((error: unknown) => {
+      // The rest of it is not waited for.
+      reply.header('connection', 'close');
+      throw error;
+    });
+    const answer = await forward(request, body, options, agent);
     if (answer !== 'here') return sendOn(reply, answer);
     bodies.set(request, body);
     return undefined;
@@ -148,19 +151,19 @@ function leaderAt(route: LeaderRoute, tries: number): Place | undefined {
 
 /** Resolves to the answer of the leader; or to 'here' when this member has become it. */
 async function forward(
-  request: IncomingMessage,
+  request: FastifyRequest,
   body: Buffer,
   options: ForwardingOptions,
   agent: PeerAgent,
 ): Promise<Answer | 'here'> {
   const { clock, member } = options;
-  const isRepeatable = request.method === 'GET' || HAS_ID.test(`${request.url} ${body.toString('utf8')}`);
+  const isRepeatable = (): boolean => options.isRepeatable(request, body);
   const until = clock.monotonic() + ELECTION_MS;
   for (let tries = 0; !member().leads; tries++) {
     const to = leaderAt(options, tries);
-    const answer = to === undefined ? 'not sent' : await ask(request, body, agent, to);
+    const answer = to === undefined ? 'not sent' : await ask(request.raw, body, agent, to);
     if (typeof answer === 'object' && !mayRepeat(answer, isRepeatable)) return answer;
-    if (answer === 'unknown' && !isRepeatable) throw new CodedError(errors.outcomeUnknown);
+    if (answer === 'unknown' && !isRepeatable()) throw new CodedError(errors.outcomeUnknown);
     if (clock.monotonic() > until) return typeof answer === 'object' ? answer : failWithoutLeader();
     await pause(clock, to === undefined ? LOOK_MS : RETRY_MS);
   }
@@ -171,11 +174,22 @@ function failWithoutLeader(): never {
   throw new CodedError(errors.notLeader, 'No member leads the book now: the order was not taken. Send it again later.');
 }
 
-async function readBody(request: IncomingMessage): Promise<Buffer> {
-  if (Number(request.headers['content-length'] ?? 0) > MAX_BODY_BYTES) throw new CodedError(serviceErrors.bodyTooLarge);
-  const body = await buffer(request);
-  if (body.length > MAX_BODY_BYTES) throw new CodedError(serviceErrors.bodyTooLarge);
-  return body;
+/** Rejects with SLUICE_BODY_TOO_LARGE as soon as that shows: a body in chunks need never end. */
+function readBody(message: IncomingMessage, maxBytes = Number.POSITIVE_INFINITY): Promise<Buffer> {
+  return new Promise((resolve, reject) => {
+    if (Number(message.headers['content-length']) > maxBytes) throw new CodedError(serviceErrors.bodyTooLarge);
+    const chunks: Buffer[] = [];
+    let bytes = 0;
+    const take = (chunk: Buffer): void => {
+      chunks.push(chunk);
+      bytes += chunk.length;
+      if (bytes <= maxBytes) return;
+      message.off('data', take);
+      reject(new CodedError(serviceErrors.bodyTooLarge));
+    };
+    message.on('data', take);
+    finished(message, (error) => (error ? reject(error) : resolve(Buffer.concat(chunks))));
+  });
 }
 
 /** Resolves to the answer; or to whether the request reached the other member. */
@@ -199,7 +213,7 @@ function ask(
     outgoing.once('error', () => resolve(outgoing.socket instanceof Socket ? 'unknown' : 'not sent'));
     outgoing.once('response', (response) => {
       const { statusCode: status = 502 } = response;
-      buffer(response).then(
+      readBody(response).then(
         (content) => resolve({ status, headers: response.headers, body: content }),
         () => resolve('unknown'),
       );
@@ -208,8 +222,8 @@ function ask(
   });
 }
 
-function mayRepeat({ status, body }: Answer, isRepeatable: boolean): boolean {
+function mayRepeat({ status, body }: Answer, isRepeatable: () => boolean): boolean {
   if (status !== 503) return false;
   const text = body.toString('utf8');
-  return NOT_TAKEN.test(text) || (isRepeatable && UNKNOWN.test(text));
+  return NOT_TAKEN.test(text) || (UNKNOWN.test(text) && isRepeatable());
 }

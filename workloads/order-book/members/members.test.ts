@@ -1,5 +1,7 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import type { ClientRequest } from 'node:http';
 import { quorumKeys } from '@sluice/contract';
-import { afterEach, beforeAll, expect, test } from 'vitest';
+import { afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { logProgram } from '../../../hack/brokers/replicated-log.ts';
 import { connectOrders, type Order, type OrderClient } from '../api/binary/client.ts';
 import { until } from '../log/replicated/testing/until.ts';
@@ -69,6 +71,55 @@ test('members find each other, any of them takes any order also while the leader
   // Also at one whose pod has not gone yet.
   const after = await Promise.all(members.map((member) => place(member, `after-${member.name}`)));
   expect(after.every((id) => /^\d+$/.test(id ?? ''))).toBe(true);
+}, 120_000);
+
+test('a member that misses the answer of the leader sends again only what cannot be done twice', async () => {
+  await startThree();
+  const { book } = members.find((member) => member !== leaderOf()) as Member;
+  let tries = 0;
+  const loseFirst = (message: unknown): void => {
+    const { request } = message as { request: ClientRequest };
+    if (request.hasHeader('sluice-account') && ++tries === 1) request.emit('error', new Error('lost'));
+  };
+  subscribe('http.client.response.finish', loseFirst);
+  onTestFinished(() => void unsubscribe('http.client.response.finish', loseFirst));
+  const terms = { symbol: 'BTC-EUR', side: 'buy', quantity: '0.001' };
+  const own = { ...terms, price: '100.00' };
+  const legs = { stop: { stopPrice: '200.00', clientOrderId: 's' }, limit: { price: '100.00', clientOrderId: 'l' } };
+  const coinbase = { product_id: 'BTC-EUR', side: 'buy', price: '100.00', size: '0.001' };
+  const binance = 'symbol=BTCEUR&side=BUY&type=LIMIT&timeInForce=GTC&price=100&quantity=0.001';
+  const replace = 'cancelReplaceMode=STOP_ON_FAILURE&cancelOrigClientOrderId=c&newClientOrderId=e';
+  const cases: [path: string, body: object | string, isAnswered: boolean, moreOrders: number][] = [
+    ['/v1/orders', { ...own, clientOrderId: 'a' }, true, 1],
+    // A stop needs the price of a trade.
+    ['/v1/orders', { ...own, side: 'sell', selfTrade: 'allow', clientOrderId: 't' }, true, -1],
+    ['/v1/order-pairs', { ...terms, ...legs }, true, 2],
+    ['/orders', { ...coinbase, client_oid: 'b' }, true, 1],
+    ['/api/v3/order', `${binance}&newClientOrderId=c`, true, 1],
+    ['/api/v3/order?newClientOrderId=d', binance, true, 1],
+    ['/v1/orders', own, false, 1],
+    // Ids where the route does not look for one.
+    ['/v1/orders?clientOrderId=x', own, false, 1],
+    ['/orders', { ...coinbase, clientOrderId: 'x' }, false, 1],
+    ['/api/v3/order', `${binance}&clientOrderId=x`, false, 1],
+    // A second try would find nothing to cancel, and say that nothing was placed.
+    ['/api/v3/order/cancelReplace', `${binance}&${replace}`, false, 0],
+  ];
+  const open = (): number => leaderOf().book.store.exchange.orders.openOf('alice').length;
+  for (const [path, body, isAnswered, moreOrders] of cases) {
+    tries = 0;
+    const before = open();
+    const isForm = typeof body === 'string';
+    const answer = await fetch(`${book.address}${path}`, {
+      method: 'POST',
+      headers: { 'sluice-account': 'alice', ...(!isForm && { 'content-type': 'application/json' }) },
+      body: isForm ? new URLSearchParams(body) : JSON.stringify(body),
+    });
+    const expected = { status: isAnswered ? 200 : 503, tries: isAnswered ? 2 : 1, moreOrders };
+    expect
+      .soft({ status: answer.status, tries, moreOrders: open() - before }, `${path}: ${await answer.text()}`)
+      .toEqual(expected);
+  }
 }, 120_000);
 
 test('a member that lost its volume and another go on when the leader dies and no Lease can be read', async () => {

@@ -28,6 +28,7 @@ import { createOrderGateway } from '../admission/order-gateway.ts';
 import { checkBinanceNames } from '../api/binance/symbols.ts';
 import { type BinaryLimits, type BinaryListener, startBinaryListener } from '../api/binary/listener.ts';
 import { addFreshReads, isForLeader } from '../api/fresh-reads.ts';
+import { isRepeatable } from '../api/repeatable.ts';
 import { addRoutes } from '../api/rest/routes.ts';
 import { addMarketData } from '../api/streams/market-data.ts';
 import type { BookStore } from '../log/book-store.ts';
@@ -325,7 +326,7 @@ function createHttpApis(
     gateway: createOrderGateway(admission),
   };
   const route = leaderRoute(store, peers, clock);
-  if (route !== undefined) addForwarding(app, { ...route, isForLeader, isEnding: () => health.draining });
+  if (route !== undefined) addForwarding(app, { ...route, isForLeader, isRepeatable, isEnding: () => health.draining });
   const { barrier } = store.log;
   if (barrier !== undefined) addFreshReads(app, { clock, exchange, sequencer, barrier: () => barrier.call(store.log) });
   addRoutes(app, { ...shared, store, version, secured: auth !== undefined, publication: () => publication?.status() });

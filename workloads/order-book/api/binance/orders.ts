@@ -38,12 +38,17 @@ export function addBinanceOrders(app: FastifyInstance, options: BinanceOrdersOpt
   const { gateway, exchange, symbols, secured } = options;
   const account = (request: FastifyRequest): string => accountOf(request, secured, 'x-mbx-apikey');
 
-  app.post('/order', about('place an order', REQUIRED, OPTIONAL), async (request) => {
-    const parameters = parametersOf(request);
-    const detail = detailOf(parameters);
-    const { order, trades } = await gateway.place(account(request), placeBody(parameters, symbols));
-    return placedView(order, trades, detail);
-  });
+  const { schema, config } = about('place an order', REQUIRED, OPTIONAL);
+  app.post(
+    '/order',
+    { schema, config: { ...config, clientId: { parameter: 'newClientOrderId' } } },
+    async (request) => {
+      const parameters = parametersOf(request);
+      const detail = detailOf(parameters);
+      const { order, trades } = await gateway.place(account(request), placeBody(parameters, symbols));
+      return placedView(order, trades, detail);
+    },
+  );
 
   app.post('/order/test', about('check an order and place nothing', REQUIRED, OPTIONAL), async (request) => {
     gateway.check(account(request), placeBody(parametersOf(request), symbols));

@@ -52,7 +52,10 @@ export function addCoinbaseOrders(app: FastifyInstance, options: CoinbaseOrdersO
 
   app.post<{ Body: OrderBody }>(
     '/orders',
-    { schema: { summary: 'Coinbase-shaped: place an order', body: orderSchema } },
+    {
+      schema: { summary: 'Coinbase-shaped: place an order', body: orderSchema },
+      config: { clientId: { field: ['client_oid'] } },
+    },
     async (request) => {
       return orderView((await gateway.place(account(request), placeBody(request.body))).order);
     },

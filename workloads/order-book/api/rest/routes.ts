@@ -79,7 +79,7 @@ function addOrderEntry(app: FastifyInstance, { gateway, secured }: RoutesOptions
         body: placeSchema,
         response: { 201: placedAnswer, 200: repeatedAnswer },
       },
-      config: { headers, errors: errorsOf('place') },
+      config: { headers, errors: errorsOf('place'), clientId: { field: ['clientOrderId'] } },
       attachValidation: true,
     },
     async (request, reply) => {
@@ -98,7 +98,7 @@ function addOrderEntry(app: FastifyInstance, { gateway, secured }: RoutesOptions
         body: ocoSchema,
         response: { 201: placedOcoAnswer, 200: repeatedOcoAnswer },
       },
-      config: { headers, errors: errorsOf('oco') },
+      config: { headers, errors: errorsOf('oco'), clientId: { field: ['stop', 'clientOrderId'] } },
       attachValidation: true,
     },
     async (request, reply) => {

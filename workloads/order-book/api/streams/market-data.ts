@@ -30,6 +30,7 @@ import { addCoinbaseMarket } from '../coinbase/market.ts';
 import { addCoinbaseOrders } from '../coinbase/orders.ts';
 import { coinbaseRejection, sendCoinbaseError } from '../coinbase/rejections.ts';
 import { CoinbaseSession } from '../coinbase/session.ts';
+import { FORM_TYPE } from '../repeatable.ts';
 import { CONNECTION_LIMITS, type ConnectionLimits } from './connection.ts';
 import { type Client, Connections } from './connections.ts';
 import { Hub } from './hub.ts';
@@ -190,6 +191,7 @@ function webSocketRoute(summary: string, connections: Connections) {
 
 /** Clients of this shape send parameters in the body as a browser form does. */
 function takeForms(app: FastifyInstance): void {
-  const type = 'application/x-www-form-urlencoded';
-  app.addContentTypeParser(type, { parseAs: 'string' }, (_request, body, done) => done(null, parseForm(String(body))));
+  app.addContentTypeParser(FORM_TYPE, { parseAs: 'string' }, (_request, body, done) =>
+    done(null, parseForm(String(body))),
+  );
 }
