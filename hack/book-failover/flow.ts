@@ -23,6 +23,8 @@ const client = new OrderBookClient({ addresses: BOOK, ...patience });
 const READ_EVERY = 10;
 const CLIENTS = 8;
 const PAUSE_MS = (1_000 * CLIENTS) / Number(RATE);
+/** Between two questions to the DNS, which are work for the same processors. */
+const CONTROL_MS = 50;
 const LOOK_BACK_MS = 60_000;
 /** Orders that were answered and not looked for since, oldest first. */
 const told = new Map<string, { readonly id: string; readonly atMs: number }>();
@@ -76,9 +78,9 @@ async function control(): Promise<void> {
   while (!existsSync(END)) {
     const before = performance.now();
     await resolve4('kubernetes.default.svc.cluster.local').catch(() => undefined);
-    await pause(PAUSE_MS / 4);
+    await pause(CONTROL_MS);
     // This process may stand still in the pause too.
-    controlMs = Math.max(controlMs, performance.now() - before - PAUSE_MS / 4);
+    controlMs = Math.max(controlMs, performance.now() - before - CONTROL_MS);
   }
 }
 

@@ -122,5 +122,7 @@ function roomFor(resting: number): Partial<OrderBookSpec> {
 
 function leaderOf(count: number, client: KubeClient, namespace: string): Promise<string> {
   const key = { namespace, name: NAME };
-  return eventually(`${count} members serve`, { limitMs: SETTLE_MS }, () => leaderWith(count, client, key));
+  return eventually(`${count} members serve`, { limitMs: SETTLE_MS, everyMs: 1_000 }, () =>
+    leaderWith(count, client, key),
+  );
 }
