@@ -82,16 +82,19 @@ export class Caller {
    */
   async call<T>(request: Call, done?: () => Promise<T | undefined>): Promise<T> {
     const until = performance.now() + (this.options.patienceMs ?? 30_000);
-    let wasUnsure = false;
+    /** Of the last try that may have been done. */
+    let unsure: ServiceError | undefined;
     for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(LONGEST_PAUSE_MS, pauseMs * 2)) {
       const tried = this.current;
       const answer = await this.attempt(request);
       if (typeof answer === 'string') return JSON.parse(answer) as T;
       const { error, isPassing, isUnsure } = answer;
-      const earlier = wasUnsure && !isPassing ? await done?.() : undefined;
+      const earlier = unsure !== undefined && !isPassing ? await done?.() : undefined;
       if (earlier !== undefined) return earlier;
-      if (!isPassing || performance.now() > until) throw error;
-      wasUnsure ||= isUnsure;
+      if (!isPassing) throw error;
+      if (isUnsure) unsure = error;
+      // "Not taken" would be true of the last try only.
+      if (performance.now() > until) throw unsure ?? error;
       // Calls that fail together go on by one address, and not all the way round to the same.
       if (this.current === tried) this.current = (tried + 1) % this.addresses.length;
       const wait = pauseMs * (0.5 + Math.random());

@@ -99,7 +99,7 @@ test('another address is tried when one does not take the order; patience ends',
   });
   const client = new OrderBookClient({ addresses: [follower, url] });
   expect((await client.place(order)).status).toBe('open');
-  const impatient = { patienceMs: 200, timeoutMs: 100 };
+  const impatient = { patienceMs: 200, timeoutMs: 60_000 };
   await expect(new OrderBookClient({ addresses: follower, ...impatient }).place(order)).rejects.toMatchObject({
     code: 'SLUICE_NOT_LEADER',
     status: 503,
@@ -121,6 +121,13 @@ test('calls that fail together all go on to the next address', async () => {
   const client = new OrderBookClient({ addresses: ['http://dead', 'http://alive'], fetch });
   await Promise.all([client.place(order), client.place(order)]);
   expect(asked).toEqual(['dead', 'dead', 'alive', 'alive']);
+});
+
+test('a call that gives up does not say "not taken" of an order that may have been', async () => {
+  const codes = ['SLUICE_OUTCOME_UNKNOWN'];
+  const fetch = async () => Response.json({ code: codes.pop() ?? 'SLUICE_NOT_LEADER' }, { status: 503 });
+  const client = new OrderBookClient({ addresses: 'http://spot', patienceMs: 200, fetch });
+  await expect(client.place(order)).rejects.toMatchObject({ code: 'SLUICE_OUTCOME_UNKNOWN' });
 });
 
 test('reads of a session ask for what it was told, and hand that over', async () => {

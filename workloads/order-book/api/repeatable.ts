@@ -14,11 +14,10 @@ declare module 'fastify' {
 export const FORM_TYPE = 'application/x-www-form-urlencoded';
 
 /**
- * Whether a request may be sent again although it may have been done. `body` is as it came. Only an id that the route reads counts: some
+ * Whether a change may be sent again although it may have been done. `body` is as it came. Only an id that the route reads counts: some
  * routes ignore what they do not know. One that is not valid counts too, for it is rejected both times.
  */
-export function isRepeatable({ method, routeOptions, query, headers }: FastifyRequest, body: Buffer): boolean {
-  if (method === 'GET') return true;
+export function isRepeatable({ routeOptions, query, headers }: FastifyRequest, body: Buffer): boolean {
   const { clientId } = routeOptions.config;
   if (clientId === undefined) return false;
   if ('parameter' in clientId) {

@@ -31,7 +31,7 @@ export interface LeaderRoute {
 export interface ForwardingOptions extends LeaderRoute {
   /** Whether only the leader can answer. */
   readonly isForLeader: (request: FastifyRequest) => boolean;
-  /** Whether it may be sent again when nobody knows what came of it. */
+  /** Whether a change may be sent again when nobody knows what came of it. */
   readonly isRepeatable: (request: FastifyRequest, body: Buffer) => boolean;
   /** Whether this member is about to end. */
   readonly isEnding: () => boolean;
@@ -66,6 +66,9 @@ const NOT_TAKEN = /SLUICE_(NOT_LEADER|STOPPING)\b|"code":-10(01|16)\b/;
 const UNKNOWN = /SLUICE_OUTCOME_UNKNOWN\b|"code":-1007\b/;
 /** Without an answer for so long, the leader is perhaps none any more. */
 const SILENCE_MS = 2_000;
+
+/** Of a request without a final answer. */
+type Fate = 'not taken' | 'unknown';
 
 interface Answer {
   readonly status: number;
@@ -156,15 +159,18 @@ async function forward(
   options: ForwardingOptions,
   agent: PeerAgent,
 ): Promise<Answer | 'here'> {
-  const { clock, member } = options;
-  const isRepeatable = (): boolean => options.isRepeatable(request, body);
+  const { clock, member, isRepeatable } = options;
   const until = clock.monotonic() + ELECTION_MS;
+  let mayBeDone = false;
   for (let tries = 0; !member().leads; tries++) {
     const to = leaderAt(options, tries);
-    const answer = to === undefined ? 'not sent' : await ask(request.raw, body, agent, to);
-    if (typeof answer === 'object' && !mayRepeat(answer, isRepeatable)) return answer;
-    if (answer === 'unknown' && !isRepeatable()) throw new CodedError(errors.outcomeUnknown);
-    if (clock.monotonic() > until) return typeof answer === 'object' ? answer : failWithoutLeader();
+    const answer = to === undefined ? 'not taken' : await ask(request.raw, body, agent, to);
+    if (typeof answer === 'object') return answer;
+    // No later try can say that it was not taken.
+    mayBeDone ||= answer === 'unknown' && request.method !== 'GET';
+    const isLate = clock.monotonic() > until;
+    if (mayBeDone && (isLate || !isRepeatable(request, body))) throw new CodedError(errors.outcomeUnknown);
+    if (isLate) failWithoutLeader();
     await pause(clock, to === undefined ? LOOK_MS : RETRY_MS);
   }
   return 'here';
@@ -192,13 +198,13 @@ function readBody(message: IncomingMessage, maxBytes = Number.POSITIVE_INFINITY)
   });
 }
 
-/** Resolves to the answer; or to whether the request reached the other member. */
+/** Resolves to the answer; or, where the other member gave none that is final, to what is known. */
 function ask(
   { method, url, headers }: IncomingMessage,
   body: Buffer,
   agent: PeerAgent,
   to: Place,
-): Promise<Answer | 'not sent' | 'unknown'> {
+): Promise<Answer | Fate> {
   return new Promise((resolve) => {
     const kept = Object.entries(headers).filter(([name]) => !HOP_BY_HOP.has(name) && name !== 'expect');
     const outgoing = send({
@@ -210,11 +216,11 @@ function ask(
     });
     outgoing.setTimeout(SILENCE_MS, () => outgoing.destroy(new Error('the leader does not answer')));
     // It has a socket from the moment on at which the other one was known by its key.
-    outgoing.once('error', () => resolve(outgoing.socket instanceof Socket ? 'unknown' : 'not sent'));
+    outgoing.once('error', () => resolve(outgoing.socket instanceof Socket ? 'unknown' : 'not taken'));
     outgoing.once('response', (response) => {
       const { statusCode: status = 502 } = response;
       readBody(response).then(
-        (content) => resolve({ status, headers: response.headers, body: content }),
+        (content) => resolve(fateIn(status, content) ?? { status, headers: response.headers, body: content }),
         () => resolve('unknown'),
       );
     });
@@ -222,8 +228,9 @@ function ask(
   });
 }
 
-function mayRepeat({ status, body }: Answer, isRepeatable: () => boolean): boolean {
-  if (status !== 503) return false;
+function fateIn(status: number, body: Buffer): Fate | undefined {
+  if (status !== 503) return undefined;
   const text = body.toString('utf8');
-  return NOT_TAKEN.test(text) || (UNKNOWN.test(text) && isRepeatable());
+  if (UNKNOWN.test(text)) return 'unknown';
+  return NOT_TAKEN.test(text) ? 'not taken' : undefined;
 }

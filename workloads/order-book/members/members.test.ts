@@ -77,9 +77,10 @@ test('a member that misses the answer of the leader sends again only what cannot
   await startThree();
   const { book } = members.find((member) => member !== leaderOf()) as Member;
   let tries = 0;
+  let lostTries = 1;
   const loseFirst = (message: unknown): void => {
     const { request } = message as { request: ClientRequest };
-    if (request.hasHeader('sluice-account') && ++tries === 1) request.emit('error', new Error('lost'));
+    if (request.hasHeader('sluice-account') && ++tries <= lostTries) request.emit('error', new Error('lost'));
   };
   subscribe('http.client.response.finish', loseFirst);
   onTestFinished(() => void unsubscribe('http.client.response.finish', loseFirst));
@@ -106,20 +107,26 @@ test('a member that misses the answer of the leader sends again only what cannot
     ['/api/v3/order/cancelReplace', `${binance}&${replace}`, false, 0],
   ];
   const open = (): number => leaderOf().book.store.exchange.orders.openOf('alice').length;
-  for (const [path, body, isAnswered, moreOrders] of cases) {
-    tries = 0;
-    const before = open();
+  const post = (path: string, body: object | string): Promise<Response> => {
     const isForm = typeof body === 'string';
-    const answer = await fetch(`${book.address}${path}`, {
+    return fetch(`${book.address}${path}`, {
       method: 'POST',
       headers: { 'sluice-account': 'alice', ...(!isForm && { 'content-type': 'application/json' }) },
       body: isForm ? new URLSearchParams(body) : JSON.stringify(body),
     });
+  };
+  for (const [path, body, isAnswered, moreOrders] of cases) {
+    tries = 0;
+    const before = open();
+    const answer = await post(path, body);
     const expected = { status: isAnswered ? 200 : 503, tries: isAnswered ? 2 : 1, moreOrders };
     expect
       .soft({ status: answer.status, tries, moreOrders: open() - before }, `${path}: ${await answer.text()}`)
       .toEqual(expected);
   }
+  lostTries = Number.POSITIVE_INFINITY;
+  const givenUp = await post('/v1/orders', { ...own, clientOrderId: 'f' });
+  expect(await givenUp.json()).toMatchObject({ code: 'SLUICE_OUTCOME_UNKNOWN' });
 }, 120_000);
 
 test('a member that lost its volume and another go on when the leader dies and no Lease can be read', async () => {

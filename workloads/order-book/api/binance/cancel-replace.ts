@@ -21,6 +21,7 @@ interface Half {
 }
 
 const NOT_ATTEMPTED: Half = { result: 'NOT_ATTEMPTED', response: null };
+const OUTCOME_UNKNOWN = -1007;
 
 /**
  * Cancels an order and places another: two commands, one after the other, as at Binance. What is wrong with the new order by itself is
@@ -74,6 +75,8 @@ async function half(run: () => Promise<object>): Promise<Half> {
     return { result: 'SUCCESS', response: await run() };
   } catch (error) {
     const { body } = binanceRejectionOf(error instanceof BinanceError ? error : codedErrorOf(error));
+    // It may have been done: that is no failure, and the whole request says so.
+    if (body.code === OUTCOME_UNKNOWN) throw error;
     return { result: 'FAILURE', response: body };
   }
 }

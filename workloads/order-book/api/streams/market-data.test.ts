@@ -1,10 +1,12 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { CodedError } from '@sluice/kit';
 import { systemClock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
+import { errors } from '../../errors.ts';
 import { type BookService, startBook } from '../../service/book-service.ts';
 
 const symbols = [{ name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.0001' }];
@@ -221,6 +223,16 @@ describe('Binance shape', () => {
     const rejected = await call('DELETE', `${cancel}&cancelRestrictions=ONLY_PARTIALLY_FILLED`, undefined, 'cond');
     expect(rejected).toMatchObject([400, { code: -1020 }]);
     expect((await call('DELETE', cancel, undefined, 'cond'))[1].status).toBe('CANCELED');
+  });
+
+  test('cancelReplace does not call a half failed that may have been done', async () => {
+    const propose = vi.spyOn(service.store.log, 'propose');
+    propose.mockImplementationOnce((batch) => batch.rejected(new CodedError(errors.outcomeUnknown)));
+    const body =
+      'symbol=BTCEUR&side=BUY&type=LIMIT&quantity=0.5&price=7&cancelReplaceMode=ALLOW_FAILURE&cancelOrderId=1';
+    const answer = await call('POST', '/api/v3/order/cancelReplace', body, 'unsure');
+    propose.mockRestore();
+    expect(answer).toMatchObject([503, { code: -1007 }]);
   });
 
   test('cancelReplace cancels and places, and says which half failed', async () => {
