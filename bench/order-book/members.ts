@@ -10,7 +10,7 @@ import { jetStreamLog } from './log/jetstream-log.ts';
 import type { Engine } from './log/log-under-test.ts';
 import { raftLog } from './log/raft-log.ts';
 import { cpuSeconds } from './one-core.ts';
-import { conditionsLine, writeSection } from './page.ts';
+import { conditionsLine, ratiosText, writeSection } from './page.ts';
 import { runBeside } from './pinned-book.ts';
 
 // What it costs that an answer means "on two disks": a book with three members beside one that is alone, and beside the log without a book.
@@ -130,10 +130,12 @@ for (let round = 1; round <= rounds; round++) {
 
 const middle = (figures: readonly BinaryFigures[], value: (one: BinaryFigures) => number): number =>
   median(figures.map(value));
-const closed = servers.map(({ title }) =>
-  middle(trials.get(`${title} | ${CLOSED}`) ?? [], ({ perSecond }) => perSecond),
+const [alone = [], replicated = []] = servers.map(({ title }) =>
+  (trials.get(`${title} | ${CLOSED}`) ?? []).map(({ perSecond }) => perSecond),
 );
-const [alone = 0, replicated = 0] = closed;
+/** Round by round: the speed of the machine changes between them. */
+const ratioTo = (others: readonly number[]): string =>
+  ratiosText(replicated.map((rate, round) => rate / (others[round] ?? 0)));
 const rows = [...trials].map(([key, figures]) => {
   const perSecond = Math.round(middle(figures, (one) => one.perSecond));
   const [p50, p99] = [middle(figures, (one) => one.p50), middle(figures, (one) => one.p99)];
@@ -146,7 +148,7 @@ const text = [
   `binary port of the leader, as in \`make bench-binary\`. The log alone takes ${Math.round(median(logs))} commands per second, ${BATCH} at a time and ${BATCHES_UNDER_WAY} times as many under way;`,
   `NATS JetStream with three replicas, which syncs too, takes ${Math.round(median(jetStream))} of the same.`,
   '',
-  `With three members: ${(replicated / alone).toFixed(2)} of one member (goal 0.4), and ${(replicated / median(logs)).toFixed(2)} of what the log takes alone (goal 0.6).`,
+  `With three members, as median and range of the rounds: ${ratioTo(alone)} of one member (goal 0.4), and ${ratioTo(logs)} of what the log takes alone (goal 0.6).`,
   '',
   '| book | loop | commands per second | p50 ms | p99 ms |',
   '|---|---|--:|--:|--:|',

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { writeWhole } from '../../hack/cluster/files.ts';
+import { spread } from '../../hack/figures/figures.ts';
 import { places } from '../runtime/layout.ts';
 import { replaceSection } from '../runtime/page.ts';
 import { conditions } from '../runtime/results.ts';
@@ -51,4 +52,10 @@ export async function conditionsLine(): Promise<string> {
     .join(', ');
   const [near, far] = [8, 64].map((megabytes) => Math.round(randomReadNs(megabytes * 2 ** 20)));
   return `${machine}; Node ${version}; commit ${commit}; ${date.slice(0, 16)}Z; load average at the start ${load}; a random read in 8 MiB takes ${near} ns, in 64 MiB ${far}.`;
+}
+
+/** Their median and range: `0.41 (0.34 to 0.45)`. */
+export function ratiosText(ratios: readonly number[]): string {
+  const { median, min, max } = spread(ratios);
+  return `${median.toFixed(2)} (${min.toFixed(2)} to ${max.toFixed(2)})`;
 }

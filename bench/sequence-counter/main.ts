@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { startPostgres } from '../../hack/brokers/postgres.ts';
 import { startRedis } from '../../hack/brokers/redis.ts';
 import { run } from '../../hack/cluster/command.ts';
-import { median, spread } from '../../hack/figures/figures.ts';
+import { median } from '../../hack/figures/figures.ts';
 import { type HttpFigures, WARM_UP_SECONDS } from '../order-book/http-load.ts';
-import { conditionsLine } from '../order-book/page.ts';
+import { conditionsLine, ratiosText } from '../order-book/page.ts';
 import { runBeside, startPinned } from '../order-book/pinned-book.ts';
 import type { CounterLoad } from './load.ts';
 import { rawPostgres, rawRedis } from './raw.ts';
@@ -92,10 +92,7 @@ async function inTurns(theirs: string, ours: readonly string[], address: string,
     console.error(`turn ${turns.push(rates)} of ${TURNS}, ${kinds.join(', ')}: ${rates.join(', ')}`);
   }
   for (const { stop } of all) await stop();
-  return ours.map((_, index) => {
-    const ratios = spread(turns.map(([base = 0, ...others]) => (others[index] ?? 0) / base));
-    return `${ratios.median.toFixed(2)} (${ratios.min.toFixed(2)} to ${ratios.max.toFixed(2)})`;
-  });
+  return ours.map((_, index) => ratiosText(turns.map(([base = 0, ...others]) => (others[index] ?? 0) / base)));
 }
 
 async function measure(kind: string, address: string): Promise<void> {
