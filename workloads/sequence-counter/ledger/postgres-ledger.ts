@@ -137,7 +137,11 @@ export function poolFor(url: string): Pool {
     connectionTimeoutMillis: TIMEOUT_MS,
     query_timeout: TIMEOUT_MS,
     application_name: 'sluice-counter',
-    options: '-c synchronous_commit=on -c client_min_messages=warning -c idle_in_transaction_session_timeout=2000',
+    options: [
+      '-c synchronous_commit=on -c client_min_messages=warning -c idle_in_transaction_session_timeout=2000',
+      // Under a stricter default, a write that waited for another one would fail, as one whose outcome is unknown.
+      '-c default_transaction_isolation=read\\ committed',
+    ].join(' '),
   });
   // An idle connection that ends is opened again by the next call.
   pool.on('error', () => undefined);

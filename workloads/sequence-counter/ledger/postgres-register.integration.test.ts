@@ -4,7 +4,7 @@ import { startPostgres } from '../../../hack/brokers/postgres.ts';
 import type { BrokerServer } from '../../../hack/brokers/server.ts';
 import { type Assigned, assign, type KeyedRequest } from '../core/assignment.ts';
 import { emptyRecord } from '../core/record.ts';
-import { createPostgresStore } from './postgres-ledger.ts';
+import { createPostgresStore, poolFor } from './postgres-ledger.ts';
 import { createPostgresRegister } from './postgres-register.ts';
 import type { NumberRegister } from './register.ts';
 
@@ -73,4 +73,21 @@ it('gives a request what it got when the counter has no numbers left for another
   ]);
   expect(await take(register, [request('other', 900)])).toEqual([{ kind: 'exhausted' }]);
   await Promise.all([register.close(), other.close()]);
+});
+
+it('waits for another writer and goes on, also where transactions are serializable by default', async () => {
+  const pool = poolFor(url);
+  await pool.query("ALTER ROLE sluice SET default_transaction_isolation = 'serializable'");
+  const [register, other] = await openTwo('strict');
+  for (const key of ['a', 'b']) await take(register, [request(key)]);
+  const writer = await pool.connect();
+  await writer.query(`BEGIN; SET LOCAL idle_in_transaction_session_timeout = 0;
+    UPDATE numbers SET version = version + 1 WHERE name = 'strict'`);
+  const taken = take(register, [request('c')]).catch((error: unknown) => error);
+  const waiting = async () => (await writer.query('SELECT FROM pg_locks WHERE NOT granted')).rowCount;
+  await expect.poll(waiting, { timeout: 30_000 }).toBe(1);
+  await writer.query('COMMIT');
+  writer.release();
+  expect(await taken).toEqual([{ kind: 'given', first: 20n }]);
+  await Promise.all([register.close(), other.close(), pool.end()]);
 });
