@@ -10,7 +10,7 @@ export const membersBugs: readonly SeededBug[] = [
     name: 'a follower sends an order without an id to the leader twice',
     guarantee: 'members',
     file: `${members}/forwarding.ts`,
-    edits: [['isRepeatable(request, body)', 'true']],
+    edits: [['(isLate || !isRepeatable(request, body))', 'isLate']],
     caughtBy: {
       file: `${members}/members.test.ts`,
       test: 'a member that misses the answer of the leader sends again only what cannot be done twice',
