@@ -17,7 +17,7 @@ export interface BundledProgram {
 
 /**
  * Bundles a program as the image does, with the threads of the book beside it. From its sources a book is slower than anybody runs it:
- * V8 folds the constants of one module, and loads those of another each time.
+ * V8 loads the constants of another module each time, and a bundle has them written out.
  */
 export async function bundled(
   entry: string,

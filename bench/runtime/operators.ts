@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { build } from 'esbuild';
 import { run } from '../../hack/cluster/command.ts';
 import { contentDigest } from '../../hack/cluster/files.ts';
+import { bundle } from '../../hack/images/bundle.ts';
 import { imageContents, writeContents } from '../../hack/images/contents.ts';
 import { places } from './layout.ts';
 
@@ -61,15 +61,9 @@ async function buildOurs(): Promise<readonly string[]> {
 /** As JavaScript, so that no rival pays for reading TypeScript; its packages stay as they are installed. */
 function transpiled(name: OperatorName): OperatorUnderTest['build'] {
   return async () => {
-    const entryPoints = [folder(name, 'main.ts')];
-    await build({
-      entryPoints,
-      outfile: program(name),
-      bundle: true,
-      packages: 'external',
-      platform: 'node',
-      format: 'esm',
-    });
+    const { code } = await bundle({ root: places.root, entry: folder(name, 'main.ts'), external: /^[^./]/ });
+    await mkdir(dirname(program(name)), { recursive: true });
+    await writeFile(program(name), code);
     await writeFile(join(dirname(program(name)), 'package.json'), '{ "type": "module" }\n');
     return [process.execPath, ...nodeInPod, program(name)];
   };

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { ConfigMap, eventually, type KubeClient, type KubeObject, Pod } from '@sluice/runtime';
-import { build } from 'esbuild';
+import { bundle } from '../images/bundle.ts';
 import type { Kubectl } from './kubectl.ts';
 
 /** A client of something on the kind cluster, beside what it is a client of. */
@@ -35,20 +35,11 @@ export async function startClientPod<Line>(
   options: ClientPodOptions,
 ): Promise<ClientPod<Line>> {
   const { namespace, name, program } = options;
-  const { outputFiles } = await build({
-    absWorkingDir: root,
-    entryPoints: [program],
-    bundle: true,
-    write: false,
-    platform: 'node',
-    target: 'node24',
-    format: 'esm',
-  });
   const code: KubeObject & { data: Record<string, string> } = {
     apiVersion: 'v1',
     kind: 'ConfigMap',
     metadata: { name, namespace },
-    data: { [PROGRAM]: outputFiles[0]?.text ?? '' },
+    data: { [PROGRAM]: (await bundle({ root, entry: program })).code },
   };
   await client.apply(ConfigMap, code, { fieldManager: name });
   await client.apply(Pod, podOf(options), { fieldManager: name });

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { basename, join } from 'node:path';
-import { build } from 'esbuild';
+import { join } from 'node:path';
 import { attempt } from '../cluster/command.ts';
+import { bundle } from './bundle.ts';
 import type { GoBinary, ImageSource, NodeProgram } from './sources.ts';
 
 /** One file of a build context. */
@@ -12,7 +12,9 @@ export interface ContextFile {
   readonly bytes: Uint8Array;
 }
 
-const text = (value: string): Uint8Array => new TextEncoder().encode(value);
+function textFile(name: string, text: string): ContextFile {
+  return { name, mode: 0o644, bytes: new TextEncoder().encode(text) };
+}
 
 /** Everything an image is made of, sorted by name. `scratch` is a folder for intermediate files. */
 export async function imageContents(
@@ -24,7 +26,7 @@ export async function imageContents(
   const files =
     source.kind === 'node'
       ? [
-          ...(await bundle(root, name, source)),
+          ...(await bundles(root, name, source)),
           ...(await Promise.all((source.beside ?? []).map((one) => goBinary(root, one, scratch)))),
         ]
       : [await goBinary(root, { ...source, name }, scratch)];
@@ -36,49 +38,29 @@ export async function writeContents(folder: string, files: readonly ContextFile[
   for (const { name, mode, bytes } of files) await writeFile(join(folder, name), bytes, { mode });
 }
 
-/**
- * The program as one ES module, and one for each of its threads. Licence texts and the source maps lie beside them; names are kept, so
- * that stack traces read like the source.
- */
-async function bundle(
+/** The program as one ES module, and one for each of its threads. The source maps lie beside them. */
+async function bundles(
   root: string,
   name: string,
   { entry, threads = [], readsKubeconfig }: NodeProgram,
 ): Promise<ContextFile[]> {
-  const { outputFiles } = await build({
-    absWorkingDir: root,
-    entryPoints: [entry, ...threads],
-    outdir: 'dist',
-    entryNames: '[name]',
-    write: false,
-    bundle: true,
-    platform: 'node',
-    target: 'node24',
-    format: 'esm',
-    sourcemap: 'linked',
-    sourcesContent: false,
-    legalComments: 'linked',
-    charset: 'utf8',
-    logLevel: 'silent',
-    external: [
-      // Optional native speed-ups of ws: it asks for them and does without.
-      'bufferutil',
-      'utf-8-validate',
-      // Reads kubeconfigs, and is imported only for that. A program in a pod has a service account instead, and is spared
-      // 17 MB of code.
-      ...(readsKubeconfig ? [] : ['@kubernetes/client-node']),
-    ],
-    // Dependencies in CommonJS call `require` for Node's own modules, which an ES module does not have.
-    banner: {
-      js: "import { createRequire as createRequireOfBundle } from 'node:module'; const require = createRequireOfBundle(import.meta.url);",
-    },
-  }).catch((error: Error) => {
+  const external = [
+    // Optional native speed-ups of ws and pg: they ask for them and do without.
+    'bufferutil',
+    'utf-8-validate',
+    'pg-native',
+    // Reads kubeconfigs, and is imported only for that. A program in a pod has a service account instead, and is spared
+    // 17 MB of code.
+    ...(readsKubeconfig ? [] : ['@kubernetes/client-node']),
+  ];
+  const all = [entry, ...threads].map((one) => bundle({ root, entry: one, external, hasMap: true }));
+  const chunks = await Promise.all(all).catch((error: Error) => {
     throw new Error(`image ${name} does not build:\n${error.message}`);
   });
-  const files = outputFiles.map(({ path, contents }): ContextFile => {
-    return { name: basename(path), mode: 0o644, bytes: contents };
-  });
-  return [...files, { name: 'package.json', mode: 0o644, bytes: text('{ "type": "module" }\n') }];
+  return [
+    ...chunks.flatMap(({ fileName, code, map }) => [textFile(fileName, code), textFile(`${fileName}.map`, `${map}`)]),
+    textFile('package.json', '{ "type": "module" }\n'),
+  ];
 }
 
 /** A static binary; the same source gives the same bytes on every machine. */
