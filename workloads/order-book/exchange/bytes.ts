@@ -38,7 +38,7 @@ export class ByteWriter {
   u53(value: number): void {
     // Two halves: a BigInt per number would cost more than all the rest.
     const at = this.reserve(8);
-    this.view.setUint32(at, value % TWO_32, true);
+    this.view.setUint32(at, value, true);
     this.view.setUint32(at + 4, Math.floor(value / TWO_32), true);
   }
 
@@ -161,13 +161,4 @@ export class ByteReader {
     this.at += count;
     return at;
   }
-}
-
-/**
- * Gives back the memory of a read that nobody looks at any more. Each read has its own, and left to the collector of garbage, reads of
- * 250,000 commands a second have it walk the whole heap every second, which delays one command in a hundred by tens of milliseconds.
- */
-export function giveBack({ buffer, byteLength }: Buffer): void {
-  // Small reads may share memory with others.
-  if (buffer instanceof ArrayBuffer && buffer.byteLength === byteLength) buffer.transfer(0);
 }

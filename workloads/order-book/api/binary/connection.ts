@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import type { Clock } from '@sluice/runtime/clock';
-import { giveBack } from '../../exchange/bytes.ts';
+import { spend } from '../../exchange/spent-buffers.ts';
 import { type End, encodeEnd } from './answer-frame.ts';
 import { AnswerQueue } from './answer-queue.ts';
 import { codeNumber, type ErrorName, endOf } from './codes.ts';
@@ -32,7 +32,7 @@ export interface Logon {
   readonly intake: Intake;
 }
 
-/** What a connection needs of a socket. The memory of each read is the connection's own. */
+/** What a connection needs of a socket. */
 export type ClientSocket = Duplex & {
   setNoDelay(noDelay: boolean): unknown;
   setKeepAlive(enable: boolean, initialDelayMs: number): unknown;
@@ -89,7 +89,7 @@ export class Connection {
     socket.on('data', (chunk) => {
       this.onData(chunk);
       this.held.keep();
-      giveBack(chunk);
+      spend(chunk.length);
     });
     socket.on('end', () => this.onInputEnd());
     // What happened is in the close that follows: a connection that breaks is no failure of the book.

@@ -15,7 +15,7 @@ export class HeldBytes {
     this.bytes = count < this.bytes.length ? this.bytes.subarray(count) : NOTHING;
   }
 
-  /** Moves what is left to memory of its own: that of the read is used again or given back. */
+  /** Moves what is left to memory of its own: that of the read is used again, or should die young. */
   keep(): void {
     if (this.bytes.length > 0 && this.bytes.buffer !== this.store.buffer) this.bytes = this.joined(NOTHING);
   }

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import { giveBack } from '../../exchange/bytes.ts';
+import { spend } from '../../exchange/spent-buffers.ts';
 
 /**
  * The frames between a book and its log, see workloads/order-book-log: length of what follows (u32), kind (u8), body. Little-endian.
@@ -91,6 +91,7 @@ export const question = (id: number, ask: Ask): Buffer => frame(6, Buffer.from(J
 export function frame(kind: number, ...parts: Uint8Array[]): Buffer {
   const head = Buffer.alloc(HEAD_BYTES, kind);
   const bytes = Buffer.concat([head, ...parts]);
+  spend(bytes.length);
   bytes.writeUInt32LE(bytes.length - LENGTH_BYTES);
   return bytes;
 }
@@ -101,33 +102,25 @@ export function u64(value: number): Buffer {
   return bytes;
 }
 
-/**
- * The messages in a stream of chunks. A batch is there until the next message is asked for; pieces of a snapshot stay. Throws a RangeError on
- * what no log says.
- */
+/** The messages in a stream of chunks. Throws a RangeError on what no log says. */
 export async function* messages(chunks: AsyncIterable<Buffer>): AsyncGenerator<FromLog, void, undefined> {
   let pending: Buffer[] = [];
   let length = 0;
   let needed = HEAD_BYTES;
   for await (const chunk of chunks) {
+    spend(chunk.length);
     pending.push(chunk);
     length += chunk.length;
     if (length < needed) continue;
     // Joined only when a frame is whole: a long one comes in many chunks.
-    const whole = pending.length === 1 ? chunk : Buffer.concat(pending);
-    if (whole !== chunk) for (const piece of pending) giveBack(piece);
-    let bytes = whole;
-    let isKept = false;
+    let bytes = pending.length === 1 ? chunk : Buffer.concat(pending);
     for (;;) {
       needed = bytes.length < LENGTH_BYTES ? HEAD_BYTES : LENGTH_BYTES + bytes.readUInt32LE();
       if (needed < HEAD_BYTES || needed > MAX_FRAME_BYTES) throw new RangeError(`no frame has ${needed} bytes`);
       if (bytes.length < needed) break;
-      const message = decode(bytes[LENGTH_BYTES] ?? 0, bytes.subarray(HEAD_BYTES, needed));
-      if (message.kind === 'chunk') isKept = true;
-      yield message;
+      yield decode(bytes[LENGTH_BYTES] ?? 0, bytes.subarray(HEAD_BYTES, needed));
       bytes = bytes.subarray(needed);
     }
-    if (bytes.length === 0 && !isKept) giveBack(whole);
     pending = bytes.length === 0 ? [] : [bytes];
     length = bytes.length;
   }
