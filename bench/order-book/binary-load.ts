@@ -84,7 +84,9 @@ class Sender {
     const kind = random();
     if (kind < 0.5 || this.orders < RECENT) {
       const side = random() < 0.5 ? 0 : 1;
-      const away = Math.floor(random() ** 3 * 200) - 2;
+      // Not `** 3`, which takes as long as all the rest of a command.
+      const share = random();
+      const away = Math.floor(share * share * share * 200) - 2;
       const price = 5_000_000 + (side === 0 ? -away : away);
       const quantity = 1 + Math.floor(random() * 10_000);
       writeFrame(view, at, {

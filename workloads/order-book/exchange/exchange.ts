@@ -134,8 +134,13 @@ export class Exchange {
     const length = (records.length / RECORD_BYTES) * RESULT_BYTES;
     if (this.results.length < length) this.results = new Uint8Array(length);
     const results = this.results.subarray(0, length);
+    this.playRecords(records, epoch, new DataView(results.buffer, 0, length));
+    return results;
+  }
+
+  /** The same, with the results in `to`. A replay and a follower answer nobody, and leave it out. */
+  playRecords(records: Uint8Array, epoch: number, to?: DataView): void {
     const from = new DataView(records.buffer, records.byteOffset, records.length);
-    const to = new DataView(results.buffer, 0, length);
     this.epoch = epoch;
     const { slots } = this.prefetcher;
     for (let at = 0, resultAt = 0; at < records.length; ) {
@@ -146,7 +151,6 @@ export class Exchange {
         if (this.records.apply(from, at, ++this.sequence, to, resultAt, hint) !== undefined) this.rejected++;
       }
     }
-    return results;
   }
 
   /** Adds a symbol without a command: for a snapshot that is loaded. */

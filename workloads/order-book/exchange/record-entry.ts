@@ -32,13 +32,13 @@ export class RecordEntry {
     records: DataView,
     at: number,
     sequence: number,
-    results: DataView,
+    results: DataView | undefined,
     resultAt: number,
     hint: number,
   ): Rejection | undefined {
     clearResult(this.result);
     const result = this.play(records, at, sequence, hint);
-    this.write(results, resultAt, result);
+    if (results !== undefined) this.write(results, resultAt, result);
     this.orders.forget(this.entry.limits.closedOrdersKept);
     return result.rejection;
   }

@@ -26,8 +26,9 @@ export class TradedValues {
     if (this.isUnknown(at)) return;
     // In halves of the lots: each product is exact.
     const upper = price * (lots >>> 16);
-    const low = (words[at] as number) + price * (lots & (TWO_16 - 1)) + (upper % TWO_16) * TWO_16;
-    words[at] = low % TWO_32;
+    const low = (words[at] as number) + price * (lots & (TWO_16 - 1)) + (upper & (TWO_16 - 1)) * TWO_16;
+    // A word keeps the low 32 bits of any number. `%` would too, but is slow beyond 2^31.
+    words[at] = low;
     words[at + 1] = (words[at + 1] as number) + Math.floor(upper / TWO_16) + Math.floor(low / TWO_32);
   }
 

@@ -86,7 +86,7 @@ export function applyFrame(exchange: Exchange, frame: Frame): void {
   while (!reader.done) {
     const records = readRecords(reader);
     if (records === undefined) exchange.apply(readCommand(reader), frame.epoch);
-    else exchange.applyRecords(records, frame.epoch);
+    else exchange.playRecords(records, frame.epoch);
   }
   if (exchange.sequence !== frame.firstSequence + frame.count - 1) {
     throw new Error(`frame ${frame.firstSequence} does not hold its ${frame.count} commands`);

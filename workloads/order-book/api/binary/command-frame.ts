@@ -114,16 +114,19 @@ export type FrameReplace = {
 
 /** Writes `command` at `at`. It writes what it is given, wrong values too: the book is who rejects them. */
 export function writeFrame(view: DataView, at: number, command: FrameCommand): void {
-  new Uint8Array(view.buffer, view.byteOffset + at, FRAME_BYTES).fill(0);
+  for (let word = 0; word < FRAME_BYTES; word += 4) view.setUint32(at + word, 0);
   view.setUint32(at + REQUEST, command.request, true);
   if (command.kind === 'place') {
     writePlace(view, at, command);
     return;
   }
   const byClientId = 'clientOrderId' in command;
-  view.setUint8(at + KIND, RecordKind[byClientId ? (`${command.kind}ByClientId` as const) : command.kind]);
   writeId(view, at + ID, byClientId ? command.clientOrderId : command.orderId);
-  if (command.kind === 'cancel') return;
+  if (command.kind === 'cancel') {
+    view.setUint8(at + KIND, byClientId ? RecordKind.cancelByClientId : RecordKind.cancel);
+    return;
+  }
+  view.setUint8(at + KIND, byClientId ? RecordKind.replaceByClientId : RecordKind.replace);
   view.setUint32(at + PRICE, command.price ?? 0, true);
   view.setUint32(at + QUANTITY, command.quantity ?? 0, true);
 }
@@ -141,6 +144,7 @@ function writePlace(view: DataView, at: number, command: FramePlace): void {
 }
 
 function writeId(view: DataView, at: number, id: number): void {
-  view.setUint32(at, id % 2 ** 32, true);
+  // The low 32 bits of any id.
+  view.setUint32(at, id, true);
   view.setUint32(at + 4, Math.floor(id / 2 ** 32), true);
 }

@@ -143,12 +143,15 @@ class FrameIntake implements Intake {
   /** Writes those of the first `count` frames that go to the book as command records: with account and time in them. */
   private writeRecords(room: Uint8Array, bytes: Buffer, count: number, timeMs: number): void {
     const { codes, number } = this;
+    const target = Buffer.from(room.buffer, room.byteOffset, room.length);
     let length = 0;
     // Frames that stay side by side are copied by one call: mostly that is the whole read.
     for (let index = 0, first = 0; index <= count; index++) {
       if (index < count && codes[index] === 0) continue;
-      room.set(bytes.subarray(first * FRAME_BYTES, index * FRAME_BYTES), length);
-      length += (index - first) * FRAME_BYTES;
+      const run = bytes.subarray(first * FRAME_BYTES, index * FRAME_BYTES);
+      // The room is shared with a thread, and there `set` and `copy` go byte by byte: 25 times as long.
+      if (run.length > 0) target.fill(run, length, length + run.length);
+      length += run.length;
       first = index + 1;
     }
     const records = new DataView(room.buffer, room.byteOffset, length);
