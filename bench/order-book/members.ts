@@ -39,10 +39,11 @@ async function startAlone(): Promise<Server> {
   return { port: book.ports.binary, parts: { 'the book': [book.pid] }, stop: () => book.remove() };
 }
 
-async function startThree(): Promise<Server> {
+/** `haveBooks`: without, the two that follow are logs alone, as in the measurement of the log. */
+async function startThree(haveBooks = true): Promise<Server> {
   const members = await startMembers();
   await Promise.all(members.map(({ log }) => log.close()));
-  const books = members.map(({ server }) => {
+  const books = members.slice(0, haveBooks ? undefined : 1).map(({ server }) => {
     return new BookProcess({ ...program, binary: true, flags: [...flags, '--log-socket', server.socket] });
   });
   await Promise.all(books.map((book) => book.start()));
@@ -80,6 +81,20 @@ async function measureLog(engine: Engine): Promise<number> {
   return (written * BATCH) / seconds;
 }
 
+/** Commands per second with all that a leader does, and nothing of what the books of followers do on processors of their own. */
+async function measureLeader(seed: number): Promise<number> {
+  const server = await startThree(false);
+  await runLoad(server, 0, seed);
+  const { perSecond } = await runLoad(server, 0, seed);
+  await server.stop();
+  return perSecond;
+}
+
+function runLoad({ port }: Server, rate: number, seed: number): Promise<BinaryFigures> {
+  const load: BinaryLoad = { port, connections: 4, seconds, rate, depth: 3_000, seed };
+  return runBeside<BinaryFigures>('binary-load.ts', load);
+}
+
 const CLOSED = 'closed, 4 × 3,000 under way';
 const servers = [
   { title: 'one member, durable', start: startAlone },
@@ -98,20 +113,18 @@ const trials = new Map<string, BinaryFigures[]>();
 const costs = new Map<string, number[]>();
 const logs: number[] = [];
 const jetStream: number[] = [];
+const leaders: number[] = [];
 for (let round = 1; round <= rounds; round++) {
   logs.push(await measureLog(raftLog));
+  leaders.push(await measureLeader(round));
   jetStream.push(await measureLog(jetStreamLog));
   for (const { title, start } of servers) {
     const server = await start();
-    const run = (rate: number): Promise<BinaryFigures> => {
-      const load: BinaryLoad = { port: server.port, connections: 4, seconds, rate, depth: 3_000, seed: round };
-      return runBeside<BinaryFigures>('binary-load.ts', load);
-    };
     const measure = async (loop: string, rate: number): Promise<number> => {
       // Until a book is some seconds old, the compiler of V8 takes as much as the orders, and three books have three of them.
-      await run(rate);
+      await runLoad(server, rate, round);
       const parts = Object.entries(server.parts).map(([part, pids]) => ({ part, pids, before: cpuOf(pids) }));
-      const figures = await run(rate);
+      const figures = await runLoad(server, rate, round);
       note(trials, `${title} | ${loop}`, figures);
       console.error(`round ${round} ${title}, ${loop}: ${JSON.stringify(figures)}`);
       if (loop !== CLOSED) return figures.perSecond;
@@ -134,8 +147,8 @@ const [alone = [], replicated = []] = servers.map(({ title }) =>
   (trials.get(`${title} | ${CLOSED}`) ?? []).map(({ perSecond }) => perSecond),
 );
 /** Round by round: the speed of the machine changes between them. */
-const ratioTo = (others: readonly number[]): string =>
-  ratiosText(replicated.map((rate, round) => rate / (others[round] ?? 0)));
+const ratioTo = (others: readonly number[], rates = replicated): string =>
+  ratiosText(rates.map((rate, round) => rate / (others[round] ?? 0)));
 const rows = [...trials].map(([key, figures]) => {
   const perSecond = Math.round(middle(figures, (one) => one.perSecond));
   const [p50, p99] = [middle(figures, (one) => one.p50), middle(figures, (one) => one.p99)];
@@ -149,6 +162,7 @@ const text = [
   `NATS JetStream with three replicas, which syncs too, takes ${Math.round(median(jetStream))} of the same.`,
   '',
   `With three members, as median and range of the rounds: ${ratioTo(alone)} of one member (goal 0.4), and ${ratioTo(logs)} of what the log takes alone (goal 0.6).`,
+  `As a control, with no book beside the two logs that follow: ${ratioTo(logs, leaders)} of the log alone. In a cluster those books have processors of their own.`,
   '',
   '| book | loop | commands per second | p50 ms | p99 ms |',
   '|---|---|--:|--:|--:|',
