@@ -182,7 +182,7 @@ test('Strict: a rolling change of all pods under load, with tokens, gives no num
   });
 });
 
-test('Strict: from one replica to ten and back under load, for a caller with the token of its ServiceAccount', async () => {
+test('Strict: from one replica to two by an autoscaler, to ten and back under load, for a caller with the token of its ServiceAccount', async () => {
   await withNamespace(cluster, async (namespace) => {
     await cluster.kubectl('-n', namespace, 'create', 'serviceaccount', 'billing');
     const tokenWith = async (...flags: string[]): Promise<string> =>
@@ -198,14 +198,21 @@ test('Strict: from one replica to ten and back under load, for a caller with the
     expect((await fetch(`${baseUrl}/v1/next`, { method: 'POST', headers })).status).toBe(401);
     const over = new AbortController();
     const load = runCounterLoad({ ...options, numbers: 1_000_000, signal: over.signal });
+    const reaches = (replicas: number): Promise<unknown> => {
+      const isThere = async (): Promise<boolean> => {
+        const { status } = await read(namespace);
+        return status?.replicas === replicas && status.readyReplicas === replicas;
+      };
+      return waitFor(`${replicas} replicas`, async () => (await isThere()) || undefined, 240_000);
+    };
     try {
+      // Any replica that serves takes more than this: the autoscaler has to find the pods and their metrics.
+      await cluster.kubectl('-n', namespace, 'autoscale', 'seqc', name, '--min=1', '--max=2', '--cpu=1m');
+      await reaches(2);
+      await cluster.kubectl('-n', namespace, 'delete', 'hpa', name);
       for (const replicas of [10, 1]) {
         await cluster.kubectl('-n', namespace, 'scale', 'seqc', name, `--replicas=${replicas}`);
-        const isThere = async (): Promise<boolean> => {
-          const { status } = await read(namespace);
-          return status?.replicas === replicas && status.readyReplicas === replicas;
-        };
-        await waitFor(`${replicas} replicas`, async () => (await isThere()) || undefined, 240_000);
+        await reaches(replicas);
       }
     } finally {
       over.abort();
