@@ -69,7 +69,7 @@ export const ordersBugs: readonly SeededBug[] = [
     file: `${exchange}/traded-values.ts`,
     edits: [
       [
-        'const low = (words[at] as number) + price * (lots & (TWO_16 - 1)) + (upper % TWO_16) * TWO_16;',
+        'const low = (words[at] as number) + price * (lots & (TWO_16 - 1)) + (upper & (TWO_16 - 1)) * TWO_16;',
         'const low = ((words[at] as number) + price * lots) % TWO_32;',
       ],
     ],
