@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { systemClock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
 import type { LogServer } from '../../../../hack/brokers/replicated-log.ts';
+import type { ReplicatedStore } from '../../log/replicated/replicated-store.ts';
 import { startMembers } from '../../log/replicated/testing/member.ts';
 import { until } from '../../log/replicated/testing/until.ts';
 import { digest } from '../../log/snapshot.ts';
@@ -76,6 +77,13 @@ export function place(
   });
 }
 
+/** Tells a member that is behind from one that differs, and from one whose log has ended. */
+async function standing({ server, book: { store } }: BookMember): Promise<string> {
+  const { exchange, log } = store as ReplicatedStore;
+  const status = await log.ask({ do: 'status' }).catch(() => server.ended());
+  return JSON.stringify({ sequence: exchange.sequence, digest: digest(exchange), failure: log.failure?.message, status });
+}
+
 /** A book with three members. */
 export class BookMembers {
   readonly members: readonly BookMember[];
@@ -123,11 +131,15 @@ export class BookMembers {
     member.book = await openBook(member.directory, { logSocket: member.server.socket }, this.options);
   }
 
-  /** Resolves when all members have the same state. */
+  /** Resolves when all members have the same state. Rejects with where each of them stands. */
   async agree(): Promise<void> {
-    await until('all members have the same state', () => {
-      return new Set(this.members.map(({ book }) => digest(book.store.exchange))).size === 1;
-    });
+    try {
+      await until('all members have the same state', () => {
+        return new Set(this.members.map(({ book }) => digest(book.store.exchange))).size === 1;
+      });
+    } catch (error) {
+      throw new Error([(error as Error).message, ...(await Promise.all(this.members.map(standing)))].join('\n'));
+    }
   }
 
   async stop(): Promise<void> {
