@@ -36,6 +36,9 @@ type store struct {
 
 const writeLimit = 3 * time.Second
 
+// writeLimit is counted in so many steps. A process that was frozen in the middle of a write has lost one of them: its disk is not to blame.
+const writeSteps = 6
+
 // openStore reads every entry once. It returns a coded error when the log is damaged, or has no room for its next file.
 func openStore(folder string, segmentBytes int, logger hclog.Logger, fail func(error)) (*store, error) {
 	var disk syscall.Statfs_t
@@ -177,7 +180,17 @@ func (s *store) StoreLogs(entries []*raft.Log) error {
 }
 
 func (s *store) limited(write func() error) error {
-	late := time.AfterFunc(s.writeLimit, func() {
+	step := s.writeLimit / writeSteps
+	done := make(chan struct{})
+	defer close(done)
+	late := time.AfterFunc(step, func() {
+		for range writeSteps - 1 {
+			select {
+			case <-done:
+				return
+			case <-time.After(step):
+			}
+		}
 		if s.leads.Load() {
 			s.fail(coded("DISK_STUCK", "The disk of the leader did not take a write within %v.", s.writeLimit))
 		}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -221,6 +222,16 @@ func TestDiskThatHangsEndsTheLeader(t *testing.T) {
 		}
 		return nil
 	})
+}
+
+func TestFreezeDuringAWriteIsNotBlamedOnTheDisk(t *testing.T) {
+	s := store{writeLimit: 2 * time.Second, fail: func(err error) { t.Error(err) }}
+	s.leads.Store(true)
+	// The shell ends a moment after the thaw, as a write does.
+	freeze := exec.Command("sh", "-c", "kill -STOP $PPID; sleep 2.2; kill -CONT $PPID; sleep 0.1")
+	if err := s.limited(freeze.Run); err != nil {
+		t.Fatal(err)
+	}
 }
 
 func TestEntryThatWasChangedOnItsWayIsNotStored(t *testing.T) {
