@@ -38,6 +38,9 @@ const (
 	// A book proposes little more than 1 MiB at a time, most often a few hundred bytes. All of these must get through within peerTimeout on a slow
 	// link; with fewer, a member that was away takes longer to come back than its leader may live.
 	maxEntriesAtOnce = 64
+	epochRetry       = 10 * time.Millisecond
+	// In times of `silence`: handOver begins tries for three of them, and one try takes two at most.
+	longestHandOver = 6
 )
 
 // member is one replica of the log.
@@ -140,11 +143,26 @@ func (m *member) beginEpochs() {
 			return
 		case <-m.needsEpoch:
 		}
-		for m.raft.State() == raft.Leader {
-			if m.raft.Apply(m.epochEntry(), 0).Error() == nil {
-				break
-			}
-			time.Sleep(10 * time.Millisecond) // such as while leadership is handed over
+		m.writeEpoch()
+	}
+}
+
+// writeEpoch tries until the entry is committed, or this member leads no longer. A hand-over that has no end ends the process: the library
+// can lose track of one, and then takes no entry again, whenever this member leads (hashicorp/raft#696).
+func (m *member) writeEpoch() {
+	// Pauses are added up: the clock would count a freeze too.
+	var handedOverFor time.Duration
+	for m.raft.State() == raft.Leader {
+		err := m.raft.Apply(m.epochEntry(), 0).Error()
+		if err == nil {
+			return
+		}
+		time.Sleep(epochRetry)
+		if errors.Is(err, raft.ErrLeadershipTransferInProgress) {
+			handedOverFor += epochRetry
+		}
+		if limit := longestHandOver * m.silence; handedOverFor > limit {
+			m.fail(coded("HAND_OVER_STUCK", "A hand-over did not end within %v, and no entry is taken until this member starts again.", limit))
 		}
 	}
 }

@@ -66,6 +66,32 @@ func (t transport) passOn(closed <-chan struct{}) {
 // Consumer implements raft.Transport.
 func (t transport) Consumer() <-chan raft.RPC { return t.asked }
 
+// AppendEntriesPipeline implements raft.Transport.
+func (t transport) AppendEntriesPipeline(id raft.ServerID, to raft.ServerAddress) (raft.AppendPipeline, error) {
+	inner, err := t.NetworkTransport.AppendEntriesPipeline(id, to)
+	if err != nil {
+		return nil, err
+	}
+	return &pipeline{AppendPipeline: inner}, nil
+}
+
+// pipeline ends when the follower has refused entries. The library then reads no more answers, but may send on, and would wait for ever:
+// that follower gets heartbeats, and never an entry again (hashicorp/raft#612).
+type pipeline struct {
+	raft.AppendPipeline
+	last, beforeLast raft.AppendFuture
+}
+
+// AppendEntries implements raft.AppendPipeline. Two are under way at most, so the one before the last has its answer.
+func (p *pipeline) AppendEntries(ask *raft.AppendEntriesRequest, answer *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
+	if sent := p.beforeLast; sent != nil && (sent.Error() != nil || !sent.Response().Success) {
+		return nil, raft.ErrPipelineShutdown
+	}
+	sent, err := p.AppendPipeline.AppendEntries(ask, answer)
+	p.beforeLast, p.last = p.last, sent
+	return sent, err
+}
+
 // RequestVote implements raft.Transport.
 func (t transport) RequestVote(id raft.ServerID, to raft.ServerAddress, ask *raft.RequestVoteRequest, answer *raft.RequestVoteResponse) error {
 	return first(answer, func(into *raft.RequestVoteResponse) error { return t.NetworkTransport.RequestVote(id, to, ask, into) },

@@ -1,0 +1,104 @@
+package main
+
+import (
+	"errors"
+	"runtime"
+	"testing"
+	"time"
+
+	"github.com/hashicorp/go-hclog"
+	"github.com/hashicorp/raft"
+)
+
+// within fails the test when nothing comes in a time in which everything here should have happened.
+func within(t *testing.T, what string, outcome <-chan error) error {
+	t.Helper()
+	select {
+	case err := <-outcome:
+		return err
+	case <-time.After(30 * time.Second):
+		t.Fatal("not in time: " + what)
+		return nil
+	}
+}
+
+func TestPipelineEndsAfterARefusal(t *testing.T) {
+	stream := listenAs(t, "follower", keyFiles{})
+	follower := newTransport(stream, hclog.NewNullLogger())
+	go func() {
+		for rpc := range follower.Consumer() {
+			rpc.Respond(&raft.AppendEntriesResponse{Success: false}, nil)
+		}
+	}()
+	leader := newTransport(listenAs(t, "leader", keyFiles{}), hclog.NewNullLogger())
+	entries, err := leader.AppendEntriesPipeline("follower", addressOf("follower", stream.listener.Addr().String()))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer entries.Close()
+	ended := make(chan error, 1)
+	go func() {
+		var err error
+		for err == nil {
+			_, err = entries.AppendEntries(&raft.AppendEntriesRequest{PrevLogEntry: 1}, &raft.AppendEntriesResponse{})
+		}
+		ended <- err
+	}()
+	// The library reads the first refusal, and no answer behind it.
+	<-entries.Consumer()
+	if err := within(t, "the pipeline ends", ended); !errors.Is(err, raft.ErrPipelineShutdown) {
+		t.Error(err)
+	}
+}
+
+// stuckFollower votes and answers heartbeats, but takes no entry: its disk hangs.
+type stuckFollower struct {
+	*raft.InmemTransport
+	over <-chan struct{}
+}
+
+func (f stuckFollower) RequestVote(_ raft.ServerID, _ raft.ServerAddress, ask *raft.RequestVoteRequest, answer *raft.RequestVoteResponse) error {
+	answer.Term, answer.Granted = ask.Term, true
+	return nil
+}
+
+func (f stuckFollower) AppendEntries(_ raft.ServerID, _ raft.ServerAddress, ask *raft.AppendEntriesRequest, answer *raft.AppendEntriesResponse) error {
+	if len(ask.Entries) > 0 {
+		<-f.over
+		return raft.ErrTransportShutdown
+	}
+	answer.Term, answer.Success = ask.Term, true
+	return nil
+}
+
+func TestHandOverWithoutEndEndsTheLeader(t *testing.T) {
+	failed := make(chan error, 1)
+	m := &member{identity: identity{Member: "leader"}, settings: settings{silence: 700 * time.Millisecond, log: hclog.NewNullLogger()}}
+	m.fail = func(err error) {
+		failed <- err
+		runtime.Goexit()
+	}
+	leading := make(chan bool, 8)
+	config := m.config(leading)
+	config.PreVoteDisabled = true
+	address, inner := raft.NewInmemTransport("")
+	others, store, snapshots := stuckFollower{inner, t.Context().Done()}, raft.NewInmemStore(), raft.NewInmemSnapshotStore()
+	both := raft.Configuration{Servers: []raft.Server{{ID: "leader", Address: address}, {ID: "follower", Address: "follower"}}}
+	err := raft.BootstrapCluster(config, store, store, snapshots, others, both)
+	if err == nil {
+		m.raft, err = raft.NewRaft(config, &raft.MockFSM{}, store, store, snapshots, others)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer m.raft.Shutdown()
+	<-leading
+	// The first try is given up, and the second waits for the place that the first still has.
+	if m.handOver() == nil {
+		t.Fatal("the follower took over")
+	}
+	go m.writeEpoch()
+	if err := within(t, "the leader ends", failed); codeOf(err) != "HAND_OVER_STUCK" {
+		t.Error(err)
+	}
+}
