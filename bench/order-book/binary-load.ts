@@ -84,7 +84,7 @@ class Sender {
     const kind = random();
     if (kind < 0.5 || this.orders < RECENT) {
       const side = random() < 0.5 ? 0 : 1;
-      // Not `** 3`, which takes as long as all the rest of a command.
+      // Not `** 3`, which is a call of `pow`.
       const share = random();
       const away = Math.floor(share * share * share * 200) - 2;
       const price = 5_000_000 + (side === 0 ? -away : away);
