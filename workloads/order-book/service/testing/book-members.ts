@@ -81,7 +81,12 @@ export function place(
 async function standing({ server, book: { store } }: BookMember): Promise<string> {
   const { exchange, log } = store as ReplicatedStore;
   const status = await log.ask({ do: 'status' }).catch(() => server.ended());
-  return JSON.stringify({ sequence: exchange.sequence, digest: digest(exchange), failure: log.failure?.message, status });
+  return JSON.stringify({
+    sequence: exchange.sequence,
+    digest: digest(exchange),
+    failure: log.failure?.message,
+    status,
+  });
 }
 
 /** A book with three members. */
