@@ -92,22 +92,24 @@ test('kill -9 of the program and deletion of the pod: the book is the same, ever
     await becomesReady(namespace);
     const acknowledged: { readonly id: string; readonly clientOrderId: string; readonly account: string }[] = [];
     await withBook(namespace, async (url) => {
-      let killed: Promise<void> | undefined;
-      await runOrderLoad({
+      const stop = new AbortController();
+      const orders = runOrderLoad({
         url,
-        commands: 100_000,
+        commands: 1_000_000,
         run: 'kill',
         // The tunnel ends with the container, so what was not answered by then is given up.
         timeoutMs: 500,
-        onAcknowledged: (order) => {
-          acknowledged.push(order);
-          if (acknowledged.length === 500) killed = killContainer(cluster, namespace, `${name}-0`);
-        },
-        signal: AbortSignal.timeout(20_000),
+        onAcknowledged: (order) => acknowledged.push(order),
+        signal: stop.signal,
       });
-      await killed;
+      try {
+        await waitFor('500 orders are acknowledged', async () => acknowledged.length >= 500);
+        await killContainer(cluster, namespace, `${name}-0`);
+      } finally {
+        stop.abort();
+        await orders;
+      }
     });
-    expect(acknowledged.length).toBeGreaterThanOrEqual(500);
     await waitFor('the program runs again', async () => {
       const pod = await cluster.client.get(Pod, { namespace, name: `${name}-0` });
       const status = pod?.status?.containerStatuses?.[0];
