@@ -69,6 +69,11 @@ export class OrderTable {
   private free = 0;
   private fresh = FIRST;
 
+  /** Orders that there is room for. */
+  get room(): number {
+    return Math.floor((this.words.length - FIRST) / ORDER_WORDS);
+  }
+
   /** Makes room for `orders` orders. */
   reserve(orders: number): void {
     this.ids.reserve(orders);

@@ -3,7 +3,14 @@ import { OrderRecords } from './order-records.ts';
 /** Memory of whoever owns the books. It may be another array after it grew. */
 export interface Host {
   readonly words: Int32Array;
+  /** Orders that it has room for, where it makes room ahead. */
+  readonly room?: number;
 }
+
+/** Records of 2 MiB. A host may have many books, and few of them can be larger. */
+const LARGE = 65_536;
+/** The first record does not stand at the beginning. */
+const SPARE = 2;
 
 /**
  * Order records of a book whose owner has a record of each order himself, and calls the order by its offset there. One word of that
@@ -34,5 +41,10 @@ export class HostedOrders extends OrderRecords {
   remove(slot: number): void {
     this.host.words[((this.ids[slot >> 1] as number) | 0) + this.word] = 0;
     this.give(slot);
+  }
+
+  /** A large book takes the room of its host at once: that costs no memory until it is used, and to copy a million orders takes 100 ms. */
+  protected override roomAfter(records: number): number {
+    return Math.max(super.roomAfter(records), records < LARGE ? 0 : (this.host.room ?? 0) + SPARE);
   }
 }

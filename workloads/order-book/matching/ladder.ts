@@ -245,7 +245,7 @@ class FreeList {
 }
 
 /** A copy of twice the length. */
-export function doubled(from: Int32Array): Int32Array<ArrayBuffer> {
+function doubled(from: Int32Array): Int32Array<ArrayBuffer> {
   const to = new Int32Array(from.length * 2);
   to.set(from);
   return to;

@@ -1,5 +1,3 @@
-import { doubled } from './ladder.ts';
-
 /** Words per order: half a cache line. Words 0–1 hold the id as a float64. */
 export const REMAINING = 2;
 export const PRICE = 3;
@@ -98,8 +96,15 @@ export abstract class OrderRecords {
     this.count--;
   }
 
+  /** Records to have room for, when room for so many is used up. */
+  protected roomAfter(records: number): number {
+    return 2 * records;
+  }
+
   private grow(): void {
-    this.words = doubled(this.words);
-    this.ids = new Float64Array(this.words.buffer);
+    const grown = new Int32Array(RECORD_WORDS * this.roomAfter(this.words.length / RECORD_WORDS));
+    grown.set(this.words);
+    this.words = grown;
+    this.ids = new Float64Array(grown.buffer);
   }
 }
