@@ -39,8 +39,9 @@ export function clientIdText(low: number, high: number): string {
 
 /** Which order has a client order id, by account. Numbers need no object; texts do. */
 export class ClientIds {
+  /** Slots by `key`. */
+  readonly numbers = new SlotIndex();
   private readonly table: OrderTable;
-  private readonly numbers = new SlotIndex();
   private readonly texts = new Map<string, number>();
   private readonly textOf = new Map<number, string>();
   // Clients choose the ids: they must not be able to choose ids that collide.
@@ -87,15 +88,10 @@ export class ClientIds {
     }
   }
 
-  /** Reads where the number would stand, see Prefetcher. */
-  touch(account: number, low: number, high: number): number {
-    return this.numbers.table[2 * this.numbers.home(this.key(account, low, high))] as number;
-  }
-
-  /** Reads where the number of the order at `slot` stands. */
-  touchOf(slot: number): number {
+  /** The key of the order at `slot`. */
+  keyOf(slot: number): number {
     const { words } = this.table;
-    return this.touch(
+    return this.key(
       words[slot + ACCOUNT] as number,
       words[slot + CLIENT_LOW] as number,
       words[slot + CLIENT_HIGH] as number,
@@ -132,7 +128,7 @@ export class ClientIds {
    * Sixteen neighbouring numbers of an account come to stand side by side: clients count, and what is near in time is then near in
    * memory. Which sixteen stand where is a hash of murmur's kind.
    */
-  private key(account: number, low: number, high: number): number {
+  key(account: number, low: number, high: number): number {
     let hash = this.seed ^ (low >>> 4);
     hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b) ^ high;
     hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35) ^ account;

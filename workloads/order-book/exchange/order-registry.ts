@@ -35,6 +35,8 @@ export class OrderRegistry {
   readonly clientIds = new ClientIds(this.table);
   /** Number of closed orders that are remembered. */
   closedCount = 0;
+  /** Closed orders that were forgotten since the process started. */
+  forgotten = 0;
   private readonly markets: readonly Market[];
   /** Terms that few orders have, by slot. */
   private readonly extras = new Map<number, ExtraTerms>();
@@ -114,23 +116,9 @@ export class OrderRegistry {
     return Array.from({ length: this.closedCount }, (_, index) => this.closedAt(index));
   }
 
-  /** Reads the `count` oldest closed orders, see Prefetcher. */
-  touchClosed(count: number): number {
-    const { words } = this.table;
-    let sum = 0;
-    for (let index = 0; index < count; index++) sum += words[this.closedAt(index) + STATE] as number;
-    return sum;
-  }
-
-  /** Reads where their ids and client order ids stand. */
-  touchIdsOfClosed(count: number): number {
-    const { table, clientIds } = this;
-    let sum = 0;
-    for (let index = 0; index < count; index++) {
-      const slot = this.closedAt(index);
-      sum += clientIds.touchOf(slot) + table.touchId(slot);
-    }
-    return sum;
+  /** Slot of a closed order; 0 is the one that is forgotten next. */
+  closedAt(index: number): number {
+    return this.closed[(this.firstClosed + index) & (this.closed.length - 1)] as number;
   }
 
   /** Slots of the open orders of an account, the oldest first. */
@@ -198,6 +186,7 @@ export class OrderRegistry {
       const { words } = this.table;
       this.firstClosed = (this.firstClosed + 1) & (this.closed.length - 1);
       this.closedCount--;
+      this.forgotten++;
       this.clientIds.remove(slot);
       if (((words[slot + STATE] as number) & HAS_EXTRA) !== 0) this.extras.delete(slot);
       this.accounts.release(words[slot + ACCOUNT] as number);
@@ -232,10 +221,6 @@ export class OrderRegistry {
       createdMs: doubles[(slot + CREATED) >> 1] as number,
       updatedMs: doubles[(slot + UPDATED) >> 1] as number,
     };
-  }
-
-  private closedAt(index: number): number {
-    return this.closed[(this.firstClosed + index) & (this.closed.length - 1)] as number;
   }
 
   private growClosed(): void {

@@ -122,9 +122,9 @@ export class OrderTable {
     return Int32Array.from(ids.sort(), (id) => this.find(id));
   }
 
-  /** Reads where the id of the order at `slot` stands, see Prefetcher. */
-  touchId(slot: number): number {
-    return this.ids.touch(this.doubles[slot >> 1] as number);
+  /** See `RecentIds.likelySlot`; the low 32 bits of the id are enough. */
+  likelySlot(id: number): number {
+    return this.ids.likelySlot(id);
   }
 
   /** Orders of one book that calls them by their slots here. */

@@ -57,8 +57,8 @@ export class RecentIds {
     else this.others.remove(id | 0, slot);
   }
 
-  /** Reads where the id stands, see Prefetcher. */
-  touch(id: number): number {
+  /** The slot where the id would stand, which may be that of another order: no record is read. See Prefetcher. */
+  likelySlot(id: number): number {
     return this.ring[id & this.mask] as number;
   }
 

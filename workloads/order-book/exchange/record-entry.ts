@@ -1,6 +1,6 @@
 import { MAX_QUANTITY } from '../matching/book.ts';
 import { MAX_PRICE } from '../matching/ladder.ts';
-import { type Rejection, rejections } from '../rejections.ts';
+import { REJECTIONS, type Rejection } from '../rejections.ts';
 import { clearResult, type EntryResult } from './entry-result.ts';
 import type { OrderEntry } from './order-entry.ts';
 import type { OrderRegistry } from './order-registry.ts';
@@ -10,6 +10,8 @@ import { NO_ORDER, RESULT_BYTES, RecordKind } from './record.ts';
 
 const TWO_32 = 2 ** 32;
 const MAX_TIME_MS = 8.64e15;
+/** A property by a name that changes takes V8 longer. */
+const NUMBERS = new Map(REJECTIONS.map((name, number) => [name, number]));
 
 /** Plays command records (record.ts) into the exchange, without an allocation per order. */
 export class RecordEntry {
@@ -99,7 +101,7 @@ export class RecordEntry {
     const { rejection, slot, repeated, trades, lastPrice } = result;
     const { table } = this.orders;
     const { words } = table;
-    const number = rejection === undefined ? 0 : (rejections[rejection].record ?? 0);
+    const number = rejection === undefined ? 0 : (NUMBERS.get(rejection) ?? 0);
     if (slot === 0) {
       results.setUint32(at, NO_ORDER | (number << 8), true);
       for (let field = 4; field < RESULT_BYTES; field += 4) results.setUint32(at + field, 0, true);

@@ -40,6 +40,15 @@ export class SlotIndex {
     return (entry + RUN) & this.mask;
   }
 
+  /** The first slot that has this key, 0 for none. */
+  first(key: number): number {
+    const { table } = this;
+    for (let entry = this.home(key); ; entry = this.next(entry)) {
+      const slot = table[2 * entry + 1] as number;
+      if (slot === 0 || table[2 * entry] === key) return slot;
+    }
+  }
+
   add(key: number, slot: number): void {
     if (2 * ++this.count > this.mask) this.reserve(this.count);
     while (!this.insert(key, slot)) this.resize(this.bits + 1);
