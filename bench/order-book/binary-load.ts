@@ -26,6 +26,7 @@ export interface BinaryLoad {
   /** Commands per second of an open loop; 0: `depth` commands of each connection are always under way. */
   readonly rate: number;
   readonly depth: number;
+  /** Names the accounts too: each load on the same book needs another one. */
   readonly seed: number;
 }
 
@@ -37,6 +38,8 @@ const STEP_MS = 0.01;
 const STEPS = 200_000;
 /** A cancel or a change is of one of the latest orders. */
 const RECENT = 1_000;
+/** In a result: the order was there already. That is less work than to place it. */
+const REPEATED = 37;
 
 const counts = new Uint32Array(STEPS + 1);
 const tally = { answered: 0, total: 0, done: 0, rejected: 0 };
@@ -117,6 +120,8 @@ class Sender {
     for (let index = 0; index < count; index++) {
       const due = this.due[this.answered++ & (RING - 1)] as number;
       if (!isMeasuring) continue;
+      if (view.getUint8(index * ANSWER_BYTES + REPEATED) === 1)
+        throw new Error('An earlier load has placed this order.');
       const isDone = view.getUint16(index * ANSWER_BYTES + 2, true) === 0;
       tally.answered++;
       if (isDone) tally.done++;
@@ -143,7 +148,7 @@ const again = (sender: Sender, count: number): void => {
   sender.send(count, () => now);
 };
 for (const [index, sender] of senders.entries()) {
-  await sender.connect(load.port, `load-${index}`, load.rate === 0 ? again : () => undefined);
+  await sender.connect(load.port, `load-${load.seed}-${index}`, load.rate === 0 ? again : () => undefined);
 }
 
 /** Sends what is due, a batch a millisecond, in turn over the connections. */

@@ -1,4 +1,5 @@
 import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
 import { median } from '../../hack/figures/figures.ts';
 import { imageSources } from '../../hack/images/sources.ts';
 import { startMembers } from '../../workloads/order-book/log/replicated/testing/member.ts';
@@ -9,9 +10,8 @@ import { bundled } from './bundled.ts';
 import { jetStreamLog } from './log/jetstream-log.ts';
 import type { Engine } from './log/log-under-test.ts';
 import { raftLog } from './log/raft-log.ts';
-import { cpuSeconds } from './one-core.ts';
+import { cpuSeconds, firstLine, pinned } from './one-core.ts';
 import { conditionsLine, ratiosText, writeSection } from './page.ts';
-import { runBeside } from './pinned-book.ts';
 
 // What it costs that an answer means "on two disks": a book with three members beside one that is alone, and beside the log without a book.
 
@@ -32,19 +32,21 @@ const { command, env } = await bundled(imageSources['order-book'].entry, []);
 /** As in the image. */
 const program = { program: command.at(-1) ?? '', env };
 const flags = ['--max-pending', '20000', '--max-open-orders', '2000000'];
+/** Whether a snapshot falls into a loop would else depend on how fast the machine is. */
+const NO_SNAPSHOTS = ['--snapshot-every', '1000000000'];
 
-async function startAlone(): Promise<Server> {
-  const book = new BookProcess({ ...program, binary: true, flags });
+async function startAlone(more: readonly string[]): Promise<Server> {
+  const book = new BookProcess({ ...program, binary: true, flags: [...flags, ...more] });
   await book.start();
   return { port: book.ports.binary, parts: { 'the book': [book.pid] }, stop: () => book.remove() };
 }
 
 /** `haveBooks`: without, the two that follow are logs alone, as in the measurement of the log. */
-async function startThree(haveBooks = true): Promise<Server> {
+async function startThree(more: readonly string[], haveBooks = true): Promise<Server> {
   const members = await startMembers();
   await Promise.all(members.map(({ log }) => log.close()));
   const books = members.slice(0, haveBooks ? undefined : 1).map(({ server }) => {
-    return new BookProcess({ ...program, binary: true, flags: [...flags, '--log-socket', server.socket] });
+    return new BookProcess({ ...program, binary: true, flags: [...flags, ...more, '--log-socket', server.socket] });
   });
   await Promise.all(books.map((book) => book.start()));
   const leads = async (book: BookProcess): Promise<boolean> => {
@@ -82,18 +84,25 @@ async function measureLog(engine: Engine): Promise<number> {
 }
 
 /** Commands per second with all that a leader does, and nothing of what the books of followers do on processors of their own. */
-async function measureLeader(seed: number): Promise<number> {
-  const server = await startThree(false);
-  await runLoad(server, 0, seed);
-  const { perSecond } = await runLoad(server, 0, seed);
+async function measureLeader(): Promise<number> {
+  const server = await startThree(NO_SNAPSHOTS, false);
+  await warmUp(server, 0);
+  const { perSecond } = await runLoad(server, 0, seconds);
   await server.stop();
   return perSecond;
 }
 
-function runLoad({ port }: Server, rate: number, seed: number): Promise<BinaryFigures> {
-  const load: BinaryLoad = { port, connections: 4, seconds, rate, depth: 3_000, seed };
-  return runBeside<BinaryFigures>('binary-load.ts', load);
+let loads = 0;
+
+async function runLoad({ port }: Server, rate: number, seconds: number): Promise<BinaryFigures> {
+  const load: BinaryLoad = { port, connections: 4, seconds, rate, depth: 3_000, seed: ++loads };
+  // Bundled: it has no processor of its own here, and takes what it needs from the members.
+  const client = await bundled(join(import.meta.dirname, 'binary-load.ts'), [JSON.stringify(load)]);
+  return JSON.parse(await firstLine(pinned(1, client))) as BinaryFigures;
 }
+
+/** Until a book is some seconds old, the compiler of V8 takes as much as the orders, and three books have three of them. */
+const warmUp = (server: Server, rate: number): Promise<unknown> => runLoad(server, rate, 2);
 
 const CLOSED = 'closed, 4 × 3,000 under way';
 const servers = [
@@ -111,33 +120,45 @@ const conditions = await conditionsLine();
 const trials = new Map<string, BinaryFigures[]>();
 /** Microseconds of processor time for one command. */
 const costs = new Map<string, number[]>();
+
+/** Resolves to commands per second. Each loop has a new book: the open orders of all of them would be more than one takes. */
+async function measure(
+  { title, start }: (typeof servers)[number],
+  loop: string,
+  rate: number,
+  more: readonly string[] = NO_SNAPSHOTS,
+): Promise<number> {
+  const server = await start(more);
+  await warmUp(server, rate);
+  const parts = Object.entries(server.parts).map(([part, pids]) => ({ part, pids, before: cpuOf(pids) }));
+  const figures = await runLoad(server, rate, seconds);
+  // The rules reject a quarter. A book that is full rejects all, and fast.
+  if (figures.rejected > figures.done / 2) throw new Error(`${title}, ${loop}: the book is full. Use fewer SECONDS.`);
+  note(trials, `${title} | ${loop}`, figures);
+  console.error(`${title}, ${loop}: ${JSON.stringify(figures)}`);
+  if (loop === CLOSED) {
+    for (const { part, pids, before } of parts) {
+      note(costs, `${title} | ${part}`, (1e6 * (cpuOf(pids) - before)) / figures.total);
+    }
+    note(costs, `${title} | the client`, (1e6 * figures.loadCpu) / figures.perSecond);
+  }
+  await server.stop();
+  return figures.perSecond;
+}
+
 const logs: number[] = [];
 const jetStream: number[] = [];
 const leaders: number[] = [];
 for (let round = 1; round <= rounds; round++) {
+  console.error(`round ${round} of ${rounds}`);
   logs.push(await measureLog(raftLog));
-  leaders.push(await measureLeader(round));
+  leaders.push(await measureLeader());
   jetStream.push(await measureLog(jetStreamLog));
-  for (const { title, start } of servers) {
-    const server = await start();
-    const measure = async (loop: string, rate: number): Promise<number> => {
-      // Until a book is some seconds old, the compiler of V8 takes as much as the orders, and three books have three of them.
-      await runLoad(server, rate, round);
-      const parts = Object.entries(server.parts).map(([part, pids]) => ({ part, pids, before: cpuOf(pids) }));
-      const figures = await runLoad(server, rate, round);
-      note(trials, `${title} | ${loop}`, figures);
-      console.error(`round ${round} ${title}, ${loop}: ${JSON.stringify(figures)}`);
-      if (loop !== CLOSED) return figures.perSecond;
-      for (const { part, pids, before } of parts) {
-        note(costs, `${title} | ${part}`, (1e6 * (cpuOf(pids) - before)) / figures.total);
-      }
-      note(costs, `${title} | the client`, (1e6 * figures.loadCpu) / figures.perSecond);
-      return figures.perSecond;
-    };
-    await measure('10,000/s', 10_000);
-    const peak = await measure(CLOSED, 0);
-    await measure('half of that', Math.round(peak / 2));
-    await server.stop();
+  for (const kind of servers) {
+    await measure(kind, '10,000/s', 10_000);
+    const half = Math.round((await measure(kind, CLOSED, 0)) / 2);
+    await measure(kind, 'half of that', half);
+    await measure(kind, 'half of that, while snapshots are written', half, ['--snapshot-every', '100000']);
   }
 }
 
@@ -159,7 +180,8 @@ const text = [
   '',
   `${rounds} interleaved rounds of ${seconds} s in books that are warm, medians. All members, their logs and the client share this machine. Commands come over the`,
   `binary port of the leader, as in \`make bench-binary\`. The log alone takes ${Math.round(median(logs))} commands per second, ${BATCH} at a time and ${BATCHES_UNDER_WAY} times as many under way;`,
-  `NATS JetStream with three replicas, which syncs too, takes ${Math.round(median(jetStream))} of the same.`,
+  `NATS JetStream with three replicas, which syncs too, takes ${Math.round(median(jetStream))} of the same. Each loop has a new book, which writes no snapshot`,
+  'unless the row says so: then with `--snapshot-every 100000`, one for each million commands, and all members at the same time.',
   '',
   `With three members, as median and range of the rounds: ${ratioTo(alone)} of one member (goal 0.4), and ${ratioTo(logs)} of what the log takes alone (goal 0.6).`,
   `As a control, with no book beside the two logs that follow: ${ratioTo(logs, leaders)} of the log alone. In a cluster those books have processors of their own.`,
