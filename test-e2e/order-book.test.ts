@@ -79,6 +79,30 @@ async function withBook<T>(namespace: string, body: (url: string) => Promise<T>)
   }
 }
 
+/** Disturbs the book under a load, once 500 of its orders are acknowledged. Resolves to all that were. */
+function underOrders(namespace: string, disturb: () => Promise<void>): Promise<AcknowledgedOrder[]> {
+  return withBook(namespace, async (url) => {
+    const acknowledged: AcknowledgedOrder[] = [];
+    const stop = new AbortController();
+    const orders = runOrderLoad({
+      url,
+      commands: 100_000,
+      // The tunnel ends with the container, so what was not answered by then is given up.
+      timeoutMs: 500,
+      onAcknowledged: (order) => acknowledged.push(order),
+      signal: stop.signal,
+    });
+    try {
+      await waitFor('500 orders are acknowledged', async () => acknowledged.length >= 500);
+      await disturb();
+    } finally {
+      stop.abort();
+      await orders;
+    }
+    return acknowledged;
+  });
+}
+
 async function get(url: string, account = 'default'): Promise<Record<string, unknown>> {
   const response = await fetch(url, { headers: { 'sluice-account': account } });
   return (await response.json()) as Record<string, unknown>;
@@ -90,26 +114,7 @@ test('kill -9 of the program and deletion of the pod: the book is the same, ever
   await withNamespace(cluster, async (namespace) => {
     await apply(namespace, { deletionPolicy: 'Delete' });
     await becomesReady(namespace);
-    const acknowledged: { readonly id: string; readonly clientOrderId: string; readonly account: string }[] = [];
-    await withBook(namespace, async (url) => {
-      const stop = new AbortController();
-      const orders = runOrderLoad({
-        url,
-        commands: 1_000_000,
-        run: 'kill',
-        // The tunnel ends with the container, so what was not answered by then is given up.
-        timeoutMs: 500,
-        onAcknowledged: (order) => acknowledged.push(order),
-        signal: stop.signal,
-      });
-      try {
-        await waitFor('500 orders are acknowledged', async () => acknowledged.length >= 500);
-        await killContainer(cluster, namespace, `${name}-0`);
-      } finally {
-        stop.abort();
-        await orders;
-      }
-    });
+    const acknowledged = await underOrders(namespace, () => killContainer(cluster, namespace, `${name}-0`));
     await waitFor('the program runs again', async () => {
       const pod = await cluster.client.get(Pod, { namespace, name: `${name}-0` });
       const status = pod?.status?.containerStatuses?.[0];
@@ -251,30 +256,17 @@ test('trades reach a broker, each once, over a Secret that comes late and a dele
     };
     await publishing('SecretMissing');
     const acknowledged: AcknowledgedOrder[] = [];
-    const load = (url: string, commands: number, signal?: AbortSignal) =>
-      runOrderLoad({
-        url,
-        commands,
-        timeoutMs: 500,
-        onAcknowledged: (order) => acknowledged.push(order),
-        ...(signal !== undefined && { signal }),
-      });
-    await withBook(namespace, (url) => load(url, 500));
+    const load = (url: string) =>
+      runOrderLoad({ url, commands: 500, timeoutMs: 500, onAcknowledged: (order) => acknowledged.push(order) });
+    await withBook(namespace, load);
     await binaryPortAnswers(namespace);
     await makeSecret(namespace);
     await publishing('BrokerTakesTrades');
 
-    await withBook(namespace, async (url) => {
-      const stop = new AbortController();
-      const orders = load(url, 1_000_000, stop.signal);
-      await waitFor('trades under way', async () => acknowledged.length > 800);
-      await replacePod(namespace);
-      stop.abort();
-      await orders;
-    });
+    acknowledged.push(...(await underOrders(namespace, () => replacePod(namespace))));
     await becomesReady(namespace);
     const last = await withBook(namespace, async (url) => {
-      expect((await load(url, 500)).failed).toBe(0);
+      expect((await load(url)).failed).toBe(0);
       return waitFor('every trade to be published', async () => {
         const { publisher } = await get(`${url}/v1/status`);
         const { state, last, acknowledged } = publisher as Record<string, string>;
