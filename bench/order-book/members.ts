@@ -20,6 +20,8 @@ const seconds = Number(process.env.SECONDS || 4);
 /** Commands of 40 bytes that the log gets at a time. */
 const BATCH = 1_000;
 const BATCHES_UNDER_WAY = 8;
+/** Commands per second before a closed loop. One in six leaves an open order, and a book has room for two million. */
+const WARM_UP_RATE = 300_000;
 
 interface Server {
   readonly port: number;
@@ -102,7 +104,7 @@ async function runLoad({ port }: Server, rate: number, seconds: number): Promise
 }
 
 /** Until a book is some seconds old, the compiler of V8 takes as much as the orders, and three books have three of them. */
-const warmUp = (server: Server, rate: number): Promise<unknown> => runLoad(server, rate, 2);
+const warmUp = (server: Server, rate: number): Promise<unknown> => runLoad(server, rate || WARM_UP_RATE, 2);
 
 const CLOSED = 'closed, 4 × 3,000 under way';
 const servers = [
@@ -132,8 +134,6 @@ async function measure(
   await warmUp(server, rate);
   const parts = Object.entries(server.parts).map(([part, pids]) => ({ part, pids, before: cpuOf(pids) }));
   const figures = await runLoad(server, rate, seconds);
-  // The rules reject a quarter. A book that is full rejects all, and fast.
-  if (figures.rejected > figures.done / 2) throw new Error(`${title}, ${loop}: the book is full. Use fewer SECONDS.`);
   note(trials, `${title} | ${loop}`, figures);
   console.error(`${title}, ${loop}: ${JSON.stringify(figures)}`);
   if (loop === CLOSED) {
@@ -143,6 +143,8 @@ async function measure(
     note(costs, `${title} | the client`, (1e6 * figures.loadCpu) / figures.perSecond);
   }
   await server.stop();
+  // The rules reject a quarter. A book that is full rejects all, and fast.
+  if (figures.rejected > figures.done / 2) throw new Error(`${title}, ${loop}: the book is full. Use fewer SECONDS.`);
   return figures.perSecond;
 }
 
