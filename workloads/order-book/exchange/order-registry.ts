@@ -185,8 +185,8 @@ export class OrderRegistry {
       const slot = this.closedAt(0);
       const { words } = this.table;
       this.firstClosed = (this.firstClosed + 1) & (this.closed.length - 1);
-      this.closedCount--;
       this.forgotten++;
+      this.closedCount--;
       this.clientIds.remove(slot);
       if (((words[slot + STATE] as number) & HAS_EXTRA) !== 0) this.extras.delete(slot);
       this.accounts.release(words[slot + ACCOUNT] as number);

@@ -28,7 +28,7 @@ export class RecordEntry {
 
   /**
    * Applies the record at `at` as command `sequence`. Returns why it changed nothing, and writes the result at `resultAt`. `hint`: the
-   * slot that the order of the record had some commands ago, or 0.
+   * slot that the order of the record is likely to have, or 0.
    */
   apply(
     records: DataView,
@@ -93,6 +93,8 @@ export class RecordEntry {
   private byClientId(records: DataView, at: number, account: number, hint: number): number {
     const low = records.getInt32(at + 8, true);
     const high = records.getInt32(at + 12, true);
+    // No order has the id 0, though those without one say so, and the hint may be any of them.
+    if ((low | high) === 0) return 0;
     const { clientIds } = this.orders;
     return hint !== 0 && clientIds.isAt(hint, account, low, high) ? hint : clientIds.findNumber(account, low, high);
   }
