@@ -43,7 +43,7 @@ export class HostedOrders extends OrderRecords {
     this.give(slot);
   }
 
-  /** A large book takes the room of its host at once: that costs no memory until it is used, and to copy a million orders takes 100 ms. */
+  /** A large book takes the room of its host at once: that costs no memory until it is used, and all commands wait for a copy. */
   protected override roomAfter(records: number): number {
     return Math.max(super.roomAfter(records), records < LARGE ? 0 : (this.host.room ?? 0) + SPARE);
   }
