@@ -68,7 +68,7 @@ export class ClientIds {
     const low = words[slot + CLIENT_LOW] as number;
     const high = words[slot + CLIENT_HIGH] as number;
     if ((low | high) !== 0) {
-      this.numbers.add(this.key(words[slot + ACCOUNT] as number, low, high), slot);
+      this.numbers.add(this.keyOf(slot), slot);
     } else if (text !== '') {
       words[slot + STATE] = (words[slot + STATE] as number) | HAS_TEXT;
       this.texts.set(textKey(words[slot + ACCOUNT] as number, text), slot);
@@ -81,7 +81,7 @@ export class ClientIds {
     const low = words[slot + CLIENT_LOW] as number;
     const high = words[slot + CLIENT_HIGH] as number;
     if ((low | high) !== 0) {
-      this.numbers.remove(this.key(words[slot + ACCOUNT] as number, low, high), slot);
+      this.numbers.remove(this.keyOf(slot), slot);
     } else if (((words[slot + STATE] as number) & HAS_TEXT) !== 0) {
       this.texts.delete(textKey(words[slot + ACCOUNT] as number, this.textOf.get(slot) ?? ''));
       this.textOf.delete(slot);

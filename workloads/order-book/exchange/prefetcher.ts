@@ -71,9 +71,10 @@ export class Prefetcher {
     const { table, clientIds } = this.orders;
     for (let index = 0, at = from; index < count; index++, at += RECORD_BYTES) {
       const kind = records.getUint8(at);
+      const isByOrderId = kind === RecordKind.cancel || kind === RecordKind.replace;
       if (kind === RecordKind.place) slots[index] = 0;
-      else if (kind > RecordKind.replace) slots[index] = clientIds.numbers.first(keys[index] as number);
-      else slots[index] = table.likelySlot(records.getInt32(at + 8, true));
+      else if (isByOrderId) slots[index] = table.likelySlot(records.getInt32(at + 8, true));
+      else slots[index] = clientIds.numbers.first(keys[index] as number);
     }
   }
 
