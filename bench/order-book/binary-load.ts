@@ -1,5 +1,5 @@
 import { seededRandom } from '@sluice/runtime/testing';
-import { ANSWER_BYTES } from '../../workloads/order-book/api/binary/answer-frame.ts';
+import { ANSWER_BYTES, REPEATED } from '../../workloads/order-book/api/binary/answer-frame.ts';
 import { type BinaryClient, connectBinary } from '../../workloads/order-book/api/binary/client.ts';
 import { FRAME_BYTES, writeFrame } from '../../workloads/order-book/api/binary/command-frame.ts';
 
@@ -38,8 +38,6 @@ const STEP_MS = 0.01;
 const STEPS = 200_000;
 /** A cancel or a change is of one of the latest orders. */
 const RECENT = 1_000;
-/** In a result: the order was there already. That is less work than to place it. */
-const REPEATED = 37;
 
 const counts = new Uint32Array(STEPS + 1);
 const tally = { answered: 0, total: 0, done: 0, rejected: 0 };
@@ -120,6 +118,7 @@ class Sender {
     for (let index = 0; index < count; index++) {
       const due = this.due[this.answered++ & (RING - 1)] as number;
       if (!isMeasuring) continue;
+      // To repeat an order is less work than to place it.
       if (view.getUint8(index * ANSWER_BYTES + REPEATED) === 1)
         throw new Error('An earlier load has placed this order.');
       const isDone = view.getUint16(index * ANSWER_BYTES + 2, true) === 0;

@@ -16,6 +16,8 @@
  *    38  u16  milliseconds after which the command may be sent again; 0: that does not help, or is not known
  */
 export const ANSWER_BYTES = 40;
+/** Offset of the flag that nothing was placed. */
+export const REPEATED = 37;
 
 /** First byte of what the book sends after the welcome. */
 export const RESULT = 1;
@@ -63,7 +65,7 @@ export function readResult(view: DataView, at: number): Result {
     lastPrice: view.getUint32(at + 28, true),
     trades: view.getUint32(at + 32, true),
     reason: view.getUint8(at + 36),
-    repeated: view.getUint8(at + 37) === 1,
+    repeated: view.getUint8(at + REPEATED) === 1,
     waitMs: view.getUint16(at + 38, true),
   };
 }

@@ -5,7 +5,7 @@ import { createPlacement, fillFromRecord } from '../../exchange/placement.ts';
 import { NO_ORDER, RESULT_BYTES, RecordKind } from '../../exchange/record.ts';
 import { mayRest } from '../../exchange/terms.ts';
 import { REJECTIONS, rejections } from '../../rejections.ts';
-import { RESULT, writeRejection } from './answer-frame.ts';
+import { REPEATED, RESULT, writeRejection } from './answer-frame.ts';
 import type { AnswerQueue, Taken } from './answer-queue.ts';
 import { codeNumber, errorOf, numberOfCode } from './codes.ts';
 import { BROKEN, checkFrame, FRAME_BYTES, KIND, REQUEST, RESERVED } from './command-frame.ts';
@@ -209,6 +209,6 @@ function writeResult(view: DataView, at: number, code: number, results: DataView
   for (let word = 8; word < RESULT_BYTES; word += 4) view.setUint32(at + word, results.getUint32(from + word));
   view.setUint32(at + 32, results.getUint32(from + 4, true), true);
   view.setUint8(at + 36, results.getUint8(from + 2));
-  view.setUint8(at + 37, results.getUint8(from + 3));
+  view.setUint8(at + REPEATED, results.getUint8(from + 3));
   view.setUint16(at + 38, 0);
 }
