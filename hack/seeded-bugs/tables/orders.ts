@@ -203,9 +203,16 @@ export const ordersBugs: readonly SeededBug[] = [
   {
     name: 'where an order was at the start of the batch is where it is',
     guarantee: 'orders',
-    file: `${exchange}/record-entry.ts`,
-    edits: [['hint !== 0 && clientIds.isAt(hint, account, low, high) ? hint', 'hint !== 0 ? hint']],
+    file: `${exchange}/client-ids.ts`,
+    edits: [['hint !== 0 && this.isAt(hint, account, low, high)', 'hint !== 0']],
     caughtBy: { file: `${log}/record-orders.test.ts`, test: 'the place of a forgotten order is used again' },
+  },
+  {
+    name: 'an order without a client order id has the id 0',
+    guarantee: 'orders',
+    file: `${exchange}/client-ids.ts`,
+    edits: [['if ((low | high) === 0) return 0;', '']],
+    caughtBy: { file: `${log}/record-orders.test.ts`, test: 'no order has the client order id 0, whatever the hint' },
   },
   {
     name: 'an order that outlives the ring of ids is lost',

@@ -59,7 +59,7 @@ export class ClientIds {
   /** The order of `account` with this id, 0 for none. */
   find(account: number, { low, high, text }: ClientId): number {
     if (text !== '') return this.texts.get(textKey(account, text)) ?? 0;
-    return this.findNumber(account, low, high);
+    return this.findNumber(account, low, high, 0);
   }
 
   /** Remembers the id of the order at `slot`, whose record has account and number already. */
@@ -105,15 +105,11 @@ export class ClientIds {
     return clientIdText(words[slot + CLIENT_LOW] as number, words[slot + CLIENT_HIGH] as number);
   }
 
-  /** Whether the order at `slot` is that of `account` with this number, which is not 0. The record may have been freed meanwhile. */
-  isAt(slot: number, account: number, low: number, high: number): boolean {
-    const { words } = this.table;
-    return words[slot + CLIENT_LOW] === low && words[slot + CLIENT_HIGH] === high && words[slot + ACCOUNT] === account;
-  }
-
-  /** The order of `account` with this number, 0 for none. */
-  findNumber(account: number, low: number, high: number): number {
+  /** The order of `account` with this number, 0 for none. `hint`: a slot to look at first, which may be that of any order or of none; or 0. */
+  findNumber(account: number, low: number, high: number, hint: number): number {
+    // No order has the number 0, though the records of those without a number say so.
     if ((low | high) === 0) return 0;
+    if (hint !== 0 && this.isAt(hint, account, low, high)) return hint;
     const { numbers } = this;
     const { table } = numbers;
     const key = this.key(account, low, high);
@@ -134,6 +130,12 @@ export class ClientIds {
     hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35) ^ account;
     hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
     return ((hash ^ (hash >>> 13)) << 4) | (low & 15);
+  }
+
+  /** Whether the order at `slot` is that of `account` with this number, which is not 0. The record may have been freed meanwhile. */
+  private isAt(slot: number, account: number, low: number, high: number): boolean {
+    const { words } = this.table;
+    return words[slot + CLIENT_LOW] === low && words[slot + CLIENT_HIGH] === high && words[slot + ACCOUNT] === account;
   }
 }
 

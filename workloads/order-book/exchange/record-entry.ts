@@ -93,10 +93,7 @@ export class RecordEntry {
   private byClientId(records: DataView, at: number, account: number, hint: number): number {
     const low = records.getInt32(at + 8, true);
     const high = records.getInt32(at + 12, true);
-    // No order has the id 0, though those without one say so, and the hint may be any of them.
-    if ((low | high) === 0) return 0;
-    const { clientIds } = this.orders;
-    return hint !== 0 && clientIds.isAt(hint, account, low, high) ? hint : clientIds.findNumber(account, low, high);
+    return this.orders.clientIds.findNumber(account, low, high, hint);
   }
 
   private write(results: DataView, at: number, result: EntryResult): void {

@@ -19,6 +19,7 @@ it('a text id is free once its order is forgotten', checkForgottenText);
 it('a repeated record is answered from the order that it names', checkRepeats);
 it('the place of a forgotten order is used again', checkRecordsUsedAgain);
 it('an order that outlives thousands of others is found', checkLongLife);
+it('no order has the client order id 0, whatever the hint', checkIdZero);
 
 function checkAnswers(): void {
   const exchange = started([]);
@@ -151,6 +152,16 @@ function checkForgetting(): void {
     left.map(() => 'done cancelled 0/5@100'),
   );
   same([String(exchange.orders.open), String(exchange.orders.closedCount)], ['1', '10']);
+}
+
+/** A hint is older than the records before its own in a batch: an order without an id may have taken that slot since. */
+function checkIdZero(): void {
+  const exchange = started([]);
+  answers(exchange, [{ id: 0 }]);
+  const { accounts, clientIds, table } = exchange.orders;
+  const hint = table.find(exchange.sequence);
+  assert.notEqual(hint, 0);
+  assert.equal(clientIds.findNumber(accounts.find('a'), 0, 0, hint), 0);
 }
 
 function started(commands: readonly Command[]): Exchange {
