@@ -11,6 +11,7 @@ import {
   withoutNode,
 } from '../deploy/containers.ts';
 import type { Kubectl } from '../deploy/kubectl.ts';
+import { withoutOperator } from '../deploy/operator.ts';
 
 export interface Target {
   readonly client: KubeClient;
@@ -21,8 +22,18 @@ export interface Target {
   readonly follower: string;
 }
 
-/** `alone`: a process is killed while neither the API server nor the operator can do anything. */
-export const kinds = ['process', 'alone', 'disk', 'pod', 'network', 'node', 'freeze', 'follower'] as const;
+/** `noOperator` and `noApiServer`: a process is killed meanwhile. Without the API server the operator can do nothing either. */
+export const kinds = [
+  'process',
+  'noOperator',
+  'noApiServer',
+  'disk',
+  'pod',
+  'network',
+  'node',
+  'freeze',
+  'follower',
+] as const;
 
 /** Something that goes wrong in a book with three members. */
 export interface Fault {
@@ -75,8 +86,17 @@ export const faults: readonly Fault[] = [
     },
   },
   {
+    name: 'kill -9 of the log of the leader, while there is no operator',
+    kind: 'noOperator',
+    befall: (target) =>
+      withoutOperator(target.kubectl, async () => {
+        await kill('leader', LOG)(target);
+        await pause(AWAY_MS);
+      }),
+  },
+  {
     name: 'kill -9 of the log of the leader, while the API server stands still',
-    kind: 'alone',
+    kind: 'noApiServer',
     befall: async ({ client, namespace, leader: name }) => {
       const killLog = await killerOf(client, { namespace, name }, LOG);
       await withoutApiServer(AWAY_MS, killLog);

@@ -9,6 +9,8 @@ import { writeOverlay } from './overlay.ts';
 import { rolledOut } from './rollout.ts';
 
 export const OPERATOR_NAMESPACE = 'sluice-system';
+const DEPLOYMENT = 'deployment/sluice-operator';
+const PODS = 'app.kubernetes.io/name=sluice-operator';
 
 export type OperatorRefs = Readonly<Record<'operator' | (typeof catalogImages)[number], string>>;
 
@@ -48,7 +50,7 @@ export async function installOperator(
   });
   await kubectl('apply', '--server-side', '--force-conflicts', '-k', folder);
   if (watched.length > 0) await removeClusterRoles(kubectl);
-  await rolledOut(kubectl, OPERATOR_NAMESPACE, 'deployment/sluice-operator', step);
+  await rolledOut(kubectl, OPERATOR_NAMESPACE, DEPLOYMENT, step);
   await removeOldCatalogs(kubectl);
 }
 
@@ -77,15 +79,29 @@ async function untilNotTerminating(kubectl: Kubectl, step: Step): Promise<void> 
 async function removeOldCatalogs(kubectl: Kubectl): Promise<void> {
   const inNamespace = ['-n', OPERATOR_NAMESPACE];
   const current = '-o=jsonpath={.spec.template.spec.volumes[?(@.name=="catalog")].configMap.name}';
-  const used = (await kubectl('get', 'deployment/sluice-operator', ...inNamespace, current)).trim();
+  const used = (await kubectl('get', DEPLOYMENT, ...inNamespace, current)).trim();
   const all = await kubectl('get', 'configmaps', ...inNamespace, '-o', 'name');
   const old = all.split('\n').filter((name) => name.startsWith('configmap/sluice-catalog-') && !name.endsWith(used));
   if (used !== '' && old.length > 0) await kubectl('delete', ...inNamespace, ...old);
 }
 
+/** Runs `body` while the operator has no pod. Resolves when it has as many as before. */
+export async function withoutOperator(kubectl: Kubectl, body: () => Promise<void>): Promise<void> {
+  const inNamespace = (...args: string[]): Promise<string> => kubectl('-n', OPERATOR_NAMESPACE, ...args);
+  const replicas = await inNamespace('get', DEPLOYMENT, '-o=jsonpath={.spec.replicas}');
+  await inNamespace('scale', DEPLOYMENT, '--replicas=0');
+  try {
+    await inNamespace('wait', '--for=delete', 'pod', '-l', PODS, '--timeout=120s');
+    await body();
+  } finally {
+    await inNamespace('scale', DEPLOYMENT, `--replicas=${replicas}`);
+  }
+  await inNamespace('rollout', 'status', DEPLOYMENT, '--timeout=180s');
+}
+
 /** kill -9 of all its pods at once. */
 export async function killOperator(client: KubeClient): Promise<void> {
   const namespace = OPERATOR_NAMESPACE;
-  const { items } = await client.list(Pod, { namespace, labelSelector: 'app.kubernetes.io/name=sluice-operator' });
+  const { items } = await client.list(Pod, { namespace, labelSelector: PODS });
   await Promise.all(items.map(({ metadata }) => killContainer(client, { namespace, name: metadata.name })));
 }
