@@ -2,6 +2,7 @@ import { seededRandom } from '@sluice/runtime/testing';
 import { ANSWER_BYTES, REPEATED } from '../../workloads/order-book/api/binary/answer-frame.ts';
 import { type BinaryClient, connectBinary } from '../../workloads/order-book/api/binary/client.ts';
 import { FRAME_BYTES, writeFrame } from '../../workloads/order-book/api/binary/command-frame.ts';
+import { sendWhenDue } from './open-loop.ts';
 
 /** What one run of the load came to. Times are milliseconds; the latency of an open loop counts from when a command was due. */
 export interface BinaryFigures {
@@ -150,24 +151,9 @@ for (const [index, sender] of senders.entries()) {
   await sender.connect(load.port, `load-${load.seed}-${index}`, load.rate === 0 ? again : () => undefined);
 }
 
-/** Sends what is due, a batch a millisecond, in turn over the connections. */
-function startOpenLoop(): void {
-  const start = performance.now();
-  const everyMs = 1_000 / load.rate;
-  let sent = 0;
-  let turn = 0;
-  setInterval(() => {
-    const owed = Math.floor((performance.now() - start) / everyMs) - sent;
-    const sender = senders[turn++ % senders.length];
-    if (owed <= 0 || sender === undefined) return;
-    const from = sent;
-    sent += owed;
-    sender.send(owed, (index) => start + (from + index + 1) * everyMs);
-  }, 1);
-}
-
+let turn = 0;
 if (load.rate === 0) for (const sender of senders) again(sender, load.depth);
-else startOpenLoop();
+else sendWhenDue(load.rate, (count, dueMs) => senders[turn++ % senders.length]?.send(count, dueMs));
 await new Promise((resolve) => setTimeout(resolve, WARM_UP_SECONDS * 1_000));
 isMeasuring = true;
 const started = performance.now();

@@ -7,8 +7,8 @@ import { until } from '../../workloads/order-book/log/replicated/testing/until.t
 import { BookProcess } from '../../workloads/order-book/testing/book-process.ts';
 import type { BinaryFigures, BinaryLoad } from './binary-load.ts';
 import { bundled } from './bundled.ts';
+import { COMMAND_BYTES, closedLoop, type FlowFigures, openLoop, withLog } from './log/flows.ts';
 import { jetStreamLog } from './log/jetstream-log.ts';
-import type { Engine } from './log/log-under-test.ts';
 import { raftLog } from './log/raft-log.ts';
 import { cpuSeconds, firstLine, pinned } from './one-core.ts';
 import { conditionsLine, ratiosText, writeSection } from './page.ts';
@@ -17,9 +17,9 @@ import { conditionsLine, ratiosText, writeSection } from './page.ts';
 
 const rounds = Number(process.env.ROUNDS || 3);
 const seconds = Number(process.env.SECONDS || 4);
-/** Commands of 40 bytes that the log gets at a time. */
-const BATCH = 1_000;
-const BATCHES_UNDER_WAY = 8;
+/** A thousand commands at a time. */
+const LOG_LOOP = { bytes: 1_000 * COMMAND_BYTES, underWay: 8 };
+const LIGHT_RATE = 10_000;
 /** Commands per second before a closed loop. One in six leaves an open order, and a book has room for two million. */
 const WARM_UP_RATE = 300_000;
 
@@ -71,27 +71,13 @@ async function startThree(more: readonly string[], haveBooks = true): Promise<Se
   return { port: leader.ports.binary, parts, stop };
 }
 
-/** Commands per second that three servers of a log agree on, without a book behind them. */
-async function measureLog(engine: Engine): Promise<number> {
-  const log = await engine.start(false);
-  const batch = Buffer.alloc(BATCH * 40, 7);
-  let written = 0;
-  const until = performance.now() + seconds * 1_000;
-  const writer = async (): Promise<void> => {
-    for (; performance.now() < until; written++) await log.write(batch);
-  };
-  await Promise.all(Array.from({ length: BATCHES_UNDER_WAY }, writer));
-  await log.stop();
-  return (written * BATCH) / seconds;
-}
-
-/** Commands per second with all that a leader does, and nothing of what the books of followers do on processors of their own. */
-async function measureLeader(): Promise<number> {
+/** The closed loop with all that a leader does, and nothing of what the books of followers do on processors of their own. */
+async function measureLeader(): Promise<FlowFigures> {
   const server = await startThree(NO_SNAPSHOTS, false);
   await warmUp(server, 0);
-  const { perSecond } = await runLoad(server, 0, seconds);
+  const figures = await runLoad(server, 0, seconds);
   await server.stop();
-  return perSecond;
+  return figures;
 }
 
 let loads = 0;
@@ -107,9 +93,20 @@ async function runLoad({ port }: Server, rate: number, seconds: number): Promise
 const warmUp = (server: Server, rate: number): Promise<unknown> => runLoad(server, rate || WARM_UP_RATE, 2);
 
 const CLOSED = 'closed, 4 × 3,000 under way';
+const LOG_CLOSED = 'closed, 8 × 1,000 under way';
+const LIGHT = '10,000/s';
+const HALF = 'half of that';
+const LOG_HALF = 'half of what three members take';
+const ONE = 'one member, durable';
+const THREE = 'three members, replicated';
+const LOG = 'the log alone';
+const logs = [
+  { title: LOG, engine: raftLog },
+  { title: 'NATS JetStream alone', engine: jetStreamLog },
+] as const;
 const servers = [
-  { title: 'one member, durable', start: startAlone },
-  { title: 'three members, replicated', start: startThree },
+  { title: ONE, start: startAlone },
+  { title: THREE, start: startThree },
 ] as const;
 
 const cpuOf = (pids: readonly number[]): number => pids.reduce((sum, pid) => sum + cpuSeconds(pid), 0);
@@ -119,9 +116,17 @@ function note<T>(all: Map<string, T[]>, key: string, value: T): void {
 }
 
 const conditions = await conditionsLine();
-const trials = new Map<string, BinaryFigures[]>();
+const trials = new Map<string, FlowFigures[]>();
 /** Microseconds of processor time for one command. */
 const costs = new Map<string, number[]>();
+
+function record(title: string, loop: string, figures: FlowFigures): void {
+  note(trials, `${title} | ${loop}`, figures);
+  console.error(`${title}, ${loop}: ${JSON.stringify(figures)}`);
+}
+
+/** Of each round. */
+const trialsOf = (title: string, loop: string): readonly FlowFigures[] => trials.get(`${title} | ${loop}`) ?? [];
 
 /** Resolves to commands per second. Each loop has a new book: the open orders of all of them would be more than one takes. */
 async function measure(
@@ -134,8 +139,7 @@ async function measure(
   await warmUp(server, rate);
   const parts = Object.entries(server.parts).map(([part, pids]) => ({ part, pids, before: cpuOf(pids) }));
   const figures = await runLoad(server, rate, seconds);
-  note(trials, `${title} | ${loop}`, figures);
-  console.error(`${title}, ${loop}: ${JSON.stringify(figures)}`);
+  record(title, loop, figures);
   if (loop === CLOSED) {
     for (const { part, pids, before } of parts) {
       note(costs, `${title} | ${part}`, (1e6 * (cpuOf(pids) - before)) / figures.total);
@@ -148,51 +152,62 @@ async function measure(
   return figures.perSecond;
 }
 
-const logs: number[] = [];
-const jetStream: number[] = [];
-const leaders: number[] = [];
-for (let round = 1; round <= rounds; round++) {
-  console.error(`round ${round} of ${rounds}`);
-  logs.push(await measureLog(raftLog));
-  leaders.push(await measureLeader());
-  jetStream.push(await measureLog(jetStreamLog));
-  for (const kind of servers) {
-    await measure(kind, '10,000/s', 10_000);
-    const half = Math.round((await measure(kind, CLOSED, 0)) / 2);
-    await measure(kind, 'half of that', half);
-    await measure(kind, 'half of that, while snapshots are written', half, ['--snapshot-every', '100000']);
-  }
+/** Three servers of a log without a book behind them. `half`: commands per second. */
+async function measureLog({ title, engine }: (typeof logs)[number], half: number): Promise<void> {
+  record(title, LOG_CLOSED, await withLog(engine, false, (log) => closedLoop(log, LOG_LOOP, seconds)));
+  record(title, LIGHT, await withLog(engine, false, (log) => openLoop(log, LIGHT_RATE, seconds)));
+  record(title, LOG_HALF, await withLog(engine, false, (log) => openLoop(log, half, seconds)));
 }
 
-const middle = (figures: readonly BinaryFigures[], value: (one: BinaryFigures) => number): number =>
-  median(figures.map(value));
-const [alone = [], replicated = []] = servers.map(({ title }) =>
-  (trials.get(`${title} | ${CLOSED}`) ?? []).map(({ perSecond }) => perSecond),
-);
+const leaders: FlowFigures[] = [];
+for (let round = 1; round <= rounds; round++) {
+  console.error(`round ${round} of ${rounds}`);
+  // In the end that of three members.
+  let half = 0;
+  for (const kind of servers) {
+    await measure(kind, LIGHT, LIGHT_RATE);
+    half = Math.round((await measure(kind, CLOSED, 0)) / 2);
+    await measure(kind, HALF, half);
+    await measure(kind, `${HALF}, while snapshots are written`, half, ['--snapshot-every', '100000']);
+  }
+  for (const log of logs) await measureLog(log, half);
+  leaders.push(await measureLeader());
+}
+
+const middle = (figures: readonly FlowFigures[], name: keyof FlowFigures): number =>
+  median(figures.map((one) => one[name]));
 /** Round by round: the speed of the machine changes between them. */
-const ratioTo = (others: readonly number[], rates = replicated): string =>
-  ratiosText(rates.map((rate, round) => rate / (others[round] ?? 0)));
+const ratio = (name: keyof FlowFigures, ours: readonly FlowFigures[], others: readonly FlowFigures[]): string =>
+  ratiosText(ours.map((one, round) => one[name] / (others[round]?.[name] ?? 0)));
+const replicated = trialsOf(THREE, CLOSED);
+const logAlone = trialsOf(LOG, LOG_CLOSED);
+const light = trialsOf(THREE, LIGHT);
 const rows = [...trials].map(([key, figures]) => {
-  const perSecond = Math.round(middle(figures, (one) => one.perSecond));
-  const [p50, p99] = [middle(figures, (one) => one.p50), middle(figures, (one) => one.p99)];
-  return `| ${key} | ${perSecond} | ${p50.toFixed(2)} | ${p99.toFixed(2)} |`;
+  const [p50, p99] = [middle(figures, 'p50'), middle(figures, 'p99')];
+  return `| ${key} | ${Math.round(middle(figures, 'perSecond'))} | ${p50.toFixed(2)} | ${p99.toFixed(2)} |`;
 });
 const text = [
   conditions,
   '',
-  `${rounds} interleaved rounds of ${seconds} s in books that are warm, medians. All members, their logs and the client share this machine. Commands come over the`,
-  `binary port of the leader, as in \`make bench-binary\`. The log alone takes ${Math.round(median(logs))} commands per second, ${BATCH} at a time and ${BATCHES_UNDER_WAY} times as many under way;`,
-  `NATS JetStream with three replicas, which syncs too, takes ${Math.round(median(jetStream))} of the same. Each loop has a new book, which writes no snapshot`,
-  'unless the row says so: then with `--snapshot-every 100000`, one for each million commands, and all members at the same time.',
+  `${rounds} interleaved rounds of ${seconds} s after a warm-up, medians. All members, their logs and the client share this machine. Commands come over the`,
+  'binary port of the leader, as in `make bench-binary`. The log alone, and JetStream with three replicas that sync too, get as many bytes and do',
+  'nothing with them. Each loop has new members, which write no snapshot unless the row says so: then with `--snapshot-every 100000`, one for',
+  'each million commands, and all members at the same time.',
   '',
-  `With three members, as median and range of the rounds: ${ratioTo(alone)} of one member (goal 0.4), and ${ratioTo(logs)} of what the log takes alone (goal 0.6).`,
-  `As a control, with no book beside the two logs that follow: ${ratioTo(logs, leaders)} of the log alone. In a cluster those books have processors of their own.`,
+  '| three members | goal | median and range of the rounds |',
+  '|---|--:|--:|',
+  `| commands per second, to one member | ≥ 0.4 | ${ratio('perSecond', replicated, trialsOf(ONE, CLOSED))} |`,
+  `| commands per second, to the log alone | ≥ 0.6 | ${ratio('perSecond', replicated, logAlone)} |`,
+  `| the same without the books of followers, which in a cluster have processors of their own | control | ${ratio('perSecond', leaders, logAlone)} |`,
+  `| p50 at ${LIGHT}, ms | < 3 | ${ratiosText(light.map(({ p50 }) => p50))} |`,
+  `| p50 at ${LIGHT}, to the log alone | | ${ratio('p50', light, trialsOf(LOG, LIGHT))} |`,
+  `| p50 at half load, to the log alone at that rate | | ${ratio('p50', trialsOf(THREE, HALF), trialsOf(LOG, LOG_HALF))} |`,
   '',
-  '| book | loop | commands per second | p50 ms | p99 ms |',
+  '| server | loop | commands per second | p50 ms | p99 ms |',
   '|---|---|--:|--:|--:|',
   ...rows,
   '',
-  `Where the processors go in the closed loop, with the kernel. At 0.6 of the log alone, all parts together would have ${((1e6 * availableParallelism()) / (0.6 * median(logs))).toFixed(2)} µs for a command.`,
+  `Where the processors go in the closed loop, with the kernel. At 0.6 of the log alone, all parts together would have ${((1e6 * availableParallelism()) / (0.6 * middle(logAlone, 'perSecond'))).toFixed(2)} µs for a command.`,
   '',
   '| book | part | µs of a processor for each command |',
   '|---|---|--:|',

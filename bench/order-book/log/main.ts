@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
 import { pause, systemClock } from '@sluice/runtime/clock';
-import { median, quantiles } from '../../../hack/figures/figures.ts';
+import { median } from '../../../hack/figures/figures.ts';
 import { conditionsLine, writeSection } from '../page.ts';
+import { COMMAND_BYTES, closedLoop, type FlowFigures, withLog } from './flows.ts';
 import { jetStreamLog } from './jetstream-log.ts';
 import type { Engine, LogUnderTest } from './log-under-test.ts';
 import { raftLog } from './raft-log.ts';
@@ -10,8 +11,6 @@ import { raftLog } from './raft-log.ts';
 
 const rounds = Number(process.env.ROUNDS || 3);
 const seconds = Number(process.env.SECONDS || 4);
-const WARM_UP_SECONDS = 1;
-const COMMAND_BYTES = 40;
 const flows = [
   { bytes: 4_000, underWay: 16 },
   { bytes: 40_000, underWay: 8 },
@@ -20,42 +19,17 @@ const engines = [raftLog, jetStreamLog];
 
 interface Trial {
   readonly engine: string;
-  readonly flows: readonly { readonly commandsPerSecond: number; readonly p50: number; readonly p99: number }[];
+  readonly flows: readonly FlowFigures[];
   readonly silenceMs: number;
 }
 
 async function measure(engine: Engine): Promise<Trial> {
-  const measured: Trial['flows'][0][] = [];
+  const measured: FlowFigures[] = [];
   await withLog(engine, false, async (log) => {
-    for (const flow of flows) measured.push(await measureFlow(log, flow));
+    for (const flow of flows) measured.push(await closedLoop(log, flow, seconds));
   });
   const silenceMs = await withLog(engine, true, measureSilence);
   return { engine: engine.name, flows: measured, silenceMs };
-}
-
-async function withLog<T>(engine: Engine, takesOver: boolean, use: (log: LogUnderTest) => Promise<T>): Promise<T> {
-  const log = await engine.start(takesOver);
-  try {
-    return await use(log);
-  } finally {
-    await log.stop();
-  }
-}
-
-async function measureFlow(log: LogUnderTest, { bytes, underWay }: (typeof flows)[number]): Promise<Trial['flows'][0]> {
-  const batch = randomBytes(bytes);
-  const times: number[] = [];
-  const from = performance.now() + WARM_UP_SECONDS * 1_000;
-  const to = from + seconds * 1_000;
-  const writer = async (): Promise<void> => {
-    for (let started = performance.now(); started < to; started = performance.now()) {
-      await log.write(batch);
-      if (started >= from) times.push(performance.now() - started);
-    }
-  };
-  await Promise.all(Array.from({ length: underWay }, writer));
-  const [p50, p99] = quantiles(times, [0.5, 0.99]);
-  return { commandsPerSecond: (times.length * bytes) / COMMAND_BYTES / seconds, p50, p99 };
 }
 
 /** The longest time between two answers around a kill -9 of the leader, for a client that tries again at once. */
@@ -85,10 +59,10 @@ function section(conditions: string, trials: readonly Trial[]): string {
   const rows = engines.map(({ name }) => {
     const group = trials.filter(({ engine }) => engine === name);
     const ofFlows = flows.flatMap((_, index) => {
-      const middle = (value: (flow: Trial['flows'][0]) => number): number =>
+      const middle = (value: (flow: FlowFigures) => number): number =>
         median(group.flatMap((trial) => trial.flows.slice(index, index + 1).map(value)));
       return [
-        Math.round(middle(({ commandsPerSecond }) => commandsPerSecond) / 1_000),
+        Math.round(middle(({ perSecond }) => perSecond) / 1_000),
         middle(({ p50 }) => p50).toFixed(1),
         middle(({ p99 }) => p99).toFixed(0),
       ];

@@ -1,0 +1,85 @@
+import { randomBytes } from 'node:crypto';
+import { quantiles } from '../../../hack/figures/figures.ts';
+import { sendWhenDue } from '../open-loop.ts';
+import type { Engine, LogUnderTest } from './log-under-test.ts';
+
+export const COMMAND_BYTES = 40;
+const WARM_UP_MS = 1_000;
+/** Commands in one batch at most, as in a group commit of the book. */
+const MAX_BATCH = 4_096;
+
+/** What a log took after its warm-up. Latencies are milliseconds. */
+export interface FlowFigures {
+  /** Commands. */
+  readonly perSecond: number;
+  readonly p50: number;
+  readonly p99: number;
+}
+
+/** Batches of `bytes`, of which so many are always under way. */
+export interface ClosedLoop {
+  readonly bytes: number;
+  readonly underWay: number;
+}
+
+/** Runs `use` with fresh members. `takesOver`: see `Engine.start`. */
+export async function withLog<T>(
+  engine: Engine,
+  takesOver: boolean,
+  use: (log: LogUnderTest) => Promise<T>,
+): Promise<T> {
+  const log = await engine.start(takesOver);
+  try {
+    return await use(log);
+  } finally {
+    await log.stop();
+  }
+}
+
+type Writer = Pick<LogUnderTest, 'write'>;
+
+export async function closedLoop(log: Writer, { bytes, underWay }: ClosedLoop, seconds: number): Promise<FlowFigures> {
+  const batch = randomBytes(bytes);
+  const times: number[] = [];
+  const from = performance.now() + WARM_UP_MS;
+  const to = from + seconds * 1_000;
+  const writer = async (): Promise<void> => {
+    for (let started = performance.now(); started < to; started = performance.now()) {
+      await log.write(batch);
+      if (started >= from) times.push(performance.now() - started);
+    }
+  };
+  await Promise.all(Array.from({ length: underWay }, writer));
+  const [p50, p99] = quantiles(times, [0.5, 0.99]);
+  return { perSecond: (times.length * bytes) / COMMAND_BYTES / seconds, p50, p99 };
+}
+
+/** `rate` commands a second, whatever the log does, as the clients of a book send them. A latency counts from when its command was due. */
+export async function openLoop(log: Writer, rate: number, seconds: number): Promise<FlowFigures> {
+  const commands = randomBytes(MAX_BATCH * COMMAND_BYTES);
+  const times: number[] = [];
+  const writes: Promise<void>[] = [];
+  const from = performance.now() + WARM_UP_MS;
+  const to = from + seconds * 1_000;
+  const { promise: isOver, resolve, reject } = Promise.withResolvers<void>();
+  let inTime = 0;
+  const write = async (first: number, count: number, dueMs: (index: number) => number): Promise<void> => {
+    await log.write(commands.subarray(0, count * COMMAND_BYTES));
+    const now = performance.now();
+    if (now >= from && now < to) inTime += count;
+    for (let index = first; index < first + count; index++) if (dueMs(index) >= from) times.push(now - dueMs(index));
+  };
+  const stop = sendWhenDue(rate, (count, dueMs) => {
+    for (let first = 0; first < count; first += MAX_BATCH) {
+      const written = write(first, Math.min(MAX_BATCH, count - first), dueMs);
+      written.catch(reject);
+      writes.push(written);
+    }
+    if (performance.now() >= to) resolve();
+  });
+  await isOver.finally(stop);
+  // The slowest belong to the figures too.
+  await Promise.all(writes);
+  const [p50, p99] = quantiles(times, [0.5, 0.99]);
+  return { perSecond: inTime / seconds, p50, p99 };
+}
