@@ -2,12 +2,13 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { median } from '../../hack/figures/figures.ts';
 import { imageSources } from '../../hack/images/sources.ts';
+import { RECORD_BYTES } from '../../workloads/order-book/exchange/record.ts';
 import { startMembers } from '../../workloads/order-book/log/replicated/testing/member.ts';
 import { until } from '../../workloads/order-book/log/replicated/testing/until.ts';
 import { BookProcess } from '../../workloads/order-book/testing/book-process.ts';
 import type { BinaryFigures, BinaryLoad } from './binary-load.ts';
 import { bundled } from './bundled.ts';
-import { COMMAND_BYTES, closedLoop, type FlowFigures, openLoop, withLog } from './log/flows.ts';
+import { closedLoop, type FlowFigures, openLoop, withLog } from './log/flows.ts';
 import { jetStreamLog } from './log/jetstream-log.ts';
 import { raftLog } from './log/raft-log.ts';
 import { cpuSeconds, firstLine, pinned } from './one-core.ts';
@@ -18,7 +19,7 @@ import { conditionsLine, ratiosText, writeSection } from './page.ts';
 const rounds = Number(process.env.ROUNDS || 3);
 const seconds = Number(process.env.SECONDS || 4);
 /** A thousand commands at a time. */
-const LOG_LOOP = { bytes: 1_000 * COMMAND_BYTES, underWay: 8 };
+const LOG_LOOP = { bytes: 1_000 * RECORD_BYTES, underWay: 8 };
 const LIGHT_RATE = 10_000;
 /** Commands per second before a closed loop. One in six leaves an open order, and a book has room for two million. */
 const WARM_UP_RATE = 300_000;
@@ -104,10 +105,11 @@ const logs = [
   { title: LOG, engine: raftLog },
   { title: 'NATS JetStream alone', engine: jetStreamLog },
 ] as const;
-const servers = [
-  { title: ONE, start: startAlone },
-  { title: THREE, start: startThree },
-] as const;
+
+interface Kind {
+  readonly title: string;
+  start(more: readonly string[]): Promise<Server>;
+}
 
 const cpuOf = (pids: readonly number[]): number => pids.reduce((sum, pid) => sum + cpuSeconds(pid), 0);
 
@@ -130,7 +132,7 @@ const trialsOf = (title: string, loop: string): readonly FlowFigures[] => trials
 
 /** Resolves to commands per second. Each loop has a new book: the open orders of all of them would be more than one takes. */
 async function measure(
-  { title, start }: (typeof servers)[number],
+  { title, start }: Kind,
   loop: string,
   rate: number,
   more: readonly string[] = NO_SNAPSHOTS,
@@ -152,6 +154,15 @@ async function measure(
   return figures.perSecond;
 }
 
+/** All loops. Resolves to half of the commands per second that it takes. */
+async function measureBook(kind: Kind): Promise<number> {
+  await measure(kind, LIGHT, LIGHT_RATE);
+  const half = Math.round((await measure(kind, CLOSED, 0)) / 2);
+  await measure(kind, HALF, half);
+  await measure(kind, `${HALF}, while snapshots are written`, half, ['--snapshot-every', '100000']);
+  return half;
+}
+
 /** Three servers of a log without a book behind them. `half`: commands per second. */
 async function measureLog({ title, engine }: (typeof logs)[number], half: number): Promise<void> {
   record(title, LOG_CLOSED, await withLog(engine, false, (log) => closedLoop(log, LOG_LOOP, seconds)));
@@ -162,14 +173,8 @@ async function measureLog({ title, engine }: (typeof logs)[number], half: number
 const leaders: FlowFigures[] = [];
 for (let round = 1; round <= rounds; round++) {
   console.error(`round ${round} of ${rounds}`);
-  // In the end that of three members.
-  let half = 0;
-  for (const kind of servers) {
-    await measure(kind, LIGHT, LIGHT_RATE);
-    half = Math.round((await measure(kind, CLOSED, 0)) / 2);
-    await measure(kind, HALF, half);
-    await measure(kind, `${HALF}, while snapshots are written`, half, ['--snapshot-every', '100000']);
-  }
+  await measureBook({ title: ONE, start: startAlone });
+  const half = await measureBook({ title: THREE, start: startThree });
   for (const log of logs) await measureLog(log, half);
   leaders.push(await measureLeader());
 }

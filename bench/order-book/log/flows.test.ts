@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { COMMAND_BYTES, openLoop } from './flows.ts';
+import { RECORD_BYTES } from '../../../workloads/order-book/exchange/record.ts';
+import { openLoop } from './flows.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -9,7 +10,7 @@ async function play(answersAt: (ms: number) => number) {
   const start = performance.now();
   let commands = 0;
   const write = (batch: Buffer): Promise<void> => {
-    commands += batch.length / COMMAND_BYTES;
+    commands += batch.length / RECORD_BYTES;
     const ms = performance.now() - start;
     return new Promise((resolve) => setTimeout(resolve, answersAt(ms) - ms));
   };

@@ -1,12 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { quantiles } from '../../../hack/figures/figures.ts';
+import { RECORD_BYTES } from '../../../workloads/order-book/exchange/record.ts';
+import { MAX_GROUP } from '../../../workloads/order-book/log/sequencer.ts';
 import { sendWhenDue } from '../open-loop.ts';
 import type { Engine, LogUnderTest } from './log-under-test.ts';
 
-export const COMMAND_BYTES = 40;
 const WARM_UP_MS = 1_000;
-/** Commands in one batch at most, as in a group commit of the book. */
-const MAX_BATCH = 4_096;
 
 /** What a log took after its warm-up. Latencies are milliseconds. */
 export interface FlowFigures {
@@ -51,12 +50,12 @@ export async function closedLoop(log: Writer, { bytes, underWay }: ClosedLoop, s
   };
   await Promise.all(Array.from({ length: underWay }, writer));
   const [p50, p99] = quantiles(times, [0.5, 0.99]);
-  return { perSecond: (times.length * bytes) / COMMAND_BYTES / seconds, p50, p99 };
+  return { perSecond: (times.length * bytes) / RECORD_BYTES / seconds, p50, p99 };
 }
 
 /** `rate` commands a second, whatever the log does, as the clients of a book send them. A latency counts from when its command was due. */
 export async function openLoop(log: Writer, rate: number, seconds: number): Promise<FlowFigures> {
-  const commands = randomBytes(MAX_BATCH * COMMAND_BYTES);
+  const commands = randomBytes(MAX_GROUP * RECORD_BYTES);
   const times: number[] = [];
   const writes: Promise<void>[] = [];
   const from = performance.now() + WARM_UP_MS;
@@ -64,14 +63,14 @@ export async function openLoop(log: Writer, rate: number, seconds: number): Prom
   const { promise: isOver, resolve, reject } = Promise.withResolvers<void>();
   let inTime = 0;
   const write = async (first: number, count: number, dueMs: (index: number) => number): Promise<void> => {
-    await log.write(commands.subarray(0, count * COMMAND_BYTES));
+    await log.write(commands.subarray(0, count * RECORD_BYTES));
     const now = performance.now();
     if (now >= from && now < to) inTime += count;
     for (let index = first; index < first + count; index++) if (dueMs(index) >= from) times.push(now - dueMs(index));
   };
   const stop = sendWhenDue(rate, (count, dueMs) => {
-    for (let first = 0; first < count; first += MAX_BATCH) {
-      const written = write(first, Math.min(MAX_BATCH, count - first), dueMs);
+    for (let first = 0; first < count; first += MAX_GROUP) {
+      const written = write(first, Math.min(MAX_GROUP, count - first), dueMs);
       written.catch(reject);
       writes.push(written);
     }

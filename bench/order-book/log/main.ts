@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { pause, systemClock } from '@sluice/runtime/clock';
 import { median } from '../../../hack/figures/figures.ts';
+import { RECORD_BYTES } from '../../../workloads/order-book/exchange/record.ts';
 import { conditionsLine, writeSection } from '../page.ts';
-import { COMMAND_BYTES, closedLoop, type FlowFigures, withLog } from './flows.ts';
+import { closedLoop, type FlowFigures, withLog } from './flows.ts';
 import { jetStreamLog } from './jetstream-log.ts';
 import type { Engine, LogUnderTest } from './log-under-test.ts';
 import { raftLog } from './raft-log.ts';
@@ -74,7 +75,7 @@ function section(conditions: string, trials: readonly Trial[]): string {
     conditions,
     '',
     `Three members and the client on one machine, ${rounds} interleaved rounds with fresh members, medians. Followers only keep the log. A batch is answered when a majority has`,
-    `it on disk. Commands have ${COMMAND_BYTES} bytes. *Silence* is the longest time without an answer around a kill -9 of the leader, for a client that`,
+    `it on disk. Commands have ${RECORD_BYTES} bytes. *Silence* is the longest time without an answer around a kill -9 of the leader, for a client that`,
     'tries again at once: each round.',
     '',
     `| log | 4 kB × 16 under way: thousand commands per second | p50 ms | p99 ms | 40 kB × 8: thousand commands per second | p50 ms | p99 ms | silence, s |`,

@@ -17,7 +17,7 @@ import { Group } from './group.ts';
 import { MAX_PAYLOAD_BYTES } from './journal/frame.ts';
 
 /** Commands in one group commit; a waiting crowd is worth one flush, and a crowd of this size hides its cost. */
-const MAX_GROUP = 4_096;
+export const MAX_GROUP = 4_096;
 const MAX_GROUP_BYTES = MAX_PAYLOAD_BYTES / 16;
 /** Besides those that the log has: one gathers, one is applied. */
 const KEPT_GROUPS = 2;
