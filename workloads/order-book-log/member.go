@@ -17,7 +17,7 @@ type settings struct {
 	folder, book, name        string
 	listen, advertise, socket string
 	keys                      keyFiles
-	// A follower that hears nothing for this long, or up to twice as long, asks for votes.
+	// A follower that hears nothing for this long asks for votes.
 	silence time.Duration
 	// A leader whose book says nothing for this long hands over.
 	bookSilence  time.Duration
@@ -93,6 +93,7 @@ func openMember(s settings) (*member, error) {
 	go m.beginEpochs()
 	go m.watch(leading)
 	go m.succeed(stream.ended)
+	go m.missLeader()
 	go m.keepConnected()
 	return m, nil
 }

@@ -100,9 +100,11 @@ func (t transport) RequestVote(id raft.ServerID, to raft.ServerAddress, ask *raf
 
 // RequestPreVote implements raft.WithPreVote.
 func (t transport) RequestPreVote(id raft.ServerID, to raft.ServerAddress, ask *raft.RequestPreVoteRequest, answer *raft.RequestPreVoteResponse) error {
-	return first(answer, func(into *raft.RequestPreVoteResponse) error {
+	kept := func(into *raft.RequestPreVoteResponse) error {
 		return t.NetworkTransport.RequestPreVote(id, to, ask, into)
-	}, func(into *raft.RequestPreVoteResponse) error { return t.fresh.RequestPreVote(id, to, ask, into) })
+	}
+	fresh := func(into *raft.RequestPreVoteResponse) error { return t.fresh.RequestPreVote(id, to, ask, into) }
+	return askTwice(answer, func() error { return first(answer, kept, fresh) })
 }
 
 // first asks over a kept connection, and over a new one as well when that fails or takes long. Who is asked twice gives the same answer.
