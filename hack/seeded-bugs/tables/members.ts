@@ -10,7 +10,7 @@ export const membersBugs: readonly SeededBug[] = [
     name: 'a follower sends an order without an id to the leader twice',
     guarantee: 'members',
     file: `${members}/forwarding.ts`,
-    edits: [['(isLate || !isRepeatable(request, body))', 'isLate']],
+    edits: [['(isLate || !mayRepeat())', 'isLate']],
     caughtBy: {
       file: `${members}/members.test.ts`,
       test: 'a member that misses the answer of the leader sends again only what cannot be done twice',
@@ -24,6 +24,36 @@ export const membersBugs: readonly SeededBug[] = [
     caughtBy: {
       file: `${members}/forwarding.test.ts`,
       test: 'a body that does not say its length is rejected at the limit, and not at its end',
+    },
+  },
+  {
+    name: 'a follower waits for a silent leader while another one leads',
+    guarantee: 'members',
+    file: `${members}/forwarding.ts`,
+    edits: [['if (!isSent() || mayRepeat())', 'if (!isSent())']],
+    caughtBy: {
+      file: `${members}/forwarding.test.ts`,
+      test: 'what may be sent again goes to the next leader as soon as there is one, and the rest waits for its answer',
+    },
+  },
+  {
+    name: 'a follower sends an order that it gave up to the old leader all the same',
+    guarantee: 'members',
+    file: `${members}/forwarding.ts`,
+    edits: [["'not taken'); outgoing.destroy();", "'not taken');"]],
+    caughtBy: {
+      file: `${members}/forwarding.test.ts`,
+      test: 'an order that waited for a connection goes to the next leader, and never to the old one',
+    },
+  },
+  {
+    name: 'a binary client of a follower waits for a leader that is gone',
+    guarantee: 'members',
+    file: `${members}/forwarding.ts`,
+    edits: [['return endingWithLeader(route, id, socket);', 'return socket;']],
+    caughtBy: {
+      file: `${members}/forwarding.test.ts`,
+      test: 'the way of a binary client to a silent leader ends when another one leads, behind the results that came',
     },
   },
   {

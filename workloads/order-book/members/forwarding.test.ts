@@ -1,38 +1,75 @@
-import { connect } from 'node:net';
-import { createHealth, createProcessKey, createService } from '@sluice/kit';
-import { systemClock } from '@sluice/runtime/clock';
+import { once } from 'node:events';
+import { connect, createServer, type Socket } from 'node:net';
+import { PassThrough } from 'node:stream';
+import { createHealth, createProcessKey, createService, openPeerPort } from '@sluice/kit';
+import { type Clock, every, systemClock } from '@sluice/runtime/clock';
 import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
+import { VirtualClock } from '@sluice/runtime/testing';
+import type { FastifyInstance } from 'fastify';
 import { expect, onTestFinished, test } from 'vitest';
+import { freePorts } from '../../../hack/control-plane/free-ports.ts';
 import type { MemberStatus } from '../log/book-store.ts';
-import { addForwarding } from './forwarding.ts';
+import { until } from '../log/replicated/testing/until.ts';
+import { addForwarding, connectToLeader } from './forwarding.ts';
+import { hostOf } from './testing/pods.ts';
 
-/** A member that knows of no leader. */
-async function startMember() {
-  let member: MemberStatus = { id: 'book-0.a', leads: false, leader: '', others: [], isConnected: true };
+const keys = { ...createProcessKey('book'), isPeer: () => true };
+
+function createApp(): FastifyInstance {
   const log = createLogger('test', 'silent');
   const app = createService({ name: 'test', version: '1', log, registry: createRegistry(), health: createHealth() });
   onTestFinished(() => app.close());
-  const keys = { ...createProcessKey('book-0'), isPeer: () => false };
-  const hostOf = (pod: string): string => `${pod}.invalid`;
+  return app;
+}
+
+/** A member that knows of no leader. Only what goes to `/repeatable` may be sent again. */
+async function startMember(clock: Clock = systemClock) {
+  let member: MemberStatus = { id: 'book-0.a', leads: false, leader: '', others: [], isConnected: true };
+  const app = createApp();
+  const [port = 0] = await freePorts(1);
+  const route = { clock, keys, hostOf, port, member: () => member };
   let waits = 0;
   // Asked for each request of a member that does not lead.
   const isForLeader = (): boolean => ++waits > 0;
   addForwarding(app, {
-    clock: systemClock,
-    keys,
-    hostOf,
-    member: () => member,
+    ...route,
     isForLeader,
-    isRepeatable: () => false,
+    isRepeatable: ({ url }) => url === '/repeatable',
     isEnding: () => false,
   });
   app.post('/echo', async ({ body }) => body);
   app.get('/echo', async () => ({ read: true }));
+  app.post('/repeatable', async () => '');
   const address = await app.listen({ port: 0, host: '127.0.0.1' });
-  const lead = (): void => {
-    member = { ...member, leads: true, leader: member.id };
+  const follow = (leader: string): void => {
+    member = { ...member, leads: leader === member.id, leader };
   };
-  return { address, lead, waits: () => waits };
+  const ask = async (method: string, path: string): Promise<string> =>
+    (await fetch(`${address}${path}`, { method })).text();
+  return { address, route, ask, follow, lead: () => follow(member.id), waits: () => waits };
+}
+
+/** Another member, which answers with its name when `answer` lets it. */
+async function startPeer(pod: string, port: number, answer: Promise<void> = Promise.resolve()) {
+  const app = createApp();
+  const asked: string[] = [];
+  const tunnels: Socket[] = [];
+  app.all('/*', ({ method, url }, reply) => {
+    asked.push(`${method} ${url}`);
+    const body = new PassThrough();
+    // Never silent for so long that the other member would give up for that.
+    const stop = every(systemClock, 100, () => body.write(' '));
+    body.once('close', stop);
+    void answer.then(() => body.end(pod));
+    return reply.send(body);
+  });
+  const onTunnel = (socket: Socket): void => {
+    tunnels.push(socket.on('error', () => undefined));
+    onTestFinished(() => void socket.destroy());
+  };
+  const opened = await openPeerPort(app, { host: hostOf(pod), port, registry: createRegistry(), keys, onTunnel });
+  onTestFinished(async () => void (await opened.stopStep.run()));
+  return { id: `${pod}.a`, port: opened.port, asked, tunnels };
 }
 
 test('a member answers what came to it while nobody led, once it leads itself', async () => {
@@ -68,4 +105,67 @@ test('a body that does not say its length is rejected at the limit, and not at i
   await expect
     .poll(() => (socket.closed ? answer : ''), { timeout: 10_000 })
     .toMatch(/^HTTP\/1.1 413 .*SLUICE_BODY_TOO_LARGE/s);
+});
+
+test('what may be sent again goes to the next leader as soon as there is one, and the rest waits for its answer', async () => {
+  const { route, ask, follow } = await startMember();
+  const late = Promise.withResolvers<void>();
+  const old = await startPeer('book-1', route.port, late.promise);
+  const next = await startPeer('book-2', route.port);
+  follow(old.id);
+  const onlyOnce = ask('POST', '/echo');
+  await until('the first is there', () => old.asked.length === 1);
+  let answers: string[] | undefined;
+  void Promise.all([ask('POST', '/repeatable'), ask('GET', '/echo')]).then((all) => {
+    answers = all.map((text) => text.trim());
+  });
+  await until('all are there', () => old.asked.length === 3);
+  follow(next.id);
+  await expect.poll(() => answers, { timeout: 10_000 }).toEqual(['book-2', 'book-2']);
+  late.resolve();
+  expect((await onlyOnce).trim()).toBe('book-1');
+  expect(next.asked.toSorted()).toEqual(['GET /echo', 'POST /repeatable']);
+});
+
+test('an order that waited for a connection goes to the next leader, and never to the old one', async () => {
+  const { route, ask, follow } = await startMember();
+  const old = await startPeer('book-1', 0);
+  const next = await startPeer('book-2', route.port);
+  // Where the old one is looked for, connections stand still at first.
+  const way = createServer().listen(route.port, hostOf('book-1'));
+  onTestFinished(() => void way.close());
+  const letThrough = (socket: Socket): void => {
+    const onward = connect(old.port, hostOf('book-1'));
+    for (const one of [socket, onward]) one.on('error', () => undefined);
+    socket.pipe(onward).pipe(socket);
+  };
+  follow(old.id);
+  const answer = ask('POST', '/echo');
+  const [held] = (await once(way, 'connection')) as [Socket];
+  follow(next.id);
+  expect((await answer).trim()).toBe('book-2');
+  letThrough(held);
+  way.on('connection', letThrough);
+  follow(old.id);
+  expect((await ask('GET', '/echo')).trim()).toBe('book-1');
+  expect(old.asked).toEqual(['GET /echo']);
+});
+
+test('the way of a binary client to a silent leader ends when another one leads, behind the results that came', async () => {
+  const clock = new VirtualClock();
+  const { route, follow } = await startMember(clock);
+  const old = await startPeer('book-1', route.port);
+  follow(old.id);
+  const tunnel = await connectToLeader(route, '192.0.2.1');
+  follow('');
+  await clock.advance(60_000);
+  expect(tunnel.destroyed).toBe(false);
+  old.tunnels[0]?.write('results');
+  await once(tunnel, 'readable');
+  follow('book-2.a');
+  await clock.advance(60_000);
+  expect(tunnel.destroyed).toBe(false);
+  expect(String(tunnel.read())).toBe('results');
+  await clock.advance(1_000);
+  expect(tunnel.destroyed).toBe(true);
 });

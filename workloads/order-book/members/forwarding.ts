@@ -66,6 +66,10 @@ const NOT_TAKEN = /SLUICE_(NOT_LEADER|STOPPING)\b|"code":-10(01|16)\b/;
 const UNKNOWN = /SLUICE_OUTCOME_UNKNOWN\b|"code":-1007\b/;
 /** Without an answer for so long, the leader is perhaps none any more. */
 const SILENCE_MS = 2_000;
+/** A leader that has handed over answers within this. One whose node is gone says nothing, and its connections do not end. */
+const LAST_ANSWER_MS = 50;
+/** The same on the binary port, where thousands of results may be on their way, and a client that misses one has to find out itself. */
+const LAST_RESULTS_MS = 250;
 
 /** Of a request without a final answer. */
 type Fate = 'not taken' | 'unknown';
@@ -74,6 +78,16 @@ interface Answer {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   readonly body: Buffer;
+}
+
+/** A request on its way to another member. */
+interface Asked {
+  /** Resolves to the answer; or, where the other member gave none that is final, to what is known. */
+  readonly answer: Promise<Answer | Fate>;
+  /** Whether the other member may have it. */
+  isSent(): boolean;
+  /** Waits no longer. What is not sent by now never is. */
+  giveUp(): void;
 }
 
 /**
@@ -127,29 +141,50 @@ function sendOn(reply: FastifyReply, { status, headers, body }: Answer): Fastify
 
 /**
  * Connects a client of the binary port, which is at `address`, with the leader. Rejects with SLUICE_NOT_LEADER when none is found within
- * the time of an election.
+ * the time of an election. The connection ends when another member leads.
  */
 export async function connectToLeader(route: LeaderRoute, address: string): Promise<Socket> {
   const { clock, keys } = route;
   const until = clock.monotonic() + ELECTION_MS;
   for (let tries = 0; ; tries++) {
-    const to = leaderAt(route, tries);
-    const socket = to && (await openTunnel(keys, to, address).catch(() => undefined));
-    if (socket !== undefined) return socket;
+    const id = leaderOf(route, tries);
+    if (id !== undefined) {
+      const socket = await openTunnel(keys, placeOf(id, route), address).catch(() => undefined);
+      if (socket !== undefined) return endingWithLeader(route, id, socket);
+    }
     if (clock.monotonic() > until) failWithoutLeader();
     await pause(clock, RETRY_MS);
   }
+}
+
+function endingWithLeader(route: LeaderRoute, id: string, socket: Socket): Socket {
+  const stopLooking = whileReplaced(route, id, LAST_RESULTS_MS, () => {
+    // A slow client still gets the results that are here.
+    if (socket.readableLength === 0) socket.destroy();
+  });
+  return socket.once('close', stopLooking);
+}
+
+/** Calls `giveUp` every `ms` once a member other than `id` has led for so long, until what it returns is called. */
+function whileReplaced({ clock, member }: LeaderRoute, id: string, ms: number, giveUp: () => void): () => void {
+  let wasReplaced = false;
+  return every(clock, ms, () => {
+    const { isConnected, leader } = member();
+    const isReplaced = isConnected && leader !== '' && leader !== id;
+    if (wasReplaced && isReplaced) giveUp();
+    wasReplaced = isReplaced;
+  });
 }
 
 function placeOf(id: string, { hostOf, port = PEER_PORT }: LeaderRoute): Place {
   return { host: hostOf(podOf(id)), port };
 }
 
-/** Undefined while nobody leads. A member whose log is away goes from one to the next: whoever does not lead takes nothing. */
-function leaderAt(route: LeaderRoute, tries: number): Place | undefined {
+/** Its id; undefined while nobody leads. A member whose log is away goes from one to the next: whoever does not lead takes nothing. */
+function leaderOf(route: LeaderRoute, tries: number): string | undefined {
   const { leader, others, isConnected } = route.member();
   const id = isConnected ? leader : others[tries % others.length];
-  return id === undefined || id === '' ? undefined : placeOf(id, route);
+  return id === '' ? undefined : id;
 }
 
 /** Resolves to the answer of the leader; or to 'here' when this member has become it. */
@@ -160,18 +195,27 @@ async function forward(
   agent: PeerAgent,
 ): Promise<Answer | 'here'> {
   const { clock, member, isRepeatable } = options;
+  const mayRepeat = (): boolean => request.method === 'GET' || isRepeatable(request, body);
+  const askLeader = (id: string): Promise<Answer | Fate> => {
+    const { answer, isSent, giveUp } = ask(request.raw, body, agent, placeOf(id, options));
+    const stopLooking = whileReplaced(options, id, LAST_ANSWER_MS, () => {
+      // For what cannot be sent again, a late answer is better than none.
+      if (!isSent() || mayRepeat()) giveUp();
+    });
+    return answer.finally(stopLooking);
+  };
   const until = clock.monotonic() + ELECTION_MS;
   let mayBeDone = false;
   for (let tries = 0; !member().leads; tries++) {
-    const to = leaderAt(options, tries);
-    const answer = to === undefined ? 'not taken' : await ask(request.raw, body, agent, to);
+    const id = leaderOf(options, tries);
+    const answer = id === undefined ? 'not taken' : await askLeader(id);
     if (typeof answer === 'object') return answer;
     // No later try can say that it was not taken.
     mayBeDone ||= answer === 'unknown' && request.method !== 'GET';
     const isLate = clock.monotonic() > until;
-    if (mayBeDone && (isLate || !isRepeatable(request, body))) throw new CodedError(errors.outcomeUnknown);
+    if (mayBeDone && (isLate || !mayRepeat())) throw new CodedError(errors.outcomeUnknown);
     if (isLate) failWithoutLeader();
-    await pause(clock, to === undefined ? LOOK_MS : RETRY_MS);
+    await pause(clock, id === undefined ? LOOK_MS : RETRY_MS);
   }
   return 'here';
 }
@@ -198,34 +242,34 @@ function readBody(message: IncomingMessage, maxBytes = Number.POSITIVE_INFINITY)
   });
 }
 
-/** Resolves to the answer; or, where the other member gave none that is final, to what is known. */
-function ask(
-  { method, url, headers }: IncomingMessage,
-  body: Buffer,
-  agent: PeerAgent,
-  to: Place,
-): Promise<Answer | Fate> {
-  return new Promise((resolve) => {
-    const kept = Object.entries(headers).filter(([name]) => !HOP_BY_HOP.has(name) && name !== 'expect');
-    const outgoing = send({
-      ...to,
-      agent,
-      method,
-      path: url,
-      headers: { ...Object.fromEntries(kept), 'content-length': body.length },
-    });
-    outgoing.setTimeout(SILENCE_MS, () => outgoing.destroy(new Error('the leader does not answer')));
-    // It has a socket from the moment on at which the other one was known by its key.
-    outgoing.once('error', () => resolve(outgoing.socket instanceof Socket ? 'unknown' : 'not taken'));
-    outgoing.once('response', (response) => {
-      const { statusCode: status = 502 } = response;
-      readBody(response).then(
-        (content) => resolve(fateIn(status, content) ?? { status, headers: response.headers, body: content }),
-        () => resolve('unknown'),
-      );
-    });
-    outgoing.end(body);
+function ask({ method, url, headers }: IncomingMessage, body: Buffer, agent: PeerAgent, to: Place): Asked {
+  const { promise: answer, resolve } = Promise.withResolvers<Answer | Fate>();
+  const kept = Object.entries(headers).filter(([name]) => !HOP_BY_HOP.has(name) && name !== 'expect');
+  const outgoing = send({
+    ...to,
+    agent,
+    method,
+    path: url,
+    headers: { ...Object.fromEntries(kept), 'content-length': body.length },
   });
+  // It has a socket from the moment on at which the other one was known by its key.
+  const isSent = (): boolean => outgoing.socket instanceof Socket;
+  const giveUp = (): void => {
+    // Not by its error: without a socket, that waits for the connection.
+    resolve(isSent() ? 'unknown' : 'not taken');
+    outgoing.destroy();
+  };
+  outgoing.setTimeout(SILENCE_MS, giveUp);
+  outgoing.on('error', giveUp);
+  outgoing.once('response', (response) => {
+    const { statusCode: status = 502 } = response;
+    readBody(response).then(
+      (content) => resolve(fateIn(status, content) ?? { status, headers: response.headers, body: content }),
+      () => resolve('unknown'),
+    );
+  });
+  outgoing.end(body);
+  return { answer, isSent, giveUp };
 }
 
 function fateIn(status: number, body: Buffer): Fate | undefined {
