@@ -23,6 +23,8 @@ export interface PeerKeys extends ProcessKey {
 
 const MIN_VERSION = 'TLSv1.3';
 const CONNECT_MS = 2_000;
+/** Who only reads would never learn that the node of the peer is gone. Node ends the connection after ten probes, one each second. */
+const PROBE_MS = 1_000;
 
 const fromPeers = new WeakSet<IncomingMessage>();
 
@@ -148,6 +150,7 @@ function open(keys: PeerKeys, to: Place, { protocol, header }: typeof TUNNEL | t
     asked.once('upgrade', (_response, socket: Socket, head: Buffer) => {
       if (head.length > 0) socket.unshift(head);
       socket.setTimeout(0);
+      socket.setKeepAlive(true, PROBE_MS);
       resolve(socket);
     });
     asked.end();
