@@ -1,13 +1,14 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
-import { median } from '../../hack/figures/figures.ts';
+import { median, spread } from '../../hack/figures/figures.ts';
 import { imageSources } from '../../hack/images/sources.ts';
 import { RECORD_BYTES } from '../../workloads/order-book/exchange/record.ts';
 import { startMembers } from '../../workloads/order-book/log/replicated/testing/member.ts';
 import { until } from '../../workloads/order-book/log/replicated/testing/until.ts';
-import { BookProcess } from '../../workloads/order-book/testing/book-process.ts';
+import { BookProcess, type BookProcessOptions } from '../../workloads/order-book/testing/book-process.ts';
 import type { BinaryFigures, BinaryLoad } from './binary-load.ts';
 import { bundled } from './bundled.ts';
+import { leaderChanges, silencesAt } from './leader-changes.ts';
 import { closedLoop, type FlowFigures, openLoop, withLog } from './log/flows.ts';
 import { jetStreamLog } from './log/jetstream-log.ts';
 import { raftLog } from './log/raft-log.ts';
@@ -31,21 +32,26 @@ interface Server {
   stop(): Promise<void>;
 }
 
-const { command, env } = await bundled(imageSources['order-book'].entry, []);
 /** As in the image. */
-const program = { program: command.at(-1) ?? '', env };
+async function programOf(entry: string): Promise<Pick<BookProcessOptions, 'program' | 'env'>> {
+  const { command, env } = await bundled(entry, []);
+  return { program: command.at(-1) ?? '', env };
+}
+
+const real = await programOf(imageSources['order-book'].entry);
+const withoutEngine = await programOf(join(import.meta.dirname, 'members-control.ts'));
 const flags = ['--max-pending', '20000', '--max-open-orders', '2000000'];
 /** Whether a snapshot falls into a loop would else depend on how fast the machine is. */
 const NO_SNAPSHOTS = ['--snapshot-every', '1000000000'];
 
 async function startAlone(more: readonly string[]): Promise<Server> {
-  const book = new BookProcess({ ...program, binary: true, flags: [...flags, ...more] });
+  const book = new BookProcess({ ...real, binary: true, flags: [...flags, ...more] });
   await book.start();
   return { port: book.ports.binary, parts: { 'the book': [book.pid] }, stop: () => book.remove() };
 }
 
 /** `haveBooks`: without, the two that follow are logs alone, as in the measurement of the log. */
-async function startThree(more: readonly string[], haveBooks = true): Promise<Server> {
+async function startThree(more: readonly string[], { haveBooks = true, program = real } = {}): Promise<Server> {
   const members = await startMembers();
   await Promise.all(members.map(({ log }) => log.close()));
   const books = members.slice(0, haveBooks ? undefined : 1).map(({ server }) => {
@@ -72,9 +78,9 @@ async function startThree(more: readonly string[], haveBooks = true): Promise<Se
   return { port: leader.ports.binary, parts, stop };
 }
 
-/** The closed loop with all that a leader does, and nothing of what the books of followers do on processors of their own. */
-async function measureLeader(): Promise<FlowFigures> {
-  const server = await startThree(NO_SNAPSHOTS, false);
+/** The closed loop of three members that leave a part of their work out. */
+async function measureControl(less: Parameters<typeof startThree>[1]): Promise<FlowFigures> {
+  const server = await startThree(NO_SNAPSHOTS, less);
   await warmUp(server, 0);
   const figures = await runLoad(server, 0, seconds);
   await server.stop();
@@ -170,13 +176,20 @@ async function measureLog({ title, engine }: (typeof logs)[number], half: number
   record(title, LOG_HALF, await withLog(engine, false, (log) => openLoop(log, half, seconds)));
 }
 
+const CHANGES_PER_ROUND = 4;
 const leaders: FlowFigures[] = [];
+const engineless: FlowFigures[] = [];
+const silences = new Map<string, number[]>();
 for (let round = 1; round <= rounds; round++) {
   console.error(`round ${round} of ${rounds}`);
   await measureBook({ title: ONE, start: startAlone });
   const half = await measureBook({ title: THREE, start: startThree });
   for (const log of logs) await measureLog(log, half);
-  leaders.push(await measureLeader());
+  engineless.push(await measureControl({ program: withoutEngine }));
+  leaders.push(await measureControl({ haveBooks: false }));
+  for (const change of leaderChanges) {
+    for (const ms of await silencesAt(change, CHANGES_PER_ROUND)) note(silences, change.title, ms);
+  }
 }
 
 const middle = (figures: readonly FlowFigures[], name: keyof FlowFigures): number =>
@@ -204,6 +217,7 @@ const text = [
   `| commands per second, to one member | ≥ 0.4 | ${ratio('perSecond', replicated, trialsOf(ONE, CLOSED))} |`,
   `| commands per second, to the log alone | ≥ 0.6 | ${ratio('perSecond', replicated, logAlone)} |`,
   `| the same without the books of followers, which in a cluster have processors of their own | control | ${ratio('perSecond', leaders, logAlone)} |`,
+  `| the same with three books whose matching engines take no time | control | ${ratio('perSecond', engineless, logAlone)} |`,
   `| p50 at ${LIGHT}, ms | < 3 | ${ratiosText(light.map(({ p50 }) => p50))} |`,
   `| p50 at ${LIGHT}, to the log alone | | ${ratio('p50', light, trialsOf(LOG, LIGHT))} |`,
   `| p50 at half load, to the log alone at that rate | | ${ratio('p50', trialsOf(THREE, HALF), trialsOf(LOG, LOG_HALF))} |`,
@@ -217,6 +231,15 @@ const text = [
   '| book | part | µs of a processor for each command |',
   '|---|---|--:|',
   ...Array.from(costs, ([key, all]) => `| ${key} | ${median(all).toFixed(2)} |`),
+  '',
+  `The longest time without any answer when the leader changes, ${rounds * CHANGES_PER_ROUND} times each. Each member has a REST client, and the three books share a process.`,
+  '',
+  '| what happens | goal, ms | median | longest |',
+  '|---|--:|--:|--:|',
+  ...leaderChanges.map(({ title, goalMs }) => {
+    const { median, max } = spread(silences.get(title) ?? []);
+    return `| ${title} | ≤ ${goalMs} | ${Math.round(median)} | ${Math.round(max)} |`;
+  }),
 ].join('\n');
 console.log(text);
 if (process.env.WRITE === '1') await writeSection('members', text);

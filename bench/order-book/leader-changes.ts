@@ -1,0 +1,74 @@
+import { setTimeout as pause } from 'node:timers/promises';
+import { until } from '../../workloads/order-book/log/replicated/testing/until.ts';
+import { leaderAmong, type Member, place, startPods } from '../../workloads/order-book/members/testing/pods.ts';
+
+/** A way in which a leader ends to lead. */
+export interface LeaderChange {
+  readonly title: string;
+  readonly goalMs: number;
+  begin(leader: Member): Promise<unknown> | undefined;
+  /** Brings the old leader back. */
+  end?(leader: Member): Promise<void>;
+}
+
+const signal = ({ server }: Member, name: NodeJS.Signals): undefined => void process.kill(server.pid, name);
+
+export const leaderChanges: readonly LeaderChange[] = [
+  { title: 'the leader hands over', goalMs: 100, begin: ({ store }) => store?.handOver() },
+  {
+    title: 'its log is killed',
+    goalMs: 3_000,
+    begin: ({ server }) => server.kill(),
+    end: ({ server }) => server.start(),
+  },
+  {
+    title: 'its log stands still, as when its node is gone',
+    goalMs: 3_000,
+    begin: (leader) => signal(leader, 'SIGSTOP'),
+    end: async (leader) => signal(leader, 'SIGCONT'),
+  },
+];
+
+/** Between two orders of a client. */
+const PAUSE_MS = 5;
+/** In which members make their connections for the next change. */
+const SETTLE_MS = 2_500;
+
+/**
+ * Three members, with their books in this process, and a REST client at each of them. Resolves to the longest time without any answer, in
+ * milliseconds, for each of `times` changes.
+ */
+export async function silencesAt(change: LeaderChange, times: number): Promise<number[]> {
+  const { members } = await startPods(3);
+  let orders = 0;
+  let answers = 0;
+  let lastMs = 0;
+  let longestMs = 0;
+  let isOver = false;
+  const clients = members.map(async (member) => {
+    while (!isOver) {
+      if (/^\d+$/.test((await place(member, `order-${orders++}`)) ?? '')) {
+        longestMs = Math.max(longestMs, performance.now() - lastMs);
+        lastMs = performance.now();
+        answers++;
+      }
+      await pause(PAUSE_MS);
+    }
+  });
+  const silences: number[] = [];
+  while (silences.length < times) {
+    await pause(SETTLE_MS);
+    const leader = leaderAmong(members);
+    longestMs = 0;
+    await change.begin(leader);
+    await until('another member leads', () => members.some((one) => one !== leader && one.book.store.member?.leads));
+    const before = answers;
+    await until('orders go on', () => answers > before + members.length);
+    silences.push(longestMs);
+    await change.end?.(leader);
+  }
+  isOver = true;
+  await Promise.all(clients);
+  await Promise.all(members.map((member) => member.stop()));
+  return silences;
+}
