@@ -1,5 +1,6 @@
 import { jetstream, jetstreamManager, StorageType } from '@nats-io/jetstream';
 import { connect } from '@nats-io/transport-node';
+import { eventually } from '@sluice/runtime/clock';
 import { startNats } from '../../../hack/brokers/nats.ts';
 import type { Engine } from './log-under-test.ts';
 
@@ -7,6 +8,7 @@ const STREAM = 'commands';
 /** When the leader dies, a write that it had is tried again after so long. */
 const RETRY_MS = 250;
 const TIMEOUT_MS = 10_000;
+const START_MS = 60_000;
 
 /** NATS JetStream with three replicas of a stream, and `sync_interval: always`. */
 export const jetStreamLog: Engine = {
@@ -16,8 +18,12 @@ export const jetStreamLog: Engine = {
     const servers = await startNats(3);
     const urls = servers.map(({ port }) => `127.0.0.1:${port}`);
     const connection = await connect({ servers: urls, reconnectTimeWait: 20, maxReconnectAttempts: -1 });
-    const manager = await jetstreamManager(connection);
-    await manager.streams.add({ name: STREAM, subjects: [STREAM], num_replicas: 3, storage: StorageType.File });
+    // Servers that have just started now and then leave a request without an answer, though each says that it is healthy.
+    const manager = await eventually('the stream is made', { limitMs: START_MS }, async () => {
+      const made = await jetstreamManager(connection);
+      await made.streams.add({ name: STREAM, subjects: [STREAM], num_replicas: 3, storage: StorageType.File });
+      return made;
+    });
     const client = jetstream(connection);
     return {
       write: async (batch) => {
