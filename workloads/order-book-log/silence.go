@@ -1,7 +1,6 @@
 package main
 
 import (
-	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -32,7 +31,7 @@ func (m *member) missLeader() {
 		if leader == "" || m.raft.State() != raft.Follower {
 			continue
 		}
-		if turn := slices.Index(m.votersBut(leader), m.identity.Member); turn >= 0 {
+		if turn := m.turnAfter(leader); turn >= 0 {
 			// From now on, and not from the last contact: when all stood still together, the leader is heard meanwhile.
 			time.Sleep(time.Duration(turn) * turnOfSilence)
 			m.lookAtClock()

@@ -89,8 +89,7 @@ func (m *member) succeed(ended <-chan farewell) {
 
 // standAfter stands unless somebody else gets the vote of this member first. `leader` is the one of `term`.
 func (m *member) standAfter(leader raft.ServerID, term uint64) {
-	// How many stand before this one.
-	turn := slices.Index(m.votersBut(leader), m.identity.Member)
+	turn := m.turnAfter(leader)
 	if turn < 0 {
 		return
 	}
@@ -126,6 +125,11 @@ func hasGone(leader raft.ServerAddress, from net.IP) bool {
 		conn.Close()
 	}
 	return false
+}
+
+// turnAfter is how many members stand before this one when `leader` is missed; -1 when this one does not stand.
+func (m *member) turnAfter(leader raft.ServerID) int {
+	return slices.Index(m.votersBut(leader), m.identity.Member)
 }
 
 // votersBut is who votes, in an order that all members know.
