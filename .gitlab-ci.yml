@@ -21,4 +21,4 @@ test:
 
 coverage:
   script: make coverage
-  timeout: 45m
+  timeout: 90m

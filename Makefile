@@ -3,6 +3,8 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 NODE := node_modules/.bin/node
 VITEST := $(NODE) node_modules/vitest/vitest.mjs run
+SHORT_TESTS := SLUICE_TEST_TIER=short $(NODE) hack/test/main.ts
+LONG_TESTS := SLUICE_TEST_TIER=long $(NODE) hack/test/main.ts
 READY := node_modules/.package-lock.json
 
 $(READY): package-lock.json
@@ -26,30 +28,39 @@ demo-clean: $(READY) ## Remove the demo's resources (the cluster stays; see kind
 	@$(NODE) hack/demo/main.ts clean
 
 ## Tests
-.PHONY: check watch test unit coverage seeded-bugs integration kind-e2e campaign watch-faults freezes leadership differential fuzz kills port-abuse hostile counter-model counter-move counter-stores counter-upgrade counter-no-api check-histories counter-faults counter-outages book-logsim book-failover book-upgrade book-scale book-regions rollouts hold rollout-times conformance lint
+.PHONY: check watch test test-long api-check api-snapshot unit coverage seeded-bugs integration kind-e2e campaign watch-faults freezes leadership differential fuzz kills port-abuse hostile counter-model counter-move counter-stores counter-upgrade counter-no-api check-histories counter-faults counter-outages book-logsim book-failover book-upgrade book-scale book-regions rollouts hold rollout-times conformance lint
 check: $(READY) ## What your change breaks, in half a minute: lint, types, imports, generated files, nearest tests
 	@$(NODE) hack/test/check.ts
 
 watch: $(READY) ## Unit tests that each change reaches, as you save
 	@$(NODE) node_modules/vitest/vitest.mjs watch --project unit --changed main
 
-test: $(READY) ## Everything: lint, types, generated files, unit, seeded bugs, integration, end to end
-	@$(NODE) hack/test/main.ts
+test: $(READY) ## Every suite in its short form, including end-to-end tests on kind: STAGES=unit,e2e selects stages
+	@$(SHORT_TESTS) $(if $(STAGES),--only $(STAGES))
 
-unit: $(READY) ## Unit and property tests
-	@$(NODE) hack/test/main.ts --only unit
+test-long: $(READY) ## Every suite in its full form, plus fault campaigns and fuzzing: STAGES=unit,e2e selects stages
+	@$(LONG_TESTS) $(if $(STAGES),--only $(STAGES))
 
-coverage: $(READY) ## What unit tests reach; fails when it is less than before. RAISE=1 keeps the new figures
-	@$(NODE) node_modules/vitest/vitest.mjs run --project unit --coverage
+unit: $(READY) ## Unit and property tests; needs no Go, Python or server
+	@$(SHORT_TESTS) --only unit
 
-seeded-bugs: $(READY) ## Plant each known bug and see the tests catch it
-	@$(NODE) hack/test/main.ts --only seeded-bugs
+coverage: $(READY) ## Coverage of unit and integration tests; fails below the recorded thresholds, which RAISE=1 updates
+	@$(VITEST) --project unit --project integration --coverage
 
-integration: $(READY) ## Tests against a real etcd and kube-apiserver on loopback
-	@$(NODE) hack/test/main.ts --only integration
+seeded-bugs: $(READY) ## Plant every seeded bug and check that its test fails
+	@$(LONG_TESTS) --only seeded-bugs
 
-kind-e2e: $(READY) ## Tests on a real kind cluster (brings it up)
-	@$(NODE) hack/test/main.ts --only e2e
+integration: $(READY) ## Tests against real processes and servers on loopback
+	@$(SHORT_TESTS) --only integration
+
+kind-e2e: $(READY) ## End-to-end tests on the kind cluster, which is created if needed
+	@$(SHORT_TESTS) --only e2e
+
+api-check: $(READY) ## Fail if the public API removes or narrows anything in the committed snapshot
+	@$(NODE) hack/compatibility/main.ts
+
+api-snapshot: $(READY) ## Record additions to the public API in the snapshot
+	@$(NODE) hack/compatibility/main.ts --update
 
 # RUNS=10000 SEED=… KIND=OrderBook
 export RUNS SEED KIND
@@ -75,7 +86,7 @@ kills: $(READY) ## KILLS=300 kill -9 of book and broker under load; counts what 
 	@$(NODE) workloads/order-book-verification/kills/main.ts --kills $(or $(KILLS),300)
 
 counter-model: $(READY) ## 102,000 schedules of faults against the counter, in virtual time
-	@$(NODE) hack/test/main.ts --only model
+	@$(LONG_TESTS) --only model
 
 check-histories: $(READY) ## Whether what clients of any counter recorded is unique, session, strict, gapless: FILE=x.jsonl REQUIRE=unique STEP=1
 	@$(NODE) hack/histories/main.ts "$(FILE)" --require $(or $(REQUIRE),unique) --step $(or $(STEP),1)
@@ -120,7 +131,7 @@ hold: $(READY) ## Clients hold streams and slow requests over a scale-down, an e
 	@$(NODE) hack/rollouts/hold.ts --connections $(or $(CONNECTIONS),2200) --through $(or $(THROUGH),service)
 
 conformance: $(READY) ## The suite of the Gateway API asks the Gateway in the kind cluster, before, during and after a canary
-	@$(VITEST) --project e2e test-e2e/gateway-conformance.test.ts
+	@SLUICE_TEST_TIER=long $(VITEST) --project e2e test-e2e/gateway-conformance.test.ts
 
 rollout-times: $(READY) ## How long idle pods stay, and clients meet a version that has turned bad: ROUNDS=20
 	@$(NODE) hack/rollouts/times.ts --rounds $(or $(ROUNDS),20)
@@ -132,7 +143,7 @@ port-abuse: $(READY) ## Bad clients against every port of every program: CONNECT
 	@$(NODE) hack/port-abuse/main.ts --connections $(or $(CONNECTIONS),10000) --seconds $(or $(SECONDS),5) $(if $(ONLY),--only $(ONLY))
 
 lint: $(READY) ## Lint, format, imports and types
-	@$(NODE) hack/test/main.ts --only lint,imports,types
+	@$(SHORT_TESTS) --only lint,imports,types
 
 ## Measurements
 .PHONY: bench ab bench-runtime bench-micro bench-engine bench-journal bench-log bench-members bench-rest bench-binary bench-readers bench-publish bench-counter bench-apps bench-rollouts soak oracle

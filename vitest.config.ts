@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config';
+import { LONG_TAG, tier } from './hack/test/tier.ts';
 
 // V8 can lose track of its code pages where it guards them with memory protection keys, and ends the process: nodejs/node#64500.
 const execArgv = ['--no-memory-protection-keys'];
@@ -6,8 +7,16 @@ const execArgv = ['--no-memory-protection-keys'];
 /** They kill operators and nodes: nothing else may run beside them. */
 const disruptive = ['demo', 'leadership', 'operator'].map((name) => `test-e2e/${name}.test.ts`);
 
-const onCluster = {
+const shared = {
   execArgv,
+  tags: [{ name: LONG_TAG, description: 'Runs in `make test-long` only.' }],
+  // The default of one second is shorter than a pause of a busy machine. A deadline only bounds a test that fails.
+  expect: { poll: { timeout: 30_000 } },
+};
+const seedProperties = 'hack/test/seed-properties.ts';
+
+const onCluster = {
+  ...shared,
   globalSetup: ['test-e2e/vitest-global-setup.ts'],
   testTimeout: 600_000,
   hookTimeout: 600_000,
@@ -17,6 +26,8 @@ const onCluster = {
 // `npm test` (hack/test) runs them all, with lint, types and generated files before them.
 export default defineConfig({
   test: {
+    ...(tier === 'short' && { tagsFilter: [`!${LONG_TAG}`] }),
+    tags: shared.tags,
     // `make coverage`. A change may not lower a figure; RAISE=1 writes what was reached into this file.
     coverage: {
       provider: 'v8',
@@ -38,8 +49,9 @@ export default defineConfig({
     projects: [
       {
         test: {
+          ...shared,
           name: 'unit',
-          execArgv,
+          setupFiles: ['hack/test/forbid-processes.ts', seedProperties],
           // Vitest leaves one processor free, which is half of a small machine.
           maxWorkers: '100%',
           include: ['{operator,workloads,cli,hack,bench}/**/*.test.ts'],
@@ -50,8 +62,9 @@ export default defineConfig({
       },
       {
         test: {
+          ...shared,
           name: 'integration',
-          execArgv,
+          setupFiles: [seedProperties],
           include: ['{operator,workloads,cli,hack}/**/*.integration.test.ts'],
           exclude: ['**/node_modules/**'],
           globalSetup: ['hack/control-plane/vitest-global-setup.ts'],
@@ -68,7 +81,7 @@ export default defineConfig({
           include: ['test-e2e/**/*.test.ts'],
           exclude: ['**/node_modules/**', ...disruptive],
           // Each test has a namespace of its own, and mostly waits.
-          maxWorkers: 2,
+          maxWorkers: 4,
           sequence: { groupOrder: 1 },
         },
       },

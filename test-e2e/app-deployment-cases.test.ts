@@ -2,7 +2,7 @@ import { AppDeployment, type AppDeploymentSpec } from '@sluice/api';
 import { Deployment, type KubeObject, Pod, PodDisruptionBudget, ReplicaSet, Service } from '@sluice/runtime';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { type Cluster, conditionOf, waitFor } from './cluster.ts';
-import { complete, podsOf, readyOf, reasonIs, scene, spec, useShop } from './shop.ts';
+import { complete, podsOf, readinessProbe, readyOf, reasonIs, scene, spec, useShop } from './shop.ts';
 
 // What a client inside the cluster sees of an app whose spec goes wrong.
 
@@ -70,7 +70,8 @@ describe.concurrent('an app behind a client', () => {
 
   test('mode Hook: an app that is told sends its clients away, and nobody is cut', async () => {
     await scene(async ({ apply, reaches, load }) => {
-      const drain = { mode: 'Hook', hook: { path: '/drain', portName: 'http' }, deadlineSeconds: 100 };
+      // The deadline is beyond the time that the test waits, so only the hook can complete the rollout.
+      const drain = { mode: 'Hook', hook: { path: '/drain', portName: 'http' }, deadlineSeconds: 900 };
       await apply(spec('1', {}, { drain }));
       await reaches('version 1', complete('1'));
       await load({ HOLD: '6' });
@@ -79,7 +80,6 @@ describe.concurrent('an app behind a client', () => {
       console.log(
         `mode Hook: ${status?.lastRollout?.durationSeconds} s, ${JSON.stringify(status?.lastRollout?.connections)}`,
       );
-      expect(status?.lastRollout?.durationSeconds).toBeLessThan(100);
       expect(status?.lastRollout?.connections).toMatchObject({ severedByDeadline: 0, severedByNode: 0, unknown: 0 });
       expect(status?.lastRollout?.connections.drained).toBeGreaterThanOrEqual(6);
     });
@@ -267,7 +267,7 @@ function probed(port: number): object {
   const { template } = spec('2', { PORT: String(port) }) as AppDeploymentSpec;
   const [container] = template?.spec?.containers ?? [];
   if (container !== undefined) {
-    container.readinessProbe = { httpGet: { path: '/ready', port }, periodSeconds: 1, failureThreshold: 1 };
+    container.readinessProbe = readinessProbe(port);
   }
   return { template };
 }

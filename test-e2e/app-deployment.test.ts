@@ -6,6 +6,7 @@ import { deployApps } from '../cli/deploy-apps.ts';
 import { loadImages } from '../hack/cluster/env.ts';
 import { exposeAt, exposedLabel } from '../hack/deploy/expose.ts';
 import { buildImages } from '../hack/images/build.ts';
+import { byTier } from '../hack/test/tier.ts';
 import {
   type HeldConnections,
   type HoldOptions,
@@ -93,7 +94,12 @@ test('3 × 200 connections held over a rollout of both apps: none broken, and st
     expect((await deploy('e2e-1')).map(({ succeeded }) => succeeded)).toEqual([true, true]);
     await exposeAt(cluster.client, namespace, 'go-app', spare.first);
     await exposeAt(cluster.client, namespace, 'node-app', spare.second);
-    const options = { webSockets: 100, eventStreams: 100, slowRequests: 100, slowSeconds: 75 };
+    const options = {
+      webSockets: 100,
+      eventStreams: 100,
+      slowRequests: 100,
+      slowSeconds: byTier({ short: 30, long: 75 }),
+    };
     const held = await Promise.all(
       [spare.first, spare.second].map((port) => holdConnections({ baseUrl: urlOf(port), ...options })),
     );

@@ -7,6 +7,7 @@ import { clusterEnv } from '../hack/cluster/env.ts';
 import { DEMO_NAMESPACE, urls } from '../hack/demo/places.ts';
 import { kubectlFor } from '../hack/deploy/kubectl.ts';
 import { dashboardQueries } from '../hack/generate/dashboards/index.ts';
+import { LONG_TAG } from '../hack/test/tier.ts';
 import { type Cluster, killContainer, useCluster, waitFor } from './cluster.ts';
 
 const root = resolve(import.meta.dirname, '..');
@@ -53,10 +54,7 @@ async function killOperatorAndBook(): Promise<void> {
   await Promise.all([killOperator(), killContainer(cluster, DEMO_NAMESPACE, 'spot-0')]);
 }
 
-test.each([
-  ['kill -9 of the leading operator and of the order book', killOperatorAndBook],
-  ['docker kill of the worker that holds the order book', killWorkerOfTheBook],
-])('%s in the middle of the demo: it still ends right', async (_name, fault) => {
+async function runDemoWith(fault: () => Promise<void>): Promise<CommandResult> {
   const running = demo();
   let first: string | undefined;
   const isRolling = async (): Promise<boolean> => {
@@ -66,7 +64,17 @@ test.each([
   };
   await waitFor('the rollouts have begun', isRolling, 400_000);
   await fault();
-  expectRight(await running);
+  return running;
+}
+
+test('kill -9 of the leading operator and of the order book in the middle of the demo: it still ends right', async () => {
+  expectRight(await runDemoWith(killOperatorAndBook));
+});
+
+test('docker kill of the worker that holds the order book in the middle of the demo: it still ends right', {
+  tags: LONG_TAG,
+}, async () => {
+  expectRight(await runDemoWith(killWorkerOfTheBook));
 });
 
 test('every query of every dashboard has data in the Prometheus that watched the demo', async () => {

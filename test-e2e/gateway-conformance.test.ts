@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { askConformance, endConformance } from '../hack/gateway/conformance.ts';
 import { installGateway, throughGateway } from '../hack/gateway/install.ts';
 import { createScreen, during } from '../hack/screen/screen.ts';
+import { LONG_TAG } from '../hack/test/tier.ts';
 import type { Cluster } from './cluster.ts';
 import { complete, reasonIs, scene, spec, useShop } from './shop.ts';
 
@@ -14,7 +15,9 @@ beforeAll(async () => {
 });
 afterAll(() => endConformance(cluster.kubectl));
 
-test('a Gateway passes the suite of the Gateway API before, during and after a canary', async () => {
+test('a Gateway passes the suite of the Gateway API before, during and after a canary', {
+  tags: LONG_TAG,
+}, async () => {
   await scene(async ({ namespace, apply, reaches, order }) => {
     const expose = throughGateway(`${namespace}.example.com`);
     const canary = { stickySessions: true, steps: [{ weight: 30, autoPromote: false }] };

@@ -12,6 +12,7 @@ import { complete, readyOf, reasonIs, scene, spec, useShop } from './shop.ts';
 // spec.expose, as clients outside of the cluster see it through a real Gateway.
 
 let cluster: Cluster;
+const patience = { timeout: 120_000 };
 
 beforeAll(async () => {
   cluster = await useShop();
@@ -87,7 +88,7 @@ describe.concurrent('through a Gateway', () => {
       const version = (name: string) => apply(spec(name, {}, { ...exposed(host), ...patient, strategy: canary(10) }));
       await version('1');
       await reaches('version 1', (app) => complete('1')(app) && conditionOf(app, 'Ready')?.status === 'True');
-      await expect.poll(() => versionAt(host), { timeout: 30_000 }).toBe('1');
+      await expect.poll(() => versionAt(host), patience).toBe('1');
       const others = clients(host);
       await version('2');
       const waiting = await reaches('the step', reasonIs('Progressing', 'StepInProgress'));
@@ -111,6 +112,7 @@ describe.concurrent('through a Gateway', () => {
       const again = clients(host);
       await version('3');
       await reaches('the step', reasonIs('Progressing', 'StepInProgress'));
+      await expect.poll(() => again.seen['3'], patience).toBeDefined();
       await order('abort');
       await reaches(
         'the way back',
@@ -131,7 +133,7 @@ describe.concurrent('through a Gateway', () => {
         apply(spec(name, {}, { ...exposed(host), replicas: 1, progressDeadlineSeconds: 300, strategy }));
       await version('1');
       await reaches('version 1', complete('1'));
-      await expect.poll(() => versionAt(host), { timeout: 30_000 }).toBe('1');
+      await expect.poll(() => versionAt(host), patience).toBe('1');
       await version('2');
       const browsers = Array.from({ length: 100 }, () => openBrowser(host));
       const versions = async (): Promise<string[]> => {
@@ -142,13 +144,13 @@ describe.concurrent('through a Gateway', () => {
       const atNew = (seen: readonly string[]): number => seen.filter((one) => one === '2').length;
       await reaches('the first step', reasonIs('Progressing', 'StepInProgress'));
       // The Gateway accepts a route a moment before it follows it.
-      await expect.poll(async () => (await ask(host)).cookies.length, { timeout: 30_000 }).toBe(1);
+      await expect.poll(async () => (await ask(host)).cookies.length, patience).toBe(1);
       const first = await versions();
       expect(Math.abs(atNew(first) - 20)).toBeLessThan(8);
       expect(await versions()).toEqual(first);
       await order('promote');
       await reaches('the second step', ({ status }) => status?.lastRollout?.stepsDone === 1);
-      await expect.poll(async () => atNew(await versions()), { timeout: 60_000 }).toBeGreaterThan(atNew(first));
+      await expect.poll(async () => atNew(await versions()), patience).toBeGreaterThan(atNew(first));
       const second = await versions();
       expect(Math.abs(atNew(second) - 60)).toBeLessThan(8);
       expect(first.filter((one, index) => one === '2' && second[index] !== '2')).toEqual([]);
@@ -161,7 +163,7 @@ describe.concurrent('through a Gateway', () => {
       const host = `${first.namespace}.example.com`;
       await first.apply(spec('first', {}, exposed(host)));
       await first.reaches('the host', (app) => conditionOf(app, 'Ready')?.status === 'True');
-      await expect.poll(() => versionAt(host), { timeout: 30_000 }).toBe('first');
+      await expect.poll(() => versionAt(host), patience).toBe('first');
       await scene(async (second) => {
         await second.apply(spec('second', {}, exposed(host)));
         await second.reaches('no host', reasonIs('Exposed', 'HostTaken'));
@@ -169,7 +171,7 @@ describe.concurrent('through a Gateway', () => {
         const own = `${second.namespace}.example.com`;
         await second.apply(spec('second', {}, { expose: { host: own, ingressClassName: gateway.ingressClass } }));
         await second.reaches('its own host', reasonIs('Exposed', 'IngressMade'));
-        await expect.poll(() => versionAt(own), { timeout: 30_000 }).toBe('second');
+        await expect.poll(() => versionAt(own), patience).toBe('second');
       });
     });
   });
@@ -186,7 +188,7 @@ describe.concurrent('through a Gateway', () => {
       await version('1');
       await reaches('version 1', complete('1'));
       // Nothing but HTTP/2 is spoken there.
-      await expect.poll(() => versionAt(host), { timeout: 60_000 }).toBe('1');
+      await expect.poll(() => versionAt(host), patience).toBe('1');
       const session = connect(`http://127.0.0.1:${gateway.port}`);
       let ended = 0;
       const heard = new Set<number>();
@@ -230,8 +232,8 @@ describe.concurrent('through a Gateway', () => {
       });
       // Until the counter has its route, the app answers there too.
       const peek = async () => (await ask(host, {}, '/v1/peek')).body;
-      await expect.poll(peek, { timeout: 30_000 }).toMatch(/^{"counter":"default",/);
-      await expect.poll(() => versionAt(host), { timeout: 60_000 }).toBe('app');
+      await expect.poll(peek, patience).toMatch(/^{"counter":"default",/);
+      await expect.poll(() => versionAt(host), patience).toBe('app');
     });
   });
 });

@@ -1,12 +1,13 @@
 import { Lease, Pod } from '@sluice/runtime';
 import { beforeAll, expect, test } from 'vitest';
 import { quantiles } from '../hack/figures/figures.ts';
+import { byTier } from '../hack/test/tier.ts';
 import { type Cluster, killContainer, useCluster, waitFor } from './cluster.ts';
 
 // How long nobody leads when the leader is told to go, and when it dies. Timings are printed, not asserted: the machine
 // that runs this may be busy. REPEATS=50 gives figures to quote.
 
-const repeats = Number(process.env.REPEATS ?? 2);
+const repeats = Number(process.env.REPEATS ?? byTier({ short: 1, long: 2 }));
 const namespace = 'sluice-system';
 const operators = { namespace, labelSelector: 'app.kubernetes.io/name=sluice-operator' };
 const limitMs = repeats * 120_000;

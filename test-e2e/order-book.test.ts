@@ -257,7 +257,7 @@ test('trades reach a broker, each once, over a Secret that comes late and a dele
     await publishing('SecretMissing');
     const acknowledged: AcknowledgedOrder[] = [];
     const load = (url: string) =>
-      runOrderLoad({ url, commands: 500, timeoutMs: 500, onAcknowledged: (order) => acknowledged.push(order) });
+      runOrderLoad({ url, commands: 500, onAcknowledged: (order) => acknowledged.push(order) });
     await withBook(namespace, load);
     await binaryPortAnswers(namespace);
     await makeSecret(namespace);

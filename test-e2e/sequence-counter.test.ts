@@ -166,14 +166,20 @@ test('Strict: a rolling change of all pods under load, with tokens, gives no num
     expect(rejected.status).toBe(401);
     // The load lasts as long as the change: until every pod was replaced and one was taken away.
     const over = new AbortController();
-    const load = runCounterLoad({ baseUrl, numbers: 1_000_000, clients: 2, token, signal: over.signal });
+    let answers = 0;
+    const load = runCounterLoad({
+      ...{ baseUrl, numbers: 1_000_000, clients: 2, token, signal: over.signal },
+      onProgress: (figures) => {
+        answers = figures.answers;
+      },
+    });
     await cluster.client.mergePatch(
       SequenceCounter,
       { namespace, name },
       { spec: { leaseDurationSeconds: 4, replicas: 2 } },
     );
     const { status } = await ready(namespace);
-    over.abort();
+    await waitFor('more than 1,000 numbers', async () => answers > 1_000).finally(() => over.abort());
     const figures = await load;
     console.error(`numbers: ${JSON.stringify(figures)}`);
     expect(figures).toMatchObject({ duplicates: 0, inverted: false });

@@ -93,6 +93,11 @@ export interface Env {
   readonly [name: string]: string;
 }
 
+/** Fails at the first error response, but not at a response that a busy machine delays. */
+export function readinessProbe(port: number) {
+  return { httpGet: { path: '/ready', port }, periodSeconds: 1, timeoutSeconds: 20, failureThreshold: 1 };
+}
+
 /** The base case: 3 replicas, port http 8080. Each version is another program to Kubernetes by its variables. */
 export function spec(version: string, env: Env = {}, more: object = {}): object {
   const container = {
@@ -100,7 +105,7 @@ export function spec(version: string, env: Env = {}, more: object = {}): object 
     command: ['node', '/code/app.js'],
     env: Object.entries({ V: version, ...env }).map(([name, value]) => ({ name, value })),
     volumeMounts: [{ name: 'code', mountPath: '/code' }],
-    readinessProbe: { httpGet: { path: '/ready', port: 8080 }, periodSeconds: 1, failureThreshold: 1 },
+    readinessProbe: readinessProbe(8080),
     resources: { requests: { cpu: '10m', memory: '32Mi' } },
   };
   return {

@@ -1,4 +1,4 @@
-# What takes too long for every change: the campaigns behind the figures of bench/RESULTS-*.md. Their last lines are the report of the run.
+# The long test tier, split into parallel jobs, and the full-size campaigns behind the published figures.
 name: nightly
 on:
   schedule:
@@ -9,6 +9,41 @@ permissions:
   contents: read
 
 jobs:
+  test-long:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    strategy:
+      fail-fast: false
+      matrix:
+        # Together these are the slow stages of `make test-long`; hack/test/stages.test.ts checks that none is missing.
+        stages:
+          - unit,model
+          - campaign,book-logsim,fuzz
+          - integration
+          - seeded-bugs
+          - e2e
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 24
+          cache: npm
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version: 1.26.x
+          cache-dependency-path: '**/go.sum'
+      - uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+        with:
+          path: |
+            ~/.cache/sluice/bin
+            ~/.cache/sluice/stamps
+          key: programs-${{ hashFiles('hack/go/**', 'hack/cluster/*.ts') }}
+      - env:
+          STAGES: ${{ matrix.stages }}
+        run: make test-long STAGES="$STAGES"
+
   campaign:
     runs-on: ubuntu-24.04
     timeout-minutes: 240

@@ -362,6 +362,7 @@ export const testTools: readonly string[] = [
   'hack/brokers',
   'hack/seeded-bugs',
   'hack/python-env.ts',
+  'hack/test/tier.ts',
 ];
 
 /** By package or folder: tests that need a package which the code does not know. */

@@ -1,20 +1,25 @@
 /**
  * Plants each seeded bug and demands that the test named for it fails: proof that these tests can. An argument picks the
- * bugs with this text in their name, or of this guarantee.
+ * bugs with this text in their name, or of this guarantee. `--sample` keeps one bug per guarantee.
  */
 import { parseArgs } from 'node:util';
 import { seededBugs } from './bugs.ts';
 import { judge } from './run.ts';
+import { onePerGuarantee } from './sample.ts';
 
 const LIMIT_MS = 18 * 60_000;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  // The tests have passed just now as they are, so each runs with its bugs only.
-  options: { 'tests-pass': { type: 'boolean', default: false } },
+  options: {
+    // The tests have passed just now as they are, so each runs with its bugs only.
+    'tests-pass': { type: 'boolean', default: false },
+    sample: { type: 'boolean', default: false },
+  },
 });
 const [wanted = ''] = positionals;
-const chosen = seededBugs.filter(({ name, guarantee }) => name.includes(wanted) || String(guarantee) === wanted);
+const matching = seededBugs.filter(({ name, guarantee }) => name.includes(wanted) || String(guarantee) === wanted);
+const chosen = values.sample ? onePerGuarantee(matching) : matching;
 const underWay = new Set<string>();
 const started = performance.now();
 function giveUp(): never {

@@ -2,7 +2,7 @@ import { availableParallelism } from 'node:os';
 import { relative, resolve } from 'node:path';
 import { createVitest, type TestCase, type TestModule, type TestSpecification } from 'vitest/node';
 import { plant } from './plant.ts';
-import type { SeededBug } from './seeded-bug.ts';
+import { needsProcesses, type SeededBug } from './seeded-bug.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const SOUND = 'without a bug';
@@ -27,13 +27,12 @@ export interface Verdict {
  * one at a time after the others, as everywhere. `isSound`: it is known that they pass without a bug.
  */
 export async function judge(bugs: readonly SeededBug[], underWay: Set<string>, isSound: boolean): Promise<Verdict[]> {
-  const withServers = (bug: SeededBug): boolean => bug.caughtBy.file.endsWith('.integration.test.ts');
   const quiet = await judgeTogether(
-    bugs.filter((bug) => !withServers(bug)),
+    bugs.filter((bug) => !needsProcesses(bug)),
     underWay,
     isSound,
   );
-  return [...quiet, ...(await judgeTogether(bugs.filter(withServers), underWay, isSound, oneByOne))];
+  return [...quiet, ...(await judgeTogether(bugs.filter(needsProcesses), underWay, isSound, oneByOne))];
 }
 
 async function judgeTogether(

@@ -31,3 +31,8 @@ export interface SeededBug {
   /** The test that must fail, by its title. */
   readonly caughtBy: { readonly file: string; readonly test: string };
 }
+
+/** Whether the test that catches the bug is an integration test. */
+export function needsProcesses({ caughtBy }: SeededBug): boolean {
+  return caughtBy.file.endsWith('.integration.test.ts');
+}

@@ -33,7 +33,7 @@ process.chdir(root);
 mkdirSync(reports, { recursive: true });
 const until = performance.now() + LIMIT_MS;
 const changed = await changedFiles();
-const concerned = stages(process.execPath).filter(({ quick, looksAt }) => {
+const concerned = stages(process.execPath, 'short').filter(({ quick, looksAt }) => {
   const isTouched = looksAt?.some((start) => changed.some((file) => file.startsWith(start))) ?? true;
   return quick === true && isTouched;
 });

@@ -24,7 +24,7 @@ test('every test that did not pass is named with the first line of its reason', 
     'a.test.ts: a counter waits: skipped',
     'b.test.ts: SyntaxError: no',
   ]);
-  expect(failuresOfVitest(undefined)).toEqual([]);
+  expect(failuresOfVitest({ testResults: [] })).toEqual([]);
 });
 
 test('failed tests of Go are named', () => {

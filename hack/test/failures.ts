@@ -1,25 +1,12 @@
 import { basename } from 'node:path';
+import type { VitestReport } from './vitest-report.ts';
 
 /** So many are named at the end, so much of each: whoever sees only the last lines of a log still learns what failed. */
 const MAX_NAMED = 8;
 const MAX_LENGTH = 240;
 
-interface VitestReport {
-  readonly testResults?: readonly {
-    readonly name: string;
-    readonly message?: string;
-    readonly status?: string;
-    readonly assertionResults: readonly {
-      readonly fullName: string;
-      readonly status: string;
-      readonly failureMessages?: readonly string[] | null;
-    }[];
-  }[];
-}
-
 /** A line for each test of a vitest JSON report that did not pass, and for each file that could not be loaded. */
-export function failuresOfVitest(report: unknown): string[] {
-  const { testResults = [] } = (report ?? {}) as VitestReport;
+export function failuresOfVitest({ testResults }: VitestReport): string[] {
   return testResults.flatMap(({ name, message = '', status, assertionResults }) => {
     const file = basename(name);
     const failed = assertionResults

@@ -1,17 +1,19 @@
 /**
- * `make test`: everything, with one line of progress per stage and a total at the end that machines read:
- * `N passed, N failed`. `--only a,b` runs some stages; `--list` names them.
+ * `make test` and `make test-long`: runs the stages of the tier that SLUICE_TEST_TIER selects. Prints the ten slowest files, the time of
+ * each stage, and a machine-readable total: `N passed, N failed`. `--only a,b` selects stages, and `--list` lists them.
  */
 import { mkdirSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { describeFailures } from './failures.ts';
 import { reports, runStage } from './run-stage.ts';
 import { line, runSideBySide } from './side-by-side.ts';
+import { describeSlowest } from './slowest.ts';
 import { stages } from './stages.ts';
+import { tier } from './tier.ts';
 
 async function main(): Promise<void> {
   const { values } = parseArgs({ options: { only: { type: 'string' }, list: { type: 'boolean' } } });
-  const all = stages(process.execPath);
+  const all = stages(process.execPath, tier);
   if (values.list === true) {
     for (const stage of all) console.log(`${stage.name.padEnd(12)} ${stage.about}`);
     return;
@@ -19,17 +21,19 @@ async function main(): Promise<void> {
   const wanted = values.only?.split(',');
   const unknown = wanted?.filter((name) => !all.some((stage) => stage.name === name)) ?? [];
   if (unknown.length > 0) {
-    console.error(`unknown stage ${unknown.join(', ')}; there are ${all.map((stage) => stage.name).join(', ')}`);
+    console.error(
+      `Unknown stage ${unknown.join(', ')}. The ${tier} tier has: ${all.map(({ name }) => name).join(', ')}`,
+    );
     process.exit(2);
   }
   const chosen = all.filter((stage) => wanted === undefined || wanted.includes(stage.name));
   const quick = chosen.filter((stage) => stage.quick === true);
-  const long = chosen.filter((stage) => stage.quick !== true);
+  const slow = chosen.filter((stage) => stage.quick !== true);
   mkdirSync(reports, { recursive: true });
   const started = performance.now();
   const outcomes = await runSideBySide(quick);
-  for (const [index, stage] of long.entries()) {
-    console.log(`\n[${index + 1}/${long.length}] ${stage.name}: ${stage.about}`);
+  for (const [index, stage] of slow.entries()) {
+    console.log(`\n[${index + 1}/${slow.length}] ${stage.name}: ${stage.about}`);
     const isGreen = wanted === undefined && [...outcomes.values()].every(({ failed }) => failed === 0);
     outcomes.set(stage, await runStage(stage, isGreen ? stage.whenGreen : []));
   }
@@ -38,8 +42,9 @@ async function main(): Promise<void> {
     total.passed += passed;
     total.failed += failed;
   }
-  const summary = long.length === 0 ? [] : [...outcomes].map(([stage, outcome]) => line(stage, outcome));
-  summary.push(`  in all ${Math.round((performance.now() - started) / 1000)} s`);
+  const summary = describeSlowest([...outcomes.values()].flatMap(({ files = [] }) => files));
+  if (slow.length > 0) summary.push(...[...outcomes].map(([stage, outcome]) => line(stage, outcome)));
+  summary.push(`  total (${tier} tier) ${Math.round((performance.now() - started) / 1000)} s`);
   summary.push(
     ...describeFailures(
       [...outcomes].flatMap(([{ name }, { failures }]) => failures.map((failure) => `${name}: ${failure}`)),

@@ -1,8 +1,12 @@
 import { spawn } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { type Count, countExit, countGo, countVitest } from './counts.ts';
 import { failuresOfGo, failuresOfVitest } from './failures.ts';
-import { type Count, countExit, countGo, countVitest, type Stage } from './stages.ts';
+import { type FileTime, fileTimes } from './slowest.ts';
+import type { Stage } from './stages.ts';
+import { tier } from './tier.ts';
+import { type VitestReport, withinTier } from './vitest-report.ts';
 
 export const root = resolve(import.meta.dirname, '../..');
 export const reports = join(root, '.cache/test-reports');
@@ -22,6 +26,16 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   });
 }
 
+function environmentOf(stage: Stage): NodeJS.ProcessEnv {
+  return {
+    ...process.env,
+    // The Node 24 of node_modules first, whatever the machine has.
+    PATH: `${dirname(process.execPath)}:${process.env.PATH ?? ''}`,
+    // Tests start hundreds of Node.js processes that compile the same sources. The fuzzer needs the coverage counters of a fresh compile.
+    ...(stage.counts === 'vitest' && { NODE_COMPILE_CACHE: join(root, '.cache/node-compile-cache') }),
+  };
+}
+
 function run(stage: Stage, extraArguments: readonly string[]): Promise<Finished> {
   const [command, ...args] = stage.command;
   const stream = stage.quick === true ? 'pipe' : 'inherit';
@@ -29,8 +43,7 @@ function run(stage: Stage, extraArguments: readonly string[]): Promise<Finished>
     let output = '';
     const child = spawn(command, [...args, ...extraArguments], {
       cwd: join(root, stage.cwd ?? '.'),
-      // The Node 24 of node_modules first, whatever the machine has.
-      env: { ...process.env, PATH: `${dirname(process.execPath)}:${process.env.PATH ?? ''}` },
+      env: environmentOf(stage),
       stdio: ['ignore', stream, stream],
       // A group of its own, so that a stage over its limit ends with its children.
       detached: true,
@@ -59,11 +72,12 @@ function run(stage: Stage, extraArguments: readonly string[]): Promise<Finished>
   });
 }
 
-function readReport(file: string): unknown {
+/** A run that crashed before it wrote its report has no tests. */
+function readReport(file: string): VitestReport {
   try {
-    return JSON.parse(readFileSync(file, 'utf8'));
+    return JSON.parse(readFileSync(file, 'utf8')) as VitestReport;
   } catch {
-    return undefined;
+    return { testResults: [] };
   }
 }
 
@@ -83,6 +97,8 @@ export interface Outcome extends Count {
   readonly output: string;
   /** A line for each failed test, where the stage has tests with names. */
   readonly failures: readonly string[];
+  /** The duration of each test file of a Vitest stage. */
+  readonly files?: readonly FileTime[];
 }
 
 /** Runs one stage and counts its tests. Never rejects: what cannot be started has failed. */
@@ -99,6 +115,7 @@ export async function runStage(stage: Stage, furtherArguments: readonly string[]
     return { ...countGo(lines, exitCode), output: goOutput(lines), failures: failuresOfGo(lines), seconds };
   }
   if (stage.counts === 'one') return { ...countExit(exitCode), output, failures: [], seconds };
-  const results = readReport(report);
-  return { ...countVitest(results, exitCode), output, failures: failuresOfVitest(results), seconds };
+  const results = withinTier(readReport(report), tier);
+  const files = fileTimes(results, root);
+  return { ...countVitest(results, exitCode), output, failures: failuresOfVitest(results), files, seconds };
 }

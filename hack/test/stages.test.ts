@@ -1,34 +1,32 @@
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { countExit, countGo, countVitest } from './stages.ts';
+import { parse } from 'yaml';
+import { stages } from './stages.ts';
+import { parseTier } from './tier.ts';
 
-test('a command that is the test counts by its exit code', () => {
-  expect(countExit(0)).toEqual({ passed: 1, failed: 0 });
-  expect(countExit(1)).toEqual({ passed: 0, failed: 1 });
-  expect(countExit(null)).toEqual({ passed: 0, failed: 1 });
+const short = stages('node', 'short');
+const long = stages('node', 'long');
+
+test('the long tier has every stage of the short tier, and the campaigns', () => {
+  const added = long.filter(({ name }) => !short.some((stage) => stage.name === name));
+  expect(added.map(({ name }) => name)).toEqual(['model', 'campaign', 'book-logsim', 'fuzz']);
+  expect(long).toHaveLength(short.length + added.length);
 });
 
-test('a vitest run counts what passed, and everything else as failed', () => {
-  expect(countVitest({ numTotalTests: 5, numPassedTests: 5 }, 0)).toEqual({ passed: 5, failed: 0 });
-  expect(countVitest({ numTotalTests: 5, numPassedTests: 3 }, 1)).toEqual({ passed: 3, failed: 2 });
+test('only the short tier samples the seeded bugs', () => {
+  const [ofShort, ofLong] = [short, long].map((all) => all.find(({ name }) => name === 'seeded-bugs')?.command);
+  expect(ofShort).toContain('--sample');
+  expect(ofLong).not.toContain('--sample');
 });
 
-test.each([
-  ['a skipped test', { numTotalTests: 2, numPassedTests: 1 }, 0, { passed: 1, failed: 1 }],
-  ['no test at all', { numTotalTests: 0, numPassedTests: 0 }, 0, { passed: 0, failed: 1 }],
-  ['a file that did not load', { numTotalTests: 1, numPassedTests: 1 }, 1, { passed: 1, failed: 1 }],
-  ['no report', undefined, 0, { passed: 0, failed: 1 }],
-])('%s is a failure', (_name, report, exitCode, expected) => {
-  expect(countVitest(report, exitCode)).toEqual(expected);
+test('the nightly workflow runs every slow stage of the long tier exactly once', () => {
+  const workflow = parse(readFileSync(new URL('../../.github/workflows/nightly.yml', import.meta.url), 'utf8'));
+  const scheduled = workflow.jobs['test-long'].strategy.matrix.stages.flatMap((job: string) => job.split(','));
+  const slow = long.filter(({ quick }) => quick !== true).map(({ name }) => name);
+  expect(scheduled.toSorted()).toEqual(slow.toSorted());
 });
 
-test('go test events are counted per test, and a package that does not build is a failure', () => {
-  const lines = [
-    '{"Action":"run","Package":"p","Test":"TestA"}',
-    '{"Action":"pass","Package":"p","Test":"TestA"}',
-    '{"Action":"fail","Package":"p","Test":"TestB"}',
-    '{"Action":"fail","Package":"p"}',
-    'not json',
-  ];
-  expect(countGo(lines, 1)).toEqual({ passed: 1, failed: 1 });
-  expect(countGo(['{"Action":"fail","Package":"p"}'], 1)).toEqual({ passed: 0, failed: 1 });
+test('a misspelled tier is an error, not a silent short run', () => {
+  expect([undefined, '', 'short', 'long'].map(parseTier)).toEqual(['short', 'short', 'short', 'long']);
+  expect(() => parseTier('Long')).toThrow('Unknown test tier "Long"');
 });

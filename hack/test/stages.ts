@@ -1,3 +1,5 @@
+import type { Tier } from './tier.ts';
+
 /** One stage of `make test`: a command and the way its result is counted. */
 export interface Stage {
   readonly name: string;
@@ -13,6 +15,8 @@ export interface Stage {
   readonly limitMinutes: number;
   /** Takes seconds: it runs beside other quick ones, and prints only when it fails. */
   readonly quick?: true;
+  /** The stage runs in the long tier only. */
+  readonly longOnly?: true;
   /** What it looks at, as beginnings of paths: `make check` leaves it out when nothing of this changed. Default: all. */
   readonly looksAt?: readonly string[];
 }
@@ -20,8 +24,13 @@ export interface Stage {
 /** Where our TypeScript is. */
 export const sources = ['operator', 'workloads', 'cli', 'hack', 'bench', 'test-e2e'] as const;
 
-/** Cheap and telling first, the real cluster last. `node` is the Node binary that runs this program. */
-export function stages(node: string): readonly Stage[] {
+/** The stages of a tier, the cheapest first and the cluster last. `node` is the Node.js binary that runs this program. */
+export function stages(node: string, tier: Tier): readonly Stage[] {
+  const all = allStages(node, tier);
+  return tier === 'long' ? all : all.filter(({ longOnly }) => longOnly !== true);
+}
+
+function allStages(node: string, tier: Tier): readonly Stage[] {
   const vitest = (...projects: readonly string[]): Stage['command'] => [
     node,
     'node_modules/vitest/vitest.mjs',
@@ -139,7 +148,7 @@ export function stages(node: string): readonly Stage[] {
     },
     {
       name: 'unit',
-      about: 'pure code, properties, crash suites',
+      about: 'unit and property tests, without child processes',
       command: vitest('unit'),
       counts: 'vitest',
       limitMinutes: 25,
@@ -157,18 +166,43 @@ export function stages(node: string): readonly Stage[] {
       ],
       counts: 'vitest',
       limitMinutes: 20,
+      longOnly: true,
+    },
+    {
+      name: 'campaign',
+      about: 'fault campaign against the three controllers, on a simulated API server',
+      command: [node, 'hack/campaign/main.ts'],
+      counts: 'one',
+      limitMinutes: 20,
+      longOnly: true,
+    },
+    {
+      name: 'book-logsim',
+      about: 'fault campaign against three order book members, on a simulated replicated log',
+      command: [node, 'workloads/order-book-verification/members/main.ts', '--runs', '200', '--seed', '1'],
+      counts: 'one',
+      limitMinutes: 20,
+      longOnly: true,
+    },
+    {
+      name: 'fuzz',
+      about: 'coverage-guided fuzzing of the REST and binary parsers of the order book',
+      command: [node, 'workloads/order-book-verification/fuzz/main.ts', '--minutes', '1'],
+      counts: 'one',
+      limitMinutes: 20,
+      longOnly: true,
     },
     {
       name: 'integration',
-      about: 'against etcd and kube-apiserver (built on first use)',
+      about: 'real processes and servers on loopback (built on first use)',
       command: vitest('integration'),
       counts: 'vitest',
       limitMinutes: 40,
     },
     {
       name: 'seeded-bugs',
-      about: 'every planted bug makes the test named for it fail',
-      command: [node, 'hack/seeded-bugs/main.ts'],
+      about: `${tier === 'long' ? 'every seeded bug' : 'one seeded bug per guarantee'} makes its test fail`,
+      command: [node, 'hack/seeded-bugs/main.ts', ...(tier === 'long' ? [] : ['--sample'])],
       whenGreen: ['--tests-pass'],
       counts: 'one',
       limitMinutes: 20,
@@ -181,43 +215,4 @@ export function stages(node: string): readonly Stage[] {
       limitMinutes: 60,
     },
   ];
-}
-
-export interface Count {
-  readonly passed: number;
-  readonly failed: number;
-}
-
-/** A command that is itself the test. */
-export function countExit(exitCode: number | null): Count {
-  return exitCode === 0 ? { passed: 1, failed: 0 } : { passed: 0, failed: 1 };
-}
-
-/**
- * Counts a vitest JSON report. A test that did not run (skipped, todo, or in a file that could not be loaded) counts as
- * failed: this project has no tests that may be left out. A run that exits non-zero without a failed test has one failure.
- */
-export function countVitest(report: unknown, exitCode: number | null): Count {
-  const { numTotalTests: total, numPassedTests: passed } = (report ?? {}) as {
-    numTotalTests?: number;
-    numPassedTests?: number;
-  };
-  if (typeof total !== 'number' || typeof passed !== 'number') return { passed: 0, failed: 1 };
-  const failed = total - passed;
-  const silentFailure = failed === 0 && (exitCode !== 0 || total === 0);
-  return { passed, failed: silentFailure ? 1 : failed };
-}
-
-/** Counts top-level tests and subtests in the lines of `go test -json`, plus packages that failed without a failed test. */
-export function countGo(lines: readonly string[], exitCode: number | null): Count {
-  let passed = 0;
-  let failed = 0;
-  for (const line of lines) {
-    if (!line.startsWith('{')) continue;
-    const event = JSON.parse(line) as { Action?: string; Test?: string };
-    if (event.Test === undefined) continue;
-    if (event.Action === 'pass') passed++;
-    if (event.Action === 'fail' || event.Action === 'skip') failed++;
-  }
-  return { passed, failed: failed === 0 && (exitCode !== 0 || passed === 0) ? 1 : failed };
 }

@@ -2,8 +2,8 @@ import { relative, resolve } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createVitest, type TestModule, type TestSpecification } from 'vitest/node';
+import type { Count } from './counts.ts';
 import { root } from './run-stage.ts';
-import type { Count } from './stages.ts';
 
 interface UnitTests extends Count {
   /** Files of unit tests among those that were asked for. */

@@ -135,7 +135,7 @@ export const accessBugs: readonly SeededBug[] = [
       ['return createSecureContext(settings);', 'return createSecureContext({});'],
     ],
     caughtBy: {
-      file: `${kit}/certificate.test.ts`,
+      file: `${kit}/certificate.integration.test.ts`,
       test: 'the certificate of the listeners > is there at the start, or there is no start',
     },
   },
@@ -145,7 +145,7 @@ export const accessBugs: readonly SeededBug[] = [
     file: `${kit}/certificate.ts`,
     edits: [['for (const server of followers) server.setSecureContext(settings);', '']],
     caughtBy: {
-      file: `${kit}/certificate.test.ts`,
+      file: `${kit}/certificate.integration.test.ts`,
       test: 'the certificate of the listeners > follows its files without a restart, and connections that are open live on',
     },
   },
@@ -195,7 +195,7 @@ export const accessBugs: readonly SeededBug[] = [
     file: `${kit}/admin-socket.ts`,
     edits: [['chmodSync(made, 0o600);', 'chmodSync(made, 0o666);']],
     caughtBy: {
-      file: `${kit}/admin-socket.test.ts`,
+      file: `${kit}/admin-socket.integration.test.ts`,
       test: 'the admin socket > is for its user alone, and opens what has a scope',
     },
   },

@@ -12,7 +12,7 @@ export const membersBugs: readonly SeededBug[] = [
     file: `${members}/forwarding.ts`,
     edits: [['(isLate || !mayRepeat())', 'isLate']],
     caughtBy: {
-      file: `${members}/members.test.ts`,
+      file: `${members}/members.integration.test.ts`,
       test: 'a member that misses the answer of the leader sends again only what cannot be done twice',
     },
   },
@@ -112,7 +112,7 @@ export const membersBugs: readonly SeededBug[] = [
     file: `${replicated}/replicated-log.ts`,
     edits: [['othersIn(message.status)', '[]']],
     caughtBy: {
-      file: `${members}/members.test.ts`,
+      file: `${members}/members.integration.test.ts`,
       test: 'members find each other, any of them takes any order also while the leader changes, and all but one can go',
     },
   },
@@ -196,7 +196,7 @@ export const membersBugs: readonly SeededBug[] = [
     file: 'workloads/order-book/api/fresh-reads.ts',
     edits: [['await barrier();', 'void barrier;']],
     caughtBy: {
-      file: `${service}/replicated-book.test.ts`,
+      file: `${service}/replicated-book.integration.test.ts`,
       test: 'the leader takes an order, and every member has it',
     },
   },

@@ -133,13 +133,14 @@ test('a rollout surges, drains pod by pod, shows what is open and reports what w
   await kubelet({ ends: () => (held ? undefined : drainReport(5)) });
   await apply({ drain: { maxDraining: 2 } });
   await reaches('the first rollout', complete('v1'));
+  const appliedAt = Date.now();
   await apply({ version: 'v2', image: 'shop:v2', drain: { maxDraining: 2 } });
   const draining = await reaches('two draining pods', ({ status }) => status?.drainingPods === 2);
   expect(draining.status?.readyReplicas).toBeGreaterThanOrEqual(3);
   const pods = draining.status?.revisions?.flatMap((revision) => revision.draining ?? []) ?? [];
   expect(pods).toHaveLength(2);
   for (const { pod, deadlineTime } of pods) {
-    expect(Date.parse(deadlineTime ?? '') - Date.now()).toBeGreaterThan(280_000);
+    expect(Date.parse(deadlineTime ?? '') - appliedAt).toBeGreaterThan(280_000);
     shown.set(pod, 5);
   }
   await reaches('ten open connections', ({ status }) => status?.openConnections === 10);

@@ -7,6 +7,7 @@ import { createInterface } from 'node:readline';
 import { afterEach, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { startControlPlane } from '../../../hack/control-plane/index.ts';
+import { byTier } from '../../../hack/test/tier.ts';
 import {
   type Cluster,
   CustomResourceDefinition,
@@ -22,7 +23,7 @@ import { type AcceptedWrite, acceptedWrites, auditFlags } from './testing/audit-
 // A leader is stopped (SIGSTOP) in the middle of its writes for longer than its lease, and goes on when another leads.
 // The audit log of the API server, which orders all writes by resourceVersion, tells whether any was accepted too late.
 
-const FREEZES = Number(process.env.FREEZES ?? 10);
+const FREEZES = Number(process.env.FREEZES ?? byTier({ short: 3, long: 10 }));
 const SEED = Number(process.env.SEED ?? 1);
 const namespace = 'freezes';
 const soon = { timeout: 30_000, interval: 20 };
@@ -113,7 +114,11 @@ test(
         const name = await holder();
         return operators.find(({ identity }) => identity === name);
       }, soon);
-      await sleep(100 + random() * 400);
+      // Each reconcile writes, so every term puts writes into the audit log however busy the machine is.
+      const reconciles = () => leader.metric('controller_runtime_reconcile_total');
+      const before = await reconciles();
+      await vi.waitUntil(async () => (await reconciles()) > before + 20, soon);
+      await sleep(random() * 400);
       leader.process.kill('SIGSTOP');
       await vi.waitUntil(async () => (await holder()) !== leader.identity, soon);
       await sleep(random() < 0.5 ? 0 : random() * 200);

@@ -5,6 +5,8 @@ import type { BatchState } from '../core/confirmations.ts';
 import type { Grant } from '../core/value.ts';
 import { Dispenser, type RemoteSource } from './dispenser.ts';
 
+const soon = { timeout: 20_000 };
+
 const granted: Grant = { ranges: [{ first: 9n, count: 1 }], epoch: 1n };
 
 describe('the dispenser', () => {
@@ -120,7 +122,7 @@ describe('the dispenser', () => {
     ask.mockResolvedValueOnce(undefined).mockResolvedValueOnce(granted);
     const numbers = dispenser({ connected: true, ask });
     const served = numbers.next('default', 1);
-    await vi.waitFor(() => expect(numbers.waiting).toBe(1));
+    await vi.waitFor(() => expect(numbers.waiting).toBe(1), soon);
     clock.advance(60);
     expect(await served).toEqual(granted);
     expect(ask).toHaveBeenCalledTimes(2);

@@ -13,6 +13,8 @@ import { createFrameDecoder, encodeFrame } from './frames.ts';
 import { HolderLink } from './holder-link.ts';
 import { createPeerServer, type PeerServer } from './peer-server.ts';
 
+const soon = { timeout: 20_000 };
+
 const log = createLogger('test', 'silent');
 const holderKey = createProcessKey('counter-0');
 const peerKey = createProcessKey('counter-1');
@@ -123,7 +125,7 @@ describe('a replica and the holder', () => {
     };
     const replica = await start();
     replica.close();
-    await vi.waitFor(() => expect(server?.peers).toBe(0));
+    await vi.waitFor(() => expect(server?.peers).toBe(0), soon);
     reads = 0;
     const hello = encodeFrame({ hello: { pod: 'counter-1', protocol: 1 } });
     const { key, certificate: cert } = peerKey;
@@ -155,7 +157,10 @@ describe('a replica and the holder', () => {
     replica.follow({ address: `127.0.0.1:${port}`, pin: holderKey.pin });
     await vi.waitFor(() => expect(replica.connected).toBe(true), { timeout: 10_000 });
     // Of those that wait there are as many as one address may have.
-    await vi.waitFor(() => expect(sockets.filter(({ destroyed }) => destroyed).length).toBeGreaterThanOrEqual(52));
+    await vi.waitFor(
+      () => expect(sockets.filter(({ destroyed }) => destroyed).length).toBeGreaterThanOrEqual(52),
+      soon,
+    );
     for (const socket of sockets) socket.destroy();
   });
 
@@ -170,7 +175,7 @@ describe('a replica and the holder', () => {
 
   async function connected(): Promise<HolderLink> {
     const started = await start();
-    await vi.waitFor(() => expect(started.connected).toBe(true));
+    await vi.waitFor(() => expect(started.connected).toBe(true), soon);
     return started;
   }
 
@@ -198,7 +203,7 @@ describe('a replica and the holder', () => {
   it('hear of a release, one of them as the successor', async () => {
     await connected();
     server?.announceRelease();
-    await vi.waitFor(() => expect(events.released).toHaveBeenCalledWith(true));
+    await vi.waitFor(() => expect(events.released).toHaveBeenCalledWith(true), soon);
   });
 
   it.each([
@@ -207,7 +212,7 @@ describe('a replica and the holder', () => {
     ['a holder whose key is not the one in the ledger', peerKey.pin, peerKey.pin],
   ])('do not trust %s', async (_name, published, pinned) => {
     const started = await start(published, pinned);
-    await vi.waitFor(() => expect(events.lost).toHaveBeenCalled());
+    await vi.waitFor(() => expect(events.lost).toHaveBeenCalled(), soon);
     expect(started.connected).toBe(false);
     expect(await started.ask('default', 1)).toBeUndefined();
     expect(asked).toEqual([]);

@@ -5,6 +5,8 @@ import { Gateway } from '../rest/testing/gateway.ts';
 import { CONNECTION_LIMITS } from './connection.ts';
 import { opened, upgrade } from './testing/upgrade.ts';
 
+const soon = { timeout: 20_000 };
+
 const { connectionsPerAddress, subscriptions } = CONNECTION_LIMITS;
 /** So many that their streams are more than one connection may follow. */
 const symbols = Array.from({ length: 250 }, (_, index) => ({ name: `S${index}`, tickSize: '1', lotSize: '1' }));
@@ -59,7 +61,7 @@ test(`${connectionsPerAddress} connections of one address may be open at once, o
     body: { code: 'SLUICE_TOO_MANY_CONNECTIONS', message: sentence },
   });
   open[0]?.close();
-  await vi.waitFor(async () => open.push(await opened(`${url}/feed`)));
+  await vi.waitFor(async () => open.push(await opened(`${url}/feed`)), soon);
   for (const socket of open) socket.terminate();
 }, 60_000);
 

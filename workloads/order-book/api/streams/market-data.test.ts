@@ -9,6 +9,8 @@ import { WebSocket } from 'ws';
 import { errors } from '../../errors.ts';
 import { type BookService, startBook } from '../../service/book-service.ts';
 
+const soon = { timeout: 20_000 };
+
 const symbols = [{ name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.0001' }];
 let folder = '';
 let service: BookService;
@@ -60,7 +62,7 @@ class Client {
   }
 
   async send(message: unknown): Promise<void> {
-    await vi.waitFor(() => expect(this.socket.readyState).toBe(WebSocket.OPEN));
+    await vi.waitFor(() => expect(this.socket.readyState).toBe(WebSocket.OPEN), soon);
     this.socket.send(typeof message === 'string' || Buffer.isBuffer(message) ? message : JSON.stringify(message));
   }
 
@@ -337,7 +339,7 @@ describe('Binance shape', () => {
     const answer = await vi.waitFor(() => {
       expect(client.messages).toHaveLength(1);
       return client.messages[0];
-    });
+    }, soon);
     const { code: found, msg } = answer.error ?? answer;
     expect(found).toBe(code);
     expect(msg).toContain(words);
@@ -427,7 +429,10 @@ describe('Coinbase shape', () => {
     const numbered = client.messages.filter(({ type }) => ['received', 'open', 'done', 'change'].includes(type));
     expect(numbered.map(({ type }) => type)).toEqual(['received', 'open', 'received', 'done']);
     await client.send({ type: 'unsubscribe', product_ids: ['BTC-EUR'], channels: ['full', 'matches'] });
-    await vi.waitFor(() => expect(client.messages.filter(({ type }) => type === 'subscriptions')).toHaveLength(2));
+    await vi.waitFor(
+      () => expect(client.messages.filter(({ type }) => type === 'subscriptions')).toHaveLength(2),
+      soon,
+    );
     client.close();
   });
 
@@ -489,13 +494,13 @@ describe('limits', () => {
     await flood.send({ method: 'LIST_SUBSCRIPTIONS', id: 0 });
     for (let count = 1; count < 30; count++)
       void flood.send({ method: 'LIST_SUBSCRIPTIONS', id: count }).catch(() => undefined);
-    await vi.waitFor(() => expect(flood.closed).toContain('1008 SLUICE_RATE_LIMITED'));
+    await vi.waitFor(() => expect(flood.closed).toContain('1008 SLUICE_RATE_LIMITED'), soon);
     const large = new Client('/feed');
     await large.send('x'.repeat(20_000));
-    await vi.waitFor(() => expect(large.closed).toContain('1009'));
+    await vi.waitFor(() => expect(large.closed).toContain('1009'), soon);
     const binary = new Client('/ws');
     await binary.send(Buffer.from('{}'));
-    await vi.waitFor(() => expect(binary.closed).toContain('1008 SLUICE_INVALID_REQUEST'));
+    await vi.waitFor(() => expect(binary.closed).toContain('1008 SLUICE_INVALID_REQUEST'), soon);
   });
 
   test('a web page of another origin reads nothing, and a form without an API key places nothing', async () => {
@@ -528,6 +533,6 @@ describe('limits', () => {
     await client.send({ type: 'subscribe', product_ids: ['BTC-EUR'], channels: ['level2'] });
     await client.one({ type: 'snapshot' });
     await stop(other);
-    await vi.waitFor(() => expect(client.closed).toContain('1001 SLUICE_STOPPING'));
+    await vi.waitFor(() => expect(client.closed).toContain('1001 SLUICE_STOPPING'), soon);
   });
 });

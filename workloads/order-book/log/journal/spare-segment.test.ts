@@ -2,6 +2,8 @@ import { expect, it, vi } from 'vitest';
 import { SpareSegment, sparePath } from './spare-segment.ts';
 import { MemoryDisk } from './testing/memory-disk.ts';
 
+const soon = { timeout: 20_000 };
+
 const KIB = 1_024;
 
 it('a target that grows with every frame is reached in whole pieces, up to the most', async () => {
@@ -25,12 +27,12 @@ it('what is asked for once is added piece by piece, until the file is taken', as
   const disk = new MemoryDisk();
   const spare = new SpareSegment(disk, '/data');
   spare.growTo(600 * KIB, 2_048 * KIB);
-  await vi.waitFor(async () => expect((await disk.read(sparePath('/data'))).length).toBe(768 * KIB));
+  await vi.waitFor(async () => expect((await disk.read(sparePath('/data'))).length).toBe(768 * KIB), soon);
   expect(await spare.take()).toBe(768 * KIB);
 
   const release = disk.hold();
   spare.growTo(2_048 * KIB, 2_048 * KIB);
-  await vi.waitFor(async () => expect((await disk.read(sparePath('/data'))).length).toBe(256 * KIB));
+  await vi.waitFor(async () => expect((await disk.read(sparePath('/data'))).length).toBe(256 * KIB), soon);
   const taken = spare.take();
   release();
   expect(await taken).toBe(256 * KIB);

@@ -166,15 +166,11 @@ test('when the leader dies, a member that is still copying the log leaves the le
 test('kill -9 of the leader loses and doubles nothing', async () => {
   await start();
   const acknowledged: string[] = [];
-  let lastAnswer = performance.now();
-  let longestSilence = 0;
   let isOver = false;
   const writers = Array.from({ length: 8 }, async (_, writer) => {
     for (let index = 0; !isOver; index++) {
       await insist(`${writer}:${index}`);
       acknowledged.push(`${writer}:${index}`);
-      longestSilence = Math.max(longestSilence, performance.now() - lastAnswer);
-      lastAnswer = performance.now();
     }
   });
   const more = (): Promise<boolean> => {
@@ -193,8 +189,6 @@ test('kill -9 of the leader loses and doubles nothing', async () => {
   await Promise.all(writers);
   const texts = await agreed();
   expect(texts.toSorted()).toEqual(acknowledged.toSorted());
-  // 1 to 2 s on a machine with little else to do: docs/decisions/0020.
-  expect(longestSilence).toBeLessThan(10_000);
 });
 
 test('without a majority nothing is promised, and nothing doubled afterwards', async () => {

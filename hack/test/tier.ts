@@ -1,0 +1,26 @@
+/**
+ * The two test tiers. `make test` runs the short tier and `make test-long` the long one. A test takes part in one of two ways: it scales
+ * its workload with `byTier`, or it carries the `long` tag and runs in the long tier only.
+ */
+export type Tier = 'short' | 'long';
+
+/** The environment variable that carries the tier to every test process. */
+export const TIER_VARIABLE = 'SLUICE_TEST_TIER';
+
+/** The Vitest tag of tests that the short tier leaves out. */
+export const LONG_TAG = 'long';
+
+/** An unset or empty value selects the short tier. Throws on any value that is not a tier. */
+export function parseTier(value: string | undefined): Tier {
+  if (value === undefined || value === '' || value === 'short') return 'short';
+  if (value === 'long') return value;
+  throw new Error(`Unknown test tier "${value}". Use "short" or "long".`);
+}
+
+/** The tier of this process. */
+export const tier: Tier = parseTier(process.env[TIER_VARIABLE]);
+
+/** Selects the value for the tier of this process, for example the number of faults to inject. */
+export function byTier<T>(values: Readonly<Record<Tier, T>>): T {
+  return values[tier];
+}
