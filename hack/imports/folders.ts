@@ -165,7 +165,8 @@ export const folders: Readonly<Record<string, Folder>> = {
   'workloads/order-book': folder('Flags and composition.', contract, runtime, kit),
 
   'hack/figures': folder('Medians and quantiles of what was measured.'),
-  'hack/seeded-bugs': folder('Text that is put into sources; it runs nothing of them.'),
+  'hack/test/tier.ts': folder('The test tier, which tests of every folder may read.'),
+  'hack/seeded-bugs': folder('Text that is put into sources; it runs nothing of them.', './test/tier.ts'),
   'hack/screen': folder('What people see while they wait.', runtime),
   'hack/cluster': folder('A cluster for whatever runs on it.', runtime),
   'hack/control-plane': folder('An API server on loopback, without a cluster.', runtime, './cluster'),

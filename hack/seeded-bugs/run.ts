@@ -3,6 +3,7 @@ import { relative, resolve } from 'node:path';
 import { createVitest, type TestCase, type TestModule, type TestSpecification } from 'vitest/node';
 import { plant } from './plant.ts';
 import { needsProcesses, type SeededBug } from './seeded-bug.ts';
+import { TIER_VARIABLE } from '../test/tier.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const SOUND = 'without a bug';
@@ -45,7 +46,9 @@ async function judgeTogether(
   const planted = bugs.map((bug) => ({ bug, ...plant(bug.file, bug.edits) }));
   const project = (name: string) => {
     const setupFiles = [resolve(import.meta.dirname, 'same-examples.ts')];
-    return { name, root, include: [], testTimeout: 120_000, hookTimeout, setupFiles };
+    // A bug is caught by the full form of its test.
+    const env = { [TIER_VARIABLE]: 'long' };
+    return { name, root, include: [], testTimeout: 120_000, hookTimeout, setupFiles, env };
   };
   const vitest = await createVitest({
     root,

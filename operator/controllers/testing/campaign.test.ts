@@ -1,9 +1,10 @@
 import { FAULT_CLASSES, type FaultClass, type Verdict } from '@sluice/runtime/testing';
 import { expect, test } from 'vitest';
 import { createCampaign, scenarioOfSeed, seedsFrom } from './campaign.ts';
+import { byTier } from '../../../hack/test/tier.ts';
 
 /** For a quick look while writing; `make campaign` plays more. */
-const RUNS = 100;
+const RUNS = byTier({ short: 50, long: 100 });
 
 test(`${RUNS} runs under faults end as without them`, async () => {
   const play = createCampaign();

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { Simulation } from './simulation.ts';
+import { byTier } from '../../../hack/test/tier.ts';
 
-const RUNS = 40;
+const RUNS = byTier({ short: 15, long: 40 });
 
 test('whatever the log, the network and the processes do, each client was told the truth', async () => {
   let [acknowledged, leaders] = [0, 0];
