@@ -209,6 +209,13 @@ export const folders: Readonly<Record<string, Folder>> = {
     'workloads',
     './seeded-bugs',
   ),
+  'hack/compatibility': folder(
+    'Compares the public API of every package and program with a committed snapshot.',
+    'operator',
+    'workloads',
+    './packages',
+    './generate',
+  ),
   'hack/campaign': folder('Faults against the three controllers.', 'operator', './screen'),
   'hack/port-abuse': folder('Bad clients against every port.', runtime, 'workloads/order-book', './images'),
   'hack/hostile': folder('Bad clients and objects on one API server.', 'operator', './control-plane', './port-abuse'),

@@ -5,7 +5,7 @@ import { run } from '../cluster/command.ts';
 const root = resolve(import.meta.dirname, '../..');
 
 /** Folders that others can use. */
-const published = [
+export const published = [
   'operator/runtime',
   'operator/api',
   'workloads/http-client',
