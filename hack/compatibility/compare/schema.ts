@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { type BreakingChange, compareEntries, type Direction, missingFrom, show } from './breaking-change.ts';
 
 /** A JSON Schema without prose, in the form that `normalizeSchema` produces. */
@@ -65,12 +66,18 @@ function compareNodes(item: string, before: Schema, after: Schema, direction: Di
   ];
 }
 
-/** Every previous alternative needs a compatible counterpart. If there is none, the closest one is reported. */
+/**
+ * Every previous alternative needs a compatible counterpart, except that an output may stop being null. If there is
+ * none, the closest one is reported.
+ */
 function compareUnions(item: string, before: Schema, after: Schema, direction: Direction): BreakingChange[] {
   const alternatives = ({ anyOf = [{}], ...shared }: Schema): Schema[] => anyOf.map((one) => ({ ...shared, ...one }));
   const closest = (results: BreakingChange[][]) => results.sort((a, b) => a.length - b.length)[0] ?? [];
   const [olds, currents] = [alternatives(before), alternatives(after)];
-  const lost = olds.flatMap((old) => closest(currents.map((current) => compareSchemas(item, old, current, direction))));
+  const needed = direction === 'input' ? olds : olds.filter(({ type }) => type !== 'null');
+  const lost = needed.flatMap((old) =>
+    closest(currents.map((current) => compareSchemas(item, old, current, direction))),
+  );
   if (direction === 'input' || lost.length > 0) return lost;
   const added = missingFrom(currents.flatMap(typesOf), olds.flatMap(typesOf));
   return added.map((type) => ({ item, problem: `can now be of type ${type}`, remedy: remedies.output }));
@@ -142,7 +149,8 @@ function inputProblems(before: Schema, after: Schema): string[] {
     ...LOWER_BOUNDS.filter((keyword) => bound(after, keyword, -Infinity) > bound(before, keyword, -Infinity)),
     ...UPPER_BOUNDS.filter((keyword) => bound(after, keyword, Infinity) < bound(before, keyword, Infinity)),
     ...PERMISSIONS.filter((keyword) => before[keyword] === true && after[keyword] !== true),
-    ...['default', 'x-kubernetes-list-map-keys'].filter(differs),
+    ...(hasSameDefault(before, after) ? [] : ['default']),
+    ...['x-kubernetes-list-map-keys'].filter(differs),
     ...(mergeStrategy('x-kubernetes-list-type', 'atomic') ? ['x-kubernetes-list-type'] : []),
     ...(mergeStrategy('x-kubernetes-map-type', 'granular') ? ['x-kubernetes-map-type'] : []),
     ...Object.keys(after).filter((keyword) => !HANDLED.has(keyword) && differs(keyword)),
@@ -156,10 +164,23 @@ function inputProblems(before: Schema, after: Schema): string[] {
   ];
 }
 
-/** A rule of the form `!has(self.newField) || …` holds for every existing object, unless the field has a default. */
+/** The default of an object may gain the defaults of fields that are new. */
+function hasSameDefault(before: Schema, after: Schema): boolean {
+  const { default: value } = after;
+  if (typeof value !== 'object' || value === null || after.properties === undefined) {
+    return isDeepStrictEqual(before.default, value);
+  }
+  const known = Object.entries(value).filter(([name]) => before.properties?.[name] !== undefined);
+  return isDeepStrictEqual(before.default, Object.fromEntries(known));
+}
+
+/** A rule that starts with `!has(self.newField) ||` holds for every existing object, unless the field has a default. */
 function appliesOnlyToNewField(rule: string, before: Schema, after: Schema): boolean {
-  const name = /^!has\(self\.(\w+)\) \|\| /.exec(rule)?.[1];
   // The conditional operator binds less tightly than `||`, so it would escape the guard.
-  if (name === undefined || rule.includes(' ? ')) return false;
-  return before.properties?.[name] === undefined && after.properties?.[name]?.default === undefined;
+  if (rule.includes(' ? ')) return false;
+  return Array.from(rule.matchAll(/!has\(self\.([\w.]+)\) \|\| /gy)).some(([, path = '']) => {
+    const fieldOf = (schema: Schema) =>
+      path.split('.').reduce<Schema | undefined>((node, name) => node?.properties?.[name], schema);
+    return fieldOf(before) === undefined && fieldOf(after)?.default === undefined;
+  });
 }
