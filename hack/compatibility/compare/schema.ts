@@ -20,7 +20,7 @@ const LOWER_BOUNDS = ['minimum', 'exclusiveMinimum', 'minLength', 'minItems', 'm
 const UPPER_BOUNDS = ['maximum', 'exclusiveMaximum', 'maxLength', 'maxItems', 'maxProperties'];
 /** Keywords that permit more when they are present. */
 const PERMISSIONS = ['nullable', 'x-kubernetes-preserve-unknown-fields', 'x-kubernetes-int-or-string'];
-/** Keywords that have a comparison of their own. Any other keyword of an input may be dropped, but not added or changed. */
+/** Keywords with a comparison of their own. Any other keyword of an input may be dropped, but not added or changed. */
 const HANDLED = new Set([
   ...['type', 'enum', 'properties', 'required', 'additionalProperties', 'items', 'prefixItems', 'anyOf', 'rules'],
   ...['default', 'x-kubernetes-list-type', 'x-kubernetes-list-map-keys', 'x-kubernetes-map-type'],

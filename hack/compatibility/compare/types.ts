@@ -73,13 +73,15 @@ class TypeComparison {
     this.newDefinitions = newDefinitions;
   }
 
-  /** A type that no exported value uses could be used either way, so it is compared in both directions. */
+  /**
+   * A type that users supply is compared as an input. The values that also provide it have been compared already, and
+   * may keep their guarantees with a stricter type. A type that no value uses is compared in both directions.
+   */
   compareExportedType(item: string, before: Export, after: Export): void {
     if (before.type === undefined || after.type === undefined) return;
     const used = isReference(before.type) ? this.usage.get(before.type.ref) : undefined;
-    for (const direction of [...(used ?? (['input', 'output'] as const))]) {
-      this.compare(item, before.type, after.type, direction);
-    }
+    const directions: Direction[] = used ? [used.has('input') ? 'input' : 'output'] : ['input', 'output'];
+    for (const direction of directions) this.compare(item, before.type, after.type, direction);
     if ((after.requiredGenerics ?? 0) > (before.requiredGenerics ?? 0)) {
       this.report(item, 'requires more type arguments', 'Give the new type parameter a default.');
     }

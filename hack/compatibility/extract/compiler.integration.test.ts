@@ -23,6 +23,9 @@ const generic = `
 const variants = `
   export type Event = { kind: 'added'; id: string } | { kind: 'deleted'; id: string; at: number };
   export declare function next(): Event;`;
+const settings = `
+  export interface Settings { name: string } export declare const defaults: Settings;
+  export declare function apply(settings: Settings): void;`;
 const constants = `export const limits = { help: 'Some prose.', max: 40, names: ['a', 'b'] } as const;`;
 
 const cases: readonly Case[] = [
@@ -52,6 +55,13 @@ const cases: readonly Case[] = [
     'export',
     'export type',
     'export lib A: is no longer exported as a value',
+  ],
+  ['an optional property that a constant provided', settings, 'name', 'name?', 'type Settings.name: may now be absent'],
+  [
+    'an optional property that a constant still provides',
+    settings,
+    ': string } export declare const defaults: Settings',
+    '?: string } export declare const defaults: Required<Settings>',
   ],
   ['a new export', run, 'interface Options', 'export interface Options'],
   ['a new optional input property', run, 'name?', 'limit?: number; name?'],

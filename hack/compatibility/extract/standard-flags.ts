@@ -57,7 +57,7 @@ function nodeFlags(source: Source): Flag[] {
   });
 }
 
-/** Records a default only if it is a literal or a duration, so that introducing or renaming a constant is not a change. */
+/** Records a default only if it is a literal or a duration, so that moving it into a constant is not a change. */
 function literalDefault(expression = ''): CommandInput {
   const text = expression.trim();
   if (['', 'false', '""', "''"].includes(text)) return {};

@@ -11,7 +11,7 @@ import {
 } from 'typescript/sync';
 import type { Export, ObjectShape, Shape, SignatureShape } from '../compare/type-shape.ts';
 
-/** Packages whose generic aliases compute a type from one of ours, such as `Pick` and `Static`. The result is expanded. */
+/** Packages whose generic aliases compute a type from one of ours, such as `Pick` and `Static`. */
 const TYPE_OPERATORS = /\/lib\.[\w.]+\.d\.ts$|\/node_modules\/typebox\//;
 
 const fileOf = (symbol: TypeScriptSymbol): string => symbol.declarations[0]?.path ?? '';
@@ -170,7 +170,7 @@ export class ShapeBuilder {
       // The internal name of a property with a symbol as its key ends in a number that differs between runs.
       const name = property.name.replace(/^(?:__|\W)@(\w+)@\d+$/, '[$1]');
       const optional = property.flags & SymbolFlags.Optional ? '?' : '';
-      // Only the name of a member that a dependency declares is recorded, or the snapshot would repeat all of Kubernetes.
+      // A member that a dependency declares is recorded by name only, which keeps the Kubernetes types out.
       const isInherited = isForeign(property) && !TYPE_OPERATORS.test(fileOf(property));
       const shape = isInherited ? 'inherited' : this.shape(this.checker.getNonMissingTypeOfSymbol(property));
       members.push([`${name}${optional}`, shape]);
