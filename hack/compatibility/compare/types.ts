@@ -91,8 +91,10 @@ class TypeComparison {
   compare(path: string, before: Shape, after: Shape, direction: Direction): void {
     if (!this.enter('union', before, after, direction)) return;
     const item = isReference(before) ? `type ${before.ref}` : path;
-    const olds = alternatives(before, this.oldDefinitions);
-    const currents = alternatives(after, this.newDefinitions);
+    let olds = alternatives(before, this.oldDefinitions);
+    let currents = alternatives(after, this.newDefinitions);
+    if (direction === 'input') olds = widenIntersections(olds, currents);
+    else currents = widenIntersections(currents, olds);
     const acceptsAnything = direction === 'input' ? currents.some(isTop) : olds.some(isTop) || before === 'void';
     if (acceptsAnything) return;
 
@@ -242,6 +244,14 @@ class TypeComparison {
 function membersOf({ members }: ObjectShape): Map<string, { shape: Shape; optional: boolean }> {
   return new Map(
     Object.entries(members).map(([key, shape]) => [key.replace(/\?$/, ''), { shape, optional: key.endsWith('?') }]),
+  );
+}
+
+/** Replaces a provided `A & B` with `A` if that is one of the expected types. */
+function widenIntersections(provided: readonly Shape[], expected: readonly Shape[]): Shape[] {
+  const isExpected = (part: Shape): boolean => expected.some((one) => JSON.stringify(one) === JSON.stringify(part));
+  return provided.map((shape) =>
+    isExternal(shape) && shape.external === 'Intersection' ? (shape.args?.find(isExpected) ?? shape) : shape,
   );
 }
 

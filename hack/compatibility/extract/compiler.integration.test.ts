@@ -75,6 +75,7 @@ const cases: readonly Case[] = [
   ['a new method of a class that is passed back', client, 'send', 'stop(): void {} send'],
   ['a renamed private member', client, 'token', 'secret'],
   ['a renamed type parameter', generic, 'T', 'Value'],
+  ['a more specific argument of a callback', generic, '(value: T)', '(value: T & Error)'],
   ['a new variant', variants, 'Event =', "Event = { kind: 'moved'; id: string } |"],
   ['reworded prose and a tuned constant', constants, "prose.', max: 40", "other prose.', max: 63"],
   ['a name added to a list', constants, "'a', ", "'c', 'a', "],
