@@ -79,6 +79,14 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
       quick: true,
     },
     {
+      name: 'api',
+      about: 'the public API keeps everything in hack/compatibility/snapshot',
+      command: [node, 'hack/compatibility/main.ts'],
+      counts: 'one',
+      limitMinutes: 10,
+      quick: true,
+    },
+    {
       name: 'go-drain',
       about: 'drain agent',
       command: goTest,
