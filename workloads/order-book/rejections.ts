@@ -50,7 +50,7 @@ const table = {
     sentence: 'A market order cannot rest: its timeInForce is "IOC" or "FOK".' },
   invalidPostOnly: { code: 'SLUICE_INVALID_POST_ONLY', status: 400, binary: 17,
     commands: PLACING, title: 'Post-only does not fit the order',
-    sentence: 'Only a limit order that may rest and is no stop can be postOnly.' },
+    sentence: 'Only a limit order that may rest can be postOnly. The binary port also rejects a post-only stop.' },
   invalidPrice: { code: 'SLUICE_INVALID_PRICE', status: 400, binary: 19,
     commands: TRADING, title: 'The price is not valid',
     sentence: 'A limit order needs a price, and a market order has no price.' },

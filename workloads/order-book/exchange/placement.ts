@@ -94,7 +94,6 @@ export function termsRejection(placement: Placement): RejectionName | undefined 
   const { terms, price, quantity, stopPrice, displayQuantity } = placement;
   const fault = FAULTS[terms];
   if (fault !== undefined) return fault;
-  if (stopPrice !== 0 && (terms & POST_ONLY_BIT) !== 0) return 'invalidPostOnly';
   if (((terms & MARKET_BIT) !== 0) !== (price === 0)) return 'invalidPrice';
   if (price > MAX_PRICE || stopPrice > MAX_PRICE) return 'priceOutOfRange';
   if (quantity === 0) return 'invalidQuantity';

@@ -7,6 +7,7 @@ import type { OrderRegistry } from './order-registry.ts';
 import { FILLED, PRICE, QUANTITY } from './order-table.ts';
 import { createPlacement, fillFromRecord, type Placement, termsRejection } from './placement.ts';
 import { NO_ORDER, RESULT_BYTES, RecordKind } from './record.ts';
+import { isPostOnlyStop } from './terms.ts';
 
 const TWO_32 = 2 ** 32;
 const MAX_TIME_MS = 8.64e15;
@@ -75,7 +76,7 @@ export class RecordEntry {
     fillFromRecord(placement, records, at);
     placement.account = account;
     placement.timeMs = timeMs;
-    return termsRejection(placement) === undefined
+    return termsRejection(placement) === undefined && !isPostOnlyStop(placement.terms, placement.stopPrice)
       ? this.entry.place(sequence, placement)
       : this.rejected('invalidRecord');
   }

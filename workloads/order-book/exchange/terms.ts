@@ -57,6 +57,14 @@ export function mayRest(byte: number, stopPrice: number): boolean {
   return stopPrice > 0 || ((byte & MARKET_BIT) === 0 && timeInForceOf(byte) === 0);
 }
 
+/**
+ * Whether an order is a post-only stop. The HTTP protocols accept one. The binary port does not, so a command record that holds one is
+ * invalid, and every version that replays the record must agree on that.
+ */
+export function isPostOnlyStop(byte: number, stopPrice: number): boolean {
+  return stopPrice !== 0 && (byte & POST_ONLY_BIT) !== 0;
+}
+
 /** The engine's flags of a byte of terms. */
 export const ENGINE_FLAGS = Uint8Array.from({ length: 256 }, (_, byte) => {
   const market = (byte & MARKET_BIT) === 0 ? 0 : MARKET | IMMEDIATE_OR_CANCEL;

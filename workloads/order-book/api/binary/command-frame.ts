@@ -1,6 +1,6 @@
 import { RecordKind } from '../../exchange/record.ts';
 import type { OrderType, SelfTrade, TimeInForce } from '../../exchange/terms.ts';
-import { termsByte } from '../../exchange/terms.ts';
+import { isPostOnlyStop, termsByte } from '../../exchange/terms.ts';
 import { MAX_QUANTITY, type Side } from '../../matching/book.ts';
 import { MAX_PRICE } from '../../matching/ladder.ts';
 import { codeNumber } from './codes.ts';
@@ -33,17 +33,18 @@ const PRICE_OUT_OF_RANGE = codeNumber('priceOutOfRange');
 const QUANTITY_OUT_OF_RANGE = codeNumber('quantityOutOfRange');
 const INVALID_ORDER_ID = codeNumber('invalidOrderId');
 const INVALID_CLIENT_ORDER_ID = codeNumber('invalidClientOrderId');
+const INVALID_POST_ONLY = codeNumber('invalidPostOnly');
 const INVALID_REQUEST = codeNumber('invalidRequest');
 
 /**
  * Checks whether the frame at `at` can be read as a command: 0 when it can, the number of the error that rejects it, or BROKEN. The
- * terms of an order are for admission. Allocates nothing.
+ * terms that all protocols share are checked by admission. Allocates nothing.
  */
 export function checkFrame(view: DataView, at: number): number {
   if (view.getUint32(at + RESERVED, true) !== 0 || view.getUint32(at + RESERVED + 4, true) !== 0) return BROKEN;
   switch (view.getUint8(at + KIND)) {
     case RecordKind.place:
-      return view.getUint32(at + ID + 4, true) > MAX_HIGH ? INVALID_CLIENT_ORDER_ID : 0;
+      return checkPlace(view, at);
     case RecordKind.cancel:
     case RecordKind.cancelByClientId:
       return view.getUint32(at + PRICE, true) === 0 && view.getUint32(at + QUANTITY, true) === 0
@@ -55,6 +56,11 @@ export function checkFrame(view: DataView, at: number): number {
     default:
       return BROKEN;
   }
+}
+
+function checkPlace(view: DataView, at: number): number {
+  if (isPostOnlyStop(view.getUint8(at + TERMS), view.getUint32(at + STOP_PRICE, true))) return INVALID_POST_ONLY;
+  return view.getUint32(at + ID + 4, true) > MAX_HIGH ? INVALID_CLIENT_ORDER_ID : 0;
 }
 
 function checkReplace(view: DataView, at: number): number {
