@@ -99,7 +99,7 @@ it('a route that needs a body rejects none at all', async () => {
   expect(statusCode).toBe(400);
 });
 
-it.each(['gzip', 'br', 'deflate', 'x'])('a body with content-encoding %s is 415', async (encoding) => {
+it.each(['gzip', 'br', 'deflate', 'zstd'])('a body with content-encoding %s is 415', async (encoding) => {
   const app = service();
   app.post('/', async () => ({}));
   const headers = { 'content-type': 'application/json', 'content-encoding': encoding };

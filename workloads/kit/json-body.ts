@@ -47,10 +47,13 @@ function parseJson(app: FastifyInstance, numbers: ReadonlySet<string>): void {
   });
 }
 
+/** The compressing content codings of the IANA registry. Other values are ignored: some clients put a charset into the header. */
+const COMPRESSED = /\b(gzip|deflate|br|compress|zstd|dcb|dcz|exi)\b/i;
+
 function encodingRejection({ headers }: FastifyRequest): CodedError | null {
   const encoding = headers['content-encoding'];
   const hasBody = headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0;
-  if (encoding === undefined || encoding.toLowerCase() === 'identity' || !hasBody) return null;
+  if (encoding === undefined || !COMPRESSED.test(encoding) || !hasBody) return null;
   const sentence = `The body has the content-encoding ${JSON.stringify(encoding.slice(0, 40))}: send it as it is.`;
   return new CodedError(serviceErrors.unsupportedMediaType, sentence);
 }
@@ -65,8 +68,17 @@ function hasNumber(body: unknown, names: ReadonlySet<string>): boolean {
 function withNumbersAsText(text: string, names: ReadonlySet<string>): unknown {
   return JSON.parse(text, (name: string, value: unknown, context?: { readonly source?: string }) => {
     if (typeof value !== 'number' || !names.has(name) || context?.source === undefined) return value;
-    return plainDecimal(context.source);
+    return plainDecimal(isPrintedDouble(value, context.source) ? String(value) : context.source);
   });
+}
+
+/**
+ * Whether `source` is a double printed with 17 significant digits that stands for a decimal of at most 15. Encoders that use `%.17g`
+ * write 100.1 as 100.09999999999999.
+ */
+function isPrintedDouble(value: number, source: string): boolean {
+  const digits = (text: string): string => plainDecimal(text).replace(/(\.\d*?)0+$/, '$1');
+  return Number(value.toPrecision(15)) === value && digits(value.toPrecision(17)) === digits(source);
 }
 
 const JSON_NUMBER = /^(-?)(\d+)(?:\.(\d+))?(?:[eE]([+-]?\d+))?$/;

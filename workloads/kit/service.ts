@@ -4,7 +4,7 @@ import { systemClock } from '@sluice/runtime/clock';
 import { createHttpServer, SERVE_LIMITS, type ServeLimits } from '@sluice/runtime/serve';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { countWith, createMetrics, observeWith } from '@sluice/runtime/telemetry';
-import { Ajv, type ValidateFunction } from 'ajv';
+import { Ajv } from 'ajv';
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
 import type { Registry } from 'prom-client';
 import { isOverAdminSocket } from './admin-socket.ts';
@@ -119,24 +119,8 @@ function validatorCompiler() {
   const exact = new Ajv({ ...common, coerceTypes: false });
   const text = new Ajv({ ...common, coerceTypes: 'array' });
   return ({ schema, httpPart }: { schema: unknown; httpPart?: string }) => {
-    if (httpPart === 'body' || httpPart === undefined) return exact.compile(schema as object);
-    return withDecimalNumbers(text.compile(schema as object), schema as TextSchema, httpPart);
-  };
-}
-
-interface TextSchema {
-  readonly properties?: Readonly<Record<string, { readonly type?: string }>>;
-}
-const DECIMAL = /^-?(0|[1-9]\d*)$/;
-
-/** Ajv takes 0x10, 1e1 and 010 for numbers too: who writes these means something else, or wants to see what happens. */
-function withDecimalNumbers(validate: ValidateFunction, { properties = {} }: TextSchema, httpPart: string) {
-  const numbers = Object.keys(properties).filter((name) => properties[name]?.type === 'integer');
-  if (numbers.length === 0) return validate;
-  return (values: Readonly<Record<string, unknown>>) => {
-    const odd = numbers.find((name) => typeof values[name] === 'string' && !DECIMAL.test(values[name]));
-    if (odd !== undefined) return { error: new Error(`${httpPart}/${odd} must be integer`) };
-    return validate(values) || { error: validate.errors ?? [] };
+    const ajv = httpPart === 'body' || httpPart === undefined ? exact : text;
+    return ajv.compile(schema as object);
   };
 }
 

@@ -50,7 +50,7 @@ export const ordersBugs: readonly SeededBug[] = [
     name: 'a day that its month does not have is moved to the next month',
     guarantee: 'orders',
     file: `${admission}/order-request.ts`,
-    edits: [['if (isThere && Number(hour)', 'if (Number(hour)']],
+    edits: [['if (isThere && ms > 0)', 'if (ms > 0)']],
     caughtBy: { file: `${admission}/order-request.test.ts`, test: 'there is no time 2027-02-30T12:00:00Z' },
   },
   {

@@ -200,13 +200,7 @@ const orders: readonly (readonly [string, unknown, number, string, string])[] = 
   ],
   ['NUL in a client id', bad({ clientOrderId: 'a\u0000b' }), 400, 'SLUICE_INVALID_CLIENT_ORDER_ID', 'visible ASCII'],
   ['a stop with a number of another script', bad({ stopPrice: '٣' }), 400, 'SLUICE_INVALID_STOP', 'positive decimal'],
-  ...[
-    '2027-02-30T12:00:00Z',
-    '2027-04-31T12:00:00Z',
-    '2027-01-01T24:00:00Z',
-    '2027-01-01T00:00:60Z',
-    '9999-12-31T23:59:59-00:01',
-  ].map(
+  ...['2027-02-30T12:00:00Z', '2027-04-31T12:00:00Z', '2027-01-01T24:00:01Z', '2027-01-01T00:00:60Z'].map(
     (expiresTime) =>
       [
         expiresTime,

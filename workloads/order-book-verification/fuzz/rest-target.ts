@@ -108,7 +108,8 @@ function checkOrder(order: Json, asked: Json): void {
       throw new Finding(`${name} ${amount}`);
   }
   if (asked.expiresTime !== undefined) {
-    same(Date.parse(String(order.expiresTime)), Date.parse(String(asked.expiresTime)), 'expiresTime');
+    const expiresMs = Math.min(Date.parse(String(asked.expiresTime)), Date.parse('9999-12-31T23:59:59.999Z'));
+    same(Date.parse(String(order.expiresTime)), expiresMs, 'expiresTime');
   }
 }
 

@@ -212,16 +212,15 @@ function parseLifetime(body: OrderRequest, nowMs: number): Pick<ExtraTerms, 'exp
   return { expiresMs: expiresTime === undefined ? 0 : parseTime(expiresTime), lifetime: 'until' };
 }
 
-/** Later times have a year of five digits, which RFC 3339 cannot write and clients cannot read in the answer. */
-const LAST_MS = Date.parse('9999-12-31T23:59:59.999Z');
-const TIME = /^(\d{4})-(\d{2})-(\d{2})T(\d{2}):\d{2}:\d{2}(\.\d{1,9})?(Z|[+-](\d{2}):\d{2})$/;
+const TIME = /^(\d{4})-(\d{2})-(\d{2})T\d{2}:\d{2}:\d{2}(\.\d{1,9})?(Z|[+-]\d{2}:\d{2})$/;
 
+/** As in ISO 8601, 24:00:00 is the end of its day. */
 function parseTime(text: string): number {
-  const [, year, month, day, hour, , , offsetHour = '0'] = TIME.exec(text) ?? [];
+  const [, year, month, day] = TIME.exec(text) ?? [];
   const ms = Date.parse(text);
-  // Date.parse moves a day that its month does not have, and 24:00, to the day after.
+  // Date.parse moves a day that its month does not have into the next month.
   const isThere = new Date(Date.UTC(Number(year), Number(month) - 1, Number(day))).getUTCDate() === Number(day);
-  if (isThere && Number(hour) < 24 && Number(offsetHour) < 24 && ms > 0 && ms <= LAST_MS) return ms;
+  if (isThere && ms > 0) return ms;
   throw new CodedError(
     errors.invalidExpiry,
     'expiresTime must be a time that there is, such as "2027-01-31T17:00:00Z".',

@@ -22,3 +22,10 @@ export interface Order extends Terms {
   readonly createdMs: number;
   readonly updatedMs: number;
 }
+
+const LAST_RFC_3339_MS = Date.parse('9999-12-31T23:59:59.999Z');
+
+/** The expiry to show in a response. An offset can move a time into the year 10000 in UTC, which RFC 3339 cannot express. */
+export function displayedExpiryMs(expiresMs: number): number {
+  return Math.min(expiresMs, LAST_RFC_3339_MS);
+}

@@ -86,10 +86,7 @@ export function addBinanceOrders(app: FastifyInstance, options: BinanceOrdersOpt
     return cancelled.map((order) => cancelledView(exchange, order));
   });
 
-  app.get('/account', about('the account; the book keeps no balances'), async (request) => {
-    account(request);
-    return ACCOUNT;
-  });
+  app.get('/account', about('the account; the book keeps no balances'), async () => ACCOUNT);
 }
 
 const ACCOUNT = {
@@ -166,10 +163,9 @@ const TYPES: Readonly<Record<string, { readonly market?: true; readonly maker?: 
   STOP_LOSS_LIMIT: { stop: true },
 };
 
-/** How much an answer says of a new order. Throws -1130 for another word. */
-export function detailOf({ newOrderRespType: detail = 'FULL' }: Parameters): 'ACK' | 'RESULT' | 'FULL' {
-  if (detail === 'ACK' || detail === 'RESULT' || detail === 'FULL') return detail;
-  throw new BinanceError(-1130, "Data sent for parameter 'newOrderRespType' is not valid.");
+/** The level of detail of the response to a new order. An unknown value gets `FULL`, which includes the other two. */
+export function detailOf({ newOrderRespType: detail }: Parameters): 'ACK' | 'RESULT' | 'FULL' {
+  return detail === 'ACK' || detail === 'RESULT' ? detail : 'FULL';
 }
 
 export function sideOf(parameters: Parameters): 'buy' | 'sell' {
@@ -184,9 +180,9 @@ export function selfTradeOf({ selfTradePreventionMode: mode }: Parameters): Self
   throw new BinanceError(-1130, "Data sent for parameter 'selfTradePreventionMode' is not valid.");
 }
 
-/** 0 is what some clients send for an order that is no iceberg. */
+/** Some clients send zero for an order that is not an iceberg, in any spelling: Python and Java print it as `0E-8`. */
 export function displayOf(icebergQty: string | undefined): { readonly displayQuantity?: string } {
-  return icebergQty === undefined || /^0*(\.0*)?$/.test(icebergQty) ? {} : { displayQuantity: icebergQty };
+  return icebergQty === undefined || Number(icebergQty) === 0 ? {} : { displayQuantity: icebergQty };
 }
 
 function timeInForceOf({ timeInForce }: Parameters): 'GTC' | 'IOC' | 'FOK' | undefined {

@@ -7,21 +7,30 @@ import type { BinanceSymbols } from './symbols.ts';
 
 export type Parameters = Readonly<Record<string, string | undefined>>;
 
-/** What changes an order or a cancel there and cannot be had here: left out, the order would be another one than was asked for. */
-const UNSUPPORTED =
-  /^(quoteOrderQty|cancelRestrictions|(above|below|stop)?trailingDelta|(above|below)?peg(PriceType|OffsetType|OffsetValue))$/i;
+/** Binance parameters that the book does not implement. Ignoring one would place a different order than the client requested. */
+const UNSUPPORTED_ORDER_TERMS =
+  /^(quoteOrderQty|(above|below|stop)?trailingDelta|(above|below)?peg(PriceType|OffsetType|OffsetValue))$/i;
+
+/** Whether the parameter would change the effect of this request at Binance and cannot be honored here. */
+function isUnsupported({ method, routeOptions }: FastifyRequest, name: string): boolean {
+  if (name.toLowerCase() !== 'cancelrestrictions') return method === 'POST' && UNSUPPORTED_ORDER_TERMS.test(name);
+  return method === 'DELETE' || routeOptions.url?.endsWith('/cancelReplace') === true;
+}
 
 /**
- * Parameters may stand in the query or in a form body; the query counts when one is in both. Those unknown are not looked at. Throws -1020
- * for one of UNSUPPORTED.
+ * Reads the parameters from the query and the form body; the query wins when both have one. Unknown parameters are ignored. Throws -1020
+ * for an unsupported parameter that has a value.
  */
-export function parametersOf({ query, body }: FastifyRequest): Parameters {
+export function parametersOf(request: FastifyRequest): Parameters {
+  const { query, body } = request;
   const parameters: Record<string, string | undefined> = Object.create(null);
   for (const source of [body, query]) {
     if (typeof source !== 'object' || source === null) continue;
     for (const [name, value] of Object.entries(source)) {
       if (typeof value !== 'string') throw new BinanceError(-1101, 'Duplicate values for a parameter detected.');
-      if (UNSUPPORTED.test(name)) throw new BinanceError(-1020, `Parameter '${name}' is not supported.`);
+      if (value !== '' && isUnsupported(request, name)) {
+        throw new BinanceError(-1020, `Parameter '${name}' is not supported.`);
+      }
       parameters[name] = value;
     }
   }

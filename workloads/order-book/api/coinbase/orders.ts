@@ -75,14 +75,7 @@ export function addCoinbaseOrders(app: FastifyInstance, options: CoinbaseOrdersO
     },
   );
 
-  app.get(
-    '/accounts',
-    { schema: { summary: 'Coinbase-shaped: none, the book keeps no balances' } },
-    async (request) => {
-      account(request);
-      return [];
-    },
-  );
+  app.get('/accounts', { schema: { summary: 'Coinbase-shaped: none, the book keeps no balances' } }, async () => []);
 
   app.get<{ Params: { id: string } }>(
     '/orders/:id',
@@ -137,7 +130,7 @@ function findOrder(exchange: Exchange, account: string, id: string): Order {
 function placeBody(body: OrderBody): OrderRequest {
   const { price, size, stop_price: stopPrice, client_oid: clientOrderId, post_only: postOnly } = body;
   if (size === undefined) throw wrong(errors.invalidQuantity, 'size is required: orders by funds are not taken.');
-  const unsupported = UNSUPPORTED.find((name) => Object.hasOwn(body, name));
+  const unsupported = UNSUPPORTED.find((name) => isSet(Reflect.get(body, name)));
   if (unsupported !== undefined) throw wrong(serviceErrors.invalidRequest, `${unsupported} is not supported.`);
   const selfTrade = PREVENTION_MODES[body.stp ?? 'dc'];
   if (selfTrade === undefined) throw wrong(errors.invalidSelfTrade, 'stp must be "dc", "co", "cn" or "cb".');
@@ -157,6 +150,11 @@ function placeBody(body: OrderBody): OrderRequest {
     ...(postOnly !== undefined && { postOnly }),
     ...(clientOrderId !== undefined && { clientOrderId }),
   };
+}
+
+/** Clients that serialize every field of a struct send null, an empty string or zero for an amount that is not set. */
+function isSet(amount: unknown): boolean {
+  return amount !== undefined && Number(amount) !== 0;
 }
 
 /** A stop is triggered by a price that turns against the order: a fall for a sell, a rise for a buy. */

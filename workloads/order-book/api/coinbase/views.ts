@@ -1,5 +1,5 @@
 import type { Market } from '../../exchange/market.ts';
-import type { Order } from '../../exchange/order.ts';
+import { displayedExpiryMs, type Order } from '../../exchange/order.ts';
 import type { SelfTrade } from '../../exchange/terms.ts';
 import type { Trade } from '../../exchange/trade.ts';
 import { BUY, SELL } from '../../matching/book.ts';
@@ -32,7 +32,7 @@ export function orderView(order: Order): object {
     ...(stp !== undefined && { stp }),
     type: order.type,
     time_in_force: (extra?.expiresMs ?? 0) > 0 ? 'GTT' : order.timeInForce,
-    ...((extra?.expiresMs ?? 0) > 0 && { expire_time: isoTime(extra?.expiresMs ?? 0) }),
+    ...((extra?.expiresMs ?? 0) > 0 && { expire_time: isoTime(displayedExpiryMs(extra?.expiresMs ?? 0)) }),
     post_only: order.postOnly,
     ...(stopPrice > 0 && { stop: order.side === SELL ? 'loss' : 'entry', stop_price: tick.format(stopPrice) }),
     created_at: isoTime(order.createdMs),

@@ -78,7 +78,7 @@ describe('an order with an end, sent again', () => {
   });
 });
 
-it.for(['2027-02-30T12:00:00Z', '2027-04-31T12:00:00Z', '2027-02-29T12:00:00+01:00', '2027-06-01T24:00:00Z'])(
+it.for(['2027-02-30T12:00:00Z', '2027-04-31T12:00:00Z', '2027-02-29T12:00:00+01:00', '2027-06-01T24:00:01Z'])(
   'there is no %s: it is rejected, not moved to another day',
   async (expiresTime) => {
     const { status, body } = await call('POST', '/v1/orders', { ...good, timeInForce: 'GTD', expiresTime }, as('d'));

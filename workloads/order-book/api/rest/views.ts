@@ -1,6 +1,6 @@
 import type { ExtraTerms, PhaseName } from '../../exchange/command.ts';
 import type { Market } from '../../exchange/market.ts';
-import type { Order } from '../../exchange/order.ts';
+import { displayedExpiryMs, type Order } from '../../exchange/order.ts';
 import type { Trade } from '../../exchange/trade.ts';
 import type { MemberStatus } from '../../log/book-store.ts';
 import { AUCTION_TRADE } from '../../matching/auction.ts';
@@ -62,7 +62,7 @@ function addExtra(view: Record<string, unknown>, { id, market, status }: Order, 
   }
   if (displayQuantity > 0) view.displayQuantity = market.lot.format(displayQuantity);
   if (selfTrade !== 'allow') view.selfTrade = selfTrade;
-  if (expiresMs > 0) view.expiresTime = timeText(expiresMs);
+  if (expiresMs > 0) view.expiresTime = timeText(displayedExpiryMs(expiresMs));
   if (linkedTo > 0) view.linkedTo = String(linkedTo);
 }
 
