@@ -121,13 +121,6 @@ describe('sluice-counter without a cluster', () => {
       'SLUICE_CERTIFICATE_UNUSABLE: /nowhere/tls.crt cannot be read (ENOENT).',
     ],
     ['a bad name', ['--data', 'x', '--counter', 'A'], 2, '--counter A must be'],
-    ['a counter twice', ['--data', 'x', '--counter', 'a', 'a'], 2, '--counter a is given twice'],
-    [
-      'a counter twice, by two flags',
-      ['--data', 'x', '--counter', 'a', '--counter', 'a'],
-      2,
-      '--counter a is given twice',
-    ],
     ['a folder that is a file', ['--data', main], 2, `${main} is a file and not a folder: choose another path.\n`],
     ['a folder below a file', ['--data', `${main}/x`], 2, 'is below a file: choose another path.\n'],
     ['a read-only file system', ['--data', '/proc/sys'], 2, 'for /proc/sys: choose a place'],

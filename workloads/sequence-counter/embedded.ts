@@ -83,10 +83,7 @@ function withoutPassword(url: string): string {
 }
 
 function parseCounters(names: readonly string[]): CounterConfig[] {
-  const twice = names.find((name, index) => names.indexOf(name) !== index);
-  if (twice !== undefined)
-    throw new UsageError(`--counter ${twice} is given twice: every counter needs a name of its own`);
-  return names.map(parseCounter);
+  return [...new Set(names)].map(parseCounter);
 }
 
 function parseCounter(name: string): CounterConfig {

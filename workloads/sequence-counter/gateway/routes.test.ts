@@ -113,7 +113,7 @@ describe('the routes of a counter', () => {
     expect(taken.length).toBe(before);
   });
 
-  it.each(['?counter=refunds', '?count=3', '?x'])('reject what %s says in place of the body', async (query) => {
+  it.each(['?counter=refunds', '?count=3'])('reject what %s says in place of the body', async (query) => {
     const before = taken.length;
     const answer = await app.inject({ method: 'POST', url: `/v1/next${query}` });
     expect([answer.statusCode, answer.json().detail]).toEqual([400, expect.stringContaining('into the body')]);

@@ -127,9 +127,9 @@ export function addCounterRoutes(app: FastifyInstance, { counters, next, record 
     async (request, reply) => {
       // A browser would send it for any page, and use numbers up.
       rejectForeignPage(request);
-      rejectQuery(request.query as object);
       const { counter: name, count } = request.body ?? {};
       const counter = counterFor(request, counters, name);
+      rejectConflictingQuery(request.query as object, { counter: counter.name, count: String(count ?? 1) });
       const { ranges, epoch } = await next({
         counter: counter.name,
         count: count ?? 1,
@@ -202,12 +202,17 @@ export function counterFor(
   throw new CodedError(serviceErrors.forbidden, `Counter ${counter.name} is not for the subject of this token.`);
 }
 
-/** Without a look at it, a request that names its counter there would get a number of the first one. */
-function rejectQuery(query: object): void {
-  const [name] = Object.keys(query);
-  if (name === undefined) return;
-  const sentence = `The address says ${JSON.stringify(name.slice(0, 40))}: counter and count belong into the body, as JSON.`;
-  throw new CodedError(serviceErrors.invalidRequest, sentence);
+/**
+ * The counter and the count are read from the body. A query that specifies different ones is rejected, because the client would get numbers
+ * that it did not request. Other query parameters, such as a cache buster, are ignored.
+ */
+function rejectConflictingQuery(query: object, effective: Readonly<Record<'counter' | 'count', string>>): void {
+  for (const [name, value] of Object.entries(effective)) {
+    const given: unknown = Reflect.get(query, name);
+    if (given === undefined || given === value) continue;
+    const message = `The query parameter "${name}" is not supported: put counter and count into the body, as JSON.`;
+    throw new CodedError(serviceErrors.invalidRequest, message);
+  }
 }
 
 /** The largest value that may have been handed out; 0 before the first. */
