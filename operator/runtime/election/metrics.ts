@@ -14,4 +14,11 @@ export const electionMetrics = defineMetrics({
     help: 'Writes that were not sent since the term of leadership they belong to was over. name is the name of the Lease.',
     labels: ['name'],
   },
+  /** @deprecated Use `fencedWrites`. */
+  refusedWrites: {
+    type: 'counter',
+    name: 'leader_election_refused_writes_total',
+    help: 'Deprecated: use leader_election_fenced_writes_total, which has the same value.',
+    labels: ['name'],
+  },
 });
