@@ -126,7 +126,7 @@ export const namesBugs: readonly SeededBug[] = [
     name: 'two writers that insist on a field go on for ever',
     guarantee: 9,
     file: `${controller}/execute-plan.ts`,
-    edits: [['ctx.repairs.pauseMs(uid, digest, ctx.nowMs) === 0', 'ctx.repairs.pauseMs(uid, digest, ctx.nowMs) >= 0']],
+    edits: [['pauseMs(uid, digest, ctx.nowMs) ?? 0) === 0', 'pauseMs(uid, digest, ctx.nowMs) ?? 0) >= 0']],
     caughtBy: {
       file: `${controller}/names.test.ts`,
       test: 'two writers that insist on a field: it is left alone for a while, and all else is done',

@@ -25,10 +25,10 @@ import { cut } from './foreign-text.ts';
 // itself and could not be written down anyway, as when the API server is away.
 
 /** The settings of every plan of ours. The three kinds make children of the same names. */
-export const planSettings: PlanSettings = {
+export const planSettings = {
   ...defaultPlanSettings,
   rivals: [AppDeployment, SequenceCounter, OrderBook],
-};
+} satisfies PlanSettings;
 
 /** What is rejected for a reason outside our sight (a quota, a webhook, a name that is taken) is tried again so often. */
 const REJECTED_MS = 30_000;

@@ -12,7 +12,7 @@ export type Predicate<T> = (object: T, previous: T | undefined) => boolean;
 export type Indexes<T extends KubeObject> = Readonly<Record<string, IndexFunction<T>>>;
 
 /** How a resource is watched beside the primary. */
-export interface WatchOptions<T extends KubeObject> {
+export interface WatchOptions<T> {
   /** Cache only metadata: for objects whose existence and labels are all that matters. */
   readonly metadataOnly?: boolean;
   /**
@@ -27,21 +27,23 @@ export interface WatchOptions<T extends KubeObject> {
   readonly optional?: boolean;
   /** Deletions always pass. */
   readonly predicate?: Predicate<T>;
-  readonly indexes?: Indexes<T>;
+  readonly indexes?: Indexes<T & KubeObject>;
 }
 
 /** One stream of changes and the keys that each change asks for. */
 export interface Source {
   readonly resource: Resource;
   readonly metadataOnly: boolean;
-  readonly labels: LabelSelector;
-  readonly optional: boolean;
+  /** Default: all objects. */
+  readonly labels?: LabelSelector;
+  /** Default: false. */
+  readonly optional?: boolean;
   readonly priority: Priority;
   readonly predicate: Predicate<KubeObject>;
   readonly mapTo: (object: KubeObject) => readonly ObjectKey[];
   /** Updates that the predicate stops pass all the same when they are no writes of our own. */
   readonly foreignPasses: boolean;
-  readonly indexes: Indexes<KubeObject>;
+  readonly indexes?: Indexes<KubeObject>;
 }
 
 /** Brings one object to its desired state. Called with a key and never with an event: look at the cache for the rest. */
@@ -60,7 +62,7 @@ export interface Controller {
 }
 
 /** What `controller` takes beside the resource. All of it has a default. */
-export interface ControllerOptions<T extends KubeObject> {
+export interface ControllerOptions<T extends KubeObject = KubeObject> {
   /** Name in logs and metrics. Default: the kind in lower case. */
   readonly name?: string;
   /** Default 60 s. */

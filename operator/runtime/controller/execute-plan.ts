@@ -18,19 +18,25 @@ export interface PlanSettings {
   readonly finalizer: string;
   /** Annotation on applied objects that holds the digest of what we want. */
   readonly digestAnnotation: string;
-  /** Annotation by which whoever has an object hands it over, with `<Kind>/<name>` of the primary as its value. */
-  readonly adoptAnnotation: string;
+  /**
+   * Annotation that lets a primary adopt an existing object, with `<Kind>/<name>` of the primary as its value. Default:
+   * `sluice.dev/adopt-by`.
+   */
+  readonly adoptAnnotation?: string;
   /** Kinds of primaries that make children of the same names: of two of one name the first has them. */
   readonly rivals?: readonly Resource[];
 }
 
 /** The settings of Sluice. Give other operators their own. */
-export const defaultPlanSettings: PlanSettings = {
+export const defaultPlanSettings: PlanSettings & { readonly adoptAnnotation: string } = {
   fieldManager: 'sluice-operator',
   finalizer: 'sluice.dev/finalizer',
   digestAnnotation: 'sluice.dev/applied',
   adoptAnnotation: 'sluice.dev/adopt-by',
 };
+
+/** `PlanSettings` with the defaults applied. */
+type ResolvedSettings = typeof defaultPlanSettings;
 
 type Primary = KubeObject & { status?: unknown };
 
@@ -57,8 +63,9 @@ export async function executePlan<T extends Primary, Status>(
   resource: Resource<T>,
   primary: T,
   plan: Plan<Status>,
-  settings: PlanSettings = defaultPlanSettings,
+  given: PlanSettings = defaultPlanSettings,
 ): Promise<void> {
+  const settings = { ...given, adoptAnnotation: given.adoptAnnotation ?? defaultPlanSettings.adoptAnnotation };
   const { finalizer, fieldManager } = settings;
   const state = finalizerState(primary, finalizer);
   const held = state === 'present' || state === 'cleaning';
@@ -110,7 +117,7 @@ async function applyOne(
   primary: KubeObject,
   planned: PlannedApply,
   live: KubeObject | undefined,
-  settings: PlanSettings,
+  settings: ResolvedSettings,
   assure: () => Promise<void>,
 ): Promise<FieldContestedError | undefined> {
   const { resource, object, belongs } = planned;
@@ -128,11 +135,11 @@ async function applyOne(
   const body = { ...desired, metadata: { ...desired.metadata, ...basis } };
   const digest = desired.metadata.annotations?.[settings.digestAnnotation] ?? '';
   const uid = live?.metadata.uid;
-  const force = uid === undefined || ctx.repairs.pauseMs(uid, digest, ctx.nowMs) === 0;
+  const force = uid === undefined || (ctx.repairs?.pauseMs(uid, digest, ctx.nowMs) ?? 0) === 0;
   try {
     const { fieldManager } = settings;
     const { metadata } = await ctx.client.apply(resource, body, { fieldManager, force, signal: ctx.signal });
-    if (metadata.uid !== undefined) ctx.repairs.wrote(metadata.uid, digest, ctx.nowMs);
+    if (metadata.uid !== undefined) ctx.repairs?.wrote(metadata.uid, digest, ctx.nowMs);
     if (live !== undefined && !isOwn(primary, live, belongs)) ctx.event(primary, adopted(live));
     return undefined;
   } catch (error) {
@@ -146,7 +153,7 @@ async function makeOnce(
   ctx: ReconcileContext,
   primary: KubeObject,
   planned: PlannedApply,
-  settings: PlanSettings,
+  settings: ResolvedSettings,
   assure: () => Promise<void>,
 ): Promise<void> {
   const { resource, object } = planned;
@@ -165,7 +172,7 @@ async function takenBefore(
   primary: KubeObject,
   { resource, object, belongs }: PlannedApply,
   error: unknown,
-  { adoptAnnotation }: PlanSettings,
+  { adoptAnnotation }: ResolvedSettings,
 ): Promise<unknown> {
   if (!isConflict(error)) return error;
   const found = await ctx.client.get(resource, keyOf(object), { signal: ctx.signal });
@@ -188,7 +195,7 @@ async function deleteOne(
   ctx: ReconcileContext,
   primary: KubeObject,
   planned: PlannedDelete,
-  settings: PlanSettings,
+  settings: ResolvedSettings,
   assure: () => Promise<void>,
 ): Promise<void> {
   const { resource, object, belongs, gracePeriodSeconds, propagationPolicy } = planned;

@@ -137,10 +137,10 @@ function assemble(
   const exporter = createQueueExporter(registry, clock);
   const metrics = createMetrics(controllerMetrics, registry);
   const where = namespaces === undefined ? {} : { namespaces };
-  const informerOf = ({ resource, metadataOnly, labels, optional }: Source) =>
+  const informerOf = ({ resource, metadataOnly, labels = {}, optional = false }: Source) =>
     informers.informer(resource, { metadataOnly, labels, optional, ...where });
   for (const source of controllers.flatMap(({ sources }) => sources)) {
-    for (const [name, valuesOf] of Object.entries(source.indexes)) informerOf(source).index(name, valuesOf);
+    for (const [name, valuesOf] of Object.entries(source.indexes ?? {})) informerOf(source).index(name, valuesOf);
   }
   const watched = controllers.flatMap(({ sources }) => sources.map(informerOf));
   const caughtUp = caughtUpIn(clock, watched, OWN_WRITE_MS);

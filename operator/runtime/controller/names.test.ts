@@ -20,7 +20,7 @@ const kindOf = (kind: string): Resource => ({
 });
 const [Thing, Other] = [kindOf('Thing'), kindOf('Other')];
 const namespace = 'default';
-const settings: PlanSettings = { ...defaultPlanSettings, rivals: [Thing, Other] };
+const settings = { ...defaultPlanSettings, rivals: [Thing, Other] } satisfies PlanSettings;
 const adopt = (by: string) => ({ [settings.adoptAnnotation]: by });
 
 async function setUp() {

@@ -11,6 +11,8 @@ export interface FaultProxy {
   freeze(): void;
   /** While true, new connections are reset; those that are open live on. */
   reject(rejecting: boolean): void;
+  /** @deprecated Use `reject`. */
+  refuse(refusing: boolean): void;
   stop(): Promise<void>;
 }
 
@@ -67,6 +69,9 @@ export async function startFaultProxy(target: { readonly host: string; readonly 
       }
     },
     reject(value) {
+      rejecting = value;
+    },
+    refuse(value) {
       rejecting = value;
     },
     stop() {

@@ -16,6 +16,8 @@ export interface Fault {
   readonly answerDelayMs?: number;
   /** The server says no and does nothing. */
   readonly reject?: KubeApiError;
+  /** @deprecated Use `reject`. */
+  readonly refuse?: KubeApiError;
   /** The connection breaks: before the server has seen the request, or after it has done what was asked. */
   readonly lose?: 'request' | 'answer';
   /** A read sees the state at this version. */
@@ -41,7 +43,7 @@ export function createModelCluster(model: ApiServerModel, options: ModelClusterO
   const closing = new AbortController();
 
   /** What comes of a request that has arrived. */
-  function execute(call: TransportRequest, { reject, staleVersion }: Fault): Outcome {
+  function execute(call: TransportRequest, { refuse, reject = refuse, staleVersion }: Fault): Outcome {
     if (closing.signal.aborted) return { error: closing.signal.reason };
     try {
       call.beforeSend?.();
@@ -116,7 +118,8 @@ export function createModelCluster(model: ApiServerModel, options: ModelClusterO
       if (trouble.delayMs !== undefined) await pause(clock, trouble.delayMs, broken.signal);
       call.beforeSend?.();
       if (trouble.lose === 'request') throw new Error('the connection broke before the request was sent');
-      if (trouble.reject !== undefined) throw trouble.reject;
+      const { refuse, reject = refuse } = trouble;
+      if (reject !== undefined) throw reject;
       if (trouble.breakAfterMs !== undefined) {
         cancel = clock.setTimer(trouble.breakAfterMs, () => broken.abort(new Error('the connection broke')));
       }
