@@ -1,4 +1,5 @@
 export * from './app-deployment.ts';
+export { type TSchema, UNBUILT, type Unbuilt, unbuiltFields } from './deprecated.ts';
 export * from './image-catalog.ts';
 export { GROUP, type KindDefinition, MAX_NAME_LENGTH, type PrinterColumn, VERSION } from './kind.ts';
 export { type KindName, kinds } from './kinds.ts';

@@ -36,7 +36,7 @@ export {
   type PeerPort,
   type Place,
 } from './peer-port.ts';
-export { codedErrorOf, notFoundError, PROBLEM_MEDIA_TYPE, type Problem } from './problem.ts';
+export { codedErrorOf, notFoundError, PROBLEM_MEDIA_TYPE, type Problem, problemMediaType } from './problem.ts';
 export { createProcessKey, type ProcessKey, pinOf, pinOfPeer } from './process-key.ts';
 export { runProgram, UsageError } from './program.ts';
 export { createRateLimit, type RateLimit } from './rate-limit.ts';
