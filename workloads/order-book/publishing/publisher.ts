@@ -1,5 +1,5 @@
 import { CodedError } from '@sluice/kit';
-import type { Clock } from '@sluice/runtime/clock';
+import { type Clock, pause } from '@sluice/runtime/clock';
 import { errors } from '../errors.ts';
 import { BROKER_TIMEOUT_MS, type Broker, type BrokerSession } from './broker.ts';
 import { missing, type OutboxReader } from './outbox-reader.ts';
@@ -55,7 +55,8 @@ export interface PublisherOptions {
 export class Publisher {
   private readonly options: PublisherOptions;
   private readonly running: Promise<void>;
-  private readonly ended = Promise.withResolvers<void>();
+  /** Aborted when the time to drain is over. */
+  private readonly ended = new AbortController();
   private acknowledged = 0;
   private stopping = false;
   private session: BrokerSession | undefined;
@@ -71,7 +72,7 @@ export class Publisher {
     this.stopping = true;
     source.wake();
     const cancel = clock.setTimer(drainMs, () => {
-      this.ended.resolve();
+      this.ended.abort();
       void this.session?.close();
     });
     await this.running;
@@ -93,21 +94,22 @@ export class Publisher {
         this.options.onState({ state: 'waiting', error: this.coded(error) });
       }
       if (this.stopping) return;
-      await Promise.race([this.pause(pauseMs), this.ended.promise]);
+      await pause(this.options.clock, pauseMs, this.ended.signal).catch(() => undefined);
       pauseMs = Math.min(pauseMs * 2, LONGEST_PAUSE_MS);
     }
   }
 
   /** Until this member is to publish, or it is time to ask the broker again. */
   private async standBy(): Promise<void> {
-    const { source } = this.options;
+    const { clock, source } = this.options;
     let isOver = false;
-    const over = Promise.race([this.pause(STANDBY_MS), this.ended.promise]).then(() => {
+    // Waking the source also ends the wait on it, which would otherwise stay registered for as long as nothing is traded.
+    const cancel = clock.setTimer(STANDBY_MS, () => {
       isOver = true;
+      source.wake();
     });
-    while (source.isStandby() && !this.stopping && !isOver) {
-      await Promise.race([source.above(Number.POSITIVE_INFINITY), over]);
-    }
+    while (source.isStandby() && !this.stopping && !isOver) await source.above(Number.POSITIVE_INFINITY);
+    cancel();
   }
 
   /**
@@ -168,10 +170,7 @@ export class Publisher {
   /** Keeps a few appends under way; while they are, the next trades gather. */
   private async send(session: BrokerSession, from: number, onProgress: () => void): Promise<void> {
     const { reader, source, view } = this.options;
-    const lost = session.lost.then(() => {
-      throw new Error('the connection is lost');
-    });
-    lost.catch(() => undefined);
+    const unlessLost = watchLoss(session, () => source.wake());
     const underWay: { readonly last: number; readonly done: Promise<void> }[] = [];
     let next = from;
     for (;;) {
@@ -185,11 +184,11 @@ export class Publisher {
       }
       const oldest = underWay.shift();
       if (oldest !== undefined) {
-        await Promise.race([oldest.done, lost]);
+        await unlessLost(oldest.done);
         this.confirm(oldest.last);
         onProgress();
       } else if (this.stopping || source.isStandby()) return;
-      else await Promise.race([source.above(next - 1), lost]);
+      else await unlessLost(source.above(next - 1));
     }
   }
 
@@ -208,14 +207,31 @@ export class Publisher {
     });
   }
 
-  private pause(ms: number): Promise<void> {
-    return new Promise((resolve) => this.options.clock.setTimer(ms, resolve));
-  }
-
   private coded(error: unknown): CodedError {
     if (error instanceof CodedError) return error;
     const reason = error instanceof Error ? error.message : String(error);
     const sentence = `The ${this.options.broker.description} does not take trades (${reason}). They wait in the outbox, and it is tried again.`;
     return new CodedError(errors.brokerUnavailable, sentence, { cause: error });
   }
+}
+
+/**
+ * Returns a function that waits for a promise and rejects once the connection is lost; it serves one wait at a time. `Promise.race` with
+ * `session.lost` would leak, because every race stays attached to that promise until the session ends.
+ */
+function watchLoss(session: BrokerSession, onLost: () => void): (promise: Promise<void>) => Promise<void> {
+  let loss: Error | undefined;
+  let interrupt: ((error: Error) => void) | undefined;
+  void session.lost.then(() => {
+    loss = new Error('the connection is lost');
+    interrupt?.(loss);
+    onLost();
+  });
+  return (promise) =>
+    new Promise((resolve, reject) => {
+      interrupt = reject;
+      promise.then(resolve, reject);
+      // Deferred, so that an acknowledgement that has already arrived still counts.
+      if (loss !== undefined) queueMicrotask(() => reject(loss));
+    });
 }
