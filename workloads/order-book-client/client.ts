@@ -32,7 +32,7 @@ export class OrderBookClient {
   constructor(options: OrderBookClientOptions) {
     this.options = options;
     this.told = options.sequence ?? 0;
-    this.caller = new Caller({ timeoutMs: TIMEOUT_MS, ...options }, ({ headers }) => {
+    this.caller = new Caller({ ...options, timeoutMs: options.timeoutMs ?? TIMEOUT_MS }, ({ headers }) => {
       this.told = Math.max(this.told, Number(headers.get('sluice-sequence')));
     });
   }
@@ -43,7 +43,7 @@ export class OrderBookClient {
   }
 
   place(order: NewOrder): Promise<AcceptedOrder> {
-    const body = { clientOrderId: crypto.randomUUID(), ...order };
+    const body = { ...order, clientOrderId: order.clientOrderId ?? crypto.randomUUID() };
     return this.call<AcceptedOrder>({ method: 'POST', path: '/v1/orders', body });
   }
 
@@ -75,8 +75,11 @@ export class OrderBookClient {
   }
 
   /** The oldest 1,000 open orders of the account, behind that with the id `after`. */
-  openOrders(filter: { readonly symbol?: string; readonly after?: string } = {}): Promise<readonly Order[]> {
-    return this.list({ ...filter, limit: '1000' });
+  openOrders(
+    filter: { readonly symbol?: string | undefined; readonly after?: string | undefined } = {},
+  ): Promise<readonly Order[]> {
+    const given = Object.entries(filter).filter(([, value]) => value !== undefined);
+    return this.list({ ...Object.fromEntries(given), limit: '1000' });
   }
 
   depth(symbol: string, limit = 100): Promise<Depth> {
