@@ -1,5 +1,10 @@
+import { isDeepStrictEqual } from 'node:util';
 import { codedErrorOf } from '@sluice/kit';
 import type { FastifyInstance } from 'fastify';
+import { type PlaceBody, parseTerms } from '../../admission/order-request.ts';
+import { rejectionError } from '../../admission/rejections.ts';
+import { NO_EXTRA, type Terms } from '../../exchange/command.ts';
+import type { Order } from '../../exchange/order.ts';
 import { accountOf } from '../streams/account.ts';
 import {
   type BinanceOrdersOptions,
@@ -22,10 +27,13 @@ interface Half {
 
 const NOT_ATTEMPTED: Half = { result: 'NOT_ATTEMPTED', response: null };
 const OUTCOME_UNKNOWN = -1007;
+const NOT_AMENDABLE =
+  'A replacement with the same client order ID can change only the price and quantity of a resting order that is not in a list. Send a different newClientOrderId.';
 
 /**
  * Cancels an order and places another: two commands, one after the other, as at Binance. What is wrong with the new order by itself is
- * said before anything is cancelled. A replacement that keeps its place in time is `PATCH /v1/orders/{id}`.
+ * said before anything is cancelled. A replacement that keeps its place in time is `PATCH /v1/orders/{id}`. A replacement
+ * that reuses the client order ID is an amendment, see `amend`.
  */
 export function addCancelReplace(app: FastifyInstance, options: BinanceOrdersOptions): void {
   const { gateway, exchange, symbols, secured } = options;
@@ -46,12 +54,19 @@ export function addCancelReplace(app: FastifyInstance, options: BinanceOrdersOpt
         orderId: cancelOrderId,
         origClientOrderId: cancelOrigClientOrderId,
       };
+      const reused =
+        body.clientOrderId === undefined ? undefined : exchange.orders.byClientId(account, body.clientOrderId);
+      const old = reused && findIfAny(() => findOrder(exchange, symbols, account, target, -2011));
+      if (old?.status === 'open' && reused?.id === old.id) return amend(options, old, body, detail);
+      // The book would take the new order for a retry of the closed one, and the client would be left without an order.
+      if (old?.status === 'open' && reused?.status !== 'open') throw failed(NOT_ATTEMPTED, await half(rejectDuplicate));
       const cancel = await half(async () => {
         const { id } = findOrder(exchange, symbols, account, target, -2011);
         return cancelledView(exchange, (await gateway.cancel(account, id)).order);
       });
       if (cancel.result === 'FAILURE' && !mayFail) throw failed(cancel, NOT_ATTEMPTED);
       const placed = await half(async () => {
+        if (old !== undefined && reused?.id === old.id) return rejectDuplicate();
         const { order, trades } = await gateway.place(account, body);
         return placedView(order, trades, detail);
       });
@@ -59,6 +74,52 @@ export function addCancelReplace(app: FastifyInstance, options: BinanceOrdersOpt
       return answer(cancel, placed);
     },
   );
+}
+
+/**
+ * Replaces an open order by one with the same client order ID. A client order ID names one order for as long as the book remembers it, so
+ * the order is amended in one command and keeps its order ID. On failure it stays as it was.
+ */
+async function amend(
+  { gateway, exchange }: BinanceOrdersOptions,
+  old: Order,
+  body: PlaceBody,
+  detail: string,
+): Promise<object> {
+  const { account, id, market, filled } = old;
+  const placed = await half(async () => {
+    const terms = parseTerms(body, market, 0);
+    if (!canAmend(old, terms)) throw new BinanceError(-2010, NOT_AMENDABLE);
+    // The requested quantity is what shall be open, and the quantity of an amendment includes what is filled.
+    const change = { price: market.tick.format(terms.price), quantity: market.lot.format(filled + terms.quantity) };
+    const { order, trades } = await gateway.replace(account, id, change);
+    return placedView(order, trades, detail);
+  });
+  if (placed.result === 'FAILURE') throw failed(NOT_ATTEMPTED, placed);
+  return answer({ result: 'SUCCESS', response: cancelledView(exchange, { ...old, status: 'cancelled' }) }, placed);
+}
+
+/** Whether the new terms differ in price and quantity only, and the order is in the book without a partner that a cancel would remove. */
+function canAmend(old: Order, terms: Terms): boolean {
+  const fixed = ({ side, type, timeInForce, postOnly, extra = NO_EXTRA }: Terms): readonly unknown[] => {
+    const { stopPrice, displayQuantity, selfTrade, expiresMs } = extra;
+    return [side, type, timeInForce, postOnly, stopPrice, displayQuantity, selfTrade, expiresMs];
+  };
+  const { id, market } = old;
+  return isDeepStrictEqual(fixed(old), fixed(terms)) && !market.isWaiting(id) && market.partnerOf(id) === 0;
+}
+
+/** The order, or undefined when the lookup fails. The cancel repeats the lookup and reports the error. */
+function findIfAny(find: () => Order): Order | undefined {
+  try {
+    return find();
+  } catch {
+    return undefined;
+  }
+}
+
+async function rejectDuplicate(): Promise<never> {
+  throw rejectionError({ kind: 'rejected', rejection: 'duplicateClientOrderId' });
 }
 
 /** Whether the new order is placed also when the cancel fails. */
