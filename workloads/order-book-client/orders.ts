@@ -16,7 +16,7 @@ export interface NewOrder {
   readonly expiresTime?: string;
   readonly linkedTo?: string;
   /** 1 to 64 visible ASCII characters. The book places one order for each. Default: a new one. */
-  readonly clientOrderId?: string;
+  readonly clientOrderId?: string | undefined;
 }
 
 export interface Order {
@@ -47,7 +47,13 @@ export interface Trade {
 
 /** An order with the trades that the request led to. */
 export interface AcceptedOrder extends Order {
+  /** When the order was placed by an earlier attempt: its trades so far, as far as the book retains them. */
   readonly fills: readonly Trade[];
+  /**
+   * Totals of the trades that are missing from `fills`, because the book retains only the latest 1,000 of a symbol. The published trade
+   * stream has them, under the ID of the order. `value` is the sum of price × quantity.
+   */
+  readonly omittedFills?: { readonly quantity: string; readonly value?: string };
 }
 
 export interface Depth {

@@ -19,7 +19,7 @@ import {
 } from './order-request.ts';
 import { marketOf, ownOrder, rejectionError } from './rejections.ts';
 
-/** A command that was taken. `trades` are those of the order itself. */
+/** An accepted command. `trades` are those of the order itself: from this command, or for a retry all that the book retains. */
 export interface Accepted {
   readonly order: Order;
   readonly trades: readonly Trade[];
@@ -130,7 +130,9 @@ function oco(outcome: Done): { readonly stop: Accepted; readonly limit: Accepted
   return { stop: accepted(outcome, outcome.stop), limit: accepted(outcome, outcome.limit) };
 }
 
-function accepted({ trades, repeated }: Pick<Accepted, 'trades' | 'repeated'>, order: Order): Accepted {
+function accepted(outcome: Extract<Done, { kind: 'order' | 'oco' }>, order: Order): Accepted {
+  const { repeated } = outcome;
+  const trades = outcome.earlierTrades ?? outcome.trades;
   // Stops that it triggered may have traded too, with others.
   const own = trades.filter(({ makerId, takerId }) => makerId === order.id || takerId === order.id);
   return { order, trades: own, repeated };

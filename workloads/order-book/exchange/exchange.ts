@@ -22,13 +22,22 @@ export type { Rejection } from '../rejections.ts';
 /** What a command came to. `trades` are those of this command, also of stops that it triggered, in match order. */
 export type Outcome =
   | { readonly kind: 'configured'; readonly trades?: readonly Trade[] }
-  | { readonly kind: 'order'; readonly order: Order; readonly trades: readonly Trade[]; readonly repeated: boolean }
+  | {
+      readonly kind: 'order';
+      readonly order: Order;
+      readonly trades: readonly Trade[];
+      readonly repeated: boolean;
+      /** For a retry of an order that has traded: those of its trades that the market retains. */
+      readonly earlierTrades?: readonly Trade[];
+    }
   | {
       readonly kind: 'oco';
       readonly stop: Order;
       readonly limit: Order;
       readonly trades: readonly Trade[];
       readonly repeated: boolean;
+      /** As above, for both orders. */
+      readonly earlierTrades?: readonly Trade[];
     }
   | {
       readonly kind: 'rejected';
@@ -198,8 +207,9 @@ export class Exchange {
       return { kind: 'rejected', rejection, ...order, ...(repeated && { repeated }) };
     }
     const order = orders.view(slot);
-    if (partner === 0) return { kind: 'order', order, trades, repeated };
-    return { kind: 'oco', stop: order, limit: orders.view(partner), trades, repeated };
+    if (partner === 0) return { kind: 'order', order, trades, repeated, ...(repeated && earlierTradesOf(order)) };
+    const limit = orders.view(partner);
+    return { kind: 'oco', stop: order, limit, trades, repeated, ...(repeated && earlierTradesOf(order, limit)) };
   }
 
   private placeOco(command: OcoCommand, trades: readonly Trade[]): Outcome {
@@ -268,4 +278,10 @@ export class Exchange {
     if (market.book.phase === CONTINUOUS) for (const slot of called) events.rested(market, slot);
     return undefined;
   }
+}
+
+/** Read while the command is applied, so that the trades match the copies of the orders even when later commands trade with them. */
+function earlierTradesOf(...orders: readonly Order[]): { readonly earlierTrades?: readonly Trade[] } {
+  const earlierTrades = orders.flatMap(({ id, market, filled }) => (filled === 0 ? [] : market.tradesOf(id)));
+  return earlierTrades.length === 0 ? {} : { earlierTrades };
 }

@@ -70,19 +70,35 @@ export class Market {
     recent[at + 5] = timeMs;
   }
 
+  /** The retained trades of the order `id`, oldest first. Looks at no more than TRADES_KEPT trades. */
+  tradesOf(id: number): Trade[] {
+    const { recent } = this;
+    const trades: Trade[] = [];
+    for (let sequence = Math.max(1, this.tradeSequence - TRADES_KEPT + 1); sequence <= this.tradeSequence; sequence++) {
+      const at = ((sequence - 1) % TRADES_KEPT) * TRADE_FIELDS;
+      if (recent[at + 2] === id || recent[at + 3] === id) trades.push(this.tradeAt(sequence));
+    }
+    return trades;
+  }
+
   /** The latest `limit` trades, newest first. */
   latestTrades(limit: number): Trade[] {
     const trades: Trade[] = [];
     const oldest = Math.max(1, this.tradeSequence - Math.min(limit, TRADES_KEPT) + 1);
     for (let sequence = this.tradeSequence; sequence >= oldest; sequence--) {
-      const at = ((sequence - 1) % TRADES_KEPT) * TRADE_FIELDS;
-      const [price = 0, quantity = 0, makerId = 0, takerId = 0, takerSide = 0, timeMs = 0] = this.recent.subarray(
-        at,
-        at + TRADE_FIELDS,
-      );
+      const trade = this.tradeAt(sequence);
       // Those before a snapshot of an older version may be missing.
-      if (makerId > 0) trades.push({ sequence, price, quantity, makerId, takerId, takerSide, timeMs });
+      if (trade.makerId > 0) trades.push(trade);
     }
     return trades;
+  }
+
+  private tradeAt(sequence: number): Trade {
+    const at = ((sequence - 1) % TRADES_KEPT) * TRADE_FIELDS;
+    const [price = 0, quantity = 0, makerId = 0, takerId = 0, takerSide = 0, timeMs = 0] = this.recent.subarray(
+      at,
+      at + TRADE_FIELDS,
+    );
+    return { sequence, price, quantity, makerId, takerId, takerSide, timeMs };
   }
 }

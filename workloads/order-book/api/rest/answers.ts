@@ -47,7 +47,25 @@ const described = <S extends Type.TSchema>(description: string, schema: S): S =>
 
 export const orderAnswer = Type.Object(orderFields, { ...closed, description: 'An order of the account.' });
 export const acceptedAnswer = Type.Object(
-  { ...orderFields, fills: Type.Array(tradeAnswer, { description: 'Trades of this request.' }) },
+  {
+    ...orderFields,
+    fills: Type.Array(tradeAnswer, {
+      description: 'Trades of this request. For a retry, the trades of the order so far, oldest first.',
+    }),
+    omittedFills: Type.Optional(
+      Type.Object(
+        {
+          quantity: decimal('Sum of their quantities.'),
+          value: Type.Optional(decimal('Sum of price × quantity; absent if an older version did not record it.')),
+        },
+        {
+          ...closed,
+          description:
+            'For a retry: totals of the trades that are missing from fills, because the book retains only the latest 1,000 trades of a symbol. The published trade stream has them, by makerOrderId or takerOrderId.',
+        },
+      ),
+    ),
+  },
   { ...closed, description: 'The order as it stands after the request.' },
 );
 export const placedAnswer = described('The order was placed.', acceptedAnswer);

@@ -29,6 +29,7 @@ import {
   symbolsAnswer,
   tradesAnswer,
 } from './answers.ts';
+import { omittedFillsView } from './omitted-fills.ts';
 import { Rendered } from './rendered.ts';
 import { accountOf, rejectWrongBody } from './request.ts';
 import { errorsOf, listOrdersErrors, readOrderErrors, symbolErrors } from './route-errors.ts';
@@ -142,9 +143,10 @@ function addOrderEntry(app: FastifyInstance, { gateway, secured }: RoutesOptions
 }
 
 /** An order that was taken, with its fills. */
-function acceptedView({ order, trades }: Accepted): object {
+function acceptedView({ order, trades, repeated }: Accepted): object {
   const view = orderView(order);
   view.fills = trades.map((trade) => tradeView(trade, order.market));
+  if (repeated) view.omittedFills = omittedFillsView(order, trades);
   return view;
 }
 
