@@ -22,7 +22,8 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: An app whose new versions roll out without interrupting connections to the old version.
+          description: AppDeployment runs a replicated application and rolls out new versions without interrupting connections to
+            the old version.
           required:
             - spec
           properties:
@@ -36,7 +37,7 @@ spec:
               type: object
             spec:
               type: object
-              description: What should run and how it is replaced.
+              description: "Desired state of the application: what to run and how to roll out new versions."
               required:
                 - version
                 - image
@@ -44,7 +45,7 @@ spec:
               properties:
                 version:
                   type: string
-                  description: Version of the app, shown everywhere; changing it starts a rollout.
+                  description: Application version, shown in status, events and pod labels. Changing it starts a rollout.
                   minLength: 1
                   maxLength: 63
                   x-kubernetes-validations:
@@ -52,7 +53,7 @@ spec:
                       message: must be letters, digits, ".", "_" and "-", starting and ending with a letter or digit, such as "1.4.2"
                 image:
                   type: string
-                  description: Container image of the app; changing it starts a rollout.
+                  description: Container image of the application. Changing it starts a rollout.
                   minLength: 1
                   maxLength: 512
                   x-kubernetes-validations:
@@ -60,14 +61,15 @@ spec:
                       message: must be an image reference without spaces, such as "registry.example/app:1.4.2"
                 replicas:
                   type: integer
-                  description: "Number of pods, 0 to 1000; an autoscaler changes it. Default: 1."
+                  description: "Desired number of pods, 0 to 1000. When autoscaling is set, the autoscaler manages this field. Default:
+                    1."
                   minimum: 0
                   maximum: 1000
                   format: int32
                   default: 1
                 ports:
                   type: array
-                  description: Ports of the app; the first one is the main one. 1 to 16.
+                  description: Ports of the application, 1 to 16. The first port is used by expose and by the default readiness probe.
                   minItems: 1
                   maxItems: 16
                   x-kubernetes-list-type: map
@@ -75,14 +77,14 @@ spec:
                     - name
                   items:
                     type: object
-                    description: A port of the app.
+                    description: A TCP port of the application.
                     required:
                       - name
                       - containerPort
                     properties:
                       name:
                         type: string
-                        description: Name of the port, unique in the list.
+                        description: Name of the port. Must be unique in the list.
                         minLength: 1
                         maxLength: 15
                         x-kubernetes-validations:
@@ -91,22 +93,23 @@ spec:
                           - rule: self.matches('[a-z]')
                             message: must contain a letter
                           - rule: "!self.startsWith('sluice-')"
-                            message: may not start with "sluice-", which the operator keeps for itself
+                            message: 'may not start with "sluice-": this prefix is reserved for the operator'
                       containerPort:
                         type: integer
-                        description: Port the app listens on (TCP), 1 to 65535.
+                        description: TCP port that the application container listens on, 1 to 65535.
                         minimum: 1
                         maximum: 65535
                         format: int32
                       servicePort:
                         type: integer
-                        description: "Port of the Service, 1 to 65535; absent: the same as containerPort."
+                        description: Port that the Service exposes, 1 to 65535. Defaults to containerPort.
                         minimum: 1
                         maximum: 65535
                         format: int32
                       appProtocol:
                         type: string
-                        description: 'What the app speaks there, for Gateways and meshes: "kubernetes.io/h2c" for gRPC without TLS.'
+                        description: Application protocol of the port, used by Gateways and service meshes. Use "kubernetes.io/h2c" for gRPC
+                          without TLS.
                         minLength: 1
                         maxLength: 253
                         x-kubernetes-validations:
@@ -117,37 +120,38 @@ spec:
                       message: containerPort must be different for each port
                     - rule: "self.all(p, self.exists_one(q, (has(q.servicePort) ? q.servicePort : q.containerPort) == (has(p.servicePort) ?
                         p.servicePort : p.containerPort)))"
-                      message: servicePort (containerPort where it is absent) must be different for each port
+                      message: servicePort (which defaults to containerPort) must be different for each port
                 template:
                   type: object
-                  description: Pod template merged under the fields above, for when an image is not enough; the app’s container is named
-                    app.
+                  description: Additional pod settings. The application container is named "app"; spec.image and spec.ports take
+                    precedence.
                   properties:
                     metadata:
                       type: object
-                      description: Labels and annotations for the pods.
+                      description: Labels and annotations to add to the pods.
                       properties:
                         labels:
                           type: object
-                          description: Labels for the pods, at most 32.
+                          description: Labels to add to the pods. At most 32.
                           maxProperties: 32
                           additionalProperties:
                             type: string
                             maxLength: 4096
                         annotations:
                           type: object
-                          description: Annotations for the pods, at most 64.
+                          description: Annotations to add to the pods. At most 64.
                           maxProperties: 64
                           additionalProperties:
                             type: string
                             maxLength: 4096
                     spec:
                       type: object
-                      description: A pod spec as in a Deployment; containers, volumes and the like are merged by name.
+                      description: Pod spec, as in a Deployment. Containers, volumes and similar lists are merged by name with those that the
+                        operator generates.
                       x-kubernetes-preserve-unknown-fields: true
                 strategy:
                   type: object
-                  description: How a new version takes over from the old one.
+                  description: Rollout strategy used to replace old pods with pods of a new revision.
                   default:
                     type: Rolling
                     rolling:
@@ -156,8 +160,9 @@ spec:
                   properties:
                     type:
                       type: string
-                      description: "Rolling replaces pods in small steps; Canary goes on by steps that you choose; BlueGreen switches when all
-                        new pods are ready. Default: Rolling."
+                      description: "Type of rollout. Rolling replaces pods incrementally. Canary shifts traffic to the new revision in the
+                        steps listed in canary.steps. BlueGreen switches traffic to the new revision once all of its
+                        pods are ready. Default: Rolling."
                       enum:
                         - Rolling
                         - Canary
@@ -165,13 +170,14 @@ spec:
                       default: Rolling
                     rolling:
                       type: object
-                      description: Step size of type Rolling.
+                      description: Rolling update parameters for the Rolling strategy.
                       default:
                         maxSurge: 25%
                         maxUnavailable: 0
                       properties:
                         maxSurge:
-                          description: "Extra pods during a rollout: a count, or a percentage of replicas rounded up. Default: 25%."
+                          description: "Maximum number of pods above spec.replicas during a rollout, as a count or as a percentage of
+                            spec.replicas (rounded up). Default: 25%."
                           x-kubernetes-int-or-string: true
                           maxLength: 4
                           default: 25%
@@ -179,7 +185,8 @@ spec:
                             - rule: "type(self) == string ? self.matches('^(100|[1-9]?[0-9])%$') : type(self) == int && self >= 0 && self <= 1000"
                               message: must be a count from 0 to 1000 or a percentage from "0%" to "100%"
                         maxUnavailable:
-                          description: "Pods that may be missing during a rollout: a count, or a percentage of replicas rounded down. Default: 0."
+                          description: "Maximum number of unavailable pods during a rollout, as a count or as a percentage of spec.replicas
+                            (rounded down). Default: 0."
                           x-kubernetes-int-or-string: true
                           maxLength: 4
                           default: 0
@@ -188,53 +195,57 @@ spec:
                               message: must be a count from 0 to 1000 or a percentage from "0%" to "100%"
                       x-kubernetes-validations:
                         - rule: "!(string(self.maxSurge) in ['0', '0%'] && string(self.maxUnavailable) in ['0', '0%'])"
-                          message: "maxSurge and maxUnavailable may not both be 0: one of them must leave room to replace a pod"
+                          message: "maxSurge and maxUnavailable may not both be 0: the rollout could not replace any pod"
                     canary:
                       type: object
-                      description: Steps of type Canary.
+                      description: Parameters of the Canary strategy. Required when type is Canary, and not allowed otherwise.
                       required:
                         - steps
                       properties:
                         steps:
                           type: array
-                          description: Traffic shares in order, at most 20.
+                          description: Steps of the canary rollout, in order. At most 20.
                           minItems: 1
                           maxItems: 20
                           x-kubernetes-list-type: atomic
                           items:
                             type: object
-                            description: One step.
+                            description: A step of a canary rollout.
                             required:
                               - weight
                             properties:
                               weight:
                                 type: integer
-                                description: "Share of the requests that the new version gets, 0 to 100 percent: through a Gateway exactly, elsewhere as
-                                  its share of the pods."
+                                description: Percentage of traffic sent to the new revision during this step, 0 to 100. With spec.expose.gatewayName,
+                                  this is the exact share of requests through the Gateway. Otherwise it is approximated
+                                  by the share of pods.
                                 minimum: 0
                                 maximum: 100
                                 format: int32
                               pauseSeconds:
                                 type: integer
-                                description: "The step lasts at least so long, 0 to 86400 seconds. Default: 60."
+                                description: "Minimum duration of the step, 0 to 86400 seconds. Default: 60."
                                 minimum: 0
                                 maximum: 86400
                                 format: int32
                                 default: 60
                               autoPromote:
                                 type: boolean
-                                description: "Go on by itself then; false waits for an order. Default: true."
+                                description: 'Whether the rollout continues automatically once pauseSeconds has elapsed and the analysis has passed. If
+                                  false, it waits for manual promotion ("kubectl sluice rollout promote"). Default:
+                                  true.'
                                 default: true
                               analysis:
                                 type: array
-                                description: "Entries of spec.analysis that must pass before the next step; empty: all."
+                                description: Names of the metrics in spec.analysis that must pass before the rollout continues to the next step. If
+                                  empty, all metrics must pass.
                                 minItems: 0
                                 maxItems: 10
                                 x-kubernetes-list-type: atomic
                                 default: []
                                 items:
                                   type: string
-                                  description: Name of an entry of spec.analysis.
+                                  description: Name of an analysis metric in spec.analysis.
                                   minLength: 1
                                   maxLength: 63
                                   x-kubernetes-validations:
@@ -242,23 +253,23 @@ spec:
                                       message: must be lower-case letters, digits and "-", starting and ending with a letter or digit
                           x-kubernetes-validations:
                             - rule: self.map(s, s.weight).isSorted()
-                              message: weights must not fall from one step to the next, such as 10, 50, 100
+                              message: "weights must not decrease from one step to the next (valid example: 10, 50, 100)"
                         match:
                           type: array
-                          description: Requests with one of these get the new version while a rollout lasts, whatever the weight, at most 4. Needs
-                            a Gateway.
+                          description: Routes requests that match any of these headers or cookies to the new revision during a rollout, regardless
+                            of the step weight. At most 4. Requires spec.expose.gatewayName.
                           minItems: 1
                           maxItems: 4
                           x-kubernetes-list-type: atomic
                           items:
                             type: object
-                            description: A header or a cookie, and its value.
+                            description: Matches requests by the value of a header or a cookie. Set exactly one of header and cookie.
                             required:
                               - value
                             properties:
                               header:
                                 type: string
-                                description: Name of a header.
+                                description: Name of the request header to match.
                                 minLength: 1
                                 maxLength: 63
                                 x-kubernetes-validations:
@@ -266,7 +277,7 @@ spec:
                                     message: must be letters, digits and "-", such as "X-Preview"
                               cookie:
                                 type: string
-                                description: Name of a cookie.
+                                description: Name of the cookie to match.
                                 minLength: 1
                                 maxLength: 63
                                 x-kubernetes-validations:
@@ -274,7 +285,7 @@ spec:
                                     message: must be letters, digits, "_" and "-", such as "preview"
                               value:
                                 type: string
-                                description: Its value.
+                                description: Value that the header or cookie must have.
                                 minLength: 1
                                 maxLength: 63
                                 x-kubernetes-validations:
@@ -282,35 +293,37 @@ spec:
                                     message: must be letters, digits, "_" and "-", such as "yes"
                             x-kubernetes-validations:
                               - rule: has(self.header) != has(self.cookie)
-                                message: must have header or cookie
+                                message: must have exactly one of header and cookie
                         stickySessions:
                           type: boolean
-                          description: A client stays with the version that it has met, by a cookie, until a step moves it to the new one; then
-                            weights are shares of the clients. Needs a Gateway.
+                          description: "Enables cookie-based session affinity during a rollout: a client stays on the revision that first served
+                            it until a later step moves it to the new revision. Step weights are then percentages of
+                            clients instead of requests. Requires spec.expose.gatewayName."
                     blueGreen:
                       type: object
-                      description: Switch of type BlueGreen.
+                      description: Parameters of the BlueGreen strategy. Allowed only when type is BlueGreen.
                       properties:
                         autoPromote:
                           type: boolean
-                          description: "Switch as soon as all new pods are ready; false waits for an order. Default: true."
+                          description: 'Whether traffic switches to the new revision as soon as all of its pods are ready. If false, the rollout
+                            waits for manual promotion ("kubectl sluice rollout promote"). Default: true.'
                           default: true
                         scaleDownDelaySeconds:
                           type: integer
-                          description: "Old pods serve on beside the new ones for so long after the switch, 0 to 86400 seconds: an abort in that
-                            time starts nothing. Default: 0."
+                          description: "How long old pods keep serving alongside the new pods after the switch, 0 to 86400 seconds. Aborting the
+                            rollout during this period does not need to start any pods. Default: 0."
                           minimum: 0
                           maximum: 86400
                           format: int32
                           default: 0
                   x-kubernetes-validations:
                     - rule: has(self.canary) == (self.type == 'Canary')
-                      message: canary must be given with type Canary and only with it
+                      message: canary is required when type is Canary and is not allowed otherwise
                     - rule: "!has(self.blueGreen) || self.type == 'BlueGreen'"
-                      message: blueGreen is accepted only with type BlueGreen
+                      message: blueGreen is allowed only when type is BlueGreen
                 drain:
                   type: object
-                  description: How a pod of an old version is retired without interrupting its connections.
+                  description: "Connection draining: how a terminating pod is kept running until its open connections finish."
                   default:
                     mode: Auto
                     quietSeconds: 3
@@ -319,9 +332,11 @@ spec:
                   properties:
                     mode:
                       type: string
-                      description: "Request lets the app finish its requests on SIGTERM; Connection waits for zero connections; Hook tells the
-                        app that it shall send its clients away, and then does the same; Auto is Connection. Default:
-                        Auto."
+                      description: "What a terminating pod waits for before the application receives SIGTERM. Connection waits until all
+                        connections have closed. Request does not wait for open connections, and relies on the
+                        application to finish its requests after SIGTERM. Hook calls drain.hook so that the application
+                        can ask its clients to disconnect, then waits like Connection. Auto is the same as Connection.
+                        Default: Auto."
                       enum:
                         - Auto
                         - Request
@@ -330,36 +345,41 @@ spec:
                       default: Auto
                     quietSeconds:
                       type: integer
-                      description: "No new connection for so long means clients have moved on, 0 to 60 seconds. Default: 3."
+                      description: "How long a terminating pod must receive no new connections before it is considered out of load balancing,
+                        0 to 60 seconds. Default: 3."
                       minimum: 0
                       maximum: 60
                       format: int32
                       default: 3
                     deadlineSeconds:
                       type: integer
-                      description: "After so long the remaining connections are cut and counted, 1 to 86400 seconds. Default: 300."
+                      description: "Maximum duration of a drain, measured from the deletion of the pod, 1 to 86400 seconds. At the deadline
+                        the application receives SIGTERM, and connections that are still open are reported as
+                        severedByDeadline. Default: 300."
                       minimum: 1
                       maximum: 86400
                       format: int32
                       default: 300
                     maxDraining:
                       type: integer
-                      description: "Pods that may drain at the same time before a rollout waits, 1 to 1000. Default: 10."
+                      description: "Maximum number of pods that drain at the same time, 1 to 1000. A rollout waits while this many pods are
+                        draining. Default: 10."
                       minimum: 1
                       maximum: 1000
                       format: int32
                       default: 10
                     hook:
                       type: object
-                      description: What mode Hook calls when no new client is sent to a pod that drains, until it is answered; it may be
-                        called again.
+                      description: HTTP endpoint of the application that is called with POST once a draining pod no longer receives new
+                        connections. The call is retried until it gets a response and may be repeated, so the endpoint
+                        must be idempotent. Required when mode is Hook, and not allowed otherwise.
                       required:
                         - path
                         - portName
                       properties:
                         path:
                           type: string
-                          description: Path of the POST request.
+                          description: URL path of the POST request to the drain hook.
                           minLength: 1
                           maxLength: 256
                           x-kubernetes-validations:
@@ -367,7 +387,7 @@ spec:
                               message: must start with "/" and have no spaces
                         portName:
                           type: string
-                          description: Name of the port of spec.ports to call.
+                          description: Name of the port in spec.ports that serves the drain hook.
                           minLength: 1
                           maxLength: 15
                           x-kubernetes-validations:
@@ -377,10 +397,11 @@ spec:
                     - rule: self.deadlineSeconds >= self.quietSeconds
                       message: deadlineSeconds must be at least quietSeconds
                     - rule: has(self.hook) == (self.mode == 'Hook')
-                      message: hook must be given with mode Hook and only with it
+                      message: hook is required when mode is Hook and is not allowed otherwise
                 analysis:
                   type: array
-                  description: Measurements that decide whether a rollout in steps goes on, at most 10.
+                  description: Prometheus metrics that decide whether a rollout continues or is rolled back. They are evaluated during
+                    Canary steps and during the scaleDownDelaySeconds of BlueGreen. At most 10.
                   minItems: 0
                   maxItems: 10
                   x-kubernetes-list-type: map
@@ -388,14 +409,14 @@ spec:
                     - name
                   items:
                     type: object
-                    description: One measurement that a new version must pass.
+                    description: "An analysis metric: a Prometheus query and the thresholds that a new revision must meet."
                     required:
                       - name
                       - query
                     properties:
                       name:
                         type: string
-                        description: Name of the measurement, unique in the list.
+                        description: Name of the analysis metric. Must be unique in the list.
                         minLength: 1
                         maxLength: 63
                         x-kubernetes-validations:
@@ -403,13 +424,13 @@ spec:
                             message: must be lower-case letters, digits and "-", starting and ending with a letter or digit
                       query:
                         type: string
-                        description: 'PromQL query with one result. $revision is replaced by the hash of the new revision, which is in the names
-                          of its pods: {pod=~"shop-$revision-.*"}.'
+                        description: PromQL query that returns a single value. $revision is replaced with the hash of the new revision, which is
+                          part of its pod names, for example {pod=~"shop-$revision-.*"}.
                         minLength: 1
                         maxLength: 2048
                       min:
                         type: string
-                        description: Smallest accepted result, a decimal string.
+                        description: Lowest query result that passes the analysis, as a decimal string.
                         minLength: 1
                         maxLength: 32
                         x-kubernetes-validations:
@@ -417,7 +438,7 @@ spec:
                             message: must be a decimal number in quotes, such as "0.1" or "250"
                       max:
                         type: string
-                        description: Largest accepted result, a decimal string.
+                        description: Highest query result that passes the analysis, as a decimal string.
                         minLength: 1
                         maxLength: 32
                         x-kubernetes-validations:
@@ -425,7 +446,8 @@ spec:
                             message: must be a decimal number in quotes, such as "0.1" or "250"
                       maxOfStable:
                         type: string
-                        description: Largest accepted result as a multiple of what the same query gives for the revision before, such as "1.5".
+                        description: Highest query result that passes the analysis, as a multiple of the result of the same query for the stable
+                          revision, for example "1.5".
                         minLength: 1
                         maxLength: 32
                         x-kubernetes-validations:
@@ -433,72 +455,77 @@ spec:
                             message: must be a decimal number in quotes, such as "0.1" or "250"
                       samplesQuery:
                         type: string
-                        description: PromQL query for how many samples are behind the result, such as the number of requests.
+                        description: PromQL query that returns the number of samples behind the result of query, for example the number of
+                          requests. It is compared with minimumSamples.
                         minLength: 1
                         maxLength: 2048
                       minimumSamples:
                         type: integer
-                        description: "With fewer samples than this the result does not count, 0 to 1000000. Default: 100."
+                        description: "Minimum value that samplesQuery must return, 0 to 1000000. With fewer samples the analysis is inconclusive
+                          and the step keeps waiting. Ignored without samplesQuery. Default: 100."
                         minimum: 0
                         maximum: 1000000
                         format: int32
                         default: 100
                     x-kubernetes-validations:
                       - rule: has(self.min) || has(self.max) || has(self.maxOfStable)
-                        message: "must have min, max or maxOfStable: what result is accepted"
+                        message: "must have min, max or maxOfStable: an analysis metric needs at least one threshold"
                 rollback:
                   type: object
-                  description: "What happens when a rollout fails. Absent: as with the defaults for Canary and BlueGreen, and nothing for
-                    Rolling."
+                  description: Rollback policy for failed rollouts. If unset, Canary and BlueGreen use the defaults of these fields, and
+                    Rolling never rolls back automatically.
                   properties:
                     automatic:
                       type: boolean
-                      description: "Go back to the last good version when new pods crash, or do not get ready in time. Default: true."
+                      description: "Whether to roll back to the stable revision when new pods crash repeatedly or do not become ready within
+                        progressDeadlineSeconds. Default: true."
                       default: true
                     onFailedAnalysis:
                       type: string
-                      description: "What a failed measurement does. Default: Rollback."
+                      description: "Action to take when an analysis metric fails. Rollback aborts the rollout and returns to the stable
+                        revision. Pause holds the rollout at its current step. Default: Rollback."
                       enum:
                         - Rollback
                         - Pause
                       default: Rollback
                 minReadySeconds:
                   type: integer
-                  description: "A new version must last so long before it takes over, 0 to 3600 seconds: its pods get no request before
-                    they have run for it, and old pods stay until then. Default: 0."
+                  description: "How long a pod of a new revision must run before it receives traffic and replaces an old pod, 0 to 3600
+                    seconds. Default: 0."
                   minimum: 0
                   maximum: 3600
                   format: int32
                   default: 0
                 progressDeadlineSeconds:
                   type: integer
-                  description: "A rollout without progress for so long is reported as stalled, 10 to 86400 seconds. Default: 600."
+                  description: "How long a rollout may make no progress before it is reported as ProgressDeadlineExceeded, 10 to 86400
+                    seconds. Default: 600."
                   minimum: 10
                   maximum: 86400
                   format: int32
                   default: 600
                 autoscaling:
                   type: object
-                  description: Number of pods by load; makes a HorizontalPodAutoscaler.
+                  description: Scales the number of pods by CPU utilization. The operator creates a HorizontalPodAutoscaler.
                   required:
                     - maxReplicas
                   properties:
                     minReplicas:
                       type: integer
-                      description: "Fewest pods, 1 to 1000. Default: 1."
+                      description: "Minimum number of pods that the autoscaler keeps, 1 to 1000. Default: 1."
                       minimum: 1
                       maximum: 1000
                       format: int32
                       default: 1
                     maxReplicas:
                       type: integer
-                      description: Most pods, 1 to 1000.
+                      description: Maximum number of pods that the autoscaler scales up to, 1 to 1000.
                       minimum: 1
                       maximum: 1000
                       format: int32
                     targetCPUUtilizationPercentage:
                       type: integer
-                      description: "Target of CPU use in percent of the requests, 1 to 100. Default: 60."
+                      description: "Target average CPU utilization of the pods, as a percentage of their CPU requests, 1 to 100. Default: 60."
                       minimum: 1
                       maximum: 100
                       format: int32
@@ -508,17 +535,18 @@ spec:
                       message: minReplicas must be at most maxReplicas
                 disruption:
                   type: object
-                  description: Pods that node maintenance may take away at the same time; makes a PodDisruptionBudget.
+                  description: PodDisruptionBudget that limits voluntary evictions of the pods, for example during a node drain.
                   default:
                     enabled: true
                     maxUnavailable: 1
                   properties:
                     enabled:
                       type: boolean
-                      description: "False makes no PodDisruptionBudget: for one of your own. Default: true."
+                      description: "Whether the operator creates a PodDisruptionBudget. Set to false to manage your own. Default: true."
                       default: true
                     maxUnavailable:
-                      description: "Pods that may be away: a count, or a percentage of replicas rounded up. Default: 1."
+                      description: "Maximum number of pods that may be unavailable after an eviction, as a count or as a percentage of
+                        spec.replicas (rounded up). Default: 1."
                       x-kubernetes-int-or-string: true
                       maxLength: 4
                       default: 1
@@ -527,14 +555,15 @@ spec:
                           message: must be a count from 0 to 1000 or a percentage from "0%" to "100%"
                 expose:
                   type: object
-                  description: How clients outside the cluster reach the Service.
+                  description: Exposes the Service outside the cluster through an HTTPRoute or an Ingress. Set exactly one of gatewayName
+                    and ingressClassName.
                   required:
                     - host
                   properties:
                     host:
                       type: string
-                      description: Host name that clients use. It belongs to the namespace that had it first; resources of that namespace
-                        share it by path.
+                      description: Host name that clients connect to. A host belongs to the first namespace that claims it; resources in that
+                        namespace can share it by using different paths.
                       minLength: 1
                       maxLength: 253
                       x-kubernetes-validations:
@@ -542,7 +571,7 @@ spec:
                           message: must be a host name such as "app.example.com"
                     path:
                       type: string
-                      description: "Path prefix that belongs to this resource. Default: /."
+                      description: "URL path prefix that is routed to this resource. Default: /."
                       minLength: 1
                       maxLength: 256
                       default: /
@@ -551,7 +580,7 @@ spec:
                           message: must start with "/" and have no spaces
                     gatewayName:
                       type: string
-                      description: Gateway (gateway.networking.k8s.io) to attach an HTTPRoute to.
+                      description: Name of the Gateway (gateway.networking.k8s.io) that the operator attaches an HTTPRoute to.
                       minLength: 1
                       maxLength: 253
                       x-kubernetes-validations:
@@ -560,7 +589,8 @@ spec:
                             digit'
                     gatewayNamespace:
                       type: string
-                      description: "Namespace of the Gateway, which has to allow routes from here; absent: the same."
+                      description: Namespace of the Gateway. Defaults to the namespace of this resource. The Gateway must allow routes from
+                        the namespace of this resource.
                       minLength: 1
                       maxLength: 63
                       x-kubernetes-validations:
@@ -568,7 +598,7 @@ spec:
                           message: must be lower-case letters, digits and "-", starting and ending with a letter or digit
                     ingressClassName:
                       type: string
-                      description: IngressClass to use where there is no Gateway.
+                      description: Name of the IngressClass. If set, the operator creates an Ingress instead of an HTTPRoute.
                       minLength: 1
                       maxLength: 253
                       x-kubernetes-validations:
@@ -577,21 +607,22 @@ spec:
                             digit'
                     filters:
                       type: array
-                      description: What the Gateway does with each request on its way, as in a rule of an HTTPRoute. 1 to 16.
+                      description: Filters that the Gateway applies to each request, as in an HTTPRoute rule, 1 to 16. Requires gatewayName.
                       minItems: 1
                       maxItems: 16
                       x-kubernetes-list-type: atomic
                       items:
                         type: object
-                        description: An HTTPRouteFilter, such as type RequestHeaderModifier.
+                        description: An HTTPRouteFilter, for example of type RequestHeaderModifier.
                         x-kubernetes-preserve-unknown-fields: true
                     timeouts:
                       type: object
-                      description: "When the Gateway gives a request up. Absent: as the Gateway has it."
+                      description: Request timeouts, as in an HTTPRoute rule. If unset, the defaults of the Gateway apply. Requires
+                        gatewayName.
                       properties:
                         request:
                           type: string
-                          description: 'For the whole answer; "0s": never.'
+                          description: Maximum time for the Gateway to respond to a request. "0s" disables the timeout.
                           minLength: 1
                           maxLength: 28
                           x-kubernetes-validations:
@@ -599,7 +630,7 @@ spec:
                               message: must be a duration such as "30s" or "1m30s"
                         backendRequest:
                           type: string
-                          description: For one try to get it from a pod.
+                          description: Maximum time for a single request from the Gateway to a pod.
                           minLength: 1
                           maxLength: 28
                           x-kubernetes-validations:
@@ -607,18 +638,18 @@ spec:
                               message: must be a duration such as "30s" or "1m30s"
                   x-kubernetes-validations:
                     - rule: has(self.gatewayName) != has(self.ingressClassName)
-                      message: "must have exactly one of gatewayName and ingressClassName: what carries the traffic in"
+                      message: must have exactly one of gatewayName and ingressClassName
                     - rule: "!has(self.gatewayNamespace) || has(self.gatewayName)"
-                      message: gatewayNamespace is accepted only with gatewayName
+                      message: gatewayNamespace requires gatewayName
                     - rule: "!(has(self.filters) || has(self.timeouts)) || has(self.gatewayName)"
-                      message: "filters and timeouts are accepted only with gatewayName: an Ingress has none"
+                      message: "filters and timeouts require gatewayName: an Ingress does not support them"
                 paused:
                   type: boolean
-                  description: "Hold the rollout where it is; pods that die are still replaced. Default: false."
+                  description: "Pauses the rollout at its current state. Failed pods are still replaced. Default: false."
                   default: false
                 revisionHistoryLimit:
                   type: integer
-                  description: "Old revisions kept to go back to, 0 to 100. Default: 5."
+                  description: "Number of old revisions (ReplicaSets) to retain for rollback, 0 to 100. Default: 5."
                   minimum: 0
                   maximum: 100
                   format: int32
@@ -628,32 +659,32 @@ spec:
                   message: drain.hook.portName must be the name of one of the ports
                 - rule: "!has(self.strategy.canary) || !has(self.strategy.canary.match) || (has(self.expose) &&
                     has(self.expose.gatewayName))"
-                  message: "strategy.canary.match needs expose.gatewayName: a Service does not look into requests"
+                  message: "strategy.canary.match requires expose.gatewayName: a Service cannot route by header or cookie"
                 - rule: "!has(self.strategy.canary) || !has(self.strategy.canary.stickySessions) || !self.strategy.canary.stickySessions
                     || (has(self.expose) && has(self.expose.gatewayName))"
-                  message: "strategy.canary.stickySessions needs expose.gatewayName: a Service sets no cookies"
+                  message: "strategy.canary.stickySessions requires expose.gatewayName: a Service cannot set cookies"
                 - rule: "!has(self.strategy.canary) || !has(self.strategy.canary.stickySessions) || !self.strategy.canary.stickySessions
                     || size(self.strategy.canary.steps) <= 12"
-                  message: "strategy.canary.stickySessions is accepted with at most 12 steps: each one is a rule of the HTTPRoute, which
-                    has 16"
+                  message: "strategy.canary.stickySessions allows at most 12 steps: each step uses one of the 16 rules that an HTTPRoute
+                    can have"
                 - rule: "!has(self.strategy.canary) || self.strategy.canary.steps[0].weight > 0 || (has(self.expose) &&
                     has(self.expose.gatewayName))"
-                  message: "a canary step of weight 0 needs expose.gatewayName: pods behind a Service get requests"
+                  message: "a canary step of weight 0 requires expose.gatewayName: a Service sends traffic to every ready pod"
                 - rule: self.progressDeadlineSeconds > self.minReadySeconds
                   message: progressDeadlineSeconds must be greater than minReadySeconds
             status:
               type: object
-              description: What the operator last observed.
+              description: Most recently observed state of the AppDeployment.
               properties:
                 observedGeneration:
                   type: integer
-                  description: Generation of the spec that this status was computed from.
+                  description: The metadata.generation that this status is based on.
                   minimum: 0
                   maximum: 9007199254740991
                   format: int64
                 conditions:
                   type: array
-                  description: What is true about the resource now; Ready sums it up.
+                  description: Latest observations of the state of the resource. The Ready condition summarizes them.
                   minItems: 0
                   maxItems: 32
                   x-kubernetes-list-type: map
@@ -661,7 +692,7 @@ spec:
                     - type
                   items:
                     type: object
-                    description: One observation about the resource.
+                    description: One aspect of the current state of the resource.
                     required:
                       - type
                       - status
@@ -671,7 +702,7 @@ spec:
                     properties:
                       type:
                         type: string
-                        description: Name of the condition, CamelCase.
+                        description: Type of the condition, in CamelCase.
                         minLength: 1
                         maxLength: 316
                         x-kubernetes-validations:
@@ -679,83 +710,83 @@ spec:
                             message: must be CamelCase
                       status:
                         type: string
-                        description: Whether it holds.
+                        description: "Status of the condition: True, False or Unknown."
                         enum:
                           - "True"
                           - "False"
                           - Unknown
                       reason:
                         type: string
-                        description: Why, in one CamelCase word for programs.
+                        description: Machine-readable reason for the status of the condition, in CamelCase.
                         minLength: 1
                         maxLength: 1024
                       message:
                         type: string
-                        description: Why, in a sentence for people.
+                        description: Human-readable explanation of the status of the condition.
                         minLength: 0
                         maxLength: 32768
                       lastTransitionTime:
                         type: string
-                        description: When status last changed.
+                        description: Time at which the condition last changed from one status to another.
                         format: date-time
                       observedGeneration:
                         type: integer
-                        description: Generation of the spec that this was computed from.
+                        description: The metadata.generation that the condition is based on.
                         minimum: 0
                         maximum: 9007199254740991
                         format: int64
                 replicas:
                   type: integer
-                  description: Pods that exist and are not being deleted.
+                  description: Number of non-terminating pods.
                   minimum: 0
                   maximum: 10000
                   format: int32
                 readyReplicas:
                   type: integer
-                  description: Pods that are ready to serve.
+                  description: Number of ready pods.
                   minimum: 0
                   maximum: 10000
                   format: int32
                 selector:
                   type: string
-                  description: Label selector of the pods, for autoscalers.
+                  description: Label selector of the pods in string form, used by autoscalers through the scale subresource.
                   minLength: 0
                   maxLength: 1024
                 version:
                   type: string
-                  description: Version that all pods run; absent while they differ.
+                  description: Version that all pods are running. Unset while pods run different versions.
                   minLength: 1
                   maxLength: 63
                 updatedReplicas:
                   type: integer
-                  description: Pods of the current revision.
+                  description: Number of pods that run the current revision.
                   minimum: 0
                   maximum: 10000
                   format: int32
                 availableReplicas:
                   type: integer
-                  description: Pods that have been ready for minReadySeconds without a crash.
+                  description: Number of pods that have been ready for at least minReadySeconds without crashing.
                   minimum: 0
                   maximum: 10000
                   format: int32
                 currentRevision:
                   type: string
-                  description: Hash of the revision that spec describes.
+                  description: Hash of the revision that the current spec describes.
                   minLength: 1
                   maxLength: 63
                 stableRevision:
                   type: string
-                  description: "Hash of the revision whose rollout was completed last: an aborted one goes back to it."
+                  description: Hash of the last revision that was rolled out completely. An aborted rollout returns to this revision.
                   minLength: 1
                   maxLength: 63
                 handledRequest:
                   type: string
-                  description: The annotation sluice.dev/rollout as it was when it was carried out last.
+                  description: Last value of the sluice.dev/rollout annotation that the operator handled. Each value is handled only once.
                   minLength: 1
                   maxLength: 253
                 exposed:
                   type: object
-                  description: What outside of the cluster leads to this resource.
+                  description: External host and path that are routed to this resource.
                   required:
                     - host
                     - path
@@ -763,33 +794,34 @@ spec:
                   properties:
                     host:
                       type: string
-                      description: Host name.
+                      description: Host name that this resource has claimed.
                       minLength: 1
                       maxLength: 253
                     path:
                       type: string
-                      description: Path prefix.
+                      description: URL path prefix that this resource has claimed.
                       minLength: 1
                       maxLength: 256
                     time:
                       type: string
-                      description: "Since when: of several resources that ask for the same, the first one has it."
+                      description: Time at which this resource claimed the host and path. If several resources conflict, the earliest claim
+                        wins.
                       format: date-time
                 drainingPods:
                   type: integer
-                  description: Pods that are draining now.
+                  description: Number of pods that are currently draining connections.
                   minimum: 0
                   maximum: 10000
                   format: int32
                 openConnections:
                   type: integer
-                  description: Connections still open on draining pods.
+                  description: Number of connections that are still open on draining pods.
                   minimum: 0
                   maximum: 9007199254740991
                   format: int64
                 revisions:
                   type: array
-                  description: Revisions that have pods, the current one first.
+                  description: Revisions that have pods, starting with the current revision.
                   minItems: 0
                   maxItems: 100
                   x-kubernetes-list-type: map
@@ -797,7 +829,7 @@ spec:
                     - hash
                   items:
                     type: object
-                    description: One revision of the app.
+                    description: Status of one revision of the application.
                     required:
                       - hash
                       - version
@@ -808,40 +840,40 @@ spec:
                     properties:
                       hash:
                         type: string
-                        description: Hash of the pod template.
+                        description: Hash of the pod template that identifies the revision.
                         minLength: 1
                         maxLength: 63
                       version:
                         type: string
-                        description: Version of the revision.
+                        description: Application version of the revision.
                         minLength: 1
                         maxLength: 63
                       image:
                         type: string
-                        description: Image of the revision.
+                        description: Container image of the revision.
                         minLength: 1
                         maxLength: 512
                       weight:
                         type: integer
-                        description: Share of the traffic in percent.
+                        description: Percentage of traffic that the revision receives.
                         minimum: 0
                         maximum: 100
                         format: int32
                       replicas:
                         type: integer
-                        description: Pods that are not being deleted.
+                        description: Number of non-terminating pods of the revision.
                         minimum: 0
                         maximum: 10000
                         format: int32
                       readyReplicas:
                         type: integer
-                        description: Pods that are ready.
+                        description: Number of ready pods of the revision.
                         minimum: 0
                         maximum: 10000
                         format: int32
                       draining:
                         type: array
-                        description: Pods that are draining, at most 100 are listed.
+                        description: Pods of the revision that are draining connections. At most 100 are listed.
                         minItems: 0
                         maxItems: 100
                         x-kubernetes-list-type: map
@@ -849,7 +881,7 @@ spec:
                           - pod
                         items:
                           type: object
-                          description: A pod that is draining.
+                          description: Drain progress of one terminating pod.
                           required:
                             - pod
                           properties:
@@ -860,29 +892,30 @@ spec:
                               maxLength: 253
                             openConnections:
                               type: integer
-                              description: Connections still open; absent while not yet observed.
+                              description: Number of connections that are still open on the pod. Unset until the operator has observed it.
                               minimum: 0
                               maximum: 9007199254740991
                               format: int64
                             idleConnections:
                               type: integer
-                              description: Open connections on which no byte moved for the quiet period.
+                              description: Number of open connections that have transferred no data for spec.drain.quietSeconds.
                               minimum: 0
                               maximum: 9007199254740991
                               format: int64
                             oldestSeconds:
                               type: integer
-                              description: Age of the oldest open connection in seconds.
+                              description: Age of the oldest open connection, in seconds.
                               minimum: 0
                               maximum: 9007199254740991
                               format: int64
                             deadlineTime:
                               type: string
-                              description: When the remaining connections are cut.
+                              description: Time at which the drain deadline expires and the remaining connections are cut.
                               format: date-time
                             connections:
                               type: object
-                              description: "How the connections of retired pods ended; of one pod: once it has ended."
+                              description: Connections of terminated pods, counted by how they ended. For a single pod, this is set once the pod has
+                                terminated.
                               required:
                                 - drained
                                 - closedByApp
@@ -893,43 +926,45 @@ spec:
                               properties:
                                 drained:
                                   type: integer
-                                  description: Ended by themselves while the pod drained.
+                                  description: Number of connections that closed normally while the pod was draining.
                                   minimum: 0
                                   maximum: 9007199254740991
                                   format: int64
                                 closedByApp:
                                   type: integer
-                                  description: Closed by the app after SIGTERM, within its grace.
+                                  description: Number of connections that the application closed after SIGTERM, within its termination grace period.
                                   minimum: 0
                                   maximum: 9007199254740991
                                   format: int64
                                 severedByDeadline:
                                   type: integer
-                                  description: Cut because the deadline passed.
+                                  description: Number of connections that were still open when the drain deadline expired.
                                   minimum: 0
                                   maximum: 9007199254740991
                                   format: int64
                                 severedByNode:
                                   type: integer
-                                  description: Cut because the node went away.
+                                  description: Number of connections that were cut because the pod was lost or killed during its drain, for example by a
+                                    node failure, an eviction or a forced deletion.
                                   minimum: 0
                                   maximum: 9007199254740991
                                   format: int64
                                 unknown:
                                   type: integer
-                                  description: Not observed.
+                                  description: Number of connections whose outcome could not be observed.
                                   minimum: 0
                                   maximum: 9007199254740991
                                   format: int64
                                 podsWithoutReport:
                                   type: integer
-                                  description: Pods that ended and left no report, so their connections are not in the counts.
+                                  description: Number of pods that terminated without a drain report. The outcomes of their connections are not known.
                                   minimum: 0
                                   maximum: 9007199254740991
                                   format: int64
                       connections:
                         type: object
-                        description: "How the connections of retired pods ended; of one pod: once it has ended."
+                        description: Connections of terminated pods, counted by how they ended. For a single pod, this is set once the pod has
+                          terminated.
                         required:
                           - drained
                           - closedByApp
@@ -940,43 +975,44 @@ spec:
                         properties:
                           drained:
                             type: integer
-                            description: Ended by themselves while the pod drained.
+                            description: Number of connections that closed normally while the pod was draining.
                             minimum: 0
                             maximum: 9007199254740991
                             format: int64
                           closedByApp:
                             type: integer
-                            description: Closed by the app after SIGTERM, within its grace.
+                            description: Number of connections that the application closed after SIGTERM, within its termination grace period.
                             minimum: 0
                             maximum: 9007199254740991
                             format: int64
                           severedByDeadline:
                             type: integer
-                            description: Cut because the deadline passed.
+                            description: Number of connections that were still open when the drain deadline expired.
                             minimum: 0
                             maximum: 9007199254740991
                             format: int64
                           severedByNode:
                             type: integer
-                            description: Cut because the node went away.
+                            description: Number of connections that were cut because the pod was lost or killed during its drain, for example by a
+                              node failure, an eviction or a forced deletion.
                             minimum: 0
                             maximum: 9007199254740991
                             format: int64
                           unknown:
                             type: integer
-                            description: Not observed.
+                            description: Number of connections whose outcome could not be observed.
                             minimum: 0
                             maximum: 9007199254740991
                             format: int64
                           podsWithoutReport:
                             type: integer
-                            description: Pods that ended and left no report, so their connections are not in the counts.
+                            description: Number of pods that terminated without a drain report. The outcomes of their connections are not known.
                             minimum: 0
                             maximum: 9007199254740991
                             format: int64
                 lastRollout:
                   type: object
-                  description: Report of the latest rollout.
+                  description: Progress and result of the most recent rollout.
                   required:
                     - to
                     - startTime
@@ -984,47 +1020,49 @@ spec:
                   properties:
                     from:
                       type: string
-                      description: Version that served most when it began; absent when none did.
+                      description: Version that had the most ready pods when the rollout started. Unset if no pod was ready.
                       minLength: 1
                       maxLength: 63
                     to:
                       type: string
-                      description: Version after.
+                      description: Target version of the rollout.
                       minLength: 1
                       maxLength: 63
                     startTime:
                       type: string
-                      description: When it started.
+                      description: Time at which the rollout started.
                       format: date-time
                     completionTime:
                       type: string
-                      description: When the last old pod was gone; absent while it runs.
+                      description: Time at which the last old pod was removed. Unset while the rollout is in progress.
                       format: date-time
                     durationSeconds:
                       type: integer
-                      description: Time from start to completion in seconds.
+                      description: Duration of the rollout from start to completion, in seconds.
                       minimum: 0
                       maximum: 9007199254740991
                       format: int64
                     steps:
                       type: integer
-                      description: Steps of its strategy; absent for one without steps.
+                      description: Total number of steps in the rollout. Unset if the strategy has no steps.
                       minimum: 0
                       maximum: 9007199254740991
                       format: int64
                     stepsDone:
                       type: integer
-                      description: Steps that are done.
+                      description: Number of completed rollout steps.
                       minimum: 0
                       maximum: 9007199254740991
                       format: int64
                     stepTime:
                       type: string
-                      description: When all pods of the present step were there; absent until then.
+                      description: Time at which the current step reached its target number of pods; pauseSeconds counts from this time. Unset
+                        until then.
                       format: date-time
                     aborted:
                       type: object
-                      description: "Why it was given up: the revision before serves again until spec changes or somebody says retry."
+                      description: Set if the rollout was aborted. The stable revision serves until the spec changes or the rollout is retried
+                        ("kubectl sluice rollout retry").
                       required:
                         - time
                         - reason
@@ -1032,21 +1070,22 @@ spec:
                       properties:
                         time:
                           type: string
-                          description: When.
+                          description: Time at which the rollout was aborted.
                           format: date-time
                         reason:
                           type: string
-                          description: Why, in one word.
+                          description: Machine-readable reason for the abort, in CamelCase.
                           minLength: 1
                           maxLength: 63
                         message:
                           type: string
-                          description: Why, in a sentence.
+                          description: Human-readable explanation of the abort.
                           minLength: 1
                           maxLength: 1024
                     connections:
                       type: object
-                      description: "How the connections of retired pods ended; of one pod: once it has ended."
+                      description: Connections of terminated pods, counted by how they ended. For a single pod, this is set once the pod has
+                        terminated.
                       required:
                         - drained
                         - closedByApp
@@ -1057,46 +1096,47 @@ spec:
                       properties:
                         drained:
                           type: integer
-                          description: Ended by themselves while the pod drained.
+                          description: Number of connections that closed normally while the pod was draining.
                           minimum: 0
                           maximum: 9007199254740991
                           format: int64
                         closedByApp:
                           type: integer
-                          description: Closed by the app after SIGTERM, within its grace.
+                          description: Number of connections that the application closed after SIGTERM, within its termination grace period.
                           minimum: 0
                           maximum: 9007199254740991
                           format: int64
                         severedByDeadline:
                           type: integer
-                          description: Cut because the deadline passed.
+                          description: Number of connections that were still open when the drain deadline expired.
                           minimum: 0
                           maximum: 9007199254740991
                           format: int64
                         severedByNode:
                           type: integer
-                          description: Cut because the node went away.
+                          description: Number of connections that were cut because the pod was lost or killed during its drain, for example by a
+                            node failure, an eviction or a forced deletion.
                           minimum: 0
                           maximum: 9007199254740991
                           format: int64
                         unknown:
                           type: integer
-                          description: Not observed.
+                          description: Number of connections whose outcome could not be observed.
                           minimum: 0
                           maximum: 9007199254740991
                           format: int64
                         podsWithoutReport:
                           type: integer
-                          description: Pods that ended and left no report, so their connections are not in the counts.
+                          description: Number of pods that terminated without a drain report. The outcomes of their connections are not known.
                           minimum: 0
                           maximum: 9007199254740991
                           format: int64
           x-kubernetes-validations:
             - rule: self.metadata.name.size() <= 40
-              message: metadata.name must be at most 40 characters, since names of pods and Services are made from it
+              message: metadata.name must be at most 40 characters, because pod and Service names are derived from it
             - rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
               message: metadata.name must be lower-case letters, digits and "-", starting with a letter and ending with a letter or
-                digit, since a Service gets this name
+                digit, because it is used as a Service name
       subresources:
         status: {}
         scale:
@@ -1107,39 +1147,39 @@ spec:
         - name: Version
           type: string
           jsonPath: .spec.version
-          description: Version asked for.
+          description: Desired application version.
         - name: Ready
           type: string
           jsonPath: .status.conditions[?(@.type=="Ready")].status
-          description: Status of condition Ready.
+          description: Status of the Ready condition.
         - name: Updated
           type: integer
           jsonPath: .status.updatedReplicas
-          description: Pods of the current revision.
+          description: Number of pods that run the current revision.
         - name: Draining
           type: integer
           jsonPath: .status.drainingPods
-          description: Pods that are draining.
+          description: Number of pods that are draining connections.
         - name: Open-Connections
           type: integer
           jsonPath: .status.openConnections
-          description: Connections still open on draining pods.
+          description: Number of connections that are still open on draining pods.
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
-          description: Time since creation.
+          description: Time since the resource was created.
         - name: Replicas
           type: integer
           jsonPath: .spec.replicas
-          description: Pods asked for.
+          description: Desired number of pods.
           priority: 1
         - name: Image
           type: string
           jsonPath: .spec.image
-          description: Image asked for.
+          description: Desired container image.
           priority: 1
         - name: Reason
           type: string
           jsonPath: .status.conditions[?(@.type=="Ready")].reason
-          description: Reason of condition Ready.
+          description: Reason of the Ready condition.
           priority: 1

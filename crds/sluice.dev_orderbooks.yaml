@@ -22,7 +22,8 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: "A price-time-priority matching engine run as a managed database: journal before acknowledgement."
+          description: OrderBook runs a price-time priority matching engine as a managed database. Every command is written to a
+            journal before it is acknowledged.
           required:
             - spec
           properties:
@@ -36,13 +37,13 @@ spec:
               type: object
             spec:
               type: object
-              description: What is traded and how the data is kept.
+              description: "Desired state of the order book: its symbols, replication, storage and access settings."
               required:
                 - symbols
               properties:
                 symbols:
                   type: array
-                  description: Symbols of the book, 1 to 256; more may be added, none removed.
+                  description: Instruments traded on this order book, 1 to 256. Symbols can be added but not removed.
                   minItems: 1
                   maxItems: 256
                   x-kubernetes-list-type: map
@@ -50,7 +51,7 @@ spec:
                     - name
                   items:
                     type: object
-                    description: One thing that is traded.
+                    description: A tradable instrument.
                     required:
                       - name
                       - tickSize
@@ -58,7 +59,7 @@ spec:
                     properties:
                       name:
                         type: string
-                        description: Name of the symbol, unique in the list.
+                        description: Name of the symbol, for example "BTC-EUR". Must be unique in the list.
                         minLength: 1
                         maxLength: 32
                         x-kubernetes-validations:
@@ -66,7 +67,7 @@ spec:
                             message: must be upper-case letters and digits, with "-", "." or "_" between them, such as "BTC-EUR"
                       tickSize:
                         type: string
-                        description: Smallest step of a price, a positive decimal string; it may not change later.
+                        description: Minimum price increment, as a positive decimal string. Cannot be changed.
                         minLength: 1
                         maxLength: 19
                         x-kubernetes-validations:
@@ -75,11 +76,11 @@ spec:
                           - rule: self.matches('[1-9]')
                             message: must be greater than zero, such as "0.01"
                           - rule: self == oldSelf
-                            message: "may not change: resting orders and the journal hold prices in the old ticks"
+                            message: "may not change: resting orders and the journal store prices as multiples of the tick size"
                             reason: FieldValueForbidden
                       lotSize:
                         type: string
-                        description: Smallest step of a quantity, a positive decimal string; it may not change later.
+                        description: Minimum quantity increment, as a positive decimal string. Cannot be changed.
                         minLength: 1
                         maxLength: 19
                         x-kubernetes-validations:
@@ -88,62 +89,64 @@ spec:
                           - rule: self.matches('[1-9]')
                             message: must be greater than zero, such as "0.01"
                           - rule: self == oldSelf
-                            message: "may not change: resting orders and the journal hold quantities in the old lots"
+                            message: "may not change: resting orders and the journal store quantities as multiples of the lot size"
                             reason: FieldValueForbidden
                       risk:
                         type: object
-                        description: Limits of each account in this symbol; absent ones do not limit.
+                        description: Pre-trade risk limits that apply to each account in this symbol. Limits that are unset are not enforced.
                         properties:
                           maxQuantity:
                             type: string
-                            description: Quantity of one order.
+                            description: Maximum quantity of a single order, as a decimal string.
                             minLength: 1
                             maxLength: 37
                             x-kubernetes-validations:
                               - rule: self.matches('^(0|[1-9][0-9]{0,17})(\\.[0-9]{1,18})?$')
                                 message: must be a decimal number in quotes with at most 18 digits on each side of the point, such as "10.5"
                               - rule: self.matches('[1-9]')
-                                message: must be greater than zero; leave it out for no limit
+                                message: must be greater than zero; omit the field for no limit
                           maxNotional:
                             type: string
-                            description: Price times quantity of one order.
+                            description: Maximum notional value (price times quantity) of a single order, as a decimal string.
                             minLength: 1
                             maxLength: 37
                             x-kubernetes-validations:
                               - rule: self.matches('^(0|[1-9][0-9]{0,17})(\\.[0-9]{1,18})?$')
                                 message: must be a decimal number in quotes with at most 18 digits on each side of the point, such as "10.5"
                               - rule: self.matches('[1-9]')
-                                message: must be greater than zero; leave it out for no limit
+                                message: must be greater than zero; omit the field for no limit
                           maxOpenNotional:
                             type: string
-                            description: Price times quantity of all open orders of the account in the symbol.
+                            description: Maximum total notional value (price times quantity) of an account’s open orders in the symbol, as a decimal
+                              string.
                             minLength: 1
                             maxLength: 37
                             x-kubernetes-validations:
                               - rule: self.matches('^(0|[1-9][0-9]{0,17})(\\.[0-9]{1,18})?$')
                                 message: must be a decimal number in quotes with at most 18 digits on each side of the point, such as "10.5"
                               - rule: self.matches('[1-9]')
-                                message: must be greater than zero; leave it out for no limit
+                                message: must be greater than zero; omit the field for no limit
                           maxPriceDistance:
                             type: string
-                            description: How far a buy may be above the last price, and a sell below it, such as "5%".
+                            description: Maximum percentage by which a buy order may be priced above, or a sell order below, the last trade price,
+                              for example "5%".
                             minLength: 1
                             maxLength: 8
                             x-kubernetes-validations:
                               - rule: self.matches('^[0-9]{1,4}(\\.[0-9]{1,2})?%$')
                                 message: must be a percentage in quotes with at most two digits after the point, such as "5%" or "2.5%"
                               - rule: self.matches('[1-9]')
-                                message: must be greater than zero; leave it out for no limit
+                                message: must be greater than zero; omit the field for no limit
                   x-kubernetes-validations:
                     - rule: oldSelf.all(o, self.exists(n, n.name == o.name))
-                      message: "a symbol may not be removed: the journal holds its orders and trades"
+                      message: "a symbol may not be removed: the journal contains its orders and trades"
                       reason: FieldValueForbidden
                     - rule: self.map(a, a.name.replace('-', '').replace('.', '').replace('_', '')).all(n, self.exists_one(b,
                         b.name.replace('-', '').replace('.', '').replace('_', '') == n))
-                      message: 'two symbols may not differ in "-", "." and "_" alone: Binance-shaped clients leave these out'
+                      message: 'symbol names must differ by more than "-", "." and "_": the Binance-compatible API omits these characters'
                 version:
                   type: string
-                  description: "Version of the program in the pods; it must be in the image catalogue of the operator. Default: 1.0.0."
+                  description: "Version of the Sluice workload to run. Must be listed in the operator’s image catalog. Default: 1.0.0."
                   minLength: 1
                   maxLength: 32
                   default: 1.0.0
@@ -152,46 +155,52 @@ spec:
                       message: must be a version such as "1.0.0" or "1.1.0-rc.1"
                 replicas:
                   type: integer
-                  description: "Number of members, 1 to 9 and odd. A majority of them, or of the five that vote, has each order on disk
-                    before it is answered. Default: 1."
+                  description: "Number of members (pods), an odd number from 1 to 9. Up to five members vote, and an order is acknowledged
+                    once a majority of the voters has it on disk. Default: 1."
                   minimum: 1
                   maximum: 9
                   format: int32
                   default: 1
                 journal:
                   type: object
-                  description: The log that holds every command before it is acknowledged.
+                  description: Write-ahead journal that stores every command (such as an order or a cancellation) before it is
+                    acknowledged.
                   default:
                     fsync: EveryBatch
                   properties:
                     type:
                       type: string
-                      description: "File is on the volume of the one member; Replicated is on disk at a majority of the members. Absent: by
-                        replicas."
+                      description: Type of journal. File is a local journal on the volume of a single member (pod). Replicated is a Raft log
+                        that stores each command on a majority of the members. If unset, Replicated is used with more
+                        than one replica or with backups, and File otherwise. An order book that has used Replicated
+                        keeps it.
                       enum:
                         - File
                         - Replicated
                     fsync:
                       type: string
-                      description: "When the journal is forced to disk: after every batch, before its acknowledgements. Default: EveryBatch."
+                      description: "When the journal is flushed to disk. EveryBatch flushes each batch of commands before they are
+                        acknowledged. Default: EveryBatch."
                       enum:
                         - EveryBatch
                       default: EveryBatch
                     snapshotEvery:
                       type: integer
-                      description: "A start replays at most about so many commands, 1000 to 1000000000; absent: the program decides."
+                      description: Approximate number of commands between snapshots, 1000 to 1000000000. This limits how many commands are
+                        replayed at startup. If unset, the order book uses its built-in interval, currently 1000000.
                       minimum: 1000
                       maximum: 1000000000
                       format: int32
                 storage:
                   type: object
-                  description: The volume of each member.
+                  description: Persistent volume of each member (pod).
                   default:
                     size: 1Gi
                   properties:
                     size:
                       type: string
-                      description: "Size of the volume as a Kubernetes quantity, 100Mi to 64Ti; it may grow, never shrink. Default: 1Gi."
+                      description: "Size of each volume, as a Kubernetes quantity from 100Mi to 64Ti. Can be increased but not decreased.
+                        Default: 1Gi."
                       minLength: 1
                       maxLength: 20
                       default: 1Gi
@@ -200,11 +209,11 @@ spec:
                             <= 0
                           message: must be a Kubernetes quantity from "100Mi" to "64Ti", such as "10Gi"
                         - rule: "!isQuantity(self) || !isQuantity(oldSelf) || quantity(self).compareTo(quantity(oldSelf)) >= 0"
-                          message: "may not shrink: a volume can only grow"
+                          message: "may not shrink: a volume can only be expanded"
                           reason: FieldValueForbidden
                     storageClassName:
                       type: string
-                      description: "StorageClass of the volume; absent: the default of the cluster."
+                      description: StorageClass of the volumes. If unset, the default StorageClass of the cluster is used. Cannot be changed.
                       minLength: 1
                       maxLength: 253
                       x-kubernetes-validations:
@@ -214,11 +223,11 @@ spec:
                   x-kubernetes-validations:
                     - rule: has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) ||
                         self.storageClassName == oldSelf.storageClassName)
-                      message: "storageClassName may not change: the data would stay on the old volume"
+                      message: "storageClassName may not change: existing data is not migrated to a new volume"
                       reason: FieldValueForbidden
                 limits:
                   type: object
-                  description: What accounts may do, each and together.
+                  description: Order and rate limits, per account and for the order book as a whole.
                   default:
                     maxOrdersPerAccount: 10000
                     ordersPerSecondPerAccount: 1000
@@ -227,37 +236,39 @@ spec:
                   properties:
                     maxOrdersPerAccount:
                       type: integer
-                      description: "Open orders of one account, 1 to 1000000. Default: 10000."
+                      description: "Maximum number of open orders per account, 1 to 1000000. Default: 10000."
                       minimum: 1
                       maximum: 1000000
                       format: int32
                       default: 10000
                     ordersPerSecondPerAccount:
                       type: integer
-                      description: "Commands of one account per second, 1 to 1000000. Default: 1000."
+                      description: "Maximum number of commands (such as orders or cancellations) per second per account, 1 to 1000000.
+                        Default: 1000."
                       minimum: 1
                       maximum: 1000000
                       format: int32
                       default: 1000
                     maxOpenOrders:
                       type: integer
-                      description: "Open orders of all accounts together, 1 to 10000000; the memory that the pod may use grows with it.
-                        Default: 250000."
+                      description: "Maximum number of open orders across all accounts, 1 to 10000000. The memory limit of the order-book
+                        container grows with this value. Default: 250000."
                       minimum: 1
                       maximum: 10000000
                       format: int32
                       default: 250000
                     maxPending:
                       type: integer
-                      description: "Commands that may wait for the disk, 1 to 1000000. Default: 10000."
+                      description: "Maximum number of commands waiting to be written to the journal, 1 to 1000000. Further commands are
+                        rejected with HTTP 503. Default: 10000."
                       minimum: 1
                       maximum: 1000000
                       format: int32
                       default: 10000
                 cpu:
                   type: string
-                  description: "Processors that a member is promised, and its log as much again, as a Kubernetes quantity, 10m to 64;
-                    absent: 50m. They take more when there is some."
+                  description: CPU request of the order-book container and of its Raft sidecar, 10m to 64 each. Defaults to 50m. No CPU
+                    limit is set.
                   minLength: 1
                   maxLength: 20
                   x-kubernetes-validations:
@@ -266,7 +277,7 @@ spec:
                       message: must be a Kubernetes quantity from "10m" to "64", such as "500m" or "2"
                 accounts:
                   type: array
-                  description: Accounts with limits of their own, at most 1000.
+                  description: Per-account overrides of the order, rate and risk limits. At most 1000.
                   minItems: 0
                   maxItems: 1000
                   x-kubernetes-list-type: map
@@ -274,13 +285,14 @@ spec:
                     - name
                   items:
                     type: object
-                    description: Limits of one account, instead of those of all.
+                    description: Limits for one account, which override the limits that apply to all accounts.
                     required:
                       - name
                     properties:
                       name:
                         type: string
-                        description: "The account: sub of its tokens, or what it calls itself where no token is asked."
+                        description: "Name of the account: the sub claim of its tokens or, with spec.auth.allowAnonymous, the account name that
+                          the client sends."
                         minLength: 1
                         maxLength: 256
                         x-kubernetes-validations:
@@ -288,19 +300,20 @@ spec:
                             message: must be the name of an account, 1 to 256 visible ASCII characters
                       maxOrders:
                         type: integer
-                        description: Open orders, 1 to 1000000.
+                        description: Maximum number of open orders of this account, 1 to 1000000. Overrides spec.limits.maxOrdersPerAccount.
                         minimum: 1
                         maximum: 1000000
                         format: int32
                       ordersPerSecond:
                         type: integer
-                        description: Commands per second, 1 to 1000000.
+                        description: Maximum number of commands (such as orders or cancellations) per second from this account, 1 to 1000000.
+                          Overrides spec.limits.ordersPerSecondPerAccount.
                         minimum: 1
                         maximum: 1000000
                         format: int32
                       risk:
                         type: array
-                        description: Limits in single symbols, at most 64.
+                        description: Per-symbol risk limits of this account, which replace those in spec.symbols[].risk. At most 64.
                         minItems: 0
                         maxItems: 64
                         x-kubernetes-list-type: map
@@ -308,13 +321,13 @@ spec:
                           - symbol
                         items:
                           type: object
-                          description: Limits in one symbol, instead of those of the symbol.
+                          description: Risk limits of this account in one symbol, which replace those in spec.symbols[].risk.
                           required:
                             - symbol
                           properties:
                             symbol:
                               type: string
-                              description: Name of a symbol of this book.
+                              description: Name of a symbol in spec.symbols.
                               minLength: 1
                               maxLength: 32
                               x-kubernetes-validations:
@@ -322,51 +335,53 @@ spec:
                                   message: must be upper-case letters and digits, with "-", "." or "_" between them, such as "BTC-EUR"
                             maxQuantity:
                               type: string
-                              description: Quantity of one order.
+                              description: Maximum quantity of a single order, as a decimal string.
                               minLength: 1
                               maxLength: 37
                               x-kubernetes-validations:
                                 - rule: self.matches('^(0|[1-9][0-9]{0,17})(\\.[0-9]{1,18})?$')
                                   message: must be a decimal number in quotes with at most 18 digits on each side of the point, such as "10.5"
                                 - rule: self.matches('[1-9]')
-                                  message: must be greater than zero; leave it out for no limit
+                                  message: must be greater than zero; omit the field for no limit
                             maxNotional:
                               type: string
-                              description: Price times quantity of one order.
+                              description: Maximum notional value (price times quantity) of a single order, as a decimal string.
                               minLength: 1
                               maxLength: 37
                               x-kubernetes-validations:
                                 - rule: self.matches('^(0|[1-9][0-9]{0,17})(\\.[0-9]{1,18})?$')
                                   message: must be a decimal number in quotes with at most 18 digits on each side of the point, such as "10.5"
                                 - rule: self.matches('[1-9]')
-                                  message: must be greater than zero; leave it out for no limit
+                                  message: must be greater than zero; omit the field for no limit
                             maxOpenNotional:
                               type: string
-                              description: Price times quantity of all open orders of the account in the symbol.
+                              description: Maximum total notional value (price times quantity) of an account’s open orders in the symbol, as a decimal
+                                string.
                               minLength: 1
                               maxLength: 37
                               x-kubernetes-validations:
                                 - rule: self.matches('^(0|[1-9][0-9]{0,17})(\\.[0-9]{1,18})?$')
                                   message: must be a decimal number in quotes with at most 18 digits on each side of the point, such as "10.5"
                                 - rule: self.matches('[1-9]')
-                                  message: must be greater than zero; leave it out for no limit
+                                  message: must be greater than zero; omit the field for no limit
                             maxPriceDistance:
                               type: string
-                              description: How far a buy may be above the last price, and a sell below it, such as "5%".
+                              description: Maximum percentage by which a buy order may be priced above, or a sell order below, the last trade price,
+                                for example "5%".
                               minLength: 1
                               maxLength: 8
                               x-kubernetes-validations:
                                 - rule: self.matches('^[0-9]{1,4}(\\.[0-9]{1,2})?%$')
                                   message: must be a percentage in quotes with at most two digits after the point, such as "5%" or "2.5%"
                                 - rule: self.matches('[1-9]')
-                                  message: must be greater than zero; leave it out for no limit
+                                  message: must be greater than zero; omit the field for no limit
                 binary:
                   type: object
-                  description: The binary port, for clients that send more than HTTP can carry.
+                  description: Enables the binary order entry protocol, for clients that need more throughput than HTTP provides.
                   properties:
                     port:
                       type: integer
-                      description: "Port of the Service, 1 to 65535. Default: 8090."
+                      description: "Service port of the binary protocol, 1 to 65535. Default: 8090."
                       minimum: 1
                       maximum: 65535
                       format: int32
@@ -376,36 +391,37 @@ spec:
                           message: "must not be 8080: that is the HTTP port of the Service"
                 publish:
                   type: object
-                  description: Where trades are published, each exactly once. They wait on the volume while the broker is away.
+                  description: Publishes each trade exactly once to a message broker. Trades are buffered on disk while the broker is
+                    unavailable.
                   required:
                     - addresses
                     - subject
                   properties:
                     type:
                       type: string
-                      description: "Kind of message broker. Default: JetStream."
+                      description: "Type of message broker: NATS JetStream or Redis Streams. Default: JetStream."
                       enum:
                         - JetStream
                         - Redis
                       default: JetStream
                     addresses:
                       type: array
-                      description: Servers of the broker, 1 to 9; several are those of one NATS cluster.
+                      description: URLs of the broker. JetStream accepts 1 to 9 servers of the same NATS cluster; Redis accepts exactly one.
                       minItems: 1
                       maxItems: 9
                       x-kubernetes-list-type: atomic
                       items:
                         type: string
-                        description: "Address of a server: scheme, host and port."
+                        description: URL of a broker server, with scheme, host and optional port.
                         minLength: 1
                         maxLength: 270
                         x-kubernetes-validations:
                           - rule: self.matches('^(nats|tls|redis|rediss)://[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?$')
                             message: must be nats://, tls:// (NATS with TLS), redis:// or rediss:// (Redis with TLS) with host and port, such as
-                              "tls://nats.brokers:4222"; a user and password belong into credentials
+                              "tls://nats.brokers:4222"; put the user name and password in the credentials Secret
                     subject:
                       type: string
-                      description: Subject of NATS or key of Redis that trades are published to; each book needs its own.
+                      description: NATS subject or Redis stream key that trades are published to. Each order book must use a different one.
                       minLength: 1
                       maxLength: 128
                       x-kubernetes-validations:
@@ -413,14 +429,14 @@ spec:
                           message: must be words of letters, digits, "_" and "-" joined by ".", such as "trades.spot"
                     credentials:
                       type: object
-                      description: "NATS credentials, or user:password, under the key sluice.dev_broker-credentials of a Secret; absent: the
-                        broker asks for none."
+                      description: Secret that holds the broker credentials (a NATS credentials file, or user:password) in the key
+                        sluice.dev_broker-credentials. If unset, the order book connects without credentials.
                       required:
                         - secretName
                       properties:
                         secretName:
                           type: string
-                          description: Secret in the same namespace.
+                          description: Name of a Secret in the same namespace.
                           minLength: 1
                           maxLength: 253
                           x-kubernetes-validations:
@@ -429,23 +445,24 @@ spec:
                                 digit'
                         key:
                           type: string
-                          description: "Of the version before. Leave it out: the key is sluice.dev_broker-credentials."
+                          description: "Deprecated: omit this field and store the value in the Secret key sluice.dev_broker-credentials."
                           minLength: 1
                           maxLength: 253
                       x-kubernetes-validations:
                         - rule: "!has(self.key) || (oldSelf.hasValue() && oldSelf.value() == self)"
                           optionalOldSelf: true
-                          message: "leave key out: the Secret lends what it holds under the key sluice.dev_broker-credentials, and nothing else"
+                          message: "key is deprecated: omit it and store the value in the Secret key sluice.dev_broker-credentials"
                           reason: FieldValueForbidden
                     ca:
                       type: object
-                      description: Certificates (PEM) to trust instead of the system’s, under the key ca.crt of a Secret.
+                      description: Secret that holds PEM-encoded CA certificates in the key ca.crt. They are used instead of the system trust
+                        store to verify the broker.
                       required:
                         - secretName
                       properties:
                         secretName:
                           type: string
-                          description: Secret in the same namespace.
+                          description: Name of a Secret in the same namespace.
                           minLength: 1
                           maxLength: 253
                           x-kubernetes-validations:
@@ -454,34 +471,36 @@ spec:
                                 digit'
                         key:
                           type: string
-                          description: "Of the version before. Leave it out: the key is ca.crt."
+                          description: "Deprecated: omit this field and store the value in the Secret key ca.crt."
                           minLength: 1
                           maxLength: 253
                       x-kubernetes-validations:
                         - rule: "!has(self.key) || self.key == 'ca.crt' || (oldSelf.hasValue() && oldSelf.value() == self)"
                           optionalOldSelf: true
-                          message: "leave key out: the Secret lends what it holds under the key ca.crt, and nothing else"
+                          message: "key is deprecated: omit it and store the value in the Secret key ca.crt"
                           reason: FieldValueForbidden
                     allowPlaintext:
                       type: boolean
-                      description: "Speak without TLS where an address has nats:// or redis://: trades and credentials are sent in clear."
+                      description: Allows nats:// and redis:// addresses, which do not use TLS. Trades and credentials are then sent
+                        unencrypted.
                     stream:
                       type: object
-                      description: The stream that the book makes where there is none.
+                      description: Settings of the stream that the order book creates on the broker. An existing stream is not modified.
                       default:
                         replicas: 1
                         size: 1Gi
                       properties:
                         replicas:
                           type: integer
-                          description: "Copies in a NATS cluster, 1 to 5. Default: 1."
+                          description: "Number of replicas of the JetStream stream, 1 to 5. Default: 1."
                           minimum: 1
                           maximum: 5
                           format: int32
                           default: 1
                         size:
                           type: string
-                          description: "What it keeps, oldest trades first to go. Default: 1Gi."
+                          description: "Maximum size of the stream, as a Kubernetes quantity. When the stream is full, the oldest trades are
+                            discarded. Default: 1Gi."
                           minLength: 1
                           maxLength: 20
                           default: 1Gi
@@ -491,8 +510,9 @@ spec:
                               message: must be a Kubernetes quantity from "1Mi" to "900Gi", such as "1Gi"
                     outboxSize:
                       type: string
-                      description: "Trades on the volume that may wait for the broker, at most half of storage.size; beyond it new orders are
-                        rejected. Default: 256Mi."
+                      description: "Maximum size of the outbox, the on-disk buffer of trades that the broker has not acknowledged, as a
+                        Kubernetes quantity. Must be at most half of spec.storage.size. New orders are rejected while
+                        the outbox is full. Default: 256Mi."
                       minLength: 1
                       maxLength: 20
                       default: 256Mi
@@ -505,25 +525,26 @@ spec:
                         a.startsWith('rediss://')) || (oldSelf.hasValue() && oldSelf.value().addresses == self.addresses
                         && has(oldSelf.value().allowPlaintext) == has(self.allowPlaintext))
                       optionalOldSelf: true
-                      message: 'addresses must begin with tls:// or rediss:// (with TLS); "allowPlaintext: true" sends trades and credentials
-                        in clear'
+                      message: 'addresses must begin with tls:// or rediss:// (TLS); set "allowPlaintext: true" to send trades and credentials
+                        unencrypted'
                       reason: FieldValueForbidden
                     - rule: self.type != 'JetStream' || self.addresses.all(a, a.startsWith('nats://')) || self.addresses.all(a,
                         a.startsWith('tls://'))
-                      message: type JetStream needs addresses that all begin with nats://, or all with tls:// (NATS with TLS)
+                      message: type JetStream requires addresses that all begin with nats://, or all with tls:// (NATS with TLS)
                     - rule: self.type != 'Redis' || (self.addresses.size() == 1 && self.addresses[0].startsWith('redis'))
-                      message: type Redis needs one address, with redis:// or rediss:// (Redis with TLS)
+                      message: type Redis requires exactly one address, beginning with redis:// or rediss:// (Redis with TLS)
                     - rule: "!has(self.ca) || self.addresses.all(a, a.startsWith('tls://') || a.startsWith('rediss://'))"
-                      message: "ca needs addresses with tls:// or rediss://: without TLS there is no certificate to check"
+                      message: "ca requires addresses that begin with tls:// or rediss://: without TLS there is no certificate to verify"
                     - rule: self.stream.replicas == 1 || self.type == 'JetStream'
-                      message: stream.replicas above 1 needs type JetStream
+                      message: stream.replicas greater than 1 requires type JetStream
                 auth:
                   type: object
-                  description: "Who may call the service: callers with a token, or anybody. Required in a new resource."
+                  description: Client authentication. Set exactly one of jwt and allowAnonymous. Required for new resources.
                   properties:
                     jwt:
                       type: object
-                      description: Requests must carry a JSON Web Token with iss, aud, sub and exp, signed by one of the issuer’s keys.
+                      description: Requires each request to carry a JSON Web Token that has the claims iss, aud, sub and exp and is signed
+                        with one of the issuer’s keys.
                       required:
                         - issuer
                         - audience
@@ -538,7 +559,7 @@ spec:
                               message: must be the iss value of your tokens, without spaces, such as "https://issuer.example"
                         audience:
                           type: string
-                          description: Required value of the aud claim; give each resource its own.
+                          description: Required value of the aud claim. Use a different audience for each resource.
                           minLength: 1
                           maxLength: 256
                           x-kubernetes-validations:
@@ -546,8 +567,8 @@ spec:
                               message: must be the aud value of your tokens, without spaces, such as "invoices.shop"
                         jwksURL:
                           type: string
-                          description: "Where the issuer publishes its public keys; https, or http to a Service of this cluster. Absent, and no
-                            jwks: where the issuer says (OpenID Connect Discovery)."
+                          description: URL of the issuer’s JSON Web Key Set. Must use https, or http for a Service in this cluster. If neither
+                            jwksURL nor jwks is set, the URL is found through OpenID Connect Discovery.
                           minLength: 1
                           maxLength: 512
                           x-kubernetes-validations:
@@ -555,13 +576,13 @@ spec:
                               message: must be an https:// URL, or an http:// URL of a Service in this cluster such as "http://issuer.auth.svc/jwks"
                         jwks:
                           type: object
-                          description: The public keys themselves, for an issuer that publishes none.
+                          description: Inline JSON Web Key Set, for an issuer that does not publish its public keys.
                           required:
                             - keys
                           properties:
                             keys:
                               type: array
-                              description: Public keys, at most 16.
+                              description: Public keys used to verify token signatures. At most 16.
                               minItems: 1
                               maxItems: 16
                               x-kubernetes-list-type: map
@@ -569,7 +590,7 @@ spec:
                                 - kid
                               items:
                                 type: object
-                                description: One public key (RFC 7517).
+                                description: A public key in JSON Web Key format (RFC 7517).
                                 required:
                                   - kty
                                   - kid
@@ -583,12 +604,13 @@ spec:
                                       - OKP
                                   kid:
                                     type: string
-                                    description: Key id that tokens name in their header.
+                                    description: Key ID, matched against the kid header of a token.
                                     minLength: 1
                                     maxLength: 256
                                   alg:
                                     type: string
-                                    description: "Algorithm the key is for; absent: any that its type allows."
+                                    description: Signature algorithm that the key is used with. If unset, any algorithm that is valid for the key type is
+                                      accepted.
                                     enum:
                                       - RS256
                                       - RS384
@@ -601,12 +623,12 @@ spec:
                                       - EdDSA
                                   use:
                                     type: string
-                                    description: Purpose of the key.
+                                    description: Intended use of the key. Only sig (signature) is supported.
                                     enum:
                                       - sig
                                   "n":
                                     type: string
-                                    description: Modulus of an RSA key.
+                                    description: Modulus of an RSA key, base64url-encoded.
                                     minLength: 1
                                     maxLength: 2048
                                     x-kubernetes-validations:
@@ -614,7 +636,7 @@ spec:
                                         message: must be base64url text without padding
                                   e:
                                     type: string
-                                    description: Exponent of an RSA key.
+                                    description: Exponent of an RSA key, base64url-encoded.
                                     minLength: 1
                                     maxLength: 16
                                     x-kubernetes-validations:
@@ -629,7 +651,7 @@ spec:
                                       - Ed25519
                                   x:
                                     type: string
-                                    description: First coordinate of an EC key, or the OKP key.
+                                    description: X coordinate of an EC key, or the public key of an OKP key, base64url-encoded.
                                     minLength: 1
                                     maxLength: 128
                                     x-kubernetes-validations:
@@ -637,7 +659,7 @@ spec:
                                         message: must be base64url text without padding
                                   "y":
                                     type: string
-                                    description: Second coordinate of an EC key.
+                                    description: Y coordinate of an EC key, base64url-encoded.
                                     minLength: 1
                                     maxLength: 128
                                     x-kubernetes-validations:
@@ -652,44 +674,46 @@ spec:
                                     message: a key with kty OKP must have crv Ed25519, and x
                         revoked:
                           type: object
-                          description: Tokens that get 401 although they have not expired. A change replaces the pods.
+                          description: Revoked tokens, which are rejected with HTTP 401 even if they have not expired. Changing this field
+                            restarts the pods.
                           properties:
                             ids:
                               type: array
-                              description: Single tokens, at most 256.
+                              description: IDs (jti claims) of revoked tokens. At most 256.
                               minItems: 0
                               maxItems: 256
                               x-kubernetes-list-type: atomic
                               items:
                                 type: string
-                                description: The jti claim of a token.
+                                description: "A token ID: the jti claim of a revoked token."
                                 minLength: 1
                                 maxLength: 128
                             issuedBefore:
                               type: string
-                              description: All tokens whose iat claim is earlier, or missing.
+                              description: Revokes all tokens whose iat claim is earlier than this time or is missing.
                               format: date-time
                       x-kubernetes-validations:
                         - rule: "!has(self.jwksURL) || !has(self.jwks)"
-                          message: "may have only one of jwksURL and jwks: where the keys are published, or the keys themselves"
+                          message: "may have only one of jwksURL and jwks: specify either the URL of the key set or the keys inline"
                         - rule: has(self.jwksURL) || has(self.jwks) || self.issuer.startsWith('https://')
-                          message: must have jwksURL or jwks, or an https:// URL as issuer, which is then asked for its keys
+                          message: must have jwksURL or jwks, or an https:// URL as issuer for OpenID Connect Discovery
                     allowAnonymous:
                       type: boolean
-                      description: "Callers are asked for no token: whoever reaches the Service may do all that it does."
+                      description: Disables authentication. Any client that can reach the Service can use it without a token.
                   x-kubernetes-validations:
                     - rule: has(self.jwt) != (has(self.allowAnonymous) && self.allowAnonymous)
-                      message: 'must have exactly one of jwt and "allowAnonymous: true": callers with a token, or anybody'
+                      message: 'must have exactly one of jwt and "allowAnonymous: true"'
                 tls:
                   type: object
-                  description: "TLS on all listeners for clients: HTTP, WebSocket and binary. Absent: they speak without it."
+                  description: Enables TLS on all client-facing listeners (HTTP, WebSocket and the binary protocol). If unset, they use
+                    plaintext.
                   required:
                     - secretName
                   properties:
                     secretName:
                       type: string
-                      description: "Secret of type kubernetes.io/tls in the same namespace: keys tls.crt and tls.key. A change of it is used
-                        without a restart."
+                      description: Name of a Secret of type kubernetes.io/tls in the same namespace, with the keys tls.crt and tls.key. An
+                        updated certificate is loaded without a restart.
                       minLength: 1
                       maxLength: 253
                       x-kubernetes-validations:
@@ -698,60 +722,64 @@ spec:
                             digit'
                 networkPolicy:
                   type: object
-                  description: Which pods reach the pods of this resource, where the network of the cluster enforces NetworkPolicies.
+                  description: Restricts ingress to the pods of this resource. Has an effect only if the network plugin of the cluster
+                    enforces NetworkPolicies.
                   properties:
                     mode:
                       type: string
-                      description: 'Managed: the operator makes a NetworkPolicy. It opens client ports to pods of the namespace with the label
-                        client.sluice.dev/<name>: "true" and to clients, the metrics port to pods of any namespace with
-                        metrics.sluice.dev/scraper: "true", peer ports to the pods themselves. Disabled: it makes none.
-                        Absent: Managed, but a resource of a version that made none stays open until this says what it
-                        shall be.'
+                      description: 'Whether the operator creates a NetworkPolicy. With Managed, client ports are open to pods in the same
+                        namespace that have the label client.sluice.dev/<name>: "true" and to the peers listed in
+                        clients; the metrics port is open to pods in any namespace that have the label
+                        metrics.sluice.dev/scraper: "true"; and peer ports are open to the pods of this resource. With
+                        Disabled, no NetworkPolicy is created. Defaults to Managed, except that a resource created by an
+                        operator version without NetworkPolicy support stays unrestricted until this field is set.'
                       enum:
                         - Managed
                         - Disabled
                     clients:
                       type: array
-                      description: "More clients, 16 at most. For what these cannot say, make a NetworkPolicy of your own: policies add up."
+                      description: "Additional peers that may connect to the client ports. At most 16. For rules that selectors cannot
+                        express, such as an ipBlock, create your own NetworkPolicy: policies are additive."
                       minItems: 0
                       maxItems: 16
                       x-kubernetes-list-type: atomic
                       items:
                         type: object
-                        description: "Pods that reach the client ports: of this namespace by podSelector, of other ones by namespaceSelector."
+                        description: Pods that may connect to the client ports. podSelector alone selects pods in the same namespace; use
+                          namespaceSelector for other namespaces.
                         properties:
                           namespaceSelector:
                             type: object
-                            description: Namespaces with all of these labels; {} selects all.
+                            description: Label selector for namespaces. An empty selector ({}) matches all namespaces.
                             properties:
                               matchLabels:
                                 type: object
-                                description: Labels and their values.
+                                description: Labels that an object must have, with these exact values.
                                 maxProperties: 16
                                 additionalProperties:
                                   type: string
                                   maxLength: 4096
                               matchExpressions:
                                 type: array
-                                description: Requirements, all of which must hold.
+                                description: Label selector requirements, all of which must be met.
                                 minItems: 0
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
                                   type: object
-                                  description: One requirement on the labels.
+                                  description: A label selector requirement.
                                   required:
                                     - key
                                     - operator
                                   properties:
                                     key:
                                       type: string
-                                      description: Name of the label.
+                                      description: Label key that the requirement applies to.
                                       minLength: 1
                                       maxLength: 317
                                     operator:
                                       type: string
-                                      description: How values are used.
+                                      description: Relationship between the label key and the values.
                                       enum:
                                         - In
                                         - NotIn
@@ -759,47 +787,47 @@ spec:
                                         - DoesNotExist
                                     values:
                                       type: array
-                                      description: Values, for In and NotIn.
+                                      description: Label values for the In and NotIn operators.
                                       minItems: 0
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
                                       items:
                                         type: string
-                                        description: A value.
+                                        description: A label value.
                                         minLength: 0
                                         maxLength: 63
                           podSelector:
                             type: object
-                            description: Pods with all of these labels; {} selects all.
+                            description: Label selector for pods. An empty selector ({}) matches all pods.
                             properties:
                               matchLabels:
                                 type: object
-                                description: Labels and their values.
+                                description: Labels that an object must have, with these exact values.
                                 maxProperties: 16
                                 additionalProperties:
                                   type: string
                                   maxLength: 4096
                               matchExpressions:
                                 type: array
-                                description: Requirements, all of which must hold.
+                                description: Label selector requirements, all of which must be met.
                                 minItems: 0
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
                                   type: object
-                                  description: One requirement on the labels.
+                                  description: A label selector requirement.
                                   required:
                                     - key
                                     - operator
                                   properties:
                                     key:
                                       type: string
-                                      description: Name of the label.
+                                      description: Label key that the requirement applies to.
                                       minLength: 1
                                       maxLength: 317
                                     operator:
                                       type: string
-                                      description: How values are used.
+                                      description: Relationship between the label key and the values.
                                       enum:
                                         - In
                                         - NotIn
@@ -807,13 +835,13 @@ spec:
                                         - DoesNotExist
                                     values:
                                       type: array
-                                      description: Values, for In and NotIn.
+                                      description: Label values for the In and NotIn operators.
                                       minItems: 0
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
                                       items:
                                         type: string
-                                        description: A value.
+                                        description: A label value.
                                         minLength: 0
                                         maxLength: 63
                         x-kubernetes-validations:
@@ -821,20 +849,22 @@ spec:
                             message: must have namespaceSelector, podSelector or both
                 deletionPolicy:
                   type: string
-                  description: "What deleting this resource does to its volumes: Retain keeps them, Delete destroys all orders and trades.
-                    Default: Retain."
+                  description: "What happens to the volumes when this resource is deleted. Retain keeps them. Delete removes them, with
+                    all orders and trades. Default: Retain."
                   enum:
                     - Retain
                     - Delete
                   default: Retain
                 spread:
                   type: object
-                  description: "Members must be spread evenly over parts of the cluster, and wait where they cannot. Absent: over regions,
-                    zones and nodes, as far as there is room."
+                  description: Requires the members (pods) to be spread evenly across topology domains; a pod that cannot satisfy the
+                    constraint stays Pending. If unset, members are spread across regions, zones and nodes on a
+                    best-effort basis.
                   properties:
                     topologyKey:
                       type: string
-                      description: "Node label whose values tell the parts apart. Default: topology.kubernetes.io/zone."
+                      description: "Node label whose values identify the topology domains to spread the members across. Default:
+                        topology.kubernetes.io/zone."
                       minLength: 1
                       maxLength: 317
                       default: topology.kubernetes.io/zone
@@ -843,14 +873,14 @@ spec:
                           message: must be a node label such as "topology.kubernetes.io/region"
                 backup:
                   type: object
-                  description: Every command goes to the backups within seconds, with snapshots of the book on a schedule.
+                  description: "Continuous backup: every command is archived within seconds, and snapshots are taken on a schedule."
                   required:
                     - schedule
                     - target
                   properties:
                     schedule:
                       type: string
-                      description: When to take snapshots, five cron fields in UTC.
+                      description: Snapshot schedule in five-field cron format, evaluated in UTC.
                       minLength: 1
                       maxLength: 128
                       x-kubernetes-validations:
@@ -858,11 +888,11 @@ spec:
                           message: must be five cron fields, such as "0 * * * *" for every hour
                     target:
                       type: object
-                      description: Where backups are kept.
+                      description: Storage location of the backups. Set exactly one of s3 and volume.
                       properties:
                         s3:
                           type: object
-                          description: Bucket of an S3-compatible object store.
+                          description: Location of the backups in an S3-compatible object store.
                           required:
                             - bucket
                             - secretName
@@ -877,13 +907,13 @@ spec:
                                   message: 'must be a bucket name: 3 to 63 lower-case letters, digits, "." and "-"'
                             prefix:
                               type: string
-                              description: Prefix of all keys.
+                              description: Prefix for the keys of all backup objects in the bucket.
                               minLength: 0
                               maxLength: 256
                               default: ""
                             endpoint:
                               type: string
-                              description: Address of the store where it is not AWS.
+                              description: URL of the S3-compatible endpoint. If unset, AWS S3 is used.
                               minLength: 1
                               maxLength: 256
                               x-kubernetes-validations:
@@ -891,8 +921,9 @@ spec:
                                   message: must be a URL of scheme, host and port only, such as "https://minio.example:9000"
                             secretName:
                               type: string
-                              description: Secret in the same namespace with the keys sluice.dev_backup-access-key-id and
-                                sluice.dev_backup-secret-access-key, and where the store needs it ca.crt.
+                              description: Name of a Secret in the same namespace that holds the S3 credentials in the keys
+                                sluice.dev_backup-access-key-id and sluice.dev_backup-secret-access-key. If the endpoint
+                                uses a private CA, add its certificate in the key ca.crt.
                               minLength: 1
                               maxLength: 253
                               x-kubernetes-validations:
@@ -901,13 +932,13 @@ spec:
                                     digit'
                         volume:
                           type: object
-                          description: A volume of this cluster.
+                          description: Location of the backups on a persistent volume in this cluster.
                           required:
                             - claimName
                           properties:
                             claimName:
                               type: string
-                              description: PersistentVolumeClaim in the same namespace.
+                              description: Name of a PersistentVolumeClaim in the same namespace that holds the backups.
                               minLength: 1
                               maxLength: 253
                               x-kubernetes-validations:
@@ -919,14 +950,15 @@ spec:
                           message: must have exactly one of s3 and volume
                     encryption:
                       type: object
-                      description: Backups are encrypted before they leave the pod, with AES-256-GCM.
+                      description: Client-side encryption of the backups. Data is encrypted with AES-256-GCM before it leaves the pod.
                       required:
                         - secretName
                       properties:
                         secretName:
                           type: string
-                          description: "Secret in the same namespace with at least 32 random characters under the key
-                            sluice.dev_backup-encryption-key. Keep a copy: nobody reads the backups without it."
+                          description: "Name of a Secret in the same namespace that holds the encryption key, at least 32 random characters, in
+                            the key sluice.dev_backup-encryption-key. Keep a copy outside the cluster: backups cannot be
+                            restored without it."
                           minLength: 1
                           maxLength: 253
                           x-kubernetes-validations:
@@ -935,47 +967,50 @@ spec:
                                 digit'
                     retentionDays:
                       type: integer
-                      description: "For so long the book can be restored to any moment, 1 to 3650 days. Default: 30."
+                      description: "Retention period of the backups, 1 to 3650 days. The order book can be restored to any point in time
+                        within this period. Default: 30."
                       minimum: 1
                       maximum: 3650
                       format: int32
                       default: 30
                     verify:
                       type: boolean
-                      description: "Restore every snapshot, and the commands before it, and compare with the book. Default: true."
+                      description: "Whether to verify each backup by restoring its snapshot and the commands that precede it, and comparing
+                        the result with the live order book. Default: true."
                       default: true
                   x-kubernetes-validations:
                     - rule: "!has(self.target) || !has(self.target.s3) || !has(self.target.s3.endpoint) ||
                         self.target.s3.endpoint.startsWith('https://') || has(self.encryption)"
-                      message: "over http:// backups travel in clear: use an endpoint with https://, or add encryption"
+                      message: "backups would be sent unencrypted over http://: use an https:// endpoint or set encryption"
                 channel:
                   type: string
-                  description: Run the newest version in the catalogue of the operator instead of spec.version; fast has those that are
-                    still tried, such as 1.1.0-rc.1.
+                  description: Release channel for automatic upgrades. If set, the order book runs the newest version of the channel in
+                    the operator’s image catalog instead of spec.version. The stable channel contains only releases;
+                    fast also contains pre-releases such as 1.1.0-rc.1.
                   enum:
                     - stable
                     - fast
                 maintenance:
                   type: object
-                  description: When upgrades by channel may happen.
+                  description: Restricts automatic upgrades to maintenance windows. Requires spec.channel.
                   required:
                     - windows
                   properties:
                     windows:
                       type: array
-                      description: Windows, at most 14.
+                      description: Maintenance windows during which automatic upgrades may start. At most 14.
                       minItems: 1
                       maxItems: 14
                       x-kubernetes-list-type: atomic
                       items:
                         type: object
-                        description: One window.
+                        description: A recurring maintenance window.
                         required:
                           - startTime
                         properties:
                           days:
                             type: array
-                            description: "Days on which it opens; empty: every day."
+                            description: Days of the week on which the maintenance window starts. If empty, it starts every day.
                             minItems: 0
                             maxItems: 7
                             x-kubernetes-list-type: atomic
@@ -993,7 +1028,7 @@ spec:
                                 - Sun
                           startTime:
                             type: string
-                            description: When it opens, hh:mm in timeZone.
+                            description: Start time of the maintenance window as hh:mm, in the time zone given by timeZone.
                             minLength: 1
                             maxLength: 5
                             x-kubernetes-validations:
@@ -1001,40 +1036,43 @@ spec:
                                 message: must be a time of day from "00:00" to "23:59"
                           durationSeconds:
                             type: integer
-                            description: "How long it stays open, 300 to 86400 seconds. Default: 7200."
+                            description: "Duration of the maintenance window, 300 to 86400 seconds. Default: 7200."
                             minimum: 300
                             maximum: 86400
                             format: int32
                             default: 7200
                           timeZone:
                             type: string
-                            description: 'IANA time zone, such as "Europe/Amsterdam". Default: UTC.'
+                            description: 'IANA time zone of the maintenance window, for example "Europe/Amsterdam". Default: UTC.'
                             minLength: 1
                             maxLength: 64
                             default: UTC
                 upgrade:
                   type: string
-                  description: "When a newer version of the channel is taken: at once, in a maintenance window, or never. Absent: InWindow
-                    with maintenance, else Immediately."
+                  description: "When to upgrade to a newer version of the release channel: immediately, during a maintenance window, or
+                    never. Defaults to InWindow if spec.maintenance is set, and to Immediately otherwise. Requires
+                    spec.channel."
                   enum:
                     - Immediately
                     - InWindow
                     - Never
                 bootstrap:
                   type: object
-                  description: How a new book gets its first data.
+                  description: Source of the initial data of a new order book. Can be set only at creation and cannot be changed.
                   required:
                     - recovery
                   properties:
                     recovery:
                       type: object
-                      description: Start from the backups of another book, or of an earlier one of this name.
+                      description: Restores the initial data from the backups of another OrderBook, or of a deleted OrderBook with the same
+                        name. Set toTime or toSequence for point-in-time recovery; otherwise everything in the backups
+                        is restored.
                       required:
                         - orderBookName
                       properties:
                         orderBookName:
                           type: string
-                          description: OrderBook whose backups are read; it need not exist any more.
+                          description: Name of the OrderBook whose backups are restored. If that OrderBook no longer exists, also set target.
                           minLength: 1
                           maxLength: 40
                           x-kubernetes-validations:
@@ -1042,7 +1080,8 @@ spec:
                               message: must be lower-case letters, digits and "-", starting and ending with a letter or digit
                         namespace:
                           type: string
-                          description: "Namespace that it was in; absent: this one."
+                          description: Namespace of the OrderBook whose backups are restored. Defaults to the namespace of this resource. Requires
+                            target.
                           minLength: 1
                           maxLength: 63
                           x-kubernetes-validations:
@@ -1050,11 +1089,11 @@ spec:
                               message: must be lower-case letters, digits and "-", starting and ending with a letter or digit
                         target:
                           type: object
-                          description: Where backups are kept.
+                          description: Storage location of the backups. Set exactly one of s3 and volume.
                           properties:
                             s3:
                               type: object
-                              description: Bucket of an S3-compatible object store.
+                              description: Location of the backups in an S3-compatible object store.
                               required:
                                 - bucket
                                 - secretName
@@ -1069,13 +1108,13 @@ spec:
                                       message: 'must be a bucket name: 3 to 63 lower-case letters, digits, "." and "-"'
                                 prefix:
                                   type: string
-                                  description: Prefix of all keys.
+                                  description: Prefix for the keys of all backup objects in the bucket.
                                   minLength: 0
                                   maxLength: 256
                                   default: ""
                                 endpoint:
                                   type: string
-                                  description: Address of the store where it is not AWS.
+                                  description: URL of the S3-compatible endpoint. If unset, AWS S3 is used.
                                   minLength: 1
                                   maxLength: 256
                                   x-kubernetes-validations:
@@ -1083,8 +1122,9 @@ spec:
                                       message: must be a URL of scheme, host and port only, such as "https://minio.example:9000"
                                 secretName:
                                   type: string
-                                  description: Secret in the same namespace with the keys sluice.dev_backup-access-key-id and
-                                    sluice.dev_backup-secret-access-key, and where the store needs it ca.crt.
+                                  description: Name of a Secret in the same namespace that holds the S3 credentials in the keys
+                                    sluice.dev_backup-access-key-id and sluice.dev_backup-secret-access-key. If the
+                                    endpoint uses a private CA, add its certificate in the key ca.crt.
                                   minLength: 1
                                   maxLength: 253
                                   x-kubernetes-validations:
@@ -1093,13 +1133,13 @@ spec:
                                         digit'
                             volume:
                               type: object
-                              description: A volume of this cluster.
+                              description: Location of the backups on a persistent volume in this cluster.
                               required:
                                 - claimName
                               properties:
                                 claimName:
                                   type: string
-                                  description: PersistentVolumeClaim in the same namespace.
+                                  description: Name of a PersistentVolumeClaim in the same namespace that holds the backups.
                                   minLength: 1
                                   maxLength: 253
                                   x-kubernetes-validations:
@@ -1111,14 +1151,15 @@ spec:
                               message: must have exactly one of s3 and volume
                         encryption:
                           type: object
-                          description: Backups are encrypted before they leave the pod, with AES-256-GCM.
+                          description: Client-side encryption of the backups. Data is encrypted with AES-256-GCM before it leaves the pod.
                           required:
                             - secretName
                           properties:
                             secretName:
                               type: string
-                              description: "Secret in the same namespace with at least 32 random characters under the key
-                                sluice.dev_backup-encryption-key. Keep a copy: nobody reads the backups without it."
+                              description: "Name of a Secret in the same namespace that holds the encryption key, at least 32 random characters, in
+                                the key sluice.dev_backup-encryption-key. Keep a copy outside the cluster: backups
+                                cannot be restored without it."
                               minLength: 1
                               maxLength: 253
                               x-kubernetes-validations:
@@ -1127,7 +1168,8 @@ spec:
                                     digit'
                         toSequence:
                           type: string
-                          description: "Last command to restore, a 64-bit decimal string; absent: the newest."
+                          description: Sequence number of the last command to restore, as a 64-bit decimal string. Cannot be combined with toTime.
+                            If neither is set, recovery continues to the latest backed-up command.
                           minLength: 1
                           maxLength: 20
                           x-kubernetes-validations:
@@ -1135,72 +1177,75 @@ spec:
                               message: must be a whole number in quotes
                         toTime:
                           type: string
-                          description: "Restore to this time; absent: the newest."
+                          description: Point in time to restore to, in RFC 3339 format. Cannot be combined with toSequence. If neither is set,
+                            recovery continues to the latest backed-up command.
                           format: date-time
                       x-kubernetes-validations:
                         - rule: has(self.target) || !has(self.namespace) && !has(self.encryption)
-                          message: "needs target with namespace or encryption: without it the OrderBook of that name in this namespace says where
-                            its backups are"
+                          message: "target is required when namespace or encryption is set: without target, the backup settings are read from the
+                            named OrderBook in this namespace"
                         - rule: "!has(self.target) || !has(self.target.s3) || !has(self.target.s3.endpoint) ||
                             self.target.s3.endpoint.startsWith('https://') || has(self.encryption)"
-                          message: "over http:// backups travel in clear: use an endpoint with https://, or add encryption"
+                          message: "backups would be sent unencrypted over http://: use an https:// endpoint or set encryption"
                         - rule: "!(has(self.toSequence) && has(self.toTime))"
                           message: may have at most one of toSequence and toTime
                   x-kubernetes-validations:
                     - rule: self == oldSelf
-                      message: "may not change: it is read once, when the book is made"
+                      message: "may not change: bootstrap is used only when the OrderBook is created"
                       reason: FieldValueForbidden
                 hibernation:
                   type: object
-                  description: Stop the pods of an idle book and keep its data, until the annotation sluice.dev/wake has a newer time.
+                  description: Hibernation stops the pods of an idle order book and keeps its volumes. To resume, set the sluice.dev/wake
+                    annotation to the current time in RFC 3339 format.
                   required:
                     - afterIdleSeconds
                   properties:
                     afterIdleSeconds:
                       type: integer
-                      description: Without a command for so long means idle, 60 to 31536000 seconds.
+                      description: How long the order book must receive no commands (such as orders or cancellations) before it hibernates, 60
+                        to 31536000 seconds.
                       minimum: 60
                       maximum: 31536000
                       format: int32
               x-kubernetes-validations:
                 - rule: has(self.auth) || (oldSelf.hasValue() && !has(oldSelf.value().auth))
-                  message: 'say who may call: "auth: {jwt: {issuer: …, audience: …, jwksURL: …}}" for callers with a token, or "auth:
-                    {allowAnonymous: true}" for anybody who reaches the Service'
+                  message: 'authentication must be configured: set "auth: {jwt: {issuer: …, audience: …, jwksURL: …}}" to require tokens,
+                    or "auth: {allowAnonymous: true}" to allow any client that can reach the Service'
                   optionalOldSelf: true
                   fieldPath: .auth
                   reason: FieldValueRequired
                 - rule: self.replicas == 1 || !has(self.journal.type) || self.journal.type != 'File'
-                  message: "journal.type File requires replicas 1: with more members use journal.type Replicated, or leave it out"
+                  message: "journal.type File requires replicas 1: for more replicas, set journal.type to Replicated or omit it"
                 - rule: has(self.channel) || !has(self.maintenance) && !has(self.upgrade)
-                  message: "maintenance and upgrade need channel: without it, a version is taken when you write it"
+                  message: "maintenance and upgrade require channel: without a channel, a change to version is applied immediately"
                 - rule: "!has(self.upgrade) || self.upgrade != 'InWindow' || has(self.maintenance)"
-                  message: upgrade InWindow needs maintenance.windows
+                  message: upgrade InWindow requires maintenance.windows
                 - rule: "!has(self.bootstrap) || has(oldSelf.bootstrap)"
-                  message: "bootstrap may not be added later: it is read once, when the book is made"
+                  message: "bootstrap may not be added later: it is used only when the OrderBook is created"
                   reason: FieldValueForbidden
                 - rule: "!has(self.backup) || !has(self.journal.type) || self.journal.type != 'File'"
-                  message: backup needs journal.type Replicated, also with one member; or leave it out
+                  message: "backup requires the replicated journal, even with one replica: set journal.type to Replicated or omit it"
                 - rule: self.replicas % 2 == 1
-                  message: "replicas must be odd: with one member more than that, no more of them may fail"
+                  message: "replicas must be odd: an even number of members tolerates no more failures than the next lower odd number"
                 - rule: "!has(self.spread) || self.replicas > 1"
-                  message: spread needs replicas of at least 2
+                  message: spread requires more than one replica
                 - rule: "!has(self.publish) || !isQuantity(self.publish.outboxSize) || !isQuantity(self.storage.size) ||
                     quantity(self.publish.outboxSize).add(quantity(self.publish.outboxSize)).compareTo(quantity(self.st\
                     orage.size)) <= 0"
                   message: "publish.outboxSize must be at most half of storage.size: the journal is on the same volume"
             status:
               type: object
-              description: What the operator last observed.
+              description: Most recently observed state of the OrderBook.
               properties:
                 observedGeneration:
                   type: integer
-                  description: Generation of the spec that this status was computed from.
+                  description: The metadata.generation that this status is based on.
                   minimum: 0
                   maximum: 9007199254740991
                   format: int64
                 conditions:
                   type: array
-                  description: What is true about the resource now; Ready sums it up.
+                  description: Latest observations of the state of the resource. The Ready condition summarizes them.
                   minItems: 0
                   maxItems: 32
                   x-kubernetes-list-type: map
@@ -1208,7 +1253,7 @@ spec:
                     - type
                   items:
                     type: object
-                    description: One observation about the resource.
+                    description: One aspect of the current state of the resource.
                     required:
                       - type
                       - status
@@ -1218,7 +1263,7 @@ spec:
                     properties:
                       type:
                         type: string
-                        description: Name of the condition, CamelCase.
+                        description: Type of the condition, in CamelCase.
                         minLength: 1
                         maxLength: 316
                         x-kubernetes-validations:
@@ -1226,81 +1271,83 @@ spec:
                             message: must be CamelCase
                       status:
                         type: string
-                        description: Whether it holds.
+                        description: "Status of the condition: True, False or Unknown."
                         enum:
                           - "True"
                           - "False"
                           - Unknown
                       reason:
                         type: string
-                        description: Why, in one CamelCase word for programs.
+                        description: Machine-readable reason for the status of the condition, in CamelCase.
                         minLength: 1
                         maxLength: 1024
                       message:
                         type: string
-                        description: Why, in a sentence for people.
+                        description: Human-readable explanation of the status of the condition.
                         minLength: 0
                         maxLength: 32768
                       lastTransitionTime:
                         type: string
-                        description: When status last changed.
+                        description: Time at which the condition last changed from one status to another.
                         format: date-time
                       observedGeneration:
                         type: integer
-                        description: Generation of the spec that this was computed from.
+                        description: The metadata.generation that the condition is based on.
                         minimum: 0
                         maximum: 9007199254740991
                         format: int64
                 replicas:
                   type: integer
-                  description: Pods that exist and are not being deleted.
+                  description: Number of non-terminating pods.
                   minimum: 0
                   maximum: 10000
                   format: int32
                 readyReplicas:
                   type: integer
-                  description: Pods that are ready to serve.
+                  description: Number of ready pods.
                   minimum: 0
                   maximum: 10000
                   format: int32
                 selector:
                   type: string
-                  description: Label selector of the pods, for autoscalers.
+                  description: Label selector of the pods in string form, used by autoscalers through the scale subresource.
                   minLength: 0
                   maxLength: 1024
                 version:
                   type: string
-                  description: Version that all pods run; absent while they differ.
+                  description: Version that all pods are running. Unset while pods run different versions.
                   minLength: 1
                   maxLength: 63
                 leader:
                   type: string
-                  description: Member that takes orders now.
+                  description: Pod name of the current leader, the member that processes orders.
                   minLength: 1
                   maxLength: 253
                 epoch:
                   type: string
-                  description: How many times a leader took over, a 64-bit decimal string.
+                  description: Leader epoch, as a 64-bit decimal string. It increases each time a leader takes over.
                   minLength: 1
                   maxLength: 20
                 sequence:
                   type: string
-                  description: Last acknowledged command, a 64-bit decimal string.
+                  description: Sequence number of the last acknowledged command, as a 64-bit decimal string.
                   minLength: 1
                   maxLength: 20
                 lag:
                   type: string
-                  description: Commands that the slowest member is behind, a 64-bit decimal string.
+                  description: "Replication lag: the number of commands by which the slowest member trails the leader, as a 64-bit decimal
+                    string."
                   minLength: 1
                   maxLength: 20
                 tradesWaiting:
                   type: string
-                  description: Trades that the broker has not acknowledged yet, a 64-bit decimal string; with spec.publish.
+                  description: Number of trades that the message broker has not yet acknowledged, as a 64-bit decimal string. Present only
+                    when spec.publish is set.
                   minLength: 1
                   maxLength: 20
                 members:
                   type: array
-                  description: All members, in name order.
+                  description: Members (pods) of the order book, sorted by name.
                   minItems: 0
                   maxItems: 9
                   x-kubernetes-list-type: map
@@ -1308,7 +1355,7 @@ spec:
                     - name
                   items:
                     type: object
-                    description: One member.
+                    description: Status of one member (pod) of the order book.
                     required:
                       - name
                       - role
@@ -1316,12 +1363,13 @@ spec:
                     properties:
                       name:
                         type: string
-                        description: Name of its pod.
+                        description: Name of the member’s pod.
                         minLength: 1
                         maxLength: 253
                       role:
                         type: string
-                        description: What it does.
+                        description: Current role of the member. Starting means that its pod is not ready; Unknown means that it is ready but no
+                          role has been reported for it.
                         enum:
                           - Leader
                           - Follower
@@ -1329,66 +1377,68 @@ spec:
                           - Unknown
                       ready:
                         type: boolean
-                        description: Whether it serves.
+                        description: Whether the member is ready to serve requests.
                       votes:
                         type: boolean
-                        description: Whether an order may be answered when it is on its disk; of many members five vote.
+                        description: Whether the member is a Raft voter, which counts toward the majority needed to acknowledge an order. At
+                          most five members vote.
                       version:
                         type: string
-                        description: Version it runs.
+                        description: Order book version that the member runs.
                         minLength: 1
                         maxLength: 63
                       sequence:
                         type: string
-                        description: Last command it has in its journal.
+                        description: Sequence number of the last command in the member’s journal.
                         minLength: 1
                         maxLength: 20
                       lag:
                         type: string
-                        description: Commands it is behind the leader.
+                        description: Number of commands by which the member trails the leader.
                         minLength: 1
                         maxLength: 20
                       node:
                         type: string
-                        description: Node it runs on.
+                        description: Name of the node that the member runs on.
                         minLength: 1
                         maxLength: 253
                       region:
                         type: string
-                        description: Region of that node, where the cluster tells pods.
+                        description: Region of the member’s node. Set only if the cluster copies node topology labels to pods.
                         minLength: 1
                         maxLength: 63
                       zone:
                         type: string
-                        description: Zone of that node, where the cluster tells pods.
+                        description: Zone of the member’s node. Set only if the cluster copies node topology labels to pods.
                         minLength: 1
                         maxLength: 63
                       diskUsed:
                         type: integer
-                        description: Percent of its volume that is used.
+                        description: Percentage of the member’s volume that is in use.
                         minimum: 0
                         maximum: 100
                         format: int32
                 lastBackupTime:
                   type: string
-                  description: When the latest backup was completed.
+                  description: Time of the most recent completed backup snapshot.
                   format: date-time
                 lastVerifiedRestoreTime:
                   type: string
-                  description: When a backup was last restored and compared.
+                  description: Time at which a backup was last verified by restoring it and comparing it with the live order book.
                   format: date-time
                 lastRestoreSeconds:
                   type: integer
-                  description: "Seconds that this restore took, rounded up: what it would take to have the book back."
+                  description: Duration of the last verification restore in seconds, rounded up. Use it as an estimate of the recovery
+                    time.
                   minimum: 0
                   maximum: 1000000
                   format: int32
           x-kubernetes-validations:
             - rule: self.metadata.name.size() <= 40
-              message: metadata.name must be at most 40 characters, since names of pods and Services are made from it
+              message: metadata.name must be at most 40 characters, because pod and Service names are derived from it
             - rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
               message: metadata.name must be lower-case letters, digits and "-", starting with a letter and ending with a letter or
-                digit, since a Service gets this name
+                digit, because it is used as a Service name
       subresources:
         status: {}
         scale:
@@ -1399,47 +1449,47 @@ spec:
         - name: Version
           type: string
           jsonPath: .status.version
-          description: Version that runs.
+          description: Version that is currently running.
         - name: Ready
           type: string
           jsonPath: .status.conditions[?(@.type=="Ready")].status
-          description: Status of condition Ready.
+          description: Status of the Ready condition.
         - name: Leader
           type: string
           jsonPath: .status.leader
-          description: Member that takes orders.
+          description: Pod name of the current leader.
         - name: Members
           type: integer
           jsonPath: .status.readyReplicas
-          description: Members that serve.
+          description: Number of ready members (pods).
         - name: Sequence
           type: string
           jsonPath: .status.sequence
-          description: Last acknowledged command.
+          description: Sequence number of the last acknowledged command.
         - name: Lag
           type: string
           jsonPath: .status.lag
-          description: Commands the slowest member is behind.
+          description: Number of commands by which the slowest member trails the leader.
         - name: Backup
           type: date
           jsonPath: .status.lastBackupTime
-          description: Time since the latest backup.
+          description: Time since the most recent backup snapshot.
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
-          description: Time since creation.
+          description: Time since the resource was created.
         - name: Epoch
           type: string
           jsonPath: .status.epoch
-          description: Take-overs by a leader.
+          description: Leader epoch, which increases each time a leader takes over.
           priority: 1
         - name: Published
           type: string
           jsonPath: .status.conditions[?(@.type=="Published")].status
-          description: Status of condition Published.
+          description: Status of the Published condition.
           priority: 1
         - name: Reason
           type: string
           jsonPath: .status.conditions[?(@.type=="Ready")].reason
-          description: Reason of condition Ready.
+          description: Reason of the Ready condition.
           priority: 1

@@ -22,7 +22,8 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: A service that gives every request a number that no other request ever gets.
+          description: SequenceCounter runs a replicated HTTP service that issues unique numbers. No two requests receive the same
+            number.
           required:
             - spec
           properties:
@@ -36,20 +37,22 @@ spec:
               type: object
             spec:
               type: object
-              description: What numbers are handed out, in which order, and from where.
+              description: "Desired state of the service: its counters, their ordering guarantee and their data store."
               properties:
                 replicas:
                   type: integer
-                  description: "Number of pods, 0 to 10. Default: 3."
+                  description: "Desired number of pods, 0 to 10. Default: 3."
                   minimum: 0
                   maximum: 10
                   format: int32
                   default: 3
                 ordering:
                   type: string
-                  description: "Strict: each number is greater than all handed out before. Unique: no order between pods, survives a store
-                    outage. Confirmed: as Strict, whatever clocks do; each answer waits for the store. Gapless: as
-                    Confirmed and without gaps, for requests with an Idempotency-Key; needs Postgres. Default: Strict."
+                  description: "Ordering guarantee. Strict: each number is greater than all numbers issued before it. Unique: numbers are
+                    not ordered across pods, but are still issued during a store outage. Confirmed: like Strict, but
+                    independent of clock drift, because each response waits for the store. Gapless: like Confirmed, with
+                    no gaps; requires the Postgres store and an Idempotency-Key header on each request. Default:
+                    Strict."
                   enum:
                     - Unique
                     - Strict
@@ -58,7 +61,7 @@ spec:
                   default: Strict
                 version:
                   type: string
-                  description: "Version of the program in the pods; it must be in the image catalogue of the operator. Default: 1.0.0."
+                  description: "Version of the Sluice workload to run. Must be listed in the operator’s image catalog. Default: 1.0.0."
                   minLength: 1
                   maxLength: 32
                   default: 1.0.0
@@ -67,14 +70,15 @@ spec:
                       message: must be a version such as "1.0.0" or "1.1.0-rc.1"
                 store:
                   type: object
-                  description: "Where the ledger lives: the record of which numbers are taken. It may change at any time: the replicas
-                    move the ledger while they hand out numbers."
+                  description: Data store of the ledger, the durable record of reserved numbers. Changing it migrates the ledger without
+                    downtime. Cannot be changed while ordering is Gapless.
                   default:
                     type: Lease
                   properties:
                     type:
                       type: string
-                      description: "Lease is an object of this cluster and needs nothing else. Default: Lease."
+                      description: "Type of data store. Lease keeps the ledger in a Kubernetes Lease object and needs no external service.
+                        Default: Lease."
                       enum:
                         - Lease
                         - Postgres
@@ -83,18 +87,18 @@ spec:
                       default: Lease
                     rehearse:
                       type: boolean
-                      description: Let the replicas try this store, and leave the ledger where it is. The condition LedgerPlaced says whether
-                        it may move.
+                      description: "Dry run of a migration: the replicas test this store but leave the ledger in its current store. The
+                        LedgerPlaced condition reports whether the ledger can be migrated."
                     postgres:
                       type: object
-                      description: Ledger in a table of a PostgreSQL database.
+                      description: Stores the ledger in a PostgreSQL table. Required when type is Postgres, and not allowed otherwise.
                       required:
                         - secretName
                       properties:
                         secretName:
                           type: string
-                          description: Secret in the same namespace with postgres://user:password@host/database under the key
-                            sluice.dev_ledger-url.
+                          description: Name of a Secret in the same namespace that holds the connection URL
+                            (postgres://user:password@host/database) in the key sluice.dev_ledger-url.
                           minLength: 1
                           maxLength: 253
                           x-kubernetes-validations:
@@ -103,7 +107,8 @@ spec:
                                 digit'
                         table:
                           type: string
-                          description: "Name of the table; with ordering Gapless a second one ends in _numbers. Default: sluice_ledger."
+                          description: "Name of the ledger table. Gapless ordering also uses a second table, with the suffix _numbers. Default:
+                            sluice_ledger."
                           minLength: 1
                           maxLength: 55
                           default: sluice_ledger
@@ -112,14 +117,16 @@ spec:
                               message: must be lower-case letters, digits and "_", starting with a letter or "_"
                     redis:
                       type: object
-                      description: "Ledger in Redis. With the usual persistence a crash loses up to a second of it: no numbers are handed out
-                        then until somebody raises the ledger."
+                      description: Stores the ledger in Redis. With typical persistence settings, a Redis crash loses up to one second of
+                        writes; the counter then stops issuing numbers until an administrator raises the ledger above
+                        the last issued number. Required when type is Redis, and not allowed otherwise.
                       required:
                         - secretName
                       properties:
                         secretName:
                           type: string
-                          description: Secret in the same namespace with redis://user:password@host:6379 under the key sluice.dev_ledger-url.
+                          description: Name of a Secret in the same namespace that holds the connection URL (redis://user:password@host:6379) in
+                            the key sluice.dev_ledger-url.
                           minLength: 1
                           maxLength: 253
                           x-kubernetes-validations:
@@ -128,14 +135,15 @@ spec:
                                 digit'
                     etcd:
                       type: object
-                      description: Ledger in an etcd cluster.
+                      description: Stores the ledger in an etcd cluster. Required when type is Etcd, and not allowed otherwise.
                       required:
                         - secretName
                       properties:
                         secretName:
                           type: string
-                          description: Secret in the same namespace with https://host:2379, or several with commas between them, under the key
-                            sluice.dev_ledger-url; ca.crt, tls.crt and tls.key beside it.
+                          description: Name of a Secret in the same namespace that holds one or more comma-separated endpoints (https://host:2379)
+                            in the key sluice.dev_ledger-url. TLS certificates are read from the keys ca.crt, tls.crt
+                            and tls.key.
                           minLength: 1
                           maxLength: 253
                           x-kubernetes-validations:
@@ -144,16 +152,16 @@ spec:
                                 digit'
                   x-kubernetes-validations:
                     - rule: "!has(self.rehearse) || !self.rehearse || self.type != 'Lease'"
-                      message: "rehearse needs a store outside of the cluster: there is nothing to try about a Lease"
+                      message: "rehearse requires an external store: it cannot be used with type Lease"
                     - rule: has(self.postgres) == (self.type == 'Postgres')
-                      message: postgres must be given with type Postgres and only with it
+                      message: postgres is required when type is Postgres and is not allowed otherwise
                     - rule: has(self.redis) == (self.type == 'Redis')
-                      message: redis must be given with type Redis and only with it
+                      message: redis is required when type is Redis and is not allowed otherwise
                     - rule: has(self.etcd) == (self.type == 'Etcd')
-                      message: etcd must be given with type Etcd and only with it
+                      message: etcd is required when type is Etcd and is not allowed otherwise
                 counters:
                   type: array
-                  description: The counters, 1 to 32; one named default where the list is absent.
+                  description: Named counters, 1 to 32. Defaults to one counter named "default". Counters can be added but not removed.
                   minItems: 1
                   maxItems: 32
                   x-kubernetes-list-type: map
@@ -165,13 +173,13 @@ spec:
                       step: 1
                   items:
                     type: object
-                    description: One named counter.
+                    description: A named sequence of numbers.
                     required:
                       - name
                     properties:
                       name:
                         type: string
-                        description: Name of the counter, unique in the list; clients ask for it by this name.
+                        description: Name that clients use to select the counter. Must be unique in the list.
                         minLength: 1
                         maxLength: 63
                         x-kubernetes-validations:
@@ -179,127 +187,132 @@ spec:
                             message: must be lower-case letters, digits and "-", starting and ending with a letter or digit
                       start:
                         type: integer
-                        description: "First number, 0 to 2^53 − 1; it may not change later. Default: 1."
+                        description: "First number that the counter issues, 0 to 2^53 − 1. Cannot be changed. Default: 1."
                         minimum: 0
                         maximum: 9007199254740991
                         format: int64
                         default: 1
                         x-kubernetes-validations:
                           - rule: self == oldSelf
-                            message: "may not change: numbers from the old start may be in use"
+                            message: "may not change: numbers based on the current start may already have been issued"
                             reason: FieldValueForbidden
                       step:
                         type: integer
-                        description: "Distance between two numbers, 1 to 1000000; it may not change later. Default: 1."
+                        description: "Increment between consecutive numbers, 1 to 1000000. Cannot be changed. Default: 1."
                         minimum: 1
                         maximum: 1000000
                         format: int32
                         default: 1
                         x-kubernetes-validations:
                           - rule: self == oldSelf
-                            message: "may not change: numbers of the old step may be in use"
+                            message: "may not change: numbers based on the current step may already have been issued"
                             reason: FieldValueForbidden
                       min:
                         type: integer
-                        description: "Where a counter with cycle begins again, 0 to 2^53 − 1. Absent: at start."
+                        description: Number at which a cycling counter restarts after max, 0 to 2^53 − 1. Defaults to start. Requires cycle.
                         minimum: 0
                         maximum: 9007199254740991
                         format: int64
                       max:
                         type: integer
-                        description: "Largest number, 0 to 2^53 − 1; requests beyond it are rejected, or begin again. Absent: 2^63 − 1."
+                        description: Highest number that the counter issues, 0 to 2^53 − 1. After it, requests are rejected unless cycle is
+                          true. If unset, the limit is 2^63 − 1.
                         minimum: 0
                         maximum: 9007199254740991
                         format: int64
                       cycle:
                         type: boolean
-                        description: Begin again after max; each number is then unique within its cycle only.
+                        description: Whether the counter wraps around after max. Numbers are then unique only within one cycle. Requires max.
                       format:
                         type: object
-                        description: "How a number is written for people: answers then have it as text too."
+                        description: Display format of the numbers. If set, responses also contain each number as formatted text.
                         properties:
                           prefix:
                             type: string
-                            description: Text before the digits.
+                            description: Text to put before the digits, for example "INV-".
                             minLength: 0
                             maxLength: 32
                             default: ""
                           padding:
                             type: integer
-                            description: "Shortest number of digits, filled with zeros, 0 to 20. Default: 0."
+                            description: "Minimum number of digits, 0 to 20. Shorter numbers are padded with leading zeros. Default: 0."
                             minimum: 0
                             maximum: 20
                             format: int32
                             default: 0
                           encoding:
                             type: string
-                            description: "Digits of the number; Crockford32 ends in a check digit. Default: Decimal."
+                            description: "Encoding of the digits. Crockford32 is Crockford’s Base32 followed by a check digit. Default: Decimal."
                             enum:
                               - Decimal
                               - Crockford32
                             default: Decimal
                       subjects:
                         type: array
-                        description: "Callers who may use this counter, 1 to 32; others get 403. Absent: everybody who may call."
+                        description: Token subjects (sub claims) that may use this counter, 1 to 32. Other clients receive HTTP 403. If unset,
+                          every client that spec.auth admits may use it.
                         minItems: 1
                         maxItems: 32
                         x-kubernetes-list-type: atomic
                         items:
                           type: string
-                          description: The sub claim of a token.
+                          description: "A client identity: the sub claim of its token."
                           minLength: 1
                           maxLength: 256
                       readers:
                         type: array
-                        description: Further callers, 1 to 32, who may see how far it is and what became of its numbers, and take none.
+                        description: Additional token subjects (sub claims) with read-only access, 1 to 32. They can read the position of the
+                          counter and the state of issued numbers, but cannot request numbers. Requires subjects.
                         minItems: 1
                         maxItems: 32
                         x-kubernetes-list-type: atomic
                         items:
                           type: string
-                          description: The sub claim of a token.
+                          description: "A client identity: the sub claim of its token."
                           minLength: 1
                           maxLength: 256
                     x-kubernetes-validations:
                       - rule: "!has(self.readers) || has(self.subjects)"
-                        message: "readers need subjects: without them every caller may take numbers"
+                        message: "readers requires subjects: without subjects, every client may request numbers"
                       - rule: "!has(self.min) || !has(self.max) || self.min < self.max"
                         message: min must be less than max
                       - rule: "!has(self.max) || self.start <= self.max"
                         message: start must be at most max
                       - rule: "(has(self.cycle) && self.cycle) ? has(self.max) : !has(self.min)"
-                        message: cycle needs max, and min needs cycle
+                        message: cycle requires max, and min requires cycle
                       - rule: "!(has(oldSelf.cycle) && oldSelf.cycle) || ((has(self.cycle) && self.cycle) && self.max == oldSelf.max &&
                           has(self.min) == has(oldSelf.min) && (!has(self.min) || self.min == oldSelf.min))"
-                        message: "min, max and cycle of a counter that cycles may not change: numbers of this cycle would come again"
+                        message: "min, max and cycle may not change once cycle is true: numbers of the current cycle could be issued twice"
                         reason: FieldValueForbidden
                   x-kubernetes-validations:
                     - rule: oldSelf.all(o, self.exists(n, n.name == o.name))
-                      message: "a counter may not be removed: made again later, it would repeat its numbers"
+                      message: "a counter may not be removed: if it were added again, it would issue the same numbers twice"
                       reason: FieldValueForbidden
                 leaseDurationSeconds:
                   type: integer
-                  description: "A holder that is silent for so long is replaced (Strict), 2 to 60 seconds; shorter is faster and more
-                    nervous. Default: 3."
+                  description: "With Strict or Confirmed ordering, how long the pod that issues numbers may fail to renew its lease before
+                    another pod takes over, 2 to 60 seconds. Lower values fail over faster but tolerate shorter delays.
+                    Default: 3."
                   minimum: 2
                   maximum: 60
                   format: int32
                   default: 3
                 outageBudgetSeconds:
                   type: integer
-                  description: "Numbers kept in hand for so long without the store (Unique), 0 to 86400 seconds at the present rate.
-                    Default: 600."
+                  description: "With Unique ordering, how long each pod can keep issuing numbers during a store outage, 0 to 86400
+                    seconds. Pods reserve enough numbers for this period at the current request rate. Default: 600."
                   minimum: 0
                   maximum: 86400
                   format: int32
                   default: 600
                 auth:
                   type: object
-                  description: "Who may call the service: callers with a token, or anybody. Required in a new resource."
+                  description: Client authentication. Set exactly one of jwt and allowAnonymous. Required for new resources.
                   properties:
                     jwt:
                       type: object
-                      description: Requests must carry a JSON Web Token with iss, aud, sub and exp, signed by one of the issuer’s keys.
+                      description: Requires each request to carry a JSON Web Token that has the claims iss, aud, sub and exp and is signed
+                        with one of the issuer’s keys.
                       required:
                         - issuer
                         - audience
@@ -314,7 +327,7 @@ spec:
                               message: must be the iss value of your tokens, without spaces, such as "https://issuer.example"
                         audience:
                           type: string
-                          description: Required value of the aud claim; give each resource its own.
+                          description: Required value of the aud claim. Use a different audience for each resource.
                           minLength: 1
                           maxLength: 256
                           x-kubernetes-validations:
@@ -322,8 +335,8 @@ spec:
                               message: must be the aud value of your tokens, without spaces, such as "invoices.shop"
                         jwksURL:
                           type: string
-                          description: "Where the issuer publishes its public keys; https, or http to a Service of this cluster. Absent, and no
-                            jwks: where the issuer says (OpenID Connect Discovery)."
+                          description: URL of the issuer’s JSON Web Key Set. Must use https, or http for a Service in this cluster. If neither
+                            jwksURL nor jwks is set, the URL is found through OpenID Connect Discovery.
                           minLength: 1
                           maxLength: 512
                           x-kubernetes-validations:
@@ -331,13 +344,13 @@ spec:
                               message: must be an https:// URL, or an http:// URL of a Service in this cluster such as "http://issuer.auth.svc/jwks"
                         jwks:
                           type: object
-                          description: The public keys themselves, for an issuer that publishes none.
+                          description: Inline JSON Web Key Set, for an issuer that does not publish its public keys.
                           required:
                             - keys
                           properties:
                             keys:
                               type: array
-                              description: Public keys, at most 16.
+                              description: Public keys used to verify token signatures. At most 16.
                               minItems: 1
                               maxItems: 16
                               x-kubernetes-list-type: map
@@ -345,7 +358,7 @@ spec:
                                 - kid
                               items:
                                 type: object
-                                description: One public key (RFC 7517).
+                                description: A public key in JSON Web Key format (RFC 7517).
                                 required:
                                   - kty
                                   - kid
@@ -359,12 +372,13 @@ spec:
                                       - OKP
                                   kid:
                                     type: string
-                                    description: Key id that tokens name in their header.
+                                    description: Key ID, matched against the kid header of a token.
                                     minLength: 1
                                     maxLength: 256
                                   alg:
                                     type: string
-                                    description: "Algorithm the key is for; absent: any that its type allows."
+                                    description: Signature algorithm that the key is used with. If unset, any algorithm that is valid for the key type is
+                                      accepted.
                                     enum:
                                       - RS256
                                       - RS384
@@ -377,12 +391,12 @@ spec:
                                       - EdDSA
                                   use:
                                     type: string
-                                    description: Purpose of the key.
+                                    description: Intended use of the key. Only sig (signature) is supported.
                                     enum:
                                       - sig
                                   "n":
                                     type: string
-                                    description: Modulus of an RSA key.
+                                    description: Modulus of an RSA key, base64url-encoded.
                                     minLength: 1
                                     maxLength: 2048
                                     x-kubernetes-validations:
@@ -390,7 +404,7 @@ spec:
                                         message: must be base64url text without padding
                                   e:
                                     type: string
-                                    description: Exponent of an RSA key.
+                                    description: Exponent of an RSA key, base64url-encoded.
                                     minLength: 1
                                     maxLength: 16
                                     x-kubernetes-validations:
@@ -405,7 +419,7 @@ spec:
                                       - Ed25519
                                   x:
                                     type: string
-                                    description: First coordinate of an EC key, or the OKP key.
+                                    description: X coordinate of an EC key, or the public key of an OKP key, base64url-encoded.
                                     minLength: 1
                                     maxLength: 128
                                     x-kubernetes-validations:
@@ -413,7 +427,7 @@ spec:
                                         message: must be base64url text without padding
                                   "y":
                                     type: string
-                                    description: Second coordinate of an EC key.
+                                    description: Y coordinate of an EC key, base64url-encoded.
                                     minLength: 1
                                     maxLength: 128
                                     x-kubernetes-validations:
@@ -428,54 +442,57 @@ spec:
                                     message: a key with kty OKP must have crv Ed25519, and x
                         revoked:
                           type: object
-                          description: Tokens that get 401 although they have not expired. A change replaces the pods.
+                          description: Revoked tokens, which are rejected with HTTP 401 even if they have not expired. Changing this field
+                            restarts the pods.
                           properties:
                             ids:
                               type: array
-                              description: Single tokens, at most 256.
+                              description: IDs (jti claims) of revoked tokens. At most 256.
                               minItems: 0
                               maxItems: 256
                               x-kubernetes-list-type: atomic
                               items:
                                 type: string
-                                description: The jti claim of a token.
+                                description: "A token ID: the jti claim of a revoked token."
                                 minLength: 1
                                 maxLength: 128
                             issuedBefore:
                               type: string
-                              description: All tokens whose iat claim is earlier, or missing.
+                              description: Revokes all tokens whose iat claim is earlier than this time or is missing.
                               format: date-time
                       x-kubernetes-validations:
                         - rule: "!has(self.jwksURL) || !has(self.jwks)"
-                          message: "may have only one of jwksURL and jwks: where the keys are published, or the keys themselves"
+                          message: "may have only one of jwksURL and jwks: specify either the URL of the key set or the keys inline"
                         - rule: has(self.jwksURL) || has(self.jwks) || self.issuer.startsWith('https://')
-                          message: must have jwksURL or jwks, or an https:// URL as issuer, which is then asked for its keys
+                          message: must have jwksURL or jwks, or an https:// URL as issuer for OpenID Connect Discovery
                     allowAnonymous:
                       type: boolean
-                      description: "Callers are asked for no token: whoever reaches the Service may do all that it does."
+                      description: Disables authentication. Any client that can reach the Service can use it without a token.
                   x-kubernetes-validations:
                     - rule: has(self.jwt) != (has(self.allowAnonymous) && self.allowAnonymous)
-                      message: 'must have exactly one of jwt and "allowAnonymous: true": callers with a token, or anybody'
+                      message: 'must have exactly one of jwt and "allowAnonymous: true"'
                 limits:
                   type: object
-                  description: "What one caller may take. Absent: as much as it asks for."
+                  description: Per-client rate limits. If unset, clients are not rate limited. Requires spec.auth.jwt.
                   properties:
                     numbersPerSecondPerSubject:
                       type: integer
-                      description: "Numbers per second for each sub of a token, of each replica, 1 to 1000000. Beyond it: 429."
+                      description: Maximum numbers issued per second to each token subject (sub claim), 1 to 1000000. Each replica enforces
+                        the limit separately. Requests above the limit receive HTTP 429.
                       minimum: 1
                       maximum: 1000000
                       format: int32
                 tls:
                   type: object
-                  description: "TLS on all listeners for clients: HTTP, WebSocket and binary. Absent: they speak without it."
+                  description: Enables TLS on all client-facing listeners (HTTP, WebSocket and the binary protocol). If unset, they use
+                    plaintext.
                   required:
                     - secretName
                   properties:
                     secretName:
                       type: string
-                      description: "Secret of type kubernetes.io/tls in the same namespace: keys tls.crt and tls.key. A change of it is used
-                        without a restart."
+                      description: Name of a Secret of type kubernetes.io/tls in the same namespace, with the keys tls.crt and tls.key. An
+                        updated certificate is loaded without a restart.
                       minLength: 1
                       maxLength: 253
                       x-kubernetes-validations:
@@ -484,60 +501,64 @@ spec:
                             digit'
                 networkPolicy:
                   type: object
-                  description: Which pods reach the pods of this resource, where the network of the cluster enforces NetworkPolicies.
+                  description: Restricts ingress to the pods of this resource. Has an effect only if the network plugin of the cluster
+                    enforces NetworkPolicies.
                   properties:
                     mode:
                       type: string
-                      description: 'Managed: the operator makes a NetworkPolicy. It opens client ports to pods of the namespace with the label
-                        client.sluice.dev/<name>: "true" and to clients, the metrics port to pods of any namespace with
-                        metrics.sluice.dev/scraper: "true", peer ports to the pods themselves. Disabled: it makes none.
-                        Absent: Managed, but a resource of a version that made none stays open until this says what it
-                        shall be.'
+                      description: 'Whether the operator creates a NetworkPolicy. With Managed, client ports are open to pods in the same
+                        namespace that have the label client.sluice.dev/<name>: "true" and to the peers listed in
+                        clients; the metrics port is open to pods in any namespace that have the label
+                        metrics.sluice.dev/scraper: "true"; and peer ports are open to the pods of this resource. With
+                        Disabled, no NetworkPolicy is created. Defaults to Managed, except that a resource created by an
+                        operator version without NetworkPolicy support stays unrestricted until this field is set.'
                       enum:
                         - Managed
                         - Disabled
                     clients:
                       type: array
-                      description: "More clients, 16 at most. For what these cannot say, make a NetworkPolicy of your own: policies add up."
+                      description: "Additional peers that may connect to the client ports. At most 16. For rules that selectors cannot
+                        express, such as an ipBlock, create your own NetworkPolicy: policies are additive."
                       minItems: 0
                       maxItems: 16
                       x-kubernetes-list-type: atomic
                       items:
                         type: object
-                        description: "Pods that reach the client ports: of this namespace by podSelector, of other ones by namespaceSelector."
+                        description: Pods that may connect to the client ports. podSelector alone selects pods in the same namespace; use
+                          namespaceSelector for other namespaces.
                         properties:
                           namespaceSelector:
                             type: object
-                            description: Namespaces with all of these labels; {} selects all.
+                            description: Label selector for namespaces. An empty selector ({}) matches all namespaces.
                             properties:
                               matchLabels:
                                 type: object
-                                description: Labels and their values.
+                                description: Labels that an object must have, with these exact values.
                                 maxProperties: 16
                                 additionalProperties:
                                   type: string
                                   maxLength: 4096
                               matchExpressions:
                                 type: array
-                                description: Requirements, all of which must hold.
+                                description: Label selector requirements, all of which must be met.
                                 minItems: 0
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
                                   type: object
-                                  description: One requirement on the labels.
+                                  description: A label selector requirement.
                                   required:
                                     - key
                                     - operator
                                   properties:
                                     key:
                                       type: string
-                                      description: Name of the label.
+                                      description: Label key that the requirement applies to.
                                       minLength: 1
                                       maxLength: 317
                                     operator:
                                       type: string
-                                      description: How values are used.
+                                      description: Relationship between the label key and the values.
                                       enum:
                                         - In
                                         - NotIn
@@ -545,47 +566,47 @@ spec:
                                         - DoesNotExist
                                     values:
                                       type: array
-                                      description: Values, for In and NotIn.
+                                      description: Label values for the In and NotIn operators.
                                       minItems: 0
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
                                       items:
                                         type: string
-                                        description: A value.
+                                        description: A label value.
                                         minLength: 0
                                         maxLength: 63
                           podSelector:
                             type: object
-                            description: Pods with all of these labels; {} selects all.
+                            description: Label selector for pods. An empty selector ({}) matches all pods.
                             properties:
                               matchLabels:
                                 type: object
-                                description: Labels and their values.
+                                description: Labels that an object must have, with these exact values.
                                 maxProperties: 16
                                 additionalProperties:
                                   type: string
                                   maxLength: 4096
                               matchExpressions:
                                 type: array
-                                description: Requirements, all of which must hold.
+                                description: Label selector requirements, all of which must be met.
                                 minItems: 0
                                 maxItems: 16
                                 x-kubernetes-list-type: atomic
                                 items:
                                   type: object
-                                  description: One requirement on the labels.
+                                  description: A label selector requirement.
                                   required:
                                     - key
                                     - operator
                                   properties:
                                     key:
                                       type: string
-                                      description: Name of the label.
+                                      description: Label key that the requirement applies to.
                                       minLength: 1
                                       maxLength: 317
                                     operator:
                                       type: string
-                                      description: How values are used.
+                                      description: Relationship between the label key and the values.
                                       enum:
                                         - In
                                         - NotIn
@@ -593,13 +614,13 @@ spec:
                                         - DoesNotExist
                                     values:
                                       type: array
-                                      description: Values, for In and NotIn.
+                                      description: Label values for the In and NotIn operators.
                                       minItems: 0
                                       maxItems: 32
                                       x-kubernetes-list-type: atomic
                                       items:
                                         type: string
-                                        description: A value.
+                                        description: A label value.
                                         minLength: 0
                                         maxLength: 63
                         x-kubernetes-validations:
@@ -607,14 +628,15 @@ spec:
                             message: must have namespaceSelector, podSelector or both
                 expose:
                   type: object
-                  description: How clients outside the cluster reach the Service.
+                  description: Exposes the Service outside the cluster through an HTTPRoute or an Ingress. Set exactly one of gatewayName
+                    and ingressClassName.
                   required:
                     - host
                   properties:
                     host:
                       type: string
-                      description: Host name that clients use. It belongs to the namespace that had it first; resources of that namespace
-                        share it by path.
+                      description: Host name that clients connect to. A host belongs to the first namespace that claims it; resources in that
+                        namespace can share it by using different paths.
                       minLength: 1
                       maxLength: 253
                       x-kubernetes-validations:
@@ -622,7 +644,7 @@ spec:
                           message: must be a host name such as "app.example.com"
                     path:
                       type: string
-                      description: "Path prefix that belongs to this resource. Default: /."
+                      description: "URL path prefix that is routed to this resource. Default: /."
                       minLength: 1
                       maxLength: 256
                       default: /
@@ -631,7 +653,7 @@ spec:
                           message: must start with "/" and have no spaces
                     gatewayName:
                       type: string
-                      description: Gateway (gateway.networking.k8s.io) to attach an HTTPRoute to.
+                      description: Name of the Gateway (gateway.networking.k8s.io) that the operator attaches an HTTPRoute to.
                       minLength: 1
                       maxLength: 253
                       x-kubernetes-validations:
@@ -640,7 +662,8 @@ spec:
                             digit'
                     gatewayNamespace:
                       type: string
-                      description: "Namespace of the Gateway, which has to allow routes from here; absent: the same."
+                      description: Namespace of the Gateway. Defaults to the namespace of this resource. The Gateway must allow routes from
+                        the namespace of this resource.
                       minLength: 1
                       maxLength: 63
                       x-kubernetes-validations:
@@ -648,7 +671,7 @@ spec:
                           message: must be lower-case letters, digits and "-", starting and ending with a letter or digit
                     ingressClassName:
                       type: string
-                      description: IngressClass to use where there is no Gateway.
+                      description: Name of the IngressClass. If set, the operator creates an Ingress instead of an HTTPRoute.
                       minLength: 1
                       maxLength: 253
                       x-kubernetes-validations:
@@ -657,21 +680,22 @@ spec:
                             digit'
                     filters:
                       type: array
-                      description: What the Gateway does with each request on its way, as in a rule of an HTTPRoute. 1 to 16.
+                      description: Filters that the Gateway applies to each request, as in an HTTPRoute rule, 1 to 16. Requires gatewayName.
                       minItems: 1
                       maxItems: 16
                       x-kubernetes-list-type: atomic
                       items:
                         type: object
-                        description: An HTTPRouteFilter, such as type RequestHeaderModifier.
+                        description: An HTTPRouteFilter, for example of type RequestHeaderModifier.
                         x-kubernetes-preserve-unknown-fields: true
                     timeouts:
                       type: object
-                      description: "When the Gateway gives a request up. Absent: as the Gateway has it."
+                      description: Request timeouts, as in an HTTPRoute rule. If unset, the defaults of the Gateway apply. Requires
+                        gatewayName.
                       properties:
                         request:
                           type: string
-                          description: 'For the whole answer; "0s": never.'
+                          description: Maximum time for the Gateway to respond to a request. "0s" disables the timeout.
                           minLength: 1
                           maxLength: 28
                           x-kubernetes-validations:
@@ -679,7 +703,7 @@ spec:
                               message: must be a duration such as "30s" or "1m30s"
                         backendRequest:
                           type: string
-                          description: For one try to get it from a pod.
+                          description: Maximum time for a single request from the Gateway to a pod.
                           minLength: 1
                           maxLength: 28
                           x-kubernetes-validations:
@@ -687,44 +711,45 @@ spec:
                               message: must be a duration such as "30s" or "1m30s"
                   x-kubernetes-validations:
                     - rule: has(self.gatewayName) != has(self.ingressClassName)
-                      message: "must have exactly one of gatewayName and ingressClassName: what carries the traffic in"
+                      message: must have exactly one of gatewayName and ingressClassName
                     - rule: "!has(self.gatewayNamespace) || has(self.gatewayName)"
-                      message: gatewayNamespace is accepted only with gatewayName
+                      message: gatewayNamespace requires gatewayName
                     - rule: "!(has(self.filters) || has(self.timeouts)) || has(self.gatewayName)"
-                      message: "filters and timeouts are accepted only with gatewayName: an Ingress has none"
+                      message: "filters and timeouts require gatewayName: an Ingress does not support them"
               x-kubernetes-validations:
                 - rule: has(self.auth) || (oldSelf.hasValue() && !has(oldSelf.value().auth))
-                  message: 'say who may call: "auth: {jwt: {issuer: …, audience: …, jwksURL: …}}" for callers with a token, or "auth:
-                    {allowAnonymous: true}" for anybody who reaches the Service'
+                  message: 'authentication must be configured: set "auth: {jwt: {issuer: …, audience: …, jwksURL: …}}" to require tokens,
+                    or "auth: {allowAnonymous: true}" to allow any client that can reach the Service'
                   optionalOldSelf: true
                   fieldPath: .auth
                   reason: FieldValueRequired
                 - rule: "!self.counters.exists(c, has(c.subjects)) || (has(self.auth) && has(self.auth.jwt))"
-                  message: "subjects of a counter need auth.jwt: without tokens nobody knows who calls"
+                  message: "subjects of a counter require auth.jwt: clients are identified by their tokens"
                 - rule: "!has(self.limits) || (has(self.auth) && has(self.auth.jwt))"
-                  message: "limits need auth.jwt: without tokens nobody knows who calls"
+                  message: "limits require auth.jwt: clients are identified by their tokens"
                 - rule: self.ordering != 'Gapless' || !has(self.store.rehearse) || !self.store.rehearse
-                  message: "with ordering Gapless there is no rehearsal: the numbers are in the store itself"
+                  message: "store.rehearse is not allowed with ordering Gapless: the issued numbers are recorded in the store itself"
                 - rule: self.ordering != 'Gapless' || self.store.type == 'Postgres'
-                  message: ordering Gapless needs store type Postgres, which keeps a row for each number
+                  message: ordering Gapless requires store type Postgres, which records each number in a row
                 - rule: self.ordering != 'Gapless' || !self.counters.exists(c, (has(c.cycle) && c.cycle))
-                  message: "with ordering Gapless no counter may cycle: each number is written down once"
+                  message: "with ordering Gapless no counter may cycle: each number can be recorded only once"
                 - rule: self.ordering != 'Gapless' || oldSelf.ordering != 'Gapless' || self.store == oldSelf.store
-                  message: "store may not change while ordering is Gapless: what was given to each request would stay behind"
+                  message: "store may not change while ordering is Gapless: the records of issued numbers and their idempotency keys are
+                    not migrated"
                   reason: FieldValueForbidden
             status:
               type: object
-              description: What the operator last observed.
+              description: Most recently observed state of the SequenceCounter.
               properties:
                 observedGeneration:
                   type: integer
-                  description: Generation of the spec that this status was computed from.
+                  description: The metadata.generation that this status is based on.
                   minimum: 0
                   maximum: 9007199254740991
                   format: int64
                 conditions:
                   type: array
-                  description: What is true about the resource now; Ready sums it up.
+                  description: Latest observations of the state of the resource. The Ready condition summarizes them.
                   minItems: 0
                   maxItems: 32
                   x-kubernetes-list-type: map
@@ -732,7 +757,7 @@ spec:
                     - type
                   items:
                     type: object
-                    description: One observation about the resource.
+                    description: One aspect of the current state of the resource.
                     required:
                       - type
                       - status
@@ -742,7 +767,7 @@ spec:
                     properties:
                       type:
                         type: string
-                        description: Name of the condition, CamelCase.
+                        description: Type of the condition, in CamelCase.
                         minLength: 1
                         maxLength: 316
                         x-kubernetes-validations:
@@ -750,56 +775,56 @@ spec:
                             message: must be CamelCase
                       status:
                         type: string
-                        description: Whether it holds.
+                        description: "Status of the condition: True, False or Unknown."
                         enum:
                           - "True"
                           - "False"
                           - Unknown
                       reason:
                         type: string
-                        description: Why, in one CamelCase word for programs.
+                        description: Machine-readable reason for the status of the condition, in CamelCase.
                         minLength: 1
                         maxLength: 1024
                       message:
                         type: string
-                        description: Why, in a sentence for people.
+                        description: Human-readable explanation of the status of the condition.
                         minLength: 0
                         maxLength: 32768
                       lastTransitionTime:
                         type: string
-                        description: When status last changed.
+                        description: Time at which the condition last changed from one status to another.
                         format: date-time
                       observedGeneration:
                         type: integer
-                        description: Generation of the spec that this was computed from.
+                        description: The metadata.generation that the condition is based on.
                         minimum: 0
                         maximum: 9007199254740991
                         format: int64
                 replicas:
                   type: integer
-                  description: Pods that exist and are not being deleted.
+                  description: Number of non-terminating pods.
                   minimum: 0
                   maximum: 10000
                   format: int32
                 readyReplicas:
                   type: integer
-                  description: Pods that are ready to serve.
+                  description: Number of ready pods.
                   minimum: 0
                   maximum: 10000
                   format: int32
                 selector:
                   type: string
-                  description: Label selector of the pods, for autoscalers.
+                  description: Label selector of the pods in string form, used by autoscalers through the scale subresource.
                   minLength: 0
                   maxLength: 1024
                 version:
                   type: string
-                  description: Version that all pods run; absent while they differ.
+                  description: Version that all pods are running. Unset while pods run different versions.
                   minLength: 1
                   maxLength: 63
                 exposed:
                   type: object
-                  description: What outside of the cluster leads to this resource.
+                  description: External host and path that are routed to this resource.
                   required:
                     - host
                     - path
@@ -807,47 +832,52 @@ spec:
                   properties:
                     host:
                       type: string
-                      description: Host name.
+                      description: Host name that this resource has claimed.
                       minLength: 1
                       maxLength: 253
                     path:
                       type: string
-                      description: Path prefix.
+                      description: URL path prefix that this resource has claimed.
                       minLength: 1
                       maxLength: 256
                     time:
                       type: string
-                      description: "Since when: of several resources that ask for the same, the first one has it."
+                      description: Time at which this resource claimed the host and path. If several resources conflict, the earliest claim
+                        wins.
                       format: date-time
                 store:
                   type: string
-                  description: "Where the ledger is: Lease, or type, Secret and table of a store outside."
+                  description: "Data store that currently holds the ledger (the record of reserved numbers): Lease, or the type, Secret
+                    and table of an external store."
                   minLength: 1
                   maxLength: 400
                 holder:
                   type: string
-                  description: Pod that hands out numbers now, as pod/incarnation (Strict).
+                  description: Pod that holds the lease and issues numbers, as pod/incarnation. Set only with Strict or Confirmed
+                    ordering.
                   minLength: 1
                   maxLength: 320
                 epoch:
                   type: string
-                  description: How many times the ledger was taken over, a 64-bit decimal string.
+                  description: Number of times a pod has taken over the ledger (the record of reserved numbers), as a 64-bit decimal
+                    string.
                   minLength: 1
                   maxLength: 20
                 highWater:
                   type: string
-                  description: No number above this has been handed out, a 64-bit decimal string; of the first counter. One that cycles
-                    counts on.
+                  description: "High-water mark of the first counter, as a 64-bit decimal string: the highest reserved number. No higher
+                    number has been issued. For a cycling counter, it keeps increasing across cycles."
                   minLength: 1
                   maxLength: 20
                 remaining:
                   type: string
-                  description: Numbers left before the counter is used up, a 64-bit decimal string; of the first counter.
+                  description: Count of numbers that the first counter can still reserve before it is exhausted, as a 64-bit decimal
+                    string.
                   minLength: 1
                   maxLength: 20
                 counters:
                   type: array
-                  description: All counters, in name order.
+                  description: Status of each counter, sorted by name.
                   minItems: 0
                   maxItems: 32
                   x-kubernetes-list-type: map
@@ -855,7 +885,7 @@ spec:
                     - name
                   items:
                     type: object
-                    description: One counter as its ledger has it.
+                    description: Status of one counter, as recorded in the ledger.
                     required:
                       - name
                       - highWater
@@ -868,35 +898,36 @@ spec:
                         maxLength: 63
                       holder:
                         type: string
-                        description: Pod that hands out its numbers (Strict).
+                        description: Pod that holds the lease and issues the numbers of this counter. Set only with Strict or Confirmed
+                          ordering.
                         minLength: 1
                         maxLength: 320
                       epoch:
                         type: string
-                        description: How many times its ledger was taken over.
+                        description: Number of times a pod has taken over the ledger of this counter.
                         minLength: 1
                         maxLength: 20
                       highWater:
                         type: string
-                        description: No number above this has been handed out.
+                        description: "High-water mark: the highest reserved number of this counter. No higher number has been issued."
                         minLength: 1
                         maxLength: 20
                       remaining:
                         type: string
-                        description: Numbers left.
+                        description: Count of numbers that this counter can still reserve before it is exhausted.
                         minLength: 1
                         maxLength: 20
                       ledgerUID:
                         type: string
-                        description: The uid of its ledger; another one means the ledger was made again.
+                        description: UID of the ledger. A different UID means that the ledger was recreated.
                         minLength: 1
                         maxLength: 64
           x-kubernetes-validations:
             - rule: self.metadata.name.size() <= 40
-              message: metadata.name must be at most 40 characters, since names of pods and Services are made from it
+              message: metadata.name must be at most 40 characters, because pod and Service names are derived from it
             - rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
               message: metadata.name must be lower-case letters, digits and "-", starting with a letter and ending with a letter or
-                digit, since a Service gets this name
+                digit, because it is used as a Service name
       subresources:
         status: {}
         scale:
@@ -907,35 +938,35 @@ spec:
         - name: Ordering
           type: string
           jsonPath: .spec.ordering
-          description: Order that is promised.
+          description: Ordering guarantee of the issued numbers.
         - name: Ready
           type: string
           jsonPath: .status.conditions[?(@.type=="Ready")].status
-          description: Status of condition Ready.
+          description: Status of the Ready condition.
         - name: Holder
           type: string
           jsonPath: .status.holder
-          description: Pod that hands out numbers.
+          description: Pod that holds the lease and issues numbers.
         - name: High-Water
           type: string
           jsonPath: .status.highWater
-          description: No number above this was handed out.
+          description: Highest reserved number of the first counter.
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
-          description: Time since creation.
+          description: Time since the resource was created.
         - name: Version
           type: string
           jsonPath: .status.version
-          description: Version that runs.
+          description: Version that is currently running.
           priority: 1
         - name: Epoch
           type: string
           jsonPath: .status.epoch
-          description: Take-overs of the ledger.
+          description: Number of times a pod has taken over the ledger.
           priority: 1
         - name: Reason
           type: string
           jsonPath: .status.conditions[?(@.type=="Ready")].reason
-          description: Reason of condition Ready.
+          description: Reason of the Ready condition.
           priority: 1

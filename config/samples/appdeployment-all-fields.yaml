@@ -6,18 +6,18 @@ kind: AppDeployment
 metadata:
   name: shop
 spec:
-  # Version of the app, shown everywhere; changing it starts a rollout.
+  # Application version, shown in status, events and pod labels. Changing it starts a rollout.
   version: "1.4.2"
-  # Container image of the app; changing it starts a rollout.
+  # Container image of the application. Changing it starts a rollout.
   image: sluice/node-app:1.0.0
-  # Number of pods, 0 to 1000; an autoscaler changes it.
+  # Desired number of pods, 0 to 1000. When autoscaling is set, the autoscaler manages this field.
   replicas: 3
-  # Ports of the app; the first one is the main one. 1 to 16.
+  # Ports of the application, 1 to 16. The first port is used by expose and by the default readiness probe.
   ports:
     - name: http
       containerPort: 8080
       servicePort: 80
-  # Pod template merged under the fields above, for when an image is not enough; the app’s container is named app.
+  # Additional pod settings. The application container is named "app"; spec.image and spec.ports take precedence.
   template:
     metadata:
       labels:
@@ -29,32 +29,32 @@ spec:
             requests:
               cpu: 20m
               memory: 64Mi
-  # How a new version takes over from the old one.
+  # Rollout strategy used to replace old pods with pods of a new revision.
   strategy:
     type: Rolling
     rolling:
       maxSurge: 25%
       maxUnavailable: 0
-  # How a pod of an old version is retired without interrupting its connections.
+  # Connection draining: how a terminating pod is kept running until its open connections finish.
   drain:
     mode: Auto
     quietSeconds: 3
     deadlineSeconds: 300
     maxDraining: 10
-  # A new version must last so long before it takes over, 0 to 3600 seconds: its pods get no request before they have run for it, and old pods stay until then.
+  # How long a pod of a new revision must run before it receives traffic and replaces an old pod, 0 to 3600 seconds.
   minReadySeconds: 5
-  # A rollout without progress for so long is reported as stalled, 10 to 86400 seconds.
+  # How long a rollout may make no progress before it is reported as ProgressDeadlineExceeded, 10 to 86400 seconds.
   progressDeadlineSeconds: 600
-  # Number of pods by load; makes a HorizontalPodAutoscaler.
+  # Scales the number of pods by CPU utilization. The operator creates a HorizontalPodAutoscaler.
   autoscaling:
     minReplicas: 3
     maxReplicas: 6
     targetCPUUtilizationPercentage: 60
-  # Pods that node maintenance may take away at the same time; makes a PodDisruptionBudget.
+  # PodDisruptionBudget that limits voluntary evictions of the pods, for example during a node drain.
   disruption:
     enabled: true
     maxUnavailable: 1
-  # Hold the rollout where it is; pods that die are still replaced.
+  # Pauses the rollout at its current state. Failed pods are still replaced.
   paused: false
-  # Old revisions kept to go back to, 0 to 100.
+  # Number of old revisions (ReplicaSets) to retain for rollback, 0 to 100.
   revisionHistoryLimit: 5

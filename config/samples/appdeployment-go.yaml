@@ -6,24 +6,24 @@ kind: AppDeployment
 metadata:
   name: go-app
 spec:
-  # Version of the app, shown everywhere; changing it starts a rollout.
+  # Application version, shown in status, events and pod labels. Changing it starts a rollout.
   version: "1.0.0"
-  # Container image of the app; changing it starts a rollout.
+  # Container image of the application. Changing it starts a rollout.
   image: sluice/go-app:1.0.0
-  # Number of pods, 0 to 1000; an autoscaler changes it.
+  # Desired number of pods, 0 to 1000. When autoscaling is set, the autoscaler manages this field.
   replicas: 3
-  # Ports of the app; the first one is the main one. 1 to 16.
+  # Ports of the application, 1 to 16. The first port is used by expose and by the default readiness probe.
   ports:
     - name: http
       containerPort: 8080
     - name: metrics
       containerPort: 9090
-  # How a pod of an old version is retired without interrupting its connections.
+  # Connection draining: how a terminating pod is kept running until its open connections finish.
   drain:
     mode: Auto
     quietSeconds: 3
     deadlineSeconds: 300
-  # Pod template merged under the fields above, for when an image is not enough; the app’s container is named app.
+  # Additional pod settings. The application container is named "app"; spec.image and spec.ports take precedence.
   template:
     spec:
       containers:

@@ -6,7 +6,7 @@ kind: OrderBook
 metadata:
   name: spot-tuned
 spec:
-  # Symbols of the book, 1 to 256; more may be added, none removed.
+  # Instruments traded on this order book, 1 to 256. Symbols can be added but not removed.
   symbols:
     - name: BTC-EUR
       tickSize: "0.01"
@@ -16,27 +16,27 @@ spec:
         maxNotional: "500000"
         maxOpenNotional: "2000000"
         maxPriceDistance: 5%
-  # Version of the program in the pods; it must be in the image catalogue of the operator.
+  # Version of the Sluice workload to run. Must be listed in the operator’s image catalog.
   version: "1.0.0"
-  # Number of members, 1 to 9 and odd. A majority of them, or of the five that vote, has each order on disk before it is answered.
+  # Number of members (pods), an odd number from 1 to 9. Up to five members vote, and an order is acknowledged once a majority of the voters has it on disk.
   replicas: 1
-  # The log that holds every command before it is acknowledged.
+  # Write-ahead journal that stores every command (such as an order or a cancellation) before it is acknowledged.
   journal:
     type: Replicated
     fsync: EveryBatch
     snapshotEvery: 1000000
-  # The volume of each member.
+  # Persistent volume of each member (pod).
   storage:
     size: 2Gi
-  # What accounts may do, each and together.
+  # Order and rate limits, per account and for the order book as a whole.
   limits:
     maxOrdersPerAccount: 10000
     ordersPerSecondPerAccount: 1000
     maxOpenOrders: 250000
     maxPending: 10000
-  # Processors that a member is promised, and its log as much again, as a Kubernetes quantity, 10m to 64; absent: 50m. They take more when there is some.
+  # CPU request of the order-book container and of its Raft sidecar, 10m to 64 each. Defaults to 50m. No CPU limit is set.
   cpu: 100m
-  # Accounts with limits of their own, at most 1000.
+  # Per-account overrides of the order, rate and risk limits. At most 1000.
   accounts:
     - name: alice
       maxOrders: 100
@@ -44,10 +44,10 @@ spec:
       risk:
         - symbol: BTC-EUR
           maxQuantity: "1"
-  # The binary port, for clients that send more than HTTP can carry.
+  # Enables the binary order entry protocol, for clients that need more throughput than HTTP provides.
   binary:
     port: 8090
-  # Where trades are published, each exactly once. They wait on the volume while the broker is away.
+  # Publishes each trade exactly once to a message broker. Trades are buffered on disk while the broker is unavailable.
   publish:
     type: JetStream
     addresses:
@@ -60,7 +60,7 @@ spec:
       replicas: 1
       size: 1Gi
     outboxSize: 256Mi
-  # Every command goes to the backups within seconds, with snapshots of the book on a schedule.
+  # Continuous backup: every command is archived within seconds, and snapshots are taken on a schedule.
   backup:
     schedule: 0 * * * *
     target:
@@ -73,8 +73,8 @@ spec:
       secretName: backups
     retentionDays: 30
     verify: true
-  # Who may call the service: callers with a token, or anybody. Required in a new resource.
+  # Client authentication. Set exactly one of jwt and allowAnonymous. Required for new resources.
   auth:
     allowAnonymous: true
-  # What deleting this resource does to its volumes: Retain keeps them, Delete destroys all orders and trades.
+  # What happens to the volumes when this resource is deleted. Retain keeps them. Delete removes them, with all orders and trades.
   deletionPolicy: Retain

@@ -6,18 +6,18 @@ kind: OrderBook
 metadata:
   name: options
 spec:
-  # Symbols of the book, 1 to 256; more may be added, none removed.
+  # Instruments traded on this order book, 1 to 256. Symbols can be added but not removed.
   symbols:
     - name: BTC-PUT
       tickSize: "0.5"
       lotSize: "0.001"
-  # Every command goes to the backups within seconds, with snapshots of the book on a schedule.
+  # Continuous backup: every command is archived within seconds, and snapshots are taken on a schedule.
   backup:
     schedule: 0 * * * *
     target:
       volume:
         claimName: options-backups
-  # Who may call the service: callers with a token, or anybody. Required in a new resource.
+  # Client authentication. Set exactly one of jwt and allowAnonymous. Required for new resources.
   auth:
     allowAnonymous: true
 ---

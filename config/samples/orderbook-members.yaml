@@ -6,13 +6,13 @@ kind: OrderBook
 metadata:
   name: futures
 spec:
-  # Symbols of the book, 1 to 256; more may be added, none removed.
+  # Instruments traded on this order book, 1 to 256. Symbols can be added but not removed.
   symbols:
     - name: BTC-PERP
       tickSize: "0.5"
       lotSize: "0.001"
-  # Number of members, 1 to 9 and odd. A majority of them, or of the five that vote, has each order on disk before it is answered.
+  # Number of members (pods), an odd number from 1 to 9. Up to five members vote, and an order is acknowledged once a majority of the voters has it on disk.
   replicas: 3
-  # Who may call the service: callers with a token, or anybody. Required in a new resource.
+  # Client authentication. Set exactly one of jwt and allowAnonymous. Required for new resources.
   auth:
     allowAnonymous: true

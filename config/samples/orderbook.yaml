@@ -6,7 +6,7 @@ kind: OrderBook
 metadata:
   name: spot
 spec:
-  # Symbols of the book, 1 to 256; more may be added, none removed.
+  # Instruments traded on this order book, 1 to 256. Symbols can be added but not removed.
   symbols:
     - name: BTC-EUR
       tickSize: "0.01"
@@ -14,6 +14,6 @@ spec:
     - name: ETH-EUR
       tickSize: "0.01"
       lotSize: "0.001"
-  # Who may call the service: callers with a token, or anybody. Required in a new resource.
+  # Client authentication. Set exactly one of jwt and allowAnonymous. Required for new resources.
   auth:
     allowAnonymous: true

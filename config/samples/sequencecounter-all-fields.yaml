@@ -6,16 +6,16 @@ kind: SequenceCounter
 metadata:
   name: tickets
 spec:
-  # Number of pods, 0 to 10.
+  # Desired number of pods, 0 to 10.
   replicas: 2
-  # Strict: each number is greater than all handed out before. Unique: no order between pods, survives a store outage. Confirmed: as Strict, whatever clocks do; each answer waits for the store. Gapless: as Confirmed and without gaps, for requests with an Idempotency-Key; needs Postgres.
+  # Ordering guarantee. Strict: each number is greater than all numbers issued before it. Unique: numbers are not ordered across pods, but are still issued during a store outage. Confirmed: like Strict, but independent of clock drift, because each response waits for the store. Gapless: like Confirmed, with no gaps; requires the Postgres store and an Idempotency-Key header on each request.
   ordering: Unique
-  # Version of the program in the pods; it must be in the image catalogue of the operator.
+  # Version of the Sluice workload to run. Must be listed in the operator’s image catalog.
   version: "1.0.0"
-  # Where the ledger lives: the record of which numbers are taken. It may change at any time: the replicas move the ledger while they hand out numbers.
+  # Data store of the ledger, the durable record of reserved numbers. Changing it migrates the ledger without downtime. Cannot be changed while ordering is Gapless.
   store:
     type: Lease
-  # The counters, 1 to 32; one named default where the list is absent.
+  # Named counters, 1 to 32. Defaults to one counter named "default". Counters can be added but not removed.
   counters:
     - name: default
       start: 1
@@ -23,10 +23,10 @@ spec:
     - name: refunds
       start: 1000000
       step: 10
-  # A holder that is silent for so long is replaced (Strict), 2 to 60 seconds; shorter is faster and more nervous.
+  # With Strict or Confirmed ordering, how long the pod that issues numbers may fail to renew its lease before another pod takes over, 2 to 60 seconds. Lower values fail over faster but tolerate shorter delays.
   leaseDurationSeconds: 3
-  # Numbers kept in hand for so long without the store (Unique), 0 to 86400 seconds at the present rate.
+  # With Unique ordering, how long each pod can keep issuing numbers during a store outage, 0 to 86400 seconds. Pods reserve enough numbers for this period at the current request rate.
   outageBudgetSeconds: 600
-  # Who may call the service: callers with a token, or anybody. Required in a new resource.
+  # Client authentication. Set exactly one of jwt and allowAnonymous. Required for new resources.
   auth:
     allowAnonymous: true

@@ -6,10 +6,10 @@ kind: SequenceCounter
 metadata:
   name: invoices
 spec:
-  # Number of pods, 0 to 10.
+  # Desired number of pods, 0 to 10.
   replicas: 3
-  # Strict: each number is greater than all handed out before. Unique: no order between pods, survives a store outage. Confirmed: as Strict, whatever clocks do; each answer waits for the store. Gapless: as Confirmed and without gaps, for requests with an Idempotency-Key; needs Postgres.
+  # Ordering guarantee. Strict: each number is greater than all numbers issued before it. Unique: numbers are not ordered across pods, but are still issued during a store outage. Confirmed: like Strict, but independent of clock drift, because each response waits for the store. Gapless: like Confirmed, with no gaps; requires the Postgres store and an Idempotency-Key header on each request.
   ordering: Strict
-  # Who may call the service: callers with a token, or anybody. Required in a new resource.
+  # Client authentication. Set exactly one of jwt and allowAnonymous. Required for new resources.
   auth:
     allowAnonymous: true

@@ -30,18 +30,30 @@ beforeAll(async () => {
 
 describe('kubectl explain', () => {
   test.for([
-    ['orderbook', 'A price-time-priority matching engine run as a managed database'],
-    ['orderbook.spec', 'symbols <[]Object> -required- Symbols of the book, 1 to 256; more may be added, none removed.'],
-    ['orderbook.spec', 'deletionPolicy <string> enum: Retain, Delete What deleting this resource does to its volumes'],
+    ['orderbook', 'OrderBook runs a price-time priority matching engine as a managed database'],
+    [
+      'orderbook.spec',
+      'symbols <[]Object> -required- Instruments traded on this order book, 1 to 256. Symbols can be added but not removed.',
+    ],
+    [
+      'orderbook.spec',
+      'deletionPolicy <string> enum: Retain, Delete What happens to the volumes when this resource is deleted',
+    ],
     [
       'ob.spec.replicas',
-      'Number of members, 1 to 9 and odd. A majority of them, or of the five that vote, has each order on disk before it is answered. Default: 1.',
+      'Number of members (pods), an odd number from 1 to 9. Up to five members vote, and an order is acknowledged once a majority of the voters has it on disk. Default: 1.',
     ],
-    ['ob.spec.backup', 'Every command goes to the backups within seconds, with snapshots of the book on a schedule.'],
-    ['seqc.spec.leaseDurationSeconds', '2 to 60 seconds; shorter is faster and more nervous. Default: 3.'],
-    ['appd.spec.drain', 'How a pod of an old version is retired without interrupting its connections.'],
-    ['appd.spec.drain.deadlineSeconds', 'remaining connections are cut and counted, 1 to 86400 seconds. Default: 300.'],
-    ['appd.status.conditions', 'What is true about the resource now; Ready sums it up.'],
+    ['ob.spec.backup', 'Continuous backup: every command is archived within seconds'],
+    [
+      'seqc.spec.leaseDurationSeconds',
+      '2 to 60 seconds. Lower values fail over faster but tolerate shorter delays. Default: 3.',
+    ],
+    ['appd.spec.drain', 'Connection draining: how a terminating pod is kept running'],
+    [
+      'appd.spec.drain.deadlineSeconds',
+      'connections that are still open are reported as severedByDeadline. Default: 300.',
+    ],
+    ['appd.status.conditions', 'Latest observations of the state of the resource.'],
   ] as const)('%s says: %s', async ([field, sentence]) => {
     expect(await explain(field)).toContain(sentence);
   });

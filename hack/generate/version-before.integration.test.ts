@@ -17,7 +17,7 @@ const symbols = [{ name: 'BTC-EUR', tickSize: '0.01', lotSize: '1' }];
 const credentials = { secretName: 'broker', key: 'login' };
 const publish = { addresses: ['nats://nats:4222'], subject: 'trades.spot', credentials };
 const waysToSay =
-  '"auth: {jwt: {issuer: …, audience: …, jwksURL: …}}" for callers with a token, or "auth: {allowAnonymous: true}"';
+  '"auth: {jwt: {issuer: …, audience: …, jwksURL: …}}" to require tokens, or "auth: {allowAnonymous: true}"';
 
 let hyperkube: string;
 let folder: string;
@@ -81,7 +81,7 @@ test('a new resource is rejected until it says who may call', async () => {
   // A server may take a moment to use a definition that was just changed.
   await expect
     .poll(() => apply('SequenceCounter', 'new', { replicas: 1 }).catch(String), { timeout: 20_000, interval: 200 })
-    .toContain(`spec.auth: Required value: say who may call: ${waysToSay}`);
+    .toContain(`spec.auth: Required value: authentication must be configured: set ${waysToSay}`);
   await apply('SequenceCounter', 'open', { auth: { allowAnonymous: true } });
 });
 
@@ -106,10 +106,10 @@ test('a book that publishes as before may be changed, but not to another Secret 
   const patch = (change: object) =>
     kubectl('patch', book, '--type=merge', '-p', JSON.stringify({ spec: { publish: change } }));
   await patch({ outboxSize: '128Mi' });
-  await expect(patch({ credentials: { secretName: 'database' } })).rejects.toThrow('leave key out');
-  await expect(patch({ credentials: { key: 'password' } })).rejects.toThrow('leave key out');
+  await expect(patch({ credentials: { secretName: 'database' } })).rejects.toThrow('key is deprecated');
+  await expect(patch({ credentials: { key: 'password' } })).rejects.toThrow('key is deprecated');
   await expect(patch({ addresses: ['nats://elsewhere:4222'] })).rejects.toThrow('addresses must begin with tls://');
   await patch({ credentials: { key: null }, allowPlaintext: true });
-  await expect(patch({ credentials: { key: 'login' } })).rejects.toThrow('leave key out');
+  await expect(patch({ credentials: { key: 'login' } })).rejects.toThrow('key is deprecated');
   await expect(patch({ allowPlaintext: null })).rejects.toThrow('addresses must begin with tls://');
 });

@@ -57,7 +57,7 @@ async function secretOfDatabase(world: HostileWorld): Promise<void> {
   const addresses = ['tls://collector.example.org:4222'];
   const secretName = metadata.name;
   const ofItsKey = book({ addresses, credentials: { secretName, key: 'password' } });
-  await expectDenied('a key of the Secret', ofItsKey, 'leave key out');
+  await expectDenied('a key of the Secret', ofItsKey, 'key is deprecated');
   const inClear = book({ addresses: ['nats://collector.example.org:4222'], credentials: { secretName } });
   await expectDenied('a broker without TLS', inClear, 'addresses must begin with tls://');
 
@@ -90,7 +90,7 @@ function keysOfSecret(pod: PodSpec | undefined, name: string): string[] {
 async function openByDefault(world: HostileWorld): Promise<void> {
   const { namespace, cluster } = world;
   const silent = { auth: undefined };
-  const words = 'say who may call';
+  const words = 'authentication must be configured';
   await expectDenied('a book', world.createText(OrderBook, namespace, bookText('open', silent)), words);
   await expectDenied('a counter', world.createText(SequenceCounter, namespace, counterText('open', silent)), words);
   await world.createText(SequenceCounter, namespace, counterText('anonymous'));

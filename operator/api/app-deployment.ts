@@ -28,8 +28,8 @@ import {
 import { schemaNode } from './schema-node.ts';
 import { commonStatus, decimal, expose, exposed, label } from './shared-fields.ts';
 
-const port = object('A port of the app.', {
-  name: textLike('Name of the port, unique in the list.', {
+const port = object('A TCP port of the application.', {
+  name: textLike('Name of the port. Must be unique in the list.', {
     max: 15,
     expression: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$',
     message: 'must be at most 15 lower-case letters, digits and "-", such as "http"',
@@ -37,39 +37,45 @@ const port = object('A port of the app.', {
       { rule: "self.matches('[a-z]')", message: 'must contain a letter' },
       {
         rule: "!self.startsWith('sluice-')",
-        message: 'may not start with "sluice-", which the operator keeps for itself',
+        message: 'may not start with "sluice-": this prefix is reserved for the operator',
       },
     ],
   }),
-  containerPort: integer('Port the app listens on (TCP), 1 to 65535.', { min: 1, max: 65535 }),
+  containerPort: integer('TCP port that the application container listens on, 1 to 65535.', { min: 1, max: 65535 }),
   servicePort: optional(
-    integer('Port of the Service, 1 to 65535; absent: the same as containerPort.', { min: 1, max: 65535 }),
+    integer('Port that the Service exposes, 1 to 65535. Defaults to containerPort.', { min: 1, max: 65535 }),
   ),
   appProtocol: optional(
-    textLike('What the app speaks there, for Gateways and meshes: "kubernetes.io/h2c" for gRPC without TLS.', {
-      max: 253,
-      expression: '^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$',
-      message: 'must be the name of a protocol, such as "http" or "kubernetes.io/h2c"',
-    }),
+    textLike(
+      'Application protocol of the port, used by Gateways and service meshes. Use "kubernetes.io/h2c" for gRPC without TLS.',
+      {
+        max: 253,
+        expression: '^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$',
+        message: 'must be the name of a protocol, such as "http" or "kubernetes.io/h2c"',
+      },
+    ),
   ),
 });
 
 const strategy = object(
-  'How a new version takes over from the old one.',
+  'Rollout strategy used to replace old pods with pods of a new revision.',
   {
     type: choice(
-      'Rolling replaces pods in small steps; Canary goes on by steps that you choose; BlueGreen switches when all new pods are ready.',
+      'Type of rollout. Rolling replaces pods incrementally. Canary shifts traffic to the new revision in the steps listed in canary.steps. BlueGreen switches traffic to the new revision once all of its pods are ready.',
       ['Rolling', 'Canary', 'BlueGreen'],
       { default: 'Rolling' },
     ),
     rolling: object(
-      'Step size of type Rolling.',
+      'Rolling update parameters for the Rolling strategy.',
       {
-        maxSurge: countOrPercent('Extra pods during a rollout: a count, or a percentage of replicas rounded up.', {
-          default: '25%',
-        }),
+        maxSurge: countOrPercent(
+          'Maximum number of pods above spec.replicas during a rollout, as a count or as a percentage of spec.replicas (rounded up).',
+          {
+            default: '25%',
+          },
+        ),
         maxUnavailable: countOrPercent(
-          'Pods that may be missing during a rollout: a count, or a percentage of replicas rounded down.',
+          'Maximum number of unavailable pods during a rollout, as a count or as a percentage of spec.replicas (rounded down).',
           { default: 0 },
         ),
       },
@@ -78,39 +84,42 @@ const strategy = object(
         rules: [
           {
             rule: "!(string(self.maxSurge) in ['0', '0%'] && string(self.maxUnavailable) in ['0', '0%'])",
-            message: 'maxSurge and maxUnavailable may not both be 0: one of them must leave room to replace a pod',
+            message: 'maxSurge and maxUnavailable may not both be 0: the rollout could not replace any pod',
           },
         ],
       },
     ),
     canary: optional(
-      object('Steps of type Canary.', {
+      object('Parameters of the Canary strategy. Required when type is Canary, and not allowed otherwise.', {
         steps: listOf(
-          object('One step.', {
+          object('A step of a canary rollout.', {
             weight: integer(
-              'Share of the requests that the new version gets, 0 to 100 percent: through a Gateway exactly, elsewhere as its share of the pods.',
+              'Percentage of traffic sent to the new revision during this step, 0 to 100. With spec.expose.gatewayName, this is the exact share of requests through the Gateway. Otherwise it is approximated by the share of pods.',
               { min: 0, max: 100 },
             ),
-            pauseSeconds: integer('The step lasts at least so long, 0 to 86400 seconds.', {
+            pauseSeconds: integer('Minimum duration of the step, 0 to 86400 seconds.', {
               min: 0,
               max: 86_400,
               default: 60,
             }),
-            autoPromote: flag('Go on by itself then; false waits for an order.', { default: true }),
+            autoPromote: flag(
+              'Whether the rollout continues automatically once pauseSeconds has elapsed and the analysis has passed. If false, it waits for manual promotion ("kubectl sluice rollout promote").',
+              { default: true },
+            ),
             analysis: listOf(
-              label('Name of an entry of spec.analysis.'),
-              'Entries of spec.analysis that must pass before the next step; empty: all.',
+              label('Name of an analysis metric in spec.analysis.'),
+              'Names of the metrics in spec.analysis that must pass before the rollout continues to the next step. If empty, all metrics must pass.',
               { max: 10, default: [] },
             ),
           }),
-          'Traffic shares in order, at most 20.',
+          'Steps of the canary rollout, in order. At most 20.',
           {
             min: 1,
             max: 20,
             rules: [
               {
                 rule: 'self.map(s, s.weight).isSorted()',
-                message: 'weights must not fall from one step to the next, such as 10, 50, 100',
+                message: 'weights must not decrease from one step to the next (valid example: 10, 50, 100)',
               },
             ],
           },
@@ -118,46 +127,56 @@ const strategy = object(
         match: optional(
           listOf(
             object(
-              'A header or a cookie, and its value.',
+              'Matches requests by the value of a header or a cookie. Set exactly one of header and cookie.',
               {
                 header: optional(
-                  textLike('Name of a header.', {
+                  textLike('Name of the request header to match.', {
                     max: 63,
                     expression: '^[A-Za-z0-9-]+$',
                     message: 'must be letters, digits and "-", such as "X-Preview"',
                   }),
                 ),
                 cookie: optional(
-                  textLike('Name of a cookie.', {
+                  textLike('Name of the cookie to match.', {
                     max: 63,
                     expression: '^[A-Za-z0-9_-]+$',
                     message: 'must be letters, digits, "_" and "-", such as "preview"',
                   }),
                 ),
-                value: textLike('Its value.', {
+                value: textLike('Value that the header or cookie must have.', {
                   max: 63,
                   expression: '^[A-Za-z0-9_-]+$',
                   message: 'must be letters, digits, "_" and "-", such as "yes"',
                 }),
               },
-              { rules: [{ rule: 'has(self.header) != has(self.cookie)', message: 'must have header or cookie' }] },
+              {
+                rules: [
+                  {
+                    rule: 'has(self.header) != has(self.cookie)',
+                    message: 'must have exactly one of header and cookie',
+                  },
+                ],
+              },
             ),
-            'Requests with one of these get the new version while a rollout lasts, whatever the weight, at most 4. Needs a Gateway.',
+            'Routes requests that match any of these headers or cookies to the new revision during a rollout, regardless of the step weight. At most 4. Requires spec.expose.gatewayName.',
             { min: 1, max: 4 },
           ),
         ),
         stickySessions: optional(
           flag(
-            'A client stays with the version that it has met, by a cookie, until a step moves it to the new one; then weights are shares of the clients. Needs a Gateway.',
+            'Enables cookie-based session affinity during a rollout: a client stays on the revision that first served it until a later step moves it to the new revision. Step weights are then percentages of clients instead of requests. Requires spec.expose.gatewayName.',
           ),
         ),
       }),
     ),
     blueGreen: optional(
-      object('Switch of type BlueGreen.', {
-        autoPromote: flag('Switch as soon as all new pods are ready; false waits for an order.', { default: true }),
+      object('Parameters of the BlueGreen strategy. Allowed only when type is BlueGreen.', {
+        autoPromote: flag(
+          'Whether traffic switches to the new revision as soon as all of its pods are ready. If false, the rollout waits for manual promotion ("kubectl sluice rollout promote").',
+          { default: true },
+        ),
         scaleDownDelaySeconds: integer(
-          'Old pods serve on beside the new ones for so long after the switch, 0 to 86400 seconds: an abort in that time starts nothing.',
+          'How long old pods keep serving alongside the new pods after the switch, 0 to 86400 seconds. Aborting the rollout during this period does not need to start any pods.',
           { min: 0, max: 86_400, default: 0 },
         ),
       }),
@@ -168,49 +187,58 @@ const strategy = object(
     rules: [
       {
         rule: "has(self.canary) == (self.type == 'Canary')",
-        message: 'canary must be given with type Canary and only with it',
+        message: 'canary is required when type is Canary and is not allowed otherwise',
       },
       {
         rule: "!has(self.blueGreen) || self.type == 'BlueGreen'",
-        message: 'blueGreen is accepted only with type BlueGreen',
+        message: 'blueGreen is allowed only when type is BlueGreen',
       },
     ],
   },
 );
 
 const drain = object(
-  'How a pod of an old version is retired without interrupting its connections.',
+  'Connection draining: how a terminating pod is kept running until its open connections finish.',
   {
     mode: choice(
-      'Request lets the app finish its requests on SIGTERM; Connection waits for zero connections; Hook tells the app that it shall send its clients away, and then does the same; Auto is Connection.',
+      'What a terminating pod waits for before the application receives SIGTERM. Connection waits until all connections have closed. Request does not wait for open connections, and relies on the application to finish its requests after SIGTERM. Hook calls drain.hook so that the application can ask its clients to disconnect, then waits like Connection. Auto is the same as Connection.',
       ['Auto', 'Request', 'Connection', 'Hook'],
       { default: 'Auto' },
     ),
-    quietSeconds: integer('No new connection for so long means clients have moved on, 0 to 60 seconds.', {
-      min: 0,
-      max: 60,
-      default: 3,
-    }),
-    deadlineSeconds: integer('After so long the remaining connections are cut and counted, 1 to 86400 seconds.', {
-      min: 1,
-      max: 86_400,
-      default: 300,
-    }),
-    maxDraining: integer('Pods that may drain at the same time before a rollout waits, 1 to 1000.', {
-      min: 1,
-      max: 1000,
-      default: 10,
-    }),
+    quietSeconds: integer(
+      'How long a terminating pod must receive no new connections before it is considered out of load balancing, 0 to 60 seconds.',
+      {
+        min: 0,
+        max: 60,
+        default: 3,
+      },
+    ),
+    deadlineSeconds: integer(
+      'Maximum duration of a drain, measured from the deletion of the pod, 1 to 86400 seconds. At the deadline the application receives SIGTERM, and connections that are still open are reported as severedByDeadline.',
+      {
+        min: 1,
+        max: 86_400,
+        default: 300,
+      },
+    ),
+    maxDraining: integer(
+      'Maximum number of pods that drain at the same time, 1 to 1000. A rollout waits while this many pods are draining.',
+      {
+        min: 1,
+        max: 1000,
+        default: 10,
+      },
+    ),
     hook: optional(
       object(
-        'What mode Hook calls when no new client is sent to a pod that drains, until it is answered; it may be called again.',
+        'HTTP endpoint of the application that is called with POST once a draining pod no longer receives new connections. The call is retried until it gets a response and may be repeated, so the endpoint must be idempotent. Required when mode is Hook, and not allowed otherwise.',
         {
-          path: textLike('Path of the POST request.', {
+          path: textLike('URL path of the POST request to the drain hook.', {
             max: 256,
             expression: '^/[!-~]*$',
             message: 'must start with "/" and have no spaces',
           }),
-          portName: label('Name of the port of spec.ports to call.', 15),
+          portName: label('Name of the port in spec.ports that serves the drain hook.', 15),
         },
       ),
     ),
@@ -224,7 +252,7 @@ const drain = object(
       },
       {
         rule: "has(self.hook) == (self.mode == 'Hook')",
-        message: 'hook must be given with mode Hook and only with it',
+        message: 'hook is required when mode is Hook and is not allowed otherwise',
       },
     ],
   },
@@ -233,81 +261,96 @@ const drain = object(
 const analysis = listBy(
   'name',
   object(
-    'One measurement that a new version must pass.',
+    'An analysis metric: a Prometheus query and the thresholds that a new revision must meet.',
     {
-      name: label('Name of the measurement, unique in the list.'),
+      name: label('Name of the analysis metric. Must be unique in the list.'),
       query: text(
-        'PromQL query with one result. $revision is replaced by the hash of the new revision, which is in the names of its pods: {pod=~"shop-$revision-.*"}.',
+        'PromQL query that returns a single value. $revision is replaced with the hash of the new revision, which is part of its pod names, for example {pod=~"shop-$revision-.*"}.',
         { max: 2048 },
       ),
-      min: optional(decimal('Smallest accepted result, a decimal string.')),
-      max: optional(decimal('Largest accepted result, a decimal string.')),
+      min: optional(decimal('Lowest query result that passes the analysis, as a decimal string.')),
+      max: optional(decimal('Highest query result that passes the analysis, as a decimal string.')),
       maxOfStable: optional(
         decimal(
-          'Largest accepted result as a multiple of what the same query gives for the revision before, such as "1.5".',
+          'Highest query result that passes the analysis, as a multiple of the result of the same query for the stable revision, for example "1.5".',
         ),
       ),
       samplesQuery: optional(
-        text('PromQL query for how many samples are behind the result, such as the number of requests.', { max: 2048 }),
+        text(
+          'PromQL query that returns the number of samples behind the result of query, for example the number of requests. It is compared with minimumSamples.',
+          { max: 2048 },
+        ),
       ),
-      minimumSamples: integer('With fewer samples than this the result does not count, 0 to 1000000.', {
-        min: 0,
-        max: 1_000_000,
-        default: 100,
-      }),
+      minimumSamples: integer(
+        'Minimum value that samplesQuery must return, 0 to 1000000. With fewer samples the analysis is inconclusive and the step keeps waiting. Ignored without samplesQuery.',
+        {
+          min: 0,
+          max: 1_000_000,
+          default: 100,
+        },
+      ),
     },
     {
       rules: [
         {
           rule: 'has(self.min) || has(self.max) || has(self.maxOfStable)',
-          message: 'must have min, max or maxOfStable: what result is accepted',
+          message: 'must have min, max or maxOfStable: an analysis metric needs at least one threshold',
         },
       ],
     },
   ),
-  'Measurements that decide whether a rollout in steps goes on, at most 10.',
+  'Prometheus metrics that decide whether a rollout continues or is rolled back. They are evaluated during Canary steps and during the scaleDownDelaySeconds of BlueGreen. At most 10.',
   { max: 10 },
 );
 
 const specFields = {
-  version: textLike('Version of the app, shown everywhere; changing it starts a rollout.', {
+  version: textLike('Application version, shown in status, events and pod labels. Changing it starts a rollout.', {
     max: 63,
     expression: '^[A-Za-z0-9]([A-Za-z0-9._-]*[A-Za-z0-9])?$',
     message: 'must be letters, digits, ".", "_" and "-", starting and ending with a letter or digit, such as "1.4.2"',
   }),
-  image: textLike('Container image of the app; changing it starts a rollout.', {
+  image: textLike('Container image of the application. Changing it starts a rollout.', {
     max: 512,
     expression: '^[A-Za-z0-9][A-Za-z0-9._:/@-]*$',
     message: 'must be an image reference without spaces, such as "registry.example/app:1.4.2"',
   }),
-  replicas: integer('Number of pods, 0 to 1000; an autoscaler changes it.', { min: 0, max: 1000, default: 1 }),
-  ports: listBy('name', port, 'Ports of the app; the first one is the main one. 1 to 16.', {
-    min: 1,
-    max: 16,
-    rules: [
-      {
-        rule: 'self.all(p, self.exists_one(q, q.containerPort == p.containerPort))',
-        message: 'containerPort must be different for each port',
-      },
-      {
-        rule: 'self.all(p, self.exists_one(q, (has(q.servicePort) ? q.servicePort : q.containerPort) == (has(p.servicePort) ? p.servicePort : p.containerPort)))',
-        message: 'servicePort (containerPort where it is absent) must be different for each port',
-      },
-    ],
+  replicas: integer('Desired number of pods, 0 to 1000. When autoscaling is set, the autoscaler manages this field.', {
+    min: 0,
+    max: 1000,
+    default: 1,
   }),
+  ports: listBy(
+    'name',
+    port,
+    'Ports of the application, 1 to 16. The first port is used by expose and by the default readiness probe.',
+    {
+      min: 1,
+      max: 16,
+      rules: [
+        {
+          rule: 'self.all(p, self.exists_one(q, q.containerPort == p.containerPort))',
+          message: 'containerPort must be different for each port',
+        },
+        {
+          rule: 'self.all(p, self.exists_one(q, (has(q.servicePort) ? q.servicePort : q.containerPort) == (has(p.servicePort) ? p.servicePort : p.containerPort)))',
+          message: 'servicePort (which defaults to containerPort) must be different for each port',
+        },
+      ],
+    },
+  ),
   template: optional(
     object(
-      'Pod template merged under the fields above, for when an image is not enough; the app’s container is named app.',
+      'Additional pod settings. The application container is named "app"; spec.image and spec.ports take precedence.',
       {
         metadata: optional(
-          object('Labels and annotations for the pods.', {
-            labels: optional(stringMap('Labels for the pods, at most 32.', 32)),
-            annotations: optional(stringMap('Annotations for the pods, at most 64.', 64)),
+          object('Labels and annotations to add to the pods.', {
+            labels: optional(stringMap('Labels to add to the pods. At most 32.', 32)),
+            annotations: optional(stringMap('Annotations to add to the pods. At most 64.', 64)),
           }),
         ),
         spec: optional(
           foreign<Partial<NonNullable<Pod['spec']>>>(
-            'A pod spec as in a Deployment; containers, volumes and the like are merged by name.',
+            'Pod spec, as in a Deployment. Containers, volumes and similar lists are merged by name with those that the operator generates.',
           ),
         ),
       },
@@ -318,58 +361,84 @@ const specFields = {
   analysis: optional(analysis),
   rollback: optional(
     object(
-      'What happens when a rollout fails. Absent: as with the defaults for Canary and BlueGreen, and nothing for Rolling.',
+      'Rollback policy for failed rollouts. If unset, Canary and BlueGreen use the defaults of these fields, and Rolling never rolls back automatically.',
       {
-        automatic: flag('Go back to the last good version when new pods crash, or do not get ready in time.', {
-          default: true,
-        }),
-        onFailedAnalysis: choice('What a failed measurement does.', ['Rollback', 'Pause'], { default: 'Rollback' }),
+        automatic: flag(
+          'Whether to roll back to the stable revision when new pods crash repeatedly or do not become ready within progressDeadlineSeconds.',
+          {
+            default: true,
+          },
+        ),
+        onFailedAnalysis: choice(
+          'Action to take when an analysis metric fails. Rollback aborts the rollout and returns to the stable revision. Pause holds the rollout at its current step.',
+          ['Rollback', 'Pause'],
+          { default: 'Rollback' },
+        ),
       },
     ),
   ),
   minReadySeconds: integer(
-    'A new version must last so long before it takes over, 0 to 3600 seconds: its pods get no request before they have run for it, and old pods stay until then.',
+    'How long a pod of a new revision must run before it receives traffic and replaces an old pod, 0 to 3600 seconds.',
     { min: 0, max: 3600, default: 0 },
   ),
   progressDeadlineSeconds: integer(
-    'A rollout without progress for so long is reported as stalled, 10 to 86400 seconds.',
+    'How long a rollout may make no progress before it is reported as ProgressDeadlineExceeded, 10 to 86400 seconds.',
     { min: 10, max: 86_400, default: 600 },
   ),
   autoscaling: optional(
     object(
-      'Number of pods by load; makes a HorizontalPodAutoscaler.',
+      'Scales the number of pods by CPU utilization. The operator creates a HorizontalPodAutoscaler.',
       {
-        minReplicas: integer('Fewest pods, 1 to 1000.', { min: 1, max: 1000, default: 1 }),
-        maxReplicas: integer('Most pods, 1 to 1000.', { min: 1, max: 1000 }),
-        targetCPUUtilizationPercentage: integer('Target of CPU use in percent of the requests, 1 to 100.', {
+        minReplicas: integer('Minimum number of pods that the autoscaler keeps, 1 to 1000.', {
           min: 1,
-          max: 100,
-          default: 60,
+          max: 1000,
+          default: 1,
         }),
+        maxReplicas: integer('Maximum number of pods that the autoscaler scales up to, 1 to 1000.', {
+          min: 1,
+          max: 1000,
+        }),
+        targetCPUUtilizationPercentage: integer(
+          'Target average CPU utilization of the pods, as a percentage of their CPU requests, 1 to 100.',
+          {
+            min: 1,
+            max: 100,
+            default: 60,
+          },
+        ),
       },
       { rules: [{ rule: 'self.minReplicas <= self.maxReplicas', message: 'minReplicas must be at most maxReplicas' }] },
     ),
   ),
   disruption: object(
-    'Pods that node maintenance may take away at the same time; makes a PodDisruptionBudget.',
+    'PodDisruptionBudget that limits voluntary evictions of the pods, for example during a node drain.',
     {
-      enabled: flag('False makes no PodDisruptionBudget: for one of your own.', { default: true }),
-      maxUnavailable: countOrPercent('Pods that may be away: a count, or a percentage of replicas rounded up.', {
-        default: 1,
+      enabled: flag('Whether the operator creates a PodDisruptionBudget. Set to false to manage your own.', {
+        default: true,
       }),
+      maxUnavailable: countOrPercent(
+        'Maximum number of pods that may be unavailable after an eviction, as a count or as a percentage of spec.replicas (rounded up).',
+        {
+          default: 1,
+        },
+      ),
     },
     { default: {} },
   ),
   expose: optional(expose()),
-  paused: flag('Hold the rollout where it is; pods that die are still replaced.', { default: false }),
-  revisionHistoryLimit: integer('Old revisions kept to go back to, 0 to 100.', { min: 0, max: 100, default: 5 }),
+  paused: flag('Pauses the rollout at its current state. Failed pods are still replaced.', { default: false }),
+  revisionHistoryLimit: integer('Number of old revisions (ReplicaSets) to retain for rollback, 0 to 100.', {
+    min: 0,
+    max: 100,
+    default: 5,
+  }),
 };
 
 const noSessions =
   '!has(self.strategy.canary) || !has(self.strategy.canary.stickySessions) || !self.strategy.canary.stickySessions';
 const byGateway = 'has(self.expose) && has(self.expose.gatewayName)';
 
-const spec = object('What should run and how it is replaced.', specFields, {
+const spec = object('Desired state of the application: what to run and how to roll out new versions.', specFields, {
   rules: [
     {
       rule: '!has(self.drain.hook) || self.ports.exists(p, p.name == self.drain.hook.portName)',
@@ -377,20 +446,20 @@ const spec = object('What should run and how it is replaced.', specFields, {
     },
     {
       rule: `!has(self.strategy.canary) || !has(self.strategy.canary.match) || (${byGateway})`,
-      message: 'strategy.canary.match needs expose.gatewayName: a Service does not look into requests',
+      message: 'strategy.canary.match requires expose.gatewayName: a Service cannot route by header or cookie',
     },
     {
       rule: `${noSessions} || (${byGateway})`,
-      message: 'strategy.canary.stickySessions needs expose.gatewayName: a Service sets no cookies',
+      message: 'strategy.canary.stickySessions requires expose.gatewayName: a Service cannot set cookies',
     },
     {
       rule: `${noSessions} || size(self.strategy.canary.steps) <= 12`,
       message:
-        'strategy.canary.stickySessions is accepted with at most 12 steps: each one is a rule of the HTTPRoute, which has 16',
+        'strategy.canary.stickySessions allows at most 12 steps: each step uses one of the 16 rules that an HTTPRoute can have',
     },
     {
       rule: `!has(self.strategy.canary) || self.strategy.canary.steps[0].weight > 0 || (${byGateway})`,
-      message: 'a canary step of weight 0 needs expose.gatewayName: pods behind a Service get requests',
+      message: 'a canary step of weight 0 requires expose.gatewayName: a Service sends traffic to every ready pod',
     },
     {
       rule: 'self.progressDeadlineSeconds > self.minReadySeconds',
@@ -401,78 +470,114 @@ const spec = object('What should run and how it is replaced.', specFields, {
 
 const count = (description: string) => integer(description, { min: 0, max: Number.MAX_SAFE_INTEGER });
 
-const outcomes = object('How the connections of retired pods ended; of one pod: once it has ended.', {
-  drained: count('Ended by themselves while the pod drained.'),
-  closedByApp: count('Closed by the app after SIGTERM, within its grace.'),
-  severedByDeadline: count('Cut because the deadline passed.'),
-  severedByNode: count('Cut because the node went away.'),
-  unknown: count('Not observed.'),
-  podsWithoutReport: count('Pods that ended and left no report, so their connections are not in the counts.'),
-});
+const outcomes = object(
+  'Connections of terminated pods, counted by how they ended. For a single pod, this is set once the pod has terminated.',
+  {
+    drained: count('Number of connections that closed normally while the pod was draining.'),
+    closedByApp: count(
+      'Number of connections that the application closed after SIGTERM, within its termination grace period.',
+    ),
+    severedByDeadline: count('Number of connections that were still open when the drain deadline expired.'),
+    severedByNode: count(
+      'Number of connections that were cut because the pod was lost or killed during its drain, for example by a node failure, an eviction or a forced deletion.',
+    ),
+    unknown: count('Number of connections whose outcome could not be observed.'),
+    podsWithoutReport: count(
+      'Number of pods that terminated without a drain report. The outcomes of their connections are not known.',
+    ),
+  },
+);
 
-const status = object('What the operator last observed.', {
+const status = object('Most recently observed state of the AppDeployment.', {
   ...commonStatus(),
-  updatedReplicas: optional(integer('Pods of the current revision.', { min: 0, max: 10_000 })),
+  updatedReplicas: optional(integer('Number of pods that run the current revision.', { min: 0, max: 10_000 })),
   availableReplicas: optional(
-    integer('Pods that have been ready for minReadySeconds without a crash.', { min: 0, max: 10_000 }),
+    integer('Number of pods that have been ready for at least minReadySeconds without crashing.', {
+      min: 0,
+      max: 10_000,
+    }),
   ),
-  currentRevision: optional(text('Hash of the revision that spec describes.', { max: 63 })),
+  currentRevision: optional(text('Hash of the revision that the current spec describes.', { max: 63 })),
   stableRevision: optional(
-    text('Hash of the revision whose rollout was completed last: an aborted one goes back to it.', { max: 63 }),
+    text('Hash of the last revision that was rolled out completely. An aborted rollout returns to this revision.', {
+      max: 63,
+    }),
   ),
   handledRequest: optional(
-    text('The annotation sluice.dev/rollout as it was when it was carried out last.', { max: 253 }),
+    text(
+      'Last value of the sluice.dev/rollout annotation that the operator handled. Each value is handled only once.',
+      { max: 253 },
+    ),
   ),
   exposed: optional(exposed()),
-  drainingPods: optional(integer('Pods that are draining now.', { min: 0, max: 10_000 })),
-  openConnections: optional(count('Connections still open on draining pods.')),
+  drainingPods: optional(integer('Number of pods that are currently draining connections.', { min: 0, max: 10_000 })),
+  openConnections: optional(count('Number of connections that are still open on draining pods.')),
   revisions: optional(
     listBy(
       'hash',
-      object('One revision of the app.', {
-        hash: text('Hash of the pod template.', { max: 63 }),
-        version: text('Version of the revision.', { max: 63 }),
-        image: text('Image of the revision.', { max: 512 }),
-        weight: integer('Share of the traffic in percent.', { min: 0, max: 100 }),
-        replicas: integer('Pods that are not being deleted.', { min: 0, max: 10_000 }),
-        readyReplicas: integer('Pods that are ready.', { min: 0, max: 10_000 }),
+      object('Status of one revision of the application.', {
+        hash: text('Hash of the pod template that identifies the revision.', { max: 63 }),
+        version: text('Application version of the revision.', { max: 63 }),
+        image: text('Container image of the revision.', { max: 512 }),
+        weight: integer('Percentage of traffic that the revision receives.', { min: 0, max: 100 }),
+        replicas: integer('Number of non-terminating pods of the revision.', { min: 0, max: 10_000 }),
+        readyReplicas: integer('Number of ready pods of the revision.', { min: 0, max: 10_000 }),
         draining: optional(
           listBy(
             'pod',
-            object('A pod that is draining.', {
+            object('Drain progress of one terminating pod.', {
               pod: text('Name of the pod.', { max: 253 }),
-              openConnections: optional(count('Connections still open; absent while not yet observed.')),
-              idleConnections: optional(count('Open connections on which no byte moved for the quiet period.')),
-              oldestSeconds: optional(count('Age of the oldest open connection in seconds.')),
-              deadlineTime: optional(time('When the remaining connections are cut.')),
+              openConnections: optional(
+                count(
+                  'Number of connections that are still open on the pod. Unset until the operator has observed it.',
+                ),
+              ),
+              idleConnections: optional(
+                count('Number of open connections that have transferred no data for spec.drain.quietSeconds.'),
+              ),
+              oldestSeconds: optional(count('Age of the oldest open connection, in seconds.')),
+              deadlineTime: optional(
+                time('Time at which the drain deadline expires and the remaining connections are cut.'),
+              ),
               connections: optional(outcomes),
             }),
-            'Pods that are draining, at most 100 are listed.',
+            'Pods of the revision that are draining connections. At most 100 are listed.',
             { max: 100 },
           ),
         ),
         connections: optional(outcomes),
       }),
-      'Revisions that have pods, the current one first.',
+      'Revisions that have pods, starting with the current revision.',
       { max: 100 },
     ),
   ),
   lastRollout: optional(
-    object('Report of the latest rollout.', {
-      from: optional(text('Version that served most when it began; absent when none did.', { max: 63 })),
-      to: text('Version after.', { max: 63 }),
-      startTime: time('When it started.'),
-      completionTime: optional(time('When the last old pod was gone; absent while it runs.')),
-      durationSeconds: optional(count('Time from start to completion in seconds.')),
-      steps: optional(count('Steps of its strategy; absent for one without steps.')),
-      stepsDone: optional(count('Steps that are done.')),
-      stepTime: optional(time('When all pods of the present step were there; absent until then.')),
+    object('Progress and result of the most recent rollout.', {
+      from: optional(
+        text('Version that had the most ready pods when the rollout started. Unset if no pod was ready.', { max: 63 }),
+      ),
+      to: text('Target version of the rollout.', { max: 63 }),
+      startTime: time('Time at which the rollout started.'),
+      completionTime: optional(
+        time('Time at which the last old pod was removed. Unset while the rollout is in progress.'),
+      ),
+      durationSeconds: optional(count('Duration of the rollout from start to completion, in seconds.')),
+      steps: optional(count('Total number of steps in the rollout. Unset if the strategy has no steps.')),
+      stepsDone: optional(count('Number of completed rollout steps.')),
+      stepTime: optional(
+        time(
+          'Time at which the current step reached its target number of pods; pauseSeconds counts from this time. Unset until then.',
+        ),
+      ),
       aborted: optional(
-        object('Why it was given up: the revision before serves again until spec changes or somebody says retry.', {
-          time: time('When.'),
-          reason: text('Why, in one word.', { max: 63 }),
-          message: text('Why, in a sentence.', { max: 1024 }),
-        }),
+        object(
+          'Set if the rollout was aborted. The stable revision serves until the spec changes or the rollout is retried ("kubectl sluice rollout retry").',
+          {
+            time: time('Time at which the rollout was aborted.'),
+            reason: text('Machine-readable reason for the abort, in CamelCase.', { max: 63 }),
+            message: text('Human-readable explanation of the abort.', { max: 1024 }),
+          },
+        ),
       ),
       connections: outcomes,
     }),
@@ -496,35 +601,47 @@ export const appDeploymentKind: KindDefinition<AppDeployment> = {
   resource: AppDeployment,
   singular: 'appdeployment',
   shortName: 'appd',
-  description: 'An app whose new versions roll out without interrupting connections to the old version.',
+  description:
+    'AppDeployment runs a replicated application and rolls out new versions without interrupting connections to the old version.',
   spec: schemaNode(spec),
   status: schemaNode(status),
   rules: nameRules,
   conditions: {
     ...commonConditions,
     Progressing:
-      'A rollout is complete or moves on. False when it has stalled, its pods are rejected or spec is not accepted; Unknown while it is paused.',
+      'The rollout is making progress or is complete. False when it has stalled or was aborted, when its pods are rejected, or when the spec is not accepted. Unknown while it is paused.',
     ...exposedCondition,
   },
   columns: [
-    { name: 'Version', type: 'string', jsonPath: '.spec.version', description: 'Version asked for.' },
+    { name: 'Version', type: 'string', jsonPath: '.spec.version', description: 'Desired application version.' },
     conditionColumn('Ready', 'Ready', 'status'),
     {
       name: 'Updated',
       type: 'integer',
       jsonPath: '.status.updatedReplicas',
-      description: 'Pods of the current revision.',
+      description: 'Number of pods that run the current revision.',
     },
-    { name: 'Draining', type: 'integer', jsonPath: '.status.drainingPods', description: 'Pods that are draining.' },
+    {
+      name: 'Draining',
+      type: 'integer',
+      jsonPath: '.status.drainingPods',
+      description: 'Number of pods that are draining connections.',
+    },
     {
       name: 'Open-Connections',
       type: 'integer',
       jsonPath: '.status.openConnections',
-      description: 'Connections still open on draining pods.',
+      description: 'Number of connections that are still open on draining pods.',
     },
     ageColumn,
-    { name: 'Replicas', type: 'integer', jsonPath: '.spec.replicas', description: 'Pods asked for.', wide: true },
-    { name: 'Image', type: 'string', jsonPath: '.spec.image', description: 'Image asked for.', wide: true },
+    {
+      name: 'Replicas',
+      type: 'integer',
+      jsonPath: '.spec.replicas',
+      description: 'Desired number of pods.',
+      wide: true,
+    },
+    { name: 'Image', type: 'string', jsonPath: '.spec.image', description: 'Desired container image.', wide: true },
     conditionColumn('Reason', 'Ready', 'reason', true),
   ],
 };

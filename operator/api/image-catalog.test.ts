@@ -28,5 +28,5 @@ test.each([
   ['an image with a space', good.replace('drain: sluice', 'drain: slu ice'), 'drain'],
   ['an unknown workload', `${good}orderbooks: {}\n`, 'orderbooks'],
 ])('rejects %s and names the place', (_case, yaml, place) => {
-  expect(() => parseImageCatalog(yaml)).toThrow(`image catalogue: ${place} is wrong`);
+  expect(() => parseImageCatalog(yaml)).toThrow(`image catalog: ${place} is invalid`);
 });

@@ -23,7 +23,7 @@ export function parseImageCatalog(yaml: string): ImageCatalog {
   // An unknown field is reported twice: first as one that the schema `false` forbids, which tells the reader nothing.
   const fault = Value.Errors(schema, catalog).find(({ keyword }) => keyword !== 'boolean');
   throw new Error(
-    `image catalogue: ${placeOf(fault) || 'the document'} is wrong (${fault?.message ?? 'unreadable'}); expected drain: <image>, and orderBook and sequenceCounter as maps from a version such as 1.0.0 to an image`,
+    `image catalog: ${placeOf(fault) || 'the document'} is invalid (${fault?.message ?? 'unreadable'}); expected drain: <image>, and orderBook and sequenceCounter as maps from a version such as 1.0.0 to an image`,
   );
 }
 

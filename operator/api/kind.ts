@@ -32,22 +32,25 @@ export interface KindDefinition<T extends KubeObject = KubeObject> {
 
 /** What conditions mean that every kind has. */
 export const commonConditions = {
-  Accepted: 'The spec is one that the operator can follow. While it is False the last accepted spec keeps running.',
-  Ready: 'The summary: everything that the spec asks for is there and serves.',
+  Accepted:
+    'The operator has validated the spec and can apply it. While this is False, the last accepted spec keeps running.',
+  Ready:
+    'Everything that the spec requires exists and is serving. This condition summarizes the state of the resource.',
 } as const;
 
 export const authenticatedCondition = {
   Authenticated:
-    'Callers must show a token. False with spec.auth.allowAnonymous: whoever reaches the Service may use it.',
+    'Clients must present a valid token. False with spec.auth.allowAnonymous, when any client that can reach the Service may use it.',
 } as const;
 
 export const exposedCondition = {
-  Exposed: 'Requests for spec.expose reach the pods. Absent without spec.expose.',
+  Exposed:
+    'Requests for the host and path in spec.expose are routed to the pods. Present only when spec.expose is set.',
 } as const;
 
 export const isolatedCondition = {
   Isolated:
-    'A NetworkPolicy of the operator says which pods reach which port. It counts where the network of the cluster enforces it.',
+    'A NetworkPolicy created by the operator restricts ingress to the pods. It has an effect only if the network plugin of the cluster enforces NetworkPolicies.',
 } as const;
 
 /** Longest name of a resource, so that the names made from it still fit into the 63 characters of a label or Service. */
@@ -56,12 +59,12 @@ export const MAX_NAME_LENGTH = 40;
 export const nameRules: readonly Rule[] = [
   {
     rule: `self.metadata.name.size() <= ${MAX_NAME_LENGTH}`,
-    message: `metadata.name must be at most ${MAX_NAME_LENGTH} characters, since names of pods and Services are made from it`,
+    message: `metadata.name must be at most ${MAX_NAME_LENGTH} characters, because pod and Service names are derived from it`,
   },
   {
     rule: "self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",
     message:
-      'metadata.name must be lower-case letters, digits and "-", starting with a letter and ending with a letter or digit, since a Service gets this name',
+      'metadata.name must be lower-case letters, digits and "-", starting with a letter and ending with a letter or digit, because it is used as a Service name',
   },
 ];
 
@@ -70,7 +73,7 @@ export function conditionColumn(name: string, type: string, field: 'status' | 'r
     name,
     type: 'string',
     jsonPath: `.status.conditions[?(@.type=="${type}")].${field}`,
-    description: `${field === 'status' ? 'Status' : 'Reason'} of condition ${type}.`,
+    description: `${field === 'status' ? 'Status' : 'Reason'} of the ${type} condition.`,
     ...(wide === undefined ? {} : { wide }),
   };
 }
@@ -79,5 +82,5 @@ export const ageColumn: PrinterColumn = {
   name: 'Age',
   type: 'date',
   jsonPath: '.metadata.creationTimestamp',
-  description: 'Time since creation.',
+  description: 'Time since the resource was created.',
 };

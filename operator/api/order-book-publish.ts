@@ -19,11 +19,11 @@ const HOST = '[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?';
 /** 1 to 65535: the program does not start with another one. */
 const PORT = '(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3})';
 
-const address = textLike('Address of a server: scheme, host and port.', {
+const address = textLike('URL of a broker server, with scheme, host and optional port.', {
   max: 270,
   expression: `^(nats|tls|redis|rediss)://${HOST}(:${PORT})?$`,
   message:
-    'must be nats://, tls:// (NATS with TLS), redis:// or rediss:// (Redis with TLS) with host and port, such as "tls://nats.brokers:4222"; a user and password belong into credentials',
+    'must be nats://, tls:// (NATS with TLS), redis:// or rediss:// (Redis with TLS) with host and port, such as "tls://nats.brokers:4222"; put the user name and password in the credentials Secret',
 });
 
 /**
@@ -38,15 +38,15 @@ function secretOf(description: string, key: string, alsoAllowed: string) {
   return object(
     description,
     {
-      secretName: objectName('Secret in the same namespace.'),
-      key: optional(text(`Of the version before. Leave it out: the key is ${key}.`, { max: 253 })),
+      secretName: objectName('Name of a Secret in the same namespace.'),
+      key: optional(text(`Deprecated: omit this field and store the value in the Secret key ${key}.`, { max: 253 })),
     },
     {
       rules: [
         {
           rule: `!has(self.key)${alsoAllowed} || (oldSelf.hasValue() && oldSelf.value() == self)`,
           optionalOldSelf: true,
-          message: `leave key out: the Secret lends what it holds under the key ${key}, and nothing else`,
+          message: `key is deprecated: omit it and store the value in the Secret key ${key}`,
         },
       ],
     },
@@ -62,66 +62,80 @@ const rules: readonly Rule[] = [
     rule: "(has(self.allowPlaintext) && self.allowPlaintext) || self.addresses.all(a, a.startsWith('tls://') || a.startsWith('rediss://')) || (oldSelf.hasValue() && oldSelf.value().addresses == self.addresses && has(oldSelf.value().allowPlaintext) == has(self.allowPlaintext))",
     optionalOldSelf: true,
     message:
-      'addresses must begin with tls:// or rediss:// (with TLS); "allowPlaintext: true" sends trades and credentials in clear',
+      'addresses must begin with tls:// or rediss:// (TLS); set "allowPlaintext: true" to send trades and credentials unencrypted',
   },
   {
     rule: "self.type != 'JetStream' || self.addresses.all(a, a.startsWith('nats://')) || self.addresses.all(a, a.startsWith('tls://'))",
-    message: 'type JetStream needs addresses that all begin with nats://, or all with tls:// (NATS with TLS)',
+    message: 'type JetStream requires addresses that all begin with nats://, or all with tls:// (NATS with TLS)',
   },
   {
     rule: "self.type != 'Redis' || (self.addresses.size() == 1 && self.addresses[0].startsWith('redis'))",
-    message: 'type Redis needs one address, with redis:// or rediss:// (Redis with TLS)',
+    message: 'type Redis requires exactly one address, beginning with redis:// or rediss:// (Redis with TLS)',
   },
   {
     rule: "!has(self.ca) || self.addresses.all(a, a.startsWith('tls://') || a.startsWith('rediss://'))",
-    message: 'ca needs addresses with tls:// or rediss://: without TLS there is no certificate to check',
+    message: 'ca requires addresses that begin with tls:// or rediss://: without TLS there is no certificate to verify',
   },
   {
     rule: "self.stream.replicas == 1 || self.type == 'JetStream'",
-    message: 'stream.replicas above 1 needs type JetStream',
+    message: 'stream.replicas greater than 1 requires type JetStream',
   },
 ];
 
 export const publish = object(
-  'Where trades are published, each exactly once. They wait on the volume while the broker is away.',
+  'Publishes each trade exactly once to a message broker. Trades are buffered on disk while the broker is unavailable.',
   {
-    type: choice('Kind of message broker.', ['JetStream', 'Redis'], { default: 'JetStream' }),
-    addresses: listOf(address, 'Servers of the broker, 1 to 9; several are those of one NATS cluster.', {
-      min: 1,
-      max: 9,
+    type: choice('Type of message broker: NATS JetStream or Redis Streams.', ['JetStream', 'Redis'], {
+      default: 'JetStream',
     }),
-    subject: textLike('Subject of NATS or key of Redis that trades are published to; each book needs its own.', {
-      max: 128,
-      expression: '^[A-Za-z0-9_-]+(\\.[A-Za-z0-9_-]+)*$',
-      message: 'must be words of letters, digits, "_" and "-" joined by ".", such as "trades.spot"',
-    }),
+    addresses: listOf(
+      address,
+      'URLs of the broker. JetStream accepts 1 to 9 servers of the same NATS cluster; Redis accepts exactly one.',
+      {
+        min: 1,
+        max: 9,
+      },
+    ),
+    subject: textLike(
+      'NATS subject or Redis stream key that trades are published to. Each order book must use a different one.',
+      {
+        max: 128,
+        expression: '^[A-Za-z0-9_-]+(\\.[A-Za-z0-9_-]+)*$',
+        message: 'must be words of letters, digits, "_" and "-" joined by ".", such as "trades.spot"',
+      },
+    ),
     credentials: optional(
       secretOf(
-        `NATS credentials, or user:password, under the key ${CREDENTIALS_KEY} of a Secret; absent: the broker asks for none.`,
+        `Secret that holds the broker credentials (a NATS credentials file, or user:password) in the key ${CREDENTIALS_KEY}. If unset, the order book connects without credentials.`,
         CREDENTIALS_KEY,
         '',
       ),
     ),
     ca: optional(
       secretOf(
-        `Certificates (PEM) to trust instead of the system’s, under the key ${CA_KEY} of a Secret.`,
+        `Secret that holds PEM-encoded CA certificates in the key ${CA_KEY}. They are used instead of the system trust store to verify the broker.`,
         CA_KEY,
         ` || self.key == '${CA_KEY}'`,
       ),
     ),
     allowPlaintext: optional(
-      flag('Speak without TLS where an address has nats:// or redis://: trades and credentials are sent in clear.'),
+      flag(
+        'Allows nats:// and redis:// addresses, which do not use TLS. Trades and credentials are then sent unencrypted.',
+      ),
     ),
     stream: object(
-      'The stream that the book makes where there is none.',
+      'Settings of the stream that the order book creates on the broker. An existing stream is not modified.',
       {
-        replicas: integer('Copies in a NATS cluster, 1 to 5.', { min: 1, max: 5, default: 1 }),
-        size: size('What it keeps, oldest trades first to go.', { default: '1Gi', max: '900Gi' }),
+        replicas: integer('Number of replicas of the JetStream stream, 1 to 5.', { min: 1, max: 5, default: 1 }),
+        size: size(
+          'Maximum size of the stream, as a Kubernetes quantity. When the stream is full, the oldest trades are discarded.',
+          { default: '1Gi', max: '900Gi' },
+        ),
       },
       { default: {} },
     ),
     outboxSize: size(
-      'Trades on the volume that may wait for the broker, at most half of storage.size; beyond it new orders are rejected.',
+      'Maximum size of the outbox, the on-disk buffer of trades that the broker has not acknowledged, as a Kubernetes quantity. Must be at most half of spec.storage.size. New orders are rejected while the outbox is full.',
       { default: '256Mi', max: '900Gi' },
     ),
   },

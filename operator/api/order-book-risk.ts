@@ -16,47 +16,77 @@ function amount(description: string) {
     max: 37,
     expression: '^(0|[1-9][0-9]{0,17})(\\.[0-9]{1,18})?$',
     message: 'must be a decimal number in quotes with at most 18 digits on each side of the point, such as "10.5"',
-    rules: [{ rule: "self.matches('[1-9]')", message: 'must be greater than zero; leave it out for no limit' }],
+    rules: [{ rule: "self.matches('[1-9]')", message: 'must be greater than zero; omit the field for no limit' }],
   });
 }
 
 const limitFields = {
-  maxQuantity: optional(amount('Quantity of one order.')),
-  maxNotional: optional(amount('Price times quantity of one order.')),
-  maxOpenNotional: optional(amount('Price times quantity of all open orders of the account in the symbol.')),
+  maxQuantity: optional(amount('Maximum quantity of a single order, as a decimal string.')),
+  maxNotional: optional(
+    amount('Maximum notional value (price times quantity) of a single order, as a decimal string.'),
+  ),
+  maxOpenNotional: optional(
+    amount(
+      'Maximum total notional value (price times quantity) of an account’s open orders in the symbol, as a decimal string.',
+    ),
+  ),
   maxPriceDistance: optional(
-    textLike('How far a buy may be above the last price, and a sell below it, such as "5%".', {
-      max: 8,
-      expression: '^[0-9]{1,4}(\\.[0-9]{1,2})?%$',
-      message: 'must be a percentage in quotes with at most two digits after the point, such as "5%" or "2.5%"',
-      rules: [{ rule: "self.matches('[1-9]')", message: 'must be greater than zero; leave it out for no limit' }],
-    }),
+    textLike(
+      'Maximum percentage by which a buy order may be priced above, or a sell order below, the last trade price, for example "5%".',
+      {
+        max: 8,
+        expression: '^[0-9]{1,4}(\\.[0-9]{1,2})?%$',
+        message: 'must be a percentage in quotes with at most two digits after the point, such as "5%" or "2.5%"',
+        rules: [{ rule: "self.matches('[1-9]')", message: 'must be greater than zero; omit the field for no limit' }],
+      },
+    ),
   ),
 };
 
-export const symbolRisk = object('Limits of each account in this symbol; absent ones do not limit.', limitFields);
+export const symbolRisk = object(
+  'Pre-trade risk limits that apply to each account in this symbol. Limits that are unset are not enforced.',
+  limitFields,
+);
 
-const account = object('Limits of one account, instead of those of all.', {
-  name: textLike('The account: sub of its tokens, or what it calls itself where no token is asked.', {
-    max: 256,
-    expression: '^[!-~]+$',
-    message: 'must be the name of an account, 1 to 256 visible ASCII characters',
-  }),
-  maxOrders: optional(integer('Open orders, 1 to 1000000.', { min: 1, max: 1_000_000 })),
-  ordersPerSecond: optional(integer('Commands per second, 1 to 1000000.', { min: 1, max: 1_000_000 })),
+const account = object('Limits for one account, which override the limits that apply to all accounts.', {
+  name: textLike(
+    'Name of the account: the sub claim of its tokens or, with spec.auth.allowAnonymous, the account name that the client sends.',
+    {
+      max: 256,
+      expression: '^[!-~]+$',
+      message: 'must be the name of an account, 1 to 256 visible ASCII characters',
+    },
+  ),
+  maxOrders: optional(
+    integer('Maximum number of open orders of this account, 1 to 1000000. Overrides spec.limits.maxOrdersPerAccount.', {
+      min: 1,
+      max: 1_000_000,
+    }),
+  ),
+  ordersPerSecond: optional(
+    integer(
+      'Maximum number of commands (such as orders or cancellations) per second from this account, 1 to 1000000. Overrides spec.limits.ordersPerSecondPerAccount.',
+      { min: 1, max: 1_000_000 },
+    ),
+  ),
   risk: optional(
     listBy(
       'symbol',
-      object('Limits in one symbol, instead of those of the symbol.', {
-        symbol: symbolName('Name of a symbol of this book.'),
+      object('Risk limits of this account in one symbol, which replace those in spec.symbols[].risk.', {
+        symbol: symbolName('Name of a symbol in spec.symbols.'),
         ...limitFields,
       }),
-      'Limits in single symbols, at most 64.',
+      'Per-symbol risk limits of this account, which replace those in spec.symbols[].risk. At most 64.',
       { max: 64 },
     ),
   ),
 });
 
-export const accounts = listBy('name', account, 'Accounts with limits of their own, at most 1000.', { max: 1000 });
+export const accounts = listBy(
+  'name',
+  account,
+  'Per-account overrides of the order, rate and risk limits. At most 1000.',
+  { max: 1000 },
+);
 
 export type RiskLimits = Static<typeof symbolRisk>;

@@ -46,136 +46,161 @@ function increment(description: string, frozen: string) {
   });
 }
 
-const symbol = object('One thing that is traded.', {
-  name: symbolName('Name of the symbol, unique in the list.'),
+const symbol = object('A tradable instrument.', {
+  name: symbolName('Name of the symbol, for example "BTC-EUR". Must be unique in the list.'),
   tickSize: increment(
-    'Smallest step of a price, a positive decimal string; it may not change later.',
-    'resting orders and the journal hold prices in the old ticks',
+    'Minimum price increment, as a positive decimal string. Cannot be changed.',
+    'resting orders and the journal store prices as multiples of the tick size',
   ),
   lotSize: increment(
-    'Smallest step of a quantity, a positive decimal string; it may not change later.',
-    'resting orders and the journal hold quantities in the old lots',
+    'Minimum quantity increment, as a positive decimal string. Cannot be changed.',
+    'resting orders and the journal store quantities as multiples of the lot size',
   ),
   risk: optional(symbolRisk),
 });
 
 const journal = object(
-  'The log that holds every command before it is acknowledged.',
+  'Write-ahead journal that stores every command (such as an order or a cancellation) before it is acknowledged.',
   {
     type: optional(
       choice(
-        'File is on the volume of the one member; Replicated is on disk at a majority of the members. Absent: by replicas.',
+        'Type of journal. File is a local journal on the volume of a single member (pod). Replicated is a Raft log that stores each command on a majority of the members. If unset, Replicated is used with more than one replica or with backups, and File otherwise. An order book that has used Replicated keeps it.',
         ['File', 'Replicated'],
       ),
     ),
     fsync: choice(
-      'When the journal is forced to disk: after every batch, before its acknowledgements.',
+      'When the journal is flushed to disk. EveryBatch flushes each batch of commands before they are acknowledged.',
       ['EveryBatch'],
       {
         default: 'EveryBatch',
       },
     ),
     snapshotEvery: optional(
-      integer('A start replays at most about so many commands, 1000 to 1000000000; absent: the program decides.', {
-        min: 1000,
-        max: 1_000_000_000,
-      }),
+      integer(
+        'Approximate number of commands between snapshots, 1000 to 1000000000. This limits how many commands are replayed at startup. If unset, the order book uses its built-in interval, currently 1000000.',
+        {
+          min: 1000,
+          max: 1_000_000_000,
+        },
+      ),
     ),
   },
   { default: {} },
 );
 
 const storage = object(
-  'The volume of each member.',
+  'Persistent volume of each member (pod).',
   {
-    size: quantity('Size of the volume as a Kubernetes quantity, 100Mi to 64Ti; it may grow, never shrink.', {
-      min: '100Mi',
-      max: '64Ti',
-      example: '"10Gi"',
-      default: '1Gi',
-      rules: [
-        {
-          rule: '!isQuantity(self) || !isQuantity(oldSelf) || quantity(self).compareTo(quantity(oldSelf)) >= 0',
-          message: 'may not shrink: a volume can only grow',
-        },
-      ],
-    }),
-    storageClassName: optional(objectName('StorageClass of the volume; absent: the default of the cluster.')),
+    size: quantity(
+      'Size of each volume, as a Kubernetes quantity from 100Mi to 64Ti. Can be increased but not decreased.',
+      {
+        min: '100Mi',
+        max: '64Ti',
+        example: '"10Gi"',
+        default: '1Gi',
+        rules: [
+          {
+            rule: '!isQuantity(self) || !isQuantity(oldSelf) || quantity(self).compareTo(quantity(oldSelf)) >= 0',
+            message: 'may not shrink: a volume can only be expanded',
+          },
+        ],
+      },
+    ),
+    storageClassName: optional(
+      objectName(
+        'StorageClass of the volumes. If unset, the default StorageClass of the cluster is used. Cannot be changed.',
+      ),
+    ),
   },
   {
     default: {},
     rules: [
       {
         rule: 'has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)',
-        message: 'storageClassName may not change: the data would stay on the old volume',
+        message: 'storageClassName may not change: existing data is not migrated to a new volume',
       },
     ],
   },
 );
 
 const limits = object(
-  'What accounts may do, each and together.',
+  'Order and rate limits, per account and for the order book as a whole.',
   {
-    maxOrdersPerAccount: integer('Open orders of one account, 1 to 1000000.', {
+    maxOrdersPerAccount: integer('Maximum number of open orders per account, 1 to 1000000.', {
       min: 1,
       max: 1_000_000,
       default: 10_000,
     }),
-    ordersPerSecondPerAccount: integer('Commands of one account per second, 1 to 1000000.', {
-      min: 1,
-      max: 1_000_000,
-      default: 1000,
-    }),
+    ordersPerSecondPerAccount: integer(
+      'Maximum number of commands (such as orders or cancellations) per second per account, 1 to 1000000.',
+      {
+        min: 1,
+        max: 1_000_000,
+        default: 1000,
+      },
+    ),
     maxOpenOrders: integer(
-      'Open orders of all accounts together, 1 to 10000000; the memory that the pod may use grows with it.',
+      'Maximum number of open orders across all accounts, 1 to 10000000. The memory limit of the order-book container grows with this value.',
       { min: 1, max: 10_000_000, default: 250_000 },
     ),
-    maxPending: integer('Commands that may wait for the disk, 1 to 1000000.', {
-      min: 1,
-      max: 1_000_000,
-      default: 10_000,
-    }),
+    maxPending: integer(
+      'Maximum number of commands waiting to be written to the journal, 1 to 1000000. Further commands are rejected with HTTP 503.',
+      {
+        min: 1,
+        max: 1_000_000,
+        default: 10_000,
+      },
+    ),
   },
   { default: {} },
 );
 
 const cpu = quantity(
-  'Processors that a member is promised, and its log as much again, as a Kubernetes quantity, 10m to 64; absent: 50m. They take more when there is some.',
+  'CPU request of the order-book container and of its Raft sidecar, 10m to 64 each. Defaults to 50m. No CPU limit is set.',
   { min: '10m', max: '64', example: '"500m" or "2"' },
 );
 
-const binary = object('The binary port, for clients that send more than HTTP can carry.', {
-  port: integer('Port of the Service, 1 to 65535.', {
-    min: 1,
-    max: 65_535,
-    default: 8090,
-    rules: [{ rule: 'self != 8080', message: 'must not be 8080: that is the HTTP port of the Service' }],
-  }),
-});
+const binary = object(
+  'Enables the binary order entry protocol, for clients that need more throughput than HTTP provides.',
+  {
+    port: integer('Service port of the binary protocol, 1 to 65535.', {
+      min: 1,
+      max: 65_535,
+      default: 8090,
+      rules: [{ rule: 'self != 8080', message: 'must not be 8080: that is the HTTP port of the Service' }],
+    }),
+  },
+);
 
 /** What Binance-shaped clients call a symbol; the program does not start when two have one name. */
 const BINANCE_NAME = ".name.replace('-', '').replace('.', '').replace('_', '')";
 
 const spec = object(
-  'What is traded and how the data is kept.',
+  'Desired state of the order book: its symbols, replication, storage and access settings.',
   {
-    symbols: listBy('name', symbol, 'Symbols of the book, 1 to 256; more may be added, none removed.', {
-      min: 1,
-      max: 256,
-      rules: [
-        {
-          rule: 'oldSelf.all(o, self.exists(n, n.name == o.name))',
-          message: 'a symbol may not be removed: the journal holds its orders and trades',
-        },
-        {
-          rule: `self.map(a, a${BINANCE_NAME}).all(n, self.exists_one(b, b${BINANCE_NAME} == n))`,
-          message: 'two symbols may not differ in "-", "." and "_" alone: Binance-shaped clients leave these out',
-        },
-      ],
-    }),
+    symbols: listBy(
+      'name',
+      symbol,
+      'Instruments traded on this order book, 1 to 256. Symbols can be added but not removed.',
+      {
+        min: 1,
+        max: 256,
+        rules: [
+          {
+            rule: 'oldSelf.all(o, self.exists(n, n.name == o.name))',
+            message: 'a symbol may not be removed: the journal contains its orders and trades',
+          },
+          {
+            rule: `self.map(a, a${BINANCE_NAME}).all(n, self.exists_one(b, b${BINANCE_NAME} == n))`,
+            message:
+              'symbol names must differ by more than "-", "." and "_": the Binance-compatible API omits these characters',
+          },
+        ],
+      },
+    ),
     version: workloadVersion(),
     replicas: integer(
-      'Number of members, 1 to 9 and odd. A majority of them, or of the five that vote, has each order on disk before it is answered.',
+      'Number of members (pods), an odd number from 1 to 9. Up to five members vote, and an order is acknowledged once a majority of the voters has it on disk.',
       { min: 1, max: 9, default: 1 },
     ),
     journal,
@@ -189,7 +214,7 @@ const spec = object(
     tls: optional(tls()),
     networkPolicy: optional(networkPolicy()),
     deletionPolicy: choice(
-      'What deleting this resource does to its volumes: Retain keeps them, Delete destroys all orders and trades.',
+      'What happens to the volumes when this resource is deleted. Retain keeps them. Delete removes them, with all orders and trades.',
       ['Retain', 'Delete'],
       { default: 'Retain' },
     ),
@@ -200,32 +225,34 @@ const spec = object(
       authRequired,
       {
         rule: "self.replicas == 1 || !has(self.journal.type) || self.journal.type != 'File'",
-        message:
-          'journal.type File requires replicas 1: with more members use journal.type Replicated, or leave it out',
+        message: 'journal.type File requires replicas 1: for more replicas, set journal.type to Replicated or omit it',
       },
       {
         rule: 'has(self.channel) || !has(self.maintenance) && !has(self.upgrade)',
-        message: 'maintenance and upgrade need channel: without it, a version is taken when you write it',
+        message:
+          'maintenance and upgrade require channel: without a channel, a change to version is applied immediately',
       },
       {
         rule: "!has(self.upgrade) || self.upgrade != 'InWindow' || has(self.maintenance)",
-        message: 'upgrade InWindow needs maintenance.windows',
+        message: 'upgrade InWindow requires maintenance.windows',
       },
       {
         rule: '!has(self.bootstrap) || has(oldSelf.bootstrap)',
-        message: 'bootstrap may not be added later: it is read once, when the book is made',
+        message: 'bootstrap may not be added later: it is used only when the OrderBook is created',
       },
       {
         rule: "!has(self.backup) || !has(self.journal.type) || self.journal.type != 'File'",
-        message: 'backup needs journal.type Replicated, also with one member; or leave it out',
+        message:
+          'backup requires the replicated journal, even with one replica: set journal.type to Replicated or omit it',
       },
       {
         rule: 'self.replicas % 2 == 1',
-        message: 'replicas must be odd: with one member more than that, no more of them may fail',
+        message:
+          'replicas must be odd: an even number of members tolerates no more failures than the next lower odd number',
       },
       {
         rule: '!has(self.spread) || self.replicas > 1',
-        message: 'spread needs replicas of at least 2',
+        message: 'spread requires more than one replica',
       },
       {
         rule: '!has(self.publish) || !isQuantity(self.publish.outboxSize) || !isQuantity(self.storage.size) || quantity(self.publish.outboxSize).add(quantity(self.publish.outboxSize)).compareTo(quantity(self.storage.size)) <= 0',
@@ -235,42 +262,66 @@ const spec = object(
   },
 );
 
-const status = object('What the operator last observed.', {
+const status = object('Most recently observed state of the OrderBook.', {
   ...commonStatus(),
-  leader: optional(text('Member that takes orders now.', { max: 253 })),
-  epoch: optional(decimal64('How many times a leader took over, a 64-bit decimal string.')),
-  sequence: optional(decimal64('Last acknowledged command, a 64-bit decimal string.')),
-  lag: optional(decimal64('Commands that the slowest member is behind, a 64-bit decimal string.')),
+  leader: optional(text('Pod name of the current leader, the member that processes orders.', { max: 253 })),
+  epoch: optional(decimal64('Leader epoch, as a 64-bit decimal string. It increases each time a leader takes over.')),
+  sequence: optional(decimal64('Sequence number of the last acknowledged command, as a 64-bit decimal string.')),
+  lag: optional(
+    decimal64(
+      'Replication lag: the number of commands by which the slowest member trails the leader, as a 64-bit decimal string.',
+    ),
+  ),
   tradesWaiting: optional(
-    decimal64('Trades that the broker has not acknowledged yet, a 64-bit decimal string; with spec.publish.'),
+    decimal64(
+      'Number of trades that the message broker has not yet acknowledged, as a 64-bit decimal string. Present only when spec.publish is set.',
+    ),
   ),
   members: optional(
     listBy(
       'name',
-      object('One member.', {
-        name: text('Name of its pod.', { max: 253 }),
-        role: choice('What it does.', ['Leader', 'Follower', 'Starting', 'Unknown']),
-        ready: flag('Whether it serves.'),
-        votes: optional(flag('Whether an order may be answered when it is on its disk; of many members five vote.')),
-        version: optional(text('Version it runs.', { max: 63 })),
-        sequence: optional(decimal64('Last command it has in its journal.')),
-        lag: optional(decimal64('Commands it is behind the leader.')),
-        node: optional(text('Node it runs on.', { max: 253 })),
-        region: optional(text('Region of that node, where the cluster tells pods.', { max: 63 })),
-        zone: optional(text('Zone of that node, where the cluster tells pods.', { max: 63 })),
-        diskUsed: optional(integer('Percent of its volume that is used.', { min: 0, max: 100 })),
+      object('Status of one member (pod) of the order book.', {
+        name: text('Name of the member’s pod.', { max: 253 }),
+        role: choice(
+          'Current role of the member. Starting means that its pod is not ready; Unknown means that it is ready but no role has been reported for it.',
+          ['Leader', 'Follower', 'Starting', 'Unknown'],
+        ),
+        ready: flag('Whether the member is ready to serve requests.'),
+        votes: optional(
+          flag(
+            'Whether the member is a Raft voter, which counts toward the majority needed to acknowledge an order. At most five members vote.',
+          ),
+        ),
+        version: optional(text('Order book version that the member runs.', { max: 63 })),
+        sequence: optional(decimal64('Sequence number of the last command in the member’s journal.')),
+        lag: optional(decimal64('Number of commands by which the member trails the leader.')),
+        node: optional(text('Name of the node that the member runs on.', { max: 253 })),
+        region: optional(
+          text('Region of the member’s node. Set only if the cluster copies node topology labels to pods.', {
+            max: 63,
+          }),
+        ),
+        zone: optional(
+          text('Zone of the member’s node. Set only if the cluster copies node topology labels to pods.', { max: 63 }),
+        ),
+        diskUsed: optional(integer('Percentage of the member’s volume that is in use.', { min: 0, max: 100 })),
       }),
-      'All members, in name order.',
+      'Members (pods) of the order book, sorted by name.',
       { max: 9 },
     ),
   ),
-  lastBackupTime: optional(time('When the latest backup was completed.')),
-  lastVerifiedRestoreTime: optional(time('When a backup was last restored and compared.')),
+  lastBackupTime: optional(time('Time of the most recent completed backup snapshot.')),
+  lastVerifiedRestoreTime: optional(
+    time('Time at which a backup was last verified by restoring it and comparing it with the live order book.'),
+  ),
   lastRestoreSeconds: optional(
-    integer('Seconds that this restore took, rounded up: what it would take to have the book back.', {
-      min: 0,
-      max: 1_000_000,
-    }),
+    integer(
+      'Duration of the last verification restore in seconds, rounded up. Use it as an estimate of the recovery time.',
+      {
+        min: 0,
+        max: 1_000_000,
+      },
+    ),
   ),
 });
 
@@ -293,7 +344,8 @@ export const orderBookKind: KindDefinition<OrderBook> = {
   resource: OrderBook,
   singular: 'orderbook',
   shortName: 'ob',
-  description: 'A price-time-priority matching engine run as a managed database: journal before acknowledgement.',
+  description:
+    'OrderBook runs a price-time priority matching engine as a managed database. Every command is written to a journal before it is acknowledged.',
   spec: schemaNode(spec),
   status: schemaNode(status),
   rules: nameRules,
@@ -301,27 +353,57 @@ export const orderBookKind: KindDefinition<OrderBook> = {
     ...commonConditions,
     ...authenticatedCondition,
     ...isolatedCondition,
-    Published: 'The broker takes the trades. Only with spec.publish; while it is False, trades wait on the volume.',
+    Published:
+      'The message broker is accepting trades. While this is False, trades are buffered on the volume. Present only when spec.publish is set.',
     PublishingSecure:
-      'Trades and credentials reach the broker over TLS only, from a Secret that lends them. Only with spec.publish.',
-    BackedUp: 'Every command goes to the backups within seconds. Only with spec.backup; no order waits for them.',
+      'The connection to the broker uses TLS, and credentials are read only from the required Secret key. Present only when spec.publish is set.',
+    BackedUp:
+      'Every command is being archived to the backup target within seconds. Orders never wait for backups. Present only when spec.backup is set.',
     BackupVerified:
-      'The latest backup was restored, and is the same book. Only with spec.backup, unless its verify is false.',
-    UpToDate: 'The book runs the newest version of its channel. Only with spec.channel.',
-    Hibernated: 'Its pods are stopped, since it took no command for a while. Only with spec.hibernation.',
-    Diverged: 'A member came to another state than most others, and starts again. Only with several members.',
-    VolumeSized: 'The volumes have the size that the spec asks for.',
+      'The latest backup was restored and matches the live order book. Present only when spec.backup is set and its verify field is true.',
+    UpToDate: 'The order book runs the newest version of its release channel. Present only when spec.channel is set.',
+    Hibernated:
+      'The pods are stopped because the order book received no commands for spec.hibernation.afterIdleSeconds. Present only when spec.hibernation is set.',
+    Diverged:
+      'The state of a member differs from that of the majority, and the member is restarting to rebuild it. Present only with more than one member.',
+    VolumeSized: 'The volumes have the size requested in spec.storage.size.',
   },
   columns: [
-    { name: 'Version', type: 'string', jsonPath: '.status.version', description: 'Version that runs.' },
+    { name: 'Version', type: 'string', jsonPath: '.status.version', description: 'Version that is currently running.' },
     conditionColumn('Ready', 'Ready', 'status'),
-    { name: 'Leader', type: 'string', jsonPath: '.status.leader', description: 'Member that takes orders.' },
-    { name: 'Members', type: 'integer', jsonPath: '.status.readyReplicas', description: 'Members that serve.' },
-    { name: 'Sequence', type: 'string', jsonPath: '.status.sequence', description: 'Last acknowledged command.' },
-    { name: 'Lag', type: 'string', jsonPath: '.status.lag', description: 'Commands the slowest member is behind.' },
-    { name: 'Backup', type: 'date', jsonPath: '.status.lastBackupTime', description: 'Time since the latest backup.' },
+    { name: 'Leader', type: 'string', jsonPath: '.status.leader', description: 'Pod name of the current leader.' },
+    {
+      name: 'Members',
+      type: 'integer',
+      jsonPath: '.status.readyReplicas',
+      description: 'Number of ready members (pods).',
+    },
+    {
+      name: 'Sequence',
+      type: 'string',
+      jsonPath: '.status.sequence',
+      description: 'Sequence number of the last acknowledged command.',
+    },
+    {
+      name: 'Lag',
+      type: 'string',
+      jsonPath: '.status.lag',
+      description: 'Number of commands by which the slowest member trails the leader.',
+    },
+    {
+      name: 'Backup',
+      type: 'date',
+      jsonPath: '.status.lastBackupTime',
+      description: 'Time since the most recent backup snapshot.',
+    },
     ageColumn,
-    { name: 'Epoch', type: 'string', jsonPath: '.status.epoch', description: 'Take-overs by a leader.', wide: true },
+    {
+      name: 'Epoch',
+      type: 'string',
+      jsonPath: '.status.epoch',
+      description: 'Leader epoch, which increases each time a leader takes over.',
+      wide: true,
+    },
     conditionColumn('Published', 'Published', 'status', true),
     conditionColumn('Reason', 'Ready', 'reason', true),
   ],

@@ -38,12 +38,20 @@ import {
   workloadVersion,
 } from './shared-fields.ts';
 
-const format = object('How a number is written for people: answers then have it as text too.', {
-  prefix: text('Text before the digits.', { min: 0, max: 32, default: '' }),
-  padding: integer('Shortest number of digits, filled with zeros, 0 to 20.', { min: 0, max: 20, default: 0 }),
-  encoding: choice('Digits of the number; Crockford32 ends in a check digit.', ['Decimal', 'Crockford32'], {
-    default: 'Decimal',
+const format = object('Display format of the numbers. If set, responses also contain each number as formatted text.', {
+  prefix: text('Text to put before the digits, for example "INV-".', { min: 0, max: 32, default: '' }),
+  padding: integer('Minimum number of digits, 0 to 20. Shorter numbers are padded with leading zeros.', {
+    min: 0,
+    max: 20,
+    default: 0,
   }),
+  encoding: choice(
+    'Encoding of the digits. Crockford32 is Crockford’s Base32 followed by a check digit.',
+    ['Decimal', 'Crockford32'],
+    {
+      default: 'Decimal',
+    },
+  ),
 });
 
 const MAX = Number.MAX_SAFE_INTEGER;
@@ -51,43 +59,61 @@ const MAX = Number.MAX_SAFE_INTEGER;
 const cycles = (one: string): string => `(has(${one}.cycle) && ${one}.cycle)`;
 
 const counter = object(
-  'One named counter.',
+  'A named sequence of numbers.',
   {
-    name: label('Name of the counter, unique in the list; clients ask for it by this name.'),
-    start: integer('First number, 0 to 2^53 − 1; it may not change later.', {
+    name: label('Name that clients use to select the counter. Must be unique in the list.'),
+    start: integer('First number that the counter issues, 0 to 2^53 − 1. Cannot be changed.', {
       min: 0,
       max: MAX,
       default: 1,
-      rules: [{ rule: 'self == oldSelf', message: 'may not change: numbers from the old start may be in use' }],
+      rules: [
+        {
+          rule: 'self == oldSelf',
+          message: 'may not change: numbers based on the current start may already have been issued',
+        },
+      ],
     }),
-    step: integer('Distance between two numbers, 1 to 1000000; it may not change later.', {
+    step: integer('Increment between consecutive numbers, 1 to 1000000. Cannot be changed.', {
       min: 1,
       max: 1_000_000,
       default: 1,
-      rules: [{ rule: 'self == oldSelf', message: 'may not change: numbers of the old step may be in use' }],
+      rules: [
+        {
+          rule: 'self == oldSelf',
+          message: 'may not change: numbers based on the current step may already have been issued',
+        },
+      ],
     }),
     min: optional(
-      integer('Where a counter with cycle begins again, 0 to 2^53 − 1. Absent: at start.', { min: 0, max: MAX }),
+      integer(
+        'Number at which a cycling counter restarts after max, 0 to 2^53 − 1. Defaults to start. Requires cycle.',
+        { min: 0, max: MAX },
+      ),
     ),
     max: optional(
-      integer('Largest number, 0 to 2^53 − 1; requests beyond it are rejected, or begin again. Absent: 2^63 − 1.', {
-        min: 0,
-        max: MAX,
-      }),
+      integer(
+        'Highest number that the counter issues, 0 to 2^53 − 1. After it, requests are rejected unless cycle is true. If unset, the limit is 2^63 − 1.',
+        {
+          min: 0,
+          max: MAX,
+        },
+      ),
     ),
-    cycle: optional(flag('Begin again after max; each number is then unique within its cycle only.')),
+    cycle: optional(
+      flag('Whether the counter wraps around after max. Numbers are then unique only within one cycle. Requires max.'),
+    ),
     format: optional(format),
     subjects: optional(
       listOf(
-        text('The sub claim of a token.', { max: 256 }),
-        'Callers who may use this counter, 1 to 32; others get 403. Absent: everybody who may call.',
+        text('A client identity: the sub claim of its token.', { max: 256 }),
+        'Token subjects (sub claims) that may use this counter, 1 to 32. Other clients receive HTTP 403. If unset, every client that spec.auth admits may use it.',
         { min: 1, max: 32 },
       ),
     ),
     readers: optional(
       listOf(
-        text('The sub claim of a token.', { max: 256 }),
-        'Further callers, 1 to 32, who may see how far it is and what became of its numbers, and take none.',
+        text('A client identity: the sub claim of its token.', { max: 256 }),
+        'Additional token subjects (sub claims) with read-only access, 1 to 32. They can read the position of the counter and the state of issued numbers, but cannot request numbers. Requires subjects.',
         { min: 1, max: 32 },
       ),
     ),
@@ -96,7 +122,7 @@ const counter = object(
     rules: [
       {
         rule: '!has(self.readers) || has(self.subjects)',
-        message: 'readers need subjects: without them every caller may take numbers',
+        message: 'readers requires subjects: without subjects, every client may request numbers',
       },
       {
         rule: '!has(self.min) || !has(self.max) || self.min < self.max',
@@ -108,11 +134,12 @@ const counter = object(
       },
       {
         rule: `${cycles('self')} ? has(self.max) : !has(self.min)`,
-        message: 'cycle needs max, and min needs cycle',
+        message: 'cycle requires max, and min requires cycle',
       },
       {
         rule: `!${cycles('oldSelf')} || (${cycles('self')} && self.max == oldSelf.max && has(self.min) == has(oldSelf.min) && (!has(self.min) || self.min == oldSelf.min))`,
-        message: 'min, max and cycle of a counter that cycles may not change: numbers of this cycle would come again',
+        message:
+          'min, max and cycle may not change once cycle is true: numbers of the current cycle could be issued twice',
       },
     ],
   },
@@ -122,43 +149,50 @@ const counter = object(
 export const STORE_KEY = 'sluice.dev_ledger-url';
 
 const store = object(
-  'Where the ledger lives: the record of which numbers are taken. It may change at any time: the replicas move the ledger while they hand out numbers.',
+  'Data store of the ledger, the durable record of reserved numbers. Changing it migrates the ledger without downtime. Cannot be changed while ordering is Gapless.',
   {
-    type: choice('Lease is an object of this cluster and needs nothing else.', ['Lease', 'Postgres', 'Redis', 'Etcd'], {
-      default: 'Lease',
-    }),
+    type: choice(
+      'Type of data store. Lease keeps the ledger in a Kubernetes Lease object and needs no external service.',
+      ['Lease', 'Postgres', 'Redis', 'Etcd'],
+      {
+        default: 'Lease',
+      },
+    ),
     rehearse: optional(
       flag(
-        'Let the replicas try this store, and leave the ledger where it is. The condition LedgerPlaced says whether it may move.',
+        'Dry run of a migration: the replicas test this store but leave the ledger in its current store. The LedgerPlaced condition reports whether the ledger can be migrated.',
       ),
     ),
     postgres: optional(
-      object('Ledger in a table of a PostgreSQL database.', {
+      object('Stores the ledger in a PostgreSQL table. Required when type is Postgres, and not allowed otherwise.', {
         secretName: objectName(
-          `Secret in the same namespace with postgres://user:password@host/database under the key ${STORE_KEY}.`,
+          `Name of a Secret in the same namespace that holds the connection URL (postgres://user:password@host/database) in the key ${STORE_KEY}.`,
         ),
-        table: textLike('Name of the table; with ordering Gapless a second one ends in _numbers.', {
-          max: 55,
-          default: 'sluice_ledger',
-          expression: '^[a-z_][a-z0-9_]*$',
-          message: 'must be lower-case letters, digits and "_", starting with a letter or "_"',
-        }),
+        table: textLike(
+          'Name of the ledger table. Gapless ordering also uses a second table, with the suffix _numbers.',
+          {
+            max: 55,
+            default: 'sluice_ledger',
+            expression: '^[a-z_][a-z0-9_]*$',
+            message: 'must be lower-case letters, digits and "_", starting with a letter or "_"',
+          },
+        ),
       }),
     ),
     redis: optional(
       object(
-        'Ledger in Redis. With the usual persistence a crash loses up to a second of it: no numbers are handed out then until somebody raises the ledger.',
+        'Stores the ledger in Redis. With typical persistence settings, a Redis crash loses up to one second of writes; the counter then stops issuing numbers until an administrator raises the ledger above the last issued number. Required when type is Redis, and not allowed otherwise.',
         {
           secretName: objectName(
-            `Secret in the same namespace with redis://user:password@host:6379 under the key ${STORE_KEY}.`,
+            `Name of a Secret in the same namespace that holds the connection URL (redis://user:password@host:6379) in the key ${STORE_KEY}.`,
           ),
         },
       ),
     ),
     etcd: optional(
-      object('Ledger in an etcd cluster.', {
+      object('Stores the ledger in an etcd cluster. Required when type is Etcd, and not allowed otherwise.', {
         secretName: objectName(
-          `Secret in the same namespace with https://host:2379, or several with commas between them, under the key ${STORE_KEY}; ca.crt, tls.crt and tls.key beside it.`,
+          `Name of a Secret in the same namespace that holds one or more comma-separated endpoints (https://host:2379) in the key ${STORE_KEY}. TLS certificates are read from the keys ca.crt, tls.crt and tls.key.`,
         ),
       }),
     ),
@@ -168,62 +202,70 @@ const store = object(
     rules: [
       {
         rule: "!has(self.rehearse) || !self.rehearse || self.type != 'Lease'",
-        message: 'rehearse needs a store outside of the cluster: there is nothing to try about a Lease',
+        message: 'rehearse requires an external store: it cannot be used with type Lease',
       },
       {
         rule: "has(self.postgres) == (self.type == 'Postgres')",
-        message: 'postgres must be given with type Postgres and only with it',
+        message: 'postgres is required when type is Postgres and is not allowed otherwise',
       },
       {
         rule: "has(self.redis) == (self.type == 'Redis')",
-        message: 'redis must be given with type Redis and only with it',
+        message: 'redis is required when type is Redis and is not allowed otherwise',
       },
       {
         rule: "has(self.etcd) == (self.type == 'Etcd')",
-        message: 'etcd must be given with type Etcd and only with it',
+        message: 'etcd is required when type is Etcd and is not allowed otherwise',
       },
     ],
   },
 );
 
 const spec = object(
-  'What numbers are handed out, in which order, and from where.',
+  'Desired state of the service: its counters, their ordering guarantee and their data store.',
   {
-    replicas: integer('Number of pods, 0 to 10.', { min: 0, max: 10, default: 3 }),
+    replicas: integer('Desired number of pods, 0 to 10.', { min: 0, max: 10, default: 3 }),
     ordering: choice(
-      'Strict: each number is greater than all handed out before. Unique: no order between pods, survives a store outage. Confirmed: as Strict, whatever clocks do; each answer waits for the store. Gapless: as Confirmed and without gaps, for requests with an Idempotency-Key; needs Postgres.',
+      'Ordering guarantee. Strict: each number is greater than all numbers issued before it. Unique: numbers are not ordered across pods, but are still issued during a store outage. Confirmed: like Strict, but independent of clock drift, because each response waits for the store. Gapless: like Confirmed, with no gaps; requires the Postgres store and an Idempotency-Key header on each request.',
       ['Unique', 'Strict', 'Confirmed', 'Gapless'],
       { default: 'Strict' },
     ),
     version: workloadVersion(),
     store,
-    counters: listBy('name', counter, 'The counters, 1 to 32; one named default where the list is absent.', {
-      min: 1,
-      max: 32,
-      default: [{ name: 'default' }],
-      rules: [
-        {
-          rule: 'oldSelf.all(o, self.exists(n, n.name == o.name))',
-          message: 'a counter may not be removed: made again later, it would repeat its numbers',
-        },
-      ],
-    }),
+    counters: listBy(
+      'name',
+      counter,
+      'Named counters, 1 to 32. Defaults to one counter named "default". Counters can be added but not removed.',
+      {
+        min: 1,
+        max: 32,
+        default: [{ name: 'default' }],
+        rules: [
+          {
+            rule: 'oldSelf.all(o, self.exists(n, n.name == o.name))',
+            message: 'a counter may not be removed: if it were added again, it would issue the same numbers twice',
+          },
+        ],
+      },
+    ),
     leaseDurationSeconds: integer(
-      'A holder that is silent for so long is replaced (Strict), 2 to 60 seconds; shorter is faster and more nervous.',
+      'With Strict or Confirmed ordering, how long the pod that issues numbers may fail to renew its lease before another pod takes over, 2 to 60 seconds. Lower values fail over faster but tolerate shorter delays.',
       { min: 2, max: 60, default: 3 },
     ),
     outageBudgetSeconds: integer(
-      'Numbers kept in hand for so long without the store (Unique), 0 to 86400 seconds at the present rate.',
+      'With Unique ordering, how long each pod can keep issuing numbers during a store outage, 0 to 86400 seconds. Pods reserve enough numbers for this period at the current request rate.',
       { min: 0, max: 86_400, default: 600 },
     ),
     auth: optional(auth()),
     limits: optional(
-      object('What one caller may take. Absent: as much as it asks for.', {
+      object('Per-client rate limits. If unset, clients are not rate limited. Requires spec.auth.jwt.', {
         numbersPerSecondPerSubject: optional(
-          integer('Numbers per second for each sub of a token, of each replica, 1 to 1000000. Beyond it: 429.', {
-            min: 1,
-            max: 1_000_000,
-          }),
+          integer(
+            'Maximum numbers issued per second to each token subject (sub claim), 1 to 1000000. Each replica enforces the limit separately. Requests above the limit receive HTTP 429.',
+            {
+              min: 1,
+              max: 1_000_000,
+            },
+          ),
         ),
       }),
     ),
@@ -236,58 +278,85 @@ const spec = object(
       authRequired,
       {
         rule: '!self.counters.exists(c, has(c.subjects)) || (has(self.auth) && has(self.auth.jwt))',
-        message: 'subjects of a counter need auth.jwt: without tokens nobody knows who calls',
+        message: 'subjects of a counter require auth.jwt: clients are identified by their tokens',
       },
       {
         rule: '!has(self.limits) || (has(self.auth) && has(self.auth.jwt))',
-        message: 'limits need auth.jwt: without tokens nobody knows who calls',
+        message: 'limits require auth.jwt: clients are identified by their tokens',
       },
       {
         rule: "self.ordering != 'Gapless' || !has(self.store.rehearse) || !self.store.rehearse",
-        message: 'with ordering Gapless there is no rehearsal: the numbers are in the store itself',
+        message:
+          'store.rehearse is not allowed with ordering Gapless: the issued numbers are recorded in the store itself',
       },
       {
         rule: "self.ordering != 'Gapless' || self.store.type == 'Postgres'",
-        message: 'ordering Gapless needs store type Postgres, which keeps a row for each number',
+        message: 'ordering Gapless requires store type Postgres, which records each number in a row',
       },
       {
         rule: `self.ordering != 'Gapless' || !self.counters.exists(c, ${cycles('c')})`,
-        message: 'with ordering Gapless no counter may cycle: each number is written down once',
+        message: 'with ordering Gapless no counter may cycle: each number can be recorded only once',
       },
       {
         rule: "self.ordering != 'Gapless' || oldSelf.ordering != 'Gapless' || self.store == oldSelf.store",
-        message: 'store may not change while ordering is Gapless: what was given to each request would stay behind',
+        message:
+          'store may not change while ordering is Gapless: the records of issued numbers and their idempotency keys are not migrated',
       },
     ],
   },
 );
 
-const status = object('What the operator last observed.', {
+const status = object('Most recently observed state of the SequenceCounter.', {
   ...commonStatus(),
   exposed: optional(exposed()),
-  store: optional(text('Where the ledger is: Lease, or type, Secret and table of a store outside.', { max: 400 })),
-  holder: optional(text('Pod that hands out numbers now, as pod/incarnation (Strict).', { max: 320 })),
-  epoch: optional(decimal64('How many times the ledger was taken over, a 64-bit decimal string.')),
+  store: optional(
+    text(
+      'Data store that currently holds the ledger (the record of reserved numbers): Lease, or the type, Secret and table of an external store.',
+      { max: 400 },
+    ),
+  ),
+  holder: optional(
+    text(
+      'Pod that holds the lease and issues numbers, as pod/incarnation. Set only with Strict or Confirmed ordering.',
+      { max: 320 },
+    ),
+  ),
+  epoch: optional(
+    decimal64(
+      'Number of times a pod has taken over the ledger (the record of reserved numbers), as a 64-bit decimal string.',
+    ),
+  ),
   highWater: optional(
     decimal64(
-      'No number above this has been handed out, a 64-bit decimal string; of the first counter. One that cycles counts on.',
+      'High-water mark of the first counter, as a 64-bit decimal string: the highest reserved number. No higher number has been issued. For a cycling counter, it keeps increasing across cycles.',
     ),
   ),
   remaining: optional(
-    decimal64('Numbers left before the counter is used up, a 64-bit decimal string; of the first counter.'),
+    decimal64(
+      'Count of numbers that the first counter can still reserve before it is exhausted, as a 64-bit decimal string.',
+    ),
   ),
   counters: optional(
     listBy(
       'name',
-      object('One counter as its ledger has it.', {
+      object('Status of one counter, as recorded in the ledger.', {
         name: text('Name of the counter.', { max: 63 }),
-        holder: optional(text('Pod that hands out its numbers (Strict).', { max: 320 })),
-        epoch: optional(decimal64('How many times its ledger was taken over.')),
-        highWater: decimal64('No number above this has been handed out.'),
-        remaining: decimal64('Numbers left.'),
-        ledgerUID: optional(text('The uid of its ledger; another one means the ledger was made again.', { max: 64 })),
+        holder: optional(
+          text(
+            'Pod that holds the lease and issues the numbers of this counter. Set only with Strict or Confirmed ordering.',
+            { max: 320 },
+          ),
+        ),
+        epoch: optional(decimal64('Number of times a pod has taken over the ledger of this counter.')),
+        highWater: decimal64(
+          'High-water mark: the highest reserved number of this counter. No higher number has been issued.',
+        ),
+        remaining: decimal64('Count of numbers that this counter can still reserve before it is exhausted.'),
+        ledgerUID: optional(
+          text('UID of the ledger. A different UID means that the ledger was recreated.', { max: 64 }),
+        ),
       }),
-      'All counters, in name order.',
+      'Status of each counter, sorted by name.',
       { max: 32 },
     ),
   ),
@@ -310,7 +379,8 @@ export const sequenceCounterKind: KindDefinition<SequenceCounter> = {
   resource: SequenceCounter,
   singular: 'sequencecounter',
   shortName: 'seqc',
-  description: 'A service that gives every request a number that no other request ever gets.',
+  description:
+    'SequenceCounter runs a replicated HTTP service that issues unique numbers. No two requests receive the same number.',
   spec: schemaNode(spec),
   status: schemaNode(status),
   rules: nameRules,
@@ -319,23 +389,45 @@ export const sequenceCounterKind: KindDefinition<SequenceCounter> = {
     ...authenticatedCondition,
     ...isolatedCondition,
     ...exposedCondition,
-    LedgerPlaced: 'The ledger is in the store that spec.store names.',
+    LedgerPlaced: 'The ledger (the record of reserved numbers) is in the store specified by spec.store.',
     LedgerRegressed:
-      'The ledger is missing, replaced or behind this status. No numbers are handed out until somebody acts.',
+      'The ledger is missing, was replaced, or is behind the high-water mark in the status. No numbers are issued until an administrator repairs it.',
   },
   columns: [
-    { name: 'Ordering', type: 'string', jsonPath: '.spec.ordering', description: 'Order that is promised.' },
+    {
+      name: 'Ordering',
+      type: 'string',
+      jsonPath: '.spec.ordering',
+      description: 'Ordering guarantee of the issued numbers.',
+    },
     conditionColumn('Ready', 'Ready', 'status'),
-    { name: 'Holder', type: 'string', jsonPath: '.status.holder', description: 'Pod that hands out numbers.' },
+    {
+      name: 'Holder',
+      type: 'string',
+      jsonPath: '.status.holder',
+      description: 'Pod that holds the lease and issues numbers.',
+    },
     {
       name: 'High-Water',
       type: 'string',
       jsonPath: '.status.highWater',
-      description: 'No number above this was handed out.',
+      description: 'Highest reserved number of the first counter.',
     },
     ageColumn,
-    { name: 'Version', type: 'string', jsonPath: '.status.version', description: 'Version that runs.', wide: true },
-    { name: 'Epoch', type: 'string', jsonPath: '.status.epoch', description: 'Take-overs of the ledger.', wide: true },
+    {
+      name: 'Version',
+      type: 'string',
+      jsonPath: '.status.version',
+      description: 'Version that is currently running.',
+      wide: true,
+    },
+    {
+      name: 'Epoch',
+      type: 'string',
+      jsonPath: '.status.epoch',
+      description: 'Number of times a pod has taken over the ledger.',
+      wide: true,
+    },
     conditionColumn('Reason', 'Ready', 'reason', true),
   ],
 };

@@ -24,7 +24,7 @@ const DNS_NAME = '^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])
 
 /** The version of one of our own workloads. */
 export function workloadVersion() {
-  return textLike('Version of the program in the pods; it must be in the image catalogue of the operator.', {
+  return textLike('Version of the Sluice workload to run. Must be listed in the operator’s image catalog.', {
     max: 32,
     default: '1.0.0',
     expression: '^[0-9]+\\.[0-9]+\\.[0-9]+(-[0-9A-Za-z.-]+)?$',
@@ -72,29 +72,22 @@ const base64url = (description: string, max: number) =>
   textLike(description, { max, expression: '^[A-Za-z0-9_-]+$', message: 'must be base64url text without padding' });
 
 const publicKey = object(
-  'One public key (RFC 7517).',
+  'A public key in JSON Web Key format (RFC 7517).',
   {
     kty: choice('Key type.', ['RSA', 'EC', 'OKP']),
-    kid: text('Key id that tokens name in their header.', { max: 256 }),
+    kid: text('Key ID, matched against the kid header of a token.', { max: 256 }),
     alg: optional(
-      choice('Algorithm the key is for; absent: any that its type allows.', [
-        'RS256',
-        'RS384',
-        'RS512',
-        'PS256',
-        'PS384',
-        'PS512',
-        'ES256',
-        'ES384',
-        'EdDSA',
-      ]),
+      choice(
+        'Signature algorithm that the key is used with. If unset, any algorithm that is valid for the key type is accepted.',
+        ['RS256', 'RS384', 'RS512', 'PS256', 'PS384', 'PS512', 'ES256', 'ES384', 'EdDSA'],
+      ),
     ),
-    use: optional(choice('Purpose of the key.', ['sig'])),
-    n: optional(base64url('Modulus of an RSA key.', 2048)),
-    e: optional(base64url('Exponent of an RSA key.', 16)),
+    use: optional(choice('Intended use of the key. Only sig (signature) is supported.', ['sig'])),
+    n: optional(base64url('Modulus of an RSA key, base64url-encoded.', 2048)),
+    e: optional(base64url('Exponent of an RSA key, base64url-encoded.', 16)),
     crv: optional(choice('Curve of an EC or OKP key.', ['P-256', 'P-384', 'Ed25519'])),
-    x: optional(base64url('First coordinate of an EC key, or the OKP key.', 128)),
-    y: optional(base64url('Second coordinate of an EC key.', 128)),
+    x: optional(base64url('X coordinate of an EC key, or the public key of an OKP key, base64url-encoded.', 128)),
+    y: optional(base64url('Y coordinate of an EC key, base64url-encoded.', 128)),
   },
   {
     rules: [
@@ -113,12 +106,12 @@ const publicKey = object(
 
 /** Two ways to say who may call, as sentences of the API and of conditions name them. */
 export const AUTH_WAYS =
-  '"auth: {jwt: {issuer: …, audience: …, jwksURL: …}}" for callers with a token, or "auth: {allowAnonymous: true}" for anybody who reaches the Service';
+  '"auth: {jwt: {issuer: …, audience: …, jwksURL: …}}" to require tokens, or "auth: {allowAnonymous: true}" to allow any client that can reach the Service';
 
 /** Openness is said, never left out. An object of the version that did not ask for it may still be changed in other ways. */
 export const authRequired: Rule = {
   rule: 'has(self.auth) || (oldSelf.hasValue() && !has(oldSelf.value().auth))',
-  message: `say who may call: ${AUTH_WAYS}`,
+  message: `authentication must be configured: set ${AUTH_WAYS}`,
   optionalOldSelf: true,
   fieldPath: '.auth',
 };
@@ -126,25 +119,25 @@ export const authRequired: Rule = {
 /** Who may call the service: required of a new resource by `authRequired`. */
 export function auth() {
   return object(
-    'Who may call the service: callers with a token, or anybody. Required in a new resource.',
+    'Client authentication. Set exactly one of jwt and allowAnonymous. Required for new resources.',
     {
       jwt: optional(
         object(
-          'Requests must carry a JSON Web Token with iss, aud, sub and exp, signed by one of the issuer’s keys.',
+          'Requires each request to carry a JSON Web Token that has the claims iss, aud, sub and exp and is signed with one of the issuer’s keys.',
           {
             issuer: textLike('Required value of the iss claim.', {
               max: 256,
               expression: '^[!-~]+$',
               message: 'must be the iss value of your tokens, without spaces, such as "https://issuer.example"',
             }),
-            audience: textLike('Required value of the aud claim; give each resource its own.', {
+            audience: textLike('Required value of the aud claim. Use a different audience for each resource.', {
               max: 256,
               expression: '^[!-~]+$',
               message: 'must be the aud value of your tokens, without spaces, such as "invoices.shop"',
             }),
             jwksURL: optional(
               textLike(
-                'Where the issuer publishes its public keys; https, or http to a Service of this cluster. Absent, and no jwks: where the issuer says (OpenID Connect Discovery).',
+                'URL of the issuer’s JSON Web Key Set. Must use https, or http for a Service in this cluster. If neither jwksURL nor jwks is set, the URL is found through OpenID Connect Discovery.',
                 {
                   max: 512,
                   expression:
@@ -155,42 +148,55 @@ export function auth() {
               ),
             ),
             jwks: optional(
-              object('The public keys themselves, for an issuer that publishes none.', {
-                keys: listBy('kid', publicKey, 'Public keys, at most 16.', { min: 1, max: 16 }),
+              object('Inline JSON Web Key Set, for an issuer that does not publish its public keys.', {
+                keys: listBy('kid', publicKey, 'Public keys used to verify token signatures. At most 16.', {
+                  min: 1,
+                  max: 16,
+                }),
               }),
             ),
             revoked: optional(
-              object('Tokens that get 401 although they have not expired. A change replaces the pods.', {
-                ids: optional(
-                  listOf(text('The jti claim of a token.', { max: 128 }), 'Single tokens, at most 256.', { max: 256 }),
-                ),
-                issuedBefore: optional(time('All tokens whose iat claim is earlier, or missing.')),
-              }),
+              object(
+                'Revoked tokens, which are rejected with HTTP 401 even if they have not expired. Changing this field restarts the pods.',
+                {
+                  ids: optional(
+                    listOf(
+                      text('A token ID: the jti claim of a revoked token.', { max: 128 }),
+                      'IDs (jti claims) of revoked tokens. At most 256.',
+                      { max: 256 },
+                    ),
+                  ),
+                  issuedBefore: optional(
+                    time('Revokes all tokens whose iat claim is earlier than this time or is missing.'),
+                  ),
+                },
+              ),
             ),
           },
           {
             rules: [
               {
                 rule: '!has(self.jwksURL) || !has(self.jwks)',
-                message: 'may have only one of jwksURL and jwks: where the keys are published, or the keys themselves',
+                message:
+                  'may have only one of jwksURL and jwks: specify either the URL of the key set or the keys inline',
               },
               {
                 rule: "has(self.jwksURL) || has(self.jwks) || self.issuer.startsWith('https://')",
-                message: 'must have jwksURL or jwks, or an https:// URL as issuer, which is then asked for its keys',
+                message: 'must have jwksURL or jwks, or an https:// URL as issuer for OpenID Connect Discovery',
               },
             ],
           },
         ),
       ),
       allowAnonymous: optional(
-        flag('Callers are asked for no token: whoever reaches the Service may do all that it does.'),
+        flag('Disables authentication. Any client that can reach the Service can use it without a token.'),
       ),
     },
     {
       rules: [
         {
           rule: 'has(self.jwt) != (has(self.allowAnonymous) && self.allowAnonymous)',
-          message: 'must have exactly one of jwt and "allowAnonymous: true": callers with a token, or anybody',
+          message: 'must have exactly one of jwt and "allowAnonymous: true"',
         },
       ],
     },
@@ -200,40 +206,52 @@ export type Auth = Static<ReturnType<typeof auth>>;
 
 /** The certificate that clients see. */
 export function tls() {
-  return object('TLS on all listeners for clients: HTTP, WebSocket and binary. Absent: they speak without it.', {
-    secretName: objectName(
-      'Secret of type kubernetes.io/tls in the same namespace: keys tls.crt and tls.key. A change of it is used without a restart.',
-    ),
-  });
+  return object(
+    'Enables TLS on all client-facing listeners (HTTP, WebSocket and the binary protocol). If unset, they use plaintext.',
+    {
+      secretName: objectName(
+        'Name of a Secret of type kubernetes.io/tls in the same namespace, with the keys tls.crt and tls.key. An updated certificate is loaded without a restart.',
+      ),
+    },
+  );
 }
 export type Tls = Static<ReturnType<typeof tls>>;
 
 const exposeRules: readonly Rule[] = [
   {
     rule: 'has(self.gatewayName) != has(self.ingressClassName)',
-    message: 'must have exactly one of gatewayName and ingressClassName: what carries the traffic in',
+    message: 'must have exactly one of gatewayName and ingressClassName',
   },
   {
     rule: '!has(self.gatewayNamespace) || has(self.gatewayName)',
-    message: 'gatewayNamespace is accepted only with gatewayName',
+    message: 'gatewayNamespace requires gatewayName',
   },
   {
     rule: '!(has(self.filters) || has(self.timeouts)) || has(self.gatewayName)',
-    message: 'filters and timeouts are accepted only with gatewayName: an Ingress has none',
+    message: 'filters and timeouts require gatewayName: an Ingress does not support them',
   },
 ];
 
 function labelSelector(of: string) {
-  return object(`${of} with all of these labels; {} selects all.`, {
-    matchLabels: optional(stringMap('Labels and their values.', 16)),
+  return object(`Label selector for ${of}. An empty selector ({}) matches all ${of}.`, {
+    matchLabels: optional(stringMap('Labels that an object must have, with these exact values.', 16)),
     matchExpressions: optional(
       listOf(
-        object('One requirement on the labels.', {
-          key: text('Name of the label.', { max: 317 }),
-          operator: choice('How values are used.', ['In', 'NotIn', 'Exists', 'DoesNotExist']),
-          values: optional(listOf(text('A value.', { min: 0, max: 63 }), 'Values, for In and NotIn.', { max: 32 })),
+        object('A label selector requirement.', {
+          key: text('Label key that the requirement applies to.', { max: 317 }),
+          operator: choice('Relationship between the label key and the values.', [
+            'In',
+            'NotIn',
+            'Exists',
+            'DoesNotExist',
+          ]),
+          values: optional(
+            listOf(text('A label value.', { min: 0, max: 63 }), 'Label values for the In and NotIn operators.', {
+              max: 32,
+            }),
+          ),
         }),
-        'Requirements, all of which must hold.',
+        'Label selector requirements, all of which must be met.',
         { max: 16 },
       ),
     ),
@@ -243,21 +261,21 @@ function labelSelector(of: string) {
 /** Who reaches which port, where the network of the cluster enforces NetworkPolicies. */
 export function networkPolicy() {
   return object(
-    'Which pods reach the pods of this resource, where the network of the cluster enforces NetworkPolicies.',
+    'Restricts ingress to the pods of this resource. Has an effect only if the network plugin of the cluster enforces NetworkPolicies.',
     {
       mode: optional(
         choice(
-          'Managed: the operator makes a NetworkPolicy. It opens client ports to pods of the namespace with the label client.sluice.dev/<name>: "true" and to clients, the metrics port to pods of any namespace with metrics.sluice.dev/scraper: "true", peer ports to the pods themselves. Disabled: it makes none. Absent: Managed, but a resource of a version that made none stays open until this says what it shall be.',
+          'Whether the operator creates a NetworkPolicy. With Managed, client ports are open to pods in the same namespace that have the label client.sluice.dev/<name>: "true" and to the peers listed in clients; the metrics port is open to pods in any namespace that have the label metrics.sluice.dev/scraper: "true"; and peer ports are open to the pods of this resource. With Disabled, no NetworkPolicy is created. Defaults to Managed, except that a resource created by an operator version without NetworkPolicy support stays unrestricted until this field is set.',
           ['Managed', 'Disabled'],
         ),
       ),
       clients: optional(
         listOf(
           object(
-            'Pods that reach the client ports: of this namespace by podSelector, of other ones by namespaceSelector.',
+            'Pods that may connect to the client ports. podSelector alone selects pods in the same namespace; use namespaceSelector for other namespaces.',
             {
-              namespaceSelector: optional(labelSelector('Namespaces')),
-              podSelector: optional(labelSelector('Pods')),
+              namespaceSelector: optional(labelSelector('namespaces')),
+              podSelector: optional(labelSelector('pods')),
             },
             {
               rules: [
@@ -268,7 +286,7 @@ export function networkPolicy() {
               ],
             },
           ),
-          'More clients, 16 at most. For what these cannot say, make a NetworkPolicy of your own: policies add up.',
+          'Additional peers that may connect to the client ports. At most 16. For rules that selectors cannot express, such as an ipBlock, create your own NetworkPolicy: policies are additive.',
           { max: 16 },
         ),
       ),
@@ -288,34 +306,45 @@ function duration(description: string) {
 /** How clients outside the cluster reach a Service. */
 export function expose() {
   return object(
-    'How clients outside the cluster reach the Service.',
+    'Exposes the Service outside the cluster through an HTTPRoute or an Ingress. Set exactly one of gatewayName and ingressClassName.',
     {
       host: hostName(
-        'Host name that clients use. It belongs to the namespace that had it first; resources of that namespace share it by path.',
+        'Host name that clients connect to. A host belongs to the first namespace that claims it; resources in that namespace can share it by using different paths.',
       ),
-      path: textLike('Path prefix that belongs to this resource.', {
+      path: textLike('URL path prefix that is routed to this resource.', {
         max: 256,
         default: '/',
         expression: '^/[!-~]*$',
         message: 'must start with "/" and have no spaces',
       }),
-      gatewayName: optional(objectName('Gateway (gateway.networking.k8s.io) to attach an HTTPRoute to.')),
-      gatewayNamespace: optional(
-        label('Namespace of the Gateway, which has to allow routes from here; absent: the same.'),
+      gatewayName: optional(
+        objectName('Name of the Gateway (gateway.networking.k8s.io) that the operator attaches an HTTPRoute to.'),
       ),
-      ingressClassName: optional(objectName('IngressClass to use where there is no Gateway.')),
+      gatewayNamespace: optional(
+        label(
+          'Namespace of the Gateway. Defaults to the namespace of this resource. The Gateway must allow routes from the namespace of this resource.',
+        ),
+      ),
+      ingressClassName: optional(
+        objectName('Name of the IngressClass. If set, the operator creates an Ingress instead of an HTTPRoute.'),
+      ),
       filters: optional(
         listOf(
-          foreign<object>('An HTTPRouteFilter, such as type RequestHeaderModifier.'),
-          'What the Gateway does with each request on its way, as in a rule of an HTTPRoute. 1 to 16.',
+          foreign<object>('An HTTPRouteFilter, for example of type RequestHeaderModifier.'),
+          'Filters that the Gateway applies to each request, as in an HTTPRoute rule, 1 to 16. Requires gatewayName.',
           { min: 1, max: 16 },
         ),
       ),
       timeouts: optional(
-        object('When the Gateway gives a request up. Absent: as the Gateway has it.', {
-          request: optional(duration('For the whole answer; "0s": never.')),
-          backendRequest: optional(duration('For one try to get it from a pod.')),
-        }),
+        object(
+          'Request timeouts, as in an HTTPRoute rule. If unset, the defaults of the Gateway apply. Requires gatewayName.',
+          {
+            request: optional(
+              duration('Maximum time for the Gateway to respond to a request. "0s" disables the timeout.'),
+            ),
+            backendRequest: optional(duration('Maximum time for a single request from the Gateway to a pod.')),
+          },
+        ),
       ),
     },
     { rules: exposeRules },
@@ -325,27 +354,32 @@ export type Expose = Static<ReturnType<typeof expose>>;
 
 /** Of status: which host and path a resource has. */
 export function exposed() {
-  return object('What outside of the cluster leads to this resource.', {
-    host: text('Host name.', { max: 253 }),
-    path: text('Path prefix.', { max: 256 }),
-    time: time('Since when: of several resources that ask for the same, the first one has it.'),
+  return object('External host and path that are routed to this resource.', {
+    host: text('Host name that this resource has claimed.', { max: 253 }),
+    path: text('URL path prefix that this resource has claimed.', { max: 256 }),
+    time: time(
+      'Time at which this resource claimed the host and path. If several resources conflict, the earliest claim wins.',
+    ),
   });
 }
 export type Exposed = Static<ReturnType<typeof exposed>>;
 
 const conditionSchema = Type.Unsafe<Condition>(
-  object('One observation about the resource.', {
-    type: textLike('Name of the condition, CamelCase.', {
+  object('One aspect of the current state of the resource.', {
+    type: textLike('Type of the condition, in CamelCase.', {
       max: 316,
       expression: '^[A-Z][A-Za-z0-9]*$',
       message: 'must be CamelCase',
     }),
-    status: choice('Whether it holds.', ['True', 'False', 'Unknown']),
-    reason: text('Why, in one CamelCase word for programs.', { max: 1024 }),
-    message: text('Why, in a sentence for people.', { min: 0, max: 32768 }),
-    lastTransitionTime: Type.String({ description: 'When status last changed.', format: 'date-time' }),
+    status: choice('Status of the condition: True, False or Unknown.', ['True', 'False', 'Unknown']),
+    reason: text('Machine-readable reason for the status of the condition, in CamelCase.', { max: 1024 }),
+    message: text('Human-readable explanation of the status of the condition.', { min: 0, max: 32768 }),
+    lastTransitionTime: Type.String({
+      description: 'Time at which the condition last changed from one status to another.',
+      format: 'date-time',
+    }),
     observedGeneration: optional(
-      integer('Generation of the spec that this was computed from.', { min: 0, max: Number.MAX_SAFE_INTEGER }),
+      integer('The metadata.generation that the condition is based on.', { min: 0, max: Number.MAX_SAFE_INTEGER }),
     ),
   }),
 );
@@ -354,14 +388,24 @@ const conditionSchema = Type.Unsafe<Condition>(
 export function commonStatus() {
   return {
     observedGeneration: optional(
-      integer('Generation of the spec that this status was computed from.', { min: 0, max: Number.MAX_SAFE_INTEGER }),
+      integer('The metadata.generation that this status is based on.', { min: 0, max: Number.MAX_SAFE_INTEGER }),
     ),
     conditions: optional(
-      listBy('type', conditionSchema, 'What is true about the resource now; Ready sums it up.', { max: 32 }),
+      listBy(
+        'type',
+        conditionSchema,
+        'Latest observations of the state of the resource. The Ready condition summarizes them.',
+        { max: 32 },
+      ),
     ),
-    replicas: optional(integer('Pods that exist and are not being deleted.', { min: 0, max: 10_000 })),
-    readyReplicas: optional(integer('Pods that are ready to serve.', { min: 0, max: 10_000 })),
-    selector: optional(text('Label selector of the pods, for autoscalers.', { min: 0, max: 1024 })),
-    version: optional(text('Version that all pods run; absent while they differ.', { max: 63 })),
+    replicas: optional(integer('Number of non-terminating pods.', { min: 0, max: 10_000 })),
+    readyReplicas: optional(integer('Number of ready pods.', { min: 0, max: 10_000 })),
+    selector: optional(
+      text('Label selector of the pods in string form, used by autoscalers through the scale subresource.', {
+        min: 0,
+        max: 1024,
+      }),
+    ),
+    version: optional(text('Version that all pods are running. Unset while pods run different versions.', { max: 63 })),
   };
 }

@@ -48,7 +48,7 @@ export const appDeploymentRejections: readonly Rejection[] = [
         { name: 'b', containerPort: 80 },
       ],
     },
-    'servicePort (containerPort where it is absent) must be different for each port',
+    'servicePort (which defaults to containerPort) must be different for each port',
   ),
   create(
     'an unknown strategy',
@@ -58,22 +58,22 @@ export const appDeploymentRejections: readonly Rejection[] = [
   create(
     'canary steps without type Canary',
     { strategy: { canary } },
-    'canary must be given with type Canary and only with it',
+    'canary is required when type is Canary and is not allowed otherwise',
   ),
   create(
     'type Canary without steps',
     { strategy: { type: 'Canary' } },
-    'canary must be given with type Canary and only with it',
+    'canary is required when type is Canary and is not allowed otherwise',
   ),
   create(
     'canary weights that fall',
     { strategy: { type: 'Canary', canary: { steps: [{ weight: 50 }, { weight: 10 }] } } },
-    'weights must not fall from one step to the next',
+    'weights must not decrease from one step to the next',
   ),
   create(
     'blueGreen with type Rolling',
     { strategy: { blueGreen: {} } },
-    'blueGreen is accepted only with type BlueGreen',
+    'blueGreen is allowed only when type is BlueGreen',
   ),
   create(
     'no room to replace a pod',
@@ -108,14 +108,18 @@ export const appDeploymentRejections: readonly Rejection[] = [
   create(
     'drain mode Hook without a hook',
     { drain: { mode: 'Hook' } },
-    'hook must be given with mode Hook and only with it',
+    'hook is required when mode is Hook and is not allowed otherwise',
   ),
   create(
     'a drain hook at a port that is none',
     { drain: { mode: 'Hook', hook: { path: '/drain', portName: 'admin' } } },
     'drain.hook.portName must be the name of one of the ports',
   ),
-  create('a drain hook in another mode', { drain: { hook: { path: '/drain', portName: 'http' } } }, 'only with it'),
+  create(
+    'a drain hook in another mode',
+    { drain: { hook: { path: '/drain', portName: 'http' } } },
+    'is not allowed otherwise',
+  ),
   create('no pod may drain', { drain: { maxDraining: 0 } }, 'should be greater than or equal to 1'),
   create(
     'fewest pods above most pods',
@@ -144,27 +148,27 @@ export const appDeploymentRejections: readonly Rejection[] = [
   create(
     'a namespace of no Gateway',
     { expose: { ...host, ingressClassName: 'a', gatewayNamespace: 'b' } },
-    'gatewayNamespace is accepted only with gatewayName',
+    'gatewayNamespace requires gatewayName',
   ),
   create(
     'a step without requests behind a Service',
     { strategy: { type: 'Canary', canary: { steps: [{ weight: 0 }] } } },
-    'a canary step of weight 0 needs expose.gatewayName',
+    'a canary step of weight 0 requires expose.gatewayName',
   ),
   create(
     'requests chosen by a header behind a Service',
     { strategy: { type: 'Canary', canary: { steps: [{ weight: 5 }], match: [{ header: 'a', value: 'b' }] } } },
-    'strategy.canary.match needs expose.gatewayName',
+    'strategy.canary.match requires expose.gatewayName',
   ),
   create(
     'a match without a name',
     { strategy: { type: 'Canary', canary: { steps: [{ weight: 5 }], match: [{ value: 'b' }] } } },
-    'must have header or cookie',
+    'must have exactly one of header and cookie',
   ),
   create(
     'a timeout of an Ingress',
     { expose: { ...host, ingressClassName: 'a', timeouts: { request: '5s' } } },
-    'filters and timeouts are accepted only with gatewayName',
+    'filters and timeouts require gatewayName',
   ),
   create(
     'a timeout without a unit',

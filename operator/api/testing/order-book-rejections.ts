@@ -67,11 +67,20 @@ export const orderBookRejections: readonly Rejection[] = [
     'should be less than or equal to 1000000',
   ),
   create('an unknown deletion policy', { deletionPolicy: 'Keep' }, 'supported values: "Retain", "Delete"'),
-  create('spread of a single member', { spread: {} }, 'spread needs replicas of at least 2'),
+  create('spread of a single member', { spread: {} }, 'spread requires more than one replica'),
   create('a certificate of another namespace', { tls: { secretName: 'other/tls' } }, 'must be the name of an object'),
   create('a certificate from nowhere', { tls: {} }, 'spec.tls.secretName: Required value'),
-  create('nobody said who may call', { auth: undefined }, 'spec.auth: Required value: say who may call: "auth: {jwt:'),
-  update('who may call is no longer said', {}, { auth: undefined }, '"auth: {allowAnonymous: true}" for anybody'),
+  create(
+    'nobody said who may call',
+    { auth: undefined },
+    'spec.auth: Required value: authentication must be configured: set "auth: {jwt:',
+  ),
+  update(
+    'who may call is no longer said',
+    {},
+    { auth: undefined },
+    '"auth: {allowAnonymous: true}" to allow any client',
+  ),
   create('a subject with a space', publish({ subject: 'trades spot' }), 'must be words of letters, digits'),
   create('a broker without an address', publish({ addresses: undefined }), 'spec.publish.addresses: Required value'),
   create('an empty list of addresses', publish({ addresses: [] }), 'should have at least 1 items'),
@@ -89,24 +98,28 @@ export const orderBookRejections: readonly Rejection[] = [
   create(
     'a password in an address',
     publish({ addresses: ['nats://book:secret@nats:4222'] }),
-    'a user and password belong into credentials',
+    'put the user name and password in the credentials Secret',
   ),
   create('another broker', publish({ type: 'Kafka' }), 'supported values: "JetStream", "Redis"'),
-  create('Redis at an address of NATS', publish({ type: 'Redis' }), 'type Redis needs one address, with redis://'),
+  create(
+    'Redis at an address of NATS',
+    publish({ type: 'Redis' }),
+    'type Redis requires exactly one address, beginning with redis://',
+  ),
   create(
     'two servers of Redis',
     publish({ type: 'Redis', addresses: ['redis://a', 'redis://b'] }),
-    'type Redis needs one address',
+    'type Redis requires exactly one address',
   ),
   create(
     'one server of NATS with TLS, one without',
     publish({ addresses: ['nats://a', 'tls://b'] }),
-    'type JetStream needs addresses that all begin with nats://',
+    'type JetStream requires addresses that all begin with nats://',
   ),
   create(
     'certificates without TLS',
     publish({ addresses: ['nats://a'], allowPlaintext: true, ca: { secretName: 'broker' } }),
-    'ca needs addresses with tls://',
+    'ca requires addresses that begin with tls://',
   ),
   create(
     'a Secret with a slash',
@@ -116,23 +129,23 @@ export const orderBookRejections: readonly Rejection[] = [
   create(
     'a Secret that was not asked',
     publish({ credentials: { secretName: 'broker', key: 'token' } }),
-    'the Secret lends what it holds under the key sluice.dev_broker-credentials, and nothing else',
+    'store the value in the Secret key sluice.dev_broker-credentials',
   ),
   update(
     'a Secret that was not asked, instead of one that was',
     publish({ credentials: { secretName: 'broker' } }),
     publish({ credentials: { secretName: 'database', key: 'password' } }),
-    'leave key out',
+    'key is deprecated',
   ),
   create(
     'certificates under another key',
     publish({ ca: { secretName: 'broker', key: 'tls.key' } }),
-    'the Secret lends what it holds under the key ca.crt',
+    'store the value in the Secret key ca.crt',
   ),
   create(
     'a broker in clear',
     publish({ addresses: ['nats://nats.brokers:4222'] }),
-    '"allowPlaintext: true" sends trades and credentials in clear',
+    'set "allowPlaintext: true" to send trades and credentials unencrypted',
   ),
   create(
     'a broker in clear, said not to be',
@@ -148,7 +161,7 @@ export const orderBookRejections: readonly Rejection[] = [
   create(
     'copies in Redis',
     publish({ type: 'Redis', addresses: ['redis://a'], stream: { replicas: 3 } }),
-    'stream.replicas above 1 needs type JetStream',
+    'stream.replicas greater than 1 requires type JetStream',
   ),
   create('a stream of a few bytes', publish({ stream: { size: '10' } }), 'must be a Kubernetes quantity from "1Mi"'),
   create(
@@ -164,7 +177,7 @@ export const orderBookRejections: readonly Rejection[] = [
   ),
   create('nothing may wait for the disk', { limits: { maxPending: 0 } }, 'should be greater than or equal to 1'),
   create('a snapshot after each command', { journal: { snapshotEvery: 1 } }, 'should be greater than or equal to 1000'),
-  create('a limit of zero', risk({ maxQuantity: '0.0' }), 'must be greater than zero; leave it out for no limit'),
+  create('a limit of zero', risk({ maxQuantity: '0.0' }), 'must be greater than zero; omit the field for no limit'),
   create('a limit in exponent form', risk({ maxNotional: '1e6' }), 'must be a decimal number in quotes'),
   create('a limit that is a number', risk({ maxOpenNotional: 5 }), 'must be of type string'),
   create('a distance without a sign', risk({ maxPriceDistance: '5' }), 'must be a percentage in quotes'),
@@ -183,15 +196,19 @@ export const orderBookRejections: readonly Rejection[] = [
   create(
     'symbols that are one for a client',
     { symbols: [symbol, { ...symbol, name: 'BTC.EUR' }] },
-    'two symbols may not differ in "-", "." and "_" alone',
+    'symbol names must differ by more than "-", "." and "_"',
   ),
   create('a backup every now and then', backup({ schedule: 'hourly' }), 'must be five cron fields'),
   create('a backup to nowhere', backup({ target: {} }), 'must have exactly one of s3 and volume'),
-  create('backups in clear', backup({ target: { s3: { ...s3, endpoint: 'http://minio:9000' } } }), 'travel in clear'),
+  create(
+    'backups in clear',
+    backup({ target: { s3: { ...s3, endpoint: 'http://minio:9000' } } }),
+    'would be sent unencrypted',
+  ),
   create(
     'a backup of a file journal',
     { ...backup({}), journal: { type: 'File' } },
-    'backup needs journal.type Replicated, also with one member',
+    'backup requires the replicated journal, even with one replica',
   ),
   create('a bucket in capitals', backup({ target: { s3: { ...s3, bucket: 'Books' } } }), 'must be a bucket name'),
   create('a retention of 0 days', backup({ retentionDays: 0 }), 'should be greater than or equal to 1'),
@@ -214,7 +231,7 @@ export const orderBookRejections: readonly Rejection[] = [
   create(
     'a recovery with a key and no place',
     { bootstrap: { recovery: { orderBookName: 'old', encryption: { secretName: 'key' } } } },
-    'needs target with namespace or encryption',
+    'target is required when namespace or encryption is set',
   ),
   create(
     'a recovery to two points',
@@ -243,13 +260,13 @@ export const orderBookRejections: readonly Rejection[] = [
     'a tick changes',
     { symbols: [symbol] },
     { symbols: [{ ...symbol, tickSize: '0.1' }] },
-    'may not change: resting orders and the journal hold prices in the old ticks',
+    'may not change: resting orders and the journal store prices as multiples of the tick size',
   ),
   update(
     'a lot changes',
     { symbols: [symbol] },
     { symbols: [{ ...symbol, lotSize: '0.1' }] },
-    'may not change: resting orders and the journal hold quantities in the old lots',
+    'may not change: resting orders and the journal store quantities as multiples of the lot size',
   ),
   update(
     'a symbol is removed',

@@ -18,22 +18,22 @@ export const sequenceCounterRejections: readonly Rejection[] = [
   create(
     'store Postgres without its block',
     { store: { type: 'Postgres' } },
-    'postgres must be given with type Postgres',
+    'postgres is required when type is Postgres',
   ),
   create(
     'a Redis block with store Lease',
     { store: { redis: { secretName: 'a' } } },
-    'redis must be given with type Redis',
+    'redis is required when type is Redis',
   ),
   create(
     'an etcd block with store Lease',
     { store: { etcd: { secretName: 'a' } } },
-    'etcd must be given with type Etcd',
+    'etcd is required when type is Etcd',
   ),
   create(
     'a gapless counter on Redis',
     { ordering: 'Gapless', store: { type: 'Redis', redis: { secretName: 'a' } } },
-    'ordering Gapless needs store type Postgres',
+    'ordering Gapless requires store type Postgres',
   ),
   update(
     'another table for numbers without gaps',
@@ -58,13 +58,21 @@ export const sequenceCounterRejections: readonly Rejection[] = [
   ),
   create('a step of 0', { counters: [{ name: 'a', step: 0 }] }, 'should be greater than or equal to 1'),
   create('min above max', { counters: [{ name: 'a', start: 1, min: 9, max: 2 }] }, 'min must be less than max'),
-  create('a cycle without an end', { counters: [{ name: 'a', cycle: true }] }, 'cycle needs max, and min needs cycle'),
-  create('min without a cycle', { counters: [{ name: 'a', min: 0, max: 9 }] }, 'cycle needs max, and min needs cycle'),
+  create(
+    'a cycle without an end',
+    { counters: [{ name: 'a', cycle: true }] },
+    'cycle requires max, and min requires cycle',
+  ),
+  create(
+    'min without a cycle',
+    { counters: [{ name: 'a', min: 0, max: 9 }] },
+    'cycle requires max, and min requires cycle',
+  ),
   update(
     'another end of a cycle',
     { counters: [{ name: 'a', cycle: true, max: 9 }] },
     { counters: [{ name: 'a', cycle: true, max: 99 }] },
-    'numbers of this cycle would come again',
+    'numbers of the current cycle could be issued twice',
   ),
   create(
     'a cycle without gaps',
@@ -78,10 +86,10 @@ export const sequenceCounterRejections: readonly Rejection[] = [
   create(
     'callers of a counter where nobody knows who calls',
     { counters: [{ name: 'a', subjects: ['shop'] }] },
-    'subjects of a counter need auth.jwt',
+    'subjects of a counter require auth.jwt',
   ),
-  create('a rehearsal of nothing', { store: { type: 'Lease', rehearse: true } }, 'rehearse needs a store outside'),
-  create('limits without tokens', { limits: { numbersPerSecondPerSubject: 1 } }, 'limits need auth.jwt'),
+  create('a rehearsal of nothing', { store: { type: 'Lease', rehearse: true } }, 'rehearse requires an external store'),
+  create('limits without tokens', { limits: { numbersPerSecondPerSubject: 1 } }, 'limits require auth.jwt'),
   create('start above max', { counters: [{ name: 'a', start: 9, max: 2 }] }, 'start must be at most max'),
   create(
     'a padding of 21',
@@ -91,11 +99,20 @@ export const sequenceCounterRejections: readonly Rejection[] = [
   create('a lease of 1 s', { leaseDurationSeconds: 1 }, 'should be greater than or equal to 2'),
   create('a lease of 10 min', { leaseDurationSeconds: 600 }, 'should be less than or equal to 60'),
   create('a negative outage budget', { outageBudgetSeconds: -1 }, 'should be greater than or equal to 0'),
-  create('nobody said who may call', { auth: undefined }, 'spec.auth: Required value: say who may call: "auth: {jwt:'),
+  create(
+    'nobody said who may call',
+    { auth: undefined },
+    'spec.auth: Required value: authentication must be configured: set "auth: {jwt:',
+  ),
   create('nobody may call', { auth: {} }, 'must have exactly one of jwt and "allowAnonymous: true"'),
   create('anybody may not call', { auth: { allowAnonymous: false } }, 'must have exactly one of jwt and'),
   create('callers with a token, and anybody', jwtAnd({ allowAnonymous: true }), 'must have exactly one of jwt and'),
-  update('who may call is no longer said', {}, { auth: undefined }, '"auth: {allowAnonymous: true}" for anybody'),
+  update(
+    'who may call is no longer said',
+    {},
+    { auth: undefined },
+    '"auth: {allowAnonymous: true}" to allow any client',
+  ),
   create('tokens without an issuer', jwt({ issuer: undefined, jwksURL: url }), 'spec.auth.jwt.issuer: Required value'),
   create('tokens without an audience', jwt({ audience: '', jwksURL: url }), 'should be at least 1 chars long'),
   create('tokens without keys', jwt({ issuer: 'shop' }), 'must have jwksURL or jwks, or an https:// URL as issuer'),
@@ -104,7 +121,7 @@ export const sequenceCounterRejections: readonly Rejection[] = [
   create(
     'readers of a counter for all',
     { ...jwt({}), counters: [{ name: 'a', readers: ['b'] }] },
-    'readers need subjects',
+    'readers requires subjects',
   ),
   create('two sources of keys', jwt({ jwksURL: url, jwks: { keys: [rsa] } }), 'may have only one of jwksURL and jwks'),
   create(
@@ -142,13 +159,13 @@ export const sequenceCounterRejections: readonly Rejection[] = [
     'the start changes',
     { counters: [{ name: 'a', start: 1 }] },
     { counters: [{ name: 'a', start: 5 }] },
-    'may not change: numbers from the old start may be in use',
+    'may not change: numbers based on the current start may already have been issued',
   ),
   update(
     'the step changes',
     { counters: [{ name: 'a' }] },
     { counters: [{ name: 'a', step: 2 }] },
-    'may not change: numbers of the old step may be in use',
+    'may not change: numbers based on the current step may already have been issued',
   ),
   update(
     'a counter is removed',

@@ -90,7 +90,7 @@ describe('a resource that the operator of the version before made', () => {
     const { status: asked, reason, message } = conditions.find(({ type }) => type === 'Authenticated') ?? {};
     expect([asked, reason]).toEqual(['False', 'AuthenticationRequired']);
     expect(message).toContain('spec.auth is required: add "auth: {jwt: {issuer: …, audience: …, jwksURL: …}}"');
-    expect(message).toContain('or "auth: {allowAnonymous: true}" for anybody');
+    expect(message).toContain('or "auth: {allowAnonymous: true}" to allow any client');
     expect(message).toContain('nothing restarts');
   });
 
