@@ -12,22 +12,22 @@ const ofKind = { kind: '="AppDeployment"' };
 export const appDeploymentDashboard: DashboardDefinition = {
   uid: 'sluice-app-deployment',
   title: 'Sluice / AppDeployment',
-  description: 'Rollouts and drains: which pods are replaced, and what happens to the connections on them.',
+  description: 'Rollout progress, connection draining and traffic of AppDeployments.',
   ...resourceVariables('AppDeployment'),
   rows: [
     {
-      title: 'State',
+      title: 'Overview',
       panels: [
         ...healthPanels('AppDeployment'),
         number(
           'Draining connections',
-          'Connections still open on pods of old versions.',
+          'Number of connections that are still open on draining pods.',
           'short',
           state(resources.drainingConnections, 'sum'),
         ),
         number(
-          'Severed in the last rollouts',
-          'Connections that the latest rollouts cut, by deadline or node loss. Anything but 0 needs a look at the drain settings.',
+          'Severed connections',
+          'Connections that the most recent rollouts cut because the drain deadline expired or a pod was lost. If this is not 0, review spec.drain.',
           'short',
           state(resources.rolloutConnections, 'sum', { where: { outcome: '=~"severed.*"' } }),
         ),
@@ -36,10 +36,10 @@ export const appDeploymentDashboard: DashboardDefinition = {
     {
       title: 'Rollout',
       panels: [
-        lines('Pods', 'Pods asked for, ready, and of the current revision.', 'short', [
+        lines('Pods', 'Number of desired pods, ready pods, and pods that run the current revision.', 'short', [
           {
             query: state(resources.replicas, 'sum', { by: ['namespace', 'name'], where: ofKind }),
-            legend: '{{namespace}}/{{name}} asked for',
+            legend: '{{namespace}}/{{name}} desired',
           },
           {
             query: state(resources.readyReplicas, 'sum', { by: ['namespace', 'name'], where: ofKind }),
@@ -50,78 +50,101 @@ export const appDeploymentDashboard: DashboardDefinition = {
             legend: '{{namespace}}/{{name}} updated',
           },
         ]),
-        lines('Versions', 'Pods by the version that they say they run.', 'short', [
+        lines('Versions', 'Number of pods by the application version that they report in app_info.', 'short', [
           {
             query: value(apps.info, 'sum', { by: ['namespace', 'name', 'version'], where }),
             legend: '{{namespace}}/{{name}} {{version}}',
           },
         ]),
-        lines('Duration of the last rollout', 'Time until the last old pod was gone.', 's', [
-          {
-            query: state(resources.rolloutSeconds, 'max', { by: ['namespace', 'name'] }),
-            legend: '{{namespace}}/{{name}}',
-          },
-        ]),
+        lines(
+          'Last rollout duration',
+          'Time from the start of the most recent rollout until its last old pod was removed.',
+          's',
+          [
+            {
+              query: state(resources.rolloutSeconds, 'max', { by: ['namespace', 'name'] }),
+              legend: '{{namespace}}/{{name}}',
+            },
+          ],
+        ),
       ],
     },
     {
-      title: 'Drain',
+      title: 'Connection draining',
       panels: [
-        lines('Draining pods', 'Pods of old versions that wait for their connections to end.', 'short', [
+        lines('Draining pods', 'Number of terminating pods that are waiting for their connections to close.', 'short', [
           {
             query: state(resources.drainingPods, 'sum', { by: ['namespace', 'name'] }),
             legend: '{{namespace}}/{{name}}',
           },
         ]),
-        lines('Connections on draining pods', 'They should fall to zero before the deadline.', 'short', [
-          {
-            query: state(resources.drainingConnections, 'sum', { by: ['namespace', 'name'] }),
-            legend: '{{namespace}}/{{name}}',
-          },
-        ]),
-        lines('How connections ended', 'Connections of the pods that the latest rollout retired.', 'short', [
-          {
-            query: state(resources.rolloutConnections, 'sum', { by: ['namespace', 'name', 'outcome'] }),
-            legend: '{{namespace}}/{{name}} {{outcome}}',
-          },
-        ]),
+        lines(
+          'Connections on draining pods',
+          'Open connections on draining pods. The count should reach zero before the drain deadline.',
+          'short',
+          [
+            {
+              query: state(resources.drainingConnections, 'sum', { by: ['namespace', 'name'] }),
+              legend: '{{namespace}}/{{name}}',
+            },
+          ],
+        ),
+        lines(
+          'Connection outcomes',
+          'Connections on the pods that the most recent rollout terminated, by outcome.',
+          'short',
+          [
+            {
+              query: state(resources.rolloutConnections, 'sum', { by: ['namespace', 'name', 'outcome'] }),
+              legend: '{{namespace}}/{{name}} {{outcome}}',
+            },
+          ],
+        ),
       ],
     },
     {
-      title: 'Traffic of apps that export http_requests_total',
+      title: 'Traffic (applications that export http_requests_total)',
       panels: [
-        lines('Requests', 'Requests answered per second, by status code.', 'ops', [
+        lines('Request rate', 'HTTP requests per second, by status code.', 'ops', [
           {
             query: rate(apps.requests, { by: ['namespace', 'name', 'code'], where }),
             legend: '{{namespace}}/{{name}} {{code}}',
           },
         ]),
-        lines('Failed requests', 'Requests answered with a 5xx code per second.', 'ops', [
+        lines('Server errors', 'HTTP responses with a 5xx status code per second.', 'ops', [
           { query: orZero(rate(apps.requests, { where: { ...where, code: '=~"5.."' } })), legend: '5xx' },
         ]),
-        lines('Duration', 'Time to answer a request: half and 99 % are faster.', 's', [
+        lines('Request latency', 'Median and 99th percentile of HTTP request latency.', 's', [
           {
             query: quantile(0.5, apps.requestSeconds, { by: ['namespace', 'name'], where }),
-            legend: '{{namespace}}/{{name}} half',
+            legend: '{{namespace}}/{{name}} p50',
           },
           {
             query: quantile(0.99, apps.requestSeconds, { by: ['namespace', 'name'], where }),
-            legend: '{{namespace}}/{{name}} 99 %',
+            legend: '{{namespace}}/{{name}} p99',
           },
         ]),
-        lines('Open connections', 'Connections open on all pods of the app, WebSockets included.', 'short', [
-          {
-            query: value(apps.openConnections, 'sum', { by: ['namespace', 'name'], where }),
-            legend: '{{namespace}}/{{name}}',
-          },
-          {
-            query: value(apps.openWebSockets, 'sum', { by: ['namespace', 'name'], where }),
-            legend: '{{namespace}}/{{name}} WebSockets',
-          },
-        ]),
-        lines('Connections by pod', 'How evenly the connections are spread.', 'short', [
-          { query: value(apps.openConnections, 'sum', { by: ['pod'], where }), legend: '{{pod}}' },
-        ]),
+        lines(
+          'Open connections',
+          'Number of open connections across all pods of the application, including WebSockets.',
+          'short',
+          [
+            {
+              query: value(apps.openConnections, 'sum', { by: ['namespace', 'name'], where }),
+              legend: '{{namespace}}/{{name}}',
+            },
+            {
+              query: value(apps.openWebSockets, 'sum', { by: ['namespace', 'name'], where }),
+              legend: '{{namespace}}/{{name}} WebSockets',
+            },
+          ],
+        ),
+        lines(
+          'Connections by pod',
+          'Number of open connections per pod, which shows how evenly they are balanced.',
+          'short',
+          [{ query: value(apps.openConnections, 'sum', { by: ['pod'], where }), legend: '{{pod}}' }],
+        ),
       ],
     },
   ],

@@ -17,64 +17,76 @@ const leader = electionMetrics.master;
 export const operatorDashboard: DashboardDefinition = {
   uid: 'sluice-operator',
   title: 'Sluice / Operator',
-  description:
-    'The control loops: how much there is to do, how long it takes, what fails, and how the API server answers.',
+  description: 'Reconciliations, workqueues, watches and API server requests of the Sluice operator.',
   variables: ['cluster', 'namespace', 'pod'],
   variablesFrom: { metric: controller.maxConcurrent.name, matchers: {} },
   rows: [
     {
-      title: 'State',
+      title: 'Overview',
       panels: [
         number(
-          'Waiting',
-          'Keys that wait in the queues. It should fall back to 0.',
+          'Workqueue depth',
+          'Number of keys waiting in all workqueues. It should return to 0.',
           'short',
           valueWhere(leader, queue.depth, 'sum'),
         ),
-        number('Under way', 'Reconciles that run now.', 'short', valueWhere(leader, controller.active, 'sum')),
-        number('Failures', 'Reconciles that fail, per second.', 'ops', orZero(rate(controller.errors))),
         number(
-          'Longest under way',
-          'Time that the longest reconcile has taken so far.',
+          'Active reconciliations',
+          'Number of reconciliations currently in progress.',
+          'short',
+          valueWhere(leader, controller.active, 'sum'),
+        ),
+        number('Reconciliation errors', 'Failed reconciliations per second.', 'ops', orZero(rate(controller.errors))),
+        number(
+          'Longest reconciliation',
+          'Elapsed time of the longest reconciliation that is still in progress.',
           's',
           value(queue.longestSeconds, 'max'),
         ),
-        number('Objects cached', 'Objects in the caches of all operator pods.', 'short', value(watch.objects, 'sum')),
+        number(
+          'Cached objects',
+          'Total number of objects in the watch caches of all operator pods.',
+          'short',
+          value(watch.objects, 'sum'),
+        ),
       ],
     },
     {
-      title: 'Reconciles',
+      title: 'Reconciliations',
       panels: [
-        lines('Results', 'Reconciles per second, by result.', 'ops', [
+        lines('Reconciliation rate', 'Reconciliations per second, by controller and result.', 'ops', [
           { query: rate(controller.reconciles, { by: ['controller', 'result'] }), legend: '{{controller}} {{result}}' },
         ]),
-        lines('Duration', 'Half and 99 % of the reconciles are faster.', 's', [
-          { query: quantile(0.5, controller.seconds, { by: ['controller'] }), legend: '{{controller}} half' },
-          { query: quantile(0.99, controller.seconds, { by: ['controller'] }), legend: '{{controller}} 99 %' },
+        lines('Reconciliation duration', 'Median and 99th percentile of reconciliation duration, by controller.', 's', [
+          { query: quantile(0.5, controller.seconds, { by: ['controller'] }), legend: '{{controller}} p50' },
+          { query: quantile(0.99, controller.seconds, { by: ['controller'] }), legend: '{{controller}} p99' },
         ]),
-        lines('Under way', 'Reconciles that run, by controller.', 'short', [
-          { query: valueWhere(leader, controller.active, 'sum', { by: ['controller'] }), legend: '{{controller}}' },
-        ]),
+        lines(
+          'Active reconciliations by controller',
+          'Number of reconciliations in progress, by controller.',
+          'short',
+          [{ query: valueWhere(leader, controller.active, 'sum', { by: ['controller'] }), legend: '{{controller}}' }],
+        ),
       ],
     },
     {
-      title: 'Queues',
+      title: 'Workqueues',
       panels: [
-        lines('Depth', 'Keys that wait.', 'short', [
+        lines('Depth by controller', 'Number of keys waiting in the workqueue of each controller.', 'short', [
           { query: valueWhere(leader, queue.depth, 'sum', { by: ['controller'] }), legend: '{{controller}}' },
         ]),
-        lines('Time in the queue', '99 % of the keys wait less than this.', 's', [
+        lines('Queue latency', '99th percentile of the time that a key waits in the workqueue.', 's', [
           { query: quantile(0.99, queue.queueSeconds, { by: ['controller'] }), legend: '{{controller}}' },
         ]),
-        lines('Retries', 'Keys added again after a failure, per second.', 'ops', [
+        lines('Retries', 'Keys added to the workqueue again after a failure, per second.', 'ops', [
           { query: rate(queue.retries, { by: ['controller'] }), legend: '{{controller}}' },
         ]),
       ],
     },
     {
-      title: 'Leadership',
+      title: 'Leader election',
       panels: [
-        lines('Leader', 'The pod that leads. The other one is warm and waits.', 'short', [
+        lines('Leader', '1 for the operator pod that is the leader, 0 for a standby pod.', 'short', [
           { query: value(leader, 'max', { by: ['pod'] }), legend: '{{pod}}' },
         ]),
       ],
@@ -82,33 +94,28 @@ export const operatorDashboard: DashboardDefinition = {
     {
       title: 'Watches',
       panels: [
-        lines('Events', 'Changes received per second, by resource.', 'ops', [
+        lines('Watch events', 'Watch events received per second, by resource.', 'ops', [
           { query: rate(watch.events, { by: ['resource'] }), legend: '{{resource}}' },
         ]),
-        lines('Objects', 'Objects in the cache, by resource.', 'short', [
+        lines('Cached objects by resource', 'Number of objects in the watch cache, by resource.', 'short', [
           { query: value(watch.objects, 'max', { by: ['resource'] }), legend: '{{resource}}' },
         ]),
-        lines(
-          'Lists and failures',
-          'Whole collections read, and watches that had to be tried again, per second.',
-          'ops',
-          [
-            { query: orZero(rate(watch.lists)), legend: 'lists' },
-            { query: orZero(rate(watch.failures)), legend: 'failures' },
-          ],
-        ),
+        lines('Lists and failures', 'Full lists, and failed list or watch requests, per second.', 'ops', [
+          { query: orZero(rate(watch.lists)), legend: 'lists' },
+          { query: orZero(rate(watch.failures)), legend: 'failures' },
+        ]),
       ],
     },
     {
       title: 'API server',
       panels: [
-        lines('Requests', 'Requests to the API server per second, by status code.', 'ops', [
+        lines('Request rate', 'Requests to the API server per second, by status code.', 'ops', [
           { query: rate(requests.requests, { by: ['code'] }), legend: '{{code}}' },
         ]),
-        lines('Duration', '99 % of the requests are faster.', 's', [
+        lines('Request latency', '99th percentile of API server request latency, by verb.', 's', [
           { query: quantile(0.99, requests.seconds, { by: ['verb'] }), legend: '{{verb}}' },
         ]),
-        lines('Kubernetes events', 'Events written on objects per second, by what became of them.', 'ops', [
+        lines('Kubernetes events', 'Kubernetes events recorded per second, by result.', 'ops', [
           { query: rate(eventMetrics.events, { by: ['result'] }), legend: '{{result}}' },
         ]),
       ],

@@ -10,22 +10,22 @@ const backup = backupMetrics;
 export const orderBookDashboard: DashboardDefinition = {
   uid: 'sluice-order-book',
   title: 'Sluice / OrderBook',
-  description: 'Orders, trades, and the journal that holds every command before it is acknowledged.',
+  description: 'Trading activity, journal, replication and backups of OrderBooks.',
   ...resourceVariables('OrderBook'),
   rows: [
     {
-      title: 'State',
+      title: 'Overview',
       panels: [
         ...healthPanels('OrderBook'),
         number(
           'Journals up',
-          '1 when every journal accepts commands, 0 when one has stopped for good.',
+          '1 if every journal accepts commands, 0 if any journal has stopped after a failure.',
           'short',
           value(book.journalUp, 'min'),
         ),
         number(
           'Open orders',
-          'Orders that rest in the books.',
+          'Total number of resting orders in the selected order books.',
           'short',
           valueWhere(book.leads, book.openOrders, 'sum'),
         ),
@@ -34,99 +34,111 @@ export const orderBookDashboard: DashboardDefinition = {
     {
       title: 'Trading',
       panels: [
-        lines('Commands', 'Commands answered per second, by kind and result.', 'ops', [
-          { query: rate(book.commands, { by: ['kind', 'result'] }), legend: '{{kind}} {{result}}' },
-        ]),
+        lines(
+          'Commands',
+          'Commands (such as orders or cancellations) acknowledged per second, by kind and result.',
+          'ops',
+          [{ query: rate(book.commands, { by: ['kind', 'result'] }), legend: '{{kind}} {{result}}' }],
+        ),
         lines('Trades', 'Trades per second, by symbol.', 'ops', [
           {
             query: rateWhere(book.leads, book.trades, { by: ['namespace', 'name', 'symbol'] }),
             legend: '{{namespace}}/{{name}} {{symbol}}',
           },
         ]),
-        lines('Open orders', 'Orders that rest in the book, by symbol.', 'short', [
+        lines('Open orders', 'Number of resting orders, by symbol.', 'short', [
           {
             query: valueWhere(book.leads, book.openOrders, 'sum', { by: ['namespace', 'name', 'symbol'] }),
             legend: '{{namespace}}/{{name}} {{symbol}}',
           },
         ]),
-        lines('Rate limited', 'Requests per second rejected because their account sent too many.', 'ops', [
-          { query: rate(book.rateLimited, { by: ['namespace', 'name'] }), legend: '{{namespace}}/{{name}}' },
-        ]),
+        lines(
+          'Rate-limited requests',
+          'Requests per second that were rejected because the account exceeded its rate limit.',
+          'ops',
+          [{ query: rate(book.rateLimited, { by: ['namespace', 'name'] }), legend: '{{namespace}}/{{name}}' }],
+        ),
       ],
     },
     {
       title: 'Journal',
       panels: [
         lines(
-          'Time to acknowledge',
-          'From the arrival of a valid command to its durable answer: half and 99 % are faster.',
+          'Acknowledgement latency',
+          'Median and 99th percentile of the time from the arrival of a valid command to its acknowledgement, including the durable write.',
           's',
           [
             {
               query: quantile(0.5, book.acknowledgeSeconds, { by: ['namespace', 'name'] }),
-              legend: '{{namespace}}/{{name}} half',
+              legend: '{{namespace}}/{{name}} p50',
             },
             {
               query: quantile(0.99, book.acknowledgeSeconds, { by: ['namespace', 'name'] }),
-              legend: '{{namespace}}/{{name}} 99 %',
+              legend: '{{namespace}}/{{name}} p99',
             },
           ],
         ),
         lines(
           'Commands per commit',
-          'How many commands share one write to the disk: half and 99 % of the commits have fewer.',
+          'Median and 99th percentile of the number of commands in one group commit to the journal.',
           'short',
           [
             {
               query: quantile(0.5, book.commitCommands, { by: ['namespace', 'name'] }),
-              legend: '{{namespace}}/{{name}} half',
+              legend: '{{namespace}}/{{name}} p50',
             },
             {
               query: quantile(0.99, book.commitCommands, { by: ['namespace', 'name'] }),
-              legend: '{{namespace}}/{{name}} 99 %',
+              legend: '{{namespace}}/{{name}} p99',
             },
           ],
         ),
-        lines('Waiting for the disk', 'Commands that are not durable yet.', 'short', [
+        lines('Pending commands', 'Number of commands waiting to be written to the journal.', 'short', [
           { query: value(book.pending, 'sum', { by: ['namespace', 'name'] }), legend: '{{namespace}}/{{name}}' },
         ]),
-        lines('Written', 'Bytes of commands forced to disk per second.', 'Bps', [
+        lines('Write throughput', 'Bytes of commands flushed to the journal per second.', 'Bps', [
           { query: rate(book.journalBytes, { by: ['namespace', 'name'] }), legend: '{{namespace}}/{{name}}' },
         ]),
-        lines('Sequence', 'Number of the last durable command. It never falls.', 'short', [
+        lines('Sequence number', 'Sequence number of the last durable command. It never decreases.', 'short', [
           { query: value(book.sequence, 'max', { by: ['namespace', 'name'] }), legend: '{{namespace}}/{{name}}' },
         ]),
-        lines('Epoch', 'Each step is a start that writes.', 'short', [
+        lines('Epoch', 'Epoch of the journal. It increases after each restart or leader change.', 'short', [
           { query: value(book.epoch, 'max', { by: ['namespace', 'name'] }), legend: '{{namespace}}/{{name}}' },
         ]),
       ],
     },
     {
-      title: 'Members',
+      title: 'Replication',
       panels: [
-        lines('Leader', '1 at the member that takes orders, 0 at the others.', 'short', [
+        lines('Leader', '1 for the member that is the leader and processes orders, 0 for followers.', 'short', [
           { query: value(book.leads, 'max', { by: ['namespace', 'pod'] }), legend: '{{namespace}}/{{pod}}' },
         ]),
-        lines('Behind', 'Commands that each member lacks of what the first of them has applied.', 'short', [
-          { query: behind(book.sequence), legend: '{{namespace}}/{{pod}}' },
-        ]),
+        lines(
+          'Replication lag',
+          'Number of commands by which each member trails the most up-to-date member.',
+          'short',
+          [{ query: behind(book.sequence), legend: '{{namespace}}/{{pod}}' }],
+        ),
       ],
     },
     {
       title: 'Backups',
       panels: [
-        lines('Not in the backups yet', 'Commands that would be lost with all members.', 'short', [
-          { query: value(backup.lag, 'max', { by: ['namespace', 'name'] }), legend: '{{namespace}}/{{name}}' },
-        ]),
-        lines('Time of a restore', 'How long it took when the latest backup was restored and compared.', 's', [
+        lines(
+          'Backup lag',
+          'Number of commands that are not backed up yet and would be lost if all members lost their volumes.',
+          'short',
+          [{ query: value(backup.lag, 'max', { by: ['namespace', 'name'] }), legend: '{{namespace}}/{{name}}' }],
+        ),
+        lines('Restore duration', 'Duration of the most recent restore that verified a backup.', 's', [
           {
             query: value(backup.restoreSeconds, 'max', { by: ['namespace', 'name'] }),
             legend: '{{namespace}}/{{name}}',
           },
         ]),
         lines(
-          'Failures',
-          'Times per second that the place of the backups took nothing, or a restore differed.',
+          'Backup failures',
+          'Backup failures per second, by error code: the backup target was unavailable, or a restored backup did not match the order book.',
           'ops',
           [
             {

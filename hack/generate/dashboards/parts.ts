@@ -28,15 +28,30 @@ export function healthPanels(kind: KindName): Panel[] {
   const where = { kind: `="${kind}"` };
   const resource = `${kind}s`;
   return [
-    number(resource, `How many ${resource} are chosen above.`, 'short', state(info, 'sum', { where })),
+    number(
+      resource,
+      `Number of ${resource} that match the dashboard variables.`,
+      'short',
+      state(info, 'sum', { where }),
+    ),
     number(
       'All ready',
-      `1 when every chosen ${kind} has condition Ready, 0 or -1 when one has not.`,
+      `1 if the Ready condition of every selected ${kind} is True, 0 if any is False, -1 if any is Unknown.`,
       'short',
       state(condition, 'min', { where: { ...where, type: '="Ready"' } }),
     ),
-    number('Pods asked for', 'Pods that the resources ask for.', 'short', state(replicas, 'sum', { where })),
-    number('Pods ready', 'Pods that are ready to serve.', 'short', state(readyReplicas, 'sum', { where })),
+    number(
+      'Desired pods',
+      'Total number of desired pods of the selected resources.',
+      'short',
+      state(replicas, 'sum', { where }),
+    ),
+    number(
+      'Ready pods',
+      'Total number of ready pods of the selected resources.',
+      'short',
+      state(readyReplicas, 'sum', { where }),
+    ),
   ];
 }
 
@@ -47,16 +62,21 @@ export function serviceRow(kind: KindName): Row {
   return {
     title: 'HTTP service',
     panels: [
-      lines('Requests', 'Requests answered per second, by status code.', 'ops', [
+      lines('Request rate', 'HTTP requests per second, by status code.', 'ops', [
         { query: rate(requests, { by: ['code'], where }), legend: '{{code}}' },
       ]),
-      lines('Requests by route', 'Requests answered per second, by route pattern.', 'ops', [
+      lines('Request rate by route', 'HTTP requests per second, by route pattern.', 'ops', [
         { query: observations(requestSeconds, { by: ['route'], where }), legend: '{{route}}' },
       ]),
-      lines('Duration', 'Time from the request line to the end of the answer: half and 99 % are faster.', 's', [
-        { query: quantile(0.5, requestSeconds, { where }), legend: 'half' },
-        { query: quantile(0.99, requestSeconds, { where }), legend: '99 %' },
-      ]),
+      lines(
+        'Request latency',
+        'Median and 99th percentile of HTTP request latency, from the request line to the end of the response.',
+        's',
+        [
+          { query: quantile(0.5, requestSeconds, { where }), legend: 'p50' },
+          { query: quantile(0.99, requestSeconds, { where }), legend: 'p99' },
+        ],
+      ),
     ],
   };
 }
@@ -67,15 +87,23 @@ export function processRow(app: string): Row {
   return {
     title: 'Processes',
     panels: [
-      lines('CPU', 'Cores used by each pod.', 'short', [
+      lines('CPU', 'CPU cores used by each pod.', 'short', [
         { query: rate(counterOf('process_cpu_seconds_total'), { by: ['pod'], where }), legend: '{{pod}}' },
       ]),
       lines('Memory', 'Resident memory of each pod.', 'bytes', [
         { query: value(gaugeOf('process_resident_memory_bytes'), 'sum', { by: ['pod'], where }), legend: '{{pod}}' },
       ]),
-      lines('Event loop delay', 'A busy event loop answers late: 99 % of its turns are shorter than this.', 's', [
-        { query: value(gaugeOf('nodejs_eventloop_lag_p99_seconds'), 'max', { by: ['pod'], where }), legend: '{{pod}}' },
-      ]),
+      lines(
+        'Event loop delay',
+        '99th percentile of Node.js event loop delay in each pod. A high value delays every response.',
+        's',
+        [
+          {
+            query: value(gaugeOf('nodejs_eventloop_lag_p99_seconds'), 'max', { by: ['pod'], where }),
+            legend: '{{pod}}',
+          },
+        ],
+      ),
     ],
   };
 }

@@ -5,24 +5,34 @@ import { defineMetrics } from '@sluice/runtime/telemetry';
  * a test compares these with what both say.
  */
 export const sampleAppMetrics = defineMetrics({
-  info: { type: 'gauge', name: 'app_info', help: 'Version of the app; always 1.', labels: ['version'] },
+  info: {
+    type: 'gauge',
+    name: 'app_info',
+    help: 'Application version, in the version label. The value is always 1.',
+    labels: ['version'],
+  },
   openConnections: {
     type: 'gauge',
     name: 'app_open_connections',
-    help: 'Open connections of a pod, WebSockets included.',
+    help: 'Number of open connections to the pod, including WebSockets.',
     labels: [],
   },
-  openWebSockets: { type: 'gauge', name: 'app_open_websockets', help: 'Open WebSockets of a pod.', labels: [] },
+  openWebSockets: {
+    type: 'gauge',
+    name: 'app_open_websockets',
+    help: 'Number of open WebSocket connections to the pod.',
+    labels: [],
+  },
   requests: {
     type: 'counter',
     name: 'http_requests_total',
-    help: 'Finished requests by route and status code.',
+    help: 'Total number of completed HTTP requests, by route and status code.',
     labels: ['route', 'code'],
   },
   requestSeconds: {
     type: 'histogram',
     name: 'http_request_duration_seconds',
-    help: 'Time to answer a request in seconds, by route.',
+    help: 'HTTP request latency in seconds, by route.',
     labels: ['route'],
     buckets: [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 60],
   },

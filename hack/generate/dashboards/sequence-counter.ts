@@ -8,22 +8,22 @@ const counter = counterMetrics;
 export const sequenceCounterDashboard: DashboardDefinition = {
   uid: 'sluice-sequence-counter',
   title: 'Sluice / SequenceCounter',
-  description: 'Numbers handed out, who holds the lease, and how the ledger answers.',
+  description: 'Issued numbers, lease ownership and ledger latency of SequenceCounters.',
   ...resourceVariables('SequenceCounter'),
   rows: [
     {
-      title: 'State',
+      title: 'Overview',
       panels: [
         ...healthPanels('SequenceCounter'),
         number(
-          'Holders',
-          'Replicas that hold a lease: one for each counter in mode Strict.',
+          'Lease holders',
+          'Number of replicas that hold a lease. Expect one per SequenceCounter with Strict or Confirmed ordering.',
           'short',
           value(counter.holds, 'sum'),
         ),
         number(
-          'Ledgers not believed',
-          'Replicas that hand out nothing because a ledger is missing, replaced or fallen back. Must be 0.',
+          'Ledger regressions',
+          'Number of replicas that have stopped issuing numbers because the ledger is missing, was replaced or was rolled back. Must be 0.',
           'short',
           value(counter.regressed, 'sum'),
         ),
@@ -32,54 +32,65 @@ export const sequenceCounterDashboard: DashboardDefinition = {
     {
       title: 'Numbers',
       panels: [
-        lines('Handed out', 'Numbers handed out to clients per second, by counter.', 'ops', [
+        lines('Issued numbers', 'Numbers issued to clients per second, by counter.', 'ops', [
           {
             query: rate(counter.numbers, { by: ['namespace', 'name', 'counter'] }),
             legend: '{{namespace}}/{{name}} {{counter}}',
           },
         ]),
-        lines('High-water mark', 'First number that nobody reserved. It never falls.', 'short', [
+        lines('High-water mark', 'First unreserved number of each counter. It never decreases.', 'short', [
           {
             query: value(counter.highWater, 'max', { by: ['namespace', 'name', 'counter'] }),
             legend: '{{namespace}}/{{name}} {{counter}}',
           },
         ]),
-        lines('In hand', 'Reserved numbers that are not handed out yet, by pod.', 'short', [
+        lines('Reserved numbers', 'Numbers that are reserved but not yet issued, by pod and counter.', 'short', [
           { query: value(counter.inHand, 'sum', { by: ['pod', 'counter'] }), legend: '{{pod}} {{counter}}' },
         ]),
         lines(
           'Waiting requests',
-          'Requests that wait for numbers. A lasting queue means the ledger is too slow.',
+          'Number of requests waiting for numbers. A persistent backlog means that the ledger store is too slow.',
           'short',
           [{ query: value(counter.waiting, 'sum', { by: ['pod'] }), legend: '{{pod}}' }],
         ),
-        lines('Forwarded requests', 'Requests that another replica served, per second.', 'ops', [
-          { query: orZero(rate(counter.forwarded)), legend: 'forwarded' },
-        ]),
+        lines(
+          'Forwarded requests',
+          'Requests per second that were forwarded to the replica that holds the lease.',
+          'ops',
+          [{ query: orZero(rate(counter.forwarded)), legend: 'forwarded' }],
+        ),
       ],
     },
     {
       title: 'Lease and ledger',
       panels: [
-        lines('Lease', 'Time until the holder must stop unless it renews.', 's', [
-          {
-            query: value(counter.leaseSeconds, 'max', { by: ['namespace', 'name'] }),
-            legend: '{{namespace}}/{{name}}',
-          },
-        ]),
-        lines('Epoch', 'How many times the ledger was taken over. Each step is a change of the holder.', 'short', [
-          { query: value(counter.epoch, 'max', { by: ['namespace', 'name'] }), legend: '{{namespace}}/{{name}}' },
-        ]),
-        lines('Holder', 'The pod that holds the lease.', 'short', [
+        lines(
+          'Remaining lease time',
+          'Time until the lease holder must stop issuing numbers unless it renews the lease.',
+          's',
+          [
+            {
+              query: value(counter.leaseSeconds, 'max', { by: ['namespace', 'name'] }),
+              legend: '{{namespace}}/{{name}}',
+            },
+          ],
+        ),
+        lines(
+          'Epoch',
+          'Number of times a replica has taken over the ledger. Each increase is a change of lease holder.',
+          'short',
+          [{ query: value(counter.epoch, 'max', { by: ['namespace', 'name'] }), legend: '{{namespace}}/{{name}}' }],
+        ),
+        lines('Lease holder', '1 for the pod that holds the lease, 0 for the other pods.', 'short', [
           { query: value(counter.holds, 'max', { by: ['pod'] }), legend: '{{pod}}' },
         ]),
-        lines('Ledger calls', 'Calls to the ledger per second, by operation and outcome.', 'ops', [
+        lines('Ledger calls', 'Calls to the ledger store per second, by operation and outcome.', 'ops', [
           {
             query: observations(counter.storeSeconds, { by: ['operation', 'outcome'] }),
             legend: '{{operation}} {{outcome}}',
           },
         ]),
-        lines('Duration of ledger calls', '99 % of the calls are faster.', 's', [
+        lines('Ledger latency', '99th percentile of the latency of calls to the ledger store, by operation.', 's', [
           { query: quantile(0.99, counter.storeSeconds, { by: ['operation'] }), legend: '{{operation}}' },
         ]),
       ],

@@ -4,19 +4,19 @@ export const eventMetrics = defineMetrics({
   events: {
     type: 'counter',
     name: 'event_recorder_events_total',
-    help: 'Events by what became of them: created, aggregated into an earlier one, dropped by a limit, failed to be written.',
+    help: 'Total number of Kubernetes events recorded, by result: created, aggregated into an earlier event, dropped by a limit, or failed to be written.',
     labels: ['result'],
   },
   known: {
     type: 'gauge',
     name: 'event_recorder_known_events',
-    help: 'Events that are remembered: not written yet, or still counted into. At the limit, new ones are dropped.',
+    help: 'Number of Kubernetes events that the recorder tracks, either waiting to be written or kept for aggregation. New events are dropped when the limit is reached.',
     labels: [],
   },
   limit: {
     type: 'gauge',
     name: 'event_recorder_known_events_limit',
-    help: 'Events that can be remembered at the same time.',
+    help: 'Maximum number of Kubernetes events that the recorder can track at the same time.',
     labels: [],
   },
 });

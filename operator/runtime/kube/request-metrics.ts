@@ -6,32 +6,32 @@ export const restClientMetrics = defineMetrics({
   requests: {
     type: 'counter',
     name: 'rest_client_requests_total',
-    help: 'Requests to the API server by method, status code and server; code <error> where no answer came.',
+    help: 'Total number of requests to the API server, by method, status code and host. The code is <error> if no response was received.',
     labels: ['method', 'code', 'host'],
   },
   seconds: {
     type: 'histogram',
     name: 'rest_client_request_duration_seconds',
-    help: 'Time of a request to the API server in seconds, by verb and server.',
+    help: 'Latency of requests to the API server in seconds, by verb and host.',
     labels: ['verb', 'host'],
     buckets: [0.005, 0.025, 0.1, 0.25, 0.5, 1, 2, 4, 8, 15, 30, 60],
   },
   retries: {
     type: 'counter',
     name: 'rest_client_request_retries_total',
-    help: 'Requests to the API server that were sent again, by the status code that caused it, verb and server.',
+    help: 'Total number of retried requests to the API server, by the status code that caused the retry, verb and host.',
     labels: ['code', 'verb', 'host'],
   },
   inFlight: {
     type: 'gauge',
     name: 'rest_client_requests_in_flight',
-    help: 'Requests to the API server that are under way, watches left out.',
+    help: 'Number of in-flight requests to the API server, excluding watches.',
     labels: ['host'],
   },
   waiting: {
     type: 'gauge',
     name: 'rest_client_requests_waiting',
-    help: 'Requests that wait because as many are under way as are allowed or as the API server lets in.',
+    help: 'Number of requests to the API server that are queued because the concurrency limit of the client or the server is reached.',
     labels: ['host'],
   },
 });

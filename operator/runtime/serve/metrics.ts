@@ -24,19 +24,19 @@ export const serveMetrics = defineMetrics({
   connections: {
     type: 'gauge',
     name: 'sluice_serve_connections',
-    help: 'Open HTTP connections, by listener (service, admin, socket).',
+    help: 'Number of open HTTP connections, by listener (service, admin, socket).',
     labels: ['listener'],
   },
   unsentBytes: {
     type: 'gauge',
     name: 'sluice_serve_unsent_bytes',
-    help: 'Bytes that waited for clients at the last look (one a second while connections are open), by listener.',
+    help: 'Bytes buffered for sending to clients, by listener. Sampled once per second while connections are open.',
     labels: ['listener'],
   },
   closed: {
     type: 'counter',
     name: 'sluice_serve_closed_total',
-    help: `Connections ended because of a limit, by listener (service, admin, socket, binary, peers) and reason (${CLOSE_REASONS.join(', ')}).`,
+    help: `Total number of connections that the server closed to enforce a limit, by listener (service, admin, socket, binary, peers) and reason (${CLOSE_REASONS.join(', ')}).`,
     labels: ['listener', 'reason'],
   },
 });

@@ -5,37 +5,37 @@ export const backupMetrics = defineMetrics({
   sequence: {
     type: 'gauge',
     name: 'sluice_orderbook_backup_sequence',
-    help: 'Sequence number of the last command that is in the backups.',
+    help: 'Sequence number of the last command that has been backed up.',
     labels: [],
   },
   lag: {
     type: 'gauge',
     name: 'sluice_orderbook_backup_lag_commands',
-    help: 'Commands that the leader has told of and that are not in the backups yet.',
+    help: 'Number of commands reported by the leader that have not been backed up yet.',
     labels: [],
   },
   taken: {
     type: 'gauge',
     name: 'sluice_orderbook_backup_last_snapshot_timestamp_seconds',
-    help: 'When the latest snapshot was taken, in seconds since the epoch.',
+    help: 'Time of the most recent backup snapshot, as a Unix timestamp in seconds. 0 if there is none.',
     labels: [],
   },
   verified: {
     type: 'gauge',
     name: 'sluice_orderbook_backup_last_restore_timestamp_seconds',
-    help: 'When a backup was last restored and found to be the book, in seconds since the epoch.',
+    help: 'Time at which a backup was last restored and matched the live order book, as a Unix timestamp in seconds. 0 if none has been verified.',
     labels: [],
   },
   restoreSeconds: {
     type: 'gauge',
     name: 'sluice_orderbook_backup_restore_duration_seconds',
-    help: 'How long that restore took, in seconds.',
+    help: 'Duration in seconds of the most recent restore that verified a backup.',
     labels: [],
   },
   failures: {
     type: 'counter',
     name: 'sluice_orderbook_backup_failures_total',
-    help: 'Times that the place of the backups took nothing, or a restore was not the book, by code.',
+    help: 'Total number of backup failures, by error code: the backup target was unavailable, or a restored backup did not match the order book.',
     labels: ['code'],
   },
 });

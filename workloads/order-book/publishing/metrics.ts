@@ -5,31 +5,31 @@ export const publisherMetrics = defineMetrics({
   up: {
     type: 'gauge',
     name: 'sluice_orderbook_publish_up',
-    help: '1 while the broker takes the trades, 0 while it does not.',
+    help: 'Whether the message broker is accepting trades (1) or not (0).',
     labels: [],
   },
   lag: {
     type: 'gauge',
     name: 'sluice_orderbook_publish_lag_trades',
-    help: 'Trades that the broker has not acknowledged yet.',
+    help: 'Number of trades that the message broker has not yet acknowledged.',
     labels: [],
   },
   outboxBytes: {
     type: 'gauge',
     name: 'sluice_orderbook_outbox_bytes',
-    help: 'Bytes of trades in the outbox, those that are kept after their acknowledgement included.',
+    help: 'Size in bytes of the on-disk trade outbox, including trades that are retained after the broker acknowledged them.',
     labels: [],
   },
   failures: {
     type: 'counter',
     name: 'sluice_orderbook_publish_failures_total',
-    help: 'Sessions with the broker that ended, or could not begin, by the code of the reason.',
+    help: 'Total number of message broker sessions that ended or could not be established, by error code.',
     labels: ['code'],
   },
   forgotten: {
     type: 'counter',
     name: 'sluice_orderbook_publish_forgotten_total',
-    help: 'Trades that the broker had acknowledged and no longer had; they were published again.',
+    help: 'Total number of trades that were published again because the message broker lost them after acknowledging them.',
     labels: [],
   },
 });

@@ -5,19 +5,19 @@ export const streamMetrics = defineMetrics({
   connections: {
     type: 'gauge',
     name: 'sluice_orderbook_stream_connections',
-    help: 'Open WebSocket connections, by shape (binance, coinbase).',
+    help: 'Number of open WebSocket connections, by API format (the shape label: binance or coinbase).',
     labels: ['shape'],
   },
   messages: {
     type: 'counter',
     name: 'sluice_orderbook_stream_messages_total',
-    help: 'Messages handed to WebSocket connections, by shape; one message to ten connections counts ten.',
+    help: 'Total number of messages sent to WebSocket connections, by API format (the shape label). A message sent to ten connections counts ten times.',
     labels: ['shape'],
   },
   closed: {
     type: 'counter',
     name: 'sluice_orderbook_stream_closed_total',
-    help: 'WebSocket connections that ended, by shape and reason (client, slow, silent, flood, unsubscribed, crowded, rejected, unauthenticated, stopping, failed).',
+    help: 'Total number of closed WebSocket connections, by API format (the shape label) and reason (client, slow, silent, flood, unsubscribed, crowded, rejected, unauthenticated, stopping, failed).',
     labels: ['shape', 'reason'],
   },
 });
