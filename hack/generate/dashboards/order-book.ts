@@ -138,7 +138,7 @@ export const orderBookDashboard: DashboardDefinition = {
         ]),
         lines(
           'Backup failures',
-          'Backup failures per second, by error code: the backup target was unavailable, or a restored backup did not match the order book.',
+          'Backup failures per second, by error code. Examples are an unavailable backup target or a restore that does not match the order book.',
           'ops',
           [
             {

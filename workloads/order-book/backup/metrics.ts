@@ -35,7 +35,7 @@ export const backupMetrics = defineMetrics({
   failures: {
     type: 'counter',
     name: 'sluice_orderbook_backup_failures_total',
-    help: 'Total number of backup failures, by error code: the backup target was unavailable, or a restored backup did not match the order book.',
+    help: 'Total number of backup failures, by error code. Examples are an unavailable backup target or a restore that does not match the order book.',
     labels: ['code'],
   },
 });
