@@ -11,7 +11,7 @@ const sourcesOf = (options: { nodes?: boolean }) => {
 };
 
 test('whatever strangers can make as they like is cached by its labels alone', () => {
-  const open = sourcesOf({}).filter(({ labels = {} }) => Object.keys(labels).length === 0);
+  const open = sourcesOf({}).filter(({ labels }) => Object.keys(labels).length === 0);
   expect(open.map(({ resource }): Resource => resource)).toEqual([Node]);
 });
 

@@ -584,12 +584,7 @@ const status = object('Most recently observed state of the AppDeployment.', {
   ),
 });
 
-type DefaultedSpec = Static<typeof spec>;
-/** `minReadySeconds` and `disruption.enabled` are optional so that a spec written without them compiles. The API server defaults both. */
-export type AppDeploymentSpec = Omit<DefaultedSpec, 'minReadySeconds' | 'disruption'> & {
-  minReadySeconds?: number;
-  disruption: Omit<DefaultedSpec['disruption'], 'enabled'> & { enabled?: boolean };
-};
+export type AppDeploymentSpec = Static<typeof spec>;
 export type AppDeploymentStatus = Static<typeof status>;
 export type ConnectionOutcomes = Static<typeof outcomes>;
 

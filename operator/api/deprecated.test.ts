@@ -1,5 +1,5 @@
-import { expect, expectTypeOf, test } from 'vitest';
-import { type AppDeploymentSpec, kinds, type TSchema, UNBUILT, type Unbuilt, unbuiltFields } from './index.ts';
+import { expect, test } from 'vitest';
+import { kinds, type TSchema, UNBUILT, type Unbuilt, unbuiltFields } from './index.ts';
 
 test('unbuiltFields reports nothing, because every field is implemented', () => {
   expect(unbuiltFields('AppDeployment', { strategy: { type: 'Canary' } })).toEqual([]);
@@ -12,9 +12,4 @@ test('a schema walker written for release a1a18c6 compiles and finds no unbuilt 
   expect(UNBUILT).toBe('x-sluice-unbuilt');
   const found = Object.values(kinds).flatMap(({ spec }) => marks(spec));
   expect(new Set(found)).toEqual(new Set([undefined]));
-});
-
-test('an AppDeployment spec compiles without the fields added after release a1a18c6', () => {
-  type Released = Omit<AppDeploymentSpec, 'minReadySeconds' | 'disruption'> & { disruption: { maxUnavailable: 1 } };
-  expectTypeOf<Released>().toExtend<AppDeploymentSpec>();
 });

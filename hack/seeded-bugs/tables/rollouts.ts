@@ -159,7 +159,7 @@ export const rolloutsBugs: readonly SeededBug[] = [
     name: 'a new version meets clients before it has lasted for minReadySeconds',
     guarantee: 'rollouts',
     file: `${appDeployment}/wanted.ts`,
-    edits: [['others.some(({ live }) => live > 0) ? (app.spec.minReadySeconds ?? 0) : 0', '0']],
+    edits: [['others.some(({ live }) => live > 0) ? app.spec.minReadySeconds : 0', '0']],
     caughtBy: {
       file: `${appDeployment}/plan-cases.test.ts`,
       test: 'while an old version serves, a new one meets no client before it has run for minReadySeconds; later pods do not wait',

@@ -36,7 +36,7 @@ export function currentReplicaSet(
   observed: ReplicaSet | undefined,
 ): PlannedApply {
   const { name } = app.metadata;
-  const { minReadySeconds = 0 } = app.spec;
+  const { minReadySeconds } = app.spec;
   const object: KubeObject & Pick<ReplicaSet, 'spec'> = {
     apiVersion: 'apps/v1',
     kind: 'ReplicaSet',

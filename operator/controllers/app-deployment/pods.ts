@@ -58,7 +58,7 @@ export function availableAtMs(pod: Pod, spec: Spec): number | undefined {
   const sinceMs = readySinceMs(pod);
   if (sinceMs === undefined) return isReady(pod) ? Number.NEGATIVE_INFINITY : undefined;
   const hasCrashed = pod.status?.containerStatuses?.some(({ restartCount }) => restartCount > 0) === true;
-  const watchedMs = Math.max(0, (spec.minReadySeconds ?? 0) * 1000 - provenMs(pod, sinceMs));
+  const watchedMs = Math.max(0, spec.minReadySeconds * 1000 - provenMs(pod, sinceMs));
   // A Gateway that is to send requests to a revision has to know its pods first.
   const spreadMs = isSplit(spec) ? SPREAD_SECONDS * 1000 : 0;
   return sinceMs + Math.max(watchedMs, spreadMs, hasCrashed ? SETTLE_MS : 0);

@@ -31,7 +31,7 @@ export function surplusChildren(
     return revision !== undefined && name === revisionName(app.metadata.name, revision) && !served.has(revision);
   });
   const scalers = shared !== undefined && shared.autoscaling === undefined ? autoscalers : [];
-  const budgets = shared?.disruption.enabled === false ? disruptionBudgets : [];
+  const budgets = shared !== undefined && !shared.disruption.enabled ? disruptionBudgets : [];
   return [
     ...expired.flatMap(({ replicaSet }) => (replicaSet === undefined ? [] : [deletion(ReplicaSet, replicaSet)])),
     ...idleServices.map((service) => deletion(Service, service)),

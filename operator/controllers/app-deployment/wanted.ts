@@ -55,7 +55,7 @@ function sizedCurrent(
 ): PlannedApply {
   const image = drainImageOf(replicaSet?.spec?.template) ?? drainImage;
   // As long as others serve, a new version meets no client before it has shown that it lasts. Pods that are replaced later wait for nothing.
-  const provingSeconds = others.some(({ live }) => live > 0) ? (app.spec.minReadySeconds ?? 0) : 0;
+  const provingSeconds = others.some(({ live }) => live > 0) ? app.spec.minReadySeconds : 0;
   const isHidden = stage.step?.isHidden === true;
   const template = podTemplate(app.metadata.name, hash, app.spec, image, { provingSeconds, isHidden });
   return currentReplicaSet(app, { revision: hash, digests }, template, size, replicaSet);
@@ -89,7 +89,7 @@ function sharedObjects(
   }
   if (shared === undefined) return list;
   const { disruption, autoscaling } = shared;
-  if (disruption.enabled !== false) list.push(disruptionBudget(app, disruption, desired));
+  if (disruption.enabled) list.push(disruptionBudget(app, disruption, desired));
   if (autoscaling !== undefined) list.push(autoscaler(app, autoscaling));
   return list;
 }

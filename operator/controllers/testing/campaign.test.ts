@@ -1,7 +1,7 @@
 import { FAULT_CLASSES, type FaultClass, type Verdict } from '@sluice/runtime/testing';
 import { expect, test } from 'vitest';
-import { createCampaign, scenarioOfSeed, seedsFrom } from './campaign.ts';
 import { byTier } from '../../../hack/test/tier.ts';
+import { createCampaign, scenarioOfSeed, seedsFrom } from './campaign.ts';
 
 /** For a quick look while writing; `make campaign` plays more. */
 const RUNS = byTier({ short: 50, long: 100 });

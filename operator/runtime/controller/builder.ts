@@ -34,16 +34,14 @@ export interface WatchOptions<T> {
 export interface Source {
   readonly resource: Resource;
   readonly metadataOnly: boolean;
-  /** Default: all objects. */
-  readonly labels?: LabelSelector;
-  /** Default: false. */
-  readonly optional?: boolean;
+  readonly labels: LabelSelector;
+  readonly optional: boolean;
   readonly priority: Priority;
   readonly predicate: Predicate<KubeObject>;
   readonly mapTo: (object: KubeObject) => readonly ObjectKey[];
   /** Updates that the predicate stops pass all the same when they are no writes of our own. */
   readonly foreignPasses: boolean;
-  readonly indexes?: Indexes<KubeObject>;
+  readonly indexes: Indexes<KubeObject>;
 }
 
 /** Brings one object to its desired state. Called with a key and never with an event: look at the cache for the rest. */

@@ -19,11 +19,8 @@ export interface ReconcileContext {
   readonly event: (object: KubeObject, event: EventInput) => void;
   /** The conditions of `object` with `inputs` set in them, at its generation and the time of this reconcile. */
   readonly conditions: (object: Conditioned, inputs: readonly ConditionInput[]) => Condition[];
-  /**
-   * The repeated writes of this controller, which `executePlan` uses to detect a contested field. The manager always sets it. In a
-   * context built without it, as in a test, `executePlan` always forces its fields.
-   */
-  readonly repairs?: RepairLog;
+  /** What this controller wrote again and again, for `executePlan`. */
+  readonly repairs: RepairLog;
   /** Child logger with reconcile id, controller, key and reason. */
   readonly log: Logger;
   /** Aborted on stop and on loss of leadership. */

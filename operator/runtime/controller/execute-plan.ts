@@ -135,6 +135,7 @@ async function applyOne(
   const body = { ...desired, metadata: { ...desired.metadata, ...basis } };
   const digest = desired.metadata.annotations?.[settings.digestAnnotation] ?? '';
   const uid = live?.metadata.uid;
+  // A context that a program for release a1a18c6 built by hand has no `repairs`.
   const force = uid === undefined || (ctx.repairs?.pauseMs(uid, digest, ctx.nowMs) ?? 0) === 0;
   try {
     const { fieldManager } = settings;

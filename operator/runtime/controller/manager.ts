@@ -137,6 +137,7 @@ function assemble(
   const exporter = createQueueExporter(registry, clock);
   const metrics = createMetrics(controllerMetrics, registry);
   const where = namespaces === undefined ? {} : { namespaces };
+  // A source that a program for release a1a18c6 built by hand has no `labels`, `optional` or `indexes`.
   const informerOf = ({ resource, metadataOnly, labels = {}, optional = false }: Source) =>
     informers.informer(resource, { metadataOnly, labels, optional, ...where });
   for (const source of controllers.flatMap(({ sources }) => sources)) {

@@ -27,7 +27,7 @@ export function settle(world: World, check: () => void = () => {}): void {
 export function running(spec: Partial<AppDeployment['spec']> = {}): World {
   const world = new World(behaviour, spec);
   settle(world);
-  world.tick(world.app.spec.minReadySeconds ?? 0);
+  world.tick(world.app.spec.minReadySeconds);
   settle(world);
   if (world.ready() !== world.app.spec.replicas) throw new Error(`${world.ready()} pods are ready`);
   return world;
