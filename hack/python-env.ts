@@ -1,25 +1,29 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-
-const cache = resolve(import.meta.dirname, '../.cache/python');
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { layout } from './cluster/layout.ts';
 
 /**
- * The Python of an environment with just what `requirements` pins, by version and checksum. It is made once for each content of the
- * file, and asks no network after that; pip takes what it has downloaded before from its own cache.
+ * Returns the interpreter of a virtual environment that holds exactly what `requirements` pins. The environment is created once for each
+ * content of that file and is shared by all clones. It is published by renaming a link, so a concurrent test never sees a partial one.
  */
 export function pythonWith(requirements: string): string {
-  const name = createHash('sha256').update(readFileSync(requirements)).digest('hex').slice(0, 16);
-  const environment = join(cache, name);
-  const python = join(environment, 'bin/python');
-  const isWhole = `${environment}.whole`;
-  if (existsSync(isWhole)) return python;
-  rmSync(environment, { recursive: true, force: true });
+  const cache = join(layout().root, 'python');
+  const link = join(cache, createHash('sha256').update(readFileSync(requirements)).digest('hex').slice(0, 16));
+  const python = join(link, 'bin/python');
+  if (existsSync(python)) return python;
   mkdirSync(cache, { recursive: true });
-  execFileSync('python3', ['-m', 'venv', environment], { stdio: 'inherit' });
-  const install = ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', '--require-hashes'];
-  execFileSync(python, [...install, '-r', requirements], { stdio: 'inherit' });
-  writeFileSync(isWhole, '');
+  const environment = mkdtempSync(`${link}-`);
+  try {
+    execFileSync('python3', ['-m', 'venv', environment], { stdio: 'inherit' });
+    const install = ['-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', '--require-hashes'];
+    execFileSync(join(environment, 'bin/python'), [...install, '-r', requirements], { stdio: 'inherit' });
+  } catch (error) {
+    rmSync(environment, { recursive: true });
+    throw error;
+  }
+  symlinkSync(environment, `${environment}.link`);
+  renameSync(`${environment}.link`, link);
   return python;
 }

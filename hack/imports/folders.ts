@@ -283,6 +283,7 @@ export const folders: Readonly<Record<string, Folder>> = {
     './histories',
     './images',
   ),
+  'hack/python-env.ts': folder('Python environments for tests, in the cache that all clones share.', './cluster'),
   hack: folder('A script that stands alone.'),
   cli: folder(
     'Speaks to the cluster as a user does.',
