@@ -27,17 +27,51 @@ const BLOCK = 64;
 /** An order has at least so many. */
 const ORDER_BYTES = 53;
 
+/** The parts of a snapshot that were added while its format number stayed at 3. */
+interface Layout {
+  /** Accounts precede the markets and orders refer to them by index, or they follow the markets and orders name them. */
+  readonly accountsFirst: boolean;
+  readonly hasRisk: boolean;
+}
+
+/** Newest first. */
+const LAYOUTS_OF_FORMAT_3: readonly Layout[] = [
+  { accountsFirst: true, hasRisk: true },
+  { accountsFirst: true, hasRisk: false },
+  { accountsFirst: false, hasRisk: false },
+];
+
 /** The exchange that `encodeExchange` saw. Throws SLUICE_LATER_VERSION when the bytes are of a format that this version does not know. */
 export function decodeExchange(bytes: Uint8Array): Exchange {
   const reader = new ByteReader(bytes);
   const format = reader.u8();
   if (format === 0 || format > FORMAT) throw laterVersion(`a snapshot of format ${format}`);
-  return new SnapshotReader(reader, format).read();
+  if (format === 3) return decodeFormat3(bytes.subarray(1));
+  return new SnapshotReader(reader, format, { accountsFirst: format > 3, hasRisk: format > 3 }).read();
+}
+
+/**
+ * Nothing in a snapshot of format 3 names its layout. A wrong layout reads other fields as counts, so it runs past the end
+ * or stops short of it. Only the layout that consumes the snapshot exactly is accepted.
+ */
+function decodeFormat3(content: Uint8Array): Exchange {
+  const failures: unknown[] = [];
+  for (const layout of LAYOUTS_OF_FORMAT_3) {
+    const reader = new ByteReader(content);
+    try {
+      const exchange = new SnapshotReader(reader, 3, layout).read();
+      if (reader.left === 0) return exchange;
+    } catch (error) {
+      failures.push(error);
+    }
+  }
+  throw new AggregateError(failures, 'The snapshot of format 3 matches none of the layouts of that format.');
 }
 
 class SnapshotReader {
   private readonly reader: ByteReader;
   private readonly format: number;
+  private readonly layout: Layout;
   private readonly exchange = new Exchange();
   /** Indexes of the accounts in their order of appearance. */
   private readonly accounts: number[] = [];
@@ -53,32 +87,36 @@ class SnapshotReader {
   private readonly shown = new Int32Array(BLOCK);
   private sink = 0;
 
-  constructor(reader: ByteReader, format: number) {
+  constructor(reader: ByteReader, format: number, layout: Layout) {
     this.reader = reader;
     this.format = format;
+    this.layout = layout;
   }
 
   read(): Exchange {
-    const { reader, format, exchange } = this;
+    const { reader, format, layout, exchange } = this;
     // Tables that double on the way would be copied again and again.
     exchange.orders.reserve(Math.ceil(reader.left / ORDER_BYTES));
     exchange.sequence = reader.u53();
     exchange.epoch = reader.u53();
     exchange.limits = { maxOrdersPerAccount: reader.u32(), closedOrdersKept: reader.u32() };
-    if (format > 2) this.readAccounts();
+    if (layout.accountsFirst) this.readAccounts();
     const markets = Array.from({ length: reader.u16() }, () => {
       const config = { name: reader.text(), tickSize: reader.text(), lotSize: reader.text() };
       const market = exchange.addMarket(config);
       this.readTrades(market);
       return market;
     });
-    if (format > 2) this.readRisk();
+    if (layout.hasRisk) this.readRisk();
     if (format > 3) this.readOrders(markets);
     for (const market of markets) {
       if (format === 1) this.readFirstFormat(market);
       else this.readMarket(market);
     }
-    if (format === 2) this.each(() => exchange.blocked.add(reader.text()));
+    if (format > 1 && !layout.accountsFirst) {
+      this.each(() => exchange.blocked.add(reader.text()));
+      if (format === 3) this.each(() => exchange.orders.accounts.giveNumber(reader.text()));
+    }
     this.each(() => (format > 3 ? this.close(reader.u32()) : this.readOrder(reader.u16())));
     return exchange;
   }
@@ -246,7 +284,7 @@ class SnapshotReader {
     const { reader, placement } = this;
     const { orders } = this.exchange;
     placement.market = market;
-    if (this.format > 2) this.readNames();
+    if (this.layout.accountsFirst) this.readNames();
     else this.readOldNames();
     placement.terms = reader.u8();
     placement.price = reader.u32();
