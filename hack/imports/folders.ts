@@ -150,7 +150,12 @@ export const folders: Readonly<Record<string, Folder>> = {
     './log',
   ),
   'workloads/order-book/admission': folder('Who may send what, in any protocol.', ...book, './api/rest/views.ts'),
-  'workloads/order-book/publishing': folder('Trades to a broker. No order waits for it.', contract, ...book),
+  'workloads/order-book/publishing': folder(
+    'Trades to a broker. No order waits for it.',
+    contract,
+    ...book,
+    './later-version.ts',
+  ),
   'workloads/order-book/api': folder('The protocols.', ...book, './admission', './publishing'),
   'workloads/order-book/backup': folder(
     'Backups of a book, in a pod of their own, and books from backups.',

@@ -1,3 +1,4 @@
+import { laterVersion } from '../later-version.ts';
 import { crc32c } from '../log/journal/crc32c.ts';
 import { numberedFiles } from '../log/journal/numbered-files.ts';
 import { TRADE_BYTES } from './trade-record.ts';
@@ -5,7 +6,7 @@ import { TRADE_BYTES } from './trade-record.ts';
 /** A file of the outbox: a header of 32 bytes (magic, format, first number, origin, CRC-32C), then trades. Named by its first number. */
 export const OUTBOX_HEADER_BYTES = 32;
 const MAGIC = 0x58544f53;
-const FORMAT = 1;
+export const FORMAT = 1;
 
 /** Where a file begins, and the number of the first trade that was ever in this outbox. */
 export interface OutboxHeader {
@@ -27,15 +28,17 @@ export function encodeOutboxHeader({ first, origin }: OutboxHeader): Uint8Array 
   return bytes;
 }
 
-/** The header at the beginning of `bytes`, undefined when it is not whole or fails its checksum. */
+/**
+ * The header at the beginning of `bytes`, undefined when it is not whole or fails its checksum. Throws SLUICE_LATER_VERSION
+ * for an intact header of a later format, which must not be mistaken for damage and deleted.
+ */
 export function readOutboxHeader(bytes: Uint8Array): OutboxHeader | undefined {
   if (bytes.length < OUTBOX_HEADER_BYTES) return undefined;
   const view = new DataView(bytes.buffer, bytes.byteOffset, OUTBOX_HEADER_BYTES);
-  const intact =
-    view.getUint32(0, true) === MAGIC &&
-    view.getUint32(4, true) === FORMAT &&
-    view.getUint32(28, true) === crc32c(bytes, 0, 28);
-  return intact
+  const intact = view.getUint32(0, true) === MAGIC && view.getUint32(28, true) === crc32c(bytes, 0, 28);
+  const format = view.getUint32(4, true);
+  if (intact && format > FORMAT) throw laterVersion(`an outbox file of format ${format}`);
+  return intact && format === FORMAT
     ? { first: Number(view.getBigUint64(8, true)), origin: Number(view.getBigUint64(16, true)) }
     : undefined;
 }
