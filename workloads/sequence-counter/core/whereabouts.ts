@@ -26,7 +26,8 @@ export function locate(home: Copy, away: Copy | undefined): Whereabouts {
   const [newest, other] = isAway ? [away, home] : [home, away];
   const { successor, ...record } = newest.snapshot.record;
   if (successor === undefined) return { kind: 'open', copy: newest };
-  if (other?.address !== successor) return { kind: 'lost', copy: newest };
+  // Reopening a record of an unknown format would relabel it with a format that this release knows.
+  if (other?.address !== successor || record.formatVersion > CLOSED_FORMAT) return { kind: 'lost', copy: newest };
   const opened = { ...record, formatVersion: FORMAT_VERSION, moves: movesOf(newest) + 1 };
   return { kind: 'between', copy: other, record: opened };
 }

@@ -1,7 +1,7 @@
 import { HOME } from '@sluice/contract';
 import { type Clock, pause, type Random } from '@sluice/runtime/clock';
 import { deadlineSignal, unlessAborted } from '@sluice/runtime/kube';
-import type { LedgerRecord } from '../core/record.ts';
+import { CLOSED_FORMAT, type LedgerRecord } from '../core/record.ts';
 import type { Floor, LedgerSnapshot } from '../core/sighting.ts';
 import { larger } from '../core/value.ts';
 import { type Copy, closedFor, isRaised, locate, raisedBy } from '../core/whereabouts.ts';
@@ -112,6 +112,8 @@ export class MovableLedger implements Ledger {
     const mayMake = isWantedAway || found.record.successor === undefined;
     const away = (await this.lookAway(signal)) ?? (mayMake ? await this.makeAway(home, signal) : undefined);
     if (away === undefined) return;
+    // A move would overwrite the format version of a record that a later release wrote.
+    if ([home, away].some(({ snapshot }) => snapshot.record.formatVersion > CLOSED_FORMAT)) return;
     const where = locate(home, away);
     if (where.kind === 'open' && (where.copy.at === 'away') === isWantedAway) {
       if (isWantedAway) await this.mirror(home, await this.raise(home, away, signal), signal);
