@@ -26,7 +26,16 @@ export const counterErrors = defineErrors({
   },
   ledgerInUse: { code: 'SLUICE_LEDGER_IN_USE', status: 503, title: 'Another process has the ledger' },
   ledgerUnreadable: { code: 'SLUICE_LEDGER_UNREADABLE', status: 500, title: 'The ledger cannot be read' },
+  laterVersion: {
+    code: 'SLUICE_LEDGER_LATER_VERSION',
+    status: 503,
+    title: 'The table of gapless numbers has a format version that this release does not support',
+  },
 });
+
+export function isLaterVersion(error: unknown): error is CodedError {
+  return error instanceof CodedError && error.code === counterErrors.laterVersion.code;
+}
 
 /** What a request is rejected with, wherever its numbers come from. */
 export const rejections = {

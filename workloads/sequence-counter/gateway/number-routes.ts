@@ -3,7 +3,7 @@ import type { FastifyInstance } from 'fastify';
 import * as Type from 'typebox';
 import { type NumberBook, type NumberEntry, numberStates } from '../core/assignment.ts';
 import type { CounterConfig } from '../core/record.ts';
-import { counterErrors } from '../errors.ts';
+import { counterErrors, isLaterVersion } from '../errors.ts';
 import { counterFor, counterName, decimal, lookUpErrors } from './routes.ts';
 
 const entry = Type.Object({
@@ -46,7 +46,7 @@ export function addNumberRoutes(app: FastifyInstance, counters: readonly Counter
         querystring: listQuery,
         response: { 200: listAnswer },
       },
-      config: { errors: lookUpErrors },
+      config: { errors: [...lookUpErrors, counterErrors.laterVersion] },
     },
     async (request, reply) => {
       const { counter: name, after = '0', limit = 100 } = request.query;
@@ -72,6 +72,7 @@ export function addNumberRoutes(app: FastifyInstance, counters: readonly Counter
           serviceErrors.foreignOrigin,
           counterErrors.unknownNumber,
           counterErrors.numberSettled,
+          counterErrors.laterVersion,
         ],
       },
       preValidation: async (request) => rejectForeignPage(request),
@@ -116,6 +117,7 @@ function numberFrom(text: string): bigint {
 
 async function answered<T>(call: Promise<T>): Promise<T> {
   return call.catch((cause: unknown) => {
+    if (isLaterVersion(cause)) throw cause;
     const sentence = 'The store of the ledger does not answer. Try again.';
     throw new CodedError(counterErrors.noNumbers, sentence, { retryAfterSeconds: 1, cause });
   });

@@ -81,6 +81,7 @@ const nextErrors = [
   counterErrors.rateLimited,
   counterErrors.overloaded,
   counterErrors.ledgerRegressed,
+  counterErrors.laterVersion,
 ];
 
 const peekQuery = Type.Object({ counter: Type.Optional(counterName) }, { additionalProperties: false });

@@ -6,7 +6,7 @@ import { type Assigned, type Assignments, assign, type KeyedRequest } from '../c
 import type { CounterConfig, LedgerRecord } from '../core/record.ts';
 import { type Floor, newMemory, regression, remember } from '../core/sighting.ts';
 import type { Grant } from '../core/value.ts';
-import { counterErrors, rejections } from '../errors.ts';
+import { counterErrors, isLaterVersion, rejections } from '../errors.ts';
 import type { Decision, NumberRegister, Seen } from './register.ts';
 import type { Witness } from './witness.ts';
 
@@ -99,7 +99,7 @@ export class GaplessNumbers {
     this.running ??= this.run();
   }
 
-  /** Rejects with SLUICE_COUNTER_EXHAUSTED, _KEY_REUSED, _LEDGER_REGRESSED, _NO_NUMBERS (after the timeout) or _OVERLOADED. */
+  /** Rejects with SLUICE_COUNTER_EXHAUSTED, _KEY_REUSED, _LEDGER_LATER_VERSION, _LEDGER_REGRESSED, _NO_NUMBERS (after the timeout) or _OVERLOADED. */
   next(request: KeyedRequest): Promise<Grant> {
     return new Promise((resolve, reject) => {
       const { clock, timeoutMs, maxWaiting } = this.options;
@@ -154,10 +154,23 @@ export class GaplessNumbers {
       this.looked = true;
       return await this.follow(outcome, batch);
     } catch (error) {
+      if (isLaterVersion(error)) {
+        told('done');
+        return this.refuse(error, batch);
+      }
       told('unknown');
       log.warn({ err: error }, 'a transaction of the ledger has an unknown outcome; its requests are brought again');
       return false;
     }
+  }
+
+  /** Rejects the batch at once, because a retry cannot succeed. Returns whether a request was answered. */
+  private refuse(error: CodedError, batch: readonly Waiter[]): boolean {
+    if (this.trouble !== error.message) this.options.log.error({ code: error.code }, error.message);
+    this.looked = true;
+    this.trouble = error.message;
+    for (const { reject } of batch) reject(error);
+    return batch.length > 0;
   }
 
   private decide({ record, origin, given }: Seen, requests: readonly KeyedRequest[]): Decision<Outcome> {

@@ -1,6 +1,7 @@
 import { escapeLiteral, type PoolClient, type QueryResult } from 'pg';
 import type { KeyedRequest, NumberEntry, NumberState } from '../core/assignment.ts';
 import type { CounterConfig, LedgerRecord } from '../core/record.ts';
+import { createTableStatements, type FormatRow, formatOf, formatQuery } from './numbers-table.ts';
 import {
   codeOf,
   type PostgresStoreOptions,
@@ -40,6 +41,8 @@ interface Left extends Place {
   readonly record: LedgerRecord;
   /** Nobody else had written between this write and the one before. */
   readonly isAlone: boolean;
+  /** The format version of the table of numbers. */
+  readonly format: number;
 }
 
 interface GivenRow {
@@ -49,6 +52,7 @@ interface GivenRow {
 }
 
 const UNIQUE_VIOLATION = '23505';
+const UNDEFINED_COLUMN = '42703';
 /** When it started, and the table: another one, or one that was restored, has another origin. */
 const ORIGIN = "pg_postmaster_start_time() || ' ' || tableoid";
 
@@ -63,30 +67,47 @@ export function createPostgresRegister(options: PostgresRegisterOptions): Number
   const steps = new Map(counters.map((counter) => [counter.name, counter.step]));
   const ledger = escapeLiteral(name);
   const pools = new Sessions(url, poolFor, (pool) => void pool.end());
-  const writing = writeStatement(table, numbers);
   let left: Left | undefined;
 
   const run = async <T>(body: (client: PoolClient) => Promise<T>): Promise<T> => withClient(await pools.get(), body);
+
+  /** Rejects with SLUICE_LEDGER_LATER_VERSION if a later release has migrated the table. */
+  async function checkFormat(client: PoolClient): Promise<void> {
+    formatOf(numbers, (await client.query<FormatRow>(formatQuery(numbers))).rows);
+  }
 
   /** The first use makes the table; whoever made it before need not have given us the right to make any. */
   async function withTable<T>(body: (client: PoolClient) => Promise<T>): Promise<T> {
     try {
       return await run(body);
     } catch (error) {
+      // A later format may lack a column that was queried together with the version.
+      if (codeOf(error) === UNDEFINED_COLUMN) await run(checkFormat);
       if (codeOf(error) !== UNDEFINED_TABLE) throw error;
-      await run((client) => unlessMade(client.query(schema(numbers))));
+      await run((client) => unlessMade(client.query(createTableStatements(numbers))));
       return run(body);
     }
   }
 
-  /** Locks the ledger, and reads it and what is written down for the requests. Two statements in one message, each of which sees what was committed before it. */
-  async function read(client: PoolClient, requests: readonly KeyedRequest[]): Promise<[Seen, LedgerRow?]> {
+  /** Locks the ledger, and reads it and what is written down for the requests. Several statements in one message, each of which sees what was committed before it. */
+  async function read(
+    client: PoolClient,
+    requests: readonly KeyedRequest[],
+  ): Promise<[Seen, (LedgerRow & Pick<Left, 'format'>)?]> {
     // By their index, also before the server has statistics of the table.
     const results = await client.query(`BEGIN ISOLATION LEVEL READ COMMITTED;
       SET LOCAL enable_seqscan = off;
       SELECT id, version, record::text AS record, ${ORIGIN} AS origin FROM ${table} WHERE name = ${ledger} FOR UPDATE;
+      ${formatQuery(numbers)};
       SELECT request, counter, number FROM ${numbers} WHERE request = ANY(${escapeLiteral(arrayOf(requests.map(textOf)))}::text[]) ORDER BY number`);
-    const [, , ledgers, entries] = results as unknown as [never, never, QueryResult<LedgerRow>, QueryResult<GivenRow>];
+    const [, , ledgers, formats, entries] = results as unknown as [
+      never,
+      never,
+      QueryResult<LedgerRow>,
+      QueryResult<FormatRow>,
+      QueryResult<GivenRow>,
+    ];
+    const format = formatOf(numbers, formats.rows);
     const [row] = ledgers.rows;
     if (row === undefined) return [absent];
     const given = [...Map.groupBy(entries.rows, ({ request }) => request)].flatMap(([request, [first, ...more]]) => {
@@ -94,10 +115,13 @@ export function createPostgresRegister(options: PostgresRegisterOptions): Number
       const { counter, number } = first;
       return { ...requestFrom(request), counter, first: BigInt(number), count: 1 + more.length };
     });
-    return [{ record: recordFrom(row.record), origin: row.origin, given }, row];
+    return [
+      { record: recordFrom(row.record), origin: row.origin, given },
+      { ...row, format },
+    ];
   }
 
-  /** For `writing`. */
+  /** For `writeStatement`. */
   function valuesOf({ record, made }: Write, { id, version, origin }: Place): string[] {
     return [
       name,
@@ -121,7 +145,10 @@ export function createPostgresRegister(options: PostgresRegisterOptions): Number
       const [seen, row] = await read(client, requests);
       const { result, write } = decide(seen);
       // In one message: the lock is held for no further round trip.
-      const end = write && row ? `${inlined(writing, valuesOf(write, row))}; COMMIT` : 'COMMIT';
+      const end =
+        write && row
+          ? `${inlined(writeStatement(table, numbers, row.format), valuesOf(write, row))}; COMMIT`
+          : 'COMMIT';
       const [written] = [await client.query<Pick<LedgerRow, 'version'>>(end)].flat();
       const record = write?.record ?? seen.record;
       if (row === undefined || record === undefined) return result;
@@ -134,7 +161,8 @@ export function createPostgresRegister(options: PostgresRegisterOptions): Number
 
   /** One prepared statement, for `count` requests that should be new. Undefined: nothing was written, and somebody has to look. */
   async function goOn<T>(count: number, decide: (seen: Seen) => Decision<T>): Promise<Decision<T> | undefined> {
-    if (left?.isAlone !== true) return undefined;
+    // Format 1 has no constraint that would reject a repeated request.
+    if (left?.isAlone !== true || left.format === 1) return undefined;
     const before = left;
     const { origin, record } = before;
     const decision = decide({ record, origin, given: [] });
@@ -143,7 +171,11 @@ export function createPostgresRegister(options: PostgresRegisterOptions): Number
     if (write === undefined || write.made.length < count) return undefined;
     left = undefined;
     try {
-      const query = { name: 'give', text: writing, values: valuesOf(write, before) };
+      const query = {
+        name: 'give',
+        text: writeStatement(table, numbers, before.format),
+        values: valuesOf(write, before),
+      };
       const { rows } = await run((client) => client.query<Pick<LedgerRow, 'version'>>(query));
       const [written] = rows;
       if (written !== undefined) left = { ...before, version: written.version, record: write.record };
@@ -151,6 +183,8 @@ export function createPostgresRegister(options: PostgresRegisterOptions): Number
     } catch (error) {
       // A request that was here before has its rows.
       if (codeOf(error) === UNIQUE_VIOLATION) return undefined;
+      // A later release has migrated the table. The read that follows reports its version.
+      if (codeOf(error) === UNDEFINED_COLUMN) return undefined;
       throw error;
     }
   }
@@ -172,12 +206,14 @@ export function createPostgresRegister(options: PostgresRegisterOptions): Number
     },
     list: (counter, after, limit) =>
       withTable(async (client) => {
+        await checkFormat(client);
         const sql = `SELECT * FROM ${numbers} WHERE ledger = $1 AND counter = $2 AND number > $3 ORDER BY number LIMIT $4`;
         const { rows } = await client.query<EntryRow>(sql, [name, counter, String(after), limit]);
         return rows.map(entryOf);
       }),
     settle: ({ subject, counter, number, state, note }) =>
       withTable(async (client) => {
+        await checkFormat(client);
         const which = [name, counter, String(number)];
         const where = 'ledger = $1 AND counter = $2 AND number = $3';
         const read = async (): Promise<NumberEntry | undefined> => {
@@ -203,14 +239,15 @@ function arrayOf(texts: readonly string[]): string {
 }
 
 /** Writes the ledger if it still is where it was, and with it the rows of the numbers. Gives the new version. */
-function writeStatement(table: string, numbers: string): string {
+function writeStatement(table: string, numbers: string, format: number): string {
+  const part = format === 1 ? '' : 'part, ';
   const isUnchanged = 'id = $2 AND version = $3';
   return `WITH written AS (
       UPDATE ${table} SET version = version + 1, record = $5
       WHERE name = $1 AND ${isUnchanged} AND ${ORIGIN} = $4 RETURNING version
     ), given AS (
-      INSERT INTO ${numbers} (ledger, request, part, counter, number)
-      SELECT $1, request, part, counter, first + part * step
+      INSERT INTO ${numbers} (ledger, request, ${part}counter, number)
+      SELECT $1, request, ${part}counter, first + part * step
       FROM written, unnest(string_to_array($6, chr(10)), $7::text[], $8::bigint[], $9::int[], $10::bigint[])
         AS made (request, counter, first, count, step), generate_series(0, count - 1) AS part
     ) SELECT version FROM written`;
@@ -219,14 +256,6 @@ function writeStatement(table: string, numbers: string): string {
 /** A statement with its values in its text, as it has to be where others travel with it. */
 function inlined(statement: string, values: readonly string[]): string {
   return statement.replace(/\$(\d+)/g, (_, place) => escapeLiteral(values[place - 1] ?? ''));
-}
-
-function schema(numbers: string): string {
-  return `CREATE TABLE IF NOT EXISTS ${numbers} (
-    ledger text NOT NULL, counter text NOT NULL, number bigint NOT NULL,
-    request text NOT NULL, part int NOT NULL, taken_at timestamptz NOT NULL DEFAULT now(),
-    state text NOT NULL DEFAULT 'Open', note text NOT NULL DEFAULT '',
-    PRIMARY KEY (ledger, counter, number), UNIQUE (request, part))`;
 }
 
 function entryOf({ number, taken_at: takenAt, request, state, note }: EntryRow): NumberEntry {
