@@ -501,17 +501,19 @@ spec:
                             <= 0
                           message: must be a Kubernetes quantity from "1Mi" to "900Gi", such as "256Mi"
                   x-kubernetes-validations:
-                    - rule: (has(self.allowPlaintext) && self.allowPlaintext) || self.addresses.all(a, a.startsWith('tls://') ||
-                        a.startsWith('rediss://')) || (oldSelf.hasValue() && oldSelf.value().addresses == self.addresses
-                        && has(oldSelf.value().allowPlaintext) == has(self.allowPlaintext))
+                    - rule: "!has(self.addresses) || (has(self.allowPlaintext) && self.allowPlaintext) || self.addresses.all(a,
+                        a.startsWith('tls://') || a.startsWith('rediss://')) || (oldSelf.hasValue() &&
+                        oldSelf.value().addresses == self.addresses && has(oldSelf.value().allowPlaintext) ==
+                        has(self.allowPlaintext))"
                       optionalOldSelf: true
                       message: 'addresses must begin with tls:// or rediss:// (with TLS); "allowPlaintext: true" sends trades and credentials
                         in clear'
                       reason: FieldValueForbidden
-                    - rule: self.type != 'JetStream' || self.addresses.all(a, a.startsWith('nats://')) || self.addresses.all(a,
-                        a.startsWith('tls://'))
+                    - rule: "!has(self.addresses) || self.type != 'JetStream' || self.addresses.all(a, a.startsWith('nats://')) ||
+                        self.addresses.all(a, a.startsWith('tls://'))"
                       message: type JetStream needs addresses that all begin with nats://, or all with tls:// (NATS with TLS)
-                    - rule: self.type != 'Redis' || (self.addresses.size() == 1 && self.addresses[0].startsWith('redis'))
+                    - rule: "!has(self.addresses) || self.type != 'Redis' || (self.addresses.size() == 1 &&
+                        self.addresses[0].startsWith('redis'))"
                       message: type Redis needs one address, with redis:// or rediss:// (Redis with TLS)
                     - rule: "!has(self.ca) || self.addresses.all(a, a.startsWith('tls://') || a.startsWith('rediss://'))"
                       message: "ca needs addresses with tls:// or rediss://: without TLS there is no certificate to check"

@@ -57,19 +57,21 @@ function size(description: string, options: { readonly default: string; readonly
   return quantity(description, { ...options, min: '1Mi', example: `"${options.default}"` });
 }
 
+// `addresses` is required, but the first schema did not have it. A rule that fails to evaluate on such a stored object would
+// block every update of it, including the removal of its finalizer.
 const rules: readonly Rule[] = [
   {
-    rule: "(has(self.allowPlaintext) && self.allowPlaintext) || self.addresses.all(a, a.startsWith('tls://') || a.startsWith('rediss://')) || (oldSelf.hasValue() && oldSelf.value().addresses == self.addresses && has(oldSelf.value().allowPlaintext) == has(self.allowPlaintext))",
+    rule: "!has(self.addresses) || (has(self.allowPlaintext) && self.allowPlaintext) || self.addresses.all(a, a.startsWith('tls://') || a.startsWith('rediss://')) || (oldSelf.hasValue() && oldSelf.value().addresses == self.addresses && has(oldSelf.value().allowPlaintext) == has(self.allowPlaintext))",
     optionalOldSelf: true,
     message:
       'addresses must begin with tls:// or rediss:// (with TLS); "allowPlaintext: true" sends trades and credentials in clear',
   },
   {
-    rule: "self.type != 'JetStream' || self.addresses.all(a, a.startsWith('nats://')) || self.addresses.all(a, a.startsWith('tls://'))",
+    rule: "!has(self.addresses) || self.type != 'JetStream' || self.addresses.all(a, a.startsWith('nats://')) || self.addresses.all(a, a.startsWith('tls://'))",
     message: 'type JetStream needs addresses that all begin with nats://, or all with tls:// (NATS with TLS)',
   },
   {
-    rule: "self.type != 'Redis' || (self.addresses.size() == 1 && self.addresses[0].startsWith('redis'))",
+    rule: "!has(self.addresses) || self.type != 'Redis' || (self.addresses.size() == 1 && self.addresses[0].startsWith('redis'))",
     message: 'type Redis needs one address, with redis:// or rediss:// (Redis with TLS)',
   },
   {
