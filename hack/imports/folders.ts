@@ -280,6 +280,16 @@ export const folders: Readonly<Record<string, Folder>> = {
     './histories',
     './images',
   ),
+  'hack/stored-formats': folder(
+    'Writes fixtures of stored data with earlier commits, and opens them with the working tree.',
+    runtime,
+    api,
+    contract,
+    'workloads',
+    './cluster',
+    './control-plane',
+    './brokers',
+  ),
   hack: folder('A script that stands alone.'),
   cli: folder(
     'Speaks to the cluster as a user does.',

@@ -15,7 +15,7 @@ import { laterVersion } from '../later-version.ts';
  * The name counts too: whoever may write to the place of the backups cannot put one object in the place of another.
  */
 const MAGIC = 0x4b424c53;
-const FORMAT = 1;
+export const FORMAT = 1;
 const HEAD_BYTES = 6;
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;

@@ -10,7 +10,7 @@ import { contentOf, contentOffset, filePosition } from './sectors.ts';
  */
 export const SEGMENT_HEADER_BYTES = 20;
 const MAGIC = 0x47455353;
-const FORMAT = 2;
+export const FORMAT = 2;
 
 /** The name of a segment by its first sequence, and the first sequences of those among names. */
 export const { nameOf: segmentName, numbersIn: segmentStarts } = numberedFiles('journal', 'log');
