@@ -150,7 +150,12 @@ export const folders: Readonly<Record<string, Folder>> = {
     './log',
   ),
   'workloads/order-book/admission': folder('Who may send what, in any protocol.', ...book, './api/rest/views.ts'),
-  'workloads/order-book/publishing': folder('Trades to a broker. No order waits for it.', contract, ...book),
+  'workloads/order-book/publishing': folder(
+    'Trades to a broker. No order waits for it.',
+    contract,
+    ...book,
+    './later-version.ts',
+  ),
   'workloads/order-book/api': folder('The protocols.', ...book, './admission', './publishing'),
   'workloads/order-book/backup': folder(
     'Backups of a book, in a pod of their own, and books from backups.',
@@ -284,6 +289,16 @@ export const folders: Readonly<Record<string, Folder>> = {
     './images',
   ),
   'hack/python-env.ts': folder('Python environments for tests, in the cache that all clones share.', './cluster'),
+  'hack/stored-formats': folder(
+    'Writes fixtures of stored data with earlier commits, and opens them with the working tree.',
+    runtime,
+    api,
+    contract,
+    'workloads',
+    './cluster',
+    './control-plane',
+    './brokers',
+  ),
   hack: folder('A script that stands alone.'),
   cli: folder(
     'Speaks to the cluster as a user does.',
