@@ -1,4 +1,5 @@
 import { defineConfig } from 'vitest/config';
+import { SlowFilesFirst } from './hack/test/slow-files-first.ts';
 import { LONG_TAG, tier } from './hack/test/tier.ts';
 
 // V8 can lose track of its code pages where it guards them with memory protection keys, and ends the process: nodejs/node#64500.
@@ -28,6 +29,7 @@ export default defineConfig({
   test: {
     ...(tier === 'short' && { tagsFilter: [`!${LONG_TAG}`] }),
     tags: shared.tags,
+    sequence: { sequencer: SlowFilesFirst },
     // `make coverage`. A change may not lower a figure; RAISE=1 writes what was reached into this file.
     coverage: {
       provider: 'v8',
@@ -67,11 +69,11 @@ export default defineConfig({
           setupFiles: [seedProperties],
           include: ['{operator,workloads,cli,hack}/**/*.integration.test.ts'],
           exclude: ['**/node_modules/**'],
-          globalSetup: ['hack/control-plane/vitest-global-setup.ts'],
+          globalSetup: ['hack/control-plane/vitest-global-setup.ts', 'hack/test/bundle-programs.ts'],
           testTimeout: 120_000,
           hookTimeout: 120_000,
-          // They share one API server, and mostly wait for it.
-          maxWorkers: 2,
+          // Many of these tests wait for a lease or a retry, which a third worker makes use of.
+          maxWorkers: 3,
         },
       },
       {

@@ -1,8 +1,6 @@
 import { AppDeployment } from '@sluice/api';
 import { Pod } from '@sluice/runtime';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { loadImages } from '../hack/cluster/env.ts';
-import { buildImages } from '../hack/images/build.ts';
 import { type Cluster, conditionOf, useCluster, waitFor, withNamespace } from './cluster.ts';
 
 // How pods are made and how they end, on real kubelets: quotas, probes, SIGTERM, what programs beside the app do.
@@ -12,8 +10,7 @@ let image: string;
 
 beforeAll(async () => {
   cluster = await useCluster();
-  ({ 'node-app': image } = await buildImages(['node-app']));
-  await loadImages([image]);
+  image = cluster.images['node-app'];
 });
 
 const server = `require('node:http').createServer((_, answer) => answer.end('ok')).listen(8080);`;

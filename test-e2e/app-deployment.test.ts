@@ -3,9 +3,7 @@ import { AppDeployment, type ConnectionOutcomes } from '@sluice/api';
 import { type KubeObject, Pod, PodDisruptionBudget, ReplicaSet, Service } from '@sluice/runtime';
 import { beforeAll, expect, test } from 'vitest';
 import { deployApps } from '../cli/deploy-apps.ts';
-import { loadImages } from '../hack/cluster/env.ts';
 import { exposeAt, exposedLabel } from '../hack/deploy/expose.ts';
-import { buildImages } from '../hack/images/build.ts';
 import { byTier } from '../hack/test/tier.ts';
 import {
   type HeldConnections,
@@ -148,8 +146,7 @@ async function applyOne(namespace: string, name: string, spec: object): Promise<
 }
 
 async function rudeApp(namespace: string, version: string, drain: object): Promise<void> {
-  const { 'node-app': image } = await buildImages(['node-app']);
-  await loadImages([image]);
+  const image = cluster.images['node-app'];
   const container = {
     name: 'app',
     command: ['node', '-e', rude],
@@ -211,8 +208,7 @@ test('what a deadline cuts is counted as cut, on both sides', async () => {
 
 test('mode Request: the app finishes its requests after SIGTERM, and what it finished is counted as its own', async () => {
   await withApps(async (namespace) => {
-    const { 'node-app': image } = await buildImages(['node-app']);
-    await loadImages([image]);
+    const image = cluster.images['node-app'];
     const spec = { image, replicas: 2, ports: [{ name: 'http', containerPort: 8080 }], drain: { mode: 'Request' } };
     await applyOne(namespace, 'polite', { ...spec, version: '1' });
     await rolledOut(namespace, 'polite');

@@ -5,17 +5,16 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { connectKubeconfig, eventually, type KubeClient } from '@sluice/runtime';
-import { inject } from 'vitest';
+import { inject, type ProvidedContext } from 'vitest';
 import { clusterEnv } from '../hack/cluster/env.ts';
 import { killContainer as kill } from '../hack/deploy/containers.ts';
 import { type Kubectl, kubectlFor } from '../hack/deploy/kubectl.ts';
-import type { OperatorRefs } from '../hack/deploy/operator.ts';
 
 export interface Cluster {
   readonly client: KubeClient;
   readonly kubectl: Kubectl;
   /** Images of this checkout, loaded into the nodes. */
-  readonly images: OperatorRefs;
+  readonly images: ProvidedContext['images'];
 }
 
 let connected: Promise<Cluster> | undefined;

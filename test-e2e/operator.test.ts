@@ -1,8 +1,6 @@
 import { AppDeployment, OrderBook, SequenceCounter } from '@sluice/api';
 import { type KubeObject, Lease, Pod, type Resource } from '@sluice/runtime';
 import { beforeAll, expect, test } from 'vitest';
-import { loadImages } from '../hack/cluster/env.ts';
-import { buildImages } from '../hack/images/build.ts';
 import { type Cluster, conditionOf, killContainer, useCluster, waitFor, withNamespace } from './cluster.ts';
 
 const operatorNamespace = 'sluice-system';
@@ -13,8 +11,7 @@ let goApp = '';
 
 beforeAll(async () => {
   cluster = await useCluster();
-  goApp = (await buildImages(['go-app']))['go-app'];
-  await loadImages([goApp]);
+  goApp = cluster.images['go-app'];
 });
 
 const counter = (namespace: string) => ({

@@ -2,8 +2,6 @@ import { OrderBook } from '@sluice/api';
 import { beforeAll, expect, test } from 'vitest';
 import { applyBook, leaderWith } from '../hack/book-failover/book.ts';
 import { type OrderFlow, type OrderLine, startOrderFlow } from '../hack/book-failover/order-flow.ts';
-import { loadImages } from '../hack/cluster/env.ts';
-import { buildImages } from '../hack/images/build.ts';
 import { type Cluster, killContainer, useCluster, waitFor, withNamespace } from './cluster.ts';
 
 // An OrderBook that grows from one member to three and back, and loses its leader, under orders from a client in the cluster.
@@ -13,8 +11,7 @@ let image: string;
 
 beforeAll(async () => {
   cluster = await useCluster();
-  ({ 'node-app': image } = await buildImages(['node-app']));
-  await loadImages([image]);
+  image = cluster.images['node-app'];
 });
 
 const name = 'spot';

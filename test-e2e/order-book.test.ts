@@ -3,9 +3,7 @@ import { connect } from '@nats-io/transport-node';
 import { OrderBook } from '@sluice/api';
 import { type KubeObject, Lease, PersistentVolumeClaim, Pod, type Resource, StatefulSet } from '@sluice/runtime';
 import { beforeAll, expect, test } from 'vitest';
-import { loadImages } from '../hack/cluster/env.ts';
 import { writeOverlay } from '../hack/deploy/overlay.ts';
-import { buildImages } from '../hack/images/build.ts';
 import { connectBinary } from '../workloads/order-book/api/binary/client.ts';
 import { checkDense } from '../workloads/order-book/publishing/testing/consumer.ts';
 import type { PublishedTrade } from '../workloads/order-book/publishing/trade-message.ts';
@@ -188,8 +186,7 @@ const login = { user: 'book', pass: 'p4ssword-of-the-test' };
 
 /** Starts the broker of config/nats, which waits for its Secret. */
 async function startBroker(namespace: string): Promise<void> {
-  const { nats } = await buildImages(['nats'], { report: () => undefined });
-  await loadImages([nats]);
+  const { nats } = cluster.images;
   const folder = await writeOverlay({ name: 'nats', base: 'config/nats', images: { nats } });
   await cluster.kubectl('apply', '-n', namespace, '-k', folder);
 }

@@ -21,6 +21,7 @@ import {
   type CounterLoadOptions,
   runCounterLoad,
 } from '../workloads/sequence-counter/load/run-counter-load.ts';
+import { runLoadWithFaults } from '../workloads/sequence-counter/testing/disturbed-load.ts';
 import { type Cluster, conditionOf, killContainer, useCluster, waitFor, withNamespace } from './cluster.ts';
 
 // Numbers taken through the data plane of the cluster while pods die, counted on the client's side.
@@ -69,25 +70,13 @@ async function holderOf(namespace: string): Promise<string> {
   return pod;
 }
 
-/** Takes numbers with two clients, and does something to the cluster after a tenth of them and after a half. */
+/** Takes numbers with two clients, and injects two faults into the cluster meanwhile. */
 async function loadWhile(
   numbers: number,
   disturbances: readonly [() => Promise<void>, () => Promise<void>],
   options: Pick<CounterLoadOptions, 'keyed'> = {},
 ): Promise<CounterLoadFigures> {
-  const done: Promise<void>[] = [];
-  const figures = await runCounterLoad({
-    baseUrl,
-    numbers,
-    clients: 2,
-    ...options,
-    onProgress: ({ answers }) => {
-      if (done.length === 0 && answers > numbers / 10) done.push(disturbances[0]());
-      else if (done.length === 1 && answers > numbers / 2) done.push(disturbances[1]());
-    },
-  });
-  expect(done).toHaveLength(2);
-  await Promise.all(done);
+  const figures = await runLoadWithFaults({ baseUrl, numbers, clients: 2, ...options }, disturbances);
   console.error(`numbers: ${JSON.stringify(figures)}`);
   return figures;
 }

@@ -1,8 +1,6 @@
 import { AppDeployment } from '@sluice/api';
 import { ORDER_ANNOTATION } from '@sluice/contract';
 import { ConfigMap, type KubeObject, Pod } from '@sluice/runtime';
-import { loadImages } from '../hack/cluster/env.ts';
-import { buildImages } from '../hack/images/build.ts';
 import { type Cluster, conditionOf, useCluster, waitFor, withNamespace } from './cluster.ts';
 
 // An app named shop, and a client inside the cluster: a new connection every 100 ms over the app's Service, and streams that are held.
@@ -13,8 +11,7 @@ let image: string;
 /** Call it in `beforeAll`. */
 export async function useShop(): Promise<Cluster> {
   cluster = await useCluster();
-  ({ 'node-app': image } = await buildImages(['node-app']));
-  await loadImages([image]);
+  image = cluster.images['node-app'];
   return cluster;
 }
 

@@ -6,25 +6,30 @@ import { installOperator, type OperatorRefs, operatorImages } from '../hack/depl
 import { buildImages } from '../hack/images/build.ts';
 import { createScreen, during } from '../hack/screen/screen.ts';
 
+const SAMPLES = ['go-app', 'node-app', 'nats'] as const;
+
+type Images = OperatorRefs & Readonly<Record<(typeof SAMPLES)[number], string>>;
+
 declare module 'vitest' {
   export interface ProvidedContext {
     /** Images of this checkout, loaded into the nodes. */
-    images: OperatorRefs;
+    images: Images;
   }
 }
 
 /**
- * The cluster with the operator of this checkout, once for the whole run. On a fresh machine it takes longer than a hook of a test may. All
- * images are there afterwards: suites that run beside each other would build them at the same time.
+ * Creates the cluster, loads every image and installs the operator of this checkout. On a fresh machine this takes longer than a test hook
+ * may. Vitest calls it for both end-to-end projects, so the result is provided on the root project and the second call does nothing.
  */
-export async function setup(project: TestProject): Promise<void> {
+export async function setup({ vitest }: TestProject): Promise<void> {
+  if (vitest.getProvidedContext().images !== undefined) return;
   const screen = createScreen(systemClock, process.stderr);
   await during(screen, 'cluster', (step) => up((line) => step.update(line)));
   const images = await during(screen, 'images', async (step) => {
-    const samples = await buildImages(['go-app', 'node-app', 'nats'], { report: (line) => step.update(line) });
+    const samples = await buildImages(SAMPLES, { report: (line) => step.update(line) });
     await loadImages(Object.values(samples));
-    return operatorImages(step, { load: true });
+    return { ...samples, ...(await operatorImages(step, { load: true })) };
   });
   await during(screen, 'operator', (step) => installOperator(kubectlFor(), images, step));
-  project.provide('images', images);
+  vitest.provide('images', images);
 }

@@ -3,6 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { pythonWith } from '../python-env.ts';
+import { byTier } from '../test/tier.ts';
 
 /**
  * Left out: whether every request that fits the schema is taken (a price may be off its tick, an order unknown), and whether a method
@@ -25,6 +26,10 @@ export async function checkDocument(address: string, folder: string): Promise<st
   await writeFile(document, await (await fetch(`${address}/openapi.json`)).text());
   await python(folder, '-m', 'openapi_spec_validator', document);
   const keys = ['-H', 'x-mbx-apikey: schemathesis', '-H', 'cb-access-key: schemathesis'];
-  const checks = ['--checks', 'all', '--exclude-checks', EXCLUDED, '--max-examples', '10', '--seed', '1'];
+  const size = byTier({
+    short: ['--phases', 'examples,fuzzing', '--max-examples', '3'],
+    long: ['--max-examples', '10'],
+  });
+  const checks = ['--checks', 'all', '--exclude-checks', EXCLUDED, ...size, '--seed', '1'];
   return python(folder, '-m', 'schemathesis.cli', 'run', document, '--url', address, ...checks, ...keys, '--no-color');
 }

@@ -2,11 +2,15 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { World } from '../counter-faults/world.ts';
+import { LONG_TAG } from '../test/tier.ts';
 import { checkDocument, python } from './check-document.ts';
 
 const page = join(import.meta.dirname, '../../docs/sequence-counter.md');
 
-test('a counter without gaps answers as its document says, also to the Python client that is made from it', async () => {
+test('a counter without gaps answers as its document says, also to the Python client that is made from it', {
+  tags: LONG_TAG,
+  timeout: 600_000,
+}, async () => {
   await World.with({ ordering: 'Gapless', leaseDurationSeconds: 2, outageBudgetSeconds: 60 }, async (world) => {
     await world.addStore('Postgres');
     const load = await world.start({ count: 1, isKeyed: true });
@@ -21,4 +25,4 @@ test('a counter without gaps answers as its document says, also to the Python cl
     for (let run = 0; run < 2; run++) expect(await python(folder, '-c', example)).toBe(`${load.numbers + 1}\n`);
     expect(await checkDocument(url, folder)).toMatch(/\d+ generated, \d+ passed/);
   });
-}, 600_000);
+});

@@ -21,6 +21,8 @@ export interface LogServerOptions {
   readonly name: string;
   readonly book?: string;
   readonly flags?: readonly string[];
+  /** Size of a log segment. The sidecar writes each new segment full of zeros, so small ones make a test start faster. */
+  readonly segmentMiB?: number;
   /** Another folder for the log than one in its own directory. */
   readonly data?: string;
   /** Command that runs the program, for another mount namespace. */
@@ -48,6 +50,7 @@ export async function startLog({
   name,
   book = 'test',
   flags = [],
+  segmentMiB,
   data,
   within = [],
 }: LogServerOptions): Promise<LogServer> {
@@ -62,6 +65,7 @@ export async function startLog({
       socket = join(directory, 'socket');
       const place = data ?? join(directory, 'data');
       const own = ['--book', book, '--name', name, '--data', place, '--socket', socket, '--listen', address];
+      if (segmentMiB !== undefined) own.push('--segment-mib', String(segmentMiB));
       return [...within, path, ...own, '--advertise', address, '--message', join(directory, 'message'), ...flags];
     },
     ready: () => answers(socket),

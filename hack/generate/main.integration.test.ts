@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { LONG_TAG } from '../test/tier.ts';
 
 function run(...args: string[]) {
   const { status, stdout, stderr } = spawnSync(process.execPath, [join(import.meta.dirname, 'main.ts'), ...args], {
@@ -9,7 +10,8 @@ function run(...args: string[]) {
   return { status, stdout, stderr };
 }
 
-test('--check is silent and succeeds when nothing differs', () => {
+// The `generated` stage of every tier runs the same command.
+test('--check is silent and succeeds when nothing differs', { tags: LONG_TAG }, () => {
   expect(run('--check')).toEqual({ status: 0, stdout: '', stderr: '' });
 });
 

@@ -299,6 +299,7 @@ export const folders: Readonly<Record<string, Folder>> = {
     './control-plane',
     './brokers',
   ),
+  'hack/test': folder('The test runner, and the setup files of the test projects.', './images'),
   hack: folder('A script that stands alone.'),
   cli: folder(
     'Speaks to the cluster as a user does.',
@@ -386,6 +387,7 @@ export const testTools: readonly string[] = [
   'hack/brokers',
   'hack/seeded-bugs',
   'hack/python-env.ts',
+  'hack/test/programs.ts',
   'hack/test/tier.ts',
 ];
 

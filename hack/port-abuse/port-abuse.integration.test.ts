@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { byTier } from '../test/tier.ts';
 import { type AbuseResult, abuseProgram } from './abuse.ts';
 import { programs } from './programs.ts';
 
@@ -7,7 +8,10 @@ const options = { connections: 600, ms: 500 };
 /** Far below what one unguarded case takes, above what V8 keeps of garbage. */
 const GROWN_MB = 192;
 
-test.each(['order-book', 'sequence-counter', 'issuer', 'operator-admin', 'node-app'])(
+// The issuer and the operator use the same HTTP server as the two programs of the short tier.
+const stores = ['order-book', 'sequence-counter'];
+
+test.each(byTier({ short: stores, long: [...stores, 'issuer', 'operator-admin', 'node-app'] }))(
   'whatever clients do to the ports of %s, it lives on in the memory of its container and answers its probes',
   async (name) => {
     const program = await programs[name]?.();

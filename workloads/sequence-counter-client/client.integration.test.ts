@@ -6,9 +6,10 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { programPath } from '../../hack/test/programs.ts';
 import { SequenceCounterClient } from './client.ts';
 
-const main = new URL('../sequence-counter/main.ts', import.meta.url).pathname;
+const main = programPath('sequence-counter');
 let folder: string;
 let counter: ChildProcess;
 let addresses: string;

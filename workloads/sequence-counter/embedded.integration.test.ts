@@ -7,10 +7,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { programPath } from '../../hack/test/programs.ts';
 import { certificateFolder } from '../kit/testing/certificates.ts';
 import { runCounterLoad } from './load/run-counter-load.ts';
+import { runLoadWithFaults } from './testing/disturbed-load.ts';
 
-const main = new URL('./main.ts', import.meta.url).pathname;
+const main = programPath('sequence-counter');
 
 interface Running {
   readonly process: ChildProcess;
@@ -66,27 +68,13 @@ describe('sluice-counter without a cluster', () => {
     const first = await start(data);
     const { port } = new URL(first.url);
     let running = first;
-    let kills = 0;
-    let next = 1_000;
-    let restarting: Promise<void> | undefined;
-    const figures = await runCounterLoad({
-      baseUrl: first.url,
-      numbers: 5_000,
-      clients: 4,
-      onProgress: ({ answers }) => {
-        if (answers < next || restarting !== undefined) return;
-        next += 1_500;
-        kills += 1;
-        restarting = end(running.process, 'SIGKILL')
-          .then(() => start(data, Number(port)))
-          .then((again) => {
-            running = again;
-            restarting = undefined;
-          });
-      },
-    });
-    await restarting;
-    expect(kills).toBeGreaterThan(0);
+    const restart = async (): Promise<void> => {
+      await end(running.process, 'SIGKILL');
+      running = await start(data, Number(port));
+    };
+    const load = { baseUrl: first.url, numbers: 5_000, clients: 4 };
+    const figures = await runLoadWithFaults(load, [restart, restart, restart]);
+    expect(figures.retried).toBeGreaterThan(0);
     expect(figures).toMatchObject({ answers: 5_000, duplicates: 0, inverted: false });
   });
 

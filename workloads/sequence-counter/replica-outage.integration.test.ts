@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { seededRandom } from '@sluice/runtime/testing';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, inject, it, vi } from 'vitest';
+import { byTier } from '../../hack/test/tier.ts';
 import type { FaultProxy } from '../../operator/runtime/testing/fault-proxy.ts';
 import type { Ordering } from './core/allocator.ts';
 import { runCounterLoad } from './load/run-counter-load.ts';
@@ -43,9 +44,8 @@ describe('replicas whose way to the API server breaks', () => {
     const urls = started.map(({ url }) => url);
     await runCounterLoad({ baseUrl: urls, numbers: 30, clients: 3 });
     const random = seededRandom(SEED);
-    let over = false;
     const harm = async (): Promise<void> => {
-      for (let round = 0; round < 12 && !over; round += 1) {
+      for (let round = 0; round < byTier({ short: 5, long: 12 }); round += 1) {
         const proxy = proxies[Math.floor(random() * proxies.length)];
         const kind = random();
         if (kind < 0.4) proxy?.cut();
@@ -59,7 +59,6 @@ describe('replicas whose way to the API server breaks', () => {
       }
     };
     const figures = await loadWhile(urls, 6_000, harm);
-    over = true;
     expect(figures).toMatchObject({ answers: 6_000, duplicates: 0, inverted: false });
   });
 

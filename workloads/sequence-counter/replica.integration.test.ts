@@ -3,10 +3,13 @@ import { once } from 'node:events';
 import { paddedValue } from '@sluice/contract';
 import { Lease } from '@sluice/runtime/kube';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, inject, it, vi } from 'vitest';
+import { byTier } from '../../hack/test/tier.ts';
 import { runCounterLoad } from './load/run-counter-load.ts';
 import { createReplicaSet, loadWhile, type ReplicaSet } from './testing/replicas.ts';
 
 const kubeconfig = inject('kubeconfig');
+const numbers = byTier({ short: 2_000, long: 6_000 });
+const pausedNumbers = byTier({ short: 2_000, long: 8_000 });
 
 describe('replicas on a Lease ledger', () => {
   let replicas: ReplicaSet;
@@ -28,33 +31,33 @@ describe('replicas on a Lease ledger', () => {
   it('Strict: keep uniqueness and order when the busy holder is killed', async () => {
     const urls = await startHolding();
     const first = await replicas.holder();
-    const figures = await loadWhile(urls, 6_000, async () => void first.process.kill('SIGKILL'));
-    expect(figures).toMatchObject({ answers: 6_000, duplicates: 0, inverted: false });
+    const figures = await loadWhile(urls, numbers, async () => void first.process.kill('SIGKILL'));
+    expect(figures).toMatchObject({ answers: numbers, duplicates: 0, inverted: false });
     expect((await replicas.holder()).pod).not.toBe(first.pod);
   });
 
   it('Strict: keep uniqueness and order when the busy holder is paused past its lease and wakes up', async () => {
     const urls = await startHolding();
     const first = await replicas.holder();
-    const figures = await loadWhile(urls, 8_000, async () => {
+    const figures = await loadWhile(urls, pausedNumbers, async () => {
       first.process.kill('SIGSTOP');
       const another = async () => expect((await replicas.holder()).pod).not.toBe(first.pod);
       await vi.waitFor(another, { timeout: 20_000, interval: 100 });
       first.process.kill('SIGCONT');
     });
-    expect(figures).toMatchObject({ answers: 8_000, duplicates: 0, inverted: false });
+    expect(figures).toMatchObject({ answers: pausedNumbers, duplicates: 0, inverted: false });
   });
 
   it('Strict: a clean hand-over fails no request of the other replicas and leaves no gap', async () => {
     const urls = await startHolding();
     const first = await replicas.holder();
     const others = urls.filter((url) => url !== first.url);
-    const figures = await loadWhile(others, 6_000, async () => {
+    const figures = await loadWhile(others, numbers, async () => {
       const exited = once(first.process, 'exit');
       first.process.kill('SIGTERM');
       expect(await exited).toEqual([0, null]);
     });
-    expect(figures).toMatchObject({ answers: 6_000, retried: 0, duplicates: 0, missing: 0, inverted: false });
+    expect(figures).toMatchObject({ answers: numbers, retried: 0, duplicates: 0, missing: 0, inverted: false });
     expect((await replicas.holder()).pod).not.toBe(first.pod);
   });
 
@@ -75,8 +78,8 @@ describe('replicas on a Lease ledger', () => {
   it('Unique: three replicas and a killed one never give a number twice', async () => {
     const [first, ...others] = await replicas.startThree('Unique');
     const urls = [first, ...others].flatMap((replica) => replica?.url ?? []);
-    const figures = await loadWhile(urls, 6_000, async () => void first?.process.kill('SIGKILL'));
-    expect(figures).toMatchObject({ answers: 6_000, duplicates: 0 });
+    const figures = await loadWhile(urls, numbers, async () => void first?.process.kill('SIGKILL'));
+    expect(figures).toMatchObject({ answers: numbers, duplicates: 0 });
   });
 
   it.each(['Strict', 'Unique'] as const)(

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { afterEach, expect, inject, test, vi } from 'vitest';
+import { byTier } from '../../../hack/test/tier.ts';
 import { createInformers } from '../cache/informers.ts';
 import { type Clock, systemClock } from '../clock.ts';
 import { isQuarantined } from '../controller/quarantine.ts';
@@ -16,7 +17,7 @@ import { Anything, BEYOND_LIMITS, hostileTurns, serveAnything, writeHostile } fr
 // Several watches on a real API server live through faults of every kind while objects come, change and go. A watch that
 // had stopped for good would not meet its next fault, and its cache would differ from a live list in the end.
 
-const FAULTS = Number(process.env.FAULTS ?? 300);
+const FAULTS = Number(process.env.FAULTS ?? byTier({ short: 40, long: 300 }));
 const SEED = Number(process.env.SEED ?? 1);
 /** Faults that may be under way at the same time. */
 const AT_ONCE = 4;

@@ -1,5 +1,6 @@
 import { seededRandom } from '@sluice/runtime/testing';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { byTier } from '../../../hack/test/tier.ts';
 import { createBook, depthOf, randomOrders } from '../../order-book/api/streams/testing/random-orders.ts';
 import {
   binanceConnector,
@@ -32,11 +33,11 @@ test('public clients rebuild the book of the engine, also after it was killed', 
   // Some orders are there before the clients, most come while they follow.
   await randomOrders(book, 300, random);
   await Promise.all(clients.map((client) => client.start()));
-  await randomOrders(book, 3_000, random);
+  await randomOrders(book, byTier({ short: 1_000, long: 3_000 }), random);
   await sameBooks(clients);
   await book.end('SIGKILL');
   await book.start();
-  await randomOrders(book, 1_000, random);
+  await randomOrders(book, byTier({ short: 300, long: 1_000 }), random);
   await sameBooks(clients);
   await Promise.all(clients.map((client) => client.stop()));
 });

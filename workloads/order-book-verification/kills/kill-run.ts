@@ -42,6 +42,8 @@ const BINARY_CONNECTIONS = 4;
 const SNAPSHOT_EVERY = '8000';
 /** Orders of each protocol whose filled quantity is compared at the end. */
 const ORDERS_COMPARED = 10_000;
+/** Each kill waits for this many new orders, so that a run proves as much on a slow machine as on a fast one. */
+const ORDERS_PER_KILL = { rest: 100, binary: 300 } as const;
 
 /** A book with its broker, and all that anybody was told. */
 interface Rig {
@@ -136,7 +138,12 @@ async function killAgainAndAgain(
   };
   let checked = { rest: 0, binary: 0 };
   for (let kill = 1; kill <= kills; kill++) {
-    await pause(100 + random() * 900);
+    await eventually('orders are acknowledged over both protocols', { limitMs: 120_000, everyMs: 20 }, () => {
+      return (
+        rest.length >= checked.rest + ORDERS_PER_KILL.rest && binary.length >= checked.binary + ORDERS_PER_KILL.binary
+      );
+    });
+    await pause(random() * 900);
     const choice = random();
     const victim = choice < 0.6 ? 'book' : choice < 0.9 ? 'broker' : 'both';
     killed[victim]++;

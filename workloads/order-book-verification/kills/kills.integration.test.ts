@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
+import { byTier } from '../../../hack/test/tier.ts';
 import { runKills } from './kill-run.ts';
 
 it.each([
-  ['nats', 4],
+  ['nats', byTier({ short: 2, long: 4 })],
   ['redis', 2],
 ] as const)(
   'kill -9 of book and broker under load through both protocols, %s: nothing is lost, doubled or different',

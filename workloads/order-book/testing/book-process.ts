@@ -2,8 +2,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { programPath } from '../../../hack/test/programs.ts';
 
-const main = join(import.meta.dirname, '../main.ts');
+const main = programPath('order-book');
 /** One symbol, and no limit of an account that a load would meet. */
 const SYMBOLS = `symbols: [{ name: BTC-EUR, tickSize: "0.01", lotSize: "0.0001" }]
 limits: { ordersPerSecondPerAccount: 1000000, maxOrdersPerAccount: 1000000 }

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { Agent, request } from 'node:https';
+import { Agent as PlainAgent, request as requestPlain } from 'node:http';
+import { request as requestTls, Agent as TlsAgent } from 'node:https';
 import { countDuplicates, countMissing, findInversions, type Observation } from './checkers.ts';
 
 export interface CounterLoadOptions {
@@ -22,6 +23,8 @@ export interface CounterLoadOptions {
   readonly timeoutMs?: number;
   /** Ends the load early; the figures so far are returned. */
   readonly signal?: AbortSignal;
+  /** Called with the index of each number before it is requested. The client waits for the result, and a rejection ends the load. */
+  readonly beforeRequest?: (index: number) => Promise<void>;
   /** Called a few times per second. */
   readonly onProgress?: (figures: CounterLoadProgress) => void;
 }
@@ -54,11 +57,11 @@ const REQUEST_TIMEOUT_MS = 10_000;
 export async function runCounterLoad(options: CounterLoadOptions): Promise<CounterLoadFigures> {
   const { numbers, clients, signal, onProgress, pauseMs = 0, timeoutMs = 120_000 } = options;
   const urls = [options.baseUrl].flat();
-  const agent = new Agent({
-    keepAlive: true,
-    maxSockets: clients,
-    ...(options.ca !== undefined && { ca: options.ca }),
-  });
+  const pool = { keepAlive: true, maxSockets: clients };
+  const agents: Agents = {
+    plain: new PlainAgent(pool),
+    tls: new TlsAgent({ ...pool, ...(options.ca !== undefined && { ca: options.ca }) }),
+  };
   const observations: Observation[] = [];
   const startedAt = performance.now();
   let claimed = 0;
@@ -73,6 +76,7 @@ export async function runCounterLoad(options: CounterLoadOptions): Promise<Count
     let token = await options.token?.();
     while (claimed < numbers && !over()) {
       claimed += 1;
+      await options.beforeRequest?.(claimed - 1);
       const key = options.keyed === true ? randomUUID() : undefined;
       let start = performance.now();
       for (;;) {
@@ -81,7 +85,7 @@ export async function runCounterLoad(options: CounterLoadOptions): Promise<Count
         const value = await takeOne(
           `${urls[turn % urls.length]}/v1/next`,
           { token, key, counter: options.counter },
-          agent,
+          agents,
         );
         const end = performance.now();
         if (value === 'unauthorized') {
@@ -114,7 +118,8 @@ export async function runCounterLoad(options: CounterLoadOptions): Promise<Count
     );
   } finally {
     clearInterval(progress);
-    agent.destroy();
+    agents.plain.destroy();
+    agents.tls.destroy();
   }
   if (failure !== undefined) throw failure;
   const seconds = (performance.now() - startedAt) / 1000;
@@ -136,7 +141,7 @@ export async function runCounterLoad(options: CounterLoadOptions): Promise<Count
 async function takeOne(
   url: string,
   { token, key, counter }: Readonly<Record<'token' | 'key' | 'counter', string | undefined>>,
-  agent: Agent,
+  agents: Agents,
 ): Promise<bigint | 'unauthorized' | undefined> {
   let answer: Answer;
   try {
@@ -146,7 +151,7 @@ async function takeOne(
       ...(key !== undefined && { 'idempotency-key': key }),
     };
     const body = JSON.stringify(counter === undefined ? {} : { counter });
-    answer = url.startsWith('https:') ? await postOverTls(url, headers, body, agent) : await post(url, headers, body);
+    answer = await post(url, headers, body, agents);
   } catch {
     return undefined;
   }
@@ -165,22 +170,23 @@ interface Answer {
 
 type Headers = Readonly<Record<string, string>>;
 
-async function post(url: string, headers: Headers, body: string): Promise<Answer> {
-  const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
-  const response = await fetch(url, { method: 'POST', headers, body, signal });
-  return { status: response.status, text: await response.text() };
+interface Agents {
+  readonly plain: PlainAgent;
+  readonly tls: TlsAgent;
 }
 
-/** Not by `fetch`, which takes no authorities of its own. */
-function postOverTls(url: string, headers: Headers, body: string, agent: Agent): Promise<Answer> {
+/** Does not use `fetch`, which accepts no CA certificates and needs several times the CPU for each request. */
+function post(url: string, headers: Headers, body: string, { plain, tls }: Agents): Promise<Answer> {
+  const [request, agent] = url.startsWith('https:') ? [requestTls, tls] : [requestPlain, plain];
   return new Promise((resolve, reject) => {
-    const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
-    const outgoing = request(url, { method: 'POST', agent, headers, signal }, (response) => {
+    const outgoing = request(url, { method: 'POST', agent, headers }, (response) => {
       const chunks: Buffer[] = [];
       response.on('data', (chunk: Buffer) => chunks.push(chunk));
       response.on('error', reject);
       response.on('end', () => resolve({ status: response.statusCode ?? 0, text: Buffer.concat(chunks).toString() }));
     });
+    const timer = setTimeout(() => outgoing.destroy(new Error('timeout')), REQUEST_TIMEOUT_MS);
+    outgoing.once('close', () => clearTimeout(timer));
     outgoing.on('error', reject);
     outgoing.end(body);
   });

@@ -16,11 +16,13 @@ import {
 } from '@sluice/contract';
 import { eventually } from '@sluice/runtime/clock';
 import { type Cluster, connectKubeconfig, Lease, Namespace } from '@sluice/runtime/kube';
-import { type CounterLoadFigures, type CounterLoadOptions, runCounterLoad } from '../load/run-counter-load.ts';
+import { programPath } from '../../../hack/test/programs.ts';
+import type { CounterLoadFigures, CounterLoadOptions } from '../load/run-counter-load.ts';
+import { runLoadWithFaults } from './disturbed-load.ts';
 
 type Ordering = CounterSettings['ordering'];
 
-const main = new URL('../main.ts', import.meta.url).pathname;
+const main = programPath('sequence-counter');
 const name = 'numbers';
 
 export interface Replica {
@@ -178,23 +180,11 @@ function addressOf(child: ChildProcess): Promise<string> {
 }
 
 /** Runs a load of six clients and does something else when a tenth of it is done; both end before this resolves. */
-export async function loadWhile(
+export function loadWhile(
   urls: readonly string[],
   numbers: number,
   disturb: () => Promise<void>,
   options: Pick<CounterLoadOptions, 'keyed'> = {},
 ): Promise<CounterLoadFigures> {
-  let disturbed: Promise<void> | undefined;
-  const figures = await runCounterLoad({
-    baseUrl: urls,
-    numbers,
-    clients: 6,
-    ...options,
-    onProgress: ({ answers }) => {
-      if (answers > numbers / 10) disturbed ??= disturb();
-    },
-  });
-  if (disturbed === undefined) throw new Error('the load was over before the disturbance began');
-  await disturbed;
-  return figures;
+  return runLoadWithFaults({ baseUrl: urls, numbers, clients: 6, ...options }, [disturb]);
 }

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
+import { byTier } from '../../../../hack/test/tier.ts';
 import { type Cluster, connectKubeconfig } from '../../kube/index.ts';
 import { ApiServerModel, createModelCluster } from '../model/index.ts';
 import { seededRandom } from '../seeded-random.ts';
@@ -11,7 +12,7 @@ import { widgetDefinition } from './widget.ts';
 import { type Bed, createWorld, installWidgets } from './world.ts';
 
 /** Sequences of 250 requests; more of them: DIFFERENTIAL_RUNS. Another sequence: DIFFERENTIAL_SEED. */
-const RUNS = Number(process.env.DIFFERENTIAL_RUNS ?? 4);
+const RUNS = Number(process.env.DIFFERENTIAL_RUNS ?? byTier({ short: 1, long: 4 }));
 const LENGTH = 250;
 const seed = Number(process.env.DIFFERENTIAL_SEED ?? 20_261_121);
 

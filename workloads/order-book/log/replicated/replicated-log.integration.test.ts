@@ -20,8 +20,8 @@ afterEach(async () => {
   await Promise.all(members.splice(0).map((member) => member.stop()));
 });
 
-async function start(...options: Parameters<typeof startMembers>): Promise<[Member, Member, Member]> {
-  const started = await startMembers(...options);
+async function start(...[options, first]: Parameters<typeof startMembers>): Promise<[Member, Member, Member]> {
+  const started = await startMembers({ segmentMiB: 4, ...options }, first);
   members = [...started];
   return started;
 }
@@ -288,8 +288,7 @@ test('a flipped bit in the log ends the member, and an empty volume repairs it',
 
 test('a leader with a full disk ends, and comes back when there is room', async () => {
   const small = await createSmallDisk(8 << 20);
-  const flags = ['--segment-mib', '1'];
-  const [first, ...others] = await start({ flags }, { data: path(small.folder, 'data'), within: small.within });
+  const [first, ...others] = await start({ segmentMiB: 1 }, { data: path(small.folder, 'data'), within: small.within });
   await first.write('one');
   small.fill(64 << 10);
   const long = 'x'.repeat(100_000);

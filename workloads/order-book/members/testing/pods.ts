@@ -81,7 +81,8 @@ export class Member {
   async startServer(): Promise<void> {
     const file = (name: string): string => join(this.directory, 'keys', name);
     const flags = ['--cert', file('tls.crt'), '--key', file('tls.key'), '--pins', file('pins')];
-    this.server = await startLog({ name: this.name, book: 'ns/spot', flags });
+    // The segment size that the operator sets.
+    this.server = await startLog({ name: this.name, book: 'ns/spot', flags, segmentMiB: 16 });
     addresses.set(this.name, this.server.address);
   }
 

@@ -100,7 +100,7 @@ export class BookMembers {
   }
 
   static async start(options: BookMembersOptions = {}): Promise<BookMembers> {
-    const started = await startMembers({ flags: options.flags ?? [] });
+    const started = await startMembers({ flags: options.flags ?? [], segmentMiB: 4 });
     await Promise.all(started.map(({ log }) => log.close()));
     const members = started.map(async ({ server }) => {
       const directory = mkdtempSync(join(tmpdir(), 'sluice-replicated-'));
