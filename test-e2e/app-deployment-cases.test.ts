@@ -1,6 +1,7 @@
 import { AppDeployment, type AppDeploymentSpec } from '@sluice/api';
 import { Deployment, type KubeObject, Pod, PodDisruptionBudget, ReplicaSet, Service } from '@sluice/runtime';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { LONG_TAG } from '../hack/test/tier.ts';
 import { type Cluster, conditionOf, waitFor } from './cluster.ts';
 import { complete, podsOf, readinessProbe, readyOf, reasonIs, scene, spec, useShop } from './shop.ts';
 
@@ -18,7 +19,9 @@ const servicePorts = (namespace: string) =>
   cluster.kubectl('-n', namespace, 'get', 'service/shop', '-o', 'jsonpath={range .spec.ports[*]}{.name} {.port};{end}');
 
 describe.concurrent('an app behind a client', () => {
-  test('a renamed port: nothing lost when it rolls out, is rejected, paused, or never gets ready', async () => {
+  test('a renamed port: nothing lost when it rolls out, is rejected, paused, or never gets ready', {
+    tags: LONG_TAG,
+  }, async () => {
     await scene(async ({ namespace, apply, reaches, load: start, seesMore }) => {
       await apply(spec('1'));
       await reaches('version 1', complete('1'));
@@ -48,7 +51,9 @@ describe.concurrent('an app behind a client', () => {
     });
   });
 
-  test('a port of another number: both numbers are answered until the old pods are gone, and streams are held', async () => {
+  test('a port of another number: both numbers are answered until the old pods are gone, and streams are held', {
+    tags: LONG_TAG,
+  }, async () => {
     await scene(async ({ namespace, apply, read, reaches, load: start, seesMore }) => {
       await apply(spec('1'));
       await reaches('version 1', complete('1'));
@@ -85,7 +90,9 @@ describe.concurrent('an app behind a client', () => {
     });
   });
 
-  test('a version that turns unready everywhere gives way at once, though held streams fill maxDraining', async () => {
+  test('a version that turns unready everywhere gives way at once, though held streams fill maxDraining', {
+    tags: LONG_TAG,
+  }, async () => {
     await scene(async ({ namespace, apply, reaches, load: start, counts }) => {
       const drain = { drain: { deadlineSeconds: 300, maxDraining: 3 } };
       await apply(spec('1', {}, drain));
@@ -118,7 +125,9 @@ describe.concurrent('an app behind a client', () => {
     });
   });
 
-  test('a version that ends 6 s after it got ready replaces no pod with minReadySeconds', async () => {
+  test('a version that ends 6 s after it got ready replaces no pod with minReadySeconds', {
+    tags: LONG_TAG,
+  }, async () => {
     await scene(async ({ apply, read, reaches, load: start, seesMore, namespace }) => {
       const soaked = { minReadySeconds: 15, progressDeadlineSeconds: 20 };
       await apply(spec('1', {}, soaked));
@@ -136,7 +145,9 @@ describe.concurrent('an app behind a client', () => {
     });
   });
 
-  test('an image that cannot be pulled leaves room to evict; a rejected spec is scaled; the budget can be off', async () => {
+  test('an image that cannot be pulled leaves room to evict; a rejected spec is scaled; the budget can be off', {
+    tags: LONG_TAG,
+  }, async () => {
     await scene(async ({ namespace, apply, reaches, load: start, seesMore }) => {
       await apply(spec('1'));
       await reaches('version 1', complete('1'));
@@ -175,7 +186,7 @@ describe.concurrent('an app behind a client', () => {
     });
   });
 
-  test('replicas handed over to the autoscaler never fall below its minimum', async () => {
+  test('replicas handed over to the autoscaler never fall below its minimum', { tags: LONG_TAG }, async () => {
     await scene(async ({ namespace, apply, reaches }) => {
       await apply(spec('1', {}, { replicas: 4 }));
       await reaches('version 1', complete('1'));

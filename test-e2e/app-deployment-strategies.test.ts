@@ -3,6 +3,7 @@ import { resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { clusterEnv } from '../hack/cluster/env.ts';
+import { LONG_TAG } from '../hack/test/tier.ts';
 import { conditionOf } from './cluster.ts';
 import { complete, readyOf, reasonIs, scene, spec, useShop } from './shop.ts';
 
@@ -51,7 +52,9 @@ describe.concurrent('a rollout in steps', () => {
     });
   });
 
-  test('a canary that never gets ready is taken back by itself, and undo brings spec back too', async () => {
+  test('a canary that never gets ready is taken back by itself, and undo brings spec back too', {
+    tags: LONG_TAG,
+  }, async () => {
     await scene(async ({ namespace, apply, read, reaches, load, seesMore }) => {
       await apply(spec('1', {}, canary(34)));
       await reaches('version 1', complete('1'));

@@ -4,7 +4,7 @@ import { type KubeObject, Pod, PodDisruptionBudget, ReplicaSet, Service } from '
 import { beforeAll, expect, test } from 'vitest';
 import { deployApps } from '../cli/deploy-apps.ts';
 import { exposeAt, exposedLabel } from '../hack/deploy/expose.ts';
-import { byTier } from '../hack/test/tier.ts';
+import { byTier, LONG_TAG } from '../hack/test/tier.ts';
 import {
   type HeldConnections,
   type HoldOptions,
@@ -85,7 +85,9 @@ const none: ConnectionOutcomes = {
   podsWithoutReport: 0,
 };
 
-test('3 × 200 connections held over a rollout of both apps: none broken, and status counts them', async () => {
+test('connections of three kinds held over a rollout of both apps: none broken, and status counts them', async () => {
+  const each = byTier({ short: 20, long: 100 });
+  const all = 3 * each;
   await withApps(async (namespace) => {
     const apps = ['go-app', 'node-app'];
     const deploy = (version: string) => deployApps({ apps, version, namespace });
@@ -181,7 +183,7 @@ async function rollRudeApp(
   });
 }
 
-test('an app that dies on SIGTERM breaks nothing, and idle pods do not linger', async () => {
+test('an app that dies on SIGTERM breaks nothing, and idle pods do not linger', { tags: LONG_TAG }, async () => {
   await rollRudeApp({ deadlineSeconds: 120 }, async (namespace, held) => {
     await tookOver(namespace, 'rude');
     await countedOpen(namespace, 'rude', held);
@@ -206,7 +208,9 @@ test('what a deadline cuts is counted as cut, on both sides', async () => {
   });
 });
 
-test('mode Request: the app finishes its requests after SIGTERM, and what it finished is counted as its own', async () => {
+test('mode Request: the app finishes its requests after SIGTERM, and what it finished is counted as its own', {
+  tags: LONG_TAG,
+}, async () => {
   await withApps(async (namespace) => {
     const image = cluster.images['node-app'];
     const spec = { image, replicas: 2, ports: [{ name: 'http', containerPort: 8080 }], drain: { mode: 'Request' } };
@@ -236,7 +240,7 @@ test('mode Request: the app finishes its requests after SIGTERM, and what it fin
   });
 });
 
-test('kubectl delete leaves nothing behind', async () => {
+test('kubectl delete leaves nothing behind', { tags: LONG_TAG }, async () => {
   await withApps(async (namespace) => {
     await rudeApp(namespace, '1', { deadlineSeconds: 30 });
     await rolledOut(namespace, 'rude');

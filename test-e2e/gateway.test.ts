@@ -6,6 +6,7 @@ import { beforeAll, describe, test } from 'vitest';
 import { ask } from '../hack/gateway/ask.ts';
 import { gateway, installGateway, throughGateway } from '../hack/gateway/install.ts';
 import { createScreen, during } from '../hack/screen/screen.ts';
+import { LONG_TAG } from '../hack/test/tier.ts';
 import { type Cluster, conditionOf, waitFor } from './cluster.ts';
 import { complete, readyOf, reasonIs, scene, spec, useShop } from './shop.ts';
 
@@ -122,9 +123,9 @@ describe.concurrent('through a Gateway', () => {
     });
   });
 
-  test('with sticky sessions clients stay with their version, and each step moves its share of them', async ({
-    expect,
-  }) => {
+  test('with sticky sessions clients stay with their version, and each step moves its share of them', {
+    tags: LONG_TAG,
+  }, async ({ expect }) => {
     await scene(async ({ namespace, apply, reaches, order }) => {
       const host = `${namespace}.example.com`;
       const steps = [20, 60].map((weight) => ({ weight, autoPromote: false }));
@@ -158,7 +159,7 @@ describe.concurrent('through a Gateway', () => {
     });
   });
 
-  test('a host belongs to who had it first; an Ingress leads to an app too', async ({ expect }) => {
+  test('a host belongs to who had it first; an Ingress leads to an app too', { tags: LONG_TAG }, async ({ expect }) => {
     await scene(async (first) => {
       const host = `${first.namespace}.example.com`;
       await first.apply(spec('first', {}, exposed(host)));
@@ -176,7 +177,7 @@ describe.concurrent('through a Gateway', () => {
     });
   });
 
-  test('streams of HTTP/2, as gRPC has them, go on over a canary', async ({ expect }) => {
+  test('streams of HTTP/2, as gRPC has them, go on over a canary', { tags: LONG_TAG }, async ({ expect }) => {
     await scene(async ({ namespace, apply, reaches, order }) => {
       const host = `${namespace}.example.com`;
       const ports = [
@@ -208,7 +209,7 @@ describe.concurrent('through a Gateway', () => {
     });
   });
 
-  test('a counter and an app of one namespace share a host by path', async ({ expect }) => {
+  test('a counter and an app of one namespace share a host by path', { tags: LONG_TAG }, async ({ expect }) => {
     await scene(async ({ namespace, apply }) => {
       const host = `${namespace}.example.com`;
       const { expose } = exposed(host);

@@ -1,6 +1,7 @@
 import { AppDeployment, OrderBook, SequenceCounter } from '@sluice/api';
 import { type KubeObject, Lease, Pod, type Resource } from '@sluice/runtime';
 import { beforeAll, expect, test } from 'vitest';
+import { LONG_TAG } from '../hack/test/tier.ts';
 import { type Cluster, conditionOf, killContainer, useCluster, waitFor, withNamespace } from './cluster.ts';
 
 const operatorNamespace = 'sluice-system';
@@ -61,7 +62,9 @@ async function leader(): Promise<string> {
   return lease?.spec?.holderIdentity ?? '';
 }
 
-test('kill -9 of the leading operator: somebody else leads, and what is applied meanwhile converges', async () => {
+test('kill -9 of the leading operator: somebody else leads, and what is applied meanwhile converges', {
+  tags: LONG_TAG,
+}, async () => {
   const before = await waitFor('an operator leads', async () => (await leader()) || undefined);
   const { items } = await cluster.client.list(Pod, { namespace: operatorNamespace });
   const pod = items.find(({ metadata }) => before.startsWith(metadata.name));

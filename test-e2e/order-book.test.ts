@@ -4,6 +4,7 @@ import { OrderBook } from '@sluice/api';
 import { type KubeObject, Lease, PersistentVolumeClaim, Pod, type Resource, StatefulSet } from '@sluice/runtime';
 import { beforeAll, expect, test } from 'vitest';
 import { writeOverlay } from '../hack/deploy/overlay.ts';
+import { LONG_TAG } from '../hack/test/tier.ts';
 import { connectBinary } from '../workloads/order-book/api/binary/client.ts';
 import { checkDense } from '../workloads/order-book/publishing/testing/consumer.ts';
 import type { PublishedTrade } from '../workloads/order-book/publishing/trade-message.ts';
@@ -142,9 +143,11 @@ test('kill -9 of the program and deletion of the pod: the book is the same, ever
       );
     }
   });
-}, 600_000);
+});
 
-test('symbols are added, wrong versions rejected, and a retained volume gives the same book again', async () => {
+test('symbols are added, wrong versions rejected, and a retained volume gives the same book again', {
+  tags: LONG_TAG,
+}, async () => {
   await withNamespace(cluster, async (namespace) => {
     await apply(namespace, {});
     await becomesReady(namespace);
@@ -179,7 +182,7 @@ test('symbols are added, wrong versions rejected, and a retained volume gives th
       return (await cluster.client.list(PersistentVolumeClaim, { namespace })).items.length === 0;
     });
   });
-}, 600_000);
+});
 
 const subject = 'trades.spot';
 const login = { user: 'book', pass: 'p4ssword-of-the-test' };
@@ -280,4 +283,4 @@ test('trades reach a broker, each once, over a Secret that comes late and a dele
     await publishing('BrokerTakesTrades');
     await remove(namespace);
   });
-}, 600_000);
+});

@@ -16,6 +16,7 @@ import { beforeAll, expect, test } from 'vitest';
 import { startPostgres } from '../hack/brokers/postgres.ts';
 import { hostAddress } from '../hack/cluster/env.ts';
 import { openPort, openPortName } from '../hack/deploy/expose.ts';
+import { LONG_TAG } from '../hack/test/tier.ts';
 import {
   type CounterLoadFigures,
   type CounterLoadOptions,
@@ -132,7 +133,9 @@ test('Strict: 10,000 numbers for two clients while the holder is killed and a po
   });
 });
 
-test('Strict: a rolling change of all pods under load, with tokens, gives no number twice and keeps the order', async () => {
+test('Strict: a rolling change of all pods under load, with tokens, gives no number twice and keeps the order', {
+  tags: LONG_TAG,
+}, async () => {
   const { publicKey, privateKey } = await generateKeyPair('ES256', { extractable: true });
   const { kty, crv, x, y } = await exportJWK(publicKey);
   const key = { kid: 'e2e', kty: 'EC', crv: 'P-256', x: x ?? '', y: y ?? '' } as const;
@@ -177,7 +180,9 @@ test('Strict: a rolling change of all pods under load, with tokens, gives no num
   });
 });
 
-test('Strict: from one replica to two by an autoscaler, to ten and back under load, for a caller with the token of its ServiceAccount', async () => {
+test('Strict: from one replica to two by an autoscaler, to ten and back under load, for a caller with the token of its ServiceAccount', {
+  tags: LONG_TAG,
+}, async () => {
   await withNamespace(cluster, async (namespace) => {
     await cluster.kubectl('-n', namespace, 'create', 'serviceaccount', 'billing');
     const tokenWith = async (...flags: string[]): Promise<string> =>
@@ -216,7 +221,7 @@ test('Strict: from one replica to two by an autoscaler, to ten and back under lo
   });
 });
 
-test('Unique: several counters, each by its own start and step', async () => {
+test('Unique: several counters, each by its own start and step', { tags: LONG_TAG }, async () => {
   await withNamespace(cluster, async (namespace) => {
     const counters = [
       { name: 'tickets', start: 1, step: 1 },
@@ -239,7 +244,9 @@ test('Unique: several counters, each by its own start and step', async () => {
   });
 });
 
-test('Gapless: none of the numbers is missing although two pods and the database are killed', async () => {
+test('Gapless: none of the numbers is missing although two pods and the database are killed', {
+  tags: LONG_TAG,
+}, async () => {
   const database = await startPostgres(await hostAddress());
   try {
     await withNamespace(cluster, async (namespace) => {
