@@ -1,4 +1,4 @@
-# For the repository of an app: .github/workflows/deploy.yml. See docs/app-deployment-pipelines.md of Sluice.
+# Copy this file to .github/workflows/deploy.yml in your application's repository. See docs/app-deployment/ci-cd.md in Sluice.
 name: deploy
 on:
   push:
@@ -8,7 +8,7 @@ permissions:
   contents: read
   packages: write
 
-# Two rollouts of one app take turns.
+# Run only one rollout of the application at a time.
 concurrency: deploy-shop
 
 env:
@@ -36,16 +36,17 @@ jobs:
           docker push "$IMAGE:$VERSION"
       - name: Log in to the cluster
         env:
-          # Of a ServiceAccount that may patch AppDeployments of this namespace, and nothing else.
+          # The kubeconfig of a ServiceAccount that can only read and patch AppDeployments in this namespace.
           KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG }}
         run: |
           echo "$KUBECONFIG_TEXT" > "$RUNNER_TEMP/kubeconfig"
           echo "KUBECONFIG=$RUNNER_TEMP/kubeconfig" >> "$GITHUB_ENV"
+      # status.version does not imply readiness. If maxUnavailable is above 0, also wait for the RolloutComplete reason.
       - name: Roll out
         run: |
           kubectl --namespace "$NAMESPACE" patch "appd/$APP" --type merge --patch "{\"spec\":{\"version\":\"$VERSION\",\"image\":\"$IMAGE:$VERSION\"}}"
           kubectl --namespace "$NAMESPACE" wait "appd/$APP" --for "jsonpath={.status.version}=$VERSION" --timeout 30m
-      - name: Go back
+      - name: Roll back
         if: failure() || cancelled()
         run: |
           kubectl --namespace "$NAMESPACE" annotate "appd/$APP" --overwrite "sluice.dev/rollout=abort $GITHUB_RUN_ID"

@@ -1,4 +1,4 @@
-# For the repository of an app: .gitlab-ci.yml. See docs/app-deployment-pipelines.md of Sluice.
+# Copy this file to .gitlab-ci.yml in your application's repository. See docs/app-deployment/ci-cd.md in Sluice.
 stages: [test, build, deploy]
 
 variables:
@@ -24,13 +24,14 @@ deploy:
   stage: deploy
   rules:
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
-  # KUBECONFIG is a variable of type file, of a ServiceAccount that may patch AppDeployments of this namespace, and nothing else.
+  # Define KUBECONFIG as a file-type CI/CD variable, for a ServiceAccount that can only read and patch AppDeployments in this namespace.
   environment: production
-  # Two rollouts of one app take turns.
+  # Run only one rollout of the application at a time.
   resource_group: deploy-shop
   timeout: 1h
   script:
     - kubectl --namespace "$NAMESPACE" patch "appd/$APP" --type merge --patch "{\"spec\":{\"version\":\"$VERSION\",\"image\":\"$IMAGE\"}}"
+    # status.version does not imply readiness. If maxUnavailable is above 0, also wait for the RolloutComplete reason.
     - kubectl --namespace "$NAMESPACE" wait "appd/$APP" --for "jsonpath={.status.version}=$VERSION" --timeout 30m
   after_script:
     - |
