@@ -22,8 +22,8 @@ export interface BinaryMeasured {
 }
 
 const NAMES: Readonly<Record<string, string>> = {
-  echo: 'bare node:net, as many bytes back',
-  port: 'the port and the sequencer, no disk and no book',
+  echo: 'node:net echo (control)',
+  port: 'port and sequencer only (control)',
   book: 'Sluice, durable',
   snapshots: 'Sluice, durable, while snapshots are written',
 };
@@ -38,7 +38,7 @@ export function binarySection(measured: BinaryMeasured): string {
     const rate = first?.rate ?? 0;
     return [
       NAMES[first?.target ?? ''] ?? first?.target,
-      rate === 0 ? `closed, ${connections} × ${depth} under way` : `${rate}/s`,
+      rate === 0 ? `closed, ${connections} × ${depth} in flight` : `${rate}/s`,
       Math.round(middle(({ figures }) => figures.perSecond)),
       middle(({ figures }) => figures.p50).toFixed(2),
       middle(({ figures }) => figures.p99).toFixed(2),
@@ -51,18 +51,18 @@ export function binarySection(measured: BinaryMeasured): string {
   return [
     conditions,
     '',
-    `${rounds} interleaved rounds of ${seconds} s after 2 s of warm-up, each with a fresh server on one core (all its threads) and our client`,
-    `on the other core, over ${connections} TCP connections with an account each. Half of the commands are new orders, four in ten`,
-    'cancel one of the latest thousand, one in ten changes one. Programs are bundled as in the image, with its environment. Sluice answers a command when it is on disk (fdatasync), with `--max-pending 20000`. The',
-    'controls do less: one answers bytes with bytes, which is the price of the kernel, of node:net and of the client; the other has the binary',
-    'port and the sequencer as they are, a journal that forgets and a book that does nothing. A figure is the median of the rounds. In the closed loop each',
-    'connection sends as many commands as it got results; in the open loop commands are due at even times, are sent each millisecond, and',
-    'a latency counts from when its command was due. Rejected are cancels and changes of orders that were filled or cancelled before. While',
-    'snapshots are written: `--snapshot-every 100000`, so that one is written for each million commands and competes for the core of the book.',
+    `Each figure is the median of ${rounds} interleaved rounds of ${seconds} s after a 2 s warm-up. Each round starts a new server, with the bundle and`,
+    `environment of the image and all threads pinned to one core. The client runs on the other core and uses ${connections} TCP connections with one`,
+    'account each. Of all commands, 50% are new orders, 40% cancel one of the latest 1,000 orders, and 10% modify one. Cancellations and',
+    'modifications are rejected when the order is already filled or canceled. The open loop sends the scheduled commands every millisecond.',
     '',
-    'Goals: 500,000 per second; and at 250,000 per second no queues.',
+    'Sluice runs with `--max-pending 20000` and acknowledges a command after `fdatasync`. The snapshot rows use `--snapshot-every 100000`,',
+    'which at this load writes one snapshot per million commands on the same core. The echo control shows the cost of the kernel, `node:net`',
+    'and the client. The second control adds the real binary port and sequencer, without a journal or matching.',
     '',
-    '| server | loop | commands per second | p50 ms | p99 ms | p99.9 ms | CPU µs per command | CPU of the load, % of a core | rejected % |',
+    'Targets: 500,000 commands per second, and no queueing at 250,000 per second.',
+    '',
+    '| Server | Load | Commands per second | p50 ms | p99 ms | p99.9 ms | CPU µs per command | Client CPU, % of a core | Rejected, % |',
     '|---|---|--:|--:|--:|--:|--:|--:|--:|',
     ...rows.map((row) => `| ${row.join(' | ')} |`),
   ].join('\n');

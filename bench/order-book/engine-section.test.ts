@@ -20,13 +20,13 @@ it('gives the median of the rounds of the median of the passes', () => {
     trial('silent', 'Rust, 1', pass(1, 0)),
   );
   expect(text).toContain('| Sluice | 8.00 (5.00–10.00) | 8.00 | same trades |');
-  expect(text).toContain('| other | 1.00 (1.00–1.00) | 1.00 | npm, 1; other trades |');
-  expect(text).toContain('| silent | 1.00 (1.00–1.00) | 1.00 | Rust, 1; names no trades |');
+  expect(text).toContain('| other | 1.00 (1.00–1.00) | 1.00 | npm, 1; different trades |');
+  expect(text).toContain('| silent | 1.00 (1.00–1.00) | 1.00 | Rust, 1; reports no trades |');
 });
 
 it('says when an engine was cut off', () => {
   const cut = trial('slow', 'npm, 1', { messages: 10, seconds: 10, fills: 0 });
-  expect(section(trial(names.whole, '', pass(1)), cut)).toContain('npm, 1; cut off |');
+  expect(section(trial(names.whole, '', pass(1)), cut)).toContain('npm, 1; timed out |');
 });
 
 it('says which goals are reached and which are missed', () => {
@@ -41,5 +41,5 @@ it('says which goals are reached and which are missed', () => {
   expect(text).toMatch(/to a second thread \| reached: 10.00/);
   expect(text).toMatch(/`std::map` engine \| missed: 0.50 ×/);
   expect(text).toMatch(/best npm engine \| reached: 10 × a/);
-  expect(text).toMatch(/order surface costs ≤ 15 % \| missed: 20.0 %/);
+  expect(text).toMatch(/all order types costs ≤ 15 % \| missed: 20.0 %/);
 });

@@ -65,11 +65,11 @@ function rowsOf(trials: readonly Trial[], workloads: readonly string[]): Row[] {
 /** Who got through a whole workload and has not as many trades as we have did something else. */
 function remark(trials: readonly Trial[], expected: ReadonlyMap<string, Pass | undefined>): string {
   const whole = trials.filter(({ workload, passes }) => passes[0]?.messages === expected.get(workload)?.messages);
-  if (whole.length === 0) return 'cut off';
-  const isCut = whole.length < trials.length ? 'cut off in some; ' : '';
-  if (whole.every(({ passes }) => passes[0]?.fills === 0)) return `${isCut}names no trades`;
+  if (whole.length === 0) return 'timed out';
+  const isCut = whole.length < trials.length ? 'timed out on some workloads; ' : '';
+  if (whole.every(({ passes }) => passes[0]?.fills === 0)) return `${isCut}reports no trades`;
   const differs = whole.some(({ workload, passes }) => passes[0]?.fills !== expected.get(workload)?.fills);
-  return `${isCut}${differs ? 'other trades' : 'same trades'}`;
+  return `${isCut}${differs ? 'different trades' : 'same trades'}`;
 }
 
 function goals(rows: readonly Row[]): string[] {
@@ -79,7 +79,7 @@ function goals(rows: readonly Row[]): string[] {
   const plain = row(names.plain);
   const baseline = row(names.baseline);
   const npm = rows.filter(({ origin }) => origin.startsWith('npm')).sort((a, b) => worstOf(b) - worstOf(a))[0];
-  const lines = ['| goal | result |', '| --- | --- |'];
+  const lines = ['| Target | Result |', '| --- | --- |'];
   const add = (goal: string, isReached: boolean, result: string): void => {
     lines.push(`| ${goal} | ${isReached ? 'reached' : 'missed'}: ${result} |`);
   };
@@ -98,7 +98,7 @@ function goals(rows: readonly Row[]): string[] {
   if (whole !== undefined && plain !== undefined) {
     const costs = whole.figures.map(({ median: rate }, at) => 100 * (1 - rate / (plain.figures[at]?.median ?? 0)));
     const result = costs.map((cost) => `${cost.toFixed(1)} %`).join(', ');
-    add('the whole order surface costs ≤ 15 %', Math.max(...costs) <= 15, result);
+    add('support for all order types costs ≤ 15 %', Math.max(...costs) <= 15, result);
   }
   return lines;
 }
@@ -112,29 +112,29 @@ export function engineSection({ trials, rounds, conditions, loadAtEnd }: Measure
   const workloads = [...new Set(trials.map(({ workload }) => workload))];
   const rows = rowsOf(trials, workloads);
   return [
-    `${conditions} At the end ${loadAtEnd.toFixed(1)}, of which the benchmark itself makes 1 to 2.`,
+    `${conditions} Load average at the end: ${loadAtEnd.toFixed(1)}, of which the benchmark itself causes 1 to 2.`,
     '',
     ...goals(rows),
     '',
-    `Million messages per second, median of ${rounds} interleaved rounds (lowest–highest). In a round, each engine and workload has a`,
-    'process of its own, which plays the same messages from a fresh book for two seconds, at most seven times, and is cut off three',
-    'seconds into a pass. The median of the passes is the figure of the round.',
+    `The table shows million messages per second as the median of ${rounds} interleaved rounds (lowest–highest). In each round, every engine`,
+    'runs every workload in a separate process. The process replays the workload into an empty order book for two seconds, in at most',
+    'seven passes, and a pass times out after three seconds. The result of a round is the median of its passes.',
     '',
-    `| engine | ${workloads.join(' | ')} | worst | remarks |`,
+    `| Engine | ${workloads.join(' | ')} | Worst | Remarks |`,
     `| --- | ${workloads.map(() => '--: | ').join('')}--: | --- |`,
     ...rows.map((row) => {
       const remarks = [row.origin, row.remark].filter((part) => part !== '').join('; ');
       return `| ${[row.name, ...row.figures.map(cell), worstOf(row).toFixed(2), remarks].join(' | ')} |`;
     }),
     '',
-    '- *Reports to a second thread* is what `make oracle` measures: every report is read by another thread before the clock stops.',
-    '- *Stripped* is the same engine without owners, phases, bands, stops, icebergs and pairs (`bench/order-book/engines/plain-book.ts`);',
-    '  the difference is what the whole order surface costs. A test holds it to the same reports.',
-    '- Sluice and the C++ engine write 32 bytes per report into a buffer that is used again. The packages return objects, which are',
-    '  counted and dropped; rust-order-book returns none of its trades.',
-    '- orderbook-match-engine and lobster have neither modify nor immediate orders: each is a cancel and an order. orderbook-rs is made',
-    '  for many threads at once.',
-    '- Who is cut off is slower at the end of a workload than at its beginning, so that the figure flatters.',
+    '- *Reports to a second thread* is what `make oracle` measures: another thread reads every report before the clock stops.',
+    '- *Stripped* is the same engine without owners, trading phases, price bands, stop orders, icebergs and linked orders',
+    '  (`bench/order-book/engines/plain-book.ts`). The difference is the cost of those features. A test checks that both produce the same reports.',
+    '- Sluice and the C++ engine write 32 bytes per report into a reused buffer. The other engines return objects, which are counted',
+    '  and discarded. rust-order-book does not return its trades.',
+    '- orderbook-match-engine and lobster support neither modifications nor immediate orders, so each becomes a cancellation and an order.',
+    '  orderbook-rs is designed for multithreaded use.',
+    '- Engines that time out are slower at the end of a workload than at its start, so their figures are optimistic.',
     '',
   ].join('\n');
 }

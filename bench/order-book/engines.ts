@@ -52,10 +52,10 @@ export const engines: readonly Engine[] = [
   ours(names.handedOver, 'handed-over.ts'),
   ours(names.whole, 'sluice.ts'),
   ours(names.plain, 'plain.ts'),
-  ours('Sluice, inlining as V8 has it', 'sluice.ts', '--default-inlining'),
+  ours('Sluice, default V8 inlining', 'sluice.ts', '--default-inlining'),
   {
     name: names.baseline,
-    origin: 'textbook, ours',
+    origin: 'textbook implementation in this repository',
     prepare: compileBaseline,
     command: ({ columns }) => [join(cache, 'std-map'), columns],
   },

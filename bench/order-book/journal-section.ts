@@ -31,7 +31,7 @@ export function summary(latencies: Float64Array): Latency {
 
 const millions = (rate: number): string => (rate / 1e6).toFixed(2);
 
-/** The section of bench/RESULTS-order-book.md about what is durable before its answer. */
+/** The journal section of docs/performance/order-book.md. */
 export function journalSection(figures: JournalFigures): string {
   const { conditions, rates, halfLoad, seconds, latencies, calm, control, thread, disk, whileSnapshot, recovery } =
     figures;
@@ -40,29 +40,31 @@ export function journalSection(figures: JournalFigures): string {
   return [
     conditions,
     '',
-    'Command records of 40 bytes in process, bundled as in the image, with its environment: file journal, `fdatasync` before each answer,',
-    '100,000 resting orders in four symbols, 64 accounts. Of a hundred commands 48 are new limit orders, 48 cancels by client order id of',
-    'the oldest order of the account, 4 immediate orders that trade. Making the commands is not measured, checking their results is not',
-    'done. While snapshots are written, one follows another without the pause of 30 s that the program makes. The disk alone is write and',
-    '`fdatasync` of as many bytes at the same times in a process of its own. A thread that only writes and forces to disk does so for each',
-    'batch that it is sent, or at once for all that wait: a book with a journal in a thread cannot be faster.',
+    'The benchmark submits 40-byte command records in process, using the bundle and environment of the image. Each command is written to',
+    'the file journal with `fdatasync` before it is acknowledged. The order book holds 100,000 resting orders in four symbols for 64 accounts.',
+    'Of every 100 commands, 48 are new limit orders, 48 cancel the oldest order of an account by client order ID, and 4 are immediate orders',
+    'that trade. Generating the commands is not timed, and their results are not checked.',
     '',
-    'Goals: two million per second, p99 at most 2 ms at half load, and a start in less than 5 s.',
+    'The snapshot row writes snapshots back to back, without the usual 30 s pause. The last three rows are controls. The writer thread',
+    'syncs each batch, or all waiting batches together, and is a lower bound for any journal that runs in a thread. The disk row writes and',
+    'syncs the same bytes on the same schedule in a separate process.',
+    '',
+    'Targets: two million commands per second, a p99 of at most 2 ms at half load, and startup in less than 5 s.',
     '',
     `**${millions(median(rates))} million commands per second**, median of ${rates.length} rounds of two million (${rates.map(millions).join(', ')}).`,
     '',
-    `From the time a batch of 256 was due to its answer, at half load (${millions(halfLoad)} million per second by the clock, ${seconds} s a round), in ms:`,
+    `Latency in ms from the scheduled time of a batch of 256 commands to its acknowledgement, at half load (${millions(halfLoad)} million per second, ${seconds} s per round):`,
     '',
     '| | p50 | p99 | p99.9 | max |',
     '|---|--:|--:|--:|--:|',
     ...latencies.map((latency, index) => row(`round ${index + 1}`, latency)),
     row('while snapshots are written', whileSnapshot),
     row('at 250,000 commands per second', calm),
-    row('the same loop with nothing behind it', control),
-    row('a thread that only writes and forces to disk', thread),
-    row('the disk alone, into a file of zeros', disk),
+    row('load generator only', control),
+    row('writer thread only', thread),
+    row('disk only, zero-filled file', disk),
     '',
-    `Start from a snapshot with a million resting orders and a journal of ten million commands behind it: **${recovery.seconds.toFixed(2)} s** (${recovery.open} open orders, command ${recovery.sequence}).`,
+    `Startup from a snapshot of one million resting orders, followed by a journal of ten million commands: **${recovery.seconds.toFixed(2)} s** (${recovery.open} open orders, last sequence number ${recovery.sequence}).`,
     '',
   ].join('\n');
 }

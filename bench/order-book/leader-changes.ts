@@ -14,15 +14,15 @@ export interface LeaderChange {
 const signal = ({ server }: Member, name: NodeJS.Signals): undefined => void process.kill(server.pid, name);
 
 export const leaderChanges: readonly LeaderChange[] = [
-  { title: 'the leader hands over', goalMs: 100, begin: ({ store }) => store?.handOver() },
+  { title: 'the leader transfers leadership', goalMs: 100, begin: ({ store }) => store?.handOver() },
   {
-    title: 'its log is killed',
+    title: 'the Raft sidecar of the leader is killed',
     goalMs: 3_000,
     begin: ({ server }) => server.kill(),
     end: ({ server }) => server.start(),
   },
   {
-    title: 'its log stands still, as when its node is gone',
+    title: 'the Raft sidecar of the leader hangs, as after a node failure',
     goalMs: 3_000,
     begin: (leader) => signal(leader, 'SIGSTOP'),
     end: async (leader) => signal(leader, 'SIGCONT'),

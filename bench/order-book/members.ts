@@ -47,7 +47,7 @@ const NO_SNAPSHOTS = ['--snapshot-every', '1000000000'];
 async function startAlone(more: readonly string[]): Promise<Server> {
   const book = new BookProcess({ ...real, binary: true, flags: [...flags, ...more] });
   await book.start();
-  return { port: book.ports.binary, parts: { 'the book': [book.pid] }, stop: () => book.remove() };
+  return { port: book.ports.binary, parts: { 'order book': [book.pid] }, stop: () => book.remove() };
 }
 
 /** `haveBooks`: without, the two that follow are logs alone, as in the measurement of the log. */
@@ -71,9 +71,9 @@ async function startThree(more: readonly string[], { haveBooks = true, program =
     await Promise.all(members.map(({ server }) => server.stop()));
   };
   const parts = {
-    'the book that leads': [leader.pid],
-    'two books that follow': books.filter((book) => book !== leader).map(({ pid }) => pid),
-    'three logs': members.map(({ server }) => server.pid),
+    'leader order book': [leader.pid],
+    'two follower order books': books.filter((book) => book !== leader).map(({ pid }) => pid),
+    'three Raft sidecars': members.map(({ server }) => server.pid),
   };
   return { port: leader.ports.binary, parts, stop };
 }
@@ -99,14 +99,14 @@ async function runLoad({ port }: Server, rate: number, seconds: number): Promise
 /** Until a book is some seconds old, the compiler of V8 takes as much as the orders, and three books have three of them. */
 const warmUp = (server: Server, rate: number): Promise<unknown> => runLoad(server, rate || WARM_UP_RATE, 2);
 
-const CLOSED = 'closed, 4 × 3,000 under way';
-const LOG_CLOSED = 'closed, 8 × 1,000 under way';
+const CLOSED = 'closed, 4 × 3,000 in flight';
+const LOG_CLOSED = 'closed, 8 × 1,000 in flight';
 const LIGHT = '10,000/s';
-const HALF = 'half of that';
-const LOG_HALF = 'half of what three members take';
+const HALF = 'half load';
+const LOG_HALF = 'half load of three members';
 const ONE = 'one member, durable';
 const THREE = 'three members, replicated';
-const LOG = 'the log alone';
+const LOG = 'Raft alone';
 const logs = [
   { title: LOG, engine: raftLog },
   { title: 'NATS JetStream alone', engine: jetStreamLog },
@@ -152,7 +152,7 @@ async function measure(
     for (const { part, pids, before } of parts) {
       note(costs, `${title} | ${part}`, (1e6 * (cpuOf(pids) - before)) / figures.total);
     }
-    note(costs, `${title} | the client`, (1e6 * figures.loadCpu) / figures.perSecond);
+    note(costs, `${title} | client`, (1e6 * figures.loadCpu) / figures.perSecond);
   }
   await server.stop();
   // The rules reject a quarter. A book that is full rejects all, and fast.
@@ -207,39 +207,45 @@ const rows = [...trials].map(([key, figures]) => {
 const text = [
   conditions,
   '',
-  `${rounds} interleaved rounds of ${seconds} s after a warm-up, medians. All members, their logs and the client share this machine. Commands come over the`,
-  'binary port of the leader, as in `make bench-binary`. The log alone, and JetStream with three replicas that sync too, get as many bytes and do',
-  'nothing with them. Each loop has new members, which write no snapshot unless the row says so: then with `--snapshot-every 100000`, one for',
-  'each million commands, and all members at the same time.',
+  `Each figure is the median of ${rounds} interleaved rounds of ${seconds} s after a warm-up. All members, their Raft sidecars and the client share one`,
+  'machine. Commands arrive at the binary port of the leader, as in `make bench-binary`. For comparison, the Raft sidecars alone and NATS',
+  'JetStream (three replicas, synchronous writes) store the same number of bytes without processing them. Every measurement starts new',
+  'members. They write snapshots only in the rows that say so, with `--snapshot-every 100000` (one per million commands at this load).',
   '',
-  '| three members | goal | median and range of the rounds |',
+  '| Three members | Target | Median (range) |',
   '|---|--:|--:|',
-  `| commands per second, to one member | ≥ 0.4 | ${ratio('perSecond', replicated, trialsOf(ONE, CLOSED))} |`,
-  `| commands per second, to the log alone | ≥ 0.6 | ${ratio('perSecond', replicated, logAlone)} |`,
-  `| the same without the books of followers, which in a cluster have processors of their own | control | ${ratio('perSecond', leaders, logAlone)} |`,
-  `| the same with three books whose matching engines take no time | control | ${ratio('perSecond', engineless, logAlone)} |`,
+  `| throughput relative to one member | ≥ 0.4 | ${ratio('perSecond', replicated, trialsOf(ONE, CLOSED))} |`,
+  `| throughput relative to Raft alone | ≥ 0.6 | ${ratio('perSecond', replicated, logAlone)} |`,
+  `| the same, without the followers' order books (which have their own CPUs in a cluster) | control | ${ratio('perSecond', leaders, logAlone)} |`,
+  `| the same, with no-op matching engines | control | ${ratio('perSecond', engineless, logAlone)} |`,
   `| p50 at ${LIGHT}, ms | < 3 | ${ratiosText(light.map(({ p50 }) => p50))} |`,
-  `| p50 at ${LIGHT}, to the log alone | | ${ratio('p50', light, trialsOf(LOG, LIGHT))} |`,
-  `| p50 at half load, to the log alone at that rate | | ${ratio('p50', trialsOf(THREE, HALF), trialsOf(LOG, LOG_HALF))} |`,
+  `| p50 at ${LIGHT}, relative to Raft alone | | ${ratio('p50', light, trialsOf(LOG, LIGHT))} |`,
+  `| p50 at half load, relative to Raft alone at that rate | | ${ratio('p50', trialsOf(THREE, HALF), trialsOf(LOG, LOG_HALF))} |`,
   '',
-  '| server | loop | commands per second | p50 ms | p99 ms |',
+  '| Server | Load | Commands per second | p50 ms | p99 ms |',
   '|---|---|--:|--:|--:|',
   ...rows,
   '',
-  `Where the processors go in the closed loop, with the kernel. At 0.6 of the log alone, all parts together would have ${((1e6 * availableParallelism()) / (0.6 * middle(logAlone, 'perSecond'))).toFixed(2)} µs for a command.`,
+  `CPU time in the closed loop, including the kernel. To reach 0.6 of the throughput of Raft alone, all processes together could use ${((1e6 * availableParallelism()) / (0.6 * middle(logAlone, 'perSecond'))).toFixed(2)} µs per command.`,
   '',
-  '| book | part | µs of a processor for each command |',
+  '| Setup | Process | CPU µs per command |',
   '|---|---|--:|',
   ...Array.from(costs, ([key, all]) => `| ${key} | ${median(all).toFixed(2)} |`),
+].join('\n');
+const leaderChangesText = [
+  conditions,
   '',
-  `The longest time without any answer when the leader changes, ${rounds * CHANGES_PER_ROUND} times each. Each member has a REST client, and the three books share a process.`,
+  `Each event occurs ${rounds * CHANGES_PER_ROUND} times. Each of the three members has one REST client, and the three order books share one process.`,
   '',
-  '| what happens | goal, ms | median | longest |',
+  '| Event | Target, ms | Median interruption, ms | Maximum, ms |',
   '|---|--:|--:|--:|',
   ...leaderChanges.map(({ title, goalMs }) => {
     const { median, max } = spread(silences.get(title) ?? []);
     return `| ${title} | ≤ ${goalMs} | ${Math.round(median)} | ${Math.round(max)} |`;
   }),
 ].join('\n');
-console.log(text);
-if (process.env.WRITE === '1') await writeSection('members', text);
+console.log(`${text}\n\n${leaderChangesText}`);
+if (process.env.WRITE === '1') {
+  await writeSection('members', text);
+  await writeSection('leader-changes', leaderChangesText);
+}

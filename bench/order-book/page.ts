@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { writeWhole } from '../../hack/cluster/files.ts';
@@ -8,40 +8,31 @@ import { replaceSection } from '../runtime/page.ts';
 import { conditions } from '../runtime/results.ts';
 import { randomReadNs } from './random-reads.ts';
 
-/** The parts of bench/RESULTS-order-book.md in their order, each written by a command of its own. */
-const titles = {
-  engine: 'Matching engines, side by side: `make bench-engine`',
-  journal: 'Durable before the answer: `make bench-journal`',
-  log: 'Replicated logs of three members: `make bench-log`',
-  members: 'A book with three members: `make bench-members`',
-  rest: 'REST orders: `make bench-rest`',
-  binary: 'Binary orders: `make bench-binary`',
-  readers: 'Readers of every change: `make bench-readers`',
-  publish: 'Trades to a broker: `make bench-publish`',
+/** The page in docs/performance that holds each generated section, between `<!-- name -->` and `<!-- /name -->`. */
+const pages = {
+  engine: 'order-book',
+  journal: 'order-book',
+  log: 'order-book',
+  members: 'order-book',
+  rest: 'order-book',
+  binary: 'order-book',
+  readers: 'order-book',
+  publish: 'order-book',
+  'leader-changes': 'failover',
+  counter: 'sequence-counter',
 } as const;
-export type SectionName = keyof typeof titles;
+export type SectionName = keyof typeof pages;
+export const sectionNames = Object.keys(pages) as SectionName[];
 
-const path = join(places.root, 'bench/RESULTS-order-book.md');
-const isEmpty = /^## .*\n\n<!-- (\w+) -->\n<!-- \/\1 -->\n\n?/gm;
+/** Returns the absolute path of the page that holds the section. */
+export function pageOf(name: SectionName): string {
+  return join(places.root, 'docs/performance', `${pages[name]}.md`);
+}
 
-/** Puts the section into bench/RESULTS-order-book.md and leaves the others as they are. `markdown` is without the heading. */
+/** Replaces one generated section and keeps the rest of its page. `markdown` does not include the heading. */
 export async function writeSection(name: SectionName, markdown: string): Promise<void> {
-  await writeWhole(path, withSection(existsSync(path) ? readFileSync(path, 'utf8') : '', name, markdown));
-}
-
-/** `page` with this section in its place. Sections that were never written have no heading either. */
-export function withSection(page: string, name: SectionName, markdown: string): string {
-  let text = '# Order book: benchmark results\n\nWritten by the commands in the headings; do not edit.\n\n';
-  for (const [section, title] of Object.entries(titles)) {
-    text += `## ${title}\n\n<!-- ${section} -->\n<!-- /${section} -->\n\n`;
-    const kept = section === name ? markdown : contentOf(page, section);
-    text = replaceSection(text, section, kept.trim());
-  }
-  return `${text.replace(isEmpty, '').trimEnd()}\n`;
-}
-
-function contentOf(page: string, section: string): string {
-  return page.split(`<!-- ${section} -->\n`)[1]?.split(`<!-- /${section} -->`)[0] ?? '';
+  const path = pageOf(name);
+  await writeWhole(path, replaceSection(readFileSync(path, 'utf8'), name, markdown.trim()));
 }
 
 /** The sentence every section begins with. Ask for it before the measurement: it gives the load that was there without it. */
@@ -51,7 +42,7 @@ export async function conditionsLine(): Promise<string> {
     .map((average) => average.toFixed(1))
     .join(', ');
   const [near, far] = [8, 64].map((megabytes) => Math.round(randomReadNs(megabytes * 2 ** 20)));
-  return `${machine}; Node ${version}; commit ${commit}; ${date.slice(0, 16)}Z; load average at the start ${load}; a random read in 8 MiB takes ${near} ns, in 64 MiB ${far}.`;
+  return `Environment: ${machine}; Node ${version}; commit ${commit}; ${date.slice(0, 16)}Z; load average at the start ${load}; random memory read ${near} ns in 8 MiB, ${far} ns in 64 MiB.`;
 }
 
 /** Their median and range: `0.41 (0.34 to 0.45)`. */

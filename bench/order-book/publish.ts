@@ -20,10 +20,10 @@ const rows = [
 const text = [
   conditions,
   '',
-  `A backlog of ${trades} trades is brought to each broker, as after an outage: outbox and publisher, bundled as in the image, and server on one machine, once each.`,
-  'NATS syncs before it acknowledges, Redis every second.',
+  `The publisher sends a backlog of ${trades} trades to each broker, as it would after an outage. The outbox and the publisher, bundled as in`,
+  'the image, share one machine with the broker. Each figure is a single run. NATS syncs before it acknowledges, and Redis syncs every second.',
   '',
-  '| broker | trades per second | CPU µs of the publisher per trade |',
+  '| Broker | Trades per second | Publisher CPU µs per trade |',
   '|---|--:|--:|',
   ...rows,
 ].join('\n');

@@ -21,8 +21,8 @@ export interface RestMeasured {
 }
 
 const NAMES: Readonly<Record<string, string>> = {
-  'node:http': 'bare node:http, nothing done',
-  fastify: 'fastify, an empty route',
+  'node:http': 'node:http, empty handler (control)',
+  fastify: 'fastify, empty route (control)',
   sluice: 'Sluice, durable',
 };
 
@@ -36,7 +36,7 @@ export function restSection({ conditions, trials, rounds, seconds, connections }
     const rate = first?.rate ?? 0;
     return [
       NAMES[first?.target ?? ''] ?? first?.target,
-      first?.mix === 'flow' ? 'orders, cancels, changes' : 'new orders',
+      first?.mix === 'flow' ? 'orders, cancellations, modifications' : 'new orders',
       rate === 0 ? 'closed' : `${rate}/s`,
       Math.round(middle(({ perSecond }) => perSecond)),
       middle(({ p50 }) => p50).toFixed(2),
@@ -49,12 +49,11 @@ export function restSection({ conditions, trials, rounds, seconds, connections }
   return [
     conditions,
     '',
-    `${rounds} interleaved rounds of ${seconds} s after 2 s of warm-up, each with a fresh server on one core (all its`,
-    `threads) and a load of ${connections} keep-alive connections over bare sockets on another. Sluice answers when the order is on disk (fdatasync);`,
-    'the controls do nothing with it and answer as many bytes. Servers are bundled as in the image, with its environment. A figure is the median of the rounds. In the closed loop each connection',
-    'waits for its answer; in the open loop requests are due at even times, and a latency counts from when its request was due.',
+    `Each figure is the median of ${rounds} interleaved rounds of ${seconds} s after a 2 s warm-up. Each round starts a new server, with the bundle and`,
+    `environment of the image and all threads pinned to one core. The client runs on the other core and uses ${connections} keep-alive connections`,
+    'over raw sockets. Sluice responds after `fdatasync`. The controls ignore the order and send a response of the same size.',
     '',
-    '| server | requests | loop | per second | p50 ms | p99 ms | CPU µs per request | CPU of the load, % of a core | failed |',
+    '| Server | Requests | Load | Per second | p50 ms | p99 ms | CPU µs per request | Client CPU, % of a core | Failed |',
     '|---|---|--:|--:|--:|--:|--:|--:|--:|',
     ...rows.map((row) => `| ${row.join(' | ')} |`),
   ].join('\n');

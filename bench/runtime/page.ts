@@ -26,7 +26,7 @@ export function microTable(micro: MicroResults | undefined): string {
     const colon = line.indexOf(': ');
     return [line.slice(0, colon), line.slice(colon + 2)];
   });
-  const lines = ['| what | figure |', '| --- | --- |', ...rows.map((cells) => `| ${cells.join(' | ')} |`)];
+  const lines = ['| Benchmark | Result |', '| --- | --- |', ...rows.map((cells) => `| ${cells.join(' | ')} |`)];
   return [lines.join('\n'), `Node ${micro.version}. ${conditionsOf([micro])}`].join('\n\n');
 }
 
@@ -65,7 +65,7 @@ export function trialTable(results: Results, size: number): string {
     'version',
     'all Ready, s',
     '× Go',
-    'calls each',
+    'requests per resource',
     'p50, ms',
     'p99, ms',
     'CPU, s',

@@ -1,11 +1,10 @@
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startPostgres } from '../../hack/brokers/postgres.ts';
 import { startRedis } from '../../hack/brokers/redis.ts';
 import { run } from '../../hack/cluster/command.ts';
 import { median } from '../../hack/figures/figures.ts';
 import { type HttpFigures, WARM_UP_SECONDS } from '../order-book/http-load.ts';
-import { conditionsLine, ratiosText } from '../order-book/page.ts';
+import { conditionsLine, ratiosText, writeSection } from '../order-book/page.ts';
 import { runBeside, startPinned } from '../order-book/pinned-book.ts';
 import type { CounterLoad } from './load.ts';
 import { rawPostgres, rawRedis } from './raw.ts';
@@ -20,14 +19,14 @@ const { PEER, PEER_NAME = 'the client of another service' } = process.env;
 /** By the first argument of server.ts. */
 const servers = [
   ['sluice', 'Sluice, ledger in a file', 'none'],
-  ['sluice-token', 'Sluice, and a token with each request', 'none'],
+  ['sluice-token', 'Sluice, with a bearer token', 'none'],
   ['redis', 'Redis `INCR`', 'redis'],
-  ['snowflake', 'a snowflake: the clock, and no store', 'none'],
-  ['sluice-client', 'Sluice, 4,000 callers of its TypeScript client, with a token', 'none'],
+  ['snowflake', 'Snowflake IDs (clock only, no store)', 'none'],
+  ['sluice-client', 'Sluice, TypeScript client with 4,000 callers and a token', 'none'],
   ['nextval', 'PostgreSQL `nextval`', 'postgres'],
-  ['sluice-gapless', 'Sluice without gaps, PostgreSQL', 'postgres'],
-  ['sluice-gapless-client', 'the same, 4,000 callers of its TypeScript client', 'postgres'],
-  ['update', 'PostgreSQL, an `UPDATE` for each number', 'postgres'],
+  ['sluice-gapless', 'Sluice `Gapless` on PostgreSQL', 'postgres'],
+  ['sluice-gapless-client', 'Sluice `Gapless`, TypeScript client with 4,000 callers', 'postgres'],
+  ['update', 'PostgreSQL, one `UPDATE` per number', 'postgres'],
 ] as const;
 
 const conditions = await conditionsLine();
@@ -53,7 +52,7 @@ const raw = [
   // More connections would only wait for the lock of the row.
   [
     'raw-update',
-    'PostgreSQL, an `UPDATE` for each number, `pgbench`',
+    'PostgreSQL, one `UPDATE` per number, `pgbench`',
     () => rawPostgres(stores.postgres, 2, seconds, 'UPDATE bench_row SET n = n + 1 RETURNING n'),
   ],
 ] as const;
@@ -130,44 +129,41 @@ function row(key: string, name: string): string {
 }
 const nameOf = (kind: string) => servers.find(([one]) => one === kind)?.[1];
 const ratio = (one: string, other: string): string => (perSecond(one) / perSecond(other)).toFixed(2);
-const page = `# Sequence counter: benchmark results
+const section = `${conditions}
 
-Written by \`make bench-counter\`; do not edit.
+Each figure is the median of ${rounds} interleaved rounds of ${seconds} s after ${WARM_UP_SECONDS} s of warm-up. Every source of numbers serves \`POST /v1/next\` through
+the same HTTP service on one core. The client runs on the other core and uses ${connections} keep-alive connections over raw sockets. Redis and
+PostgreSQL share both cores. Each request returns one number, except with the TypeScript client, which batches its callers. Responses
+from Sluice and Redis are sent in batches per event loop iteration. The Snowflake generator responds one at a time, which is slower.
 
-${conditions}
-
-${rounds} interleaved rounds of ${seconds} s after ${WARM_UP_SECONDS} s of warm-up. Each server answers \`POST /v1/next\` through the same HTTP service on one core, for ${connections} keep-alive connections over bare sockets from
-another; Redis and PostgreSQL run beside both. One number for each request, but with the client, which shares requests. A figure is the median of the rounds.
-Sluice sends the answers of one turn of its event loop together, and those from Redis come together too; the snowflake answers one by one, which is slower.
-
-| numbers from | per second | p50 ms | p99 ms | failed |
+| Source | Numbers per second | p50 ms | p99 ms | Failed |
 |---|--:|--:|--:|--:|
 ${servers.map(([kind, name]) => row(kind, name)).join('\n')}
 
-In an open loop, at a share of the peak of each; a latency counts from when its request was due:
+Open loop, at a percentage of the peak throughput of each source:
 
-| numbers from | per second | p50 ms | p99 ms | failed |
+| Source | Numbers per second | p50 ms | p99 ms | Failed |
 |---|--:|--:|--:|--:|
 ${openLoops.map(({ kind, percent }) => row(`${kind} ${percent}`, `${nameOf(kind)}: ${percent}%`)).join('\n')}
 
-The stores without HTTP, one number for each round trip:
+The stores without HTTP, with one number per round trip:
 
-| numbers from | per second |
+| Source | Numbers per second |
 |---|--:|
 ${raw.map(([kind, name]) => `| ${name} | ${perSecond(kind)} |`).join('\n')}
 
-| | ratio | goal |
+Throughput ratios. In the rows with turns, the servers alternate for one second each, and the result is the median (range) of the ratios.
+
+| Comparison | Result | Target |
 |---|--:|--:|
-| with a token, to Redis without one | ${ratio('sluice-token', 'redis')} | 1.2 |
-| the same in ${TURNS} turns of one second each | ${tokenToRedis} | 1.2 |
-| without gaps, to an \`UPDATE\` for each number, both with a request for each | ${ratio('sluice-gapless', 'update')} | 10 |
+| Sluice with a token, relative to Redis without one | ${ratio('sluice-token', 'redis')} | 1.2 |
+| the same in ${TURNS} turns | ${tokenToRedis} | 1.2 |
+| \`Gapless\` relative to one \`UPDATE\` per number, both over HTTP | ${ratio('sluice-gapless', 'update')} | 10 |
 | the same in ${TURNS} turns | ${gapless} | 10 |
-| the same with 256 connections to both | ${gaplessOfMany} | 10 |
-| control, in those ${TURNS} turns with ${connections}: Sluice with numbers in hand, which does little but HTTP, to that \`UPDATE\` | ${fromMemory} | |
-| without gaps through the client, to an \`UPDATE\` for each number without HTTP | ${ratio('sluice-gapless-client', 'raw-update')} | 10 |
-| through the client, in millions a second | ${(perSecond('sluice-client') / 1e6).toFixed(2)} | 2, or 3 times the client of TiKV's PD |
-${PEER ? `| through the client, to ${PEER_NAME}, which takes ${perSecond('peer')} | ${ratio('sluice-client', 'peer')} | 3 |\n` : ''}
-Writes to the API server, and what failures cost: [docs/sequence-counter-failures.md](../docs/sequence-counter-failures.md).
-`;
-console.log(page);
-if (process.env.WRITE === '1') writeFileSync(join(import.meta.dirname, '../RESULTS-sequence-counter.md'), page);
+| the same in turns, with 256 connections | ${gaplessOfMany} | 10 |
+| control, in those ${TURNS} turns with ${connections} connections: Sluice serving reserved numbers (HTTP cost only), relative to one \`UPDATE\` per number | ${fromMemory} | |
+| \`Gapless\` with the TypeScript client, relative to one \`UPDATE\` per number without HTTP | ${ratio('sluice-gapless-client', 'raw-update')} | 10 |
+| TypeScript client, million numbers per second | ${(perSecond('sluice-client') / 1e6).toFixed(2)} | 2, or 3 times the client of TiKV's PD |
+${PEER ? `| TypeScript client, relative to ${PEER_NAME}, which reaches ${perSecond('peer')} | ${ratio('sluice-client', 'peer')} | 3 |\n` : ''}`;
+console.log(section);
+if (process.env.WRITE === '1') await writeSection('counter', section);

@@ -1,6 +1,6 @@
 # The Leases of a SequenceCounter: its ledger, and one for each replica with the high-water marks it has won. A high-water mark that fell, or a
 # ledger made anew, would hand numbers out twice. The replicas keep to that by themselves; this keeps everybody else to
-# it, whatever rights they have. What it cannot stop is in docs/sequence-counter-failures.md.
+# it, whatever rights they have. What it cannot stop is in docs/sequence-counter/failure-modes.md.
 #
 # A Lease is known by its owner, or as a ledger by name and high-water marks: labels can be removed by anybody who may write it.
 # The values are decimal strings of 20 digits, so comparing the text compares the numbers.

@@ -1,6 +1,6 @@
 # What the operator's own ServiceAccount may write, whatever RBAC lets it: its children, the status and the finalizers of
 # its resources, its election Lease, and Events. Somebody who has taken the operator over must first get rid of this, and
-# its account cannot. What is left to them is in docs/security.md.
+# its account cannot. What is left to them is in docs/operations/security.md.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

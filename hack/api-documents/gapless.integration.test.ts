@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { World } from '../counter-faults/world.ts';
 import { checkDocument, python } from './check-document.ts';
 
-const page = join(import.meta.dirname, '../../docs/sequence-counter.md');
+const page = join(import.meta.dirname, '../../docs/sequence-counter/README.md');
 
 test('a counter without gaps answers as its document says, also to the Python client that is made from it', async () => {
   await World.with({ ordering: 'Gapless', leaseDurationSeconds: 2, outageBudgetSeconds: 60 }, async (world) => {

@@ -1,4 +1,4 @@
-/** `node hack/cluster/main.ts VERB`: the kind cluster of this repository. See docs/cluster.md. */
+/** `node hack/cluster/main.ts VERB`: the kind cluster of this repository. See docs/development/local-cluster.md. */
 import { binaryNames, ensureBinaries, isBinaryName } from './binaries.ts';
 import { down } from './down.ts';
 import { clusterEnv, loadImages } from './env.ts';

@@ -43,6 +43,12 @@ test('a file that nobody generated is left alone outside the generated directori
   expect(readFileSync(join(root, 'mine.txt'), 'utf8')).toBe('mine\n');
 });
 
+test('generators can share a generated directory', () => {
+  const more: Generator = { name: 'more', directories: [], files: () => [{ path: 'letters/c.txt', content: 'c\n' }] };
+  generate(root, [letters, more]);
+  expect(differences(root, [letters, more])).toEqual([]);
+});
+
 test('no two generators write one file', () => {
   const paths = generators.flatMap((generator) => generator.files().map((file) => file.path));
   expect(paths.filter((path, index) => paths.indexOf(path) !== index)).toEqual([]);

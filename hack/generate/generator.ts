@@ -10,7 +10,7 @@ export interface GeneratedFile {
 /** A source of generated files. Register it in `generators.ts`. */
 export interface Generator {
   readonly name: string;
-  /** Directories that hold nothing but its files: what it no longer makes is removed from them. */
+  /** Directories that hold only generated files. A file in them that no generator produces is removed. */
   readonly directories: readonly string[];
   files(): readonly GeneratedFile[];
 }
@@ -23,13 +23,13 @@ export interface Difference {
 /** Where the files below `root` differ from what the generators make, in path order. */
 export function differences(root: string, generators: readonly Generator[]): Difference[] {
   const found: Difference[] = [];
+  const files = generators.flatMap((generator) => generator.files());
+  for (const { path, content } of files) {
+    const full = join(root, path);
+    if (!existsSync(full)) found.push({ path, kind: 'missing' });
+    else if (readFileSync(full, 'utf8') !== content) found.push({ path, kind: 'changed' });
+  }
   for (const generator of generators) {
-    const files = generator.files();
-    for (const { path, content } of files) {
-      const full = join(root, path);
-      if (!existsSync(full)) found.push({ path, kind: 'missing' });
-      else if (readFileSync(full, 'utf8') !== content) found.push({ path, kind: 'changed' });
-    }
     for (const path of leftOver(root, generator, files)) found.push({ path, kind: 'left over' });
   }
   return found.sort((a, b) => a.path.localeCompare(b.path));

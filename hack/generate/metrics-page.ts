@@ -27,48 +27,49 @@ const all = (...groups: readonly MetricDefinitions[]) => groups.flatMap((group) 
 
 const sections: readonly Section[] = [
   {
-    title: 'Operator: the resources',
+    title: 'Operator: resource status',
     about:
-      'Read from the status of every AppDeployment, SequenceCounter and OrderBook at each scrape. All operator pods export them alike: take `max` over the pods before a sum.',
+      'These metrics reflect the status of every AppDeployment, SequenceCounter and OrderBook. All operator pods export the same values, so take the `max` across pods before you sum them.',
     metrics: all(resourceMetrics),
   },
   {
-    title: 'Operator: its loops, queues and requests',
+    title: 'Operator: reconciles, work queues and API requests',
     about:
-      'Names, labels and buckets of the Go runtime, so dashboards and alerts made for Go operators work unchanged.',
+      'These metrics use the names, labels and buckets of controller-runtime, so dashboards and alerts for Go operators work unchanged.',
     metrics: all(controllerMetrics, workqueueMetrics, restClientMetrics, electionMetrics),
   },
   {
-    title: 'Operator: its watches and events',
-    about: 'What the caches are fed from, and what people are told on the objects they look at.',
+    title: 'Operator: watches and events',
+    about:
+      'These metrics describe the watches that fill the caches of the operator, and the Kubernetes Events that it records.',
     metrics: all(reflectorMetrics, eventMetrics),
   },
   {
-    title: 'Every HTTP service of ours',
+    title: 'HTTP requests',
     about: 'Exported by order books, counters and the demo issuer.',
     metrics: all(serviceMetrics),
   },
   {
-    title: 'Every HTTP port of ours',
+    title: 'HTTP connections',
     about:
-      'Exported by the operator, order books, counters and the demo issuer. What the limits are is in [serving.md](serving.md).',
+      'Exported by the operator, order books, counters and the demo issuer. See [Connection limits](../operations/connection-limits.md).',
     metrics: all(serveMetrics),
   },
   {
-    title: 'Services that speak TLS',
+    title: 'TLS certificates',
     about: 'Exported by order books and counters with a certificate.',
     metrics: all(certificateMetrics),
   },
-  { title: 'Services that ask for tokens', about: 'Exported by order books and counters.', metrics: all(authMetrics) },
+  { title: 'Authentication', about: 'Exported by order books and counters.', metrics: all(authMetrics) },
   { title: 'OrderBook', about: 'Exported by each member.', metrics: all(orderBookMetrics, streamMetrics) },
   {
-    title: 'OrderBook: its publisher',
-    about: 'Exported by a book that publishes its trades (`--publish`).',
+    title: 'OrderBook: trade publishing',
+    about: 'Exported by an order book that publishes its trades (`--publish`).',
     metrics: all(publisherMetrics),
   },
   {
-    title: 'OrderBook: its backups',
-    about: 'Exported by the pod `<book>-backup-0`, which is there with `spec.backup`.',
+    title: 'OrderBook: backups',
+    about: 'Exported by the pod `<book>-backup-0`, which exists when `spec.backup` is set.',
     metrics: all(backupMetrics),
   },
   { title: 'SequenceCounter', about: 'Exported by each replica.', metrics: all(counterMetrics) },
@@ -78,7 +79,7 @@ const sections: readonly Section[] = [
 export const metricsGenerator: Generator = {
   name: 'metrics',
   directories: [],
-  files: () => [{ path: 'docs/metrics.md', content: page() }],
+  files: () => [{ path: 'docs/reference/metrics.md', content: page() }],
 };
 
 function page(): string {
@@ -87,11 +88,9 @@ function page(): string {
     '',
     'Generated from the `metrics.ts` of each program by `make generate`; do not edit.',
     '',
-    'Every pod of ours serves `/metrics` on port 9090, named `metrics`. Programs in Node.js also export the usual `process_*` and',
-    '`nodejs_*`. Prometheus adds the labels `namespace`, `pod`, `node`, `app` (kind of workload) and `name` (the resource).',
-    '',
-    'Dashboards for Grafana 12 and later, made from these metrics, are in `config/grafana`: import the JSON files by hand, or',
-    '`kubectl apply -k config/grafana` where a dashboard sidecar looks for ConfigMaps with the label `grafana_dashboard`.',
+    'Every Sluice pod serves `/metrics` on port 9090, named `metrics`. Node.js programs also export the standard `process_*` and `nodejs_*`',
+    'metrics. The provided Prometheus configuration adds the labels `namespace`, `pod`, `node`, `app` (the type of workload) and `name`',
+    '(the name of the resource). For dashboards and alerts, see [Monitoring](../operations/monitoring.md).',
   ];
   for (const { title, about, metrics } of sections) {
     const rows = metrics.map(({ name, type, labels, help }) => [

@@ -76,7 +76,7 @@ function page(): string {
   const lines = [
     '# Order book: REST API',
     '',
-    'Generated from the `/openapi.json` of a running book by `make generate`; do not edit. How to use it: [order-book.md](../order-book.md).',
+    'Generated from the `/openapi.json` of a running book by `make generate`; do not edit. How to use it: [Orders](../order-book/orders.md).',
     '',
     'Rejections are problem documents (RFC 9457) with the codes below. Every route can also answer `SLUICE_INTERNAL` (500) and, where tokens',
     'are asked for, `SLUICE_UNAUTHENTICATED` (401) and `SLUICE_KEYS_UNAVAILABLE` (503). Amounts, ids and times are text.',

@@ -61,7 +61,7 @@ function page({ specifier }: EntryPoint, names: readonly ExportedName[], others:
     `# ${specifier}`,
     '',
     'Generated from the sources of `operator/runtime` by `make generate`; do not edit. How the parts work together is in',
-    '[write an operator](../write-an-operator.md) and [the operator runtime](../runtime.md).',
+    '[Writing an operator](../development/writing-an-operator.md) and [Operator runtime](../development/runtime.md).',
   ];
   if (others.length > 0) lines.push('', 'Other entry points:', '', ...others);
   for (const [file, group] of Map.groupBy(names, ({ file }) => file)) {

@@ -6,7 +6,7 @@ import { table } from './markdown.ts';
 export const seededBugsGenerator: Generator = {
   name: 'seeded bugs',
   directories: [],
-  files: () => [{ path: 'docs/seeded-bugs.md', content: page() }],
+  files: () => [{ path: 'docs/development/seeded-bugs.md', content: page() }],
 };
 
 function page(): string {
@@ -15,8 +15,8 @@ function page(): string {
     '',
     'Generated from `hack/seeded-bugs/tables` by `make generate`; do not edit.',
     '',
-    `${seededBugs.length} mistakes that operators, counters and matching engines have made. Each test run plants them in what`,
-    'the tests load, one at a time, and fails unless the test beside it fails. The numbered guarantees are those of [the operator runtime](runtime.md).',
+    `A seeded bug is a deliberate defect that checks the tests, as in mutation testing. \`make seeded-bugs\` injects each of these ${seededBugs.length} bugs`,
+    'in turn and fails unless the listed test detects it. The numbered sections match the guarantees of the [operator runtime](runtime.md).',
   ];
   const groups = Map.groupBy(seededBugs, ({ guarantee }) => guarantee);
   for (const [guarantee, bugs] of [...groups].sort(([a], [b]) => order(a) - order(b))) {

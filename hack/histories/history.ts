@@ -9,7 +9,7 @@ import {
   type Observation,
 } from '../../workloads/sequence-counter/load/checkers.ts';
 
-// A history is what clients saw of a service that hands out numbers, one answer a line: docs/check-a-history.md.
+// A history is what clients saw of a service that hands out numbers, one answer a line: docs/sequence-counter/history-checker.md.
 
 export const guarantees = ['unique', 'session', 'strict', 'gapless'] as const;
 

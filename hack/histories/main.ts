@@ -17,7 +17,9 @@ async function read(file: string): Promise<Observation[]> {
     if (file === '') throw new Error('name a file with FILE=…');
     return await readHistory((await open(file)).readLines());
   } catch (error) {
-    console.error(`No history in "${file}": ${(error as Error).message}. See docs/check-a-history.md.`);
+    console.error(
+      `No history in "${file}": ${(error as Error).message}. See docs/sequence-counter/history-checker.md.`,
+    );
     process.exit(2);
   }
 }

@@ -3,7 +3,7 @@ import type { Edit } from './edit.ts';
 /** A mistake that others have made, and the test that finds it here. */
 export interface SeededBug {
   readonly name: string;
-  /** Which of the nine guarantees of docs/runtime.md it breaks, or a promise of the product. */
+  /** Which of the nine guarantees of docs/development/runtime.md it breaks, or a promise of the product. */
   readonly guarantee:
     | 1
     | 2

@@ -3,7 +3,7 @@ import { label, objectName } from './shared-fields.ts';
 
 // The fields of an OrderBook that make it a managed database across members, upgrades and disasters.
 
-/** The keys under which a Secret lends what backups need, and nothing else: see docs/decisions/0013-secrets-consent-by-key.md. */
+/** The keys under which a Secret lends what backups need, and nothing else: see docs/development/decisions/0013-secrets-consent-by-key.md. */
 export const backupSecretKeys = {
   accessKeyId: 'sluice.dev_backup-access-key-id',
   secretAccessKey: 'sluice.dev_backup-secret-access-key',

@@ -28,7 +28,7 @@ const address = textLike('Address of a server: scheme, host and port.', {
 
 /**
  * The key under which a Secret holds what it lends to a book. Whoever may write an OrderBook can name any Secret of the namespace and any
- * host, so the Secret has to say by its own key that it is meant for that; see docs/decisions.
+ * host, so the Secret has to say by its own key that it is meant for that; see docs/development/decisions.
  */
 export const CREDENTIALS_KEY = 'sluice.dev_broker-credentials';
 export const CA_KEY = 'ca.crt';

@@ -1,6 +1,6 @@
 import { integer, listBy, object, optional, type Static, textLike } from './schema.ts';
 
-// Pre-trade limits, in the words of the file that the program reads (docs/order-book.md).
+// Pre-trade limits, in the words of the file that the program reads (docs/order-book/risk-limits.md).
 
 /** A symbol as it is written. */
 export function symbolName(description: string) {

@@ -1,5 +1,5 @@
 // Command drain holds an app's container while connections to it are open. It is the preStop hook of every pod of an
-// AppDeployment; docs/app-deployment-drain.md says what it decides and why.
+// AppDeployment; docs/app-deployment/connection-draining.md says what it decides and why.
 package main
 
 import (

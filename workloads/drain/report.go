@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// report is what the drain knows, in the words that the operator and docs/decisions/0002-drain-report.md use.
+// report is what the drain knows, in the words that the operator and docs/development/decisions/0002-drain-report.md use.
 type report struct {
 	// SluiceDrain is the version of this format, and the mark by which a report is told from an app's own message.
 	SluiceDrain int     `json:"sluiceDrain"`

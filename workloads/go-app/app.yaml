@@ -1,4 +1,4 @@
-# The Go sample app. `./deploy-apps go-app` fills in version and image; docs/app-deployment.md explains the fields.
+# The Go sample app. `./deploy-apps go-app` fills in version and image; docs/app-deployment/README.md explains the fields.
 apiVersion: sluice.dev/v1alpha1
 kind: AppDeployment
 metadata:

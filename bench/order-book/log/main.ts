@@ -74,11 +74,11 @@ function section(conditions: string, trials: readonly Trial[]): string {
   return [
     conditions,
     '',
-    `Three members and the client on one machine, ${rounds} interleaved rounds with fresh members, medians. Followers only keep the log. A batch is answered when a majority has`,
-    `it on disk. Commands have ${RECORD_BYTES} bytes. *Silence* is the longest time without an answer around a kill -9 of the leader, for a client that`,
-    'tries again at once: each round.',
+    `Each figure is the median of ${rounds} interleaved rounds with new members. Three members and the client share one machine, and followers only`,
+    `store the log. A batch is acknowledged when a majority has it on disk. Commands are ${RECORD_BYTES} bytes long. The last column lists, for each round,`,
+    'the longest time without an acknowledgement after the leader receives SIGKILL, for a client that retries immediately.',
     '',
-    `| log | 4 kB × 16 under way: thousand commands per second | p50 ms | p99 ms | 40 kB × 8: thousand commands per second | p50 ms | p99 ms | silence, s |`,
+    `| Log | 4 kB × 16 in flight: thousand commands per second | p50 ms | p99 ms | 40 kB × 8: thousand commands per second | p50 ms | p99 ms | Interruption, s |`,
     '|---|--:|--:|--:|--:|--:|--:|---|',
     ...rows.map((row) => `| ${row.join(' | ')} |`),
   ].join('\n');

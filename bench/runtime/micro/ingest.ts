@@ -73,5 +73,5 @@ report(
     perCpuSecond,
     parseOnlyPerCpuSecond,
   },
-  `${perCpuSecond} events per second of own CPU (${rounded(cpu, 2)} s for ${EVENTS}, ${rounded(wall, 2)} s on the wall); JSON.parse alone: ${parseOnlyPerCpuSecond}`,
+  `${perCpuSecond} events per CPU second (${rounded(cpu, 2)} s for ${EVENTS}, ${rounded(wall, 2)} s elapsed); JSON.parse alone: ${parseOnlyPerCpuSecond}`,
 );

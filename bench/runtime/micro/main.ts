@@ -1,4 +1,4 @@
-/** `make bench-micro`: each part of the runtime by itself, one process each; the figures are kept for bench/RESULTS.md. */
+/** `make bench-micro`: each part of the runtime by itself, one process each; the figures are kept for docs/performance/runtime.md. */
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';

@@ -57,6 +57,6 @@ for (const depth of DEPTHS) {
   report(
     'queue',
     { depth, keysPerSecond: rounded(bare), keysPerSecondWithMetrics: rounded(withMetrics) },
-    `${rounded(bare / 1e6, 2)} M keys/s at a depth of ${depth} (goal 1 M); ${rounded(withMetrics / 1e6, 2)} M with the workqueue_* metrics`,
+    `${rounded(bare / 1e6, 2)} M keys/s at a depth of ${depth} (target 1 M); ${rounded(withMetrics / 1e6, 2)} M with the workqueue_* metrics`,
   );
 }

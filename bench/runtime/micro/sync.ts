@@ -42,5 +42,5 @@ report(
     wallSeconds: rounded(wall, 2),
     megabytes: rounded(megabytes, 1),
   },
-  `${rounded(cpu, 2)} s of own CPU for ${OBJECTS} pods (${rounded(wall, 2)} s on the wall), then ${rounded(megabytes, 1)} MB`,
+  `${rounded(cpu, 2)} s of CPU for ${OBJECTS} pods (${rounded(wall, 2)} s elapsed), cache size ${rounded(megabytes, 1)} MB`,
 );

@@ -21,8 +21,8 @@ async function rate(name: string, inFlight: number, calls: number, get: Get): Pr
   const wall = (performance.now() - started) / 1000;
   const cpu = cpuSeconds(cpuBefore);
   const figures = { inFlight, calls, perSecond: rounded(calls / wall), perCpuSecond: rounded(calls / cpu) };
-  const cost = `${rounded((cpu / calls) * 1e6)} µs of own CPU each`;
-  report(`get ${name}`, figures, `${inFlight} at a time: ${figures.perSecond}/s, ${cost}`);
+  const cost = `${rounded((cpu / calls) * 1e6)} µs of CPU per request`;
+  report(`get ${name}`, figures, `${inFlight} in flight: ${figures.perSecond}/s, ${cost}`);
 }
 
 const plane = process.env.KUBECONFIG === undefined ? await startControlPlane() : undefined;

@@ -4,7 +4,7 @@ import type { Pod } from '@sluice/runtime';
 import { LEAST_APP_GRACE_SECONDS } from './names.ts';
 import { appStatus, drainDeadlineMs, drainStartMs } from './pods.ts';
 
-// What the drain agent says, and what it means. docs/decisions/0002-drain-report.md tells why it is said this way.
+// What the drain agent says, and what it means. docs/development/decisions/0002-drain-report.md tells why it is said this way.
 
 /** The agent's report: the termination message of the app's container, and the live counts while it drains. */
 export interface DrainReport {

@@ -10,7 +10,7 @@ import { sampleApp } from './testing/samples.ts';
 import { behaviour, condition, running, settle } from './testing/settled.ts';
 import { World } from './testing/world.ts';
 
-// Small inputs that once gave a wrong answer, with the right one; see docs/app-deployment.md.
+// Small inputs that once gave a wrong answer, with the right one; see docs/app-deployment/README.md.
 
 type Spec = AppDeployment['spec'];
 

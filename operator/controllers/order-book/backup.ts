@@ -20,7 +20,7 @@ import { describePlace, placeParts } from './backup-place.ts';
 import { bookChild } from './names.ts';
 import { memoryLimit } from './settings.ts';
 
-// Who backs a book up: a pod of its own that follows the log of the members. docs/decisions/0028-backups-follow-the-log.md.
+// Who backs a book up: a pod of its own that follows the log of the members. docs/development/decisions/0028-backups-follow-the-log.md.
 
 const CONTAINER = 'backup';
 type PodSpec = NonNullable<NonNullable<StatefulSet['spec']>['template']['spec']>;

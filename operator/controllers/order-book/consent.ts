@@ -4,7 +4,7 @@ import type { ConditionInput, StatefulSet } from '@sluice/runtime';
 import type { Rejection } from '../children/acceptance.ts';
 import { environment, secretsVolume } from './settings.ts';
 
-// Which Secret a book may send to its broker, and over what. Docs: docs/decisions/0013-secrets-consent-by-key.md.
+// Which Secret a book may send to its broker, and over what. Docs: docs/development/decisions/0013-secrets-consent-by-key.md.
 
 type PodSpec = NonNullable<NonNullable<StatefulSet['spec']>['template']['spec']>;
 

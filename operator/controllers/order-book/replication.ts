@@ -16,7 +16,7 @@ import { PLACE } from './members.ts';
 import { bookLabels } from './names.ts';
 import { cpuRequest } from './settings.ts';
 
-// A book with several members: each pod has a log beside the book, and the logs of all pods agree. docs/decisions/0020-replicated-log.md.
+// A book with several members: each pod has a log beside the book, and the logs of all pods agree. docs/development/decisions/0020-replicated-log.md.
 
 /** The first program in the pod to start, and the last one to end. */
 const LOG_CONTAINER = 'order-book-log';

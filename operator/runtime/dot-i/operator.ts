@@ -34,7 +34,7 @@ export interface OperatorOptions {
 /**
  * The base class of `@dot-i/k8s-operator` over this runtime: an operator written for that package runs here by changing one
  * import. Events come one at a time, as there. They are made of levels, so what fails is repeated with the newest state and
- * nothing is told twice; docs/dot-i.md has the differences.
+ * nothing is told twice; docs/development/dot-i.md has the differences.
  */
 export abstract class Operator {
   protected kubeConfig: KubeConfig;

@@ -8,10 +8,10 @@ const root = resolve(runtime, '../..');
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 const example = (name: string): string => readFileSync(join(import.meta.dirname, name), 'utf8');
 
-const howTo = read('docs/write-an-operator.md');
-const guarantees = read('docs/runtime.md');
+const howTo = read('docs/development/writing-an-operator.md');
+const guarantees = read('docs/development/runtime.md');
 
-test('docs/write-an-operator.md begins with the example that the integration test runs, in 40 lines', () => {
+test('docs/development/writing-an-operator.md begins with the example that the integration test runs, in 40 lines', () => {
   const [first] = blocks(howTo);
   expect(`${first}\n`).toBe(example('greetings.ts'));
   expect(first?.split('\n').length).toBeLessThanOrEqual(40);
@@ -29,18 +29,18 @@ test('every other piece of code on the page is part of a file here that is teste
 });
 
 test.for([
-  ['docs/runtime.md', guarantees],
-  ['docs/write-an-operator.md', howTo],
-  ['docs/dot-i.md', read('docs/dot-i.md')],
+  ['docs/development/runtime.md', guarantees],
+  ['docs/development/writing-an-operator.md', howTo],
+  ['docs/development/dot-i.md', read('docs/development/dot-i.md')],
 ] as const)('every file that %s names exists', ([, page]) => {
   const named = [...page.matchAll(/`((?:[\w.-]+\/)+[\w.-]+\.(?:ts|yaml|md|svg))`/g)].map(([, file = '']) => file);
-  const linked = [...page.matchAll(/\]\(([\w./-]+)\)/g)].map(([, file = '']) => join('docs', file));
+  const linked = [...page.matchAll(/\]\(([\w./-]+)\)/g)].map(([, file = '']) => join('docs/development', file));
   expect(named.length + linked.length).toBeGreaterThan(2);
   const missing = [...named, ...linked].filter((file) => ![runtime, root].some((from) => existsSync(join(from, file))));
   expect(missing).toEqual([]);
 });
 
-test('docs/runtime.md has a section for each guarantee, with a test that exists and a seeded bug', () => {
+test('docs/development/runtime.md has a section for each guarantee, with a test that exists and a seeded bug', () => {
   const sections = [...guarantees.matchAll(/^## (\d)\. [^\n]+\n([\s\S]*?)(?=^## )/gm)];
   expect(sections.map(([, number]) => Number(number))).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9]);
   for (const [, number, text] of sections) {

@@ -1,6 +1,6 @@
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
 
-/** One metric, declared once: exporter, dashboards, alert rules and docs/metrics.md all come from these declarations. */
+/** One metric, declared once: exporter, dashboards, alert rules and docs/reference/metrics.md all come from these declarations. */
 export interface MetricDefinition {
   readonly type: 'counter' | 'gauge' | 'histogram';
   /** Full exposition name, unit in the name (`_seconds`, `_bytes`, `_total`). */

@@ -98,7 +98,7 @@ export class S3Target implements Target {
       credentials: async () => {
         const { accessKeyId, secretAccessKey } = await secrets();
         if (accessKeyId === undefined || secretAccessKey === undefined) {
-          const sentence = `The Secret for ${this.description} lends no access key: see docs/order-book-backups.md.`;
+          const sentence = `The Secret for ${this.description} lends no access key: see docs/order-book/backup.md.`;
           throw new CodedError(errors.backupSecret, sentence);
         }
         return { accessKeyId, secretAccessKey, expiration: new Date(Date.now() + FRESH_MS) };

@@ -127,7 +127,7 @@ export interface Match {
 
 type Rows = readonly (readonly [price: string, size: string])[];
 
-/** What the feed sends, as docs/order-book-market-data.md has it. */
+/** What the feed sends, as docs/order-book/market-data.md has it. */
 type FeedMessage =
   | { readonly type: 'snapshot'; readonly bids: Rows; readonly asks: Rows }
   | { readonly type: 'l2update'; readonly changes: readonly (readonly ['buy' | 'sell', string, string])[] }

@@ -59,9 +59,9 @@ test('what its spec, its namespace or a taken name forbids is said, and nothing 
   expect([taken.text(), taken.conditions()?.[0]]).toEqual(['mine', 'Accepted False NameTaken']);
 });
 
-test('docs/add-a-kind.md shows these very files, and names files that exist', () => {
+test('docs/development/adding-a-kind.md shows these very files, and names files that exist', () => {
   const root = new URL('../../../../', import.meta.url);
-  const page = readFileSync(new URL('docs/add-a-kind.md', root), 'utf8');
+  const page = readFileSync(new URL('docs/development/adding-a-kind.md', root), 'utf8');
   const shown = [...page.matchAll(/^`(\w+\.ts)`(?:[^\n]+\n)+\n```ts\n([\s\S]*?)```$/gm)];
   expect(shown.map(([, file]) => file)).toEqual(['observe.ts', 'assess.ts', 'plan.ts', 'controller.ts']);
   for (const [, file = '', code] of shown) expect(readFileSync(new URL(file, import.meta.url), 'utf8')).toBe(code);

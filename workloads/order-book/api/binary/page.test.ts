@@ -7,8 +7,9 @@ import { allCodes } from './codes.ts';
 import { FRAME_BYTES, writeFrame } from './command-frame.ts';
 import { encodeHello, encodeWelcome } from './hello.ts';
 
-const read = (name: string): string => readFileSync(join(import.meta.dirname, '../../../../docs', name), 'utf8');
-const page = read('order-book-binary.md');
+const read = (name: string): string =>
+  readFileSync(join(import.meta.dirname, '../../../../docs/order-book', name), 'utf8');
+const page = read('binary-protocol.md');
 
 /** Bytes as `hexdump -C` shows them. */
 function dump(title: string, bytes: Uint8Array): string {
@@ -48,14 +49,14 @@ function example(): string {
 it('the manual shows the bytes that there are', () => expect(page).toContain(`\`\`\`\n${example()}\n\`\`\``));
 
 it('the manual lists every code', () => {
-  const rows = allCodes().map(([number, { code, title }]) => `| ${number} | \`${code}\` | ${title} |`);
-  expect(page).toContain(['| number | code | |', '|---|---|---|', ...rows].join('\n'));
+  const rows = allCodes().map(([number, { code }]) => `| ${number} | \`${code}\` |`);
+  expect(page).toContain(['| Number | Code |', '|---|---|', ...rows].join('\n'));
 });
 
 it('the manual lists every reason', () => {
   const rows = [...REASONS].map(([number, word]) => `| \`${word}\` | ${number} | `);
   expect(
-    read('order-book.md')
+    read('orders.md')
       .split('\n')
       .map((line) => rows.find((row) => line.startsWith(row)))
       .filter((row) => row !== undefined),

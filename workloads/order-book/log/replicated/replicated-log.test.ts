@@ -12,7 +12,7 @@ import { messages, rebuildHello } from './protocol.ts';
 import { join, leaderOf, Member, startMembers } from './testing/member.ts';
 import { until } from './testing/until.ts';
 
-// Three real processes of the log on loopback, each with its book in this one. The chains of faults are those of docs/decisions/0020.
+// Three real processes of the log on loopback, each with its book in this one. The chains of faults are those of docs/development/decisions/0020.
 
 let members: Member[] = [];
 beforeAll(async () => void (await logProgram()), 300_000);
@@ -193,7 +193,7 @@ test('kill -9 of the leader loses and doubles nothing', async () => {
   await Promise.all(writers);
   const texts = await agreed();
   expect(texts.toSorted()).toEqual(acknowledged.toSorted());
-  // 1 to 2 s on a machine with little else to do: docs/decisions/0020.
+  // 1 to 2 s on a machine with little else to do: docs/development/decisions/0020.
   expect(longestSilence).toBeLessThan(10_000);
 });
 
