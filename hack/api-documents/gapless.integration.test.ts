@@ -5,7 +5,7 @@ import { World } from '../counter-faults/world.ts';
 import { LONG_TAG } from '../test/tier.ts';
 import { checkDocument, python } from './check-document.ts';
 
-const page = join(import.meta.dirname, '../../docs/sequence-counter.md');
+const page = join(import.meta.dirname, '../../docs/sequence-counter/README.md');
 
 test('a counter without gaps answers as its document says, also to the Python client that is made from it', {
   tags: LONG_TAG,

@@ -12,7 +12,7 @@ import { messages, rebuildHello } from './protocol.ts';
 import { join, leaderOf, Member, startMembers } from './testing/member.ts';
 import { until } from './testing/until.ts';
 
-// Three real processes of the log on loopback, each with its book in this one. The chains of faults are those of docs/decisions/0020.
+// Three real processes of the log on loopback, each with its book in this one. The chains of faults are those of docs/development/decisions/0020.
 
 let members: Member[] = [];
 beforeAll(async () => void (await logProgram()), 300_000);
