@@ -82,8 +82,9 @@ export default defineConfig({
           name: 'e2e',
           include: ['test-e2e/**/*.test.ts'],
           exclude: ['**/node_modules/**', ...disruptive],
-          // Each test has a namespace of its own, and mostly waits.
-          maxWorkers: 4,
+          // Each test has its own namespace. On two cores, more pods starting at once make the control plane miss its leases.
+          maxWorkers: 2,
+          maxConcurrency: 3,
           sequence: { groupOrder: 1 },
         },
       },

@@ -1,7 +1,7 @@
 import { AppDeployment } from '@sluice/api';
 import { Pod } from '@sluice/runtime';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { type Cluster, conditionOf, useCluster, waitFor, withNamespace } from './cluster.ts';
+import { type Cluster, conditionOf, useCluster, waitFor, waitForKubectl, withNamespace } from './cluster.ts';
 
 // How pods are made and how they end, on real kubelets: quotas, probes, SIGTERM, what programs beside the app do.
 
@@ -110,7 +110,7 @@ describe.concurrent('pods of an app', () => {
       const { name } = (await onlyPod()).metadata;
       await kubectl('delete', 'pod', name, '--wait=false');
       await gone(name);
-      const note = await waitFor('the event', async () => {
+      const note = await waitForKubectl('the event', async () => {
         return kubectl('get', 'events', '-o', 'jsonpath={.items[?(@.reason=="SigtermIgnored")].message}');
       });
       expect(note).toContain(`The app in pod ${name} did not end on SIGTERM`);

@@ -95,15 +95,15 @@ test('connections of three kinds held over a rollout of both apps: none broken, 
     await exposeAt(cluster.client, namespace, 'go-app', spare.first);
     await exposeAt(cluster.client, namespace, 'node-app', spare.second);
     const options = {
-      webSockets: 100,
-      eventStreams: 100,
-      slowRequests: 100,
+      webSockets: each,
+      eventStreams: each,
+      slowRequests: each,
       slowSeconds: byTier({ short: 30, long: 75 }),
     };
     const held = await Promise.all(
       [spare.first, spare.second].map((port) => holdConnections({ baseUrl: urlOf(port), ...options })),
     );
-    for (const one of held) expect(one.ledger()).toEqual({ opened: 300, open: 300, completed: 0, broken: [] });
+    for (const one of held) expect(one.ledger()).toEqual({ opened: all, open: all, completed: 0, broken: [] });
 
     const rollout = deploy('e2e-2');
     rollout.catch(() => undefined); // waited for below
@@ -111,10 +111,10 @@ test('connections of three kinds held over a rollout of both apps: none broken, 
     const open: number[] = [];
     for (const [index, one] of held.entries()) {
       open.push(await countedOpen(namespace, apps[index] ?? '', one));
-      expect(one.ledger()).toMatchObject({ opened: 300, broken: [] });
+      expect(one.ledger()).toMatchObject({ opened: all, broken: [] });
     }
-    expect(Math.min(...open)).toBeGreaterThanOrEqual(200);
-    for (const one of held) expect(await one.release()).toEqual({ opened: 300, open: 0, completed: 300, broken: [] });
+    expect(Math.min(...open)).toBeGreaterThanOrEqual(2 * each);
+    for (const one of held) expect(await one.release()).toEqual({ opened: all, open: 0, completed: all, broken: [] });
     const released = performance.now();
     expect(await rollout).toMatchObject([{ succeeded: true }, { succeeded: true }]);
     console.log(`rollouts complete ${Math.round(performance.now() - released)} ms after the last connection closed`);
@@ -123,8 +123,8 @@ test('connections of three kinds held over a rollout of both apps: none broken, 
       const { drained, ...others } = status?.lastRollout?.connections ?? none;
       expect(status?.lastRollout).toMatchObject({ from: 'e2e-1', to: 'e2e-2' });
       expect({ drained: 0, ...others }).toEqual(none);
-      expect(drained).toBeGreaterThanOrEqual(open[index] ?? 300);
-      expect(drained).toBeLessThanOrEqual(300);
+      expect(drained).toBeGreaterThanOrEqual(open[index] ?? all);
+      expect(drained).toBeLessThanOrEqual(all);
     }
   });
 });

@@ -76,6 +76,11 @@ export async function describeNamespace(kubectl: Kubectl, namespace: string): Pr
   return parts.join('\n');
 }
 
+/** Like `waitFor`, for a condition that starts kubectl: frequent starts would take the CPU from the cluster under test. */
+export function waitForKubectl<T>(what: string, read: () => Promise<T | undefined | false>): Promise<T> {
+  return waitFor(what, read, undefined, 2_000);
+}
+
 /** `eventually` with the patience that a busy cluster needs. */
 export function waitFor<T>(
   what: string,

@@ -2,7 +2,15 @@ import { AppDeployment, OrderBook, SequenceCounter } from '@sluice/api';
 import { type KubeObject, Lease, Pod, type Resource } from '@sluice/runtime';
 import { beforeAll, expect, test } from 'vitest';
 import { LONG_TAG } from '../hack/test/tier.ts';
-import { type Cluster, conditionOf, killContainer, useCluster, waitFor, withNamespace } from './cluster.ts';
+import {
+  type Cluster,
+  conditionOf,
+  killContainer,
+  useCluster,
+  waitFor,
+  waitForKubectl,
+  withNamespace,
+} from './cluster.ts';
 
 const operatorNamespace = 'sluice-system';
 const operatorAccount = `system:serviceaccount:${operatorNamespace}:sluice-operator`;
@@ -108,7 +116,7 @@ async function inventory(namespace: string): Promise<string[]> {
 
 test('deleting one of each kind leaves nothing behind', async () => {
   await withNamespace(cluster, async (namespace) => {
-    const empty = await waitFor('the namespace is furnished', async () => {
+    const empty = await waitForKubectl('the namespace is furnished', async () => {
       const found = await inventory(namespace);
       return found.includes('configmap/kube-root-ca.crt') && found.includes('serviceaccount/default')
         ? found
@@ -120,6 +128,6 @@ test('deleting one of each kind leaves nothing behind', async () => {
     await allReady(namespace);
     expect((await inventory(namespace)).length).toBeGreaterThan(empty.length + 10);
     await cluster.kubectl('delete', 'appd,seqc,ob', '--all', '-n', namespace, '--timeout=120s');
-    await waitFor('all is gone', async () => (await inventory(namespace)).join() === empty.join());
+    await waitForKubectl('all is gone', async () => (await inventory(namespace)).join() === empty.join());
   });
 });

@@ -2,7 +2,7 @@ import { OrderBook } from '@sluice/api';
 import { beforeAll, expect, test } from 'vitest';
 import { applyBook, leaderWith } from '../hack/book-failover/book.ts';
 import { type OrderFlow, type OrderLine, startOrderFlow } from '../hack/book-failover/order-flow.ts';
-import { type Cluster, killContainer, useCluster, waitFor, withNamespace } from './cluster.ts';
+import { type Cluster, killContainer, useCluster, waitFor, waitForKubectl, withNamespace } from './cluster.ts';
 
 // An OrderBook that grows from one member to three and back, and loses its leader, under orders from a client in the cluster.
 
@@ -23,7 +23,7 @@ test('a book grows from one member to three and back, and loses two leaders: no 
     const last = async (): Promise<OrderLine | undefined> => (await flow?.lines())?.at(-1);
     const more = async (what: string): Promise<void> => {
       const before = (await last())?.answers ?? 0;
-      await waitFor(`orders go on after ${what}`, async () => ((await last())?.answers ?? 0) > before + 100);
+      await waitForKubectl(`orders go on after ${what}`, async () => ((await last())?.answers ?? 0) > before + 100);
       console.log(`${what}: ${JSON.stringify(await last())}`);
     };
     const scale = (replicas: number): Promise<void> =>
@@ -54,7 +54,7 @@ test('a book grows from one member to three and back, and loses two leaders: no 
     await has(1);
     await more('one member');
     await flow.end();
-    const verdict = await waitFor('every order to be looked for', async () => (await last())?.verdict);
+    const verdict = await waitForKubectl('every order to be looked for', async () => (await last())?.verdict);
     console.log(JSON.stringify(verdict));
     expect(verdict).toEqual({ members: 1, lost: 0, doubled: 0, staleAcks: 0, staleReads: 0 });
   });

@@ -153,10 +153,9 @@ export function scene(body: (scene: Scene) => Promise<void>): Promise<void> {
       if (found === undefined) throw new Error('shop is gone');
       return found;
     };
-    const counts = async (): Promise<Counts> => {
-      const line = await cluster.kubectl('-n', namespace, 'logs', 'load', '--tail=1');
-      return JSON.parse(line) as Counts;
-    };
+    // Tests poll this, and each start of kubectl takes a fifth of a CPU second.
+    const counts = async (): Promise<Counts> =>
+      (await cluster.client.raw('GET', `/api/v1/namespaces/${namespace}/pods/load/log?tailLines=1`)) as Counts;
     await body({
       namespace,
       order: async (text) => {

@@ -3,7 +3,7 @@ import type { Step } from '../screen/screen.ts';
 import type { Kubectl } from './kubectl.ts';
 
 const DEADLINE_MS = 180_000;
-const POLL_MS = 500;
+const POLL_MS = 1_000;
 
 interface Deployment {
   metadata: { generation: number };

@@ -1,9 +1,9 @@
 import { availableParallelism } from 'node:os';
 import { relative, resolve } from 'node:path';
 import { createVitest, type TestCase, type TestModule, type TestSpecification } from 'vitest/node';
+import { TIER_VARIABLE } from '../test/tier.ts';
 import { plant } from './plant.ts';
 import { needsProcesses, type SeededBug } from './seeded-bug.ts';
-import { TIER_VARIABLE } from '../test/tier.ts';
 
 const root = resolve(import.meta.dirname, '../..');
 const SOUND = 'without a bug';

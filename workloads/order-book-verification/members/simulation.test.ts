@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { Simulation } from './simulation.ts';
 import { byTier } from '../../../hack/test/tier.ts';
+import { Simulation } from './simulation.ts';
 
 const RUNS = byTier({ short: 15, long: 40 });
 

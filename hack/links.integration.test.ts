@@ -22,7 +22,7 @@ describe('this repository', () => {
 
   test('every documentation path that a source file mentions exists', () => {
     // This file is excluded because its fixtures are broken on purpose.
-    const sources = files.filter((file) => SOURCE.test(file) && file !== 'hack/links.test.ts');
+    const sources = files.filter((file) => SOURCE.test(file) && file !== 'hack/links.integration.test.ts');
     expect(sources).toContain('CODEOWNERS');
     expect(sources.flatMap((file) => brokenDocPaths(root, file).map((path) => `${file}: ${path}`))).toEqual([]);
   });
