@@ -5,9 +5,11 @@
 import childProcess from 'node:child_process';
 import { syncBuiltinESMExports } from 'node:module';
 
-for (const name of ['spawn', 'spawnSync', 'exec', 'execSync', 'execFile', 'execFileSync', 'fork'] as const) {
-  childProcess[name] = (command: unknown): never => {
-    throw new Error(`A unit test cannot start a process (${command}). Rename the file to *.integration.test.ts.`);
-  };
+function refuse(command: unknown): never {
+  throw new Error(`A unit test cannot start a process (${command}). Rename the file to *.integration.test.ts.`);
+}
+
+for (const name of ['spawn', 'spawnSync', 'exec', 'execSync', 'execFile', 'execFileSync', 'fork']) {
+  Reflect.set(childProcess, name, refuse);
 }
 syncBuiltinESMExports();

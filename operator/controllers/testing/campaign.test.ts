@@ -1,10 +1,9 @@
 import { FAULT_CLASSES, type FaultClass, type Verdict } from '@sluice/runtime/testing';
 import { expect, test } from 'vitest';
-import { byTier } from '../../../hack/test/tier.ts';
 import { createCampaign, scenarioOfSeed, seedsFrom } from './campaign.ts';
 
 /** For a quick look while writing; `make campaign` plays more. */
-const RUNS = byTier({ short: 50, long: 100 });
+const RUNS = 100;
 
 test(`${RUNS} runs under faults end as without them`, async () => {
   const play = createCampaign();
