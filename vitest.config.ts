@@ -1,6 +1,6 @@
 import { defineConfig } from 'vitest/config';
 import { SlowFilesFirst } from './hack/test/slow-files-first.ts';
-import { LONG_TAG, tier } from './hack/test/tier.ts';
+import { LONG_TAG, TAGS, tier } from './hack/test/tier.ts';
 
 // V8 can lose track of its code pages where it guards them with memory protection keys, and ends the process: nodejs/node#64500.
 const execArgv = ['--no-memory-protection-keys'];
@@ -10,7 +10,7 @@ const disruptive = ['demo', 'leadership', 'operator'].map((name) => `test-e2e/${
 
 const shared = {
   execArgv,
-  tags: [{ name: LONG_TAG, description: 'Runs in `make test-long` only.' }],
+  tags: TAGS,
   // The default of one second is shorter than a pause of a busy machine. A deadline only bounds a test that fails.
   expect: { poll: { timeout: 30_000 } },
 };
@@ -28,7 +28,7 @@ const onCluster = {
 export default defineConfig({
   test: {
     ...(tier === 'short' && { tagsFilter: [`!${LONG_TAG}`] }),
-    tags: shared.tags,
+    tags: TAGS,
     sequence: { sequencer: SlowFilesFirst },
     // `make coverage`. A change may not lower a figure; RAISE=1 writes what was reached into this file.
     coverage: {
@@ -56,6 +56,8 @@ export default defineConfig({
           setupFiles: ['hack/test/forbid-processes.ts', seedProperties],
           // Vitest leaves one processor free, which is half of a small machine.
           maxWorkers: '100%',
+          // A new process for each file would spend more time on imports than most files spend on tests. Tests restore what they stub.
+          isolate: false,
           include: ['{operator,workloads,cli,hack,bench}/**/*.test.ts'],
           exclude: ['**/node_modules/**', '**/*.integration.test.ts'],
           testTimeout: 60_000,

@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
+import { LONG_TAG } from '../test/tier.ts';
 import { type ControlPlane, startControlPlane } from './control-plane.ts';
 
 let plane: ControlPlane;
@@ -40,7 +41,7 @@ test('the API server comes back on the same port with the same data after it was
   expect(await plane.kubectl('get', 'configmap', 'kept', '-o', 'jsonpath={.data.a}')).toBe('1');
 });
 
-test('a second one runs beside the first, and stopping it leaves nothing', async () => {
+test('a second one runs beside the first, and stopping it leaves nothing', { tags: LONG_TAG }, async () => {
   const second = await startControlPlane();
   expect(second.server).not.toBe(plane.server);
   const folder = second.directory.slice(tmpdir().length + 1);

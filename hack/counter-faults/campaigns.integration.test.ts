@@ -1,19 +1,18 @@
 import { expect, test } from 'vitest';
-import { byTier, LONG_TAG } from '../test/tier.ts';
+import { LONG_TAG } from '../test/tier.ts';
 import { runUpgrades } from './availability.ts';
 import { runFaults } from './faults.ts';
 import { runMoves } from './moves.ts';
 
+// In the short tier, workloads/sequence-counter/replica*.integration.test.ts cover kills, pauses, outages and moves.
 // The make targets run these campaigns at full size. Their histories stay in .cache/histories.
 
 const limit = { timeout: 600_000 };
 const quiet = (): void => undefined;
 
-test('a strict counter keeps its order through each kind of fault', limit, async () => {
-  // Without a number of faults, the campaign injects each kind once.
-  const size = byTier({ short: { numbers: 100_000, faults: 4 }, long: { numbers: 1_000_000 } });
-  const figures = await runFaults({ ordering: 'Strict', store: 'Lease', ...size }, quiet);
-  expect(figures).toMatchObject({ faults: byTier({ short: 4, long: 21 }), duplicates: 0, inversions: 0 });
+test('a strict counter keeps its order through each kind of fault', { ...limit, tags: LONG_TAG }, async () => {
+  const figures = await runFaults({ ordering: 'Strict', store: 'Lease', numbers: 1_000_000 }, quiet);
+  expect(figures).toMatchObject({ faults: 21, duplicates: 0, inversions: 0 });
 });
 
 test('a ledger goes to PostgreSQL and back, at whichever step its mover is killed', {

@@ -6,6 +6,7 @@ import { parseArgs } from 'node:util';
 import { type AbuseResult, summaryOf } from '../port-abuse/abuse.ts';
 import { abusePrograms, programs } from '../port-abuse/programs.ts';
 import { runServerCases } from './run.ts';
+import { serverCases } from './server-cases.ts';
 
 const { values } = parseArgs({
   options: {
@@ -17,7 +18,7 @@ const { values } = parseArgs({
   },
 });
 
-const server = await runServerCases({ foreign: Number(values.foreign) }, (line) => console.error(line));
+const server = await runServerCases(serverCases({ foreign: Number(values.foreign) }), (line) => console.error(line));
 const results: AbuseResult[] = [];
 const failures = [...server.failures];
 const options = { connections: Number(values.connections), ms: Number(values.seconds) * 1_000 };

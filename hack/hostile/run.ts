@@ -1,5 +1,4 @@
-import { type ServerCaseOptions, serverCases } from './server-cases.ts';
-import { startWorld } from './world.ts';
+import { type ServerCase, startWorld } from './world.ts';
 
 /** What the cases at the API server came to. */
 export interface ServerRun {
@@ -13,15 +12,17 @@ export interface ServerRun {
 
 const SAMPLE_MS = 50;
 
-/** Plays every case against one operator, in one namespace. `progress` hears of each as it ends. */
-export async function runServerCases(options: ServerCaseOptions, progress: (line: string) => void): Promise<ServerRun> {
+/** Runs the cases against one operator, in one namespace. `progress` hears of each as it ends. */
+export async function runServerCases(
+  cases: readonly ServerCase[],
+  progress: (line: string) => void,
+): Promise<ServerRun> {
   const world = await startWorld('hostile');
   let peak = 0;
   const sampler = setInterval(() => {
     peak = Math.max(peak, world.operator().residentBytes());
   }, SAMPLE_MS);
   const failures: string[] = [];
-  const cases = serverCases(options);
   try {
     for (const [index, { name, run }] of cases.entries()) {
       const started = performance.now();

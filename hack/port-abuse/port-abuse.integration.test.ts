@@ -8,10 +8,13 @@ const options = { connections: 600, ms: 500 };
 /** Far below what one unguarded case takes, above what V8 keeps of garbage. */
 const GROWN_MB = 192;
 
-// The issuer and the operator use the same HTTP server as the two programs of the short tier.
-const stores = ['order-book', 'sequence-counter'];
+// The short tier tests one program, because all but node-app share one HTTP server. The bad-input tests cover the binary port.
+const names = byTier({
+  short: ['sequence-counter'],
+  long: ['order-book', 'sequence-counter', 'issuer', 'operator-admin', 'node-app'],
+});
 
-test.each(byTier({ short: stores, long: [...stores, 'issuer', 'operator-admin', 'node-app'] }))(
+test.each(names)(
   'whatever clients do to the ports of %s, it lives on in the memory of its container and answers its probes',
   async (name) => {
     const program = await programs[name]?.();

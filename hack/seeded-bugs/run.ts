@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { relative, resolve } from 'node:path';
 import { createVitest, type TestCase, type TestModule, type TestSpecification } from 'vitest/node';
-import { TIER_VARIABLE } from '../test/tier.ts';
+import { TAGS, TIER_VARIABLE } from '../test/tier.ts';
 import { plant } from './plant.ts';
 import { needsProcesses, type SeededBug } from './seeded-bug.ts';
 
@@ -48,7 +48,7 @@ async function judgeTogether(
     const setupFiles = [resolve(import.meta.dirname, 'same-examples.ts')];
     // A bug is caught by the full form of its test.
     const env = { [TIER_VARIABLE]: 'long' };
-    return { name, root, include: [], testTimeout: 120_000, hookTimeout, setupFiles, env };
+    return { name, root, include: [], testTimeout: 120_000, hookTimeout, setupFiles, env, tags: TAGS };
   };
   const vitest = await createVitest({
     root,

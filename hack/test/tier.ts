@@ -10,6 +10,9 @@ export const TIER_VARIABLE = 'SLUICE_TEST_TIER';
 /** The Vitest tag of tests that the short tier leaves out. */
 export const LONG_TAG = 'long';
 
+/** The `tags` option of every Vitest project. */
+export const TAGS = [{ name: LONG_TAG, description: 'Runs in `make test-long` only.' }];
+
 /** An unset or empty value selects the short tier. Throws on any value that is not a tier. */
 export function parseTier(value: string | undefined): Tier {
   if (value === undefined || value === '' || value === 'short') return 'short';

@@ -5,6 +5,7 @@ import { HOME, type StoreSettings } from '@sluice/contract';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, inject, it, vi } from 'vitest';
 import { startPostgres } from '../../hack/brokers/postgres.ts';
 import type { BrokerServer } from '../../hack/brokers/server.ts';
+import { LONG_TAG } from '../../hack/test/tier.ts';
 import { runCounterLoad } from './load/run-counter-load.ts';
 import { createReplicaSet, type ReplicaSet } from './testing/replicas.ts';
 
@@ -65,7 +66,7 @@ describe('replicas whose ledger is sent to another store under load', () => {
     await expect(load).resolves.toMatchObject({ duplicates: 0, inverted: false });
   });
 
-  it('goes on at home when the address is wrong, and moves when it is right', async () => {
+  it('goes on at home when the address is wrong, and moves when it is right', { tags: LONG_TAG }, async () => {
     const store = await storeAt('postgres://127.0.0.1:1/nowhere');
     const urls = (await replicas.startThree('Strict', store)).map(({ url }) => url);
     const moved = replicas.send(store.place);

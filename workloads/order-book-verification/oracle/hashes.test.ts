@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { byTier } from '../../../hack/test/tier.ts';
 import { Book } from '../../order-book/matching/book.ts';
 import { Reports } from '../../order-book/matching/reports.ts';
 import { type MessageColumns, playColumns, readColumns } from './columns.ts';
@@ -29,7 +30,7 @@ function run(columns: MessageColumns): { sha256: string; resting: number } {
 }
 
 describe('report streams, hashed whole', () => {
-  for (const { name, sha256, resting } of published) {
+  for (const { name, sha256, resting } of byTier({ short: published.slice(0, 1), long: published })) {
     const path = join(directory, `${name}.cols.zst`);
     if (!existsSync(path)) continue;
     it(`published workload ${name} gives the published hash`, () => {

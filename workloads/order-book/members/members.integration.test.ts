@@ -3,6 +3,7 @@ import type { ClientRequest } from 'node:http';
 import { quorumKeys } from '@sluice/contract';
 import { afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { logProgram } from '../../../hack/brokers/replicated-log.ts';
+import { LONG_TAG } from '../../../hack/test/tier.ts';
 import { connectOrders, type Order, type OrderClient } from '../api/binary/client.ts';
 import { until } from '../log/replicated/testing/until.ts';
 import { digest } from '../log/snapshot.ts';
@@ -129,7 +130,10 @@ test('a member that misses the answer of the leader sends again only what cannot
   expect(await givenUp.json()).toMatchObject({ code: 'SLUICE_OUTCOME_UNKNOWN' });
 }, 120_000);
 
-test('a member that lost its volume and another go on when the leader dies and no Lease can be read', async () => {
+test('a member that lost its volume and another go on when the leader dies and no Lease can be read', {
+  tags: LONG_TAG,
+  timeout: 120_000,
+}, async () => {
   const { leases, peerPort } = await startThree();
   await until('all are settled', () => {
     return members.every(({ name }) => leases.annotation(name, quorumKeys.follows) === 'true');
@@ -152,7 +156,7 @@ test('a member that lost its volume and another go on when the leader dies and n
   expect(await place(fresh, 'without-leases')).toMatch(/^\d+$/);
   leases.isAway = false;
   await leader.server.start();
-}, 120_000);
+});
 
 test('a member whose memory went wrong says so, serves no more, and comes back right', async () => {
   const { leases, peerPort } = await startThree();

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { byTier } from '../../../hack/test/tier.ts';
 import { countDuplicates, countMissing, findInversions } from '../load/checkers.ts';
 import { GaplessWorld } from '../testing/gapless-world.ts';
 import { schedules } from '../testing/schedules.ts';
@@ -46,7 +47,7 @@ describe('numbers without gaps', () => {
 
   it('stop when the database has forgotten some, and go on above them when somebody says so', async () => {
     for (const lostMs of [20, 400]) {
-      for (let seed = 1; seed <= 5; seed++) {
+      for (let seed = 1; seed <= byTier({ short: 2, long: 5 }); seed++) {
         const world = new GaplessWorld(seed);
         await world.clock.advance(4_000 + seed * 37);
         const before = world.answers.length;

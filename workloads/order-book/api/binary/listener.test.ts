@@ -39,7 +39,7 @@ async function start(overrides: Overrides = {}): Promise<void> {
     clock: systemClock,
     log: createLogger('test', 'silent'),
     config: { symbols, limits, accounts: overrides.accounts ?? new Map() },
-    store: { directory: join(folder, 'data') },
+    store: { directory: join(folder, 'data'), segmentBytes: 1 << 20 },
     host: '127.0.0.1',
     port: 0,
     adminPort: 0,
