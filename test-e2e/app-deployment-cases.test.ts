@@ -73,7 +73,7 @@ describe.concurrent('an app behind a client', () => {
     });
   });
 
-  test('mode Hook: an app that is told sends its clients away, and nobody is cut', async () => {
+  test('mode Hook: an app that is told sends its clients away, and nobody is cut', { tags: LONG_TAG }, async () => {
     await scene(async ({ apply, reaches, load }) => {
       // The deadline is beyond the time that the test waits, so only the hook can complete the rollout.
       const drain = { mode: 'Hook', hook: { path: '/drain', portName: 'http' }, deadlineSeconds: 900 };

@@ -1,6 +1,7 @@
 import { AppDeployment } from '@sluice/api';
 import { Pod } from '@sluice/runtime';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { LONG_TAG } from '../hack/test/tier.ts';
 import { type Cluster, conditionOf, useCluster, waitFor, waitForKubectl, withNamespace } from './cluster.ts';
 
 // How pods are made and how they end, on real kubelets: quotas, probes, SIGTERM, what programs beside the app do.
@@ -16,6 +17,12 @@ beforeAll(async () => {
 const server = `require('node:http').createServer((_, answer) => answer.end('ok')).listen(8080);`;
 const ends = `process.on('SIGTERM', () => process.exit(0));`;
 const ignores = `process.on('SIGTERM', () => {});`;
+/** Ignores SIGTERM until its container has restarted, so that cleaning up does not wait for the grace period. */
+const ignoresOnce = `
+  const fs = require('node:fs');
+  const hasRestarted = fs.existsSync('/dev/shm/started');
+  fs.writeFileSync('/dev/shm/started', '');
+  process.on('SIGTERM', () => hasRestarted && process.exit(0));`;
 
 function container(name: string, code: string, more: object = {}): object {
   return { name, image, command: ['node', '-e', code], ...more };
@@ -90,7 +97,7 @@ describe.concurrent('pods of an app', () => {
   test('a startup probe that fails restarts the app long before the drain would be over', async () => {
     await scene(async ({ kubectl, apply, onlyPod }) => {
       const startupProbe = { tcpSocket: { port: 8081 }, periodSeconds: 1, failureThreshold: 1 };
-      await apply(spec([container('app', server + ignores, { startupProbe })]));
+      await apply(spec([container('app', server + ignoresOnce, { startupProbe })]));
       const restarted = await waitFor('a restart', async () => {
         const status = (await onlyPod().catch(() => undefined))?.status?.containerStatuses?.[0];
         return status !== undefined && status.restartCount > 0 && status.lastState?.terminated;
@@ -102,7 +109,7 @@ describe.concurrent('pods of an app', () => {
     });
   });
 
-  test('an app that ignores SIGTERM is named in an event', async () => {
+  test('an app that ignores SIGTERM is named in an event', { tags: LONG_TAG }, async () => {
     await scene(async ({ kubectl, apply, complete, onlyPod, gone }) => {
       const drain = { deadlineSeconds: 10 };
       await apply(spec([container('app', server + ignores)], { drain }));

@@ -29,7 +29,7 @@ const canary = (weight: number, more: object = {}) => ({
 describe.concurrent('a rollout in steps', () => {
   test('a canary: a part of the pods until it is promoted, back when it is aborted, and no request lost', async () => {
     await scene(async ({ namespace, apply, reaches, load, seesMore }) => {
-      // The streams of the first pod that goes are held until the end, and it is gone when the test cleans up.
+      // The streams of the first pod that goes are held until the end.
       const patient = { progressDeadlineSeconds: 300, drain: { deadlineSeconds: 110 } };
       await apply(spec('1', {}, { ...canary(34), ...patient }));
       await reaches('version 1', complete('1'));
@@ -70,7 +70,9 @@ describe.concurrent('a rollout in steps', () => {
     });
   });
 
-  test('blue and green: the new pods are ready without a client until the switch, and no request is lost by it', async () => {
+  test('blue and green: the new pods are ready without a client until the switch, and no request is lost by it', {
+    tags: LONG_TAG,
+  }, async () => {
     await scene(async ({ namespace, apply, reaches, load, seesMore }) => {
       const strategy = {
         strategy: { type: 'BlueGreen', blueGreen: { autoPromote: false } },

@@ -9,6 +9,7 @@ import { inject, type ProvidedContext } from 'vitest';
 import { clusterEnv } from '../hack/cluster/env.ts';
 import { killContainer as kill } from '../hack/deploy/containers.ts';
 import { type Kubectl, kubectlFor } from '../hack/deploy/kubectl.ts';
+import { byTier } from '../hack/test/tier.ts';
 
 export interface Cluster {
   readonly client: KubeClient;
@@ -54,7 +55,9 @@ export async function withNamespace(cluster: Cluster, body: (namespace: string) 
   }
   // Resources first: the namespace controller, once it has deleted a pod, waits for half of its grace period.
   await kubectl('delete', 'appd,seqc,ob', '--all', '-n', namespace, '--timeout=120s');
-  await kubectl('delete', 'namespace', namespace, '--timeout=120s');
+  // The next test may need the node ports. Only the long tier also checks that the namespace finishes terminating.
+  await kubectl('delete', 'services', '--all', '-n', namespace);
+  await kubectl('delete', 'namespace', namespace, byTier({ short: '--wait=false', long: '--timeout=120s' }));
 }
 
 /** Pods, resources, events and the last lines of every container, for a failed test. */

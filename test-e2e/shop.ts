@@ -189,6 +189,8 @@ export function scene(body: (scene: Scene) => Promise<void>): Promise<void> {
         });
       },
     });
+    // Streams that the client still holds would keep the app's pods until their drain deadline.
+    await cluster.kubectl('-n', namespace, 'delete', 'pod/load', '--ignore-not-found', '--wait=false');
   });
 }
 

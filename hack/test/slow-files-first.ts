@@ -6,15 +6,17 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
  */
 const SLOW_FILES = [
   'test-e2e/order-book-members',
+  'test-e2e/app-deployment-strategies',
   'test-e2e/sequence-counter',
   'test-e2e/app-deployment.test',
   'test-e2e/order-book',
   'hack/counter-faults/campaigns',
+  'operator/controllers/testing/foreign-objects',
   'hack/hostile/hostile',
   'hack/port-abuse/port-abuse',
   'hack/api-documents/',
   'hack/packages/packages',
-  'operator/controllers/testing/foreign-objects',
+  'workloads/order-book-verification/kills/',
   'operator/controllers/testing/campaign',
 ];
 

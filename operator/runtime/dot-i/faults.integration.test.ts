@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, inject, test } from 'vitest';
 import { parse, stringify } from 'yaml';
+import { LONG_TAG } from '../../../hack/test/tier.ts';
 import type { Greeting } from '../examples/greetings.ts';
 import { endProcess, serveGreetings } from '../examples/testing/real-server.ts';
 import { apiVersionOf, type Cluster, connectKubeconfig, Namespace, type Resource } from '../index.ts';
@@ -107,7 +108,9 @@ test('connections are cut and refused for a moment: the original ends its proces
   expect(ours.events.filter((event) => event === 'ADDED first')).toHaveLength(1);
 });
 
-test('a connection is half-open: the original hears nothing any more and does not know, ours finds out', async () => {
+test('a connection is half-open: the original hears nothing any more and does not know, ours finds out', {
+  tags: LONG_TAG,
+}, async () => {
   const { original, ours } = await startBoth();
   proxy.freeze();
   for (const sample of [original, ours]) await sample.create('second');

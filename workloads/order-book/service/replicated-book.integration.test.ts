@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, expect, test } from 'vitest';
 import { logProgram, startLog } from '../../../hack/brokers/replicated-log.ts';
+import { LONG_TAG } from '../../../hack/test/tier.ts';
 import type { ReplicatedLog } from '../log/replicated/replicated-log.ts';
 import type { ReplicatedStore } from '../log/replicated/replicated-store.ts';
 import { until } from '../log/replicated/testing/until.ts';
@@ -85,7 +86,7 @@ test('orders go on when the leader loses its log, its book or its processor, and
   expect(exchange.orders.table.count).toBe(ids.size);
 }, 60_000);
 
-test('a member that starts again begins with a snapshot, which no order waited for', async () => {
+test('a member that starts again begins with a snapshot, which no order waited for', { tags: LONG_TAG }, async () => {
   const three = await start({ snapshotEvery: 20, flags: ['--trailing', '5'] });
   const first = await three.leader();
   for (let index = 0; index < 300; index++) await place(first, `${index}`, index % 2 === 0 ? 'buy' : 'sell');

@@ -7,6 +7,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { CodedError } from '@sluice/kit';
 import { afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { logProgram, startLog } from '../../../../hack/brokers/replicated-log.ts';
+import { LONG_TAG } from '../../../../hack/test/tier.ts';
 import { createSmallDisk } from '../../testing/small-disk.ts';
 import { messages, rebuildHello } from './protocol.ts';
 import { join, leaderOf, Member, startMembers } from './testing/member.ts';
@@ -127,7 +128,7 @@ test('a leader that new connections do not reach leads on while it is heard', as
   expect(second.log.role.term).toBe(term);
 });
 
-test('a member that was started again is asked for its vote where it is now', async () => {
+test('a member that was started again is asked for its vote where it is now', { tags: LONG_TAG }, async () => {
   const [first, second, third] = await start({ flags: ['--silence', '10m'] }, { flags: [] });
   // The second one keeps connections to the third from when it led.
   for (const [from, to] of [
@@ -145,14 +146,16 @@ test('a member that was started again is asked for its vote where it is now', as
   await leaderOf([second, third]);
 });
 
-test('a member that was away has caught up when it has all that the others have', async () => {
+test('a member that was away has caught up when it has all that the others have', { tags: LONG_TAG }, async () => {
   const [first, second] = await start();
   await miss(second, first, 200);
   await second.log.caughtUp();
   expect(second.notebook.texts).toEqual(first.notebook.texts);
 });
 
-test('when the leader dies, a member that is still copying the log leaves the lead to one that has it', async () => {
+test('when the leader dies, a member that is still copying the log leaves the lead to one that has it', {
+  tags: LONG_TAG,
+}, async () => {
   const [first, second, third] = await start({ flags: ['--silence', '10m'] }, { flags: [] });
   await miss(second, first, 400);
   await until('the second copies', async () => {
