@@ -56,8 +56,6 @@ export default defineConfig({
           setupFiles: ['hack/test/forbid-processes.ts', seedProperties],
           // Vitest leaves one processor free, which is half of a small machine.
           maxWorkers: '100%',
-          // A new process for each file would spend more time on imports than most files spend on tests. Tests restore what they stub.
-          isolate: false,
           include: ['{operator,workloads,cli,hack,bench}/**/*.test.ts'],
           exclude: ['**/node_modules/**', '**/*.integration.test.ts'],
           testTimeout: 60_000,

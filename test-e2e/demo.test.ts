@@ -1,7 +1,7 @@
 import { join, resolve } from 'node:path';
 import { AppDeployment } from '@sluice/api';
 import { Lease, Pod } from '@sluice/runtime';
-import { beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { attempt, type CommandResult, run } from '../hack/cluster/command.ts';
 import { clusterEnv } from '../hack/cluster/env.ts';
 import { DEMO_NAMESPACE, urls } from '../hack/demo/places.ts';
@@ -15,6 +15,11 @@ let cluster: Cluster;
 
 beforeAll(async () => {
   cluster = await useCluster();
+});
+
+// An idle demo takes a fifth of a two-core machine, which would slow down the next test run.
+afterAll(async () => {
+  expect(await demo('clean')).toMatchObject({ code: 0 });
 });
 
 function demo(...args: readonly string[]): Promise<CommandResult> {

@@ -53,7 +53,7 @@ export const clientsBugs: readonly SeededBug[] = [
     file: `${nodeApp}/limits.ts`,
     edits: [["else socket.once('close', left);", 'else return;']],
     caughtBy: {
-      file: `${nodeApp}/app.integration.test.ts`,
+      file: `${nodeApp}/app.test.ts`,
       test: 'slow answers and events of clients that left are under way no longer',
     },
   },
