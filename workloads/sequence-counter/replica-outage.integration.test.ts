@@ -84,7 +84,14 @@ describe('replicas whose way to the API server breaks', () => {
 
   it('Unique: go on from what is in hand while the API server is away', async () => {
     const { url } = await startProxied(0, 'Unique');
-    await runCounterLoad({ baseUrl: url, numbers: 60, clients: 1 });
+    // The size of a reservation follows the request rate, so take numbers until enough of them are reserved.
+    let taken = 0;
+    const reserved = async (): Promise<number> => {
+      taken += (await runCounterLoad({ baseUrl: url, numbers: 20, clients: 1 })).answers;
+      const { highWater } = (await (await fetch(`${url}/v1/peek`)).json()) as { highWater: string };
+      return Number(highWater) - taken;
+    };
+    await expect.poll(reserved).toBeGreaterThan(100);
     for (const proxy of proxies) {
       proxy.reject(true);
       proxy.cut();
