@@ -195,7 +195,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     {
       name: 'fuzz',
       about: 'coverage-guided fuzzing of the REST and binary parsers of the order book',
-      command: [node, 'workloads/order-book-verification/fuzz/main.ts', '--minutes', '1'],
+      command: [node, 'workloads/order-book-verification/fuzz/main.ts', '--minutes', '10'],
       counts: 'one',
       limitMinutes: 20,
       longOnly: true,
