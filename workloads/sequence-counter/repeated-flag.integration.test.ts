@@ -5,10 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, it, onTestFinished } from 'vitest';
+import { programPath } from '../../hack/test/programs.ts';
 
 it('a name repeated in --counter is one counter', async () => {
   const data = mkdtempSync(join(tmpdir(), 'sluice-counter-'));
-  const main = new URL('./main.ts', import.meta.url).pathname;
+  const main = programPath('sequence-counter');
   const flags = ['--port', '0', '--data', data, '--counter', 'a', 'b', '--counter', 'a'];
   const child = spawn(process.execPath, [main, ...flags], { stdio: ['ignore', 'pipe', 'inherit'] });
   const exited = once(child, 'exit');

@@ -98,7 +98,7 @@ function describeOption(option: Option): CommandInput {
 function describeValues({ variadic, defaultValue, argChoices }: Argument | Option): CommandInput {
   return {
     ...(variadic && { variadic }),
-    // A switch is off by default whether or not it says so.
+    // For a Boolean flag, a default of false is the same as no default.
     ...(defaultValue !== undefined && defaultValue !== false && { default: defaultValue }),
     ...(argChoices !== undefined && { choices: sortedSet(argChoices) }),
   };
