@@ -143,6 +143,12 @@ export const backupErrors = {
    * appending to that history.
    */
   diverged: 'SLUICE_BACKUP_DIVERGED',
+  /** A standby was promoted from the history, so no backup pod may change it and no other standby may be promoted. */
+  fenced: 'SLUICE_BACKUP_FENCED',
+  /** The backup target has no conditional writes, which a promotion needs. */
+  unconditional: 'SLUICE_BACKUP_NO_CONDITIONAL_WRITES',
+  /** The primary has started a later history than the one that a standby follows. */
+  superseded: 'SLUICE_BACKUP_SUPERSEDED',
   /** An option or an environment variable of the program is invalid. */
   usage: 'SLUICE_BACKUP_USAGE',
 } as const;

@@ -7,3 +7,4 @@ export * from './order-book.ts';
 export * from './program.ts';
 export * from './publishing.ts';
 export * from './sequence-counter.ts';
+export * from './standby.ts';

@@ -142,6 +142,10 @@ export const quorumKeys = {
   region: 'sluice.dev/region',
   /** On a member's Lease: the percentage of its volume that is used. */
   diskUsed: 'sluice.dev/disk-used',
+  /** On a member's Lease: the median duration of its recent log writes in milliseconds. Empty if there were too few. */
+  fsyncMs: 'sluice.dev/fsync-ms',
+  /** On the leader Lease, by the operator: the pods on suspect nodes, comma-separated. They give up leadership. */
+  suspects: 'sluice.dev/suspect-members',
   /** On a member's Lease: fingerprints of its state at some log entries, which are compared to detect divergence. */
   fingerprints: 'sluice.dev/fingerprints',
   /**

@@ -35,6 +35,9 @@ type status struct {
 	LastTerm  uint64         `json:"lastTerm"`
 	Snapshot  uint64         `json:"snapshot"`
 	Members   []memberStatus `json:"members"`
+	// Writes and WriteMicros are the totals of writeTimer.
+	Writes      uint64 `json:"writes"`
+	WriteMicros int64  `json:"writeMicros"`
 }
 
 type memberStatus struct {
@@ -130,6 +133,7 @@ func (m *member) status() (*status, error) {
 	}
 	found := &status{role: m.role(), Member: m.identity.Member}
 	found.Last, found.LastTerm = lastEntry(m.raft)
+	found.Writes, found.WriteMicros = m.store.writes.totals(time.Now())
 	found.Committed = max(m.raft.CommitIndex(), m.transport.committed.Load())
 	if s := m.current(); s != nil {
 		found.Delivered = s.delivered.Load()

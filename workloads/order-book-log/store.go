@@ -36,6 +36,7 @@ type store struct {
 	writeLimit time.Duration
 	// voteTerm is the term of the last vote since startup; see SetUint64.
 	voteTerm atomic.Uint64
+	writes   writeTimer
 }
 
 const writeLimit = 3 * time.Second
@@ -178,6 +179,8 @@ func (s *store) StoreLogs(entries []*raft.Log) error {
 			return coded("DAMAGED", "Log entry %d was corrupted in transit and was not stored.", entry.Index)
 		}
 	}
+	s.writes.start(time.Now())
+	defer func() { s.writes.stop(time.Now()) }()
 	return s.write(func() error {
 		if err := s.WAL.StoreLogs(entries); err != nil {
 			return err

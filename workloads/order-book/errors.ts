@@ -125,6 +125,17 @@ export const errors = defineErrors({
     status: 409,
     title: 'The replicated log has diverged from the backups',
   },
+  backupFenced: { code: backupErrors.fenced, status: 409, title: 'A standby was promoted from these backups' },
+  backupUnconditional: {
+    code: backupErrors.unconditional,
+    status: 500,
+    title: 'The backup target does not support conditional writes',
+  },
+  backupSuperseded: {
+    code: backupErrors.superseded,
+    status: 409,
+    title: 'The primary has started a later history than the one that the standby follows',
+  },
   backupUsage: { code: backupErrors.usage, status: 400, title: 'An option of the backup program is invalid' },
   publishStream: {
     code: publishErrors.stream,

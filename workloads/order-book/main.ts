@@ -68,7 +68,8 @@ async function main(): Promise<void> {
   if (members !== undefined) steps.push(members.stopStep);
   if (pod !== undefined) {
     const beforeReport = (lease: Lease): void => exitOn(guard?.checkLate(lease), log);
-    steps.push(startLeaderLease(service, { ...pod, beforeReport }), { name: 'cluster', run: () => pod.close() });
+    const lease = startLeaderLease(service, { ...pod, beforeReport, fence: members?.fence });
+    steps.push(lease, { name: 'cluster', run: () => pod.close() });
   }
   installShutdown({
     log,

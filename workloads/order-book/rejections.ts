@@ -196,6 +196,8 @@ const table = {
   outcomeUnknown: { code: 'SLUICE_OUTCOME_UNKNOWN', status: 503, binary: 55,
     commands: EVERY, title: 'The outcome of the command is unknown',
     sentence: 'The command may or may not have been executed. Retry with the same clientOrderId, or look up the order to check.' },
+  fenced: { code: 'SLUICE_FENCED', status: 503, binary: 59,
+    commands: EVERY, title: 'A promoted standby has replaced this order book' },
   outboxFailed: { code: publishErrors.outbox, status: 503, binary: 53,
     commands: TRADING, title: 'The outbox of unpublished trades cannot be written' },
   publishBacklog: { code: 'SLUICE_PUBLISH_BACKLOG', status: 503, binary: 47,

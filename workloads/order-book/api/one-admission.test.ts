@@ -250,6 +250,7 @@ const ELSEWHERE: readonly RejectionName[] = [
   'outboxFailed',
   'publishBacklog',
   'notLeader',
+  'fenced',
   'outcomeUnknown',
 ];
 

@@ -14,6 +14,7 @@ import {
   snapshotName,
   watermarkName,
 } from './contents.ts';
+import { Fence } from './fence.ts';
 import { damaged, type EncryptionKey, type Keyring, seal, unseal } from './seal.ts';
 import type { Target } from './target.ts';
 
@@ -85,6 +86,7 @@ export class Archive {
   /** The location of the history, for use in messages. */
   readonly description: string;
   readonly keys: () => Promise<Keyring>;
+  readonly fence: Fence;
   private readonly target: Target;
   private readonly folder: string;
 
@@ -92,6 +94,7 @@ export class Archive {
     this.target = target;
     this.folder = folder;
     this.keys = keys;
+    this.fence = new Fence(target, folder);
     this.history = posix.basename(folder);
     this.description = `${folder.slice(0, -1)} in ${target.description}`;
   }
@@ -99,6 +102,11 @@ export class Archive {
   /** Lists the objects of this backup history. Objects in `damagedNames` are treated as unusable. */
   contents(damagedNames?: ReadonlySet<string>): Promise<Contents> {
     return contentsOf(this.target.list(this.folder), damagedNames);
+  }
+
+  /** Lists the IDs of all histories under the same namespace and name, including this one. */
+  siblings(): Promise<string[]> {
+    return this.target.directories(`${posix.dirname(this.folder)}/`);
   }
 
   /** Writes a snapshot to the backup target, and resolves to its stored size in bytes. */

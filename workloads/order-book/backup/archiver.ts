@@ -182,9 +182,10 @@ export class Archiver {
 
   /**
    * Uploads the commands that were received from the members. Commands received before the members' log diverged from
-   * the backups are still uploaded.
+   * the backups are still uploaded. Nothing is uploaded to a fenced history.
    */
   async flush(): Promise<void> {
+    await this.options.archive.fence.check();
     await this.shipper.flush();
     const { divergence, options } = this;
     if (divergence === undefined) return;
@@ -225,6 +226,7 @@ export class Archiver {
   async tidy(): Promise<void> {
     const contents = await this.audit();
     if (this.divergence !== undefined) return;
+    await this.options.archive.fence.check();
     const { size } = this.housekeeper.damaged;
     await this.housekeeper.run(contents);
     const oldestMs = this.options.clock.now() - this.options.retentionMs;

@@ -1,4 +1,4 @@
-import { backupVariables, METRICS_PORT, PEER_PORT, variables } from '@sluice/contract';
+import { backupVariables, bookVariables, METRICS_PORT, PEER_PORT, variables } from '@sluice/contract';
 import {
   createAdminServer,
   createCommand,
@@ -21,12 +21,14 @@ import { BookLeases } from './book-leases.ts';
 import { runBackupProgram } from './cli/failure.ts';
 import { addLocation, option } from './cli/options.ts';
 import { type RecoverFlags, runRecover } from './cli/recover-command.ts';
+import { runStandby, type StandbyFlags } from './cli/standby-command.ts';
 import { historyJson, snapshotTable } from './cli/tables.ts';
 import { requireHistories } from './histories.ts';
 import { archiveOf, type LocationFlags, targetOf } from './location.ts';
 import { backupMetrics } from './metrics.ts';
 
 const version = process.env.APP_VERSION ?? '1.0.0';
+const userAgent = `sluice-orderbook-backup/${version}`;
 const DAY_MS = 86_400_000;
 
 interface RunFlags extends LocationFlags {
@@ -43,13 +45,17 @@ interface RunFlags extends LocationFlags {
 const podOption = (): Option => option('--pod <name>', 'name of this pod', variables.podName).makeOptionMandatory();
 const dataOption = (): Option =>
   option('--data <folder>', 'data directory of the order book', variables.data).makeOptionMandatory();
+const recoveryIdOption = (): Option =>
+  option('--recovery-id <id>', 'identifies this restore across repeated runs', backupVariables.recoveryId);
+const resultOption = (): Option =>
+  option('--result <file>', 'file to which the result is written as JSON', backupVariables.recoveryResult);
 
 async function run(flags: RunFlags): Promise<void> {
   const { book, namespace, uid, pod, schedule, retentionDays, verify, host, adminPort } = flags;
   const log = createLogger('order-book-backup', flags.logLevel);
   const clock = systemClock;
   const key = createProcessKey(pod);
-  const { client, close } = connectInCluster({ userAgent: `sluice-orderbook-backup/${version}` });
+  const { client, close } = connectInCluster({ userAgent });
   const registry = createRegistry();
   const health = createHealth();
   const admin = createAdminServer({ registry, health });
@@ -123,9 +129,17 @@ async function main(): Promise<void> {
       ).argParser(integer(1, Number.MAX_SAFE_INTEGER)),
     )
     .addOption(option('--to-time <time>', 'time to restore to, in RFC 3339 format', backupVariables.toTime))
-    .addOption(option('--recovery-id <id>', 'identifies this restore across repeated runs', backupVariables.recoveryId))
-    .addOption(option('--result <file>', 'file to which the result is written as JSON', backupVariables.recoveryResult))
+    .addOption(recoveryIdOption())
+    .addOption(resultOption())
     .action(async (flags: RecoverFlags) => console.log(await runRecover(flags)));
+  command('standby', 'Follows backups until a promotion, then fences them and creates the data directory.')
+    .addOption(dataOption())
+    .addOption(option('--pod-namespace <name>', 'namespace of this pod', variables.podNamespace).makeOptionMandatory())
+    .addOption(option('--lease <name>', 'leader Lease of the standby', bookVariables.lease).makeOptionMandatory())
+    .addOption(recoveryIdOption().makeOptionMandatory())
+    .addOption(resultOption())
+    .addOption(logLevelOption('info'))
+    .action((flags: StandbyFlags) => runStandby(flags, userAgent));
   command('list', 'Lists the snapshots, and the last command that each can restore.')
     .option('--json', 'print every history and its range as JSON')
     .action(list);

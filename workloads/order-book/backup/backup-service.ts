@@ -1,5 +1,5 @@
 import { backupErrors } from '@sluice/contract';
-import { CodedError, type ShutdownStep } from '@sluice/kit';
+import type { ShutdownStep } from '@sluice/kit';
 import { pause } from '@sluice/runtime/clock';
 import type { Metrics } from '@sluice/runtime/telemetry';
 import { errors } from '../errors.ts';
@@ -10,10 +10,12 @@ import { LeaderTracker } from './leader-tracker.ts';
 import {
   type Backups,
   backupAnnotations,
+  fenceAnnotations,
   healthAnnotations,
   type Problem,
   parseBackups,
   parseRequests,
+  problemOf,
 } from './lease-report.ts';
 import type { backupMetrics } from './metrics.ts';
 
@@ -111,8 +113,10 @@ export class BackupService {
       this.stopping.abort();
       this.connection?.destroy();
       this.archiver?.close();
-      // Do not fail the shutdown because the log diverged from the backups. That error has already been reported.
-      await this.archiver?.flush().catch((error) => hasCode(error, errors.backupDiverged) || Promise.reject(error));
+      // Do not fail the shutdown because the history is diverged or fenced. A retry would not succeed either.
+      await this.archiver
+        ?.flush()
+        .catch((error) => hasCode(error, errors.backupDiverged, errors.backupFenced) || Promise.reject(error));
     },
   };
 
@@ -197,6 +201,7 @@ export class BackupService {
     const { clock, leases } = this.options;
     const health = this.health();
     const annotations = await leases.report({
+      ...fenceAnnotations(this.options.archive),
       ...(health !== undefined && healthAnnotations(health)),
       ...(this.archiver !== undefined && backupAnnotations(this.options.archive.history, this.archiver.backups)),
     });
@@ -249,11 +254,11 @@ export class BackupService {
   private failed(task: Task, error: Error): void {
     if (this.stopping.signal.aborted) return;
     this.count(error, this.problems.get(task)?.message !== error.message);
-    this.problems.set(task, { code: codeOf(error), message: error.message });
+    this.problems.set(task, problemOf(error));
   }
 
   private count(error: Error, isNew: boolean): void {
-    this.options.metrics.failures.inc({ code: codeOf(error) });
+    this.options.metrics.failures.inc({ code: problemOf(error).code });
     if (isNew) this.options.log.error({ err: error }, 'a backup operation failed');
   }
 
@@ -272,8 +277,6 @@ export class BackupService {
     metrics.restoreSeconds.set(restoreMs / 1_000);
   }
 }
-
-const codeOf = (error: Error): string => (error instanceof CodedError ? error.code : 'SLUICE_INTERNAL');
 
 const noMember: Problem = {
   code: errors.backupNoMember.code,

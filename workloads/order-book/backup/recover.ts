@@ -10,7 +10,7 @@ import { encodeExchange } from '../log/snapshot.ts';
 import type { Archive } from './archive.ts';
 import type { Limit } from './limit.ts';
 import { isoOf } from './range.ts';
-import { restore } from './restore.ts';
+import { type Restored, restore } from './restore.ts';
 
 /**
  * The record of a completed restore. It is stored next to the data directory, where the order book does not modify it.
@@ -27,10 +27,20 @@ const recordPath = (directory: string): string => `${directory}.recovery.json`;
  * Creates a data directory that holds the order book's state at `limit`. With `recoveryId`, it also records the result
  * for `earlierRecovery`. A failure leaves no files behind, and a killed process leaves no data directory.
  */
-export async function recover(
+export function recover(
   archive: Archive,
   directory: string,
   limit: Limit,
+  recoveryId?: string,
+): Promise<RecoveryResult> {
+  return recoverWith(() => restore(archive, limit), archive, directory, recoveryId);
+}
+
+/** Like `recover`, with the state that `restoreState` resolves to. */
+export async function recoverWith(
+  restoreState: () => Promise<Restored>,
+  archive: Archive,
+  directory: string,
   recoveryId?: string,
 ): Promise<RecoveryResult> {
   const temporary = `${directory}.part`;
@@ -38,10 +48,10 @@ export async function recover(
     for (const path of [temporary, recordPath(directory)]) await rm(path, { recursive: true, force: true });
   };
   await cleanUp().catch((error) => Promise.reject(unusable(directory, error)));
-  const { exchange, timeMs } = await restore(archive, limit);
-  const { sequence } = exchange;
-  const result = { uid: archive.history, sequence, time: isoOf(timeMs) };
-  const content = encodeExchange(exchange);
+  const restored = await restoreState();
+  const result = resultOf(archive, restored);
+  const { sequence } = result;
+  const content = encodeExchange(restored.exchange);
   try {
     await mkdir(temporary, { recursive: true });
     await new SnapshotStore(disk, temporary).save({ sequence, content });
@@ -59,6 +69,10 @@ export async function recover(
   }
   await disk.syncDirectory(dirname(directory));
   return result;
+}
+
+export function resultOf({ history }: Archive, { exchange, timeMs }: Restored): RecoveryResult {
+  return { uid: history, sequence: exchange.sequence, time: isoOf(timeMs) };
 }
 
 /** Returns the directories in which a member stores data: the journal's and, next to it, the replicated log's. */

@@ -50,6 +50,43 @@ export async function restore(archive: Archive, options: RestoreOptions = {}): P
   return new Restore(archive, options, await archive.contents()).run();
 }
 
+/** Restores the newest state repeatedly. Until a new snapshot appears, it replays only the commands that were added. */
+export class ContinuousRestore {
+  private readonly archive: Archive;
+  private cache: BaseCache & { readonly newestSnapshot?: string | undefined } = {};
+
+  constructor(archive: Archive) {
+    this.archive = archive;
+  }
+
+  /** Resolves and rejects as `restore` does. The next call modifies the returned exchange. */
+  async catchUp(): Promise<Restored> {
+    const contents = await this.archive.contents();
+    const [newestSnapshot] = contents.snapshots.slice(-1).map(snapshotName);
+    const isRolledBack = contents.end < (this.cache.base?.exchange.sequence ?? 0);
+    if (newestSnapshot !== this.cache.newestSnapshot || isRolledBack) this.cache = { newestSnapshot };
+    try {
+      return await new Restore(this.archive, {}, contents).run(this.cache);
+    } catch (error) {
+      // An unexpected error may have interrupted a command.
+      if (!(error instanceof CodedError)) this.cache = {};
+      throw error;
+    }
+  }
+}
+
+/** A decoded snapshot. A replay advances `exchange` and `progress`. */
+interface Base {
+  readonly point: Restored['base'];
+  readonly format: number;
+  readonly exchange: Exchange;
+  progress: Progress;
+}
+
+interface BaseCache {
+  base?: Base;
+}
+
 class Restore {
   private readonly archive: Archive;
   private readonly options: RestoreOptions;
@@ -65,18 +102,17 @@ class Restore {
     this.contents = contents;
   }
 
-  async run(): Promise<Restored> {
+  async run(cache: BaseCache = {}): Promise<Restored> {
     const { toSequence, toTimeMs } = this.options;
     const watermark = await this.readWatermark();
     // A live archive keeps growing, so fix the end of the replay when the restore starts.
     const { end } = this.contents;
     this.readOptions = { allowUnencrypted: !(watermark instanceof Error) && precedes(this.options, watermark) };
-    const { point, snapshot } = await this.readBase();
-    const exchange = decodeExchange(snapshot.content);
-    if (exchange.sequence !== point.sequence) throw damaged(snapshotName(point), `holds command ${exchange.sequence}`);
-    const { progress, stoppedBy } = await this.replay(exchange, snapshot.progress, Math.min(end, toSequence ?? end));
-    const base = { ...point, keyId: snapshot.key?.id };
-    const restored = (timeMs: number): Restored => ({ exchange, timeMs, progress, base });
+    cache.base ??= await this.decodeBase();
+    const { point, format, exchange } = cache.base;
+    const { progress, stoppedBy } = await this.replay(exchange, cache.base.progress, Math.min(end, toSequence ?? end));
+    cache.base.progress = progress;
+    const restored = (timeMs: number): Restored => ({ exchange, timeMs, progress, base: point });
     const { commandMs = point.timeMs } = progress;
 
     if (exchange.sequence === toSequence) return restored(commandMs);
@@ -85,7 +121,7 @@ class Restore {
     if (exchange.sequence < end) throw this.gap(point, exchange.sequence);
     if (toSequence !== undefined && toTimeMs === undefined) throw this.outside();
     if (watermark instanceof Error) throw watermark;
-    if (watermark === undefined && snapshot.format > 1) throw this.noWatermark(exchange.sequence);
+    if (watermark === undefined && format > 1) throw this.noWatermark(exchange.sequence);
     // Backup format 1 has no watermarks (records of how far the log is archived), so fall back on a snapshot's time.
     const completeMs = Math.max((watermark ?? this.contents.snapshots.at(-1) ?? point).timeMs, commandMs);
     if (toTimeMs === undefined) return restored(completeMs);
@@ -110,6 +146,14 @@ class Restore {
       if (hasCode(error, errors.backupDamaged, errors.backupSecret)) return error;
       throw error;
     }
+  }
+
+  private async decodeBase(): Promise<Base> {
+    const { point, snapshot } = await this.readBase();
+    const { content, key, format, progress } = snapshot;
+    const exchange = decodeExchange(content);
+    if (exchange.sequence !== point.sequence) throw damaged(snapshotName(point), `holds command ${exchange.sequence}`);
+    return { point: { ...point, keyId: key?.id }, format, exchange, progress };
   }
 
   /** Reads the newest intact snapshot that contains no command after the recovery target. */

@@ -29,13 +29,14 @@ export interface Resumption {
 
 /**
  * Reads the end of a backup history, so that an archiver can continue it. Rejects with SLUICE_BACKUP_UNAVAILABLE,
- * SLUICE_BACKUP_SECRET, SLUICE_BACKUP_DIVERGED or SLUICE_LATER_VERSION.
+ * SLUICE_BACKUP_SECRET, SLUICE_BACKUP_DIVERGED, SLUICE_BACKUP_FENCED or SLUICE_LATER_VERSION.
  */
 export async function resume(
   options: { readonly archive: Archive; readonly log: Logger; readonly verifies: boolean },
   reported: Backups | undefined,
 ): Promise<Resumption> {
   const { archive, log, verifies } = options;
+  await archive.fence.check();
   const { current: key } = await archive.keys();
   const contents = await archive.contents();
   if (contents.isDiverged) throw divergedError(archive, 'an earlier backup pod detected a rollback of the order book');

@@ -85,6 +85,26 @@ async function backUp(target: Target, uid: string) {
   return { archive, archiver, book };
 }
 
+test('a bucket grants the fence to one of several standbys, and a directory to none', async () => {
+  const fenceIn = (flags: TargetFlags) => archiveOf(targetOf(flags), { namespace: 'dr', book: 'spot' }, 'uid').fence;
+  const flags = bucket(`${S3_BUCKET}/fencing`);
+  await fenceIn(flags).verifyTarget();
+  const outcomes = await Promise.all(
+    ['a', 'b', 'c'].map((owner) =>
+      fenceIn(flags)
+        .acquire(owner)
+        .then(
+          () => 'acquired',
+          ({ code }) => code,
+        ),
+    ),
+  );
+  expect(outcomes.toSorted()).toEqual(['SLUICE_BACKUP_FENCED', 'SLUICE_BACKUP_FENCED', 'acquired']);
+  await expect(fenceIn({ target: folder }).acquire('a')).rejects.toMatchObject({
+    code: 'SLUICE_BACKUP_NO_CONDITIONAL_WRITES',
+  });
+});
+
 describe.for([
   { name: 'a directory', flags: (): TargetFlags => ({ target: mkdtempSync(join(folder, 'volume-')) }) },
   { name: 'a bucket', flags: () => bucket() },

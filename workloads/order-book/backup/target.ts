@@ -22,6 +22,11 @@ export interface Target {
   read(name: string): Promise<Uint8Array | undefined>;
   /** Writes an object, and resolves when it is durable. */
   write(name: string, content: Uint8Array): Promise<void>;
+  /**
+   * Writes an object unless it exists, as one atomic step, and resolves to whether it did. Absent for a target that
+   * two clusters cannot share.
+   */
+  create?(name: string, content: Uint8Array): Promise<boolean>;
   /** Deletes the object. Succeeds even if it does not exist. */
   remove(name: string): Promise<void>;
 }

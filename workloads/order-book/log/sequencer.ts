@@ -34,6 +34,8 @@ export interface SequencerOptions {
    * The maximum number of commands that may wait for the disk. Further commands are rejected with SLUICE_OVERLOADED.
    */
   readonly maxPending: number;
+  /** Rejects every new command for as long as it returns an error. */
+  readonly fence?: { rejection(): CodedError | undefined } | undefined;
   /** Called after each group commit with its size, for metrics. */
   readonly onCommit?: (commands: number, bytes: number) => void;
   /** Called between groups, when the state reflects the last command of a group. The callback may start a snapshot. */
@@ -252,6 +254,8 @@ export class Sequencer {
 
   private rejection(commands: number): CodedError | undefined {
     if (this.failure !== undefined) return this.failure;
+    const fenced = this.options.fence?.rejection();
+    if (fenced !== undefined) return fenced;
     if (this.stopped) {
       const message = 'The order was rejected because the order book is shutting down. Retry after it has restarted.';
       return new CodedError(errors.stopping, message);

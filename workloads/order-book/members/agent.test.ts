@@ -88,3 +88,38 @@ test('the leader attempts a requested switchover once, when the target is a caug
   expect(transfers).toEqual([{ do: 'transfer', member: 'spot-1.a' }]);
   await agent.stop();
 });
+
+test('a leader on a suspect node hands over only to a healthy node, and spaces its attempts', async () => {
+  const clock = new VirtualClock();
+  const ids = ['spot-0.a', 'spot-1.a', 'spot-2.a'];
+  const status = {
+    member: ids[0],
+    leader: ids[0],
+    last: 7,
+    committed: 7,
+    told: 7,
+    members: ids.map((member) => ({ member, votes: true })),
+  };
+  const transfers: string[] = [];
+  const ask = async (request: AdminRequest) => {
+    if (request.do === 'transfer') transfers.push(request.member);
+    return status;
+  };
+  const reported = { address: '', hasLog: true, follows: true, isLost: false, region: '', fingerprints: new Map() };
+  const members = ids.map((id, ordinal) => ({ ...reported, id, ordinal }));
+  const view = { ...found, members, suspects: ['spot-1'] };
+  const agent = agentOf(clock, {
+    read: async () => view,
+    publish: async () => undefined,
+    publishQuorum: async () => undefined,
+  });
+  agent.start({ log: { ask, isLeading: true, lastSequence: 1 }, isOpen: true } as unknown as ReplicatedStore);
+  await clock.advance(10_000);
+  view.suspects.push('spot-0', 'spot-2');
+  await clock.advance(10_000);
+  expect(transfers).toEqual([]);
+  view.suspects.pop();
+  await clock.advance(50_000);
+  expect(transfers).toEqual(['spot-2.a', 'spot-2.a']);
+  await agent.stop();
+});

@@ -4,8 +4,17 @@ import type { Logger } from '@sluice/runtime/telemetry';
 import type { LogStatus } from '../log/replicated/protocol.ts';
 import type { ReplicatedLog } from '../log/replicated/replicated-log.ts';
 import type { ReplicatedStore } from '../log/replicated/replicated-store.ts';
+import type { FenceLatch } from './fence-latch.ts';
+import { FsyncLatency } from './fsync-latency.ts';
 import type { MemberKeys } from './keys.ts';
-import { divergesAt, mayBootstrap, mayRecoverQuorum, nextChange, switchoverTarget } from './membership.ts';
+import {
+  divergesAt,
+  healthySuccessor,
+  mayBootstrap,
+  mayRecoverQuorum,
+  nextChange,
+  switchoverTarget,
+} from './membership.ts';
 import type { MemberRegistry, MembershipView } from './registry.ts';
 
 export interface MemberAgentOptions {
@@ -13,6 +22,7 @@ export interface MemberAgentOptions {
   readonly log: Logger;
   readonly registry: MemberRegistry;
   readonly keys: MemberKeys;
+  readonly fence?: Pick<FenceLatch, 'observe'>;
   readonly version: string;
   /** The region of the pod's node, or empty if it is unknown. */
   readonly region: string;
@@ -29,6 +39,8 @@ const LEADER_MS = 5_000;
 const FOLLOWER_MS = 10_000;
 /** A member that lags by this many entries does not count as caught up, because orders would have to wait for it. */
 const LATE_ENTRIES = 1_000;
+/** The minimum interval between attempts to move leadership off a suspect node. Each attempt pauses orders. */
+const STEP_DOWN_MS = 30_000;
 
 /**
  * Reconciles this process's membership in its order book. Each member publishes its key and volume ID to the others,
@@ -45,6 +57,8 @@ export class MemberAgent {
   private failures = 0;
   /** The member IDs at the last reconcile. */
   private composition = '';
+  private readonly fsync = new FsyncLatency();
+  private steppedDownMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: MemberAgentOptions) {
     this.options = options;
@@ -91,15 +105,21 @@ export class MemberAgent {
    * other until this member knows the new one's key, and the next election may depend on that vote.
    */
   private async hasMembershipChanged(quorum: ReplicatedLog): Promise<boolean> {
-    const status = await quorum.ask({ do: 'status' }).catch(() => undefined);
+    const status = await this.readStatus(quorum).catch(() => undefined);
     return status !== undefined && compositionOf(status) !== this.composition;
+  }
+
+  private async readStatus(quorum: ReplicatedLog): Promise<LogStatus | undefined> {
+    const status = await quorum.ask({ do: 'status' });
+    if (status !== undefined) this.fsync.observe(status, this.options.clock.monotonic());
+    return status;
   }
 
   /** Reconciles once, and resolves to whether there is nothing left to do. */
   private async reconcile(store: ReplicatedStore): Promise<boolean> {
-    const { registry, keys, version, region } = this.options;
+    const { registry, keys, fence, version, region } = this.options;
     const { log: quorum, isOpen } = store;
-    const status = await quorum.ask({ do: 'status' });
+    const status = await this.readStatus(quorum);
     if (status === undefined) return false;
     const { member: id, members, leader, last, committed, told } = status;
     const composition = compositionOf(status);
@@ -113,11 +133,13 @@ export class MemberAgent {
       version,
       region,
       diskUsed: await keys.diskUsed(),
+      fsyncMs: this.fsync.medianMs,
       fingerprints: String(store.fingerprints),
       divergedAt: '',
     };
     await registry.publish(own);
     const found = await registry.read((members ?? []).map(({ member }) => member));
+    await fence?.observe(found.fence);
     keys.use(found.pins, found.readers);
     this.composition = composition;
     this.isSurplus = !found.isWanted;
@@ -138,17 +160,32 @@ export class MemberAgent {
     }
     // A leader whose store is not open yet may still be importing a journal into the replicated log.
     if (leader !== id || !isOpen) return own.follows;
-    const successor = switchoverTarget(status, found);
+    const successor = await this.takeSuccessor(status, found);
     if (successor === undefined) return this.lead(quorum, status, found);
-    // Clear the request first, so that a transfer that keeps failing does not keep pausing orders.
-    await registry.clearSwitchover();
     if (successor !== id) await this.switchOver(quorum, successor);
     return false;
   }
 
+  /**
+   * Returns the member to transfer leadership to, on request or because this node is suspect. The attempt is recorded
+   * first, so that a transfer that keeps failing does not keep pausing orders.
+   */
+  private async takeSuccessor(status: LogStatus, found: MembershipView): Promise<string | undefined> {
+    const { clock, registry } = this.options;
+    const requested = switchoverTarget(status, found);
+    if (requested !== undefined) {
+      await registry.clearSwitchover();
+      return requested;
+    }
+    const healthy = healthySuccessor(status, found);
+    if (healthy === undefined || clock.monotonic() - this.steppedDownMs < STEP_DOWN_MS) return undefined;
+    this.steppedDownMs = clock.monotonic();
+    return healthy;
+  }
+
   private async switchOver(quorum: ReplicatedLog, member: string): Promise<void> {
     const { log } = this.options;
-    log.info({ member }, 'transferring leadership on request');
+    log.info({ member }, 'transferring leadership');
     await quorum
       .ask({ do: 'transfer', member })
       .catch((error: unknown) => log.warn({ err: error, member }, 'cannot transfer leadership'));

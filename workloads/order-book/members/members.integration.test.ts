@@ -1,6 +1,6 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { ClientRequest } from 'node:http';
-import { quorumKeys } from '@sluice/contract';
+import { fenceKeys, quorumKeys } from '@sluice/contract';
 import { afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { logProgram } from '../../../hack/test/servers/replicated-log.ts';
 import { LONG_TAG } from '../../../hack/test/tier.ts';
@@ -180,3 +180,20 @@ test('a member whose state diverged reports it, stops serving, and recovers afte
   await agree();
   await until('it says that it is well', () => leases.annotation(wrong.name, quorumKeys.divergedAt) === '');
 }, 120_000);
+
+test('members report their fsync latency, leadership leaves a suspect node, and a fence stops every protocol', async () => {
+  const { leases } = await startThree();
+  const first = leaderOf();
+  const patience = { interval: 250, timeout: 90_000 };
+  let orders = 0;
+  const order = () => place(first, `order-${orders++}`);
+  leases.annotate('spot-leader', quorumKeys.suspects, first.name);
+  const latencyAfterOrder = () => order().then(() => leases.annotation(first.name, quorumKeys.fsyncMs));
+  await expect.poll(latencyAfterOrder, patience).toMatch(/^\d+$/);
+  await expect.poll(() => leaderOf().name, patience).not.toBe(first.name);
+
+  leases.make('spot-backup', { [fenceKeys.isPresent]: 'true', [fenceKeys.location]: 'bucket' });
+  leases.annotate('spot-leader', quorumKeys.backup, 'spot-backup');
+  await expect.poll(order, patience).toBe('SLUICE_FENCED');
+  await expect(connect(first)).rejects.toMatchObject({ code: 'SLUICE_FENCED' });
+}, 300_000);

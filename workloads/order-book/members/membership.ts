@@ -29,6 +29,8 @@ export interface Registry {
   readonly survivor?: string | undefined;
   /** The pod to which a user has requested a switchover. Empty or undefined if there is no request. */
   readonly switchover?: string | undefined;
+  /** The pods that run on suspect nodes. */
+  readonly suspects?: readonly string[] | undefined;
   readonly members: readonly RegisteredMember[];
 }
 
@@ -65,6 +67,17 @@ export function mayRecoverQuorum(status: LogStatus, { survivor, members }: Regis
 export function switchoverTarget(status: LogStatus, { switchover, wanted, members }: Registry): string | undefined {
   const target = members.find(({ id, ordinal, follows }) => podOf(id) === switchover && ordinal < wanted && follows);
   return status.members?.find(({ member, votes }) => votes && member === target?.id)?.member;
+}
+
+/** If the leader runs on a suspect node, returns the ID of a caught-up voter that does not. */
+export function healthySuccessor(status: LogStatus, registry: Registry): string | undefined {
+  const { suspects = [], members } = registry;
+  if (!suspects.includes(podOf(status.member))) return undefined;
+  return members
+    .map(({ id }) => podOf(id))
+    .filter((pod) => !suspects.includes(pod))
+    .map((pod) => switchoverTarget(status, { ...registry, switchover: pod }))
+    .find((id) => id !== undefined);
 }
 
 /** The pod name in a member ID. */

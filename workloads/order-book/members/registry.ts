@@ -2,6 +2,7 @@ import {
   bookRequestKeys,
   currentTimeline,
   dataLossKeys,
+  fenceKeys,
   isLossAccepted,
   memberName,
   ordinalOf,
@@ -12,6 +13,7 @@ import {
 import type { Clock } from '@sluice/runtime/clock';
 import { type KubeClient, Lease } from '@sluice/runtime/kube';
 import { parseFingerprints } from '../log/replicated/fingerprint.ts';
+import type { FenceReport } from './fence-latch.ts';
 import { podOf, type RegisteredMember, type Registry } from './membership.ts';
 
 export interface RegistryOptions {
@@ -41,6 +43,8 @@ export interface MemberReport {
   readonly region: string;
   /** The percentage of the member's volume that is in use. */
   readonly diskUsed: number;
+  /** The latency of the member's recent log writes, if it is known. */
+  readonly fsyncMs?: number | undefined;
   readonly fingerprints: string;
   /** The log entry at which this member's state diverged from the others, or empty if it has not diverged. */
   readonly divergedAt: string;
@@ -53,6 +57,7 @@ export interface MembershipView extends Registry {
   readonly readers: readonly string[];
   /** Whether this member's ordinal is within the desired member count. */
   readonly isWanted: boolean;
+  readonly fence?: FenceReport | undefined;
 }
 
 const TIMEOUT_MS = 3_000;
@@ -65,7 +70,7 @@ const FRESH_MS = 20_000;
 const LOST_MS = 60_000;
 /** How often values that change with every order are reported. Other changes are reported immediately. */
 const REPORT_INTERVAL_MS = 9_000;
-const VOLATILE_KEYS: readonly string[] = [reportKeys.sequence, quorumKeys.fingerprints];
+const VOLATILE_KEYS: readonly string[] = [reportKeys.sequence, quorumKeys.fingerprints, quorumKeys.fsyncMs];
 
 /** Lets the members of an order book discover each other through Leases that the operator creates. */
 export class MemberRegistry {
@@ -112,6 +117,8 @@ export class MemberRegistry {
       first: firstMember(annotations),
       survivor: isLossAccepted(annotations) ? annotations[dataLossKeys.survivor] : undefined,
       switchover: annotations[bookRequestKeys.switchover],
+      suspects: annotations[quorumKeys.suspects]?.split(','),
+      fence: reader && fenceIn(reader),
       members: found.map((one) => this.registered(one)).filter((one) => one !== undefined),
       pins: pinsOf(found),
       readers: pinsOf(reader === undefined ? [] : [reader]),
@@ -132,6 +139,7 @@ export class MemberRegistry {
       [quorumKeys.logPosition]: own.logPosition,
       [quorumKeys.region]: own.region,
       [quorumKeys.diskUsed]: String(own.diskUsed),
+      [quorumKeys.fsyncMs]: String(own.fsyncMs ?? ''),
       [quorumKeys.fingerprints]: own.fingerprints,
       [quorumKeys.divergedAt]: own.divergedAt,
       [reportKeys.sequence]: own.sequence,
@@ -237,6 +245,11 @@ export class MemberRegistry {
 function firstMember(annotations: Readonly<Record<string, string>>): string | undefined {
   const startsOver = isLossAccepted(annotations) && annotations[dataLossKeys.survivor] === undefined;
   return startsOver ? undefined : annotations[quorumKeys.first];
+}
+
+function fenceIn({ metadata: { annotations = {} } }: Lease): FenceReport | undefined {
+  const { [fenceKeys.isPresent]: isPresent, [fenceKeys.location]: location } = annotations;
+  return isPresent && location ? { isPresent: isPresent !== 'false', location } : undefined;
 }
 
 function pinsOf(leases: readonly Lease[]): string[] {

@@ -36,7 +36,7 @@ import type { BookStore } from '../log/book-store.ts';
 import { takeDirectory } from '../log/data-directory.ts';
 import { disk as realDisk } from '../log/journal/disk.ts';
 import { ReplicatedStore } from '../log/replicated/replicated-store.ts';
-import { Sequencer } from '../log/sequencer.ts';
+import { Sequencer, type SequencerOptions } from '../log/sequencer.ts';
 import { SNAPSHOT_EVERY, Store, type StoreOptions } from '../log/store.ts';
 import { addForwarding, connectToLeader, type ForwardingOptions, type LeaderRoute } from '../members/forwarding.ts';
 import { LogReader } from '../members/log-reader.ts';
@@ -105,6 +105,8 @@ export interface MemberOptions {
    * forwarding them.
    */
   readonly peers?: MemberPeers;
+  /** Stops the order book from accepting commands after a standby has been promoted. */
+  readonly fence?: SequencerOptions['fence'];
 }
 
 export interface MemberPeers extends Pick<ForwardingOptions, 'keys' | 'hostOf'> {
@@ -291,7 +293,7 @@ function createPublication({ clock, log, store, publish }: BookServiceOptions, r
 }
 
 function createSequencer(
-  { maxPending, accessLog }: BookServiceOptions,
+  { maxPending, accessLog, member }: BookServiceOptions,
   store: BookStore,
   metrics: BookMetrics,
 ): Sequencer {
@@ -299,6 +301,7 @@ function createSequencer(
     exchange: store.exchange,
     log: store.log,
     maxPending,
+    fence: member?.fence,
     onCommit: (commands, bytes) => {
       metrics.commitCommands.observe(commands);
       metrics.journalBytes.inc(bytes);

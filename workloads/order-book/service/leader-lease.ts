@@ -1,4 +1,12 @@
-import { currentTimeline, dataLossKeys, isLossAccepted, paddedValue, reportKeys } from '@sluice/contract';
+import {
+  currentTimeline,
+  dataLossKeys,
+  fenceKeys,
+  isLossAccepted,
+  paddedValue,
+  reportKeys,
+  standbyKeys,
+} from '@sluice/contract';
 import type { ShutdownStep } from '@sluice/kit';
 import { type Clock, systemClock } from '@sluice/runtime/clock';
 import { isConflict, type KubeClient, Lease } from '@sluice/runtime/kube';
@@ -30,6 +38,8 @@ export interface LeaderLeaseOptions {
   readonly state: () => MemberState;
   /** Reports whether this member is the leader. Followers do not modify the Lease. */
   readonly leads: () => boolean;
+  /** Has the location of the fenced backup history while this member rejects commands because of it. */
+  readonly fence?: { readonly location: string | undefined } | undefined;
   /** Called with the Lease as it was read, before it is overwritten. */
   readonly beforeReport?: (lease: Lease) => void;
 }
@@ -85,7 +95,7 @@ export class LeaderLease {
   }
 
   private next(read: Lease, holder: string, nowMs: number): Lease {
-    const { identity, version, state } = this.options;
+    const { identity, version, state, fence } = this.options;
     const { sequence, epoch, publication } = state();
     if (this.active?.sequence !== sequence) this.active = { sequence, atMs: nowMs };
     const takesOver = read.spec?.holderIdentity !== identity && holder !== '';
@@ -104,6 +114,7 @@ export class LeaderLease {
           [reportKeys.version]: version,
           [reportKeys.activeAt]: new Date(this.active?.atMs ?? nowMs).toISOString(),
           ...(isLossAccepted(annotations) && { [dataLossKeys.timeline]: String(currentTimeline(annotations)) }),
+          ...(fence?.location !== undefined && { [fenceKeys.enforced]: fence.location }),
           ...publicationAnnotations(publication),
         },
       },
@@ -122,6 +133,8 @@ export class LeaderLease {
 /** Annotations that describe an earlier process and do not apply to this one. */
 const PREDECESSOR_KEYS: ReadonlySet<string> = new Set([
   dataLossKeys.found,
+  fenceKeys.enforced,
+  standbyKeys.report,
   reportKeys.publishState,
   reportKeys.tradesWaiting,
   reportKeys.publishSentence,

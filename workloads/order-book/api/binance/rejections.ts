@@ -91,6 +91,7 @@ const BINANCE_MAPPINGS: Readonly<Record<CommandRejection, BinanceMapping>> = {
   journalFailed: -1007,
   outcomeUnknown: -1007,
   notLeader: -1001,
+  fenced: -1016,
   diskFull: -1001,
 };
 

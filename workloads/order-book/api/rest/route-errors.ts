@@ -7,7 +7,7 @@ export function errorsOf(command: Command): readonly ErrorDefinition[] {
 }
 
 const { invalidAccount, invalidOrderId, orderNotFound, invalidClientOrderId, unknownSymbol } = rejections;
-const { overloaded, stopping, diskFull, journalFailed, notLeader, outcomeUnknown } = rejections;
+const { overloaded, stopping, diskFull, journalFailed, notLeader, outcomeUnknown, fenced } = rejections;
 
 /** The errors that resolving a request's account can cause. */
 export const accountErrors: readonly ErrorDefinition[] = [invalidAccount];
@@ -18,6 +18,7 @@ export const journalErrors: readonly ErrorDefinition[] = [
   diskFull,
   journalFailed,
   notLeader,
+  fenced,
   outcomeUnknown,
 ];
 export const readOrderErrors: readonly ErrorDefinition[] = [invalidAccount, invalidOrderId, orderNotFound];

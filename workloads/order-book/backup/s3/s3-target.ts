@@ -7,6 +7,7 @@ import {
   ListObjectsV2Command,
   type ListObjectsV2CommandOutput,
   PutObjectCommand,
+  type PutObjectCommandInput,
   S3Client,
 } from '@aws-sdk/client-s3';
 import { CodedError } from '@sluice/kit';
@@ -84,11 +85,19 @@ export class S3Target implements Target {
   }
 
   async write(name: string, content: Uint8Array): Promise<void> {
-    // Buckets with Object Lock require a checksum. Content-MD5 is the only one that every S3-compatible store accepts.
-    const ContentMD5 = createHash('md5').update(content).digest('base64');
-    const command = new PutObjectCommand({ ...this.object(name), Body: content, ContentMD5 });
+    const command = new PutObjectCommand(this.upload(name, content));
     const limitMs = STALL_MS + content.length / SLOWEST_BYTES_PER_MS;
     await this.request('write to', (client, { signal }) => client.send(command, { abortSignal: signal }), limitMs);
+  }
+
+  create(name: string, content: Uint8Array): Promise<boolean> {
+    const command = new PutObjectCommand({ ...this.upload(name, content), IfNoneMatch: '*' });
+    return this.request('write to', (client, { signal }) =>
+      client.send(command, { abortSignal: signal }).then(
+        () => true,
+        (error: Error) => (error.name === 'PreconditionFailed' ? false : Promise.reject(error)),
+      ),
+    );
   }
 
   async remove(name: string): Promise<void> {
@@ -110,6 +119,11 @@ export class S3Target implements Target {
       yield page;
       ContinuationToken = page.NextContinuationToken;
     } while (ContinuationToken);
+  }
+
+  private upload(name: string, content: Uint8Array): PutObjectCommandInput {
+    // Buckets with Object Lock require a checksum. Content-MD5 is the only one that every S3-compatible store accepts.
+    return { ...this.object(name), Body: content, ContentMD5: createHash('md5').update(content).digest('base64') };
   }
 
   private object(name: string): { Bucket: string; Key: string } {

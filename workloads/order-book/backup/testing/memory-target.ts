@@ -57,6 +57,13 @@ export class MemoryTarget implements Target {
     this.objects.set(name, new Uint8Array(content));
   }
 
+  async create(name: string, content: Uint8Array): Promise<boolean> {
+    await this.before('write', name);
+    if (this.objects.has(name)) return false;
+    this.objects.set(name, new Uint8Array(content));
+    return true;
+  }
+
   async remove(name: string): Promise<void> {
     await this.before('remove', name);
     this.objects.delete(name);

@@ -61,6 +61,9 @@ export interface LogStatus extends Role {
    */
   readonly lastTerm?: number;
   readonly snapshot: number;
+  /** The log writes since the sidecar started, and their total duration including a write in progress. */
+  readonly writes?: number;
+  readonly writeMicros?: number;
   readonly members: readonly { readonly member: string; readonly address: string; readonly votes: boolean }[] | null;
 }
 
