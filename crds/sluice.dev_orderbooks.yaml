@@ -1565,6 +1565,10 @@ spec:
                                   - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                                     message: 'must be the name of an object: lower-case letters, digits, "-" and ".", starting and ending with a letter or
                                       digit'
+                        standby:
+                          type: boolean
+                          description: Whether the order book follows the backups continuously and accepts no orders until it is promoted with
+                            kubectl sluice book promote. Promotion fences the source. Requires uid and target.s3.
                         toSequence:
                           type: string
                           description: Sequence number of the last command to restore, as a 64-bit decimal string. Cannot be combined with toTime.
@@ -1586,6 +1590,10 @@ spec:
                         - rule: "!has(self.target) || !has(self.target.s3) || !has(self.target.s3.endpoint) ||
                             self.target.s3.endpoint.startsWith('https://') || has(self.encryption)"
                           message: "backups would be sent unencrypted over http://: use an https:// endpoint or set encryption"
+                        - rule: "!has(self.standby) || !self.standby || has(self.uid) && has(self.target) && has(self.target.s3)"
+                          message: standby requires target.s3, and uid from status.backup.uid of the primary
+                        - rule: "!has(self.standby) || !self.standby || !has(self.toSequence) && !has(self.toTime)"
+                          message: "standby may not be combined with toSequence or toTime: a standby follows the latest backups"
                         - rule: "!(has(self.toSequence) && has(self.toTime))"
                           message: may have at most one of toSequence and toTime
                 hibernation:
@@ -2156,6 +2164,55 @@ spec:
                         minimum: 0
                         maximum: 100
                         format: int32
+                      readinessLosses:
+                        type: array
+                        description: Most recent times, within 10 minutes, at which the member’s pod became unready while all other members
+                          stayed ready.
+                        minItems: 0
+                        maxItems: 3
+                        x-kubernetes-list-type: atomic
+                        items:
+                          type: string
+                          description: Time at which the pod became unready.
+                          format: date-time
+                suspectNodes:
+                  type: array
+                  description: Nodes on which a member showed signs of a node failure in the last 10 minutes.
+                  minItems: 0
+                  maxItems: 9
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - node
+                  items:
+                    type: object
+                    description: A node that shows signs of failure.
+                    required:
+                      - node
+                      - reason
+                      - evidence
+                      - lastObservedTime
+                    properties:
+                      node:
+                        type: string
+                        description: Name of the node.
+                        minLength: 1
+                        maxLength: 253
+                      reason:
+                        type: string
+                        description: The signal that was observed.
+                        enum:
+                          - SlowDisk
+                          - DiskErrors
+                          - ReadinessFlapping
+                      evidence:
+                        type: string
+                        description: The observation, with the member that it concerns.
+                        minLength: 1
+                        maxLength: 512
+                      lastObservedTime:
+                        type: string
+                        description: Time at which the signal was last observed, to within a minute.
+                        format: date-time
                 timeline:
                   type: integer
                   description: Number of the current history. It is absent for the first, and increases each time a data loss is accepted.
@@ -2170,11 +2227,13 @@ spec:
                   properties:
                     phase:
                       type: string
-                      description: Progress of the restore. When it has failed, the Ready condition gives the cause.
+                      description: Progress of the restore. Standby lasts until the promotion. When it has failed, the Ready condition gives
+                        the cause.
                       enum:
                         - Restoring
                         - Failed
                         - Completed
+                        - Standby
                     uid:
                       type: string
                       description: UID of the backups that were restored.
@@ -2254,8 +2313,14 @@ spec:
                 digit, because it is used as a Service name
             - rule: "!has(self.spec.bootstrap) || !has(oldSelf.spec.bootstrap) || self.spec.bootstrap == oldSelf.spec.bootstrap ||
                 has(oldSelf.status) && has(oldSelf.status.recovery) && oldSelf.status.recovery.phase != 'Completed'"
-              message: "spec.bootstrap may not change unless status.recovery.phase is Restoring or Failed: to restore again, create
-                another OrderBook"
+              message: "spec.bootstrap may not change unless status.recovery.phase is Restoring, Standby or Failed: to restore again,
+                create another OrderBook"
+              reason: FieldValueForbidden
+            - rule: "!(has(oldSelf.spec.bootstrap) && has(oldSelf.spec.bootstrap.recovery.standby) &&
+                oldSelf.spec.bootstrap.recovery.standby) || has(self.spec.bootstrap) &&
+                has(self.spec.bootstrap.recovery.standby) && self.spec.bootstrap.recovery.standby || has(oldSelf.status)
+                && has(oldSelf.status.sequence)"
+              message: "spec.bootstrap.recovery.standby may not be unset before the promotion: run kubectl sluice book promote"
               reason: FieldValueForbidden
       subresources:
         status: {}

@@ -5,10 +5,17 @@ import { Cron } from 'croner';
 // Derives the values that alerts need from a resource. No function throws, because one malformed resource must not fail
 // the scrape for all others.
 
-/** Whether the resource is expected to serve: it is not hibernated, scaled to zero or being deleted. */
+/** Whether the resource is expected to serve: it is not hibernated, a healthy standby, scaled to zero or being deleted. */
 export function isActive({ metadata, spec, status }: AppDeployment | SequenceCounter | OrderBook): boolean {
   const isHibernated = status?.conditions?.some((one) => one.type === 'Hibernated' && one.status === 'True') ?? false;
-  return metadata.deletionTimestamp === undefined && spec.replicas !== 0 && !isHibernated;
+  const isStandby = status?.conditions?.some((one) => one.type === 'Ready' && one.reason === 'Standby') ?? false;
+  return metadata.deletionTimestamp === undefined && spec.replicas !== 0 && !isHibernated && !isStandby;
+}
+
+/** Returns whether each node of the members is suspect. */
+export function nodeSuspicion({ status }: OrderBook): [node: string, isSuspect: boolean][] {
+  const nodes = new Set(status?.members?.flatMap(({ node }) => node ?? []));
+  return [...nodes].map((node) => [node, status?.suspectNodes?.some((suspect) => suspect.node === node) ?? false]);
 }
 
 /** Returns the readiness of each desired member, including members that have no pod and are not in the status. */

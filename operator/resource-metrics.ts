@@ -1,7 +1,14 @@
 import type { AppDeployment, KindName, OrderBook, SequenceCounter } from '@sluice/api';
 import { defineMetrics } from '@sluice/runtime/telemetry';
 import { Gauge, type Registry } from 'prom-client';
-import { backupDueSeconds, failureTolerance, isActive, memberReadiness, usedRatios } from './resource-health.ts';
+import {
+  backupDueSeconds,
+  failureTolerance,
+  isActive,
+  memberReadiness,
+  nodeSuspicion,
+  usedRatios,
+} from './resource-health.ts';
 
 // Exports the state of Sluice resources as gauges, read from their status at each scrape. Controllers keep no gauges of
 // their own, so the series of a deleted resource cannot be left behind.
@@ -38,7 +45,7 @@ export const resourceMetrics = defineMetrics({
   active: {
     type: 'gauge',
     name: 'sluice_resource_active',
-    help: 'Whether a Sluice resource is expected to serve (1), or is hibernated, scaled to zero or being deleted (0).',
+    help: 'Whether a Sluice resource is expected to serve (1), or is hibernated, a healthy standby, scaled to zero or being deleted (0).',
     labels: identity,
   },
   created: {
@@ -82,6 +89,12 @@ export const resourceMetrics = defineMetrics({
     name: 'sluice_orderbook_member_ready',
     help: 'Whether a member of an OrderBook is ready (1), or is not ready or has no pod (0).',
     labels: ['namespace', 'name', 'member'],
+  },
+  nodeSuspect: {
+    type: 'gauge',
+    name: 'sluice_orderbook_node_suspect',
+    help: 'Whether a node that runs a member of an OrderBook shows signs of failure (1) or not (0).',
+    labels: ['namespace', 'name', 'node'],
   },
   failureTolerance: {
     type: 'gauge',
@@ -179,6 +192,10 @@ const samplers: Readonly<Record<Key, Sampler>> = {
   memberReady: (resource) =>
     isBook(resource)
       ? memberReadiness(resource).map(([member, ready]) => [{ ...nameOf(resource), member }, Number(ready)])
+      : [],
+  nodeSuspect: (resource) =>
+    isBook(resource)
+      ? nodeSuspicion(resource).map(([node, isSuspect]) => [{ ...nameOf(resource), node }, Number(isSuspect)])
       : [],
   failureTolerance: eachBook(failureTolerance),
   backupDue: eachBook(backupDueSeconds),

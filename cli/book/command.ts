@@ -9,6 +9,7 @@ import { type BandFlags, bandRequest, killSwitchRequest, phaseRequests } from '.
 import { type AdminFlags, administer } from './administer.ts';
 import { hibernate, wake } from './hibernation.ts';
 import { membersView } from './members.ts';
+import { promote } from './promote.ts';
 import { reclone } from './reclone.ts';
 import { switchover } from './switchover.ts';
 
@@ -37,6 +38,7 @@ export function addBookCommands({ program, action }: Plugin): void {
   operation('reclone <book> <pod>', "Delete a follower's volume and copy the data from the other members.").action(
     action(reclone),
   );
+  operation('promote <book>', 'Fence the primary of a standby, and start accepting orders.').action(action(promote));
   operation('hibernate <book>', 'Stop the pods and keep the volumes.').action(action(hibernate));
   operation('wake <book>', 'Start a hibernated order book.').action(action(wake));
   addTradingCommands(group, action);

@@ -39,6 +39,8 @@ function ineligibility({ book, members }: LiveBook, member: LiveMember): string 
   const { name, pod, votes } = member;
   if (members.indexOf(member) >= book.spec.replicas) return `${name} is being removed`;
   if (pod?.metadata.annotations?.[bookRequestKeys.reclone] !== undefined) return `${name} is about to be recloned`;
+  if (book.status?.suspectNodes?.some(({ node }) => node === pod?.spec?.nodeName))
+    return `${name} runs on a suspect node`;
   return memberProblem(member) ?? (votes ? undefined : `${name} is not a voter`);
 }
 

@@ -14,6 +14,7 @@ const tones: Readonly<Record<State, Tone>> = {
   Ready: 'good',
   Progressing: 'busy',
   Hibernated: 'idle',
+  Standby: 'idle',
   Expired: 'idle',
   Unknown: 'idle',
   Degraded: 'bad',

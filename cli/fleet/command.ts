@@ -7,6 +7,7 @@ import { type Assessment, hasProblem } from '../status/assess.ts';
 import { readAssessments } from '../status/read-assessments.ts';
 import { fleetTable } from './fleet-table.ts';
 import { addIdleCommand } from './idle-command.ts';
+import { addNodeCommands } from './node-commands.ts';
 
 export function addFleetCommand({ program, action }: Plugin): void {
   const fleet = program
@@ -19,6 +20,7 @@ export function addFleetCommand({ program, action }: Plugin): void {
     .addHelpText('after', '\nExits with 1 if any resource has a problem, and with 0 otherwise.')
     .action(action(showFleet));
   addIdleCommand(fleet, action);
+  addNodeCommands(fleet, action);
 }
 
 function showFleet(session: Session, flags: ViewFlags & { readonly trouble?: boolean }): Promise<number> {

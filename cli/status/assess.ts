@@ -21,7 +21,15 @@ import type { Observed, Surroundings } from './observed.ts';
 
 const MAX_WARNINGS = 5;
 
-export type State = 'Ready' | 'Progressing' | 'Hibernated' | 'Expired' | 'Degraded' | 'Unavailable' | 'Unknown';
+export type State =
+  | 'Ready'
+  | 'Progressing'
+  | 'Hibernated'
+  | 'Standby'
+  | 'Expired'
+  | 'Degraded'
+  | 'Unavailable'
+  | 'Unknown';
 
 export interface Assessment {
   readonly kind: string;
@@ -131,7 +139,8 @@ function stateOf(observed: Observed, { causes, staleness, symptoms }: Explanatio
   if (causes.some(isProblem)) return 'Degraded';
   if (staleness !== undefined) return isProblem(staleness) ? 'Unknown' : 'Progressing';
   if (isHibernated(resource)) return 'Hibernated';
-  if (conditionOf(resource, 'Ready')?.reason === 'Expired') return 'Expired';
+  const { reason } = conditionOf(resource, 'Ready') ?? {};
+  if (reason === 'Standby' || reason === 'Expired') return reason;
   const isChanging =
     conditionOf(resource, 'Reconciling')?.status === 'True' || resource.metadata.deletionTimestamp !== undefined;
   return isChanging || symptoms.length > 0 ? 'Progressing' : 'Ready';

@@ -50,6 +50,7 @@ export function detailsOf(resource: SluiceResource): Details {
         lastSnapshot: lastBackupTime,
         recoveryWindow: backup && `${backup.firstTime} to ${backup.lastTime}`,
         restore: recovery?.phase,
+        restoredTo: recovery?.sequence && `sequence ${recovery.sequence} (${recovery.time})`,
       };
     }
     case 'Backup': {

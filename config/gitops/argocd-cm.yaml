@@ -49,8 +49,8 @@ data:
       local waitsForUser = reason == "Paused" or (reason == "StepInProgress" and isManualStep())
       return health(waitsForUser and "Suspended" or "Progressing", conditions.Reconciling)
     end
-    -- Hibernation and the expiry of a snapshot are intended, and must not hold up a sync.
-    local isAtRest = conditions.Ready.reason == "Hibernated" or conditions.Ready.reason == "Expired"
+    -- Hibernation, standby and the expiry of a snapshot are intended, and must not hold up a sync.
+    local isAtRest = ({ Hibernated = true, Standby = true, Expired = true })[conditions.Ready.reason]
     return health((has("Ready", "True") or isAtRest) and "Healthy" or "Progressing", conditions.Ready)
   resource.customizations.health.sluice.dev_SequenceCounter: *health
   resource.customizations.health.sluice.dev_OrderBook: *health

@@ -147,7 +147,7 @@ export const conditionReasons: readonly ConditionReasons[] = [
   {
     type: 'Reconciling',
     kinds: [COUNTER, BOOK, 'Backup', FLEET],
-    note: 'Every other reason of `Ready=False` that does not set `Stalled` also appears, except `Hibernated` and `Expired`.',
+    note: 'Every other reason of `Ready=False` that does not set `Stalled` also appears, except `Hibernated`, `Standby` and `Expired`.',
     reasons: [
       ['Progressing', 'True', 'Some pods are not ready, or run an earlier spec.', 'info'],
       ['InProgress', 'True', 'Backup: the snapshot has not been taken yet.', 'info'],
@@ -161,6 +161,8 @@ export const conditionReasons: readonly ConditionReasons[] = [
       ['PodRejected', 'True', 'OrderBook: a quota, webhook or Pod Security admission rejected a pod.', 'warning'],
       ['DataLost', 'True', 'OrderBook: the volumes lack acknowledged commands.', 'warning'],
       ['QuorumLost', 'True', 'OrderBook: at least half of the voting members lost their volumes.', 'warning'],
+      ['Fenced', 'True', 'OrderBook: a promoted standby has replaced it.', 'warning'],
+      ['AlreadyPromoted', 'True', 'OrderBook: another standby was promoted first.', 'warning'],
       ['BackupFails', 'True', 'Backup: the backup pod reports the error in the message.', 'warning'],
       ['Halted', 'True', 'FleetUpgrade: an upgraded resource stayed unhealthy.', 'warning'],
     ],
@@ -263,6 +265,12 @@ export const conditionReasons: readonly ConditionReasons[] = [
       ['MemberWaits', 'False', 'A container cannot start.', 'warning'],
       ['Unschedulable', 'False', 'No node can run a member.', 'warning'],
       ['PodRejected', 'False', 'A quota, webhook or Pod Security admission rejected a pod.', 'warning'],
+      ['Standby', 'False', 'The order book follows the backups of its primary.', 'info'],
+      ['StandbyStale', 'False', 'The newest state of the standby is more than 5 minutes old.', 'warning'],
+      ['StandbyFails', 'False', 'The standby cannot read the backups, or could not fence them.', 'warning'],
+      ['Promoting', 'False', 'The standby is fencing its primary and restoring the last commands.', 'info'],
+      ['AlreadyPromoted', 'False', 'Another standby was promoted from the same backups.', 'warning'],
+      ['Fenced', 'False', 'A promoted standby has replaced the order book, which rejects all commands.', 'warning'],
       ['DataLost', 'False', 'The volumes lack acknowledged commands.', 'warning'],
       ['QuorumLost', 'False', 'At least half of the voting members lost their volumes.', 'warning'],
       [
@@ -289,6 +297,16 @@ export const conditionReasons: readonly ConditionReasons[] = [
     reasons: [
       ['SeparateNodes', 'True', 'No two members run on the same node.', 'ok'],
       ['SharedNode', 'False', 'The members in the message share a node, and fail together with it.', 'warning'],
+    ],
+  },
+  {
+    type: 'NodeSuspect',
+    kinds: [BOOK],
+    reasons: [
+      ['NodesHealthy', 'False', 'No member’s node shows signs of failure.', 'ok'],
+      ['SlowDisk', 'True', 'A member’s log writes are much slower than those of the others.', 'warning'],
+      ['DiskErrors', 'True', 'A member’s disk failed a write, hung or returned damaged data.', 'warning'],
+      ['ReadinessFlapping', 'True', 'A member keeps becoming unready while the others stay ready.', 'warning'],
     ],
   },
   {
@@ -367,6 +385,7 @@ export const conditionReasons: readonly ConditionReasons[] = [
       ['TargetUnavailable', 'False', 'The backup target refuses requests or does not respond.', 'warning'],
       ['SecretMissing', 'False', 'Credentials or an encryption key are missing.', 'warning'],
       ['NoMember', 'False', 'The backup pod cannot read the log of any member.', 'warning'],
+      ['HistoryFenced', 'False', 'A standby was promoted from these backups.', 'warning'],
       ['HistoryDiverged', 'False', 'The members’ data is older than the backups, or differs from them.', 'warning'],
       ['BackupDiffers', 'False', 'A restored snapshot differs from the order book.', 'warning'],
       ['PodNotReady', 'False', 'The backup pod is not ready.', 'unavailable'],

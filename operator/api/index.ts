@@ -10,6 +10,7 @@ export { GROUP, type KindDefinition, MAX_NAME_LENGTH, type PrinterColumn, VERSIO
 export { allKinds, type KindName, kinds, namespacedKinds } from './kinds.ts';
 export * from './order-book.ts';
 export { type BackupPlace, backupSecretKeys } from './order-book-backup.ts';
+export { SUSPECT_READINESS_LOSSES, type SuspectNode } from './order-book-nodes.ts';
 export { CA_KEY, CREDENTIALS_KEY, type Publish } from './order-book-publish.ts';
 export type { RiskLimits } from './order-book-risk.ts';
 export type { PodSettings, Resources, ServiceAccountSettings, ServiceSettings } from './pod-settings.ts';

@@ -1,5 +1,5 @@
 import { encryption, historyUid, previousKeys, requiresEncryption, target } from './order-book-backup.ts';
-import { choice, decimal64, object, optional, type Rule, text, textLike, time } from './schema.ts';
+import { choice, decimal64, flag, object, optional, type Rule, text, textLike, time } from './schema.ts';
 import { label } from './shared-fields.ts';
 
 const recovery = object(
@@ -23,6 +23,11 @@ const recovery = object(
     target: optional(target),
     encryption: optional(encryption),
     previousKeys: optional(previousKeys),
+    standby: optional(
+      flag(
+        'Whether the order book follows the backups continuously and accepts no orders until it is promoted with kubectl sluice book promote. Promotion fences the source. Requires uid and target.s3.',
+      ),
+    ),
     toSequence: optional(
       textLike(
         'Sequence number of the last command to restore, as a 64-bit decimal string. Cannot be combined with toTime. If neither is set, recovery continues to the latest backed-up command.',
@@ -49,6 +54,14 @@ const recovery = object(
       },
       requiresEncryption,
       {
+        rule: '!has(self.standby) || !self.standby || has(self.uid) && has(self.target) && has(self.target.s3)',
+        message: 'standby requires target.s3, and uid from status.backup.uid of the primary',
+      },
+      {
+        rule: '!has(self.standby) || !self.standby || !has(self.toSequence) && !has(self.toTime)',
+        message: 'standby may not be combined with toSequence or toTime: a standby follows the latest backups',
+      },
+      {
         rule: '!(has(self.toSequence) && has(self.toTime))',
         message: 'may have at most one of toSequence and toTime',
       },
@@ -68,15 +81,23 @@ export const bootstrap = object(
 export const bootstrapRule: Rule = {
   rule: "!has(self.spec.bootstrap) || !has(oldSelf.spec.bootstrap) || self.spec.bootstrap == oldSelf.spec.bootstrap || has(oldSelf.status) && has(oldSelf.status.recovery) && oldSelf.status.recovery.phase != 'Completed'",
   message:
-    'spec.bootstrap may not change unless status.recovery.phase is Restoring or Failed: to restore again, create another OrderBook',
+    'spec.bootstrap may not change unless status.recovery.phase is Restoring, Standby or Failed: to restore again, create another OrderBook',
+};
+
+const isStandby = (book: string): string =>
+  `has(${book}.spec.bootstrap) && has(${book}.spec.bootstrap.recovery.standby) && ${book}.spec.bootstrap.recovery.standby`;
+
+/** Without this rule, an edit could start a standby next to its primary, with no fence or with no data. */
+export const standbyRule: Rule = {
+  rule: `!(${isStandby('oldSelf')}) || ${isStandby('self')} || has(oldSelf.status) && has(oldSelf.status.sequence)`,
+  message: 'spec.bootstrap.recovery.standby may not be unset before the promotion: run kubectl sluice book promote',
 };
 
 export const recoveryStatus = object('Progress and result of the restore that spec.bootstrap requested.', {
-  phase: choice('Progress of the restore. When it has failed, the Ready condition gives the cause.', [
-    'Restoring',
-    'Failed',
-    'Completed',
-  ]),
+  phase: choice(
+    'Progress of the restore. Standby lasts until the promotion. When it has failed, the Ready condition gives the cause.',
+    ['Restoring', 'Failed', 'Completed', 'Standby'],
+  ),
   uid: optional(text('UID of the backups that were restored.', { max: 64 })),
   sequence: optional(decimal64('Sequence number of the last restored command.')),
   time: optional(time('Point in time that was restored.')),

@@ -14,8 +14,9 @@ import {
 } from './kind.ts';
 import { backupStatus } from './order-book-backup.ts';
 import { managedDatabaseFields } from './order-book-managed.ts';
+import { readinessLosses, suspectNodes } from './order-book-nodes.ts';
 import { publish } from './order-book-publish.ts';
-import { bootstrapRule, recoveryStatus } from './order-book-recovery.ts';
+import { bootstrapRule, recoveryStatus, standbyRule } from './order-book-recovery.ts';
 import { accounts, symbolName, symbolRisk } from './order-book-risk.ts';
 import { podFields, resources, serviceAccountSettings, serviceSettings } from './pod-settings.ts';
 import {
@@ -330,11 +331,13 @@ const status = object('Most recently observed state of the OrderBook.', {
           text('Zone of the member’s node. Set only if the cluster copies node topology labels to pods.', { max: 63 }),
         ),
         diskUsed: optional(integer('Percentage of the member’s volume that is in use.', { min: 0, max: 100 })),
+        readinessLosses: optional(readinessLosses),
       }),
       'Members (pods) of the order book, sorted by name.',
       { max: 9 },
     ),
   ),
+  suspectNodes: optional(suspectNodes),
   timeline: optional(
     integer(
       'Number of the current history. It is absent for the first, and increases each time a data loss is accepted.',
@@ -381,7 +384,7 @@ export const orderBookKind: KindDefinition<OrderBook> = {
     'OrderBook runs a price-time priority matching engine as a managed database. Every command is written to a journal before it is acknowledged.',
   spec: schemaNode(spec),
   status: schemaNode(status),
-  rules: [...nameRules, bootstrapRule],
+  rules: [...nameRules, bootstrapRule, standbyRule],
   conditions: {
     ...commonConditions,
     ...idleCondition,
@@ -402,6 +405,7 @@ export const orderBookKind: KindDefinition<OrderBook> = {
     Diverged:
       'The state of a member differs from that of the majority, and the member is restarting to rebuild it. Present only with more than one member.',
     MembersSpread: 'No two members run on the same node. Present only with more than one member.',
+    NodeSuspect: 'A member runs on a node that shows signs of failure. Present only with more than one member.',
     VolumeSized: 'The volumes have the size requested in spec.storage.size.',
   },
   columns: [

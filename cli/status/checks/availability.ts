@@ -8,7 +8,7 @@ import { conditionOf } from './conditions.ts';
 import { adviceFor } from './next-steps.ts';
 
 /** Reasons of `Ready=False` with which even ready pods reject requests. */
-const stoppedReasons = ['DataLost', 'QuorumLost', 'NoLeader', 'NoHolder'];
+const stoppedReasons = ['DataLost', 'QuorumLost', 'Fenced', 'NoLeader', 'NoHolder'];
 
 export function isHibernated(resource: SluiceResource): boolean {
   return (
@@ -16,8 +16,12 @@ export function isHibernated(resource: SluiceResource): boolean {
   );
 }
 
+export function isStandby(resource: SluiceResource): boolean {
+  return resource.kind === 'OrderBook' && resource.status?.recovery?.phase === 'Standby';
+}
+
 export function desiredPods(resource: SluiceResource): number {
-  const isStopped = isHibernated(resource) || resource.metadata.deletionTimestamp !== undefined;
+  const isStopped = isHibernated(resource) || isStandby(resource) || resource.metadata.deletionTimestamp !== undefined;
   return resource.kind === 'Backup' || isStopped ? 0 : resource.spec.replicas;
 }
 

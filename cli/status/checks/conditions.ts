@@ -22,7 +22,16 @@ const advisoryTypes = ['MembersSpread', 'Isolated', 'DrainLimited'];
 /** Informational states of these types are the user's own settings, are implied by Ready, or are unrelated to health. */
 const quietTypes = ['Authenticated', 'Isolated', 'PublishingSecure', 'Idle'];
 const rootTypes = ['Accepted', 'LedgerRegressed', 'Diverged', 'LedgerPlaced'];
-const rootReadyReasons = ['DataLost', 'QuorumLost', 'DataLossAccepted', 'PodRejected'];
+const rootReadyReasons = [
+  'DataLost',
+  'QuorumLost',
+  'DataLossAccepted',
+  'PodRejected',
+  'Fenced',
+  'AlreadyPromoted',
+  'StandbyFails',
+  'StandbyStale',
+];
 
 export function conditionOf({ status }: SluiceResource, type: string): Condition | undefined {
   return status?.conditions?.find((one) => one.type === type);

@@ -19,6 +19,7 @@ const dataLoss = advice(
   'Reattach the original volumes if they exist. Otherwise, restore a backup or accept the loss as the message describes.',
   'kubectl sluice backup list $name',
 );
+const replaced = advice('Send clients to the promoted order book, and recreate this one as its standby.');
 const wake = advice('Wake the order book when you need it.', 'kubectl sluice book wake $book');
 const follow = advice('Wait for the rollout.', 'kubectl sluice rollout status $name');
 
@@ -43,6 +44,15 @@ export const adviceByReason: ReadonlyMap<string, Advice> = new Map(
     DataLost: dataLoss,
     QuorumLost: dataLoss,
     DataLossAccepted: advice('Wait for the members to start.'),
+    Standby: advice('If the primary is lost, promote the standby.', 'kubectl sluice book promote $name'),
+    StandbyStale: advice(
+      'Check the primary and its backups. If it is lost, promote the standby.',
+      'kubectl sluice book promote $name',
+    ),
+    StandbyFails: advice('Correct spec.bootstrap.recovery or its Secrets.', 'kubectl logs $name-0 -c recover'),
+    AlreadyPromoted: replaced,
+    Fenced: replaced,
+    HistoryFenced: replaced,
     Hibernated: wake,
     OrderBookHibernated: wake,
     SharedNode: advice('Add nodes, so that one node failure cannot stop several members.'),
@@ -85,6 +95,7 @@ const adviceByType: ReadonlyMap<string, Advice> = new Map(
       'The member rebuilds its state. Report this bug with a support bundle.',
       'kubectl sluice report $resource --logs',
     ),
+    NodeSuspect: advice('Repair the node, or cordon and evacuate it.', 'kubectl sluice fleet nodes'),
     VolumeSized: advice('Set allowVolumeExpansion on the StorageClass.'),
     Published: advice('Correct the stream as the message describes, or set a new spec.publish.subject.', LOGS),
     BackedUp: advice('Check the backup pod. New commands are not backed up until it recovers.', BACKUP_LOGS),

@@ -173,7 +173,7 @@ groups:
           priority: P2
         annotations:
           summary: A resource is not ready.
-          description: "{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }}: The resource has not started, lacks pods, or has no working route. Run: kubectl sluice status {{ $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}"
+          description: "{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }}: The resource has not started, lacks pods, has no working route, or is a failing standby or a fenced primary. Run: kubectl sluice status {{ $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}"
           runbook_url: docs/operations/runbooks.md#sluiceresourcenotready
           dashboard_url: /d/{{ if eq $labels.kind "AppDeployment" }}sluice-app-deployment{{ end }}{{ if eq $labels.kind "OrderBook" }}sluice-order-book{{ end }}{{ if eq $labels.kind "SequenceCounter" }}sluice-sequence-counter{{ end }}?var-namespace={{ $labels.namespace }}&var-name={{ $labels.name }}{{ with $labels.cluster }}&var-cluster={{ urlquery . }}{{ end }}
       - alert: SluiceSpecRejected
@@ -427,6 +427,16 @@ groups:
           description: "Reconciles keep failing, so changes to some resources are delayed or have no effect. Run: kubectl sluice logs operator --since 15m"
           runbook_url: docs/operations/runbooks.md#sluicereconcileerrors
           dashboard_url: /d/sluice-operator{{ with $labels.cluster }}?var-cluster={{ urlquery . }}{{ end }}
+      - alert: SluiceNodeSuspect
+        expr: max by (cluster, node) (label_replace(sluice_orderbook_node_suspect, "node", "$1", "exported_node", "(.+)")) == 1
+        labels:
+          severity: warning
+          priority: P2
+        annotations:
+          summary: A node shows signs of failure.
+          description: "Node {{ $labels.node }}: An order book member on the node has a slow disk, disk errors or flapping readiness. Its order book moves leadership to another node. Run: kubectl sluice fleet nodes -A"
+          runbook_url: docs/operations/runbooks.md#sluicenodesuspect
+          dashboard_url: /d/sluice-fleet{{ with $labels.cluster }}?var-cluster={{ urlquery . }}{{ end }}
       - alert: SluiceNodeUnreachable
         expr: max by (cluster, node) (label_replace(sluice_node_reachable, "node", "$1", "exported_node", "(.+)")) == 0
         for: 1m

@@ -231,6 +231,7 @@ export const maximalOrderBook = {
       uid: '0b1c6a52-7a3e-4a1d-9c57-3f0e8d2b6a41-2',
       encryption: { secretName: 'old-key' },
       previousKeys: [{ secretName: 'older-key' }],
+      standby: false,
       toSequence: '18446744073709551615',
     },
   },

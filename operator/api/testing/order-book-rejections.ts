@@ -10,6 +10,11 @@ const nats = { addresses: ['tls://nats.brokers:4222'], subject: 'trades.spot' };
 const publish = (change: object) => ({ publish: { ...nats, ...change } });
 const risk = (limits: object) => ({ symbols: [{ ...symbol, risk: limits }] });
 
+function standbyOf(more: object = {}) {
+  const uid = '0b1c6a52-7a3e-4a1d-9c57-3f0e8d2b6a41';
+  return { bootstrap: { recovery: { orderBookName: 'old', standby: true, uid, target: { s3 }, ...more } } };
+}
+
 export const orderBookRejections: readonly Rejection[] = [
   ...networkPolicyRejections(create),
   ...podSettingsRejections(create),
@@ -255,6 +260,11 @@ export const orderBookRejections: readonly Rejection[] = [
     { bootstrap: { recovery: { orderBookName: 'older' } } },
     'spec.bootstrap may not change',
   ),
+  create('a standby without a UID', standbyOf({ uid: undefined }), 'standby requires target.s3, and uid'),
+  create('a standby of a volume', standbyOf({ target: { volume: { claimName: 'a' } } }), 'standby requires target.s3'),
+  create('a standby with a recovery target', standbyOf({ toSequence: '1' }), 'standby may not be combined'),
+  update('standby is turned off', standbyOf(), standbyOf({ standby: false }), 'may not be unset before the promotion'),
+  update('a standby loses its bootstrap', standbyOf(), {}, 'may not be unset before the promotion'),
   create(
     'a recovery UID that is a path',
     { bootstrap: { recovery: { orderBookName: 'old', uid: '../other' } } },

@@ -11,12 +11,14 @@ import { type ChannelState, channelRejection, followChannel } from '../framework
 import { imageFor, isUpdating, type StatefulModel } from '../framework/stateful-kind.ts';
 import { scheduleRejection } from './backup/backup-pod.ts';
 import { assessRecovery, hasRecoverContainer, type Recovery } from './backup/recovery.ts';
+import { assessStandby, type StandbyState } from './backup/standby.ts';
 import { type Idleness, idlenessOf } from './hibernation.ts';
 import { limitsRejection } from './limits.ts';
 import { assessData, type DataState } from './members/data-loss.ts';
 import { leaderOf, type Report, readReport, rolledOut } from './members/members.ts';
 import { isReplicated } from './members/replication.ts';
 import { type ThrottledStatus, throttledStatus } from './members/throttled-status.ts';
+import { assessNodes, type NodeHealth } from './nodes/suspects.ts';
 import { matchesSpec } from './objects.ts';
 import type { Observed } from './observed.ts';
 import { published } from './publishing/publishing.ts';
@@ -36,6 +38,9 @@ export interface Model extends StatefulModel {
   /** Whether the order book uses a replicated log. */
   readonly isReplicated: boolean;
   readonly recovery: Recovery;
+  /** Undefined unless the OrderBook is a standby that has not been promoted. */
+  readonly standby: StandbyState | undefined;
+  readonly nodes: NodeHealth;
   readonly data: DataState;
   /** Whether the OrderBook is hibernating, or when it will be. Undefined if hibernation does not apply. */
   readonly idleness: Idleness | undefined;
@@ -73,6 +78,8 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
     isRollingOut: !isCurrent || isUpdating(statefulSet) || isUpdating(observed.backup.statefulSet),
     isReplicated: isReplicated(book, statefulSet),
     recovery,
+    standby: assessStandby(observed, recovery, nowMs),
+    nodes: assessNodes(observed, nowMs),
     data,
     // Members that wait for a decision about lost data must keep running to act on it.
     idleness: data.stop === undefined ? idlenessOf(book, observed.lease, nowMs) : undefined,

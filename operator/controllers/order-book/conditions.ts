@@ -1,5 +1,7 @@
 import type { ConditionInput } from '@sluice/runtime';
 import type { Model } from './assess.ts';
+import { isRecovering } from './backup/recovery.ts';
+import { fenced } from './backup/standby.ts';
 import { hibernated } from './hibernation.ts';
 import { isServing, leaderOf, podFailureOf } from './members/members.ts';
 import type { Observed } from './observed.ts';
@@ -7,18 +9,21 @@ import type { Observed } from './observed.ts';
 /**
  * Returns the `Ready` condition, which is true if the order book accepts orders and runs the current spec and version.
  */
-export function ready({ book, pods, podRejection }: Observed, model: Model): ConditionInput {
+export function ready({ book, pods, lease, podRejection }: Observed, model: Model): ConditionInput {
   const type = 'Ready';
   const no = (reason: string, message: string): ConditionInput => ({ type, status: 'False', reason, message });
-  const { rejection, complete, report } = model;
+  const { rejection, complete, report, standby } = model;
   if (rejection !== undefined) return no(rejection.reason, rejection.message);
-  if (model.data.stop !== undefined) return no(model.data.stop.reason, model.data.stop.message);
+  const stop = fenced(lease) ?? model.data.stop;
+  if (stop !== undefined) return no(stop.reason, stop.message);
   const hibernation = hibernated(book, model.idleness);
   if (hibernation?.status === 'True') return no('Hibernated', hibernation.message);
   const readyPods = pods.filter(isServing);
   if (readyPods.length < book.spec.replicas || !complete) {
     if (podRejection !== undefined) return no('PodRejected', podRejection);
-    const failure = pods.map(podFailureOf).find((found) => found !== undefined);
+    // A standby's pod is never ready, so an earlier exit of its running init container is not a current failure.
+    const starting = standby === undefined ? pods : pods.filter((pod) => !isRecovering(pod));
+    const failure = starting.map(podFailureOf).find((found) => found !== undefined) ?? standby;
     if (failure !== undefined) return no(failure.reason, failure.message);
     return no(
       'Progressing',

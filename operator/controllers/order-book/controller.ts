@@ -24,10 +24,12 @@ import { type Kind, reconcileKind } from '../framework/reconcile-kind.ts';
 import { releaseOversized } from '../framework/release-oversized.ts';
 import { createHighWaterThrottle, reportChanged } from '../framework/status-throttle.ts';
 import { BY_ORDER_BOOK } from './backup/observe-backup.ts';
+import { readFailover } from './backup/standby.ts';
 import { type BookEffect, perform } from './effects.ts';
 import { readDataLoss } from './members/data-loss.ts';
 import { readReport } from './members/members.ts';
 import { readQuorum } from './members/replication.ts';
+import { readNodeSignals } from './nodes/signals.ts';
 import { observe } from './observe.ts';
 import type { Observed } from './observed.ts';
 import { plan } from './plan.ts';
@@ -76,6 +78,8 @@ export function orderBookController({
         readQuorum(lease),
         readBackup(lease),
         readDataLoss(lease),
+        readFailover(lease),
+        readNodeSignals(lease),
       ]),
     })
     .owns(Service, ourChildren)

@@ -32,8 +32,8 @@ function readyTransition(book: OrderBook, { conditions }: OrderBookStatus): Even
 }
 
 function restored({ status: before }: OrderBook, { recovery }: OrderBookStatus): EventInput[] {
-  if (recovery?.sequence === undefined || before?.recovery === undefined || before.recovery.phase === 'Completed')
-    return [];
+  if (recovery?.phase !== 'Completed' || recovery.sequence === undefined) return [];
+  if (before?.recovery === undefined || before.recovery.phase === 'Completed') return [];
   const note = `Restored the backups with UID ${recovery.uid} up to sequence number ${recovery.sequence} (${recovery.time}).`;
   return [{ type: 'Normal', reason: 'Restored', action: 'Restore', note }];
 }

@@ -85,8 +85,8 @@ export interface ChildrenInput {
   readonly backup: Pick<BackupInput, 'live' | 'isPaused' | 'timeline' | 'requests'>;
   /** The backups to restore from. Set only while the first member must be restored. */
   readonly recovery: RecoverySource | undefined;
-  /** The annotations that the operator sets on the leader Lease for data loss detection and recovery. */
-  readonly dataAnnotations: Readonly<Record<string, string>>;
+  /** The annotations that the operator sets on the leader Lease for data loss, promotion and suspect nodes. */
+  readonly leaseAnnotations: Readonly<Record<string, string>>;
 }
 
 /** Returns the children of an OrderBook in dependency order. */
@@ -96,7 +96,7 @@ export function childrenOf(book: OrderBook, input: ChildrenInput): PlannedApply[
   const selector = bookLabels(name);
   const leader = bookChild(book, leaseName(name));
   const members = input.isReplicated ? memberLeases(name, input.size.pods) : [];
-  const annotations = { ...(input.isReplicated && wantedMembers(book, input.size)), ...input.dataAnnotations };
+  const annotations = { ...(input.isReplicated && wantedMembers(book, input.size)), ...input.leaseAnnotations };
   const rules = [
     leaseRule([leaseName(name), ...members]),
     ...(backup === undefined ? [] : [readLeases([backupName(name)])]),

@@ -68,7 +68,7 @@ export function plan(everything: Observed, nowMs: number, rejection?: Rejection)
 /** Returns the requeue delays in milliseconds for changes that trigger no watch event. */
 function requeueDelays(
   { statefulSet, backup }: Observed,
-  { recovery, idleness, channelState }: Model,
+  { recovery, idleness, channelState, nodes }: Model,
   nowMs: number,
 ): (number | undefined)[] {
   return [
@@ -79,6 +79,7 @@ function requeueDelays(
     lacksPods(statefulSet) || lacksPods(backup.statefulSet) ? REJECTED_PODS_MS : undefined,
     idleness?.shouldHibernate === false ? idleness.leftMs : undefined,
     channelRequeueMs(channelState, nowMs),
+    nodes.recheckMs,
   ];
 }
 
@@ -102,7 +103,7 @@ function controlledPods({ statefulSet, pods }: Observed): readonly Pod[] {
 }
 
 function desiredChildren(observed: Observed, model: Model, image: string): PlannedApply[] {
-  const { report, isolation, isReplicated, recovery, data, idleness } = model;
+  const { report, isolation, isReplicated, recovery, standby, nodes, data, idleness } = model;
   const { book, statefulSet, lease, backup, source, claimHolder } = observed;
   const shouldHibernate = idleness?.shouldHibernate === true;
   const size = recovery.isRunning ? singleMember : sizeOf(book, statefulSet, lease);
@@ -126,7 +127,7 @@ function desiredChildren(observed: Observed, model: Model, image: string): Plann
         requests: pendingRequests(backup.resources),
       },
       recovery: place && { place, claimHolder },
-      dataAnnotations: data.annotations,
+      leaseAnnotations: { ...data.annotations, ...standby?.annotations, ...nodes.annotations },
     }),
     ...(isReplicated && statefulSet !== undefined
       ? roleLabels(statefulSet, controlledPods(observed), report?.holder ?? '')
@@ -161,7 +162,7 @@ function finalize({ book, statefulSet, claims, images, platform, lease, backup }
     isReplicated: isReplicated(book, statefulSet),
     backup: { live: backup.statefulSet, isPaused: true, timeline: 1, requests: [] },
     recovery: undefined,
-    dataAnnotations: {},
+    leaseAnnotations: {},
   });
   return {
     ...nothing,

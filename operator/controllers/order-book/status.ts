@@ -13,19 +13,24 @@ import { isServing } from './members/members.ts';
 import { diverged } from './members/replication.ts';
 import { membersSpread } from './members/spread.ts';
 import { bookLabels } from './names.ts';
+import { withReadinessLosses } from './nodes/suspects.ts';
 import type { Observed } from './observed.ts';
 import { publishingSecure } from './publishing/secret-keys.ts';
 import { volumeSized } from './storage.ts';
 
 const publishingConditions = ['Published', 'PublishingSecure'];
 /** A pod that fails or cannot be scheduled is not stalled, because Kubernetes retries it. */
-const notReadyReasons = { stalled: ['DataLost', 'QuorumLost', 'PodRejected'], atRest: ['Hibernated'] };
+const notReadyReasons = {
+  stalled: ['DataLost', 'QuorumLost', 'PodRejected', 'Fenced', 'AlreadyPromoted'],
+  atRest: ['Hibernated', 'Standby'],
+};
 
 export function statusOf(observed: Observed, model: Model, idle: IdleState, nowMs: number): OrderBookStatus {
   const { book, pods } = observed;
-  const { report, complete, throttled, idleness, recovery, data, channelState } = model;
+  const { report, complete, throttled, idleness, recovery, standby, nodes, data, channelState } = model;
   const shouldHibernate = idleness?.shouldHibernate === true;
-  const backups = backupSummary(observed, shouldHibernate);
+  // The backup pod of a standby starts after the promotion.
+  const backups = standby === undefined ? backupSummary(observed, shouldHibernate) : { conditions: [], fields: {} };
   return {
     observedGeneration: book.metadata.generation ?? 1,
     conditions: conditionsOf(observed, model, backups, idle, nowMs),
@@ -36,9 +41,12 @@ export function statusOf(observed: Observed, model: Model, idle: IdleState, nowM
     ...(channelState?.version !== undefined && { selectedVersion: channelState.version }),
     ...(report !== undefined && report.holder !== '' && { leader: report.holder }),
     ...throttled.status,
+    members: (throttled.status.members ?? []).map((member) => withReadinessLosses(member, nodes)),
+    ...(nodes.suspects.length > 0 && { suspectNodes: nodes.suspects }),
     ...(idle.activity !== undefined && { activity: idle.activity }),
     ...(data.timeline > 1 && { timeline: data.timeline }),
     ...(recovery.status !== undefined && { recovery: recovery.status }),
+    ...(standby !== undefined && { recovery: { phase: 'Standby', ...standby.position } }),
     ...backups.fields,
   };
 }
@@ -54,6 +62,7 @@ function conditionsOf(observed: Observed, model: Model, backups: BackupSummary, 
   const optional = [
     diverged(members),
     membersSpread(book, observed.pods),
+    model.nodes.condition,
     model.throttled.published,
     publishingSecure(book),
     hibernated(book, model.idleness),
@@ -66,7 +75,7 @@ function conditionsOf(observed: Observed, model: Model, backups: BackupSummary, 
   const removable = [
     ...(publish === undefined ? publishingConditions : []),
     ...(hibernation === undefined ? ['Hibernated'] : []),
-    ...['MembersSpread', 'UpToDate', 'BackedUp', 'BackupVerified'],
+    ...['MembersSpread', 'NodeSuspect', 'UpToDate', 'BackedUp', 'BackupVerified'],
   ];
   const kept = book.status?.conditions?.filter(({ type }) => current.has(type) || !removable.includes(type));
   return setConditionsWithKstatus(kept, all, notReadyReasons, { generation: book.metadata.generation ?? 1, nowMs });

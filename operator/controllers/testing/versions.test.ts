@@ -51,7 +51,7 @@ describe.for(versions)('programs of $version', ({ version, orderBook, sequenceCo
     const beside = {
       backup: { live: undefined, isPaused: false, timeline: 1, requests: [] },
       recovery: undefined,
-      dataAnnotations: {},
+      leaseAnnotations: {},
     };
     const { environment, probes, file } = written(childrenOfBook(book, { ...input, ...beside }));
     expect(environment, advice(version)).toMatchObject(orderBook.environment);

@@ -1,4 +1,5 @@
 import { nodeMetrics } from '../../../../operator/node-metrics.ts';
+import { resourceMetrics } from '../../../../operator/resource-metrics.ts';
 import { controllerMetrics } from '../../../../operator/runtime/controller/metrics.ts';
 import { electionMetrics } from '../../../../operator/runtime/election/metrics.ts';
 import type { Alert, Step } from './alert.ts';
@@ -69,6 +70,29 @@ export const controlPlaneAlerts: readonly Alert[] = [
           text: 'If requests are forbidden, [reinstall](installation.md) the RBAC rules of the running version',
         },
         { id: 'api-server', text: 'If requests time out, check the API server and its admission webhooks' },
+      ],
+    },
+  },
+  {
+    name: 'SluiceNodeSuspect',
+    priority: 'P2',
+    subject: 'Node',
+    summary: 'A node shows signs of failure.',
+    expr: `max by (cluster, node) (${copyLabel(resourceMetrics.nodeSuspect.name, 'exported_node', 'node')}) == 1`,
+    runbook: {
+      symptom:
+        'An order book member on the node has a slow disk, disk errors or flapping readiness. Its order book moves leadership to another node.',
+      diagnosis: [{ id: 'evidence', text: 'Show the evidence', command: 'kubectl sluice fleet nodes -A' }],
+      remedy: [
+        {
+          id: 'repair',
+          text: 'Repair the disk, or stop the workload that saturates it. The alert resolves 10 minutes later',
+        },
+        {
+          id: 'evacuate',
+          text: 'To [move the members](failing-nodes.md#moving-members) to other nodes instead',
+          command: 'kubectl cordon "$NODE" && kubectl sluice fleet evacuate "$NODE" -A',
+        },
       ],
     },
   },

@@ -14,7 +14,8 @@ export const resourceAlerts: readonly Alert[] = [
     expr: `${condition('Ready')} != 1\nand ${state(resourceMetrics.active)} == 1\nunless ${rejected}`,
     for: '15m',
     runbook: {
-      symptom: 'The resource has not started, lacks pods, or has no working route.',
+      symptom:
+        'The resource has not started, lacks pods, has no working route, or is a failing standby or a fenced primary.',
       diagnosis: [status, logs],
       remedy: [applyManifest, uncordon, deletePod],
     },

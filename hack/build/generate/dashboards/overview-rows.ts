@@ -40,7 +40,7 @@ export const summaryPanels: readonly Panel[] = [
   ...(Object.keys(kinds) as KindName[]).map(resourceCount),
   number(
     'Stopped',
-    'Resources that are hibernated, scaled to zero or being deleted.',
+    'Resources that are hibernated, on standby, scaled to zero or being deleted.',
     'count',
     promql`sum (1 - ${state(active, 'max', { by: IDENTITY })})`,
   ),

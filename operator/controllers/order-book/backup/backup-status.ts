@@ -20,6 +20,7 @@ const reasons: Readonly<Record<string, string>> = {
   [backupErrors.unreachable]: 'NoMember',
   [backupErrors.differs]: 'BackupDiffers',
   [backupErrors.diverged]: 'HistoryDiverged',
+  [backupErrors.fenced]: 'HistoryFenced',
 };
 
 /**

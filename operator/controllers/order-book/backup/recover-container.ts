@@ -1,11 +1,12 @@
 import type { BackupPlace, OrderBook } from '@sluice/api';
-import { backupVariables, variables } from '@sluice/contract';
+import { backupVariables, bookVariables, variables } from '@sluice/contract';
 import type { StatefulSet } from '@sluice/runtime';
 import type { ContainerResources } from '../../children/container-resources.ts';
 import { fromField, restrictedContainer } from '../../children/pod-security.ts';
+import { leaseName } from '../names.ts';
 import { backupPods } from './backup-pod.ts';
 import { type TargetParts, targetParts } from './backup-target.ts';
-import { RECOVER_CONTAINER, requestDigest } from './recovery.ts';
+import { RECOVER_CONTAINER, recoveryId } from './recovery.ts';
 
 type PodSpec = NonNullable<NonNullable<StatefulSet['spec']>['template']['spec']>;
 type Container = PodSpec['containers'][number];
@@ -32,20 +33,32 @@ interface Member {
 
 /** The init container that restores the first member's data directory, and what it needs from the pod. */
 export function recoverParts(book: OrderBook, { place, claimHolder }: RecoverySource, member: Member): RecoverParts {
-  const { orderBookName = '', namespace, uid, toSequence, toTime } = book.spec.bootstrap?.recovery ?? {};
+  const {
+    orderBookName = '',
+    namespace,
+    uid,
+    toSequence,
+    toTime,
+    standby = false,
+  } = book.spec.bootstrap?.recovery ?? {};
   const parts = targetParts(place, { name: orderBookName, namespace: namespace ?? book.metadata.namespace ?? '', uid });
   const settings = {
     [variables.data]: member.dataFolder,
-    [backupVariables.recoveryId]: `${book.metadata.uid}-${requestDigest(book)}`,
+    [backupVariables.recoveryId]: recoveryId(book),
     [backupVariables.recoveryResult]: '/dev/termination-log',
     ...(toSequence !== undefined && { [backupVariables.toSequence]: toSequence }),
     ...(toTime !== undefined && { [backupVariables.toTime]: toTime }),
+    ...(standby && {
+      [bookVariables.lease]: leaseName(book.metadata.name),
+      [variables.podNamespace]: book.metadata.namespace ?? '',
+    }),
   };
   const container: Container = {
     name: RECOVER_CONTAINER,
     image: member.image,
     imagePullPolicy: 'IfNotPresent',
-    command: ['node', '/app/backup-program.js', 'recover'],
+    // A standby has a separate command, so that an image without that feature fails instead of starting unfenced.
+    command: ['node', '/app/backup-program.js', standby ? 'standby' : 'recover'],
     env: [
       fromField(variables.podName, 'metadata.name'),
       ...Object.entries(settings).map(([name, value]) => ({ name, value })),

@@ -18,7 +18,7 @@ export const RECOVER_CONTAINER = 'recover';
 export const RESTORED_ANNOTATION = 'sluice.dev/restored-from';
 
 type RecoveryStatus = NonNullable<OrderBookStatus['recovery']>;
-type Restored = Omit<RecoveryStatus, 'phase'>;
+export type Restored = Omit<RecoveryStatus, 'phase'>;
 
 export interface Recovery {
   /** Whether the first member must run the init container. */
@@ -74,6 +74,13 @@ export function hasRecoverContainer(statefulSet: StatefulSet | undefined): boole
   return statefulSet?.spec?.template.spec?.initContainers?.some(({ name }) => name === RECOVER_CONTAINER) === true;
 }
 
+/** Reports whether the pod's init container is running. */
+export function isRecovering({ status }: Pod): boolean {
+  return (
+    status?.initContainerStatuses?.some(({ name, state }) => name === RECOVER_CONTAINER && state?.running) === true
+  );
+}
+
 /** The backup target and keys to restore from: those in the spec, or else those of the source OrderBook. */
 export function recoveryTarget({ spec }: OrderBook, source: OrderBook | undefined): BackupPlace | undefined {
   const { target, encryption, previousKeys = [] } = spec.bootstrap?.recovery ?? {};
@@ -92,6 +99,11 @@ export function requestDigest({ metadata, spec }: OrderBook): string {
   return createHash('sha256').update(request).digest('hex').slice(0, 16);
 }
 
+/** Identifies the restore request of this OrderBook; see `backupVariables.recoveryId`. */
+export function recoveryId(book: OrderBook): string {
+  return `${book.metadata.uid}-${requestDigest(book)}`;
+}
+
 function recoverContainerOf({ metadata }: OrderBook, pods: readonly Pod[]) {
   const first = pods.find((pod) => pod.metadata.name === memberName(metadata.name, 0));
   return first?.status?.initContainerStatuses?.find(({ name }) => name === RECOVER_CONTAINER);
@@ -105,7 +117,7 @@ function stampOf(book: OrderBook, { metadata }: PersistentVolumeClaim): Restored
 }
 
 /** Validates a `RecoveryResult` or a `RESTORED_ANNOTATION` value, which has the sequence number as a string. */
-function restoredIn(value: unknown): Restored | undefined {
+export function restoredIn(value: unknown): Restored | undefined {
   const { uid, sequence, time } = (value ?? {}) as Record<string, unknown>;
   const isValid = typeof uid === 'string' && /^[\w-]{1,64}$/.test(uid) && isTime(time);
   const count = typeof sequence === 'string' ? Number(sequence) : sequence;

@@ -1,5 +1,6 @@
 import { bookRequestKeys, ordinalOf } from '@sluice/contract';
 import { PersistentVolumeClaim, type PlannedDelete, Pod, type StatefulSet } from '@sluice/runtime';
+import { isRecovering } from '../backup/recovery.ts';
 import { bookLabels, claimName } from '../names.ts';
 import type { Observed } from '../observed.ts';
 import { isServing, podFailureOf } from './members.ts';
@@ -21,7 +22,9 @@ export function nextReplacement({ book, statefulSet, pods, claims }: Observed, l
   const remove = (pod: Pod): PlannedDelete => ({ resource: Pod, object: pod, belongs: { through: statefulSet } });
   const outdated = outdatedPods(statefulSet, pods);
   // A stuck outdated pod serves no clients, so it is safe to delete, and the new template may be what fixes it.
-  const stuck = outdated.find((pod) => !isServing(pod) && podFailureOf(pod) !== undefined);
+  // The same holds for the pod of a standby, which never becomes ready.
+  const isStandby = (pod: Pod): boolean => book.spec.bootstrap?.recovery.standby === true && isRecovering(pod);
+  const stuck = outdated.find((pod) => !isServing(pod) && (podFailureOf(pod) !== undefined || isStandby(pod)));
   if (stuck !== undefined) return [remove(stuck)];
   if (pods.length < (statefulSet.spec?.replicas ?? 0)) return [];
   const unavailable = pods.filter((pod) => !isServing(pod));

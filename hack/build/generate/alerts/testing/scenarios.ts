@@ -49,7 +49,7 @@ const silent = (...input: Input): Scenario => fires([], input);
 
 const DAY = 86_400;
 const DOWN = undefined;
-const { backupDue, counterUsed, rolloutConnections } = resourceMetrics;
+const { backupDue, counterUsed, nodeSuspect, rolloutConnections } = resourceMetrics;
 const healthy = { AppDeployment: app(), OrderBook: book(), SequenceCounter: counter() };
 const firstPod = { pod: `${NAME}-0` };
 const defaultCounter = { counter: 'default' };
@@ -148,6 +148,7 @@ const degradations: Cluster['scenarios'] = {
     [counter(), exported('SequenceCounter', certificateMetrics.expires, fault(90 * DAY, 0))],
     { kind: 'SequenceCounter' },
   ),
+  'node-suspect': fires(['SluiceNodeSuspect'], [status(nodeSuspect, fault(0, 1), { node: 'slow' })], { node: 'slow' }),
   'node-lost': fires(
     ['SluiceNodeUnreachable'],
     [{ metric: nodeMetrics.reachable, labels: { node: 'lost' }, value: fault(1, 0) }],
@@ -163,6 +164,7 @@ const normalOperation: Cluster['scenarios'] = {
     exported('OrderBook', certificateMetrics.expires, 8 * DAY),
     exported('OrderBook', publisherMetrics.lag, 9000),
     exported('Backup', backupMetrics.lagSeconds, 5),
+    status(nodeSuspect, 0, { node: 'healthy' }),
     status(backupDue, 0),
     status(counterUsed, 0.89, defaultCounter),
     { metric: nodeMetrics.reachable, labels: { node: 'healthy' }, value: 1 },

@@ -1,0 +1,56 @@
+import { OrderBook } from '@sluice/api';
+import { standbyKeys } from '@sluice/contract';
+import { keyOf } from '@sluice/runtime';
+import { PendingError } from '../plugin/errors.ts';
+import { currentCondition, rejectStalled, waitingOn } from '../plugin/readiness.ts';
+import { getNamed } from '../plugin/references.ts';
+import type { Session } from '../plugin/session.ts';
+import { type Progress, waitFor } from '../plugin/wait.ts';
+
+/** Throws if the promotion would not start now, and could then take effect unexpectedly later. */
+export function checkPromotion(book: OrderBook): void {
+  const { name } = book.metadata;
+  if (book.spec.bootstrap?.recovery.standby !== true) {
+    throw new Error(`OrderBook ${name} is not a standby. Check that the context selects the standby's cluster`);
+  }
+  rejectStalled(book);
+  const ready = currentCondition(book, 'Ready');
+  if (ready?.reason === 'StandbyFails') throw new Error(`cannot promote ${name}: ${ready.message}`);
+}
+
+/** Is done when the first member accepts orders, which is before the others have joined. */
+export function promotionProgress(book: OrderBook): Progress<OrderBook> {
+  rejectStalled(book);
+  const isServing = book.status?.members?.some(({ role }) => role === 'Leader') === true;
+  return isServing ? { done: book } : waitingOn(currentCondition(book, 'Ready'));
+}
+
+export async function promote(
+  session: Session,
+  reference: string,
+  { timeout }: { readonly timeout: number },
+): Promise<void> {
+  const book = await getNamed(session, OrderBook, reference);
+  const { name, namespace, uid = '' } = book.metadata;
+  checkPromotion(book);
+  const request = (value: string | null): Promise<OrderBook> =>
+    session.client.mergePatch(OrderBook, keyOf(book), { metadata: { annotations: { [standbyKeys.promote]: value } } });
+  await request(uid);
+  const { status } = await waitFor(
+    session,
+    { what: `ob/${name} to be promoted`, timeoutSeconds: timeout },
+    async () => {
+      const latest = await getNamed(session, OrderBook, name);
+      if (currentCondition(latest, 'Stalled')?.status === 'True') await request(null);
+      return promotionProgress(latest);
+    },
+  ).catch((error: unknown) => {
+    if (!(error instanceof PendingError)) throw error;
+    const withdraw = `kubectl annotate ob/${name} -n ${namespace} ${standbyKeys.promote}-`;
+    throw new PendingError(
+      `${error.message}\nThe promotion continues. To withdraw it unless the primary is already fenced, run: ${withdraw}`,
+    );
+  });
+  const { sequence, time } = status?.recovery ?? {};
+  session.print(`OrderBook ${name} accepts orders. It continues from sequence ${sequence} (${time}).`);
+}

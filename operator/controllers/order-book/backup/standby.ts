@@ -1,0 +1,73 @@
+import type { OrderBook } from '@sluice/api';
+import { backupErrors, fenceKeys, type StandbyReport, standbyKeys } from '@sluice/contract';
+import type { Lease } from '@sluice/runtime';
+import { describeProblem, parseJson } from '../../children/backup-report.ts';
+import { truncateMessage } from '../../sanitize-text.ts';
+import type { Observed } from '../observed.ts';
+import { type Recovery, type Restored, recoveryId, restoredIn } from './recovery.ts';
+
+// A standby is a restore whose init container keeps following the backups until it is promoted. That container writes the
+// fence, and the members of the former primary enforce it. The operator only relays the request and reports.
+
+/** A running primary advances its backups at least every 30 seconds, even while it is idle. */
+const STALE_MS = 300_000;
+
+interface NotReady {
+  readonly reason: string;
+  readonly message: string;
+}
+
+export interface StandbyState extends NotReady {
+  /** The state that the standby has reached. */
+  readonly position: Restored | undefined;
+  /** The operator's annotations for the leader Lease. */
+  readonly annotations: Readonly<Record<string, string>>;
+}
+
+/** Returns the state of a standby, or undefined if the order book is not one or has been promoted. */
+export function assessStandby({ book, lease }: Observed, recovery: Recovery, nowMs: number): StandbyState | undefined {
+  if (book.spec.bootstrap?.recovery.standby !== true || recovery.status?.phase === 'Completed') return undefined;
+  const { uid = '', annotations } = book.metadata;
+  const isRequested = annotations?.[standbyKeys.promote] === uid;
+  const { position, problem } = readStandby(book, lease);
+  const state = ({ reason, message }: NotReady): StandbyState => ({
+    reason,
+    message,
+    position,
+    annotations: isRequested ? { [standbyKeys.promote]: uid } : {},
+  });
+  if (problem?.code === backupErrors.fenced)
+    return state({ reason: 'AlreadyPromoted', message: describeProblem(problem) });
+  if (problem !== undefined) return state({ reason: 'StandbyFails', message: describeProblem(problem) });
+  if (isRequested)
+    return state({ reason: 'Promoting', message: 'Fencing the primary and restoring its last backups.' });
+  if (position?.time === undefined)
+    return state({ reason: 'Progressing', message: 'Reading the backups of the primary.' });
+  if (nowMs - Date.parse(position.time) > STALE_MS) {
+    const message = `The standby has not advanced since ${position.time}. Check that the primary is running and still backs up to this target with UID ${position.uid}.`;
+    return state({ reason: 'StandbyStale', message });
+  }
+  return state({ reason: 'Standby', message: 'The standby follows the backups of its primary and accepts no orders.' });
+}
+
+/** Returns why the order book rejects commands, if its leader enforces a fence. */
+export function fenced(lease: Lease | undefined): NotReady | undefined {
+  const location = lease?.metadata.annotations?.[fenceKeys.enforced];
+  if (location === undefined) return undefined;
+  const message = `The order book rejects all commands, because a standby was promoted from its backups, ${location}.`;
+  return { reason: 'Fenced', message: truncateMessage(message) };
+}
+
+/** Returns the Lease annotations that this file depends on. */
+export function readFailover({ metadata: { annotations = {} } }: Lease): readonly (string | undefined)[] {
+  return [standbyKeys.report, standbyKeys.promote, fenceKeys.enforced].map((key) => annotations[key]);
+}
+
+/** Validates the standby's report, and ignores one about an earlier `spec.bootstrap`. */
+function readStandby(book: OrderBook, lease: Lease | undefined) {
+  const parsed = parseJson(lease?.metadata.annotations?.[standbyKeys.report]) as Partial<StandbyReport> | null;
+  const report = parsed?.recoveryId === recoveryId(book) ? parsed : {};
+  const { code, message } = report.problem ?? {};
+  const problem = typeof code === 'string' && typeof message === 'string' ? { code, message } : undefined;
+  return { position: restoredIn(report.position), problem };
+}
