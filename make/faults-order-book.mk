@@ -1,5 +1,5 @@
 ## Fault injection: OrderBook
-.PHONY: differential fuzz bounded-work kills book-logsim book-failover book-upgrade book-scale book-regions backup-drill backup-aging
+.PHONY: differential fuzz bounded-work kills book-logsim book-failover book-upgrade book-scale book-regions backup-drill backup-aging node-drill dr-drill
 
 differential: $(READY) ## Compare the matching engine with the reference matcher [MESSAGES=1e6 SEEDS=10]
 	@$(NODE) workloads/order-book-verification/differential/main.ts --messages $(or $(MESSAGES),1e6) --seeds $(or $(SEEDS),10)
@@ -33,3 +33,9 @@ backup-drill: $(READY) ## Check restores from a real S3 server against a client'
 
 backup-aging: $(READY) ## Check that memory, requests and lag stay flat as backups age in virtual time [DAYS=30]
 	@$(NODE) --expose-gc --max-old-space-size=256 hack/chaos/backup-aging/main.ts --days $(or $(DAYS),30)
+
+node-drill: $(READY) ## Watch healthy nodes under load, then throttle the leader's disk and evacuate its node [MINUTES=15]
+	@$(NODE) hack/chaos/book-failover/slow-node.ts --minutes $(or $(MINUTES),15)
+
+dr-drill: $(READY) ## Lose a second kind cluster under load, promote its standby, and measure the RPO and RTO
+	@$(NODE) hack/chaos/dr-drill/main.ts

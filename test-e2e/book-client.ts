@@ -1,6 +1,7 @@
 import { portForward } from './cluster.ts';
 
 export interface BookClient {
+  /** Resolves to the order ID, or to the error code if the order is rejected. */
   place(price: string): Promise<string>;
   depth(): Promise<unknown>;
   sequence(): Promise<number>;
@@ -20,7 +21,8 @@ export async function withClient<T>(
         const order = { symbol: 'BTC-EUR', side: 'buy', price, quantity: '0.5' };
         const headers = { 'content-type': 'application/json' };
         const answer = await fetch(`${url}/v1/orders`, { method: 'POST', headers, body: JSON.stringify(order) });
-        return ((await answer.json()) as { id: string }).id;
+        const { id, code } = (await answer.json()) as { id?: string; code: string };
+        return id ?? code;
       },
       depth: () => get('/v1/depth?symbol=BTC-EUR').then(({ bids, asks }) => ({ bids, asks })),
       sequence: async () => Number((await get('/v1/status')).sequence),

@@ -1,9 +1,7 @@
-import { randomBytes } from 'node:crypto';
 import { Backup, OrderBook, type OrderBookSpec } from '@sluice/api';
 import { beforeAll, expect, test } from 'vitest';
 import { applyBook, leaderWith } from '../hack/chaos/book-failover/book.ts';
-import { hostAddress } from '../hack/local/cluster/env.ts';
-import { S3_BUCKET, s3Keys, startS3 } from '../hack/test/servers/s3.ts';
+import { startBucket } from '../hack/chaos/book-failover/bucket.ts';
 import { withClient } from './book-client.ts';
 import { type Cluster, conditionOf, useCluster, waitFor, withNamespace } from './cluster.ts';
 
@@ -15,21 +13,12 @@ beforeAll(async () => {
 });
 
 test('a book that was deleted with its volumes is restored from its backups, to the latest and to an earlier command', async () => {
-  const store = await startS3(await hostAddress());
+  const store = await startBucket();
   const { client, kubectl } = cluster;
   try {
     await withNamespace(cluster, async (namespace) => {
-      const literals = {
-        'sluice.dev_backup-access-key-id': s3Keys.accessKeyId,
-        'sluice.dev_backup-secret-access-key': s3Keys.secretAccessKey,
-        'sluice.dev_backup-encryption-key': randomBytes(32).toString('hex'),
-      };
-      const flags = Object.entries(literals).map(([key, value]) => `--from-literal=${key}=${value}`);
-      await kubectl('-n', namespace, 'create', 'secret', 'generic', 'backups', ...flags);
-      const place = {
-        target: { s3: { bucket: S3_BUCKET, prefix: namespace, endpoint: store.url, secretName: 'backups' } },
-        encryption: { secretName: 'backups' },
-      };
+      await store.createSecret(kubectl, namespace);
+      const { place } = store;
       const storage = { size: '500Mi' };
       const backup = { schedule: '0 * * * *', ...place } as NonNullable<OrderBookSpec['backup']>;
       await applyBook(client, { namespace, name: 'spot' }, { storage, backup });

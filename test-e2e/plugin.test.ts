@@ -62,7 +62,7 @@ test('a replicated book is halted, switched over, recloned, backed up and restor
     });
     const place = (price: string) => withClient(namespace, 'spot', (book) => book.place(price));
     await sluice('book halt spot BTC-EUR');
-    expect(await place('99.00')).toBeUndefined();
+    expect(await place('99.00')).toBe('SLUICE_HALTED');
     await sluice('book resume spot --all');
     expect(await place('100.00')).toMatch(/^\d+$/);
 

@@ -24,6 +24,7 @@ jobs:
           - e2e
           - alert-drill
           - fleet-kind
+          - node-drill,dr-drill
           - upgrade
           - foreign
     steps:

@@ -93,7 +93,7 @@ function place(url: string, price: number): Promise<number> {
   });
 }
 
-function bidsOf(url: string): Promise<Level[]> {
+export function bidsOf(url: string): Promise<Level[]> {
   return eventually(`the depth at ${url}`, patience, async () => {
     const response = await fetch(`${url}/v1/depth?symbol=BTC-EUR&limit=5000`, { signal: AbortSignal.timeout(5_000) });
     return ((await response.json()) as { bids?: Level[] }).bids;

@@ -49,6 +49,15 @@ export function kindConfig(): string {
   });
 }
 
+/** Returns the configuration of an additional cluster with one node and no host ports. */
+export function singleNodeConfig(): string {
+  return stringify({
+    kind: 'Cluster',
+    apiVersion: 'kind.x-k8s.io/v1alpha4',
+    kubeadmConfigPatches: [withoutLeaderElection],
+  });
+}
+
 /** The names that kind gives the nodes of this configuration. */
 export function nodeNames(cluster: string): string[] {
   const workers = regions.map((_, index) => `${cluster}-worker${index === 0 ? '' : index + 1}`);

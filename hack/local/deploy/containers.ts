@@ -42,6 +42,17 @@ export async function rejectWrites(client: KubeClient, key: ObjectKey, name: str
   await onNode(node, `pid=${pidOf(id)}; ${asOwner} prlimit --pid $pid --fsize=0`);
 }
 
+/** Limits the disk writes of a container to `iops` per second until it exits, with cgroup v1 or v2. */
+export async function throttleDisk(client: KubeClient, key: ObjectKey, name: string, iops: number): Promise<void> {
+  const { node, id } = await containerOf(client, key, name);
+  const script = `set -e
+    device=/sys/dev/block/$(mountpoint -d /var)
+    if [ -e $device/partition ]; then disk=$(cat $device/../dev); else disk=$(cat $device/dev); fi
+    limit=$(find /sys/fs/cgroup -path '*${id}*' '(' -name io.max -o -name blkio.throttle.write_iops_device ')' | head -n 1)
+    case $limit in *io.max) echo "$disk wiops=${iops}" ;; *) echo "$disk ${iops}" ;; esac > "$limit"`;
+  await onNode(node, script);
+}
+
 /** Returns a shell expression that, on the container's node, yields the PID of its main process. */
 const pidOf = (id: string): string => `$(ctr -n k8s.io tasks ls | awk '$1 == "${id}" { print $2 }')`;
 

@@ -59,6 +59,10 @@ export const pageSetups: Readonly<Record<string, PageSetup>> = {
   'operations/dashboards.md': {
     notRun: { 'kubectl sluice dashboard': 'Runs until it is interrupted. cli/dashboard tests it in a browser.' },
   },
+  'operations/disaster-recovery.md': { notRun: { 'kubectl sluice book promote': NEEDS_PODS } },
+  'operations/failing-nodes.md': {
+    notRun: { 'kubectl cordon': NEEDS_KIND, 'kubectl sluice fleet evacuate': NEEDS_KIND },
+  },
   'operations/fleet-upgrades.md': {
     files: { 'apiVersion:': 'upgrade.yaml' },
     before: ['kubectl apply -f upgrade.yaml'],

@@ -253,6 +253,22 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
       longOnly: true,
     },
     {
+      name: 'node-drill',
+      about: 'healthy nodes and a slow disk, under load on the kind cluster',
+      command: [node, 'hack/chaos/book-failover/slow-node.ts'],
+      counts: 'one',
+      limitMinutes: 60,
+      longOnly: true,
+    },
+    {
+      name: 'dr-drill',
+      about: 'the loss of a second kind cluster, and the promotion of its standby',
+      command: [node, 'hack/chaos/dr-drill/main.ts'],
+      counts: 'one',
+      limitMinutes: 60,
+      longOnly: true,
+    },
+    {
       name: 'upgrade',
       about: 'an upgrade from the previous release to the chart, under load on the kind cluster',
       command: [node, 'hack/chaos/operator-upgrade/main.ts'],

@@ -1,0 +1,48 @@
+import { OrderBook } from '@sluice/api';
+import { expect, onTestFinished, test } from 'vitest';
+import { applyBook, leaderWith } from '../hack/chaos/book-failover/book.ts';
+import { startBucket } from '../hack/chaos/book-failover/bucket.ts';
+import { kubectlSluice } from '../hack/local/deploy/plugin.ts';
+import { withClient } from './book-client.ts';
+import { conditionOf, useCluster, waitFor, withNamespace } from './cluster.ts';
+
+// The short form of `make dr-drill`, with both sites in one namespace.
+
+test('a promoted standby has the orders of its primary, which is fenced', async () => {
+  const cluster = await useCluster();
+  const { client, kubectl } = cluster;
+  const bucket = await startBucket();
+  onTestFinished(() => bucket.stop());
+  await withNamespace(cluster, async (namespace) => {
+    const [primary, standby] = [
+      { namespace, name: 'primary' },
+      { namespace, name: 'standby' },
+    ];
+    const get = (key: typeof primary) => client.get(OrderBook, key);
+    const storage = { size: '500Mi' };
+    await bucket.createSecret(kubectl, namespace);
+    const backup = { schedule: '0 * * * *', retentionDays: 1, verify: false, ...bucket.place };
+    await applyBook(client, primary, { storage, backup });
+    const uid = await waitFor('the first backup', async () => (await get(primary))?.status?.backup?.uid, 300_000);
+    const recovery = { standby: true, orderBookName: primary.name, uid, ...bucket.place };
+    await applyBook(client, standby, { storage, bootstrap: { recovery } });
+    await waitFor('the standby to follow', async () => conditionOf(await get(standby), 'Ready')?.reason === 'Standby');
+
+    const before = await withClient(namespace, primary.name, async ({ place, depth, sequence }) => {
+      await place('100.00');
+      return { depth: await depth(), sequence: String(await sequence()) };
+    });
+    await waitFor(
+      'the order to be archived',
+      async () => (await get(primary))?.status?.backup?.lastSequence === before.sequence,
+    );
+    expect(await kubectlSluice(namespace, 'book', 'promote', standby.name)).toContain(
+      `from sequence ${before.sequence} `,
+    );
+
+    await waitFor('the fence', async () => conditionOf(await get(primary), 'Ready')?.reason === 'Fenced');
+    expect(await withClient(namespace, primary.name, ({ place }) => place('101.00'))).toBe('SLUICE_FENCED');
+    await waitFor('the promoted book', () => leaderWith(1, client, standby), 300_000);
+    expect(await withClient(namespace, standby.name, ({ depth }) => depth())).toEqual(before.depth);
+  });
+}, 900_000);
