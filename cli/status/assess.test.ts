@@ -95,6 +95,7 @@ describe('conditions', () => {
     ['SequenceCounter: unknown version', 'Degraded UnknownVersion'],
     ['SequenceCounter: damaged ledger', 'Unavailable LedgerUnreadable'],
     ['OrderBook: ready', 'Ready'],
+    ['OrderBook: standby', 'Standby (Standby)'],
     ['OrderBook: hibernated', 'Hibernated (Hibernated)'],
     ['OrderBook: name taken', 'Unavailable NameTaken'],
     ['Backup: in progress', 'Progressing (InProgress)'],

@@ -28,6 +28,7 @@ const expected: readonly (readonly [string, string, string, string?])[] = [
   ['OrderBook: ready', 'Healthy', 'Current'],
   ['OrderBook: unknown version', 'Degraded', 'Failed'],
   ['OrderBook: fixed', 'Healthy', 'Current'],
+  ['OrderBook: standby', 'Healthy', 'InProgress', 'Current'],
   ['OrderBook: hibernated', 'Healthy', 'InProgress', 'Current'],
   ['OrderBook: bad image', 'Progressing', 'InProgress'],
   ['OrderBook: name taken', 'Degraded', 'Failed'],

@@ -1,6 +1,6 @@
 /**
  * `make dr-drill`: loses a second kind cluster under load, promotes its standby in the local cluster, and lets the old
- * site return. Prints one JSON line. See docs/performance/disaster-recovery.md.
+ * site return. Prints one JSON line. See docs/operations/disaster-recovery.md.
  */
 import { during } from '../../local/screen/screen.ts';
 import { startBucket } from '../book-failover/bucket.ts';

@@ -22,6 +22,7 @@ test.for([
   ['OrderBook: ready', 'LeaderServes', []],
   ['OrderBook: unknown version', 'UnknownVersion', ['Stalled']],
   ['OrderBook: fixed', 'LeaderServes', []],
+  ['OrderBook: standby', 'Standby', []],
   ['OrderBook: hibernated', 'Hibernated', []],
   ['OrderBook: bad image', 'Progressing', ['Reconciling']],
   ['OrderBook: name taken', 'NameTaken', ['Stalled']],

@@ -1,15 +1,16 @@
 import { AppDeployment, Backup, OrderBook, SequenceCounter } from '@sluice/api';
-import { backupKeys, backupName, ledgerName, reportKeys } from '@sluice/contract';
+import { backupKeys, backupName, ledgerName, reportKeys, standbyKeys } from '@sluice/contract';
 import { type Conditioned, type KubeObject, Lease, type Resource, rfc3339, Service } from '@sluice/runtime';
 import { ApiServerModel, createModelCluster, type Stage, seededRandom, VirtualClock } from '@sluice/runtime/testing';
 import { appDeploymentController } from '../app-deployment/controller.ts';
 import { running } from '../app-deployment/testing/settled.ts';
 import { blueGreen, rollOut } from '../app-deployment/testing/strategies.ts';
 import { backupController } from '../backup/controller.ts';
+import { recoveryId } from '../order-book/backup/recovery.ts';
 import { orderBookController } from '../order-book/controller.ts';
 import { leaseName } from '../order-book/names.ts';
 import { StorageClass } from '../order-book/observe.ts';
-import { backup } from '../order-book/testing/plans.ts';
+import { backup, bookWith, claimOf, leaseWith, observedWith, planned } from '../order-book/testing/plans.ts';
 import { sequenceCounterController } from '../sequence-counter/controller.ts';
 import { brokenImage } from './cluster/kubelets.ts';
 import { ClusterSimulator } from './cluster/simulator.ts';
@@ -38,6 +39,7 @@ export async function recordHealthStates(): Promise<HealthStates> {
       await cluster.stop();
     }
   }
+  states.set('OrderBook: standby', followingStandby());
   // Only this simulator implements the readiness gate that hides the new pods of a blue-green rollout.
   const preview = running({ strategy: blueGreen(false) });
   rollOut(preview, 'v2');
@@ -110,6 +112,15 @@ async function recordBook({ subject, client, annotateLease, now }: Cluster): Pro
   const metadata = { name: 'taken', namespace };
   await client.create(Service, { apiVersion: 'v1', kind: 'Service', metadata, spec: { ports: [{ port: 80 }] } });
   await (await subject(OrderBook, 'taken', book)).record('name taken');
+}
+
+/** Plans the status directly, because the simulated kubelet runs no init containers. */
+function followingStandby(): Conditioned {
+  const recovery = { standby: true, orderBookName: 'spot', uid: 'old', target: backup.target };
+  const standby = bookWith({ replicas: 3, backup, bootstrap: { recovery } });
+  const report = { recoveryId: recoveryId(standby), position: { uid: 'old', sequence: 7, time: rfc3339(0) } };
+  const lease = leaseWith({ [standbyKeys.report]: JSON.stringify(report) }, leaseName('spot'));
+  return { ...standby, status: planned(observedWith(standby, { lease, claims: [claimOf(0)] })).status ?? {} };
 }
 
 async function recordBackup({ subject, annotateLease, now }: Cluster): Promise<void> {
