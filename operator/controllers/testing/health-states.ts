@@ -10,7 +10,7 @@ import { recoveryId } from '../order-book/backup/recovery.ts';
 import { orderBookController } from '../order-book/controller.ts';
 import { leaseName } from '../order-book/names.ts';
 import { StorageClass } from '../order-book/observe.ts';
-import { backup, bookWith, claimOf, leaseWith, observedWith, planned } from '../order-book/testing/plans.ts';
+import { backup, bookWith, leaseWith, observedWith, planned } from '../order-book/testing/plans.ts';
 import { sequenceCounterController } from '../sequence-counter/controller.ts';
 import { brokenImage } from './cluster/kubelets.ts';
 import { ClusterSimulator } from './cluster/simulator.ts';
@@ -120,7 +120,7 @@ function followingStandby(): Conditioned {
   const standby = bookWith({ replicas: 3, backup, bootstrap: { recovery } });
   const report = { recoveryId: recoveryId(standby), position: { uid: 'old', sequence: 7, time: rfc3339(0) } };
   const lease = leaseWith({ [standbyKeys.report]: JSON.stringify(report) }, leaseName('spot'));
-  return { ...standby, status: planned(observedWith(standby, { lease, claims: [claimOf(0)] })).status ?? {} };
+  return { ...standby, status: planned(observedWith(standby, { lease })).status ?? {} };
 }
 
 async function recordBackup({ subject, annotateLease, now }: Cluster): Promise<void> {
