@@ -1,6 +1,6 @@
-import type { FleetUpgrade, MaintenanceWindow } from '@sluice/api';
-import { Cron } from 'croner';
+import type { FleetUpgrade } from '@sluice/api';
 import type { Member } from './population.ts';
+import { isOpen } from './wall-clock.ts';
 
 /** Counts of upgrades that broke a rule. All must be zero. */
 export interface Violations {
@@ -77,19 +77,4 @@ export class Ledger {
   private eligible(): Member[] {
     return this.members.filter((member) => member.policy === 'fleet' && !this.excluded.has(member));
   }
-}
-
-const openings = new Map<string, number[]>();
-
-/** Uses a cron library, which shares no code with the operator's evaluation of windows. */
-function isOpen(window: MaintenanceWindow, nowMs: number): boolean {
-  const { days, startTime, durationSeconds, timeZone } = window;
-  const dayMs = Math.floor(nowMs / 86_400_000) * 86_400_000;
-  const key = JSON.stringify([days, startTime, timeZone, dayMs]);
-  const pattern = `${startTime.slice(3)} ${startTime.slice(0, 2)} * * ${days.join(',') || '*'}`;
-  const starts =
-    openings.get(key) ??
-    new Cron(pattern, { timezone: timeZone, paused: true }).nextRuns(4, new Date(dayMs - 86_400_000)).map(Number);
-  openings.set(key, starts);
-  return starts.some((startMs) => startMs <= nowMs && nowMs < startMs + durationSeconds * 1_000);
 }
