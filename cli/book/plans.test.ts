@@ -105,34 +105,37 @@ describe('reclone', () => {
     expect([isDone('ok'), isDone('replaced'), isDone('rejoined')]).toEqual([false, false, true]);
   });
 
-  test('waits for a leader election, and counts only the heartbeats after it', async () => {
-    const polls = [
-      { leader: 'ok', renewTime: '1' },
-      { leader: 'unready', renewTime: '2' },
-      { leader: 'ok', renewTime: '2' },
-      { leader: 'ok', renewTime: '3' },
-    ] as const;
-    let poll = -1;
-    const current = () => {
-      const { leader, renewTime } = polls[poll] ?? polls[3];
-      const [book, pods, leases] = objectsOf([leader, 'ok', 'unready']);
-      return { book, pods, leases: leases.map((lease) => ({ ...lease, spec: { ...lease.spec, renewTime } })) };
-    };
-    const requestedAt: number[] = [];
-    const client = {
-      get: async () => {
-        poll += 1;
-        return current().book;
-      },
-      list: async (resource: Resource) => ({ items: resource === Lease ? current().leases : current().pods }),
-      mergePatch: async () => requestedAt.push(poll),
-    };
-    const { error } = await runFrozen((session) =>
-      reclone({ ...session, client } as unknown as Session, 'spot', 'spot-2', { timeout: 60 }),
-    );
-    expect(requestedAt).toEqual([3]);
-    expect(error).toContain('the old pod still exists');
-  });
+  test.each(['unready', 'lagging'] as const)(
+    'waits while the leader is %s, and counts only later heartbeats',
+    async (state) => {
+      const polls = [
+        { leader: 'ok', renewTime: '1' },
+        { leader: state, renewTime: '2' },
+        { leader: 'ok', renewTime: '2' },
+        { leader: 'ok', renewTime: '3' },
+      ] as const;
+      let poll = -1;
+      const current = () => {
+        const { leader, renewTime } = polls[poll] ?? polls[3];
+        const [book, pods, leases] = objectsOf([leader, 'ok', 'unready']);
+        return { book, pods, leases: leases.map((lease) => ({ ...lease, spec: { ...lease.spec, renewTime } })) };
+      };
+      const requestedAt: number[] = [];
+      const client = {
+        get: async () => {
+          poll += 1;
+          return current().book;
+        },
+        list: async (resource: Resource) => ({ items: resource === Lease ? current().leases : current().pods }),
+        mergePatch: async () => requestedAt.push(poll),
+      };
+      const { error } = await runFrozen((session) =>
+        reclone({ ...session, client } as unknown as Session, 'spot', 'spot-2', { timeout: 60 }),
+      );
+      expect(requestedAt).toEqual([3]);
+      expect(error).toContain('the old pod still exists');
+    },
+  );
 
   test('changes nothing while another member looks ready but does not renew its Lease', async () => {
     expect(await runFrozen((session) => reclone(session, 'spot', 'spot-2', { timeout: 60 }))).toEqual({

@@ -71,16 +71,17 @@ export async function reclone(
 
 /**
  * Repeats the plan until every other member has renewed its Lease. A pod on a failed node stays ready for most of a
- * minute, so readiness alone does not prove that its copy of the data is available. A leader election is waited for,
+ * minute, so readiness alone does not prove that its copy of the data is available. A transient problem is waited for,
  * and only renewals after it count.
  */
 async function confirmPlan(session: Session, book: string, pod: string, timeoutSeconds: number): Promise<Target> {
   let renewals: ReadonlyMap<string, string | undefined> | undefined;
   return waitFor<Target>(session, { what: 'a heartbeat from the other members', timeoutSeconds }, async () => {
     const live = await readLiveBook(session, book);
-    if (isElecting(live, pod)) {
+    const waiting = transientProblem(live, pod);
+    if (waiting !== undefined) {
       renewals = undefined;
-      return { waiting: 'the order book has no ready leader' };
+      return { waiting };
     }
     const target = planReclone(live, pod);
     renewals ??= new Map(live.members.map(({ name, renewTime }) => [name, renewTime]));
@@ -93,10 +94,12 @@ async function confirmPlan(session: Session, book: string, pod: string, timeoutS
   });
 }
 
-/** Reports whether the order book lacks a ready leader but can still elect one. Throws if waiting cannot help. */
-function isElecting(live: LiveBook, pod: string): boolean {
-  requireMember(live, pod);
+/** Returns a problem that normally clears by itself: an election, or a ready member that lags. Throws if waiting cannot help. */
+function transientProblem(live: LiveBook, pod: string): string | undefined {
+  const target = requireMember(live, pod);
   rejectHibernated(live.book);
   rejectStalled(live.book);
-  return live.members.length > 1 && live.leader?.isReady !== true;
+  if (live.members.length > 1 && live.leader?.isReady !== true) return 'the order book has no ready leader';
+  const lagging = live.members.find((member) => member !== target && member.isReady && !member.isCaughtUp);
+  return lagging && memberProblem(lagging);
 }
