@@ -1,5 +1,5 @@
 import { eventually, pause, systemClock } from '@sluice/runtime';
-import { QUANTITY } from '../foreign-cluster/ledger.ts';
+import { bidAt } from '../foreign-cluster/ledger.ts';
 import { patience } from './site.ts';
 
 const PAUSE_MS = 100;
@@ -22,13 +22,7 @@ export class SiteClient {
   trade(url: string, firstPrice: number): this {
     return this.repeat(async () => {
       const price = firstPrice + this.orders.length;
-      const order = {
-        symbol: 'BTC-EUR',
-        side: 'buy',
-        price: `${price}`,
-        quantity: `${QUANTITY}`,
-        clientOrderId: `o${price}`,
-      };
+      const order = bidAt(price);
       const { id, code } = await post(`${url}/v1/orders`, order);
       this.rejection = code;
       if (id !== undefined) this.orders.push({ price, atMs: systemClock.monotonic() });

@@ -3,7 +3,7 @@ import { eventually, HopelessError } from '@sluice/runtime';
 import type { Step } from '../../local/screen/screen.ts';
 import { applyBook, leaderWith } from '../book-failover/book.ts';
 import { type ForeignCluster, NAMESPACE, patience } from './cluster.ts';
-import { compareWithLedger, type Discrepancies, type Level, QUANTITY } from './ledger.ts';
+import { bidAt, compareWithLedger, type Discrepancies, type Level } from './ledger.ts';
 import { poolSettings } from './restrictions.ts';
 
 const ORDERS_PER_PHASE = 200;
@@ -77,13 +77,7 @@ async function checkSpread(cluster: ForeignCluster): Promise<void> {
 
 /** Places a bid and returns its price once it is acknowledged. Retries use the same client order ID. */
 function place(url: string, price: number): Promise<number> {
-  const order = {
-    symbol: 'BTC-EUR',
-    side: 'buy',
-    price: `${price}`,
-    quantity: `${QUANTITY}`,
-    clientOrderId: `o${price}`,
-  };
+  const order = bidAt(price);
   const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(order) };
   return eventually(`order ${price} is acknowledged`, { ...patience, everyMs: 100 }, async () => {
     const response = await fetch(`${url}/v1/orders`, { ...request, signal: AbortSignal.timeout(5_000) });

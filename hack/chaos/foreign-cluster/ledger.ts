@@ -15,3 +15,8 @@ export function compareWithLedger(bids: readonly Level[], acknowledged: readonly
   const orders = bids.reduce((sum, [, quantity]) => sum + Number(quantity) / QUANTITY, 0);
   return { lost, duplicates: orders - (acknowledged.length - lost) };
 }
+
+/** Returns the request body of the bid at `price`. Its client order ID makes a retry safe. */
+export function bidAt(price: number): object {
+  return { symbol: 'BTC-EUR', side: 'buy', price: `${price}`, quantity: `${QUANTITY}`, clientOrderId: `o${price}` };
+}
