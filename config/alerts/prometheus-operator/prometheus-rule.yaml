@@ -6,7 +6,7 @@ metadata:
 spec:
   groups:
     - name: sluice-outages
-      interval: 10s
+      interval: 5s
       rules:
         - record: sluice:resource_serving:bool
           labels:

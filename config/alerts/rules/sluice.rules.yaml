@@ -1,7 +1,7 @@
 # Generated from hack/build/generate/alerts by `make generate`; do not edit.
 groups:
   - name: sluice-outages
-    interval: 10s
+    interval: 5s
     rules:
       - record: sluice:resource_serving:bool
         labels:

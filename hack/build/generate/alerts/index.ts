@@ -11,7 +11,7 @@ import { resourceAlerts } from './resources.ts';
 import { rolloutAlerts } from './rollouts.ts';
 
 export const alertGroups: readonly AlertGroup[] = [
-  { name: 'sluice-outages', interval: '10s', records: outageRecords, alerts: outageAlerts },
+  { name: 'sluice-outages', interval: '5s', records: outageRecords, alerts: outageAlerts },
   { name: 'sluice-error-budget', interval: '30s', records: errorBudgetRecords, alerts: errorBudgetAlerts },
   {
     name: 'sluice-health',

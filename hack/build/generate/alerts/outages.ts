@@ -7,9 +7,9 @@ import { acrossPods, condition, RESOURCE, state } from './expressions.ts';
 import { applyManifest, deletePod, logs, members, sluice, status, uncordon, undoRollout } from './steps.ts';
 
 // A P0 alert must fire within 115 s of the fault, which leaves 5 s for Alertmanager. The next scrape takes up to 30 s and
-// the next evaluation 10 s. An alert on the status also waits up to 55 s for Kubernetes to notice a lost node, which
-// leaves 20 s for `for`. An alert on a pod's own metrics waits longest if the pod is deleted, because Prometheus keeps
-// its series for 63 s after the last scrape, which leaves 40 s.
+// the next evaluation 5 s. An alert on the status also waits up to 55 s for Kubernetes to notice a lost node, which
+// allows a `for` of 20 s. An alert on a pod's own metrics waits longest if the pod is deleted: the pod takes seconds to
+// exit, and Prometheus keeps its series for 63 s after the last scrape. That allows 40 s.
 
 /** 1 if the resource can serve requests. 0 or absent otherwise. */
 const SERVING = 'sluice:resource_serving:bool';
