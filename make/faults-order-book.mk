@@ -1,5 +1,5 @@
 ## Fault injection: OrderBook
-.PHONY: differential fuzz bounded-work kills book-logsim book-failover book-upgrade book-scale book-regions backup-drill backup-aging node-drill dr-drill
+.PHONY: differential fuzz bounded-work kills book-logsim book-failover book-upgrade book-scale book-regions backup-drill backup-aging node-drill dr-drill history-drill
 
 differential: $(READY) ## Compare the matching engine with the reference matcher [MESSAGES=1e6 SEEDS=10]
 	@$(NODE) workloads/order-book-verification/differential/main.ts --messages $(or $(MESSAGES),1e6) --seeds $(or $(SEEDS),10)
@@ -39,3 +39,6 @@ node-drill: $(READY) ## Watch healthy nodes under load, then throttle the leader
 
 dr-drill: $(READY) ## Lose a second kind cluster under load, promote its standby, and measure the RPO and RTO
 	@$(NODE) hack/chaos/dr-drill/main.ts
+
+history-drill: $(READY) ## Check the trade history against a client's ledger while its parts are killed [TRADES=200000 SEED=1]
+	@$(NODE) hack/chaos/history-drill/main.ts --trades $(or $(TRADES),200000) --seed $(or $(SEED),1)

@@ -18,7 +18,7 @@ jobs:
         # Together these are the slow stages of `make test-long`; hack/test/runner/stages.test.ts checks that none is missing.
         stages:
           - unit,model
-          - campaign,fleet,book-logsim,fuzz
+          - campaign,fleet,book-logsim,fuzz,history
           - integration
           - seeded-bugs
           - e2e

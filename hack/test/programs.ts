@@ -1,7 +1,7 @@
 import { join, resolve } from 'node:path';
 
 /** The programs that integration tests start many times. */
-export const BUNDLED_PROGRAMS = ['order-book', 'sequence-counter'] as const;
+export const BUNDLED_PROGRAMS = ['order-book', 'sequence-counter', 'trade-history'] as const;
 
 /** The environment variable that names the folder with the bundles of the current test run. */
 export const BUNDLES_VARIABLE = 'SLUICE_TEST_BUNDLES';

@@ -47,6 +47,7 @@ export {
   type Place,
 } from './peer-port.ts';
 export { codedErrorOf, notFoundError, PROBLEM_MEDIA_TYPE, type Problem, problemMediaType } from './problem.ts';
+export { createProblemLog } from './problem-log.ts';
 export { createProcessKey, type ProcessKey, pinOf, pinOfPeer } from './process-key.ts';
 export { runProgram, UsageError } from './program.ts';
 export { createRateLimit, type RateLimit } from './rate-limit.ts';

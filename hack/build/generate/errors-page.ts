@@ -2,6 +2,7 @@ import type { ErrorDefinition } from '@sluice/kit';
 import { serviceErrors } from '../../../workloads/kit/errors.ts';
 import { errors as orderBookErrors } from '../../../workloads/order-book/errors.ts';
 import { counterErrors } from '../../../workloads/sequence-counter/errors.ts';
+import { historyErrors } from '../../../workloads/trade-history/errors.ts';
 import type { Generator } from './generator.ts';
 import { table } from './markdown.ts';
 import { fatalSidecarErrors, sidecarRequestErrors } from './raft-sidecar-errors.ts';
@@ -15,6 +16,7 @@ const sections: readonly Section[] = [
   { title: 'All HTTP services', errors: serviceErrors },
   { title: 'OrderBook', errors: orderBookErrors },
   { title: 'SequenceCounter', errors: counterErrors },
+  { title: 'Trade history', errors: historyErrors },
 ];
 
 export const errorsGenerator: Generator = {

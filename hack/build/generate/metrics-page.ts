@@ -14,6 +14,7 @@ import { backupMetrics } from '../../../workloads/order-book/backup/metrics.ts';
 import { orderBookMetrics } from '../../../workloads/order-book/metrics.ts';
 import { publisherMetrics } from '../../../workloads/order-book/publishing/metrics.ts';
 import { counterMetrics } from '../../../workloads/sequence-counter/metrics.ts';
+import { historyMetrics } from '../../../workloads/trade-history/metrics.ts';
 import { sampleAppMetrics } from './dashboards/sample-app-metrics.ts';
 import type { Generator } from './generator.ts';
 import { table } from './markdown.ts';
@@ -48,7 +49,7 @@ const sections: readonly Section[] = [
   },
   {
     title: 'HTTP requests',
-    about: 'Exported by order books, counters and the demo issuer.',
+    about: 'Exported by order books, counters, the trade history and the demo issuer.',
     metrics: all(serviceMetrics),
   },
   {
@@ -75,6 +76,7 @@ const sections: readonly Section[] = [
     metrics: all(backupMetrics),
   },
   { title: 'SequenceCounter', about: 'Exported by each replica.', metrics: all(counterMetrics) },
+  { title: 'Trade history', about: 'Exported by `sluice-history ingest`.', metrics: all(historyMetrics) },
   { title: 'Sample apps', about: 'Exported by go-app and node-app.', metrics: all(sampleAppMetrics) },
 ];
 

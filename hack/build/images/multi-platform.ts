@@ -21,7 +21,7 @@ import { writeThirdParty } from './third-party.ts';
 const root = resolve(import.meta.dirname, '../../..');
 
 /** The images that an installation of Sluice runs. */
-export const releaseImages = ['operator', 'order-book', 'sequence-counter', 'drain'] as const;
+export const releaseImages = ['operator', 'order-book', 'sequence-counter', 'drain', 'trade-history'] as const;
 
 export interface MultiPlatformOptions {
   /** The tag, and the value of the VERSION build argument. */

@@ -57,6 +57,7 @@ export const imageSources = {
     beside: [orderBookLog],
   },
   'sequence-counter': node('workloads/sequence-counter'),
+  'trade-history': node('workloads/trade-history'),
   issuer: node('workloads/issuer'),
   'node-app': node('workloads/node-app'),
   'go-app': go('workloads/go-app'),

@@ -17,6 +17,7 @@ const entries: Readonly<Record<CommandName, Readonly<Record<string, string>>>> =
   'kubectl-sluice': { 'kubectl-sluice': 'cli/kubectl-sluice.ts' },
   'kubectl_complete-sluice': { 'kubectl-sluice': 'cli/kubectl-sluice.ts' },
   'sluice-counter': { 'sluice-counter': imageSources['sequence-counter'].entry },
+  'sluice-history': { 'sluice-history': imageSources['trade-history'].entry },
   'sluice-operator': { 'sluice-operator': imageSources.operator.entry },
   'sluice-orderbook': {
     'sluice-orderbook': imageSources['order-book'].entry,

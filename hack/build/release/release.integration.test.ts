@@ -11,6 +11,7 @@ import { LONG_TAG } from '../../test/tier.ts';
 import { helmPath } from '../chart/helm.ts';
 import { exampleTenantValues } from '../chart/tenant.ts';
 import { defaultVersion as version } from '../images/build.ts';
+import { catalogImages } from '../images/catalog.ts';
 import { releaseImages } from '../images/multi-platform.ts';
 import { serve } from '../packages/testing/serve.ts';
 import { sha256Of } from './checksums.ts';
@@ -116,7 +117,7 @@ describe('a release to a registry that requires a password', { tags: LONG_TAG, t
     expect(await sha256Of(pulled)).toBe(await sha256Of(join(output, `sluice-chart-${version}.tgz`)));
     const install = await text('install.yaml');
     expect(install).toContain(await run(helm, ['template', 'sluice', pulled, '--namespace', 'sluice-system']));
-    for (const name of releaseImages) expect(install).toContain(`${prefix}/${name}:${version}`);
+    for (const name of ['operator', ...catalogImages]) expect(install).toContain(`${prefix}/${name}:${version}`);
 
     const plane = await startControlPlane();
     onTestFinished(plane.stop);

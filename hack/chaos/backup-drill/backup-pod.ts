@@ -1,3 +1,4 @@
+import { quorumKeys } from '@sluice/contract';
 import { createProcessKey, openLog } from '@sluice/kit';
 import { type Clock, systemClock } from '@sluice/runtime/clock';
 import { createLogger, createMetrics, createRegistry } from '@sluice/runtime/telemetry';
@@ -6,8 +7,8 @@ import { BookLeases } from '../../../workloads/order-book/backup/book-leases.ts'
 import { archiveOf, type LocationFlags } from '../../../workloads/order-book/backup/location.ts';
 import { backupMetrics } from '../../../workloads/order-book/backup/metrics.ts';
 import type { Target } from '../../../workloads/order-book/backup/target.ts';
-import { hostOf } from '../../../workloads/order-book/members/testing/pods.ts';
-import type { LoadedBook } from './loaded-book.ts';
+import { hostOf, type Pods } from '../../../workloads/order-book/members/testing/pods.ts';
+import { LeaderLease } from '../../../workloads/order-book/service/leader-lease.ts';
 
 /**
  * A clock that shortens the timers of the backup service: log shipping to 250 ms, and housekeeping to 1.5 s. The health
@@ -23,8 +24,29 @@ export interface BackupPod {
   kill(): Promise<void>;
 }
 
+/** Creates the Lease of the backup pod, and lets the leader report its position. `clock` paces the reports. */
+export function prepareBackups({ leases, members }: Pods, clock: Clock): LeaderLease[] {
+  leases.make('spot-backup');
+  leases.annotate('spot-leader', quorumKeys.backup, 'spot-backup');
+  return members.map(({ name, book: { store } }) => {
+    const lease = new LeaderLease({
+      clock,
+      client: leases.client,
+      log: createLogger('leader', 'silent'),
+      namespace: 'ns',
+      lease: 'spot-leader',
+      identity: name,
+      version: 'drill',
+      leads: () => store.member?.leads === true,
+      state: () => ({ sequence: store.exchange.sequence, epoch: store.log.epoch, publication: undefined }),
+    });
+    lease.start();
+    return lease;
+  });
+}
+
 /** Starts the backup service of an order book in this process. */
-export function startBackupPod({ pods, ledger }: LoadedBook, target: Target, flags: LocationFlags): BackupPod {
+export function startBackupPod(pods: Pods, uid: string, target: Target, flags: LocationFlags): BackupPod {
   let isKilled = false;
   const fenced = <T extends object>(inner: T): T =>
     new Proxy(inner, {
@@ -41,7 +63,7 @@ export function startBackupPod({ pods, ledger }: LoadedBook, target: Target, fla
   const service = BackupService.start({
     clock: acceleratedClock,
     log: createLogger('backup', process.env.SLUICE_TEST_LOG ?? 'silent'),
-    archive: archiveOf(fenced(target), flags, ledger.uid),
+    archive: archiveOf(fenced(target), flags, uid),
     retentionMs: 86_400_000,
     verifies: true,
     leases: new BookLeases({ client, clock: systemClock, namespace: 'ns', book: 'spot', pod, pin: key.pin }),

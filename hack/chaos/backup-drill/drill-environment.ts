@@ -72,7 +72,12 @@ export class DrillEnvironment {
       ...systemClock,
       setTimer: (ms, fn) => systemClock.setTimer(this.proxy.mode === 'hang' ? ms / 20 : ms, fn),
     };
-    this.pod = startBackupPod(this.book, targetOf({ ...this.flags, endpoint: this.proxy.url }, { clock }), this.flags);
+    this.pod = startBackupPod(
+      this.book.pods,
+      this.book.ledger.uid,
+      targetOf({ ...this.flags, endpoint: this.proxy.url }, { clock }),
+      this.flags,
+    );
   }
 
   /** Changes a file of a Secret atomically, as the kubelet does. */

@@ -1,8 +1,7 @@
-import { quorumKeys } from '@sluice/contract';
 import { type Clock, pause, systemClock } from '@sluice/runtime/clock';
-import { createLogger } from '@sluice/runtime/telemetry';
 import { leaderAmong, type Pods, place, startPods } from '../../../workloads/order-book/members/testing/pods.ts';
-import { LeaderLease } from '../../../workloads/order-book/service/leader-lease.ts';
+import type { LeaderLease } from '../../../workloads/order-book/service/leader-lease.ts';
+import { prepareBackups } from './backup-pod.ts';
 import { Ledger } from './ledger.ts';
 
 const ORDER_PAUSE_MS = 25;
@@ -11,30 +10,15 @@ const ORDER_PAUSE_MS = 25;
 export class LoadedBook {
   readonly pods: Pods;
   readonly ledger: Ledger;
-  private readonly lease: LeaderLease;
+  private readonly leases: readonly LeaderLease[];
   private readonly load: Promise<void>;
   private inFlight: Promise<unknown> = Promise.resolve();
   private isRunning = true;
 
   private constructor(pods: Pods, uid: string, clock: Clock) {
-    const { leases, members } = pods;
-    const { store } = leaderAmong(members).book;
     this.pods = pods;
     this.ledger = new Ledger(uid);
-    leases.make('spot-backup');
-    leases.annotate('spot-leader', quorumKeys.backup, 'spot-backup');
-    this.lease = new LeaderLease({
-      clock,
-      client: leases.client,
-      log: createLogger('leader', 'silent'),
-      namespace: 'ns',
-      lease: 'spot-leader',
-      identity: 'spot-0',
-      version: 'drill',
-      leads: () => true,
-      state: () => ({ sequence: store.exchange.sequence, epoch: store.log.epoch, publication: undefined }),
-    });
-    this.lease.start();
+    this.leases = prepareBackups(pods, clock);
     this.load = this.placeOrders();
   }
 
@@ -51,7 +35,7 @@ export class LoadedBook {
   async stop(): Promise<void> {
     this.isRunning = false;
     await this.load;
-    await this.lease.stop();
+    for (const lease of this.leases) await lease.stop();
     for (const member of this.pods.members) await member.stop();
   }
 

@@ -255,8 +255,17 @@ export const folders: Readonly<Record<string, Folder>> = {
     runtime,
     kit,
   ),
+  'workloads/trade-history': folder(
+    "The history replays the book's commands with the book's code, and shares the counter's PostgreSQL client.",
+    contract,
+    runtime,
+    kit,
+    'workloads/order-book',
+    'workloads/sequence-counter/ledger',
+  ),
 
   'hack/test/statistics': folder('Computes medians and quantiles of measurements, and has no dependencies.'),
+  'hack/test/programs.ts': folder('Locates the programs that tests run.'),
   'hack/test/tier.ts': folder('The test tier, which tests of every folder may read.'),
   'hack/test/seeded-bugs': folder('Seeded bugs edit source files as text and do not import them.', 'hack/test/tier.ts'),
   'hack/local/screen': folder('The progress display does not depend on the tasks that it shows.', runtime),
@@ -521,6 +530,17 @@ export const folders: Readonly<Record<string, Folder>> = {
     'workloads/order-book',
     'hack/test/servers',
   ),
+  'hack/chaos/history-drill': folder(
+    'Kills the parts of a trade history under load, and measures its latency.',
+    contract,
+    runtime,
+    'workloads',
+    'hack/test/programs.ts',
+    'hack/test/statistics',
+    'hack/test/control-plane',
+    'hack/test/servers',
+    'hack/chaos/backup-drill',
+  ),
   'hack/chaos/leak-check': folder(
     'Measures the memory that the programs retain under load.',
     runtime,
@@ -531,7 +551,6 @@ export const folders: Readonly<Record<string, Folder>> = {
     'hack/test/control-plane',
     'hack/build/images',
   ),
-  'hack/test/programs.ts': folder('Locates the programs that tests run.'),
   'hack/test/logs': folder(
     'Checks the log format of the real programs, and the collector configuration.',
     runtime,
@@ -690,6 +709,8 @@ export const testTools: readonly string[] = [
 export const testsMayAlso: Readonly<Record<string, readonly string[]>> = {
   // These tests may import the order book, because the operator writes the flags and limits that it reads.
   'operator/controllers/order-book': [kit, 'workloads/order-book'],
+  // These tests use the third-party clients.
+  'workloads/trade-history': ['workloads/order-book-verification'],
   // These tests inject crashes, full disks and bad input with the same tools that are available to users.
   'workloads/order-book': ['workloads/order-book-verification'],
   // The client is tested against a real order book.

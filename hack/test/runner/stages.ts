@@ -215,6 +215,14 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
       longOnly: true,
     },
     {
+      name: 'history',
+      about: '200,000 trades through the trade history, while its parts are killed',
+      command: [node, 'hack/chaos/history-drill/main.ts'],
+      counts: 'one',
+      limitMinutes: 30,
+      longOnly: true,
+    },
+    {
       name: 'integration',
       about: 'real processes and servers on loopback (built on first use)',
       command: vitest('integration'),

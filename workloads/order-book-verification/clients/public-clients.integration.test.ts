@@ -17,7 +17,7 @@ import {
 const book = createBook();
 
 beforeAll(async () => {
-  installClients();
+  await installClients();
   await book.start();
 }, 180_000);
 afterAll(() => book.remove());

@@ -3,6 +3,8 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { systemClock } from '@sluice/runtime/clock';
+import { takeLock } from '../../../hack/local/cluster/lock.ts';
 
 // Unmodified third-party exchange clients, pointed at a Sluice order book. Each maintains a local book from the feed in
 // its own way.
@@ -39,6 +41,11 @@ export interface CcxtExchange {
   cancelAllOrders(symbol?: string): Promise<unknown>;
   fetchBalance(): Promise<{ readonly total: object }>;
   fetchOHLCV(symbol: string): Promise<unknown>;
+  fetchTicker(symbol: string): Promise<unknown>;
+  fetchTrades(symbol: string): Promise<readonly unknown[]>;
+  fetchClosedOrders(symbol: string): Promise<readonly CcxtOrder[]>;
+  fetchMyTrades(symbol: string, since?: number, limit?: number, params?: object): Promise<readonly { id: string }[]>;
+  setMarkets(markets: object): unknown;
   close(): Promise<unknown>;
 }
 export interface CcxtOrder {
@@ -109,7 +116,18 @@ const folder = import.meta.dirname;
  * Installs the clients from their lock file, unless that version is already installed. They are too large to install
  * with the other test dependencies.
  */
-export function installClients(): void {
+export async function installClients(): Promise<void> {
+  // Several test files call this concurrently.
+  const path = join(folder, '../../../.cache/public-clients.lock');
+  const release = await takeLock(systemClock, { path, doing: 'installing clients', waitMs: 600_000, report: console.error });
+  try {
+    installUnlessCurrent();
+  } finally {
+    await release();
+  }
+}
+
+function installUnlessCurrent(): void {
   const lock = readFileSync(join(folder, 'package-lock.json'), 'utf8');
   const installed = join(folder, 'node_modules/.installed-lock.json');
   if (existsSync(installed) && readFileSync(installed, 'utf8') === lock) return;
@@ -117,7 +135,8 @@ export function installClients(): void {
   writeFileSync(installed, lock);
 }
 
-const load = createRequire(join(folder, 'package.json'));
+/** Loads one of the installed clients. */
+export const load = createRequire(join(folder, 'package.json'));
 const RETRY_MS = 100;
 
 /**

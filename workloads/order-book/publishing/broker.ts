@@ -56,13 +56,16 @@ export interface BrokerOptions {
   readonly maxTrades: number;
 }
 
+/** The address of a broker and the means to authenticate. */
+export type BrokerAccess = Pick<BrokerOptions, 'url' | 'hosts' | 'credentials' | 'ca' | 'clientCertificate'>;
+
 /** The maximum number of trades in one append, unless the broker has a lower limit. */
 export const LARGEST_BATCH = 1_000;
 /** The timeout for requests to a broker. */
 export const BROKER_TIMEOUT_MS = 5_000;
 
 /** Returns the user and password from the credentials file or else from the URL, or undefined if neither has them. */
-export function loginOf({ url, credentials }: BrokerOptions): { user: string; password: string } | undefined {
+export function loginOf({ url, credentials }: BrokerAccess): { user: string; password: string } | undefined {
   if (credentials === undefined) {
     if (url.password === '') return undefined;
     return { user: decodeURIComponent(url.username), password: decodeURIComponent(url.password) };

@@ -11,7 +11,14 @@ import {
 import { connect, credsAuthenticator, type NatsConnection } from '@nats-io/transport-node';
 import { CodedError } from '@sluice/kit';
 import { errors } from '../errors.ts';
-import { BROKER_TIMEOUT_MS, type Broker, type BrokerOptions, type BrokerSession, loginOf } from './broker.ts';
+import {
+  BROKER_TIMEOUT_MS,
+  type Broker,
+  type BrokerAccess,
+  type BrokerOptions,
+  type BrokerSession,
+  loginOf,
+} from './broker.ts';
 import { batchSize, checkMessageSize, checkSizeLimit, sizeLimitOf } from './jetstream-size-limit.ts';
 import { type PublishedTrade, parseTrade } from './trade-message.ts';
 
@@ -41,7 +48,7 @@ export function createJetStream(options: BrokerOptions): Broker {
   };
 }
 
-function connectionOptions(options: BrokerOptions): Parameters<typeof connect>[0] {
+export function connectionOptions(options: BrokerAccess): Parameters<typeof connect>[0] {
   const { url, hosts, credentials, ca, clientCertificate } = options;
   const login = loginOf(options);
   return {

@@ -4,6 +4,7 @@ import { errors } from '../errors.ts';
 import {
   BROKER_TIMEOUT_MS,
   type Broker,
+  type BrokerAccess,
   type BrokerOptions,
   type BrokerSession,
   LARGEST_BATCH,
@@ -64,7 +65,7 @@ export function createRedis(options: BrokerOptions): Broker {
   };
 }
 
-function clientOptions(options: BrokerOptions): Parameters<typeof createClient>[0] {
+export function clientOptions(options: BrokerAccess): Parameters<typeof createClient>[0] {
   const { url, ca, clientCertificate } = options;
   const login = loginOf(options);
   const address = new URL(url);

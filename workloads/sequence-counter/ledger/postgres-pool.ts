@@ -1,11 +1,14 @@
 import { readFile } from 'node:fs/promises';
 import type { ConnectionOptions } from 'node:tls';
 import type { Logger } from '@sluice/runtime/telemetry';
-import { Pool, type PoolClient } from 'pg';
+import { Pool, type PoolClient, type PoolConfig } from 'pg';
 import { type PostgresSettings, parsePostgresUrl } from './postgres-url.ts';
 
 const TIMEOUT_MS = 5_000;
+const COUNTER_OPTIONS: PoolOptions = { max: 2, query_timeout: TIMEOUT_MS, application_name: 'sluice-counter' };
 const TLS_NOT_SUPPORTED = 'The server does not support SSL connections';
+
+export type PoolOptions = Pick<PoolConfig, 'max' | 'query_timeout' | 'application_name' | 'types'>;
 
 interface Pools {
   readonly url: string;
@@ -23,9 +26,11 @@ interface Pools {
 export class PostgresPool {
   private readonly url: () => Promise<string>;
   private readonly log: Logger | undefined;
+  private readonly options: PoolOptions;
   private current: Pools | undefined;
 
-  constructor(url: () => Promise<string>, log?: Logger) {
+  constructor(url: () => Promise<string>, log?: Logger, options = COUNTER_OPTIONS) {
+    this.options = options;
     this.url = url;
     this.log = log;
   }
@@ -53,7 +58,9 @@ export class PostgresPool {
     if (this.current?.url === url && this.current.tls === tls) return this.current;
     if (this.current?.url !== url) for (const warning of settings.warnings) this.log?.warn(warning);
     this.close();
-    const all = settings.transports.map((transport) => createPool(settings, transport === 'tls' && options));
+    const all = settings.transports.map((transport) =>
+      createPool(settings, transport === 'tls' && options, this.options),
+    );
     this.current = { url, settings, tls, all };
     return this.current;
   }
@@ -71,15 +78,17 @@ async function readTlsOptions({ files, tlsOptions, verification }: PostgresSetti
   };
 }
 
-function createPool({ connectionString, directTls }: PostgresSettings, ssl: ConnectionOptions | false): Pool {
+function createPool(
+  { connectionString, directTls }: PostgresSettings,
+  ssl: ConnectionOptions | false,
+  options: PoolOptions,
+): Pool {
   const pool = new Pool({
     connectionString,
     ssl,
     ...(directTls && { sslnegotiation: 'direct' }),
-    max: 2,
     connectionTimeoutMillis: TIMEOUT_MS,
-    query_timeout: TIMEOUT_MS,
-    application_name: 'sluice-counter',
+    ...options,
   });
   // The pool discards an idle connection that fails, and the next call opens another one.
   pool.on('error', () => undefined);

@@ -17,6 +17,7 @@ const invocations: readonly (readonly [entryPoint: string, ...args: string[]])[]
   ['workloads/order-book/backup/backup-program.ts'],
   ['workloads/order-book/backup/cli/main.ts', 'backups'],
   ['workloads/sequence-counter/main.ts'],
+  ['workloads/trade-history/main.ts'],
 ];
 
 export async function extractCommanderPrograms(

@@ -10,6 +10,8 @@ import { startBook } from '../../../../workloads/order-book/service/book-service
 import type { IssuedNumberStore } from '../../../../workloads/sequence-counter/core/assignment.ts';
 import { createCounterService } from '../../../../workloads/sequence-counter/counter-service.ts';
 import type { NumberSource } from '../../../../workloads/sequence-counter/number-source.ts';
+import { createApp } from '../../../../workloads/trade-history/api/app.ts';
+import { Database } from '../../../../workloads/trade-history/store/database.ts';
 import type { OpenApiDocument } from './routes.ts';
 
 const version = '1.0.0';
@@ -29,7 +31,12 @@ const auth = {
 
 /** Runs each HTTP service inside this process, on a free loopback port, and reads its `/openapi.json`. */
 export async function readOpenApiDocuments(): Promise<Record<string, OpenApiDocument>> {
-  return { 'order-book': await ofOrderBook(), 'sequence-counter': await ofCounter(), issuer: await ofIssuer() };
+  return {
+    'order-book': await ofOrderBook(),
+    'sequence-counter': await ofCounter(),
+    'trade-history': await ofHistory(),
+    issuer: await ofIssuer(),
+  };
 }
 
 async function ofOrderBook(): Promise<OpenApiDocument> {
@@ -73,6 +80,14 @@ async function ofCounter(): Promise<OpenApiDocument> {
   const counters = [{ name: 'default', start: 1n, step: 1n }];
   const service = createCounterService({ version, log, counters, source: () => source, auth });
   return readAndStop(await service.listen(0, host), service.stopSteps(0));
+}
+
+async function ofHistory(): Promise<OpenApiDocument> {
+  // The database is connected on first use.
+  const database = new Database({ url: async () => '', schema: 'unused', log, timeoutMs: 1 });
+  const service = { version, log, registry: createRegistry(), health: createHealth(), requestsPerSecond: 1 };
+  const app = createApp({ ...service, clock: systemClock, database, positions: async () => [] });
+  return readAndStop(await app.listen({ port: 0, host }), [{ name: 'service', run: () => app.close() }]);
 }
 
 async function ofIssuer(): Promise<OpenApiDocument> {

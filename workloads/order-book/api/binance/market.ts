@@ -8,7 +8,7 @@ import { sendJsonText } from '../streams/json-text.ts';
 import { bestLevel } from '../streams/levels.ts';
 import { amountText } from './amount.ts';
 import { depthText } from './encode.ts';
-import { about, limitOf, type Parameters, parametersOf, required, symbolOf } from './parameters.ts';
+import { about, limitOf, type Parameters, parametersOf, requestedNames, required, symbolOf } from './parameters.ts';
 import { type BinanceSymbols, binanceName } from './symbols.ts';
 import { symbolView, tradeView } from './views.ts';
 
@@ -77,13 +77,8 @@ export function addBinanceMarket(
 }
 
 /** Returns the markets specified by the `symbol` or `symbols` parameter, or all listed markets if neither is set. */
-function requestedMarkets(symbols: BinanceSymbols, { symbol, symbols: list }: Parameters): Market[] {
-  if (symbol !== undefined) return [symbolOf(symbols, symbol)];
-  if (list === undefined) return symbols.all();
-  return list
-    .replaceAll(/[[\]"\s]/g, '')
-    .split(',')
-    .map((name) => symbolOf(symbols, name));
+function requestedMarkets(symbols: BinanceSymbols, parameters: Parameters): Market[] {
+  return requestedNames(parameters)?.map((name) => symbolOf(symbols, name)) ?? symbols.all();
 }
 
 function bookTickerView(market: Market): object {

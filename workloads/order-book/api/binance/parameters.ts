@@ -44,6 +44,11 @@ export function required(parameters: Parameters, name: string): string {
   throw new BinanceError(-1102, `Mandatory parameter '${name}' was not sent, was empty/null, or malformed.`);
 }
 
+/** Returns the names in the `symbol` or `symbols` parameter, or undefined if neither is set. */
+export function requestedNames({ symbol, symbols }: Parameters): string[] | undefined {
+  return symbol === undefined ? symbols?.replaceAll(/[[\]"\s]/g, '').split(',') : [symbol];
+}
+
 /** Returns the market with the Binance symbol `name`. Throws Binance error -1121 if there is none. */
 export function symbolOf(symbols: BinanceSymbols, name: string): Market {
   const market = symbols.find(name);
@@ -76,6 +81,10 @@ const PARAMETERS = {
   symbol: described('The symbol without separators, such as BTCEUR.'),
   symbols: described('A JSON array of symbols, such as ["BTCEUR"].'),
   limit: described('The maximum number of results.'),
+  startTime: described('The earliest time, in milliseconds since the epoch.'),
+  endTime: described('The latest time, in milliseconds since the epoch.'),
+  fromId: described('The ID of the first trade to return.'),
+  interval: described('The length of a candle, from 1m to 1M.'),
   side: oneOf('Whether the order buys or sells.', ['BUY', 'SELL']),
   type: oneOf('The order type.', ['LIMIT', 'LIMIT_MAKER', 'MARKET', 'STOP_LOSS', 'STOP_LOSS_LIMIT']),
   timeInForce: oneOf(

@@ -22,6 +22,8 @@ import { Leases } from './leases.ts';
 /** The address of each pod's Raft sidecar. */
 const addresses = new Map<string, string>();
 
+type Publish = Parameters<typeof startBook>[0]['publish'];
+
 export class Member {
   readonly ordinal: number;
   readonly directory = mkdtempSync(join(tmpdir(), 'sluice-member-'));
@@ -48,7 +50,7 @@ export class Member {
     addresses.set(this.name, this.server.address);
   }
 
-  async startBook(leases: Leases, peerPort: number): Promise<void> {
+  async startBook(leases: Leases, peerPort: number, publish?: Publish): Promise<void> {
     const log = createLogger(this.name, process.env.SLUICE_TEST_LOG ?? 'silent');
     const where = { client: leases.client, clock: systemClock, namespace: 'ns', book: 'spot', lease: 'spot-leader' };
     const addressOf = (pod: string): string => addresses.get(pod) ?? '';
@@ -85,6 +87,7 @@ export class Member {
       host: hostOf(this.name),
       port: 0,
       binary: { port: 0 },
+      publish,
       maxPending: 10_000,
       maxOpenOrders: 100_000,
       auth: undefined,
@@ -114,14 +117,14 @@ export interface Pods {
 }
 
 /** Starts `count` members and waits until all of them are voters and the leader accepts orders. */
-export async function startPods(count: number): Promise<Pods> {
+export async function startPods(count: number, publish?: Publish): Promise<Pods> {
   const leases = new Leases();
   leases.make('spot-leader', { [quorumKeys.wanted]: String(count) });
   const members = Array.from({ length: count }, (_, ordinal) => new Member(ordinal));
   for (const { name } of members) leases.make(name);
   await Promise.all(members.map((member) => member.startServer()));
   const [peerPort = 0] = await freePorts(1);
-  await Promise.all(members.map((member) => member.startBook(leases, peerPort)));
+  await Promise.all(members.map((member) => member.startBook(leases, peerPort, publish)));
   await untilAllVote(members.map(({ store }) => store?.log));
   await until('the leader has listed the symbol', () => leaderAmong(members).book.store.exchange.markets.size > 0);
   return { leases, members, peerPort };

@@ -1,0 +1,34 @@
+// `make history-drill`: kills the parts of a trade history under load, and compares it with the client's ledger.
+import { parseArgs } from 'node:util';
+import { seededRandom } from '@sluice/runtime/testing';
+import { judge, tradeUnderFaults } from './drill.ts';
+import { startEnvironment } from './environment.ts';
+import { Trader } from './trader.ts';
+
+const { values } = parseArgs({
+  options: { trades: { type: 'string', default: '200000' }, seed: { type: 'string', default: '1' } },
+});
+const [trades, seed] = [Number(values.trades), Number(values.seed)];
+if (!Number.isInteger(trades) || trades < 1 || !Number.isInteger(seed)) {
+  console.error('Usage: make history-drill [TRADES=200000] [SEED=1]');
+  process.exit(2);
+}
+
+async function run(): Promise<boolean> {
+  await using cleanUp = new AsyncDisposableStack();
+  const random = seededRandom(seed);
+  console.error('starting the servers');
+  const environment = await startEnvironment(cleanUp, 3);
+  const trader = new Trader(
+    environment.pods,
+    random,
+    Array.from({ length: 20 }, (_, index) => `trader-${index}`),
+  );
+  const kills = await tradeUnderFaults(environment, trader, { trades, rounds: 3, random, report: console.error });
+  console.error('comparing the history with the ledger');
+  const verdict = await judge(environment, trader.ledger);
+  console.log(JSON.stringify({ trades: trader.ledger.trades.length, kills, ...verdict }));
+  return Object.values(verdict).every((count) => count === 0);
+}
+
+process.exit((await run()) ? 0 : 1);

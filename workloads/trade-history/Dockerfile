@@ -1,0 +1,7 @@
+ARG BASE=node:24-slim
+FROM ${BASE}
+ARG VERSION=1.0.0
+ENV APP_VERSION=$VERSION
+COPY . /app/
+USER 65532
+ENTRYPOINT ["node", "/app/main.js"]

@@ -1,0 +1,29 @@
+import { CodedError, createRateLimit, createService, type ServiceOptions } from '@sluice/kit';
+import type { FastifyInstance } from 'fastify';
+import { errors } from '../../order-book/errors.ts';
+import { addBinanceRoutes } from './binance/routes.ts';
+import type { RouteContext } from './context.ts';
+import { addAccountRoutes, addMarketRoutes } from './native/routes.ts';
+
+export interface AppOptions extends Omit<ServiceOptions, 'name'>, Omit<RouteContext, 'secured'> {
+  /** The limit for each token subject or, without authentication, for each client address. */
+  readonly requestsPerSecond: number;
+}
+
+export function createApp(options: AppOptions): FastifyInstance {
+  const { clock, auth, requestsPerSecond } = options;
+  const app = createService({ ...options, name: 'Sluice trade history' });
+  const context = { ...options, secured: auth !== undefined };
+  const limit = createRateLimit(clock, requestsPerSecond);
+  app.addHook('preHandler', async ({ caller, ip }) => {
+    if (limit.take(caller?.subject ?? ip, 1) === 1) return;
+    throw new CodedError(
+      errors.rateLimited,
+      `The limit is ${requestsPerSecond} requests per second. Try again in a second.`,
+    );
+  });
+  addAccountRoutes(app, context);
+  addMarketRoutes(app, context);
+  app.register(async (scope) => addBinanceRoutes(scope, context), { prefix: '/api/v3' });
+  return app;
+}

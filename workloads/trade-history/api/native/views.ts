@@ -1,0 +1,129 @@
+import * as Type from 'typebox';
+import type { Position } from '../../positions/position.ts';
+import type { Summary, Ticker } from '../../store/candles.ts';
+import { multiply, subtract } from '../../store/decimal.ts';
+import type { Gap } from '../../store/gaps.ts';
+import { type FillRow, type State, type TradeRow, tradeOfFill } from '../../store/schema.ts';
+
+const text = (description: string): Type.TString => Type.String({ description });
+const timeOf = (ms: number): string => new Date(ms).toISOString();
+
+const execution = {
+  number: text('The trade number, which counts across all symbols.'),
+  symbol: text('The name of the symbol.'),
+  sequence: text('The sequence number of the trade within its symbol.'),
+  price: text('The price, as a decimal string.'),
+  quantity: text('The quantity, as a decimal string.'),
+  value: text('The price times the quantity.'),
+  time: text('The time of the trade, in RFC 3339 format.'),
+};
+
+function executionView(
+  number: number,
+  { symbol, sequence, price, quantity, time_ms }: TradeRow | FillRow,
+): Record<keyof typeof execution, string> {
+  const value = multiply(price, quantity);
+  return { number: `${number}`, symbol, sequence: `${sequence}`, price, quantity, value, time: timeOf(time_ms) };
+}
+
+export const tradeSchema = Type.Object({ ...execution, takerSide: text('buy, sell, or none in an auction.') });
+
+export function tradeView(row: TradeRow): Type.Static<typeof tradeSchema> {
+  return { ...executionView(row.id, row), takerSide: row.taker_side };
+}
+
+export const fillSchema = Type.Object({
+  ...execution,
+  orderId: text("The ID of the account's order."),
+  side: text('buy or sell.'),
+  liquidity: text('maker, taker or auction.'),
+});
+
+export function fillView(row: FillRow): Type.Static<typeof fillSchema> {
+  return {
+    ...executionView(tradeOfFill(row.id), row),
+    orderId: `${row.order_id}`,
+    side: row.side,
+    liquidity: row.liquidity,
+  };
+}
+
+export const positionSchema = Type.Object({
+  symbol: execution.symbol,
+  quantity: text('The quantity bought minus the quantity sold.'),
+  bought: text('The total quantity bought.'),
+  sold: text('The total quantity sold.'),
+  boughtValue: text('The total paid, in the quote asset.'),
+  soldValue: text('The total received, in the quote asset.'),
+});
+
+export function positionView({
+  symbol,
+  bought,
+  sold,
+  bought_value,
+  sold_value,
+}: Position): Type.Static<typeof positionSchema> {
+  return { symbol, quantity: subtract(bought, sold), bought, sold, boughtValue: bought_value, soldValue: sold_value };
+}
+
+export const candleSchema = Type.Object({
+  startTime: text('The start of the period.'),
+  endTime: text('The start of the next period.'),
+  open: text('The first price.'),
+  high: text('The highest price.'),
+  low: text('The lowest price.'),
+  close: text('The last price.'),
+  volume: text('The traded quantity.'),
+  value: text('The traded value, in the quote asset.'),
+  trades: Type.Integer({ description: 'The number of trades.' }),
+});
+
+export function candleView({
+  start_ms,
+  end_ms,
+  open,
+  high,
+  low,
+  close,
+  volume,
+  value,
+  trades,
+}: Summary): Type.Static<typeof candleSchema> {
+  return { startTime: timeOf(start_ms), endTime: timeOf(end_ms), open, high, low, close, volume, value, trades };
+}
+
+export const tickerSchema = Type.Object({
+  ...candleSchema.properties,
+  change: text('The last price minus the first price.'),
+  averagePrice: text('The volume-weighted average price, rounded.'),
+});
+
+export function tickerView(ticker: Ticker): Type.Static<typeof tickerSchema> {
+  return { ...candleView(ticker), change: ticker.change, averagePrice: ticker.average };
+}
+
+export const statusSchema = Type.Object({
+  id: text('The ID of this history, which is also its directory in the archive.'),
+  lastTrade: text('The number of the last trade in the trades, candles and tickers.'),
+  lastAccountTrade: text('The number of the last trade in the fills and positions.'),
+  lastCommand: text('The sequence number of the last command that was read from the backups.'),
+  gaps: Type.Array(
+    Type.Object({
+      kind: text('trades or commands.'),
+      first: text('The first missing number.'),
+      last: text('The last missing number.'),
+    }),
+    { description: 'The gaps that an administrator has accepted.' },
+  ),
+});
+
+export function statusView(state: State, gaps: readonly Gap[]): Type.Static<typeof statusSchema> {
+  return {
+    id: state.id,
+    lastTrade: `${state.last_trade}`,
+    lastAccountTrade: `${state.last_fill_trade}`,
+    lastCommand: `${state.last_command ?? 0}`,
+    gaps: gaps.map(({ kind, first, last }) => ({ kind, first: `${first}`, last: `${last}` })),
+  };
+}

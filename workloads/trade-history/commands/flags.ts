@@ -1,0 +1,127 @@
+import { readFile } from 'node:fs/promises';
+import { logLevelOption, trueOrFalse, UsageError } from '@sluice/kit';
+import { systemClock } from '@sluice/runtime/clock';
+import type { Logger } from '@sluice/runtime/telemetry';
+import { type Command, Option } from 'commander';
+import type { TargetFlags } from '../../order-book/backup/location.ts';
+import { brokerUrlProblem, findPlaintextBroker } from '../../order-book/publishing/broker-url.ts';
+import type { Endpoint } from '../connections/endpoint.ts';
+import { Redis } from '../connections/redis.ts';
+import { PositionStore } from '../positions/position-store.ts';
+import { Database } from '../store/database.ts';
+
+// Groups of flags that several commands, or several servers of one command, have in common.
+
+/** Creates a flag whose environment variable is its name in upper case, after `SLUICE_HISTORY_`. */
+export function option(flags: string, description: string): Option {
+  const created = new Option(flags, description);
+  return created.env(`SLUICE_HISTORY_${created.name().toUpperCase().replaceAll('-', '_')}`);
+}
+
+export function toggle(flag: string, description: string): Option {
+  return option(`${flag} [true|false]`, description).preset('true').argParser(trueOrFalse);
+}
+
+export interface DatabaseFlags {
+  readonly database?: string;
+  readonly databaseFile?: string;
+  readonly schema: string;
+  readonly logLevel: string;
+}
+
+export function addDatabaseOptions(command: Command): Command {
+  return command
+    .addOption(option('--database <url>', 'URL of the PostgreSQL database').conflicts('databaseFile'))
+    .addOption(option('--database-file <file>', 'file with that URL; a change needs no restart'))
+    .addOption(
+      option('--schema <name>', 'PostgreSQL schema for the tables of this order book').default('trade_history'),
+    )
+    .addOption(logLevelOption('info'));
+}
+
+export async function openDatabase(
+  { database = '', databaseFile, schema }: DatabaseFlags,
+  log: Logger,
+  timeoutMs: number,
+): Promise<Database> {
+  const url = async (): Promise<string> =>
+    (databaseFile === undefined ? database : await readFile(databaseFile, 'utf8')).trim();
+  if (!/^postgres(ql)?:\/\//.test(await url()))
+    throw new UsageError('specify a postgres:// URL with --database or --database-file');
+  if (!/^[a-z_][a-z0-9_-]{0,62}$/.test(schema)) {
+    throw new UsageError(
+      '--schema must have 1 to 63 lower-case letters, digits, "_" and "-", and start with a letter or "_"',
+    );
+  }
+  return new Database({ url, schema, log, timeoutMs });
+}
+
+type Server = 'stream' | 'redis';
+export type ServerFlags = Partial<Record<`${Server}${'' | 'Credentials' | 'Ca' | 'Cert' | 'Key'}`, string>> & {
+  readonly allowPlaintext?: boolean;
+};
+
+export function addServerOptions(command: Command, name: Server, description: string): Command {
+  return command
+    .addOption(option(`--${name} <url>`, description))
+    .addOption(option(`--${name}-credentials <file>`, `file with the credentials for --${name}, such as user:password`))
+    .addOption(option(`--${name}-ca <file>`, `CA certificates that verify --${name}, in PEM format`))
+    .addOption(option(`--${name}-cert <file>`, `client certificate for --${name}, in PEM format`))
+    .addOption(option(`--${name}-key <file>`, 'private key of that certificate, in PEM format'));
+}
+
+export function endpointOf(flags: ServerFlags, name: Server): Endpoint | undefined {
+  const { [name]: url, [`${name}Cert` as const]: cert, [`${name}Key` as const]: key } = flags;
+  if (url === undefined) return undefined;
+  // The URL is not echoed, because it can contain a password.
+  if (brokerUrlProblem(url) !== undefined || (name === 'redis' && !url.startsWith('redis'))) {
+    throw new UsageError(
+      `--${name} must be a ${name === 'stream' ? 'nats://, tls://, ' : ''}redis:// or rediss:// URL`,
+    );
+  }
+  if (!flags.allowPlaintext && findPlaintextBroker(url) !== undefined) {
+    throw new UsageError(`--${name} is unencrypted: use tls:// or rediss://, or set --allow-plaintext`);
+  }
+  if ((cert === undefined) !== (key === undefined))
+    throw new UsageError(`--${name}-cert and --${name}-key must be specified together`);
+  return { url, cert, key, credentials: flags[`${name}Credentials`], ca: flags[`${name}Ca`] };
+}
+
+export function addRedisOptions(command: Command): Command {
+  return addServerOptions(command, 'redis', 'URL of the Redis server that holds the positions').addOption(
+    toggle('--allow-plaintext', 'allow nats:// and redis:// connections to hosts other than loopback'),
+  );
+}
+
+export function openPositionStore(flags: ServerFlags): PositionStore | undefined {
+  const endpoint = endpointOf(flags, 'redis');
+  return endpoint && new PositionStore(new Redis(endpoint, systemClock));
+}
+
+type Bucket = 'backup' | 'archive';
+export type BucketFlags = Partial<
+  Record<`${Bucket}${'Target' | 'Endpoint' | 'Region' | 'Secrets'}`, string> & Record<`${Bucket}PodIdentity`, boolean>
+>;
+
+export function addBucketOptions(command: Command, name: Bucket, description: string): Command {
+  return command
+    .addOption(option(`--${name}-target <location>`, `${description}: s3://bucket/prefix or an absolute path`))
+    .addOption(option(`--${name}-endpoint <url>`, 'URL of an S3-compatible store other than AWS'))
+    .addOption(option(`--${name}-region <name>`, 'region of the bucket'))
+    .addOption(option(`--${name}-secrets <folder>`, 'directory with the files access-key-id and secret-access-key'))
+    .addOption(toggle(`--${name}-pod-identity`, "get S3 credentials from the pod's identity"));
+}
+
+export function bucketOf(flags: BucketFlags, name: Bucket): TargetFlags | undefined {
+  const target = flags[`${name}Target`];
+  if (target === undefined) return undefined;
+  if (!/^(\/|s3:\/\/[^/])/.test(target))
+    throw new UsageError(`--${name}-target must be s3://bucket/prefix or an absolute path`);
+  return {
+    target,
+    endpoint: flags[`${name}Endpoint`],
+    region: flags[`${name}Region`],
+    secrets: flags[`${name}Secrets`],
+    podIdentity: String(flags[`${name}PodIdentity`]),
+  };
+}

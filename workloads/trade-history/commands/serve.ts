@@ -1,0 +1,110 @@
+import { readFile } from 'node:fs/promises';
+import {
+  AccessLog,
+  type AuthConfig,
+  accessLogOption,
+  addAuthOptions,
+  addListenOptions,
+  addTlsOptions,
+  authFromOptions,
+  certificateFromOptions,
+  closeService,
+  createAdminServer,
+  createHealth,
+  createTokenVerifier,
+  installShutdown,
+  integer,
+  listenHost,
+  openServerCertificate,
+  parseAuthConfig,
+  UsageError,
+  withScheme,
+} from '@sluice/kit';
+import { systemClock as clock } from '@sluice/runtime/clock';
+import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
+import type { Command } from 'commander';
+import { parse } from 'yaml';
+import { createApp } from '../api/app.ts';
+import { createPositionReader } from '../positions/position-reader.ts';
+import {
+  addDatabaseOptions,
+  addRedisOptions,
+  type DatabaseFlags,
+  openDatabase,
+  openPositionStore,
+  option,
+  type ServerFlags,
+  toggle,
+} from './flags.ts';
+import { waitForDatabase } from './wait-for-database.ts';
+
+interface ServeFlags extends DatabaseFlags, ServerFlags {
+  readonly host: string;
+  readonly port: number;
+  readonly adminPort?: number;
+  readonly authIssuer?: string;
+  readonly authFile?: string;
+  readonly allowAnonymous?: boolean;
+  readonly tlsCert?: string;
+  readonly accessLog?: boolean;
+  readonly requestsPerSecond: number;
+}
+
+const QUERY_TIMEOUT_MS = 10_000;
+
+export function addServeCommand(program: Command, version: string): void {
+  const command = program.command('serve').description('Serve the history over HTTP. This command only reads.');
+  addAuthOptions(addTlsOptions(addListenOptions(addRedisOptions(addDatabaseOptions(command)))))
+    .addOption(option('--auth-file <file>', "YAML or JSON file with the OrderBook's spec.auth").conflicts('authIssuer'))
+    .addOption(toggle('--allow-anonymous', 'let every client read every account').conflicts(['authIssuer', 'authFile']))
+    .addOption(
+      option('--requests-per-second <number>', 'rate limit for each caller')
+        .default(100)
+        .argParser(integer(1, 1_000_000)),
+    )
+    .addOption(accessLogOption())
+    .action((flags: ServeFlags) => serve(flags, version));
+}
+
+async function serve(flags: ServeFlags, version: string): Promise<void> {
+  const { port, adminPort, requestsPerSecond } = flags;
+  const log = createLogger('trade-history', flags.logLevel);
+  const [registry, health, host] = [createRegistry(), createHealth(), await listenHost(flags.host)];
+  const [config, tls, store] = [await authOf(flags), certificateFromOptions(flags), openPositionStore(flags)];
+  const database = await openDatabase(flags, log, QUERY_TIMEOUT_MS);
+  const certificate = tls && (await openServerCertificate({ ...tls, clock, log }));
+  await waitForDatabase(() => database.state(), clock, log);
+  const auth = config && createTokenVerifier({ config: config.jwt, registry });
+  const accessLog = flags.accessLog ? new AccessLog(log, clock) : undefined;
+  const positions = createPositionReader(database, store, clock, log);
+  const service = { version, log, accessLog, registry, health, auth, certificate };
+  const app = createApp({ ...service, clock, database, positions, requestsPerSecond });
+  const address = withScheme(await app.listen({ port, host }), certificate);
+  const admin = createAdminServer({ registry, health });
+  if (adminPort !== undefined) await admin.listen(adminPort, host);
+  const release = async (): Promise<void> => {
+    for (const resource of [auth, certificate, store, database, admin]) await resource?.close();
+  };
+  installShutdown({
+    log,
+    health,
+    steps: [
+      { name: 'service', run: () => closeService(app) },
+      { name: 'connections', run: release },
+    ],
+  });
+  log.info({ version, address }, 'started');
+}
+
+async function authOf(flags: ServeFlags): Promise<AuthConfig | undefined> {
+  const config = authFromOptions(flags);
+  if (config !== undefined || flags.allowAnonymous) return config;
+  if (flags.authFile === undefined)
+    throw new UsageError('specify --auth-issuer and --auth-audience, --auth-file, or --allow-anonymous');
+  const text = await readFile(flags.authFile, 'utf8');
+  try {
+    return parseAuthConfig(parse(text));
+  } catch (error) {
+    throw new UsageError(`--auth-file ${flags.authFile}: ${(error as Error).message}`);
+  }
+}

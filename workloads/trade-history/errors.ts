@@ -1,0 +1,23 @@
+import { defineErrors } from '@sluice/kit';
+
+export const historyErrors = defineErrors({
+  unavailable: {
+    code: 'SLUICE_HISTORY_UNAVAILABLE',
+    status: 503,
+    title: 'The trade history cannot reach its database or one of its sources',
+    retryAfterSeconds: 1,
+  },
+  noAccounts: {
+    code: 'SLUICE_HISTORY_NO_ACCOUNTS',
+    status: 503,
+    title: 'The trade history has not read any backups, which are its source of account data',
+    retryAfterSeconds: 5,
+  },
+  gap: { code: 'SLUICE_HISTORY_GAP', status: 500, title: 'A source lacks data that the trade history has not read' },
+  differs: { code: 'SLUICE_HISTORY_DIFFERS', status: 500, title: 'A source contradicts the trade history' },
+  archiveDiffers: {
+    code: 'SLUICE_HISTORY_ARCHIVE_DIFFERS',
+    status: 500,
+    title: 'An archive file differs from the rows that were written to it',
+  },
+});

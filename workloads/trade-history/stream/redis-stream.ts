@@ -1,0 +1,24 @@
+import type { Redis } from '../connections/redis.ts';
+import { parseMessage, type StreamReader } from './reader.ts';
+
+const ENTRIES_PER_READ = 5_000;
+
+type Entry = readonly [id: string, fields: readonly [name: string, text: string]];
+
+export async function openRedisStream(redis: Redis, key: string, number: number): Promise<StreamReader> {
+  // XRANGE treats a missing key as an empty stream, which would hide a wrong subject.
+  if ((await redis.send(['EXISTS', key])) === 0)
+    throw new Error(`Stream ${key} does not exist. The first trade creates it.`);
+  const [first] = await redis.send<Entry[]>(['XREVRANGE', key, `${number}-0`, '-', 'COUNT', '1']);
+  let start = first?.[0] ?? '-';
+  return {
+    read: async () => {
+      const entries = await redis.send<Entry[]>(['XRANGE', key, start, '+', 'COUNT', `${ENTRIES_PER_READ}`]);
+      const last = entries.at(-1);
+      if (last !== undefined) start = `(${last[0]}`;
+      const trades = entries.flatMap(([id, [, text]]) => parseMessage(text, id));
+      return { trades, hasMore: entries.length === ENTRIES_PER_READ };
+    },
+    close: () => redis.close(),
+  };
+}

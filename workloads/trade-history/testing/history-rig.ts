@@ -1,0 +1,120 @@
+import { randomUUID } from 'node:crypto';
+import { createHealth, createTokenVerifier } from '@sluice/kit';
+import { systemClock } from '@sluice/runtime/clock';
+import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
+import { VirtualClock } from '@sluice/runtime/testing';
+import type { FastifyInstance, LightMyRequestResponse } from 'fastify';
+import { afterAll, beforeAll, onTestFinished } from 'vitest';
+import { startPgBouncer } from '../../../hack/test/servers/pgbouncer.ts';
+import { startPostgres } from '../../../hack/test/servers/postgres.ts';
+import { startRedis } from '../../../hack/test/servers/redis.ts';
+import type { BrokerServer } from '../../../hack/test/servers/server.ts';
+import { auth, bearer } from '../../order-book/api/rest/testing/tokens.ts';
+import { type AppOptions, createApp } from '../api/app.ts';
+import { BackupsTask } from '../backups/backups-task.ts';
+import { Redis } from '../connections/redis.ts';
+import { createPositionReader } from '../positions/position-reader.ts';
+import { PositionStore } from '../positions/position-store.ts';
+import { PositionsTask, WRITE_BEHIND_MS } from '../positions/positions-task.ts';
+import { Database } from '../store/database.ts';
+import type { Task } from '../task.ts';
+import { ArchivedBook } from './archived-book.ts';
+
+export const log = createLogger('history', process.env.SLUICE_TEST_LOG ?? 'silent');
+
+/** Runs the task until it has no more work. */
+export async function drain(task: Task): Promise<void> {
+  while (await task.step());
+}
+
+/** One history in its own schema, whose tasks a test steps by hand. */
+export class HistoryRig {
+  readonly book = new ArchivedBook();
+  readonly clock = new VirtualClock();
+  readonly database: Database;
+  readonly redisUrl: string;
+  readonly redis: Redis;
+  readonly positions: PositionsTask;
+  readonly backups: BackupsTask;
+  private app: FastifyInstance | undefined;
+
+  constructor(databaseUrl: string, redisUrl: string) {
+    this.database = new Database({ url: async () => databaseUrl, schema: `h-${randomUUID()}`, log, timeoutMs: 60_000 });
+    this.redisUrl = redisUrl;
+    this.redis = new Redis({ url: redisUrl }, systemClock);
+    this.positions = new PositionsTask(this.database, new PositionStore(this.redis), this.clock);
+    this.backups = this.newBackupsTask();
+  }
+
+  newBackupsTask(...accepted: string[]): BackupsTask {
+    return new BackupsTask({ database: this.database, open: async () => this.book.archive, accepted });
+  }
+
+  /** Reads the backups, and writes the positions through to PostgreSQL. */
+  async ingest(): Promise<void> {
+    await drain(this.backups);
+    await drain(this.positions);
+    await this.clock.advance(WRITE_BEHIND_MS);
+    await drain(this.positions);
+  }
+
+  /** Creates the API that `request` calls. By default, it requires tokens. */
+  serve(overrides: Partial<AppOptions> = {}): FastifyInstance {
+    const { clock, database } = this;
+    const registry = createRegistry();
+    const positions = createPositionReader(database, new PositionStore(this.redis), clock, log);
+    const service = {
+      version: 'test',
+      log,
+      registry,
+      health: createHealth(),
+      auth: createTokenVerifier({ config: auth.jwt, registry }),
+    };
+    this.app = createApp({ ...service, clock, database, positions, requestsPerSecond: 1e6, ...overrides });
+    return this.app;
+  }
+
+  request(url: string, account = 'alice'): Promise<LightMyRequestResponse> {
+    return (this.app ?? this.serve()).inject({ url, headers: bearer({ sub: account }) });
+  }
+
+  /** Returns the body of a response of the native API. */
+  async get(path: string, account?: string): Promise<ReturnType<typeof JSON.parse>> {
+    return (await this.request(`/v1/history/${path}`, account)).json();
+  }
+
+  /** Returns a function that resets the database to its current contents, as a failover to a lagging replica does. */
+  async checkpoint(): Promise<() => Promise<unknown>> {
+    const tables = ['state', 'trades', 'fills', 'orders', 'candles', 'positions'];
+    const forAll = (statement: (table: string) => string) => this.database.query(tables.map(statement).join(';'));
+    await forAll((table) => `CREATE TABLE history.old_${table} AS TABLE history.${table}`);
+    return () =>
+      forAll((table) => `TRUNCATE history.${table}; INSERT INTO history.${table} TABLE history.old_${table}`);
+  }
+
+  async close(): Promise<void> {
+    await this.app?.close();
+    this.redis.close();
+    this.database.close();
+  }
+}
+
+/** Starts Redis, and PostgreSQL behind PgBouncer, for a test file. Returns a function that creates an empty history. */
+export function useHistories(): () => Promise<HistoryRig> {
+  const servers: BrokerServer[] = [];
+  beforeAll(async () => {
+    const postgres = await startPostgres();
+    servers.push(await startRedis(), await startPgBouncer(postgres), postgres);
+  }, 600_000);
+  afterAll(async () => {
+    for (const server of servers) await server.stop();
+  });
+  return async () => {
+    const [redis, pooler] = servers;
+    const rig = new HistoryRig(`${pooler?.url}/postgres?user=sluice`, redis?.url ?? '');
+    onTestFinished(() => rig.close());
+    await Promise.all([rig.database.create(), rig.database.create()]);
+    await rig.book.snapshot();
+    return rig;
+  };
+}
