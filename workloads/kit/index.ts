@@ -32,6 +32,7 @@ export {
   trueOrFalse,
 } from './flags.ts';
 export { createHealth, type Health, type HealthCheck } from './health.ts';
+export { reportIgnored } from './ignored.ts';
 export { keepNumbersAsText } from './json-body.ts';
 export { checkPorts, hostAndPort, listen, listenHost } from './listen-address.ts';
 export { authMetrics, certificateMetrics, serviceMetrics } from './metrics.ts';
@@ -49,7 +50,8 @@ export {
 export { codedErrorOf, notFoundError, PROBLEM_MEDIA_TYPE, type Problem, problemMediaType } from './problem.ts';
 export { createProblemLog } from './problem-log.ts';
 export { createProcessKey, type ProcessKey, pinOf, pinOfPeer } from './process-key.ts';
-export { runProgram, UsageError } from './program.ts';
+export { printable, runProgram, UsageError } from './program.ts';
 export { createRateLimit, type RateLimit } from './rate-limit.ts';
 export { createService, isWebSocket, type ServiceLimits, type ServiceOptions } from './service.ts';
 export { createShutdown, installShutdown, type Shutdown, type ShutdownStep } from './shutdown.ts';
+export { readTextFile } from './text-file.ts';

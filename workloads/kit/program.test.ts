@@ -82,3 +82,7 @@ describe('the exit code of a program', () => {
     expect(exitOf(new TypeError('bug')).text).toContain('program.test.ts');
   });
 });
+
+it('control characters in a message are escaped', () => {
+  expect(exitOf(new UsageError('unknown field "\u001b[2J\u009b"')).text).toBe('unknown field "\\u001b[2J\\u009b"');
+});

@@ -15,7 +15,7 @@ export async function runProgram(main: () => Promise<void>): Promise<void> {
     await main();
   } catch (error) {
     const { code, text } = exitOf(error);
-    if (text !== '') process.stderr.write(`${text}\n`);
+    if (text !== '') process.stderr.write(`${text.split('\n').map(printable).join('\n')}\n`);
     process.exit(code);
   }
 }
@@ -97,5 +97,13 @@ function bug(error: Error): { code: number; text: string } {
 }
 
 function oneLine(text: string): string {
-  return text.replaceAll(/\s*\n\s*/g, ' ');
+  return printable(text.replaceAll(/\s*\n\s*/g, ' '));
+}
+
+/** Escapes control characters, so that text from a file or an argument cannot send commands to a terminal. */
+export function printable(text: string): string {
+  return text.replaceAll(
+    /[\p{Cc}\p{Bidi_Control}]/gu,
+    (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
 }

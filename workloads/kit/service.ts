@@ -14,6 +14,7 @@ import type { ServerCertificate } from './certificate.ts';
 import { CodedError, serviceErrors } from './errors.ts';
 import { keepTicksFast } from './fast-ticks.ts';
 import type { Health } from './health.ts';
+import { reportUnknownParameters } from './ignored.ts';
 import { parseJsonBodies } from './json-body.ts';
 import { serviceMetrics } from './metrics.ts';
 import { serveOpenApi } from './openapi.ts';
@@ -102,6 +103,7 @@ export function createService(options: ServiceOptions): FastifyInstance {
   accessLog?.attach(app);
   app.setValidatorCompiler(validatorCompiler());
   parseJsonBodies(app);
+  reportUnknownParameters(app);
   // Response schemas only document the API. JSON.stringify is as fast as a compiled serializer, and does not silently
   // drop fields that a schema omits.
   app.setSerializerCompiler(() => JSON.stringify);

@@ -112,6 +112,7 @@ export function createCounterService(options: CounterServiceOptions): CounterSer
       }
       return grant;
     },
+    isIdempotent: source.book !== undefined,
     record: () => source.view().record,
   });
   if (source.book !== undefined) addNumberRoutes(app, counters, source.book);

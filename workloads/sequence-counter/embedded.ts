@@ -1,4 +1,4 @@
-import { randomBytes, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import {
   type AuthConfig,
   type CertificateFiles,
@@ -15,11 +15,12 @@ import { createCounterService } from './counter-service.ts';
 import { rejections } from './errors.ts';
 import { openFileLedger } from './ledger/file-ledger.ts';
 import { openPostgresLedger, unusableDatabase } from './ledger/postgres-ledger.ts';
-import type { SourceTelemetry } from './number-source.ts';
-import { createSharedSource } from './shared-source.ts';
+import type { NumberSource, SourceTelemetry } from './number-source.ts';
 import { parseCounters } from './standalone/counter-names.ts';
-import { GuardedAllocator, withAdvanceHint } from './standalone/guarded-allocator.ts';
+import { withAdvanceHint } from './standalone/guarded-allocator.ts';
 import { GuardedLedger } from './standalone/guarded-ledger.ts';
+import { checkManifest, type Manifest } from './standalone/manifest.ts';
+import { blockSource, gaplessSource } from './standalone/sources.ts';
 import { openStateDirectory } from './standalone/state-directory.ts';
 
 /** The location of the ledger: a folder that only this process uses, or a database shared with other processes. */
@@ -34,6 +35,8 @@ export interface EmbeddedOptions {
   readonly stateDir?: string | false;
   /** Names of the counters. */
   readonly counter: readonly string[];
+  /** Replaces `counter`. The other options take precedence over it. */
+  readonly manifest?: Manifest | undefined;
   readonly host: string;
   readonly port: number;
   readonly adminPort?: number;
@@ -43,31 +46,39 @@ export interface EmbeddedOptions {
   readonly accessLog?: boolean;
 }
 
-/** Block size limits. Each reservation in a file ledger costs an fsync, which allows at most a few dozen per second. */
-const pool = { horizonSeconds: 10, smallestBlock: 100, largestBlock: 100_000 };
-
 /**
  * Starts a standalone counter, without Kubernetes. Only one process at a time can open a file ledger, so blocks and
  * numbers increase across restarts. This gives `Strict` ordering without a lease. Processes that share a ledger in a
- * database guarantee only uniqueness.
+ * database guarantee only uniqueness, unless the ordering is `Gapless`.
  */
 export async function startEmbedded(options: EmbeddedOptions): Promise<void> {
-  const { version, store, host, port, adminPort, auth, tls, accessLog } = options;
+  const { version, store, host, port, adminPort, manifest, tls } = options;
+  const { auth = manifest?.auth, accessLog = manifest?.accessLog } = options;
+  if (manifest !== undefined)
+    checkManifest(manifest, { fileLedger: 'folder' in store, auth: auth !== undefined, tls: tls !== undefined });
   const log = createLogger('sequence-counter', options.logLevel ?? 'warn');
-  const counters = parseCounters(options.counter);
+  const counters = manifest?.counters ?? parseCounters(options.counter);
   await checkPorts(host, [port, adminPort]);
   const certificate = tls && (await openServerCertificate({ ...tls, clock: systemClock, log }));
   const ledger = await openLedger(options, counters, log);
-  const identity = { pod: 'embedded', podUid: randomUUID(), processNonce: randomBytes(4).toString('hex') };
-  const allocator = new GuardedAllocator(
-    { ordering: 'Unique', identity, counters, leaseMs: 0, pool, newNonce: randomUUID },
-    ledger,
-  );
   const location =
     'folder' in store ? `${store.folder}/ledger.sqlite` : `${store.name} in ${withoutPassword(store.url)}`;
-  const shared = { clock: systemClock, log, allocator, ledger, storeTimeoutMs: 5_000 };
-  const source = (telemetry: SourceTelemetry) => createSharedSource(shared, telemetry);
-  const service = createCounterService({ version, log, accessLog, counters, source, auth, certificate });
+  const source = (telemetry: SourceTelemetry): NumberSource =>
+    manifest?.ordering === 'Gapless' && 'url' in store
+      ? gaplessSource({ log, counters, ledger }, store, telemetry)
+      : blockSource({ log, counters, ledger }, telemetry);
+  const { numbersPerSecondPerSubject, unused = [] } = manifest ?? {};
+  const service = createCounterService({
+    version,
+    log,
+    accessLog,
+    counters,
+    source,
+    auth,
+    certificate,
+    numbersPerSecondPerSubject,
+  });
+  if (unused.length > 0) log.warn({ fields: unused }, 'These fields of the manifest have no effect outside a cluster.');
   const address = await service.listen(port, host);
   const admin = adminPort === undefined ? undefined : await service.listenAdmin(adminPort, host);
   installShutdown({ log, health: service.health, steps: service.stopSteps(0) });
@@ -76,7 +87,7 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<void> {
       ? 'not required: any client that can reach this address can request numbers (set --auth-issuer to require tokens)'
       : `required, with issuer ${auth.jwt.issuer} and audience ${auth.jwt.audience}`;
   process.stdout.write(`sluice-counter ${version}
-  numbers   curl -X POST ${address}/v1/next
+  numbers   curl -X POST ${address}/v1/next${manifest?.ordering === 'Gapless' ? " -H 'Idempotency-Key: example-1'" : ''}
   API       ${address}/openapi.json
   ledger    ${location}; counters: ${counters.map(({ name }) => name).join(', ')}
   tokens    ${tokens}

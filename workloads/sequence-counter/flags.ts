@@ -26,6 +26,7 @@ export interface Flags {
   peerPort: number;
   podIp: string;
   counter: string[];
+  manifest?: string;
   authIssuer?: string;
   authAudience?: string;
   authJwksUrl?: string;
@@ -68,7 +69,7 @@ export function counterCommand(version: string, actions?: Actions): Command {
     .addOption(
       new Option(
         '--new-ledger',
-        'with --ledger: create the ledger; use only on the first start, because a new ledger starts at 1',
+        'with --ledger: create the ledger; use only on the first start, because a new ledger starts from the beginning',
       ).default(false),
     )
     .option(
@@ -103,6 +104,12 @@ export function counterCommand(version: string, actions?: Actions): Command {
         '--counter <name...>',
         'names of the counters to serve; requests that name no counter use the first',
       ).default(['default']),
+    )
+    .addOption(
+      new Option(
+        '--manifest <file>',
+        'with --data or --ledger: SequenceCounter manifest that specifies the counters and their ordering',
+      ).conflicts(['counter', 'config']),
     )
     .addOption(accessLogOption())
     .addOption(logLevelOption())

@@ -3,11 +3,16 @@ import { type EmbeddedStore, startEmbedded } from './embedded.ts';
 import { counterCommand, type Flags } from './flags.ts';
 import { startReplica } from './replica.ts';
 import { runAdvance } from './standalone/advance-command.ts';
+import { type Manifest, readManifest } from './standalone/manifest.ts';
 
 const version = process.env.APP_VERSION ?? '1.0.0';
 
 function storeOf({ data, ledger = '', ledgerName: name, newLedger: isNew }: Flags): EmbeddedStore {
   return data === undefined ? { url: ledger, name, isNew } : { folder: data };
+}
+
+async function manifestOf({ manifest }: Flags): Promise<Manifest | undefined> {
+  return manifest === undefined ? undefined : readManifest(manifest);
 }
 
 async function serve(flags: Flags): Promise<void> {
@@ -21,7 +26,16 @@ async function serve(flags: Flags): Promise<void> {
   }
   const host = await listenHost(flags.host);
   if (config !== undefined) await startReplica({ ...flags, host, version, configFile: config, tls });
-  else await startEmbedded({ ...flags, host, version, store: storeOf(flags), auth, tls });
+  else
+    await startEmbedded({
+      ...flags,
+      host,
+      version,
+      store: storeOf(flags),
+      manifest: await manifestOf(flags),
+      auth,
+      tls,
+    });
 }
 
 async function advance(flags: Flags, targets: readonly string[]): Promise<void> {
@@ -33,7 +47,7 @@ async function advance(flags: Flags, targets: readonly string[]): Promise<void> 
   if ((flags.data === undefined) === (flags.ledger === undefined)) {
     throw new UsageError('advance needs either --data <folder> or --ledger <address>');
   }
-  await runAdvance({ ...flags, store: storeOf(flags), targets });
+  await runAdvance({ ...flags, store: storeOf(flags), manifest: await manifestOf(flags), targets });
 }
 
 await runProgram(async () => {

@@ -87,20 +87,24 @@ export function parseReplicaConfig(text: string): ReplicaConfig {
   return {
     name,
     ordering,
-    counters: counters.map(({ name: counter, start, step, max, cycle, format, subjects, readers }) => ({
-      name: counter,
-      start: BigInt(start),
-      step: BigInt(step),
-      ...(max !== undefined &&
-        (cycle ? { cycle: { min: BigInt(cycle.min), max: BigInt(max) } } : { max: BigInt(max) })),
-      ...(format !== undefined && { format }),
-      ...(subjects !== undefined && { subjects: new Set(subjects) }),
-      ...(readers !== undefined && { readers: new Set(readers) }),
-    })),
+    counters: counters.map(counterConfigOf),
     leaseMs: leaseDurationSeconds * 1000,
     outageBudgetSeconds,
     auth: auth === undefined ? undefined : parseAuthConfig(auth),
     numbersPerSecondPerSubject,
     store,
+  };
+}
+
+export function counterConfigOf(settings: CounterSettings['counters'][number]): CounterConfig {
+  const { name, start, step, max, cycle, format, subjects, readers } = settings;
+  return {
+    name,
+    start: BigInt(start),
+    step: BigInt(step),
+    ...(max !== undefined && (cycle ? { cycle: { min: BigInt(cycle.min), max: BigInt(max) } } : { max: BigInt(max) })),
+    ...(format !== undefined && { format }),
+    ...(subjects !== undefined && { subjects: new Set(subjects) }),
+    ...(readers !== undefined && { readers: new Set(readers) }),
   };
 }

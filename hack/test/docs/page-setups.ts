@@ -165,7 +165,10 @@ export const pageSetups: Readonly<Record<string, PageSetup>> = {
     notRun: { 'cat seen.jsonl': 'Shows the input.', 'make -s check-histories': 'Tested in hack/chaos/histories.' },
   },
   'sequence-counter/ordering.md': { notRun: { 'curl -X POST http://invoices': NEEDS_PODS } },
-  'sequence-counter/standalone.md': { replace: { 'postgres://counter:secret@db.example/numbers': '$POSTGRES_URL' } },
+  'sequence-counter/standalone.md': {
+    files: { 'apiVersion:': 'counter.yaml' },
+    replace: { 'postgres://counter:secret@db.example/numbers': '$POSTGRES_URL' },
+  },
   'sequence-counter/store-migration.md': { notRun: { 'kubectl sluice counter move': NEEDS_PODS } },
   'sequence-counter/stores.md': { notRun: { etcdctl: 'The repository does not build etcdctl.' } },
 

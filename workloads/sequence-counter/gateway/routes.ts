@@ -1,4 +1,4 @@
-import { CodedError, rejectForeignPage, serviceErrors } from '@sluice/kit';
+import { CodedError, rejectForeignPage, reportIgnored, serviceErrors } from '@sluice/kit';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import * as Type from 'typebox';
 import { inCycle, rangesInCycle } from '../core/cycle.ts';
@@ -40,7 +40,7 @@ const nextHeaders = Type.Object({
     Type.String({
       pattern: '^[\\x21-\\x7e]{1,200}$',
       description:
-        'A unique key for the request: 1 to 200 printable characters without spaces. A retry with the same key returns the same numbers. Required with Gapless ordering, and ignored otherwise.',
+        'A unique key for the request: 1 to 200 printable characters without spaces. A retry with the same key returns the same numbers. Required with Gapless ordering, and otherwise ignored, which the response header sluice-ignored reports.',
     }),
   ),
   prefer: Type.Optional(
@@ -134,11 +134,13 @@ export interface NumberRequest {
 export interface CounterRoutes {
   readonly counters: readonly CounterConfig[];
   readonly next: (request: NumberRequest) => Promise<Grant>;
+  /** Whether a repeated Idempotency-Key returns the same numbers. */
+  readonly isIdempotent?: boolean;
   readonly record: () => LedgerRecord | undefined;
 }
 
 /** Adds `POST /v1/next` and `GET /v1/peek`. Taking a number is a POST, because proxies may retry or cache a GET. */
-export function addCounterRoutes(app: FastifyInstance, { counters, next, record }: CounterRoutes): void {
+export function addCounterRoutes(app: FastifyInstance, { counters, next, record, isIdempotent }: CounterRoutes): void {
   app.post<{ Body: Type.Static<typeof nextBody>; Headers: Type.Static<typeof nextHeaders> }>(
     '/v1/next',
     {
@@ -162,6 +164,7 @@ export function addCounterRoutes(app: FastifyInstance, { counters, next, record 
         subject: request.caller?.subject ?? '',
         key: request.headers['idempotency-key'],
       });
+      if (!isIdempotent && request.headers['idempotency-key'] !== undefined) reportIgnored(reply, 'idempotency-key');
       const { format, cycle, step } = counter;
       const cycled = rangesInCycle(ranges, counter);
       const first = cycled[0]?.first ?? 0n;

@@ -105,6 +105,8 @@ export function createPostgresStore({ url, table, name, log }: PostgresStoreOpti
   };
 }
 
+export const STANDALONE_TABLE = 'sluice_ledger';
+
 export interface PostgresLedgerOptions {
   readonly url: string;
   readonly name: string;
@@ -125,7 +127,7 @@ export interface PostgresLedgerOptions {
  */
 export async function openPostgresLedger(options: PostgresLedgerOptions): Promise<Ledger> {
   const { url, name, counters, isNew, initial = emptyRecord(counters, 0), log } = options;
-  const store = createPostgresStore({ url: async () => url, table: 'sluice_ledger', name, log });
+  const store = createPostgresStore({ url: async () => url, table: STANDALONE_TABLE, name, log });
   const { signal } = new AbortController();
   try {
     if (isNew) await store.make(initial, signal);

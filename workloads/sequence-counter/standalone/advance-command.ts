@@ -1,13 +1,16 @@
 import { randomUUID } from 'node:crypto';
+import { alignUp } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { createLogger } from '@sluice/runtime/telemetry';
-import { emptyRecord } from '../core/record.ts';
+import { inCycle } from '../core/cycle.ts';
+import { type CounterConfig, emptyRecord } from '../core/record.ts';
 import type { EmbeddedStore } from '../embedded.ts';
 import { counterErrors } from '../errors.ts';
 import { hasFileLedger, openFileLedger } from '../ledger/file-ledger.ts';
 import { LedgerConflict, type LedgerStore } from '../ledger/ledger.ts';
 import { openPostgresLedger, unusableDatabase } from '../ledger/postgres-ledger.ts';
 import { parseCounters, parseTargets } from './counter-names.ts';
+import type { Manifest } from './manifest.ts';
 import { advance, type Numbers, noProgress, progressOf } from './safety-stop.ts';
 import { type MarkCopy, openStateDirectory } from './state-directory.ts';
 
@@ -17,6 +20,7 @@ export interface AdvanceOptions {
   readonly targets: readonly string[];
   /** Whether to create a new ledger to replace one that was lost. */
   readonly newLedger: boolean;
+  readonly manifest?: Manifest | undefined;
   readonly stateDir?: string | false;
   readonly logLevel?: string;
 }
@@ -25,8 +29,9 @@ export interface AdvanceOptions {
 export async function runAdvance(options: AdvanceOptions): Promise<void> {
   const { store, newLedger } = options;
   const log = createLogger('sequence-counter', options.logLevel ?? 'warn');
-  const targets = parseTargets(options.targets);
-  const counters = parseCounters(targets.keys());
+  const given = parseTargets(options.targets);
+  const counters = options.manifest?.counters ?? parseCounters(given.keys());
+  const targets = beforeNextStep(given, counters);
   // A new ledger is created with the target numbers already applied, so that no running process can read it with the
   // counters at their start values.
   const initial = advance(emptyRecord(counters, 0), noProgress, targets, randomUUID());
@@ -47,7 +52,20 @@ export async function runAdvance(options: AdvanceOptions): Promise<void> {
   } finally {
     await ledger.close();
   }
-  for (const [name, target] of targets) process.stdout.write(`Counter ${name} continues at ${target + 1n}.\n`);
+  for (const counter of counters) {
+    const next = (targets.get(counter.name) ?? 0n) + 1n;
+    process.stdout.write(`Counter ${counter.name} continues at ${inCycle(next, counter).value}.\n`);
+  }
+}
+
+/** Raises each target to just below the counter's next number, so that its last issued number is a valid target. */
+function beforeNextStep(targets: Numbers, counters: readonly CounterConfig[]): Numbers {
+  const raised = new Map(targets);
+  for (const { name, start, step } of counters) {
+    const target = targets.get(name);
+    if (target !== undefined) raised.set(name, alignUp(target + 1n, start, step) - 1n);
+  }
+  return raised;
 }
 
 /** Repeats the compare-and-swap while running processes change the ledger. */

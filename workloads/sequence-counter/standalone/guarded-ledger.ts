@@ -2,7 +2,7 @@ import type { Logger } from '@sluice/runtime/telemetry';
 import type { LedgerRecord } from '../core/record.ts';
 import type { Floor, LedgerSnapshot } from '../core/regression-check.ts';
 import { type Ledger, LedgerConflict, type LedgerStore } from '../ledger/ledger.ts';
-import { furthest, noProgress, type Progress, progressOf, START, stopIfBehind, stopReason } from './safety-stop.ts';
+import { furthest, noProgress, type Progress, progressOf, stopIfBehind, stopReason } from './safety-stop.ts';
 import type { MarkCopy } from './state-directory.ts';
 
 export interface GuardedLedgerOptions {
@@ -87,7 +87,7 @@ export class GuardedLedger implements Ledger {
   /** Saves increased high-water marks to the state directory before the caller can issue any newly reserved number. */
   private observe(snapshot: LedgerSnapshot): LedgerSnapshot {
     const progress = progressOf(snapshot.record);
-    const hasRisen = [...progress.highs].some(([name, high]) => high > (this.known.highs.get(name) ?? START));
+    const hasRisen = [...progress.highs].some(([name, high]) => high > (this.known.highs.get(name) ?? 0n));
     this.known = furthest(this.known, progress);
     if (hasRisen) this.options.copy.save(snapshot.id, this.known.highs);
     this.reason = stopReason(snapshot.record);

@@ -16,7 +16,7 @@ export interface Progress {
 
 export const noProgress: Progress = { epoch: 0n, highs: new Map() };
 
-/** The first number of every standalone counter. */
+/** The first number of a counter that `--counter` names. */
 export const START = 1n;
 
 /**
@@ -32,7 +32,7 @@ export function progressOf({ epoch, marks }: LedgerRecord): Progress {
 
 export function furthest(a: Progress, b: Progress): Progress {
   const highs = new Map(a.highs);
-  for (const [name, high] of b.highs) highs.set(name, larger(high, highs.get(name) ?? START));
+  for (const [name, high] of b.highs) highs.set(name, larger(high, highs.get(name) ?? 0n));
   return { epoch: larger(a.epoch, b.epoch), highs };
 }
 

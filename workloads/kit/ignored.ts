@@ -1,0 +1,29 @@
+import type { FastifyInstance, FastifyReply } from 'fastify';
+
+const MAX_NAMES = 10;
+const MAX_NAME_LENGTH = 64;
+
+/**
+ * Names, in the `sluice-ignored` response header, the parts of a request that had no effect. Use it where a release
+ * has accepted such a request, so that rejecting it would break clients.
+ */
+export function reportIgnored(reply: FastifyReply, ...names: readonly string[]): void {
+  if (names.length === 0) return;
+  const shown = names.slice(0, MAX_NAMES).map((name) => name.slice(0, MAX_NAME_LENGTH).replaceAll(/[^\w.-]/g, '?'));
+  reply.header('sluice-ignored', [reply.getHeader('sluice-ignored') ?? [], shown].flat().join(', '));
+}
+
+/** Reports the query parameters that a route's query schema does not list. Routes without one pay nothing. */
+export function reportUnknownParameters(app: FastifyInstance): void {
+  app.addHook('onRoute', (route) => {
+    const { properties } = (route.schema?.querystring ?? {}) as { properties?: object };
+    if (properties === undefined) return;
+    route.preHandler = [
+      ...[route.preHandler ?? []].flat(),
+      ({ query }, reply, done) => {
+        reportIgnored(reply, ...Object.keys(query ?? {}).filter((name) => !Object.hasOwn(properties, name)));
+        done();
+      },
+    ];
+  });
+}

@@ -1,0 +1,28 @@
+import { LedgerRefused } from '../core/regression-check.ts';
+import type { NumberRegister } from '../ledger/register.ts';
+import { withAdvanceHint } from './guarded-allocator.ts';
+import type { GuardedLedger } from './guarded-ledger.ts';
+
+/**
+ * Gives a gapless counter the rollback detection of `ledger`, which must be the register's ledger. The check before a
+ * transaction detects a restore, and the one after it copies the high-water marks before any number is issued.
+ */
+export function guardRegister(register: NumberRegister, ledger: GuardedLedger): NumberRegister {
+  const check = async (): Promise<void> => {
+    await ledger.read(new AbortController().signal);
+    if (ledger.stopReason !== undefined) throw new LedgerRefused(withAdvanceHint(ledger.stopReason));
+  };
+  return {
+    ...register,
+    transact: async (requests, decide) => {
+      await check();
+      const result = await register.transact(requests, decide);
+      await check();
+      return result;
+    },
+    close: async () => {
+      await register.close();
+      await ledger.close();
+    },
+  };
+}

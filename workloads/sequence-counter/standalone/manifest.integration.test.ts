@@ -1,0 +1,50 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { startPostgres } from '../../../hack/test/servers/postgres.ts';
+import { rowsOf, urlOf } from '../testing/postgres.ts';
+import { createMachine, type StandaloneProcess } from '../testing/standalone.ts';
+
+async function take({ url }: StandaloneProcess, key: string, body = {}) {
+  const headers = { 'idempotency-key': key, 'content-type': 'application/json' };
+  const response = await fetch(`${url}/v1/next`, { method: 'POST', headers, body: JSON.stringify(body) });
+  return { ...((await response.json()) as object), ignored: response.headers.get('sluice-ignored') };
+}
+
+test('a UTF-16 manifest sets the start, step, format and cycle of several counters', async () => {
+  const { home, start } = createMachine();
+  const counters =
+    '[{ name: a, start: 1000, step: 10, format: { prefix: INV-, padding: 6 } }, { name: b, start: 0, max: 2, cycle: true }]';
+  writeFileSync(join(home, 'c.yaml'), `\ufeffspec:\r\n  counters: ${counters}\r\n`, 'utf16le');
+  const args = ['--manifest', join(home, 'c.yaml'), '--data', join(home, 'data')];
+  const first = await start(...args);
+  expect(await take(first, 'k')).toMatchObject({ text: 'INV-001000', ignored: 'idempotency-key' });
+  expect(await take(first, 'k', { counter: 'b', count: 4 })).toMatchObject({ values: ['0', '1', '2', '0'] });
+  await first.end('SIGTERM');
+  expect(await (await start(...args)).next()).toBe('1010');
+});
+
+test('a gapless counter survives a kill, and stops after a restore until it is advanced', async () => {
+  const postgres = await startPostgres();
+  onTestFinished(() => postgres.stop());
+  const { home, start, run } = createMachine();
+  writeFileSync(join(home, 'c.yaml'), 'spec: { ordering: Gapless, counters: [{ name: a, start: 0, step: 5 }] }');
+  const args = ['--manifest', join(home, 'c.yaml'), '--ledger', urlOf(postgres)];
+  const first = await start(...args, '--new-ledger');
+  await expect.poll(() => take(first, 'one')).toMatchObject({ value: '0', ignored: null });
+  await rowsOf(postgres, 'CREATE TABLE saved AS TABLE sluice_ledger');
+  await first.end('SIGKILL');
+  const second = await start(...args);
+  await expect.poll(() => take(second, 'two')).toMatchObject({ value: '5' });
+  expect(await take(second, 'one')).toMatchObject({ value: '0' });
+  await second.end('SIGKILL');
+
+  await rowsOf(
+    postgres,
+    'UPDATE sluice_ledger SET record = (SELECT record FROM saved); DELETE FROM sluice_ledger_numbers WHERE number = 5',
+  );
+  const third = await start(...args);
+  await expect.poll(() => take(third, 'three')).toMatchObject({ code: 'SLUICE_LEDGER_REGRESSED' });
+  expect(await run('advance', 'a=5', ...args)).toMatchObject({ code: 0, output: 'Counter a continues at 10.\n' });
+  await expect.poll(() => take(third, 'three')).toMatchObject({ value: '10' });
+});

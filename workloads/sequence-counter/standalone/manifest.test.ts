@@ -1,0 +1,29 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { checkManifest, parseManifest } from './manifest.ts';
+
+test('the sample with every field of the resource is accepted', () => {
+  const sample = new URL('../../../config/samples/sequencecounter-all-fields.yaml', import.meta.url);
+  expect(parseManifest(readFileSync(sample, 'utf8')).unused).toContain('replicas');
+});
+
+test.each([
+  ['counters: []', "the file must have required property 'spec'"],
+  ['{ kind: OrderBook, spec: {} }', 'kind must be SequenceCounter'],
+  ['spec: { counters: [{ name: a, strat: 5 }] }', 'spec.counters[0] has the unknown field "strat"'],
+  ['spec: { counters: [{ name: a, start: 9007199254740993 }] }', 'spec.counters[0].start must be <='],
+  ['spec: { counters: [{ name: a }, { name: a }] }', 'listed twice'],
+  ['spec: { counters: [{ name: a, cycle: true }] }', 'cycle requires max'],
+  ['spec: { counters: [{ name: a, start: 5, max: 4 }] }', 'start must be at most max'],
+  ['spec: { ordering: Gapless, counters: [{ name: a, cycle: true, max: 4 }] }', 'no counter may cycle'],
+  ['spec: { ordering: Gapless }', 'use --ledger instead of --data'],
+  ['spec: { counters: [{ name: a, subjects: [b] }] }', 'require spec.auth.jwt'],
+  ['spec: { tls: { secretName: a } }', 'requires --tls-cert'],
+])('%s is refused', (text, message) => {
+  expect(() => checkManifest(parseManifest(text), { fileLedger: true, auth: false, tls: false })).toThrow(message);
+});
+
+test('a shared ledger does not weaken the default ordering silently', () => {
+  const has = { fileLedger: false, auth: false, tls: false };
+  expect(() => checkManifest(parseManifest('spec: {}'), has)).toThrow('cannot provide ordering Strict');
+});
