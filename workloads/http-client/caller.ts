@@ -1,4 +1,5 @@
 import { type Fetch, lightFetch, type Reply } from './light-fetch.ts';
+import { addressProblem, headerProblem } from './local-problems.ts';
 
 export type { Fetch, Reply };
 
@@ -108,8 +109,11 @@ export class Caller {
    * as lost.
    */
   private async attempt(request: Call): Promise<string | Failure> {
+    const body = request.body === undefined ? undefined : JSON.stringify(request.body);
+    let headers: Record<string, string> = {};
     try {
-      const result = await this.send(request);
+      headers = await this.headersOf(request);
+      const result = await this.send(request, headers, body);
       if (result.ok) return await result.text();
       const error = await rejectionOf(result);
       return {
@@ -118,6 +122,11 @@ export class Caller {
         isAmbiguous: !NO_EFFECT_CODES.has(error.code),
       };
     } catch (cause) {
+      const problem =
+        headerProblem(headers, cause) ?? (this.options.fetch ? undefined : addressProblem(this.addresses));
+      // The cause is omitted, because its message can contain the token.
+      if (problem !== undefined)
+        throw new ServiceError('SLUICE_INVALID_OPTION', 0, `The request cannot be sent: ${problem}.`);
       const message = `No response from ${this.addresses.join(', ')}: ${(cause as Error).message}`;
       return {
         error: new ServiceError('SLUICE_UNREACHABLE', 0, message, { cause }),
@@ -127,17 +136,26 @@ export class Caller {
     }
   }
 
-  private async send({ method, path, body, headers }: Call): Promise<Reply> {
-    const { token, timeoutMs = 5_000, fetch = lightFetch } = this.options;
+  private async headersOf({ body, headers }: Call): Promise<Record<string, string>> {
+    const { token } = this.options;
     const bearer = typeof token === 'function' ? await token() : token;
+    return {
+      ...(body !== undefined && { 'content-type': 'application/json' }),
+      ...(bearer !== undefined && { authorization: `Bearer ${bearer}` }),
+      ...headers,
+    };
+  }
+
+  private async send(
+    { method, path }: Call,
+    headers: Record<string, string>,
+    body: string | undefined,
+  ): Promise<Reply> {
+    const { timeoutMs = 5_000, fetch = lightFetch } = this.options;
     const response = await fetch(`${this.addresses[this.current]}${path}`, {
       method,
-      headers: {
-        ...(body !== undefined && { 'content-type': 'application/json' }),
-        ...(bearer !== undefined && { authorization: `Bearer ${bearer}` }),
-        ...headers,
-      },
-      ...(body !== undefined && { body: JSON.stringify(body) }),
+      headers,
+      ...(body !== undefined && { body }),
       signal: AbortSignal.timeout(timeoutMs),
     });
     this.onResponse(response);

@@ -61,6 +61,12 @@ export class OrderBookClient {
     });
   }
 
+  /** Cancels the account's open orders in one symbol, or in all. After a retry, the result omits the IDs that earlier attempts canceled. */
+  async cancelAll(symbol?: string): Promise<readonly string[]> {
+    const query = new URLSearchParams(symbol === undefined ? { all: 'true' } : { symbol });
+    return (await this.call<{ cancelled: string[] }>({ method: 'DELETE', path: `/v1/orders?${query}` })).cancelled;
+  }
+
   /** Changes price or total quantity of an open order. */
   replace(id: string, change: { readonly price?: string; readonly quantity?: string }): Promise<Order> {
     const request = { method: 'PATCH', path: `/v1/orders/${encodeURIComponent(id)}`, body: change } as const;

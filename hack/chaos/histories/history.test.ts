@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { checkHistory, guarantees, lineOf, readHistory } from './history.ts';
+import { checkHistory, guarantees, lineOf } from './history.ts';
+import { readHistory } from './read-history.ts';
 
 /** Builds a history of sequential responses. Each is written as a session letter and a value, such as `a7`. */
 const linesOf = (answers: string): string[] =>
@@ -27,7 +28,7 @@ test('a history may have a byte order mark, CRLF line endings and unknown fields
 });
 
 test.each([
-  ['{"value":9007199254740993,"start":0,"end":1}', 'line 2: "value" must be an integer, quoted as a string'],
+  ['{"value":1.00000000000000001,"start":0,"end":1}', 'line 2: "value" must hold integers'],
   ['{"value":"0x10","start":0,"end":1}', 'line 2: "value"'],
   ['null', 'line 2: "value"'],
   ['{"value":1,"count":0,"start":0,"end":1}', 'line 2: "count"'],
@@ -37,4 +38,27 @@ test.each([
   ['', 'the file contains no responses'],
 ])('the line %s is rejected', async (line, message) => {
   await expect(readHistory(['', line])).rejects.toThrow(message);
+});
+
+test.each([
+  ['"value":"1","values":["1","2","3"]', '3', 1n, 1],
+  ['"value":"1","ranges":[{"first":"1","count":1},{"first":"11","count":2}],"step":"10"', '21', 1n, 1],
+  ['"value":10,"count":2', '20', 10n, 1],
+  ['"value":9007199254740992', '9007199254740993', 1n, 0],
+])('every number and digit of %s counts', async (fields, next, step, duplicates) => {
+  const lines = [`{${fields},"start":0,"end":1}`, `{"value":${next},"start":2,"end":3}`];
+  expect(checkHistory(await readHistory(lines, step), step)).toMatchObject({ duplicates });
+});
+
+test.each(['179850000000000000', '1798500000.00000000'])(
+  'the nanoseconds after %s order the responses',
+  async (time) => {
+    const lines = [`{"value":2,"start":${time}1,"end":${time}2}`, `{"value":1,"start":${time}3,"end":${time}4}`];
+    expect(checkHistory(await readHistory(lines))).toMatchObject({ inversions: 1 });
+  },
+);
+
+test('a history that does not fit the heap is refused', async () => {
+  const lines = Array(10_001).fill('{"value":1,"start":0,"end":1}');
+  await expect(readHistory(lines, 1n, 2 ** 27)).rejects.toThrow('the limit for this heap');
 });

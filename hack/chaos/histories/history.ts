@@ -22,10 +22,6 @@ export interface HistoryResult extends Readonly<Record<(typeof guarantees)[numbe
   readonly missing: number;
 }
 
-/** Maximum number of responses in a history. All are held in memory, at about 200 bytes each. */
-const MAX_RESPONSES = 10_000_000;
-/** Maximum `count` of one response, chosen so that the sum over all responses is still exact. */
-const MAX_RESPONSE_COUNT = 100_000_000;
 const HISTORY_DIRECTORY = resolve(import.meta.dirname, '../../../.cache/histories');
 
 /** Checks a history against every guarantee. `step` is the counter's increment. This function is pure. */
@@ -55,45 +51,4 @@ export function lineOf(observation: Observation): string {
 export async function saveHistory(name: string, history: readonly Observation[]): Promise<void> {
   await mkdir(HISTORY_DIRECTORY, { recursive: true });
   await writeFile(join(HISTORY_DIRECTORY, `${name}.jsonl`), history.map((one) => `${lineOf(one)}\n`).join(''));
-}
-
-/**
- * Parses a history. Rejects with an Error that names the first invalid line. Empty lines and unknown fields are
- * ignored.
- */
-export async function readHistory(lines: AsyncIterable<string> | Iterable<string>): Promise<Observation[]> {
-  const history: Observation[] = [];
-  let number = 0;
-  for await (const line of lines) {
-    number += 1;
-    const text = line.trim();
-    if (text === '') continue;
-    try {
-      history.push(observationIn(text));
-    } catch (error) {
-      throw new Error(`line ${number}: ${(error as Error).message}`);
-    }
-    if (history.length > MAX_RESPONSES)
-      throw new Error(`the file contains more than ${MAX_RESPONSES} responses, which is the limit`);
-  }
-  if (history.length === 0) throw new Error('the file contains no responses');
-  return history;
-}
-
-function observationIn(text: string): Observation {
-  const { value, count = 1, start, end, session } = (JSON.parse(text) ?? {}) as Record<string, unknown>;
-  const digits = Number.isSafeInteger(value) ? String(value) : value;
-  if (typeof digits !== 'string' || !/^-?\d{1,40}$/.test(digits)) {
-    throw new Error('"value" must be an integer, quoted as a string if it is 2^53 or larger');
-  }
-  if (typeof count !== 'number' || !Number.isInteger(count) || count < 1 || count > MAX_RESPONSE_COUNT) {
-    throw new Error(`"count" must be an integer from 1 to ${MAX_RESPONSE_COUNT}`);
-  }
-  if (typeof start !== 'number' || typeof end !== 'number' || end < start) {
-    throw new Error('"start" and "end" must be numbers, and "end" must not be less than "start"');
-  }
-  const answer = { value: BigInt(digits), count, start, end };
-  if (session === undefined) return answer;
-  if (typeof session === 'string' || typeof session === 'number') return { ...answer, session: String(session) };
-  throw new Error('"session" must be a string or a number');
 }

@@ -5,21 +5,23 @@
  */
 import { open } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
+import { printable } from '@sluice/kit';
 import {
   findInversions,
   findSessionInversions,
   type Observation,
 } from '../../../workloads/sequence-counter/load/checkers.ts';
 import { countOf, oneOf } from '../harness/campaign-environment.ts';
-import { checkHistory, guarantees, lineOf, readHistory } from './history.ts';
+import { checkHistory, guarantees, lineOf } from './history.ts';
+import { readHistory } from './read-history.ts';
 
-async function read(file: string): Promise<Observation[]> {
+async function read(file: string, step: bigint): Promise<Observation[]> {
   try {
     if (file === '') throw new Error('specify a file with FILE=<path>');
-    return await readHistory((await open(file)).readLines());
+    return await readHistory((await open(file)).readLines(), step);
   } catch (error) {
     console.error(
-      `Cannot read a history from "${file}": ${(error as Error).message}. See docs/sequence-counter/history-checker.md.`,
+      `Cannot read a history from "${printable(file)}": ${printable((error as Error).message)}. See docs/sequence-counter/history-checker.md.`,
     );
     process.exit(2);
   }
@@ -31,14 +33,14 @@ const { values, positionals } = parseArgs({
 });
 const required = oneOf('require', guarantees, values.require);
 const step = BigInt(countOf('step', values.step, 1e9));
-const history = await read(positionals[0] ?? '');
+const history = await read(positionals[0] ?? '', step);
 const verdict = checkHistory(history, step);
 if (!verdict[required]) {
   process.exitCode = 1;
   const first = (required === 'session' ? findSessionInversions : findInversions)(history).at(-1);
   if (first !== undefined)
     console.error(
-      `Ordering violation: request ${lineOf(first.after)} started after ${lineOf(first.before)} had finished, but received a smaller number.`,
+      `Ordering violation: request ${printable(lineOf(first.after))} started after ${printable(lineOf(first.before))} had finished, but received a smaller number.`,
     );
 }
 console.log(JSON.stringify(verdict));

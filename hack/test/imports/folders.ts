@@ -497,6 +497,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   ),
   'hack/chaos/histories': folder(
     'Checks the histories that the clients of a counter recorded.',
+    kit,
     'workloads/sequence-counter',
     'hack/local/deploy',
     'hack/chaos/harness',

@@ -45,6 +45,10 @@ describe('hibernation', () => {
     settle(world);
     expect(pods(world)).toBe(0);
 
+    world.annotate(bookRequestKeys.wake, 'true');
+    settle(world);
+    expect(ready(world)?.message).toContain('sluice.dev/wake annotation has no effect');
+
     world.annotate(bookRequestKeys.wake, new Date(world.nowMs).toISOString());
     settle(world);
     expect([ready(world)?.reason, pods(world)]).toEqual(['LeaderServes', 1]);

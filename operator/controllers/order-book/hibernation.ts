@@ -51,7 +51,12 @@ export function hibernated({ metadata }: OrderBook, idleness: Idleness | undefin
     const message = `The order book is hibernated by the ${bookRequestKeys.hibernate} annotation. ${effect}`;
     return { type, status: 'True', reason: 'Requested', message };
   }
+  const wake = metadata.annotations?.[bookRequestKeys.wake];
+  const isInvalid = wake !== undefined && timeOf(wake, idleness.sinceMs) === undefined;
+  const hint = isInvalid
+    ? `The ${bookRequestKeys.wake} annotation has no effect, because it is not an RFC 3339 time. `
+    : '';
   const since = new Date(idleness.sinceMs).toISOString().replace(/\.\d+Z$/, 'Z');
-  const message = `The order book is hibernated because it has been idle since ${since}. ${effect}`;
+  const message = `The order book is hibernated because it has been idle since ${since}. ${hint}${effect}`;
   return { type, status: 'True', reason: 'Idle', message };
 }

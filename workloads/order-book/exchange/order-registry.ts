@@ -113,6 +113,19 @@ export class OrderRegistry {
       .map((slot) => this.idOf(slot));
   }
 
+  /** Like `openIds`, but for the retained closed orders that have one of `statuses`, in closing order. */
+  closedIds(account: string, symbol: string | undefined, statuses: readonly string[]): number[] {
+    const { table } = this;
+    const owner = this.accounts.find(account);
+    const ids: number[] = [];
+    for (let index = 0; index < this.closedCount; index++) {
+      const slot = this.closedAt(index);
+      if (table.words[slot + ACCOUNT] !== owner || !statuses.includes(STATUSES[table.statusOf(slot)] ?? '')) continue;
+      if (symbol === undefined || this.markets[table.marketOf(slot)]?.config.name === symbol) ids.push(this.idOf(slot));
+    }
+    return ids;
+  }
+
   /** Returns the retained closed orders, in closing order. */
   closedOrders(): Order[] {
     return this.closedSlots().map((slot) => this.view(slot));

@@ -1,6 +1,7 @@
 import { CodedError } from '@sluice/kit';
 import { errors } from '../errors.ts';
 import { type Command, NO_LIMITS, type RiskLimits, type SymbolConfig } from '../exchange/command.ts';
+import { DecimalStep } from '../exchange/decimal.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import type { BookConfig } from './symbols.ts';
 
@@ -23,10 +24,14 @@ function symbolCommands(exchange: Exchange, symbols: readonly SymbolConfig[]): C
   return symbols.flatMap((symbol): Command[] => {
     const known = exchange.markets.get(symbol.name)?.config;
     if (known === undefined) return [{ kind: 'symbol', ...symbol }];
-    if (known.tickSize === symbol.tickSize && known.lotSize === symbol.lotSize) return [];
+    if (isSameAmount(known.tickSize, symbol.tickSize) && isSameAmount(known.lotSize, symbol.lotSize)) return [];
     const message = `Symbol ${symbol.name} has tickSize ${known.tickSize} and lotSize ${known.lotSize} in the journal, which cannot be changed to ${symbol.tickSize} and ${symbol.lotSize} because existing orders use those units. Restore the previous values, or use a new symbol name.`;
     throw new CodedError(errors.symbolChanged, message);
   });
+}
+
+function isSameAmount(a: string, b: string): boolean {
+  return new DecimalStep(a).parse(b, 1) === 1;
 }
 
 function limitCommands(exchange: Exchange, { limits, accounts }: Omit<BookConfig, 'auth'>): Command[] {
@@ -46,11 +51,12 @@ function limitCommands(exchange: Exchange, { limits, accounts }: Omit<BookConfig
 
 function riskCommands(exchange: Exchange, { risk = [] }: Omit<BookConfig, 'auth'>): Command[] {
   const key = (account: string, symbol: string): string => JSON.stringify([account, symbol]);
+  const configured = new Map(risk.map(({ account, symbol, limits }) => [key(account, symbol), limits]));
   const left = new Map<string, Command>();
   const same = new Set<string>();
   for (const [account, market, limits] of exchange.risk.entries()) {
     const symbol = exchange.marketAt(market)?.config.name ?? '';
-    const desired = risk.find((rule) => rule.account === account && rule.symbol === symbol)?.limits;
+    const desired = configured.get(key(account, symbol));
     if (desired === undefined) left.set(key(account, symbol), { kind: 'risk', account, symbol, ...NO_LIMITS });
     else if (isSame(desired, limits)) same.add(key(account, symbol));
   }

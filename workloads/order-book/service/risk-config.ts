@@ -1,6 +1,7 @@
 import type { RiskSettings } from '@sluice/contract';
 import type { RiskLimits, SymbolConfig } from '../exchange/command.ts';
 import { DecimalStep } from '../exchange/decimal.ts';
+import { asDecimal } from './exact-yaml.ts';
 
 /**
  * The risk limits of one account in one symbol. The account '' sets the default for accounts without their own rule.
@@ -23,16 +24,16 @@ export const RISK_FIELDS: readonly (keyof RiskSettings)[] = [
 ];
 
 /**
- * Parses risk limits, which are written as quoted decimal strings. Throws an Error that names the first invalid field.
+ * Parses risk limits. Throws an Error that names the first invalid field.
  */
 export function parseRisk(given: Readonly<Record<string, unknown>>, symbol: SymbolConfig, where: string): RiskLimits {
   const amount = (name: keyof RiskSettings, unit: readonly DecimalStep[]): number => {
-    const value = given[name];
+    const value = asDecimal(given[name]);
     if (value === undefined) return 0;
     const steps = typeof value === 'string' && AMOUNT.test(value) ? wholeSteps(value, unit) : 0;
     if (steps > 0 && steps <= Number.MAX_SAFE_INTEGER) return steps;
     throw new Error(
-      `${where}.${name} must be a decimal number in quotes, at least 1 and less than 2^53 times its unit (lotSize for a quantity, tickSize × lotSize for a notional value)`,
+      `${where}.${name} must be a decimal number, at least 1 and less than 2^53 times its unit (lotSize for a quantity, tickSize × lotSize for a notional value)`,
     );
   };
   const tick = new DecimalStep(symbol.tickSize);
@@ -52,7 +53,7 @@ function distance(value: unknown, where: string): number {
   const [, whole = '', part = ''] = (typeof value === 'string' ? PERCENT.exec(value) : null) ?? [];
   const hundredths = Number(whole) * 100 + Number(part.padEnd(2, '0'));
   if (whole !== '' && hundredths > 0) return hundredths;
-  throw new Error(`${where} must be a percentage in quotes with at most two digits after the point, such as "5%"`);
+  throw new Error(`${where} must be a percentage with at most two digits after the point, such as "5%"`);
 }
 
 /** Returns `amount` divided by the product of `steps`, rounded down. */

@@ -1,5 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { NO_LIMITS } from '../exchange/command.ts';
+import { Exchange } from '../exchange/exchange.ts';
+import { configuration } from './configuration.ts';
 import { parseSymbols } from './symbols.ts';
 
 const btc = '{ name: BTC-EUR, tickSize: "0.01", lotSize: "0.0001" }';
@@ -43,11 +45,7 @@ describe('an invalid file is reported with its first invalid field', () => {
       'symbols: []\nlimit: 1',
       'unknown field "limit": the valid fields are symbols, limits, accounts and auth',
     ],
-    [
-      'a limit without quotes',
-      limited('maxQuantity: 10'),
-      'symbols[0].risk.maxQuantity must be a decimal number in quotes',
-    ],
+    ['a hexadecimal limit', limited('maxQuantity: 0x10'), 'symbols[0].risk.maxQuantity must be a decimal number'],
     ['a negative limit', limited('maxNotional: "-1"'), 'symbols[0].risk.maxNotional'],
     ['zero', limited('maxNotional: "0"'), 'symbols[0].risk.maxNotional'],
     ['less than a step', limited('maxQuantity: "0.00001"'), 'at least 1 and'],
@@ -69,4 +67,55 @@ describe('an invalid file is reported with its first invalid field', () => {
   ])('%s', (_name, text, message) => {
     expect(() => parseSymbols(text)).toThrow(message);
   });
+});
+
+describe('ordinary YAML', () => {
+  it('may have merge keys and more than 100 aliases', () => {
+    const others = Array.from({ length: 300 }, (_, index) => `{ <<: *desk, name: ${index} }`);
+    const config = parseSymbols(
+      accounts(`[&desk { name: 007, risk: [{ symbol: BTC-EUR, maxQuantity: 2 }] }, ${others}]`),
+    );
+    expect(config.risk).toHaveLength(301);
+    expect(config.risk?.slice(0, 2)).toMatchObject([
+      { account: '007' },
+      { account: '0', limits: { maxQuantity: 20_000 } },
+    ]);
+  });
+
+  it.each([
+    ['0.010', '0.010'],
+    ['123456789.123456789', '123456789.123456789'],
+    ['1.0e-08', '0.00000001'],
+    ['2.5e2', '250'],
+  ])('has the unquoted number %s read from its text, as has JSON', (text, tickSize) => {
+    const json = `{"symbols": [{"name": "A", "tickSize": ${text}, "lotSize": 1}]}`;
+    for (const file of [json, json.replaceAll('"', '')])
+      expect(parseSymbols(file).symbols).toEqual([{ name: 'A', tickSize, lotSize: '1' }]);
+  });
+
+  it('has its tick sizes compared with the journal by value', () => {
+    const exchange = new Exchange();
+    const changes = (tick: string) =>
+      configuration(exchange, parseSymbols(`symbols: [{ name: A, tickSize: ${tick}, lotSize: 1 }]`));
+    for (const command of changes('0.50')) exchange.apply(command, 1);
+    expect([changes('0.5'), changes('0.500')]).toEqual([[], []]);
+    expect(() => changes('1.0')).toThrow('cannot be changed');
+  });
+});
+
+it('a restart reads each risk rule a constant number of times', () => {
+  const list = Array.from(
+    { length: 200 },
+    (_, index) => `{ name: a${index}, risk: [{ symbol: BTC-EUR, maxQuantity: 1 }] }`,
+  );
+  const [config, exchange] = [parseSymbols(accounts(`[${list}]`)), new Exchange()];
+  for (const command of configuration(exchange, config)) exchange.apply(command, 1);
+  const get = vi.fn(Reflect.get);
+  expect(
+    configuration(exchange, {
+      ...config,
+      risk: (config.risk ?? []).map((rule) => new Proxy<typeof rule>(rule, { get })),
+    }),
+  ).toEqual([]);
+  expect(get.mock.calls.length).toBeLessThan(10 * list.length);
 });

@@ -1,9 +1,8 @@
-import { readFile } from 'node:fs/promises';
 import type { AccountSettings, BookSettings, RiskSettings, SymbolSettings } from '@sluice/contract';
-import { type AuthConfig, parseAuthConfig, UsageError } from '@sluice/kit';
-import { parse } from 'yaml';
+import { type AuthConfig, parseAuthConfig, readTextFile, UsageError } from '@sluice/kit';
 import type { SymbolConfig } from '../exchange/command.ts';
 import { DecimalStep } from '../exchange/decimal.ts';
+import { asDecimal, asText, Numeral, parseExactYaml } from './exact-yaml.ts';
 import { parseRisk, RISK_FIELDS, type RiskRule } from './risk-config.ts';
 
 /** The contents of the `--symbols` file: the traded symbols, account limits and authentication settings. */
@@ -44,7 +43,7 @@ const STEP = /^(0|[1-9]\d{0,8})(\.\d{1,9})?$/;
 export async function readSymbols(path: string): Promise<BookConfig> {
   let text: string;
   try {
-    text = await readFile(path, 'utf8');
+    text = await readTextFile(path);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     throw new UsageError(`--symbols ${path} cannot be read (${code}): specify a YAML file with a "symbols" list`);
@@ -60,7 +59,7 @@ export async function readSymbols(path: string): Promise<BookConfig> {
 
 /** Exported for tests. Throws an Error that names the first invalid field. */
 export function parseSymbols(text: string): BookConfig {
-  const document = fields<BookSettings>(parse(text), 'the file', ['symbols', 'limits', 'accounts', 'auth']);
+  const document = fields<BookSettings>(parseExactYaml(text), 'the file', ['symbols', 'limits', 'accounts', 'auth']);
   if (!Array.isArray(document.symbols) || document.symbols.length === 0 || document.symbols.length > MAX_SYMBOLS) {
     throw new Error(`symbols must be a list of 1 to ${MAX_SYMBOLS} entries`);
   }
@@ -82,7 +81,8 @@ export function parseSymbols(text: string): BookConfig {
 }
 
 function symbol(value: unknown, where: string): SymbolConfig {
-  const { name, tickSize, lotSize } = fields<SymbolSettings>(value, where, ['name', 'tickSize', 'lotSize', 'risk']);
+  const given = fields<SymbolSettings>(value, where, ['name', 'tickSize', 'lotSize', 'risk']);
+  const [name, tickSize, lotSize] = [asText(given.name), asDecimal(given.tickSize), asDecimal(given.lotSize)];
   if (typeof name !== 'string' || name.length > 32 || !NAME.test(name)) {
     throw new Error(`${where}.name must be 1 to 32 upper-case letters and digits with "-", "." or "_" between them`);
   }
@@ -110,7 +110,8 @@ function accountsOf(value: unknown, symbols: readonly SymbolConfig[]) {
   for (const [index, entry] of value.entries()) {
     const where = `accounts[${index}]`;
     const given = fields<AccountSettings>(entry, where, ['name', 'maxOrders', 'ordersPerSecond', 'risk']);
-    const { name, risk = [] } = given;
+    const { risk = [] } = given;
+    const name = asText(given.name);
     if (typeof name !== 'string' || name === '' || name.length > 256 || !name.isWellFormed()) {
       throw new Error(`${where}.name must be an account name of 1 to 256 characters`);
     }
@@ -122,8 +123,9 @@ function accountsOf(value: unknown, symbols: readonly SymbolConfig[]) {
       ...(ordersPerSecond !== undefined && { ordersPerSecond }),
     });
     if (!Array.isArray(risk)) throw new Error(`${where}.risk must be a list`);
-    for (const [place, one] of risk.entries())
-      rules.push(ownRule(one, name, symbols, rules, `${where}.risk[${place}]`));
+    const own: RiskRule[] = [];
+    for (const [place, one] of risk.entries()) own.push(ownRule(one, name, symbols, own, `${where}.risk[${place}]`));
+    rules.push(...own);
   }
   return { accounts, rules };
 }
@@ -139,20 +141,17 @@ function ownRule(
     'symbol',
     ...RISK_FIELDS,
   ]);
-  const symbol = symbols.find((candidate) => candidate.name === name);
+  const symbol = symbols.find((candidate) => candidate.name === asText(name));
   if (symbol === undefined) throw new Error(`${where}.symbol must be the name of a symbol in the "symbols" list`);
-  if (earlier.some((rule) => rule.account === account && rule.symbol === name)) {
+  if (earlier.some((rule) => rule.symbol === symbol.name)) {
     throw new Error(`${where}: symbol ${symbol.name} is listed twice`);
   }
   return { account, symbol: symbol.name, limits: parseRisk(given, symbol, where) };
 }
 
-/**
- * Parses a tick or lot size. It must be quoted, because YAML parses an unquoted number as a float, which may lose
- * precision.
- */
+/** Parses a tick or lot size. */
 function step(value: unknown, where: string): string {
-  const expected = `${where} must be a positive decimal number in quotes with at most 9 digits on each side of the point, such as "0.01"`;
+  const expected = `${where} must be a positive decimal number with at most 9 digits on each side of the point, such as "0.01"`;
   if (typeof value !== 'string' || !STEP.test(value) || !/[1-9]/.test(value)) throw new Error(expected);
   return new DecimalStep(value).text;
 }
@@ -172,7 +171,8 @@ function limits(value: unknown): AccountLimits {
 
 function optionalWhole(value: unknown, where: string): number | undefined {
   if (value === undefined || value === null) return undefined;
-  if (typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= 1_000_000) return value;
+  const number = value instanceof Numeral ? value.value : 0;
+  if (Number.isInteger(number) && number >= 1 && number <= 1_000_000) return number;
   throw new Error(`${where} must be a whole number from 1 to 1000000`);
 }
 
@@ -181,7 +181,7 @@ function fields<Part>(
   where: string,
   known: readonly (keyof Part & string)[],
 ): Record<keyof Part, unknown> {
-  if (typeof value !== 'object' || value === null || Array.isArray(value))
+  if (typeof value !== 'object' || value === null || Array.isArray(value) || value instanceof Numeral)
     throw new Error(`${where} must be a map of ${list(known)}`);
   const unknown = Object.keys(value).find((key) => !known.some((name) => name === key));
   if (unknown !== undefined)

@@ -1,4 +1,3 @@
-import { readFile } from 'node:fs/promises';
 import {
   AccessLog,
   type AuthConfig,
@@ -17,6 +16,7 @@ import {
   listenHost,
   openServerCertificate,
   parseAuthConfig,
+  readTextFile,
   UsageError,
   withScheme,
 } from '@sluice/kit';
@@ -101,7 +101,7 @@ async function authOf(flags: ServeFlags): Promise<AuthConfig | undefined> {
   if (config !== undefined || flags.allowAnonymous) return config;
   if (flags.authFile === undefined)
     throw new UsageError('specify --auth-issuer and --auth-audience, --auth-file, or --allow-anonymous');
-  const text = await readFile(flags.authFile, 'utf8');
+  const text = await readTextFile(flags.authFile);
   try {
     return parseAuthConfig(parse(text));
   } catch (error) {

@@ -9,8 +9,9 @@ import { bestLevel } from '../streams/levels.ts';
 import { amountText } from './amount.ts';
 import { depthText } from './encode.ts';
 import { about, limitOf, type Parameters, parametersOf, requestedNames, required, symbolOf } from './parameters.ts';
+import { symbolView } from './symbol-view.ts';
 import { type BinanceSymbols, binanceName } from './symbols.ts';
-import { symbolView, tradeView } from './views.ts';
+import { tradeView } from './views.ts';
 
 const MAX_LEVELS = 5_000;
 const MAX_TRADES = 1_000;
@@ -35,8 +36,9 @@ export function addBinanceMarket(
     about('list the symbols and their trading rules', [], ['symbol', 'symbols']),
     async (request) => {
       const listed = symbols.all();
+      const account = request.caller?.subject ?? String(request.headers['x-mbx-apikey'] ?? '');
       const views = requestedMarkets(symbols, parametersOf(request)).map((market) =>
-        symbolView(market, listed.includes(market)),
+        symbolView(market, listed.includes(market), exchange.risk.of(account, market.number)),
       );
       return { timezone: 'UTC', serverTime: clock.now(), rateLimits: [], exchangeFilters: [], symbols: views };
     },

@@ -1,8 +1,11 @@
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { randomBytes } from 'node:crypto';
+import { reportIgnored } from '@sluice/kit';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Accepted } from '../../admission/order-gateway.ts';
 import { type OcoBody, parseOrderId } from '../../admission/order-request.ts';
 import type { Order } from '../../exchange/order.ts';
 import { accountOf } from '../streams/account.ts';
+import { listClientIdOf, withListClientId } from './list-client-id.ts';
 import { type BinanceOrdersOptions, detailOf, displayOf, selfTradeOf, sideOf } from './orders.ts';
 import { about, type Parameters, parametersOf, required, symbolOf } from './parameters.ts';
 import { BinanceError } from './rejections.ts';
@@ -27,13 +30,23 @@ interface Leg {
 export function addOrderLists(app: FastifyInstance, options: BinanceOrdersOptions): void {
   const { gateway, exchange, symbols, secured } = options;
   const account = (request: FastifyRequest): string => accountOf(request, secured, 'x-mbx-apikey');
-  const place = async (request: FastifyRequest, legsOf: (parameters: Parameters) => readonly [Leg, Leg]) => {
+  const place = async (
+    request: FastifyRequest,
+    reply: FastifyReply,
+    legsOf: (parameters: Parameters) => readonly [Leg, Leg],
+  ) => {
     const parameters = parametersOf(request);
     const body = ocoBody(parameters, symbols, legsOf(parameters));
     const detail = detailOf(parameters);
-    const { stop, limit } = await gateway.placeOco(account(request), body);
+    const { listClientOrderId = '' } = parameters;
+    const identified =
+      listClientOrderId === ''
+        ? body
+        : withListClientId(body, listClientOrderId, randomBytes(12).toString('base64url'));
+    if (identified === undefined) reportIgnored(reply, 'listClientOrderId');
+    const { stop, limit } = await gateway.placeOco(account(request), identified ?? body);
     const list = listView([stop.order, limit.order]);
-    const named = { ...list, listClientOrderId: parameters.listClientOrderId ?? '' };
+    const named = { ...list, listClientOrderId };
     return detail === 'ACK' ? named : { ...named, orderReports: reportsOf(stop, limit, detail) };
   };
 
@@ -44,7 +57,7 @@ export function addOrderLists(app: FastifyInstance, options: BinanceOrdersOption
       ['symbol', 'side', 'quantity', 'aboveType', 'belowType'],
       [...LIST_NAMES, ...sideNames('above'), ...sideNames('below')],
     ),
-    (request) => place(request, (parameters) => [legOf(parameters, 'above'), legOf(parameters, 'below')]),
+    (request, reply) => place(request, reply, (parameters) => [legOf(parameters, 'above'), legOf(parameters, 'below')]),
   );
   app.post(
     '/order/oco',
@@ -60,7 +73,7 @@ export function addOrderLists(app: FastifyInstance, options: BinanceOrdersOption
         'stopLimitTimeInForce',
       ],
     ),
-    (request) => place(request, oldLegs),
+    (request, reply) => place(request, reply, oldLegs),
   );
 
   const find = (request: FastifyRequest): readonly [stop: Order, limit: Order] => {
@@ -186,7 +199,7 @@ function listView(orders: readonly [stop: Order, limit: Order]): object {
     contingencyType: 'OCO',
     listStatusType: isDone ? 'ALL_DONE' : 'EXEC_STARTED',
     listOrderStatus: isDone ? 'ALL_DONE' : 'EXECUTING',
-    listClientOrderId: '',
+    listClientOrderId: listClientIdOf(stop),
     transactionTime: Math.max(...orders.map(({ updatedMs }) => updatedMs)),
     symbol: views[0]?.symbol,
     orders: views.map(({ symbol, orderId, clientOrderId }) => ({ symbol, orderId, clientOrderId })),

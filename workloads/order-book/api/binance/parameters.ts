@@ -112,7 +112,9 @@ const PARAMETERS = {
   cancelOrderId: orderId('The ID of the order to cancel.'),
   cancelOrigClientOrderId: clientId('The client order ID of the order to cancel.'),
   orderListId: orderId('The ID of the order list.'),
-  listClientOrderId: described('A client-assigned ID for the order list. It is echoed in the response and not stored.'),
+  listClientOrderId: described(
+    'A client-assigned ID for the order list. It is stored if the orders have no client IDs of their own.',
+  ),
   aboveType: described(
     'The type of the higher-priced order: LIMIT_MAKER for a sell, and STOP_LOSS or STOP_LOSS_LIMIT for a buy.',
   ),

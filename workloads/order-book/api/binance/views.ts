@@ -1,11 +1,9 @@
-import { MAX_PORTIONS_PER_ORDER } from '../../exchange/deferred-work.ts';
 import type { Exchange } from '../../exchange/exchange.ts';
 import type { Market } from '../../exchange/market.ts';
 import type { Order } from '../../exchange/order.ts';
 import type { SelfTrade } from '../../exchange/terms.ts';
 import type { Trade } from '../../exchange/trade.ts';
-import { BUY, MAX_QUANTITY } from '../../matching/book.ts';
-import { MAX_PRICE } from '../../matching/ladder.ts';
+import { BUY } from '../../matching/book.ts';
 import { Reason } from '../../matching/reports.ts';
 import { assetsOf } from '../streams/assets.ts';
 import { tradedValue } from '../streams/trade-value.ts';
@@ -60,7 +58,20 @@ export function listedOrderView({ orders }: Exchange, order: Order): object {
   const isLimit = extra !== undefined && extra.linkedTo > 0 && extra.linkedTo === id - 1;
   const isStop =
     extra !== undefined && extra.stopPrice > 0 && orders.ofAccount(account, id + 1)?.extra?.linkedTo === id;
-  return { ...orderView(order), orderListId: isLimit ? id - 1 : isStop ? id : -1 };
+  if (!isLimit && !isStop) return orderView(order);
+  const other = orders.ofAccount(account, isLimit ? id - 1 : id + 1);
+  return {
+    ...orderView(order),
+    orderListId: isLimit ? id - 1 : id,
+    ...(isExpiredBy(other, order) && { status: 'EXPIRED' }),
+  };
+}
+
+/** On Binance, an order of a list expires when the other one trades or triggers, and is canceled when the other one is. */
+function isExpiredBy(other: Order | undefined, { reason, updatedMs }: Order): boolean {
+  if (reason !== Reason.byPartner || other === undefined) return false;
+  const isCanceled = other.reason === Reason.byRequest || other.reason === Reason.killed;
+  return !isCanceled || other.filled > 0 || other.updatedMs !== updatedMs;
 }
 
 /** Returns the response to a new order, at the requested level of detail. */
@@ -98,47 +109,6 @@ export function tradeView(market: Market, trade: Trade): object {
     time: trade.timeMs,
     isBuyerMaker: trade.takerSide !== BUY,
     isBestMatch: true,
-  };
-}
-
-/** One entry of `symbols` of `GET /api/v3/exchangeInfo`. */
-export function symbolView({ config, tick, lot }: Market, isTrading: boolean): object {
-  const { base, quote } = assetsOf(config.name);
-  const digits = (text: string): number => text.split('.')[1]?.length ?? 0;
-  return {
-    symbol: binanceName(config.name),
-    status: isTrading ? 'TRADING' : 'HALT',
-    baseAsset: base,
-    baseAssetPrecision: digits(lot.text),
-    quoteAsset: quote,
-    quotePrecision: digits(tick.text),
-    quoteAssetPrecision: digits(tick.text),
-    orderTypes: ORDER_TYPES,
-    icebergAllowed: true,
-    ocoAllowed: true,
-    quoteOrderQtyMarketAllowed: false,
-    cancelReplaceAllowed: true,
-    isSpotTradingAllowed: true,
-    isMarginTradingAllowed: false,
-    filters: [
-      {
-        filterType: 'PRICE_FILTER',
-        minPrice: amountText(tick, 1),
-        maxPrice: amountText(tick, MAX_PRICE),
-        tickSize: amountText(tick, 1),
-      },
-      {
-        filterType: 'LOT_SIZE',
-        minQty: amountText(lot, 1),
-        maxQty: amountText(lot, MAX_QUANTITY),
-        stepSize: amountText(lot, 1),
-      },
-      { filterType: 'ICEBERG_PARTS', limit: MAX_PORTIONS_PER_ORDER },
-    ],
-    permissions: ['SPOT'],
-    permissionSets: [['SPOT']],
-    defaultSelfTradePreventionMode: 'NONE',
-    allowedSelfTradePreventionModes: Object.keys(PREVENTION_MODES),
   };
 }
 

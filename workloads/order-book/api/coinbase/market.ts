@@ -1,9 +1,11 @@
+import { reportIgnored } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
-import type { FastifyInstance } from 'fastify';
+import type { FastifyInstance, FastifyReply } from 'fastify';
 import * as Type from 'typebox';
 import { marketOf } from '../../admission/rejections.ts';
 import type { Exchange } from '../../exchange/exchange.ts';
 import type { Market } from '../../exchange/market.ts';
+import type { Trade } from '../../exchange/trade.ts';
 import { BUY, SELL } from '../../matching/book.ts';
 import { Rendered } from '../rest/rendered.ts';
 import { assetsOf } from '../streams/assets.ts';
@@ -48,7 +50,7 @@ export function addCoinbaseMarket(app: FastifyInstance, options: CoinbaseMarketO
   );
 
   app.get('/products', { schema: { summary: 'Coinbase-compatible: list the products (symbols)' } }, async () => {
-    return markets().map((market) => productView(market, listed.has(market.config.name)));
+    return inProductOrder(exchange).map((market) => productView(market, listed.has(market.config.name)));
   });
 
   app.get<{ Params: { id: string } }>(
@@ -74,19 +76,21 @@ export function addCoinbaseMarket(app: FastifyInstance, options: CoinbaseMarketO
     },
   );
 
-  app.get<{ Params: { id: string }; Querystring: { limit: number } }>(
+  app.get<{ Params: { id: string }; Querystring: TradesQuery }>(
     '/products/:id/trades',
     {
       schema: {
         summary: 'Coinbase-compatible: list recent trades, newest first',
         querystring: Type.Object({
           limit: Type.Optional(Type.Integer({ minimum: 1, maximum: MAX_TRADES, default: 100 })),
+          after: Type.Optional(Type.Unknown({ description: 'Return trades older than the trade with this ID.' })),
+          before: Type.Optional(Type.Unknown({ description: 'Return trades newer than the trade with this ID.' })),
         }),
       },
     },
-    async ({ params: { id }, query: { limit } }) => {
+    async ({ params: { id }, query }, reply) => {
       const market = marketOf(exchange, id);
-      return market.latestTrades(limit).map((trade) => tradeView(market, trade));
+      return pageOfTrades(market, query, reply).map((trade) => tradeView(market, trade));
     },
   );
 
@@ -95,6 +99,33 @@ export function addCoinbaseMarket(app: FastifyInstance, options: CoinbaseMarketO
     { schema: { summary: 'Coinbase-compatible: get the last trade, best bid and best ask' } },
     async ({ params: { id } }) => tickerView(marketOf(exchange, id)),
   );
+}
+
+/** ccxt names a market after the first two parts of its ID, and keeps the last match, so BTC-USD-PERP must precede BTC-USD. */
+function inProductOrder({ markets }: Exchange): Market[] {
+  const extendsAnother = ({ config }: Market): boolean => markets.has(/^([^-]+-[^-]+)-/.exec(config.name)?.[1] ?? '');
+  return [...markets.values()].sort((a, b) => Number(extendsAnother(b)) - Number(extendsAnother(a)));
+}
+
+interface TradesQuery {
+  readonly limit: number;
+  readonly after?: unknown;
+  readonly before?: unknown;
+}
+
+/** Selects among the retained trades, newest first, and sets the cursors of the adjacent pages. */
+function pageOfTrades(market: Market, query: TradesQuery, reply: FastifyReply): Trade[] {
+  const [after, before] = (['after', 'before'] as const).map((name) => {
+    if (/^\d+$/.test(String(query[name]))) return Number(query[name]);
+    if (query[name] !== undefined) reportIgnored(reply, name);
+    return undefined;
+  });
+  const between = market
+    .latestTrades((after ?? before) === undefined ? query.limit : MAX_TRADES)
+    .filter(({ sequence }) => sequence < (after ?? Number.POSITIVE_INFINITY) && sequence > (before ?? 0));
+  const page = after === undefined ? between.slice(-query.limit) : between.slice(0, query.limit);
+  if (page.length > 0) reply.headers({ 'cb-before': page[0]?.sequence, 'cb-after': page.at(-1)?.sequence });
+  return page;
 }
 
 function tickerView(market: Market): object {

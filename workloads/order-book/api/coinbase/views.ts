@@ -2,7 +2,7 @@ import type { Market } from '../../exchange/market.ts';
 import { displayedExpiryMs, type Order } from '../../exchange/order.ts';
 import type { SelfTrade } from '../../exchange/terms.ts';
 import type { Trade } from '../../exchange/trade.ts';
-import { BUY, SELL } from '../../matching/book.ts';
+import { BUY, CALL, HALTED, SELL } from '../../matching/book.ts';
 import { Reason } from '../../matching/reports.ts';
 import { assetsOf } from '../streams/assets.ts';
 import { tradedValue } from '../streams/trade-value.ts';
@@ -59,7 +59,7 @@ export function tradeView({ tick, lot }: Market, trade: Trade): object {
 
 /** One entry of `GET /products`. */
 export function productView(market: Market, isTrading: boolean): object {
-  const { config, tick, lot } = market;
+  const { config, tick, lot, book } = market;
   const { base, quote } = assetsOf(config.name);
   return {
     id: config.name,
@@ -71,13 +71,13 @@ export function productView(market: Market, isTrading: boolean): object {
     min_market_funds: tick.format(1),
     margin_enabled: false,
     post_only: false,
-    limit_only: false,
-    cancel_only: !isTrading,
+    limit_only: book.phase === CALL,
+    cancel_only: !isTrading || book.phase === HALTED,
     status: isTrading ? 'online' : 'delisted',
     status_message: '',
     trading_disabled: !isTrading,
     fx_stablecoin: false,
-    auction_mode: false,
+    auction_mode: book.phase === CALL,
   };
 }
 

@@ -78,6 +78,10 @@ export const repeatedResponse = described(
   acceptedResponse,
 );
 export const ordersResponse = Type.Object({ orders: Type.Array(orderResponse) }, closed);
+export const cancelledResponse = Type.Object(
+  { cancelled: Type.Array(Type.String(), { description: 'The IDs of the orders that this request canceled.' }) },
+  closed,
+);
 
 const ocoResponse = Type.Object({ stop: acceptedResponse, limit: acceptedResponse }, closed);
 export const placedOcoResponse = described('Both orders were placed.', ocoResponse);

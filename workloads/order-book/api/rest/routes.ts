@@ -1,11 +1,12 @@
+import { CodedError, reportIgnored, serviceErrors } from '@sluice/kit';
 import type { FastifyInstance } from 'fastify';
 import * as Type from 'typebox';
+import { cancelAll } from '../../admission/cancel-all.ts';
 import type { Accepted, OrderGateway } from '../../admission/order-gateway.ts';
 import {
   type OcoBody,
   ocoSchema,
   type PlaceBody,
-  parseClientOrderId,
   parseOrderId,
   placeSchema,
   type ReplaceBody,
@@ -15,11 +16,13 @@ import { marketOf, ownOrder } from '../../admission/rejections.ts';
 import type { BookStore } from '../../log/book-store.ts';
 import type { PublicationStatus } from '../../publishing/publication.ts';
 import { type AdminRoutesOptions, addAdminRoutes } from './admin-routes.ts';
+import { findOrders, type OrdersQuery, statusesOf } from './find-orders.ts';
 import { omittedFillsView } from './omitted-fills.ts';
 import { Rendered } from './rendered.ts';
 import { accountOf, rejectInvalidBody } from './request.ts';
 import {
   acceptedResponse,
+  cancelledResponse,
   depthResponse,
   orderResponse,
   ordersResponse,
@@ -68,6 +71,7 @@ const symbolQuery = Type.String({ maxLength: 256, description: 'The name of the 
 /** Adds all routes of the order book's native REST API. */
 export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
   addOrderEntry(app, options);
+  addCancelAll(app, options);
   addOrderQueries(app, options);
   addMarketData(app, options);
   addAdminRoutes(app, options);
@@ -145,6 +149,36 @@ function addOrderEntry(app: FastifyInstance, { gateway, secured }: RoutesOptions
   );
 }
 
+function addCancelAll(app: FastifyInstance, { gateway, exchange, secured }: RoutesOptions): void {
+  const all = Type.Boolean({
+    description: 'Set to true instead of specifying a symbol, to cancel orders in all symbols.',
+  });
+  const query = Type.Object(
+    { symbol: Type.Optional(symbolQuery), all: Type.Optional(all) },
+    { additionalProperties: false },
+  );
+  app.delete<{ Querystring: Type.Static<typeof query> }>(
+    '/v1/orders',
+    {
+      schema: { summary: "Cancel the account's open orders", querystring: query, response: { 200: cancelledResponse } },
+      config: { headers: secured ? {} : accountHeader, errors: [...errorsOf('cancel'), ...symbolErrors] },
+    },
+    async (request) => {
+      const { symbol, all = false } = request.query;
+      // A request to cancel one order reaches this route if its ID is empty, and must not cancel them all.
+      if (all === (symbol !== undefined)) {
+        throw new CodedError(
+          serviceErrors.invalidRequest,
+          'To cancel several orders, specify either symbol or all=true.',
+        );
+      }
+      if (symbol !== undefined) marketOf(exchange, symbol);
+      const account = accountOf(request, secured);
+      return { cancelled: await cancelAll(gateway, exchange, { account, symbol }, ({ id }) => String(id)) };
+    },
+  );
+}
+
 /** Returns the response for an accepted order, including its fills. */
 function acceptedView({ order, trades, before }: Accepted): object {
   const view = orderView(order);
@@ -174,6 +208,12 @@ function addOrderQueries(app: FastifyInstance, { exchange, secured }: RoutesOpti
         description: 'Return only the order with this client order ID, whether it is open or closed.',
       }),
     ),
+    status: Type.Optional(
+      Type.Array(Type.String(), {
+        description:
+          'Any of open (the default), filled, cancelled and rejected. The book retains its last 100,000 closed orders.',
+      }),
+    ),
     after: Type.Optional(
       Type.String({
         maxLength: 16,
@@ -183,27 +223,19 @@ function addOrderQueries(app: FastifyInstance, { exchange, secured }: RoutesOpti
     ),
     limit: limitQuery(1_000, 100),
   });
-  app.get<{ Querystring: { symbol?: string; clientOrderId?: string; after?: string; limit: number } }>(
+  app.get<{ Querystring: OrdersQuery }>(
     '/v1/orders',
     {
       schema: {
-        summary: "List the account's open orders, oldest first",
+        summary: "List the account's orders, oldest first",
         querystring: query,
         response: { 200: ordersResponse },
       },
       config: { headers, errors: listOrdersErrors, readsOrders: true },
     },
-    async (request) => {
-      const account = accountOf(request, secured);
-      const { symbol, clientOrderId, after, limit } = request.query;
-      const start = after === undefined ? 0 : parseOrderId(after);
-      if (clientOrderId === undefined) {
-        const ids = exchange.orders.openIds(account, symbol).filter((id) => id > start);
-        return { orders: ids.slice(0, limit).map((id) => orderView(ownOrder(exchange, account, id))) };
-      }
-      const order = exchange.orders.byClientId(account, parseClientOrderId(clientOrderId));
-      if (order === undefined || order.id <= start) return { orders: [] };
-      return { orders: symbol === undefined || order.market.config.name === symbol ? [orderView(order)] : [] };
+    async (request, reply) => {
+      if (request.query.status !== undefined && statusesOf(request.query) === undefined) reportIgnored(reply, 'status');
+      return { orders: findOrders(exchange, accountOf(request, secured), request.query).map(orderView) };
     },
   );
 }

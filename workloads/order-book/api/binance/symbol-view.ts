@@ -1,0 +1,81 @@
+import { NO_LIMITS, type RiskLimits } from '../../exchange/command.ts';
+import { MAX_PORTIONS_PER_ORDER } from '../../exchange/deferred-work.ts';
+import type { Market } from '../../exchange/market.ts';
+import { CALL, CONTINUOUS, HALTED, MAX_QUANTITY, type Phase } from '../../matching/book.ts';
+import { MAX_PRICE } from '../../matching/ladder.ts';
+import { assetsOf } from '../streams/assets.ts';
+import { tradedValue } from '../streams/trade-value.ts';
+import { amountText } from './amount.ts';
+import { binanceName } from './symbols.ts';
+import { ORDER_TYPES, PREVENTION_MODES } from './views.ts';
+
+const STATUSES: Readonly<Record<Phase, string>> = {
+  [CONTINUOUS]: 'TRADING',
+  [HALTED]: 'HALT',
+  [CALL]: 'AUCTION_MATCH',
+};
+
+/** One entry of `symbols` of `GET /api/v3/exchangeInfo`. */
+export function symbolView(market: Market, isListed: boolean, limits = NO_LIMITS): object {
+  const { config, tick, lot, book } = market;
+  const { base, quote } = assetsOf(config.name);
+  const digits = (text: string): number => text.split('.')[1]?.length ?? 0;
+  return {
+    symbol: binanceName(config.name),
+    status: STATUSES[isListed ? book.phase : HALTED],
+    baseAsset: base,
+    baseAssetPrecision: digits(lot.text),
+    quoteAsset: quote,
+    quotePrecision: digits(tick.text),
+    quoteAssetPrecision: digits(tick.text),
+    orderTypes: ORDER_TYPES,
+    icebergAllowed: true,
+    ocoAllowed: true,
+    quoteOrderQtyMarketAllowed: false,
+    cancelReplaceAllowed: true,
+    isSpotTradingAllowed: true,
+    isMarginTradingAllowed: false,
+    filters: filtersOf(market, limits),
+    permissions: ['SPOT'],
+    permissionSets: [['SPOT']],
+    defaultSelfTradePreventionMode: 'NONE',
+    allowedSelfTradePreventionModes: Object.keys(PREVENTION_MODES),
+  };
+}
+
+function filtersOf(market: Market, { maxQuantity, maxNotional, maxDistance }: RiskLimits): object[] {
+  const { tick, lot, book } = market;
+  const multiplier = (basisPoints: number): string => String(Math.max(0, 10_000 + basisPoints) / 10_000);
+  return [
+    {
+      filterType: 'PRICE_FILTER',
+      minPrice: amountText(tick, Math.max(1, book.band.lowest)),
+      maxPrice: amountText(tick, Math.min(MAX_PRICE, book.band.highest)),
+      tickSize: amountText(tick, 1),
+    },
+    {
+      filterType: 'LOT_SIZE',
+      minQty: amountText(lot, 1),
+      maxQty: amountText(lot, Math.min(MAX_QUANTITY, maxQuantity || MAX_QUANTITY)),
+      stepSize: amountText(lot, 1),
+    },
+    { filterType: 'ICEBERG_PARTS', limit: MAX_PORTIONS_PER_ORDER },
+    maxNotional > 0 && {
+      filterType: 'NOTIONAL',
+      minNotional: tradedValue(market, 1n),
+      applyMinToMarket: false,
+      maxNotional: tradedValue(market, BigInt(maxNotional)),
+      applyMaxToMarket: true,
+      avgPriceMins: 0,
+    },
+    // The book limits only how far an order reaches through the last price.
+    maxDistance > 0 && {
+      filterType: 'PERCENT_PRICE_BY_SIDE',
+      bidMultiplierUp: multiplier(maxDistance),
+      bidMultiplierDown: '0',
+      askMultiplierUp: String(MAX_PRICE),
+      askMultiplierDown: multiplier(-maxDistance),
+      avgPriceMins: 0,
+    },
+  ].filter((filter) => filter !== false);
+}
