@@ -11,6 +11,8 @@ export const regions = ['eu', 'us', 'ap'] as const;
  * (node-rootfs.ts).
  */
 export const SERVICE_SUBNET = '10.96.0.0/16';
+/** The default of kind. */
+export const POD_SUBNET = '10.244.0.0/16';
 
 /**
  * With one control plane node there is nothing to elect. With leader election on, the controller manager and the

@@ -3,7 +3,7 @@ import { appendFile, chmod, cp, mkdir, readFile, rm, symlink, writeFile } from '
 import { join } from 'node:path';
 import { run } from '../command.ts';
 import { contentDigest, emptyFolder, putInPlace } from '../files.ts';
-import { SERVICE_SUBNET } from '../kind-config.ts';
+import { POD_SUBNET, SERVICE_SUBNET } from '../kind-config.ts';
 import type { Layout } from '../layout.ts';
 import type { Step, StepContext } from '../steps.ts';
 import { debianMirror, ensureInstalled } from './debian.ts';
@@ -43,7 +43,7 @@ export function nodeRootfsStep(paths: Layout): Step {
   return {
     name: 'node-rootfs',
     version: SUITE,
-    inputs: [goPrograms.kind.version, SERVICE_SUBNET, contentDigest(import.meta.filename)],
+    inputs: [goPrograms.kind.version, SERVICE_SUBNET, POD_SUBNET, contentDigest(import.meta.filename)],
     after: [],
     outputs: [rootfsFolder(paths)],
     lane: 'fetch',
@@ -56,6 +56,7 @@ export function nodeRootfsStep(paths: Layout): Step {
       await installKindFiles(root, context);
       await removePrivilegedSettings(root);
       await rejectUnknownServiceIPs(root);
+  await dropUnknownPodIPs(root);
       await putInPlace(root, rootfsFolder(paths));
     },
   };
@@ -123,4 +124,10 @@ async function rejectUnknownServiceIPs(root: string): Promise<void> {
   const rule = `$$chain -d ${SERVICE_SUBNET} -j REJECT`;
   const command = `for chain in OUTPUT FORWARD; do iptables -w -C ${rule} || iptables -w -A ${rule}; done`;
   await writeFile(join(folder, '20-services.conf'), `[Service]\nExecStartPre=/bin/sh -c '${command}'\n`);
+}
+
+/** Drops packets to deleted pods, for the same reason. The routes to existing pods are more specific. */
+async function dropUnknownPodIPs(root: string): Promise<void> {
+  const unit = `[Service]\nExecStartPre=/bin/sh -c 'ip route replace blackhole ${POD_SUBNET}'\n`;
+  await writeFile(join(root, 'etc/systemd/system/kubelet.service.d/21-pods.conf'), unit);
 }
