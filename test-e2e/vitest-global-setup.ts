@@ -6,7 +6,7 @@ import { kubectlFor } from '../hack/local/deploy/kubectl.ts';
 import { installOperator, type OperatorRefs, operatorImages } from '../hack/local/deploy/operator.ts';
 import { createScreen, during } from '../hack/local/screen/screen.ts';
 
-const SAMPLES = ['go-app', 'node-app', 'nats'] as const;
+const SAMPLES = ['go-app', 'node-app', 'nats', 'trade-history'] as const;
 
 type Images = OperatorRefs & Readonly<Record<(typeof SAMPLES)[number], string>>;
 

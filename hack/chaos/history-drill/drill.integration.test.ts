@@ -34,15 +34,13 @@ test("unmodified ccxt pages through an account's trades, and reads orders, candl
   const book = ccxtBinance(new URL(environment.pods.members[0]?.book.address ?? '').host);
   const history = ccxtBinance(new URL(environment.api.url).host);
   history.setMarkets(await book.loadMarkets());
-  const fills = ledger
-    .fills('ccxt-binance')
-    .map(({ number, side, price, quantity, orderId }) => ({
-      id: `${number}`,
-      side,
-      price,
-      amount: quantity,
-      order: orderId,
-    }));
+  const fills = ledger.fills('ccxt-binance').map(({ number, side, price, quantity, orderId }) => ({
+    id: `${number}`,
+    side,
+    price,
+    amount: quantity,
+    order: orderId,
+  }));
   expect(fills).toHaveLength(TRADES);
   for (const paginationDirection of ['backward', 'forward']) {
     const paged = await history.fetchMyTrades('BTC/EUR', 1, undefined, { paginate: true, paginationDirection });

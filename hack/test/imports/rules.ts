@@ -71,6 +71,11 @@ function testRule(path: string): Rule {
   };
 }
 
+/** Code that a package may import by path, because exporting it would make it part of the public API. */
+const sharedInternals: Readonly<Record<string, readonly string[]>> = {
+  'workloads/trade-history': ['workloads/order-book', 'workloads/sequence-counter/ledger'],
+};
+
 function nameRule(name: string): Rule {
   const others = packages.filter((other) => other !== name && !name.startsWith(`${other}/`));
   return {
@@ -81,7 +86,12 @@ function nameRule(name: string): Rule {
       path: under(name),
       pathNot: [tests, verification, ...others.filter((other) => other.startsWith(`${name}/`)).map(under)],
     },
-    to: { path: others.map(under), dependencyTypes: ['local'], dependencyTypesNot: ['aliased'] },
+    to: {
+      path: others.map(under),
+      pathNot: (sharedInternals[name] ?? []).map(under),
+      dependencyTypes: ['local'],
+      dependencyTypesNot: ['aliased'],
+    },
   };
 }
 

@@ -10,6 +10,7 @@ import { FORMAT as OUTBOX_FORMAT } from '../../../workloads/order-book/publishin
 import { CLOSED_FORMAT, FORMAT_VERSION } from '../../../workloads/sequence-counter/core/record.ts';
 import { NUMBERS_TABLE_FORMAT } from '../../../workloads/sequence-counter/ledger/numbers-table.ts';
 import { STATE_FORMAT } from '../../../workloads/sequence-counter/standalone/state-directory.ts';
+import { FORMAT as HISTORY_FORMAT } from '../../../workloads/trade-history/store/schema.ts';
 import { catalog, type Format, nameOf } from './catalog.ts';
 import { FIXTURE_DIRECTORY, readFixture } from './fixture-file.ts';
 import { workingTree } from './source-tree.ts';
@@ -28,6 +29,7 @@ const releasedVersions: Record<Format, readonly (number | string)[]> = {
   ledgerRecord: upTo(Math.max(FORMAT_VERSION, CLOSED_FORMAT)),
   counterState: upTo(STATE_FORMAT),
   gaplessTable: upTo(NUMBERS_TABLE_FORMAT),
+  tradeHistory: upTo(HISTORY_FORMAT),
   customResource: ['v1alpha1', VERSION],
 };
 
@@ -51,6 +53,7 @@ const storedVersions: Record<Format, (path: string, bytes: Buffer) => (number | 
   gaplessTable: (_, bytes) => [
     numbersIn(bytes, /format-version=(\d+)/g)[0] ?? (bytes.includes('part integer') ? 2 : 1),
   ],
+  tradeHistory: (_, bytes) => numbersIn(bytes, /\.state VALUES \((\d+)/g),
   customResource: (_, bytes) => [JSON.parse(bytes.toString()).apiVersion.split('/')[1]],
 };
 

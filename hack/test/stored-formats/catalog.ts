@@ -11,6 +11,7 @@ export type Format =
   | 'ledgerRecord'
   | 'counterState'
   | 'gaplessTable'
+  | 'tradeHistory'
   | 'customResource';
 
 /** How a fixture is produced: the writer script, named after its file in `writers/`, and its parameters. */
@@ -23,6 +24,7 @@ type Recipe =
   | { readonly writer: 'lease-ledger' }
   | { readonly writer: 'external-ledger'; readonly store: StoreType }
   | { readonly writer: 'gapless-table' }
+  | { readonly writer: 'trade-history' }
   | { readonly writer: 'custom-resources' };
 
 export type Fixture = Recipe &
@@ -73,6 +75,7 @@ export const catalog: readonly Fixture[] = [
   { writer: 'gapless-table', commit: '8997417', versions: { gaplessTable: [2] } },
   // This commit is the first that stores the format version in the PostgreSQL table's comment.
   { writer: 'gapless-table', commit: 'a641843', versions: { gaplessTable: [2] } },
+  { writer: 'trade-history', commit: '7f4e4fe', versions: { tradeHistory: [1] } },
   // The first commit with generated CRDs. Their schemas are unchanged since fee58b0.
   { writer: 'custom-resources', commit: '8a0b95e', versions: { customResource: ['v1alpha1'] } },
 ];

@@ -16,6 +16,7 @@ import { writeLeaseLedger } from './writers/lease-ledger.ts';
 import { writeRaftVolume } from './writers/raft-volume.ts';
 import { writeSqliteLedger } from './writers/sqlite-ledger.ts';
 import { writeStoppedLedger } from './writers/stopped-ledger.ts';
+import { writeTradeHistory } from './writers/trade-history.ts';
 
 // Writes every fixture of the catalog that has no file yet, using the code of its commit.
 
@@ -39,6 +40,8 @@ async function write(fixture: Fixture, tree: SourceTree, directory: string): Pro
       const postgres = await externalStores.postgres();
       return writeGaplessTable(tree, postgres).finally(() => postgres.stop());
     }
+    case 'trade-history':
+      return writeTradeHistory(tree);
     case 'custom-resources':
       return writeCustomResources(tree, directory);
   }

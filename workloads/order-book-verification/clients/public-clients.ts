@@ -119,7 +119,12 @@ const folder = import.meta.dirname;
 export async function installClients(): Promise<void> {
   // Several test files call this concurrently.
   const path = join(folder, '../../../.cache/public-clients.lock');
-  const release = await takeLock(systemClock, { path, doing: 'installing clients', waitMs: 600_000, report: console.error });
+  const release = await takeLock(systemClock, {
+    path,
+    doing: 'installing clients',
+    waitMs: 600_000,
+    report: console.error,
+  });
   try {
     installUnlessCurrent();
   } finally {

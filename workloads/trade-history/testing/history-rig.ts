@@ -38,8 +38,8 @@ export class HistoryRig {
   readonly backups: BackupsTask;
   private app: FastifyInstance | undefined;
 
-  constructor(databaseUrl: string, redisUrl: string) {
-    this.database = new Database({ url: async () => databaseUrl, schema: `h-${randomUUID()}`, log, timeoutMs: 60_000 });
+  constructor(databaseUrl: string, redisUrl: string, schema = `h-${randomUUID()}`) {
+    this.database = new Database({ url: async () => databaseUrl, schema, log, timeoutMs: 60_000 });
     this.redisUrl = redisUrl;
     this.redis = new Redis({ url: redisUrl }, systemClock);
     this.positions = new PositionsTask(this.database, new PositionStore(this.redis), this.clock);

@@ -56,7 +56,7 @@ export function nodeRootfsStep(paths: Layout): Step {
       await installKindFiles(root, context);
       await removePrivilegedSettings(root);
       await rejectUnknownServiceIPs(root);
-  await dropUnknownPodIPs(root);
+      await dropUnknownPodIPs(root);
       await putInPlace(root, rootfsFolder(paths));
     },
   };

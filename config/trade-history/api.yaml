@@ -1,0 +1,35 @@
+apiVersion: sluice.dev/v1alpha1
+kind: AppDeployment
+metadata:
+  name: history
+spec:
+  version: "1.0.0"
+  image: sluice/trade-history:1.0.0
+  replicas: 2
+  ports: [{ name: http, containerPort: 8080 }]
+  template:
+    spec:
+      containers:
+        - name: app
+          args:
+            - serve
+            - --allow-anonymous
+            - --database-file=/secrets/stores/database-url
+            - --allow-plaintext
+            - "--host=::"
+            - --admin-port=9090
+          env:
+            - name: SLUICE_HISTORY_REDIS
+              valueFrom: { secretKeyRef: { name: history-stores, key: redis-url } }
+          ports: [{ name: metrics, containerPort: 9090 }]
+          readinessProbe:
+            httpGet: { path: /readyz, port: metrics }
+            periodSeconds: 2
+          securityContext: { readOnlyRootFilesystem: true }
+          resources:
+            requests: { cpu: 50m, memory: 128Mi }
+            limits: { memory: 256Mi }
+          volumeMounts:
+            - { name: stores, mountPath: /secrets/stores, readOnly: true }
+      volumes:
+        - { name: stores, secret: { secretName: history-stores } }

@@ -1,0 +1,59 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { run } from '../hack/local/cluster/command.ts';
+import { clusterEnv, hostAddress } from '../hack/local/cluster/env.ts';
+import { CONTEXT } from '../hack/local/cluster/environment.ts';
+import { parseSnippets, root } from '../hack/test/docs/blocks.ts';
+import { startPostgres } from '../hack/test/servers/postgres.ts';
+import { startRedis } from '../hack/test/servers/redis.ts';
+import { portForward, useCluster, withNamespace } from './cluster.ts';
+
+const page = readFileSync(join(root, 'docs/trade-history/tutorial.md'), 'utf8');
+const commandsOf = (heading: string): string =>
+  parseSnippets(page)
+    .filter(({ section }) => section === heading)
+    .map(({ text }) => text)
+    .join('\n');
+
+test('the commands of the tutorial make a trade and find it in the history', { timeout: 900_000 }, async () => {
+  const cluster = await useCluster();
+  const host = await hostAddress();
+  const [postgres, redis] = [await startPostgres(host), await startRedis([], host)];
+  for (const server of [postgres, redis]) onTestFinished(() => server.stop());
+  const urls = { POSTGRES_URL: `${postgres.url}/postgres?user=sluice`, REDIS_URL: redis.url };
+  const env = { ...(await clusterEnv()).env, ...urls, IMAGE: cluster.images['trade-history'] };
+  await withNamespace(cluster, async (namespace) => {
+    const kubectl = `kubectl() { command kubectl "$@" --context ${CONTEXT} -n ${namespace}; }`;
+    const shell = (script: string) =>
+      run('bash', ['-eo', 'pipefail', '-c', `${kubectl}\n${script}`], { env, cwd: root });
+    await shell(commandsOf('Create the Secrets'));
+    // The cluster may be unable to pull the public NATS image.
+    await shell(
+      commandsOf('Deploy the exchange').replace('sed "', `sed "s|image: nats:.*|image: ${cluster.images.nats}|;`),
+    );
+    await shell(commandsOf('Wait until it is ready'));
+
+    const forwards = new Map<string, string>();
+    for (const [, service = '', port] of commandsOf('Forward the ports').matchAll(/(svc\S+) (\d+):8080/g)) {
+      const { url, stop } = await portForward(namespace, service, 8080);
+      onTestFinished(stop);
+      forwards.set(`localhost:${port}`, url);
+    }
+    const request = (heading: string) =>
+      shell(commandsOf(heading).replaceAll(/localhost:\d+/g, (one) => forwards.get(one) ?? ''));
+    expect(await request('Trade')).toContain('"status":"filled"');
+    const [, position] = /```json\n(.*)/.exec(page) ?? [];
+    await expect.poll(() => request('Read the history'), { interval: 1_000, timeout: 180_000 }).toContain(position);
+    expect(await request('Read the history')).toMatch(/"close":"100.00".*"clientOrderId":"ORD-\d{6}"/);
+    const metrics = await portForward(
+      namespace,
+      (await shell('kubectl get pod -l app.kubernetes.io/instance=history-ingest -o name')).trim(),
+      9090,
+    );
+    onTestFinished(metrics.stop);
+    await expect
+      .poll(async () => (await fetch(`${metrics.url}/metrics`)).text(), { interval: 1_000, timeout: 180_000 })
+      .toMatch(/success_timestamp_seconds\{task="stream"\} [1-9]/);
+  });
+});
