@@ -1,5 +1,5 @@
 ## Benchmarks
-.PHONY: baseline bench bench-runtime bench-micro bench-engine bench-journal bench-log bench-members bench-rest bench-binary bench-readers bench-publish bench-restore bench-counter ab bench-rollouts bench-apps tenants soak oracle
+.PHONY: baseline bench bench-runtime bench-micro bench-engine bench-journal bench-log bench-members bench-rest bench-binary bench-readers bench-publish bench-restore bench-history bench-counter ab bench-rollouts bench-apps tenants soak oracle
 # bench/README.md explains these variables.
 export RESOURCES ROUNDS ONLY IDLE
 
@@ -40,6 +40,9 @@ bench-publish: $(READY) ## Measure publishing a backlog of 300,000 trades to NAT
 
 bench-restore: $(READY) ## Measure the time and peak memory of a restore [ORDERS=1000000]
 	@$(NODE) bench/order-book/restore.ts --orders $(or $(ORDERS),1000000)
+
+bench-history: $(READY) ## Measure history reads at two trade rates, and orders without the history [ROUNDS=3]
+	@$(NODE) bench/trade-history/main.ts
 
 bench-counter: $(READY) ## Compare counter throughput over HTTP with Redis and PostgreSQL [ROUNDS=3]
 	@ROUNDS=$(or $(ROUNDS),3) WRITE=1 $(NODE) bench/sequence-counter/main.ts

@@ -92,9 +92,9 @@ function goals(rows: readonly Row[]): string[] {
   if (handedOver !== undefined) {
     const worst = worstOf(handedOver);
     add('worst workload ≥ 10 million messages/s, reports to a second thread', worst >= 10, worst.toFixed(2));
-    if (baseline !== undefined) {
-      const ratio = worst / worstOf(baseline);
-      add('or ≥ 1.2 × the C++ `std::map` engine', ratio >= 1.2, `${ratio.toFixed(2)} ×`);
+    if (whole !== undefined && baseline !== undefined) {
+      const ratio = worstOf(whole) / worstOf(baseline);
+      add('with equal report handling, ≥ 1.2 × the C++ `std::map` engine', ratio >= 1.2, `${ratio.toFixed(2)} ×`);
     }
     if (npm !== undefined) {
       const ratio = worst / worstOf(npm);
@@ -133,10 +133,11 @@ export function engineSection({ trials, rounds, conditions, loadAtEnd }: Measure
       return `| ${[row.name, ...row.figures.map(cell), worstOf(row).toFixed(2), remarks].join(' | ')} |`;
     }),
     '',
-    '- *Reports to a second thread* is what `make oracle` measures: another thread reads every report before the clock stops.',
+    '- *Reports to a second thread* is what `make oracle` measures: another thread reads every report before the clock stops. It runs from source,',
+    '  and the other Sluice rows from a bundle.',
     '- *Stripped* is the same engine without owners, trading phases, price bands, stop orders, icebergs and linked orders',
     '  (`bench/order-book/engines/plain-book.ts`). The difference is the cost of those features. A test checks that both produce the same reports.',
-    '- Sluice and the C++ engine write 32 bytes per report into a reused buffer. The other engines return objects, which are counted',
+    '- Sluice and the C++ engine write 32 bytes per report into a reused buffer, and read it. The other engines return objects, which are counted',
     '  and discarded. rust-order-book does not return its trades.',
     '- orderbook-match-engine and lobster support neither modifications nor immediate orders, so each becomes a cancellation and an order.',
     '  orderbook-rs is designed for multithreaded use.',

@@ -4,6 +4,7 @@ import { basename, join } from 'node:path';
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { ownWorkload } from '../../workloads/order-book-verification/oracle/testing/own-workload.ts';
 import { places } from '../runtime/layout.ts';
+import { bundled } from './bundled.ts';
 import { names } from './engine-section.ts';
 
 export interface Workload {
@@ -30,8 +31,10 @@ function read(path: string): string {
   return readFileSync(join(import.meta.dirname, path), 'utf8');
 }
 
-function ours(name: string, script: string, ...options: string[]): Engine {
-  return { name, origin: '', command: ({ path }) => [node, join(sources, script), path, ...options] };
+/** Runs a Sluice engine as a bundle, as the image does. */
+async function ours(name: string, script: string, ...options: string[]): Promise<Engine> {
+  const [, ...args] = (await bundled(join(sources, script), [])).command;
+  return { name, origin: '', command: ({ path }) => [node, ...args, path, ...options] };
 }
 
 function crate(name: string, licence: string): Engine {
@@ -49,10 +52,10 @@ function npm(name: string, licence: string, script: string): Engine {
 }
 
 export const engines: readonly Engine[] = [
-  ours(names.handedOver, 'handed-over.ts'),
-  ours(names.whole, 'sluice.ts'),
-  ours(names.plain, 'plain.ts'),
-  ours('Sluice, default V8 inlining', 'sluice.ts', '--default-inlining'),
+  { name: names.handedOver, origin: '', command: ({ path }) => [node, join(sources, 'handed-over.ts'), path] },
+  await ours(names.whole, 'sluice.ts'),
+  await ours(names.plain, 'plain.ts'),
+  await ours('Sluice, default V8 inlining', 'sluice.ts', '--default-inlining'),
   {
     name: names.baseline,
     origin: 'textbook implementation in this repository',

@@ -9,7 +9,7 @@ import { parseArgs } from 'node:util';
 import { AppDeployment } from '@sluice/api';
 import { connectKubeconfig, eventually, type KubeClient, type KubeObject, Namespace } from '@sluice/runtime';
 import { startControlPlane } from '../../hack/test/control-plane/index.ts';
-import { bundleOperator, startOperator } from './operator-process.ts';
+import { startOperator } from './operator-process.ts';
 import { forEach, readyPods } from './ready-pods.ts';
 import { countsOf, quantileOf } from './reconcile-times.ts';
 
@@ -20,8 +20,8 @@ const LIMIT_MS = 1_800_000;
 
 const { values } = parseArgs({ options: { apps: { type: 'string', default: '500' } } });
 const apps = Number(values.apps);
-if (!Number.isInteger(apps) || apps < 1 || apps > 500) {
-  console.error('--apps must be between 1 and 500');
+if (!Number.isInteger(apps) || apps < 1 || apps > 5_000) {
+  console.error('--apps must be between 1 and 5000');
   process.exit(2);
 }
 const namespaces = Array.from({ length: NAMESPACES }, (_, index) => `apps-${index}`);
@@ -48,7 +48,7 @@ async function apply(client: KubeClient, version: string): Promise<void> {
 
 /** Resolves when all pods of all apps are ready at `version`. */
 async function allRun(client: KubeClient, version: string): Promise<void> {
-  await eventually(`all apps at ${version}`, { limitMs: LIMIT_MS, everyMs: 1_000 }, async () => {
+  await eventually(`all apps at ${version}`, { limitMs: LIMIT_MS, everyMs: Math.max(1_000, 4 * apps) }, async () => {
     const { items } = await client.list(AppDeployment, {});
     const there = items.filter(
       ({ status }) => status?.version === version && status.readyReplicas === PODS && status.replicas === PODS,
@@ -62,7 +62,7 @@ const plane = await startControlPlane({
   crds: [join(resolve(import.meta.dirname, '../..'), 'crds')],
 });
 const { client, close } = await connectKubeconfig({ path: plane.kubeconfigPath });
-const operator = await startOperator('apps', await bundleOperator(), plane.kubeconfigPath);
+const operator = await startOperator('apps', plane.kubeconfigPath, [], 512 * Math.ceil(apps / 1_000));
 try {
   await forEach(namespaces, async (name) => {
     await client.create(Namespace, { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
@@ -96,9 +96,10 @@ try {
     await allRun(client, '2');
   });
   await stop();
-  const { rssMb } = await operator.holdings();
+  const { rssMb, heapMb } = await operator.holdings();
+  const memory = { rssMb: Math.round(rssMb), heapMb: Math.round(heapMb) };
   const restCpuPercent = Number(((100 * rest.cpuSeconds) / rest.seconds).toFixed(1));
-  console.log(JSON.stringify({ apps, pods: apps * PODS, made, restCpuPercent, rolledOut, rssMb: Math.round(rssMb) }));
+  console.log(JSON.stringify({ apps, pods: apps * PODS, made, restCpuPercent, rolledOut, ...memory }));
 } finally {
   close();
   await operator.stop();

@@ -9,7 +9,7 @@ import { connectKubeconfig } from '@sluice/runtime';
 import { type ControlPlane, startControlPlane } from '../../hack/test/control-plane/index.ts';
 import { seededRandom } from '../../operator/runtime/testing/index.ts';
 import { startChurn } from './churn.ts';
-import { bundleOperator, type OperatorProcess, startOperator } from './operator-process.ts';
+import { type OperatorProcess, startOperator } from './operator-process.ts';
 import type { Holdings } from './probe.ts';
 import { slopePerHour } from './slope.ts';
 
@@ -106,7 +106,6 @@ async function quiet(
   };
 }
 
-const bundle = await bundleOperator();
 const planes = await Promise.all([startControlPlane({ crds }), startControlPlane({ crds })]);
 const [busyPlane, quietPlane] = planes;
 const operators: OperatorProcess[] = [];
@@ -118,13 +117,9 @@ process.once('SIGINT', () => void end().then(() => process.exit(130)));
 process.once('SIGTERM', () => void end().then(() => process.exit(143)));
 const begun = performance.now();
 try {
-  const busy = await startOperator('busy', bundle, busyPlane.kubeconfigPath, [
-    '--leader-elect',
-    '--namespace',
-    'default',
-  ]);
+  const busy = await startOperator('busy', busyPlane.kubeconfigPath, ['--leader-elect', '--namespace', 'default']);
   operators.push(busy);
-  const still = await startOperator('quiet', bundle, quietPlane.kubeconfigPath);
+  const still = await startOperator('quiet', quietPlane.kubeconfigPath);
   operators.push(still);
   const [{ readings, steps, restarts, rejected }, silence] = await Promise.all([
     soak(busyPlane, busy),

@@ -1,15 +1,15 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { openSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { imageContents, writeContents } from '../../hack/build/images/contents.ts';
+import { readDockerfile } from '../../hack/build/images/dockerfile.ts';
 import { imageSources } from '../../hack/build/images/sources.ts';
+import { writeBundle } from '../../hack/chaos/leak-check/bundles.ts';
+import { writePodCredentials } from '../../hack/chaos/leak-check/pod-credentials.ts';
 import type { Holdings } from './probe.ts';
 
 const root = resolve(import.meta.dirname, '../..');
-// The folder for the operator's bundle and logs. It must be inside the checkout so that the bundle can resolve the
-// kubeconfig reader from node_modules.
 const place = join(root, '.cache/soak');
 
 /** The operator as shipped: the bundle from its image, run by Node. */
@@ -22,30 +22,34 @@ export interface OperatorProcess {
   stop(): Promise<void>;
 }
 
-/** Writes the bundle of the operator's image and resolves to its path. */
-export async function bundleOperator(): Promise<string> {
-  const folder = join(place, 'bundle');
-  await writeContents(folder, await imageContents(root, 'operator', imageSources.operator, place));
-  return join(folder, 'main.js');
-}
-
-/** Starts the bundle against a cluster and resolves when its caches are synced. It logs to `.cache/soak/<name>.log`. */
+/**
+ * Starts the operator against a cluster and resolves when its caches are synced. It connects and sizes its heap as in its
+ * pod, and logs to `.cache/soak/<name>.log`.
+ */
 export async function startOperator(
   name: string,
-  bundle: string,
   kubeconfig: string,
   flags: readonly string[] = [],
+  memoryLimitMb = 512,
 ): Promise<OperatorProcess> {
+  const folder = join(place, name);
+  await mkdir(folder, { recursive: true });
+  const { override, env } = await writePodCredentials(kubeconfig, folder);
+  const { entry, dockerfile } = imageSources.operator;
+  const bundle = await writeBundle(folder, entry, [override]);
+  const { Entrypoint = [] } = readDockerfile(await readFile(join(root, dockerfile), 'utf8'), {}).config;
+  // V8 limits its heap to half of a container's memory.
+  const nodeFlags = [...Entrypoint.slice(1, -1), `--max-old-space-size=${memoryLimitMb / 2}`];
   const catalog = join(place, 'catalog.json');
   const images = { drain: 'drain:1', orderBook: { '1.0.0': 'book:1' }, sequenceCounter: { '1.0.0': 'counter:1' } };
   // The operator parses the image catalog as YAML, and JSON is valid YAML.
   await writeFile(catalog, JSON.stringify(images));
   const logFile = join(place, `${name}.log`);
   const log = openSync(logFile, 'w');
-  const probe = join(import.meta.dirname, 'probe.ts');
+  const probe = await writeBundle(folder, join(import.meta.dirname, 'probe.ts'));
   const args = ['--expose-gc', '--import', probe, bundle, '--catalog', catalog, '--metrics-port', '0', ...flags];
-  const child = spawn(process.execPath, args, {
-    env: { ...process.env, KUBECONFIG: kubeconfig },
+  const child = spawn(process.execPath, [...nodeFlags, ...args], {
+    env: { ...process.env, ...env },
     stdio: ['ignore', log, log, 'ipc'],
   });
   const port = await portOf(child, logFile);

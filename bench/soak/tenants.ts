@@ -11,7 +11,7 @@ import { helmPath } from '../../hack/build/chart/helm.ts';
 import { installTenantArguments } from '../../hack/build/chart/tenant.ts';
 import { run } from '../../hack/local/cluster/command.ts';
 import { startControlPlane } from '../../hack/test/control-plane/index.ts';
-import { bundleOperator, startOperator } from './operator-process.ts';
+import { startOperator } from './operator-process.ts';
 import { readyPods } from './ready-pods.ts';
 
 const MAX_TENANTS = 500;
@@ -57,7 +57,7 @@ const plane = await startControlPlane({ crds: [resolve(import.meta.dirname, '../
 const { client, close } = await connectKubeconfig({ path: plane.kubeconfigPath });
 try {
   const installSeconds = await seconds(() => installTenants(helm, plane.kubeconfigPath));
-  const operator = await startOperator('tenants', await bundleOperator(), plane.kubeconfigPath);
+  const operator = await startOperator('tenants', plane.kubeconfigPath);
   const stopKubelets = readyPods(client);
   try {
     const reconcileSeconds = await seconds(() =>

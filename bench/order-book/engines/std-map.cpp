@@ -55,6 +55,12 @@ class Book {
     enter(sequence, id, side, price, quantity, false);
   }
 
+  // Without a reader, the compiler would remove the writes to the buffer.
+  void readReports() {
+    for (uint64_t at = 0; at < reports_; at++) fills += (ring[at].head & 255) == 1;
+    reports_ = 0;
+  }
+
  private:
   Bids bids_;
   Asks asks_;
@@ -62,7 +68,8 @@ class Book {
   uint64_t reports_ = 0;
 
   void report(int32_t head, int32_t price, int32_t quantity, int32_t sequence, uint64_t id, uint64_t counterparty) {
-    ring[reports_++ & 8191] = {head, price, quantity, sequence, id, counterparty};
+    if (reports_ == 8192) readReports();
+    ring[reports_++] = {head, price, quantity, sequence, id, counterparty};
   }
 
   void erase(std::unordered_map<uint32_t, Level::iterator>::iterator found) {
@@ -97,7 +104,6 @@ class Book {
         Order& maker = level->second.front();
         int32_t traded = quantity < maker.quantity ? quantity : maker.quantity;
         report(1, level->first, traded, sequence, maker.id, taker);
-        fills++;
         quantity -= traded;
         maker.quantity -= traded;
         if (maker.quantity == 0) {
@@ -137,6 +143,7 @@ int main(int argc, char** argv) {
       else if ((bits & 3) == 2) book.modify(index, id[index], price[index], quantity[index]);
       else book.place(index, id[index], bits >> 2 & 1, price[index], quantity[index], bits & 8);
     }
+    book.readReports();
     double seconds = std::chrono::duration<double>(std::chrono::steady_clock::now() - started).count();
     spent += seconds;
     std::printf("%s{\"messages\":%zu,\"seconds\":%.6f,\"fills\":%llu}", pass == 0 ? "" : ",", count, seconds,

@@ -532,12 +532,11 @@ export const folders: Readonly<Record<string, Folder>> = {
     'hack/test/servers',
   ),
   'hack/chaos/history-drill': folder(
-    'Kills the parts of a trade history under load, and measures its latency.',
+    'Kills the parts of a trade history under load, and compares it with a ledger.',
     contract,
     runtime,
     'workloads',
     'hack/test/programs.ts',
-    'hack/test/statistics',
     'hack/test/control-plane',
     'hack/test/servers',
     'hack/chaos/backup-drill',
@@ -684,6 +683,14 @@ export const folders: Readonly<Record<string, Folder>> = {
     'hack/local/cluster',
     'hack/build/chart',
     'hack/build/images',
+    'hack/chaos/leak-check',
+  ),
+  'bench/trade-history': folder(
+    'Measures the latency of history reads and of orders, in the environment of the history drill.',
+    runtime,
+    'hack/test/statistics',
+    'hack/chaos/history-drill',
+    './order-book',
   ),
   'test-e2e': folder(
     'End-to-end tests observe the cluster from outside and do not import controllers.',

@@ -4,10 +4,12 @@ const FIBONACCI = 0x9e3779b1 | 0;
 // Sixteen consecutive IDs share a cache line of the index, because IDs are dense and recent ones are used most.
 const RUN_BITS = 4;
 const RUN_MASK = 15;
+/** In a sparse table, nearly every probe ends at its first entry, so the CPU predicts the loop. */
+const ENTRIES_PER_ORDER = 8;
 
 /** The order records of a standalone book, with an index from order ID to record. */
 export class RestingOrders extends OrderRecords {
-  /** A hash table with linear probing, at most half full. Each entry has two words: the ID's low word and the slot. */
+  /** A hash table with linear probing. Each entry has two words: the ID's low word and the slot. */
   private table = new Int32Array(2 * 4096);
   private mask = 4095;
   private shift = 32 - 12 + RUN_BITS;
@@ -26,7 +28,7 @@ export class RestingOrders extends OrderRecords {
   }
 
   add(id: number): number {
-    if (2 * (this.count + 1) > this.mask) this.growTable();
+    if (ENTRIES_PER_ORDER * (this.count + 1) > this.mask) this.growTable();
     const slot = this.take(id);
     this.insert(id | 0, slot);
     return slot;

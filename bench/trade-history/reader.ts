@@ -1,0 +1,12 @@
+// Reads the history at a fixed rate. It is a separate process, so that the order book cannot delay its clock.
+import { type HttpLoad, runHttpLoad } from '../order-book/http-load.ts';
+
+const PATHS = ['fills', 'orders', 'positions', 'candles?symbol=BTC-EUR&interval=1m', 'ticker?symbol=BTC-EUR'];
+
+let sent = 0;
+const figures = await runHttpLoad(JSON.parse(process.argv[2] ?? '') as HttpLoad, (index) => ({
+  next: () =>
+    `GET /v1/history/${PATHS[sent++ % PATHS.length]} HTTP/1.1\r\nhost: history\r\nsluice-account: trader-${index}\r\n\r\n`,
+  answered: () => undefined,
+}));
+process.stdout.write(JSON.stringify(figures), () => process.exit(0));
