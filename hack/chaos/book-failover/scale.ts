@@ -11,6 +11,13 @@ import { BookEnvironment, setExitCode } from './book-environment.ts';
 const { values } = parseArgs({ options: { orders: { type: 'string', default: '100000' } } });
 const openOrders = countOf('orders', values.orders, 5_000_000);
 const environment = await BookEnvironment.prepare('book-scale', { members: 1, resting: openOrders });
+// The control for the first step, which also restarts the only member.
+const restart = await during(environment.screen, 'restart', () =>
+  environment.watch(async () => {
+    await environment.kubectl('-n', environment.namespace, 'delete', 'pod', ...environment.pods);
+    await environment.settled();
+  }),
+);
 const steps = await during(environment.screen, 'scaling', async (step) => {
   const done: { readonly to: number; readonly seconds: number; readonly gapMs: number }[] = [];
   for (const to of [3, 5, 3, 1]) {
@@ -25,5 +32,5 @@ const steps = await during(environment.screen, 'scaling', async (step) => {
   return done;
 });
 const totals = await during(environment.screen, 'verify all orders', () => environment.end());
-console.log(JSON.stringify({ steps, openOrders, ...totals }));
+console.log(JSON.stringify({ restartGapMs: restart.silenceMs, steps, openOrders, ...totals }));
 setExitCode(totals);

@@ -36,6 +36,11 @@ export class ByteWriter {
     this.view.setUint32(at, value, true);
   }
 
+  /** Replaces a value that `u32` wrote at offset `at`, such as a count that was not known then. */
+  overwriteU32(at: number, value: number): void {
+    this.view.setUint32(at, value, true);
+  }
+
   /** Writes an integer in [0, 2^53). */
   u53(value: number): void {
     // Write two 32-bit halves, because creating a BigInt per number would dominate the cost of encoding.

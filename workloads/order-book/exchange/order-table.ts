@@ -124,7 +124,11 @@ export class OrderTable {
     for (let slot = FIRST; slot < fresh; slot += ORDER_WORDS) {
       if (words[slot + ACCOUNT] !== 0) ids[count++] = doubles[slot >> 1] as number;
     }
-    return Int32Array.from(ids.sort(), (id) => this.find(id));
+    ids.sort();
+    // Int32Array.from would first copy the IDs to the JavaScript heap.
+    const slots = new Int32Array(ids.length);
+    for (let index = 0; index < ids.length; index++) slots[index] = this.find(ids[index] as number);
+    return slots;
   }
 
   /** Returns the probable slot of order `id`, which may belong to another order. The low 32 bits of the ID suffice. */

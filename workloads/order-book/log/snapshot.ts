@@ -36,8 +36,11 @@ export function digest(exchange: Exchange): string {
   return createHash('sha256').update(encodeExchange(exchange)).digest('hex');
 }
 
+/** Enough bytes for an order with a UUID as its client ID, so the buffer rarely grows. Unused pages cost no memory. */
+const RESERVED_PER_ORDER = 112;
+
 class SnapshotWriter {
-  private readonly writer = new ByteWriter(1 << 16);
+  private readonly writer: ByteWriter;
   private readonly exchange: Exchange;
   /**
    * Maps account indexes to their indexes in the snapshot: numbered accounts first, then the others in order of
@@ -48,9 +51,12 @@ class SnapshotWriter {
   private readonly places: Int32Array;
   /** The number of order references written so far. */
   private named = 0;
+  /** The OCO pairs of the symbol that is being written. */
+  private readonly linked: { id: number; partner: number }[] = [];
 
   constructor(exchange: Exchange) {
     this.exchange = exchange;
+    this.writer = new ByteWriter((1 << 16) + exchange.orders.table.count * RESERVED_PER_ORDER);
     this.places = new Int32Array(exchange.orders.table.words.length / ORDER_WORDS);
   }
 
@@ -79,7 +85,7 @@ class SnapshotWriter {
     // Every order must have been referenced exactly once, either in its book or in the list of closed orders.
     if (this.named !== table.count)
       throw new Error(`the snapshot references ${this.named} orders, but the order book has ${table.count}`);
-    return writer.take();
+    return writer.written();
   }
 
   private writeAccounts(): void {
@@ -141,18 +147,20 @@ class SnapshotWriter {
     const called: number[] = [];
     book.eachCalled((slot) => called.push(slot));
     this.writeAll(called);
-    this.writeLinks(book);
+    for (const slot of waiting.concat(called)) this.noteLink(book, slot);
+    this.writeLinks();
   }
 
   private writeResting(book: Market['book'], side: Side): void {
     const { writer } = this;
-    const resting: { slot: number; shown: number }[] = [];
-    book.eachOrder(side, (slot, _price, shown) => resting.push({ slot, shown }));
-    writer.u32(resting.length);
-    for (const { slot, shown } of resting) {
+    const [countAt, before] = [writer.size, this.named];
+    writer.u32(0);
+    book.eachOrder(side, (slot, _price, shown) => {
       this.name(slot);
       writer.u32(shown);
-    }
+      this.noteLink(book, slot);
+    });
+    writer.overwriteU32(countAt, this.named - before);
   }
 
   private writeAll(slots: readonly number[]): void {
@@ -160,21 +168,17 @@ class SnapshotWriter {
     for (const slot of slots) this.name(slot);
   }
 
-  private writeLinks(book: Market['book']): void {
+  private noteLink(book: Market['book'], slot: number): void {
+    const other = book.partnerOf(slot);
+    if (other === 0) return;
     const { orders } = this.exchange;
-    const linked: { id: number; partner: number }[] = [];
-    const visit = (slot: number): void => {
-      const other = book.partnerOf(slot);
-      if (other === 0) return;
-      const [id, partner] = [orders.idOf(slot), orders.idOf(other)];
-      // Record each OCO pair only once, under its newer order.
-      if (partner < id) linked.push({ id, partner });
-    };
-    for (const side of [BUY, SELL] as const) {
-      book.eachOrder(side, visit);
-      book.eachStop(side, visit);
-    }
-    book.eachCalled(visit);
+    const [id, partner] = [orders.idOf(slot), orders.idOf(other)];
+    // Record each OCO pair only once, under its newer order.
+    if (partner < id) this.linked.push({ id, partner });
+  }
+
+  private writeLinks(): void {
+    const linked = this.linked.splice(0);
     this.writer.u32(linked.length);
     for (const { id, partner } of linked.sort((a, b) => a.id - b.id)) {
       this.writer.u53(id);
@@ -185,7 +189,8 @@ class SnapshotWriter {
   private writeOrders(): void {
     const slots = this.exchange.orders.table.byId();
     this.writer.u32(slots.length);
-    for (const [place, slot] of slots.entries()) {
+    for (let place = 0; place < slots.length; place++) {
+      const slot = slots[place] as number;
       this.places[Math.floor(slot / ORDER_WORDS)] = place;
       this.writeOrder(slot);
     }

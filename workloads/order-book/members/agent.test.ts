@@ -23,7 +23,7 @@ function agentOf(clock: VirtualClock, registry: Partial<MemberRegistry>): Member
 test('a member that lags far behind does not count as caught up', async () => {
   const clock = new VirtualClock();
   const status = { member: 'spot-1.a', leader: 'spot-0.a', last: 7, committed: 5_000, told: 7, members: [] };
-  const log = { ask: async () => status, isLeading: false, lastSequence: 1, failure: undefined };
+  const log = { ask: async () => status, isConnected: true, isLeading: false, lastSequence: 1, failure: undefined };
   const publish = vi.fn<MemberRegistry['publish']>(async () => undefined);
   const agent = agentOf(clock, { publish, read: async () => found });
   agent.start({ log, isOpen: true, fingerprints: '' } as unknown as ReplicatedStore);
@@ -39,7 +39,7 @@ test('a follower reads the keys every ten seconds, and immediately when the memb
   const clock = new VirtualClock();
   const members = [{ member: 'spot-0.a' }, { member: 'spot-1.a' }, { member: 'spot-2.a' }];
   const ask = async () => ({ member: 'spot-1.a', leader: 'spot-0.a', last: 7, committed: 7, told: 7, members });
-  const log = { ask, isLeading: false, lastSequence: 1, failure: undefined };
+  const log = { ask, isConnected: true, isLeading: false, lastSequence: 1, failure: undefined };
   const read = vi.fn(async () => found);
   const agent = agentOf(clock, { read, publish: async () => undefined });
   agent.start({ log, isOpen: true, fingerprints: '' } as unknown as ReplicatedStore);
@@ -77,7 +77,7 @@ test('the leader attempts a requested switchover once, when the target is a caug
       view.switchover = '';
     },
   });
-  const log = { ask, isLeading: true, lastSequence: 1, failure: undefined };
+  const log = { ask, isConnected: true, isLeading: true, lastSequence: 1, failure: undefined };
   agent.start({ log, isOpen: true, fingerprints: '' } as unknown as ReplicatedStore);
   await clock.advance(10_000);
   [target.follows, voter.votes] = [true, false];
@@ -113,7 +113,10 @@ test('a leader on a suspect node hands over only to a healthy node, and spaces i
     publish: async () => undefined,
     publishQuorum: async () => undefined,
   });
-  agent.start({ log: { ask, isLeading: true, lastSequence: 1 }, isOpen: true } as unknown as ReplicatedStore);
+  agent.start({
+    log: { ask, isConnected: true, isLeading: true, lastSequence: 1 },
+    isOpen: true,
+  } as unknown as ReplicatedStore);
   await clock.advance(10_000);
   view.suspects.push('spot-0', 'spot-2');
   await clock.advance(10_000);
@@ -121,5 +124,22 @@ test('a leader on a suspect node hands over only to a healthy node, and spaces i
   view.suspects.pop();
   await clock.advance(50_000);
   expect(transfers).toEqual(['spot-2.a', 'spot-2.a']);
+  await agent.stop();
+});
+
+test('the first reconcile follows the connection to the sidecar without a full interval', async () => {
+  const clock = new VirtualClock();
+  const status = { member: 'spot-1.a', leader: '', last: 0, committed: 0, told: 0, members: [] };
+  const log = {
+    isConnected: false,
+    lastSequence: 0,
+    ask: async () => (log.isConnected ? status : Promise.reject(new Error('no sidecar'))),
+  };
+  const publish = vi.fn<MemberRegistry['publish']>(async () => undefined);
+  const agent = agentOf(clock, { publish, read: async () => found });
+  agent.start({ log, isOpen: false, fingerprints: '' } as unknown as ReplicatedStore);
+  log.isConnected = true;
+  await clock.advance(100);
+  expect(publish).toHaveBeenCalledOnce();
   await agent.stop();
 });

@@ -1,5 +1,5 @@
 import { paddedValue } from '@sluice/contract';
-import { type Clock, pause } from '@sluice/runtime/clock';
+import { type Clock, pause, until } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
 import type { LogStatus } from '../log/replicated/protocol.ts';
 import type { ReplicatedLog } from '../log/replicated/replicated-log.ts';
@@ -83,6 +83,8 @@ export class MemberAgent {
   private async run(store: ReplicatedStore): Promise<void> {
     const { clock, log } = this.options;
     const { signal } = this.stopping;
+    // A reconcile before the sidecar has connected would fail, and delay the member's start by a whole interval.
+    await until(clock, { limitMs: BUSY_MS, everyMs: 20 }, async () => store.log.isConnected || signal.aborted);
     while (!signal.aborted && store.log.failure === undefined) {
       let isSettled = false;
       try {

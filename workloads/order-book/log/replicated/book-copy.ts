@@ -8,6 +8,7 @@ import type { Copy } from './rebuild.ts';
 /** A separate copy of the order book's state, rebuilt from the replicated log. */
 export class BookCopy implements Copy {
   exchange = new Exchange();
+  private expected: { readonly exchange: Exchange; readonly state: Uint8Array } | undefined;
 
   apply(frame: Frame): void {
     applyFrame(this.exchange, frame);
@@ -15,7 +16,20 @@ export class BookCopy implements Copy {
 
   async restore(content: AsyncIterable<Uint8Array>): Promise<void> {
     const bytes = await buffer(content);
-    this.exchange = bytes.length === 0 ? new Exchange() : decodeExchange(bytes);
+    const { expected } = this;
+    this.expected = undefined;
+    if (expected !== undefined && bytes.equals(expected.state)) this.exchange = expected.exchange;
+    else this.exchange = bytes.length === 0 ? new Exchange() : decodeExchange(bytes);
+  }
+
+  /**
+   * Takes ownership of `exchange` and returns its snapshot. If the next restore has those bytes, it uses `exchange` instead
+   * of decoding them.
+   */
+  prepareImport(exchange: Exchange): Uint8Array {
+    exchange.listeners.length = 0;
+    this.expected = { exchange, state: encodeExchange(exchange) };
+    return this.expected.state;
   }
 
   encode(): Uint8Array {

@@ -85,7 +85,7 @@ export class ReplicatedStore implements BookStore, Replica {
     options.onStart(store);
     await store.log.caughtUp();
     if (options.former !== undefined && store.log.lastSequence === 0) {
-      await importState(options.socket, options.former);
+      await importState(options.socket, options.former, store.copy.prepareImport(options.former));
       await store.log.caughtUp();
     }
     store.isOpen = true;

@@ -1,0 +1,27 @@
+import { Readable } from 'node:stream';
+import { expect, test } from 'vitest';
+import { Exchange } from '../../exchange/exchange.ts';
+import { listing, place } from '../../exchange/testing/command-flow.ts';
+import { BookCopy } from './book-copy.ts';
+
+function prepared() {
+  const [copy, former] = [new BookCopy(), new Exchange()];
+  for (const command of [...listing, place()]) former.apply(command, 1);
+  former.listeners.push({});
+  return { copy, former, state: copy.prepareImport(former) };
+}
+
+test('an imported book is reused once, without its earlier listeners', async () => {
+  const { copy, former, state } = prepared();
+  await copy.restore(Readable.from([state]));
+  expect([copy.exchange === former, former.listeners]).toEqual([true, []]);
+  former.apply(place(), 1);
+  await copy.restore(Readable.from([state]));
+  expect(copy.exchange.orders.open).toBe(1);
+});
+
+test('any other snapshot is decoded', async () => {
+  const { copy } = prepared();
+  await copy.restore(Readable.from([new BookCopy().encode()]));
+  expect(copy.exchange.orders.open).toBe(0);
+});
