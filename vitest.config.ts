@@ -75,7 +75,11 @@ export default defineConfig({
           env: { XDG_STATE_HOME: join(import.meta.dirname, '.cache/state') },
           include: ['{operator,workloads,cli,hack}/**/*.integration.test.ts'],
           exclude: ['**/node_modules/**'],
-          globalSetup: ['hack/test/control-plane/vitest-global-setup.ts', 'hack/test/bundle-programs.ts'],
+          globalSetup: [
+            'hack/test/control-plane/vitest-global-setup.ts',
+            'hack/test/bundle-programs.ts',
+            'hack/build/chart/vitest-global-setup.ts',
+          ],
           testTimeout: 120_000,
           hookTimeout: 120_000,
           // Many of these tests wait for a lease or a retry, so a third worker can use the idle time.

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 
-/** Reads UTF-8, or UTF-16 with a byte order mark, which Windows PowerShell writes when it redirects output. */
+/** Reads UTF-8, or UTF-16 with a byte order mark, which Windows PowerShell writes when it redirects output. Lines end with LF. */
 export async function readTextFile(path: string): Promise<string> {
   const bytes = await readFile(path);
   const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)];
-  return new TextDecoder(encoding).decode(bytes);
+  return new TextDecoder(encoding).decode(bytes).replaceAll(/\r\n?/g, '\n');
 }

@@ -85,7 +85,7 @@ async function platform() {
   };
 }
 
-describe('on an API server', { tags: LONG_TAG, timeout: 600_000 }, () => {
+describe('on an API server', { timeout: 600_000 }, () => {
   beforeAll(() => helmPath().then(() => {}), HELM_BUILD_MS);
 
   test('a tenant is onboarded, suspended, resumed and uninstalled', async () => {
@@ -130,7 +130,7 @@ describe('on an API server', { tags: LONG_TAG, timeout: 600_000 }, () => {
     expect(await allowed('acme-admins', reads)).toEqual([]);
   });
 
-  test('the quota of each plan has room for a rollout at full size and a restore', async () => {
+  test('the quota of each plan has room for a rollout at full size and a restore', { tags: LONG_TAG }, async () => {
     const { kubectl, file, installTenant, get, untilPods } = await platform();
     for (const plan of ['small', 'medium', 'large']) {
       await installTenant(plan, { plan });

@@ -227,7 +227,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
       about: 'real processes and servers on loopback (built on first use)',
       command: vitest('integration'),
       counts: 'vitest',
-      limitMinutes: 40,
+      limitMinutes: 60,
     },
     {
       name: 'seeded-bugs',
