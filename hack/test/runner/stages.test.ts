@@ -15,6 +15,7 @@ test('the long tier has every stage of the short tier, and the campaigns', () =>
     'fleet',
     'book-logsim',
     'fuzz',
+    'history',
     'alert-drill',
     'fleet-kind',
     'node-drill',

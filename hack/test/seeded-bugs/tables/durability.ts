@@ -151,7 +151,7 @@ export const durabilityBugs: readonly SeededBug[] = [
     name: 'a snapshot loses the links between OCO orders',
     guarantee: 'durability',
     file: `${log}/snapshot.ts`,
-    edits: [['if (partner < id) linked', 'if (partner > 2 ** 52) linked']],
+    edits: [['if (partner < id) this.linked', 'if (partner > 2 ** 52) this.linked']],
     caughtBy: {
       file: `${log}/durability.test.ts`,
       test: 'a snapshot preserves icebergs, OCOs, stops, expiry times and kill switches',
