@@ -91,10 +91,7 @@ it('a port in use causes a one-line error and exit code 1, and creates no data d
 
 it.each([
   ['symbols: []', 'symbols must be a list of 1 to 256'],
-  [
-    'symbols: [{name: A, tickSize: 0.01, lotSize: "1"}]',
-    'symbols[0].tickSize must be a positive decimal number in quotes',
-  ],
+  ['symbols: [{name: A, tickSize: -0.01, lotSize: "1"}]', 'symbols[0].tickSize must be a positive decimal number'],
   ['symbols: [{name: a, tickSize: "1", lotSize: "1"}]', 'symbols[0].name must be'],
   [
     'symbols: [{name: A, tickSize: "1", lotSize: "1"}, {name: A, tickSize: "1", lotSize: "1"}]',

@@ -1,6 +1,5 @@
 import { execFile } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { connect } from 'node:net';
+import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { eventually, HopelessError } from '@sluice/runtime/clock';
@@ -8,6 +7,7 @@ import { killedWithParent, type ServerProcess, startServer } from '../control-pl
 
 const TIMEOUT_MS = 90_000;
 const SERVER = /^npx sluice-\w+ --/;
+const BANNER = /^sluice-\w+ \d/m;
 const PORT = /(?<=--port |localhost:|127\.0\.0\.1:)\d+/g;
 
 /**
@@ -66,13 +66,15 @@ export class Terminal {
 
   private async serve(command: string): Promise<void> {
     const port = Number(/--port (\d+)/.exec(command)?.[1]);
-    const socket = /--admin-socket (\S+)/.exec(command)?.[1] ?? '.';
+    const log = join(this.options.directory, `server-${port}.log`);
+    await rm(log, { force: true });
     const server = startServer(`server-${port}`, this.bash(`exec ${command}`), this.options.directory);
     this.servers.push(server);
     await eventually(`${command} to listen`, { limitMs: TIMEOUT_MS, everyMs: 50 }, async () => {
       const exit = await server.ended();
       if (exit !== undefined) throw new HopelessError(exit);
-      return existsSync(join(this.options.directory, socket)) && acceptsConnections(port);
+      // A connection proves nothing, because a starting server binds its ports briefly to check that they are free.
+      return BANNER.test(await readFile(log, 'utf8'));
     });
   }
 
@@ -84,11 +86,4 @@ export class Terminal {
 
 function unmapped(port: string): never {
   throw new Error(`Port ${port} is not mapped to a free port.`);
-}
-
-function acceptsConnections(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect(port, '127.0.0.1', () => socket.end(() => resolve(true)));
-    socket.on('error', () => resolve(false));
-  });
 }
