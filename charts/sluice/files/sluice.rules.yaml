@@ -39,7 +39,7 @@ groups:
         expr: |-
           sluice:resource_last_serving:timestamp_seconds{kind="OrderBook"} > 0 unless sluice:resource_serving:bool == 1
           and on (cluster, namespace, name) max by (cluster, namespace, name) (label_replace(sluice_resource_replicas{kind="OrderBook"}, "namespace", "$1", "exported_namespace", "(.+)")) == 1
-        for: 40s
+        for: 45s
         labels:
           severity: critical
           priority: P0

@@ -9,7 +9,7 @@ import { applyManifest, deletePod, logs, members, sluice, status, uncordon, undo
 // A P0 alert must fire within 115 s of the fault, which leaves 5 s for Alertmanager. The next scrape takes up to 30 s and
 // the next evaluation 5 s. An alert on the status also waits up to 55 s for Kubernetes to notice a lost node, which
 // allows a `for` of 20 s. An alert on a pod's own metrics waits longest if the pod is deleted: the pod takes seconds to
-// exit, and Prometheus keeps its series for 63 s after the last scrape. That allows 40 s.
+// exit, and Prometheus keeps its series for 63 s after the last scrape. That allows 40 to 45 s.
 
 /** 1 if the resource can serve requests. 0 or absent otherwise. */
 const SERVING = 'sluice:resource_serving:bool';
@@ -119,7 +119,8 @@ export const outageAlerts: readonly Alert[] = [
     subject: 'OrderBook',
     summary: 'A single-member order book accepts no orders.',
     expr: `${stoppedServing('OrderBook')}\nand on (${RESOURCE}) ${singleMember}`,
-    for: '40s',
+    // The only member is down for its whole restart, which must not page.
+    for: '45s',
     runbook: {
       symptom: 'The only member is down or cannot write its journal, so orders fail.',
       diagnosis: [status, logs, checkScrapes],
