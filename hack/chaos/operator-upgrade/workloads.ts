@@ -69,7 +69,8 @@ export class Workloads {
   }
 
   async delete(): Promise<void> {
-    await this.kubectl('delete', 'namespace', NAMESPACE, '--ignore-not-found', '--timeout=5m');
+    // Kubernetes resumes the deletion only after half of the longest grace period, which includes the app's drain deadline.
+    await this.kubectl('delete', 'namespace', NAMESPACE, '--ignore-not-found', '--timeout=15m');
   }
 
   private async waitUntilReady(): Promise<void> {
