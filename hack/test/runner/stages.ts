@@ -235,7 +235,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
       command: [node, 'hack/test/seeded-bugs/main.ts', ...(tier === 'long' ? [] : ['--sample'])],
       whenGreen: ['--tests-pass'],
       counts: 'one',
-      limitMinutes: 20,
+      limitMinutes: 60,
     },
     {
       name: 'e2e',

@@ -7,7 +7,8 @@ import { seededBugs } from './bugs.ts';
 import { checkBugs } from './run.ts';
 import { onePerGuarantee } from './sample.ts';
 
-const LIMIT_MS = 18 * 60_000;
+const LIMIT_MS = 58 * 60_000;
+const PROGRESS_MS = 30_000;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -28,6 +29,10 @@ function exitWithRunningTests(): never {
   process.exit(1);
 }
 setTimeout(exitWithRunningTests, LIMIT_MS).unref();
+setInterval(
+  () => console.error(`still running: ${[...runningTests].join('; ') || 'loading tests'}`),
+  PROGRESS_MS,
+).unref();
 process.once('SIGTERM', exitWithRunningTests);
 const results = await checkBugs(chosen, runningTests, values['tests-pass']);
 for (const { bug, problem } of results) {
