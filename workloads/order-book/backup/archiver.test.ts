@@ -117,8 +117,9 @@ test('no command is lost while the target is unavailable', async () => {
   const archiver = await open();
   await archiver.follow(book.behind(0));
   await archiver.backUp();
-  target.refuse();
   for (let round = 0; round < 3; round++) {
+    // Only uploads fail at first. In the last round, reads fail too.
+    target.refuse((operation) => operation === 'write' || round === 2);
     book.append([place({ quantity: round + 1 })]);
     await archiver.follow(book.behind(archiver.entry));
     await expect(archiver.flush()).rejects.toMatchObject({ code: 'SLUICE_BACKUP_UNAVAILABLE' });

@@ -36,7 +36,7 @@ export const fleetUpgradeBugs: readonly SeededBug[] = [
     edits: [['resume === status?.observedResume ? status?.failure : undefined', 'undefined']],
     caughtBy: {
       file: `${fleet}/plan.test.ts`,
-      test: 'a resource that does not become ready halts the upgrade until it is resumed',
+      test: 'the health gate > a resource that does not become ready halts the upgrade until it is resumed',
     },
   },
 ];

@@ -135,7 +135,7 @@ export const ordersBugs: readonly SeededBug[] = [
     name: 'the binary port accepts orders when the order book is full',
     guarantee: 'orders',
     file: `${binary}/intake.ts`,
-    edits: [['admission.rejectionOf(order, ahead)', 'admission.faultOf(order)']],
+    edits: [['admission.rejectionOf(order, ahead)', 'admission.validationRejectionOf(order)']],
     caughtBy: {
       file: `${api}/one-admission.test.ts`,
       test: 'every protocol gives the same result: a full book',

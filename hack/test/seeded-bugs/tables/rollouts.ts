@@ -189,7 +189,7 @@ export const rolloutsBugs: readonly SeededBug[] = [
     name: 'a Service is adopted before the new pods are available',
     guarantee: 'rollouts',
     file: `${appDeployment}/resources/desired.ts`,
-    edits: [['if (mayAdopt) list.push(', 'if (mayAdopt || handed !== undefined) list.push(']],
+    edits: [['const mayAdopt = !awaitsAdoption;', 'const mayAdopt = true;']],
     caughtBy: {
       file: `${appDeployment}/plan-cases.test.ts`,
       test: 'a Service is not adopted by an app that never becomes ready',
@@ -277,7 +277,7 @@ export const rolloutsBugs: readonly SeededBug[] = [
     edits: [['...defaults, ...own,', '...own, ...defaults,']],
     caughtBy: {
       file: `${appDeployment}/template/ordinary-manifests.test.ts`,
-      test: 'the template keeps its own app.kubernetes.io labels',
+      test: 'recommended labels > the template keeps its own app.kubernetes.io labels',
     },
   },
   {
