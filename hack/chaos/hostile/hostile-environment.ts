@@ -60,7 +60,9 @@ export interface ServerCase {
 }
 
 export async function startEnvironment(namespace: string): Promise<HostileEnvironment> {
-  const plane = await startControlPlane({ crds: [join(root, 'crds')] });
+  // One case exhausts the Service IP range, so the range must be small.
+  const apiServerFlags = ['--service-cluster-ip-range=10.97.0.0/24'];
+  const plane = await startControlPlane({ crds: [join(root, 'crds')], apiServerFlags });
   try {
     return await environmentOn(plane, namespace);
   } catch (error) {

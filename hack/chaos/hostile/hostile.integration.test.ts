@@ -13,4 +13,4 @@ test('the operator keeps reconciling and modifies no foreign object, whatever an
   expect(result).toEqual({ operatorRestarts: 0, foreignObjectsChanged: 0, failures: [] });
   expect(cases).toBeGreaterThanOrEqual(byTier({ short: 3, long: 18 }));
   expect(operatorPeakMB).toBeLessThan(512);
-}, 900_000);
+}, 400_000);
