@@ -2,7 +2,7 @@ import { createClient } from '@redis/client';
 import type { Clock } from '@sluice/runtime/clock';
 import { BROKER_TIMEOUT_MS } from '../../order-book/publishing/broker.ts';
 import { clientOptions } from '../../order-book/publishing/redis.ts';
-import { type Endpoint, readAccess } from './endpoint.ts';
+import { type Endpoint, firstUrlOf, readAccess } from './endpoint.ts';
 
 interface Session {
   send(words: readonly string[]): Promise<unknown>;
@@ -29,7 +29,7 @@ export class Redis {
       return (await Promise.race([session.then(({ send }) => send(words)), timeout.promise])) as Reply;
     } catch (cause) {
       if (this.session === session) this.close();
-      throw new Error(`A request to Redis at ${new URL(this.endpoint.url).host} failed`, { cause });
+      throw new Error(`A request to Redis at ${firstUrlOf(this.endpoint).host} failed`, { cause });
     } finally {
       cancel();
     }

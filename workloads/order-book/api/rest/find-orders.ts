@@ -30,9 +30,9 @@ export function findOrders(exchange: Exchange, account: string, query: OrdersQue
     return symbol === undefined || order.market.config.name === symbol ? [order] : [];
   }
   const open = statuses?.includes('open') === false ? [] : orders.openIds(account, symbol);
-  const wantsClosed = statuses?.some((status) => status !== 'open');
-  const ids =
-    statuses && wantsClosed ? open.concat(orders.closedIds(account, symbol, statuses)).sort((a, b) => a - b) : open;
+  const ids = statuses?.some((status) => status !== 'open')
+    ? open.concat(orders.closedIds(account, symbol, statuses)).sort((a, b) => a - b)
+    : open;
   return ids
     .filter((id) => id > start)
     .slice(0, limit)
