@@ -15,30 +15,36 @@ export interface Measure {
 }
 
 /** Measures parsed JSON against `objectLimits`. It is iterative because JSON can be nested arbitrarily deep. */
-export function measure(value: unknown): Measure {
-  const values: unknown[] = [value];
-  const depths: number[] = [1];
+export function measure(root: unknown): Measure {
+  const containers: object[] = [];
+  const depths: number[] = [];
   let characters = 0;
   let count = 0;
-  for (let depth = depths.pop(); depth !== undefined; depth = depths.pop()) {
-    const each = values.pop();
-    if (typeof each !== 'object' || each === null) {
-      characters += typeof each === 'string' ? each.length + 2 : String(each).length;
-      continue;
+  /** Measures a scalar or queues a container. Returns whether the totals are still within the limits. */
+  const add = (value: unknown, depth: number, overhead: number): boolean => {
+    characters += overhead;
+    if (typeof value === 'string') characters += value.length + 2;
+    else if (typeof value !== 'object' || value === null) characters += String(value).length;
+    else {
+      characters += 2;
+      containers.push(value);
+      depths.push(depth);
     }
+    return count++ <= objectLimits.values && characters <= objectLimits.characters;
+  };
+  /** A list item adds a comma. A property adds its key, two quotes, a colon and a comma. */
+  const addMembers = (container: object, depth: number): boolean => {
+    if (Array.isArray(container)) return container.every((item) => add(item, depth, 1));
+    for (const key in container) {
+      if (!add(container[key as keyof typeof container], depth, key.length + 4)) return false;
+    }
+    return true;
+  };
+  let fits = add(root, 1, 0);
+  for (let container = containers.pop(); fits && container !== undefined; container = containers.pop()) {
+    const depth = depths.pop() ?? 0;
     if (depth > objectLimits.depth) return { characters, excess: 'TooDeep' };
-    const isList = Array.isArray(each);
-    characters += 2;
-    for (const key in each) {
-      count += 1;
-      // A list item adds a comma. A property adds its key, two quotes, a colon and a comma.
-      characters += isList ? 1 : key.length + 4;
-      if (count > objectLimits.values || characters > objectLimits.characters) {
-        return { characters, excess: 'TooLarge' };
-      }
-      values.push(each[key as keyof typeof each]);
-      depths.push(depth + 1);
-    }
+    fits = addMembers(container, depth + 1);
   }
-  return { characters, excess: characters > objectLimits.characters ? 'TooLarge' : undefined };
+  return { characters, excess: fits ? undefined : 'TooLarge' };
 }
