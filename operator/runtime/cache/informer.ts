@@ -51,6 +51,8 @@ export interface CacheReader {
   ownedBy<T extends KubeObject>(resource: Resource<T>, ownerUid: string): readonly T[];
   /** Reports whether the API server serves the resource. It can be false only for a resource declared as optional. */
   isServed(resource: Resource): boolean;
+  /** Reports whether the cache would hold an object with this key regardless of its labels. If omitted, it is assumed not to. */
+  isUnfiltered?(resource: Resource, key: ObjectKey): boolean;
   /** Returns the objects under `value` in an index declared with `informer.index`, sorted by name. */
   byIndex<T extends KubeObject>(resource: Resource<T>, index: string, value: string): readonly T[];
 }

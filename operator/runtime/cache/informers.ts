@@ -157,6 +157,7 @@ function createInformer<T extends KubeObject>(
     selection: selectionText(selection),
     store,
     isServed: () => isServed,
+    isUnfiltered: (key: ObjectKey) => Object.keys(labels).length === 0 && waitersOf(key) !== undefined,
     whenSynced,
     selects: (key: Pick<ObjectKey, 'namespace'>, has: KubeObject['metadata']['labels']) =>
       waitersOf(key) !== undefined && selectsLabels(labels, has),

@@ -12,6 +12,7 @@ export interface Cached {
   readonly selection: string;
   readonly store: Store<KubeObject>;
   isServed(): boolean;
+  isUnfiltered(key: ObjectKey): boolean;
 }
 
 /** Creates a reader over these stores. Throws if two of them hold different selections of the same resource. */
@@ -38,6 +39,7 @@ export function createReader(stores: readonly Cached[]): CacheReader {
   };
   return {
     isServed: (resource) => find(resource).isServed(),
+    isUnfiltered: (resource, key) => chosen.get(resourceName(resource))?.isUnfiltered(key) === true,
     get: <T extends KubeObject>(resource: Resource<T>, key: ObjectKey) => open(resource).get(key),
     list: (resource, namespace, labels) => withLabels(open(resource).inNamespace(namespace), labels),
     ownedBy: (resource, ownerUid) => open(resource).ownedBy(ownerUid),

@@ -206,3 +206,14 @@ test('each selection reports its size in a separate metric series', async () => 
     ['color=blue', 0],
   ]);
 });
+
+test.each([
+  [{}, true],
+  [{ namespaces: ['a'] }, true],
+  [{ namespaces: ['b'] }, false],
+  [{ labels: { app: 'web' } }, false],
+])('with the selection %j, isUnfiltered is %s in namespace a', (selection, expected) => {
+  const { informers } = world();
+  const cache = informers.reader([informers.informer(ConfigMap, selection)]);
+  expect(cache.isUnfiltered?.(ConfigMap, { namespace: 'a', name: 'web' })).toBe(expected);
+});

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { EventInput } from '../events/event.ts';
 import { controllerReference, type KubeObject, keyOf, type Resource } from '../kube/object.ts';
 import { ConfigMap, PersistentVolumeClaim, StatefulSet } from '../kube/resources.ts';
@@ -24,7 +24,7 @@ const namespace = 'default';
 const settings = { ...defaultPlanSettings, rivals: [Thing, Other] } satisfies PlanSettings;
 const adopt = (by: string) => ({ [settings.adoptAnnotation]: by });
 
-async function setUp() {
+async function setUp({ isUnfiltered = false } = {}) {
   const clock = new VirtualClock();
   const model = new ApiServerModel({ clock, random: seededRandom(1), resources: [Thing, Other] });
   const { client } = createModelCluster(model, { userAgent: 'operator' });
@@ -42,6 +42,7 @@ async function setUp() {
   const ctx = (shown?: readonly KubeObject[]): ReconcileContext => ({
     client,
     cache: {
+      isUnfiltered: () => isUnfiltered,
       get: (resource: Resource, key: { name: string }) =>
         shown === undefined
           ? model.peek(resource, { namespace, name: key.name })
@@ -389,4 +390,22 @@ test('planning a child without a controller reference to its primary throws', as
   await expect(run({ apply: [{ resource: ConfigMap, object: foreign('a') }] })).rejects.toThrow(
     'has no controller reference',
   );
+});
+
+test('a name that an unfiltered cache shows as free is not read from the API server', async () => {
+  const { client, thing, writes, run } = await setUp({ isUnfiltered: true });
+  const get = vi.spyOn(client, 'get');
+  await run({ apply: [own(thing, 'a'), own(thing, 'b')] });
+  expect(writes).toHaveLength(2);
+  expect(get.mock.calls.map(([{ kind }]) => kind)).toEqual(['Other']);
+});
+
+test.each([
+  ['current', {}],
+  ['stale', { shown: [] }],
+])('a foreign object is not overwritten when an unfiltered cache is %s', async (_, cache) => {
+  const { person, thing, writes, run } = await setUp({ isUnfiltered: true });
+  await person.create(ConfigMap, foreign('a'));
+  await expect(run({ apply: [own(thing, 'a')] }, cache)).rejects.toThrow('ConfigMap a belongs to an unknown owner');
+  expect(writes).toEqual([]);
 });

@@ -36,8 +36,8 @@ export interface ClaimedName {
  * Verifies before any write that every name in `applies` is free, owned by the primary, or annotated for adoption, and
  * rejects with `NameTakenError` otherwise.
  *
- * An object is read from the API server if the cache lacks it, because a cache of children omits foreign objects, or if
- * the cache shows it as foreign, because the cache may be stale. No request is needed when all children exist and are
+ * An object is read from the API server if a cache with a label selector lacks it, because that omits foreign objects,
+ * or if the cache shows it as foreign, because the cache may be stale. No request is needed when all children exist and are
  * owned. While the primary's status reports `NameTaken`, all objects are read, because a stale cache could still show
  * them as owned.
  */
@@ -63,7 +63,9 @@ export async function claimNames(
   try {
     const claims = await allOf(
       cachedClaims.map(async (one) =>
-        trustsCache && isOwned(one) ? one : verifyWithApiServer(ctx, primary, one, settings),
+        trustsCache && (isOwned(one) || isFreeInCache(ctx, one))
+          ? one
+          : verifyWithApiServer(ctx, primary, one, settings),
       ),
     );
     const isFirst = !claims.some(isOwned) && claims.some(({ basis }) => basis === undefined);
@@ -76,6 +78,17 @@ export async function claimNames(
     if (error instanceof NameTakenError) await assertNewest(ctx, resource, primary);
     throw error;
   }
+}
+
+/**
+ * Reports whether a cache that also holds foreign objects shows the name as free. If the cache is stale, the creation
+ * fails with 409, so nothing is overwritten.
+ */
+function isFreeInCache({ cache }: ReconcileContext, { planned, basis }: ClaimedName): boolean {
+  const { resource, object, implies = [] } = planned;
+  if (basis !== undefined || implies.length > 0) return false;
+  const key = keyOf(object);
+  return cache.isUnfiltered?.(resource, key) === true && cache.get(resource, key) === undefined;
 }
 
 /** Waits for all promises to settle. A `NameTakenError` takes precedence over other errors, which may be transient. */

@@ -71,7 +71,7 @@ export const namesBugs: readonly SeededBug[] = [
     name: 'an uncached object is not read from the API server before the first write',
     guarantee: 9,
     file: `${controller}/names.ts`,
-    edits: [['trustsCache && isOwned(one) ? one', 'isOwned(one) || one.basis === undefined ? one']],
+    edits: [['isFreeInCache(ctx, one)', 'one.basis === undefined']],
     caughtBy: {
       file: `${controller}/names.test.ts`,
       test: 'an object that belongs to no owner is never written, and neither is the rest of the plan',
