@@ -1,4 +1,5 @@
 import { CodedError, serviceErrors } from '@sluice/kit';
+import { countWith, observeWith } from '@sluice/runtime/telemetry';
 import { errors } from '../errors.ts';
 import type { Command, PlaceCommand } from '../exchange/command.ts';
 import type { Executed, Outcome } from '../exchange/exchange.ts';
@@ -127,6 +128,18 @@ type AppliedOutcome = Exclude<Outcome, { kind: 'rejected' }>;
  */
 function submitter(admission: Admission): (command: OrderCommand, releases?: Releases) => Promise<AppliedOutcome> {
   const { clock, sequencer, rateLimit, rejection, metrics } = admission.options;
+  const observe = observeWith(metrics.acknowledgeSeconds, {});
+  const countersOf = (kind: OrderCommand['kind']): Record<Result, () => void> => ({
+    accepted: countWith(metrics.commands, { kind, result: 'accepted' }),
+    repeated: countWith(metrics.commands, { kind, result: 'repeated' }),
+    rejected: countWith(metrics.commands, { kind, result: 'rejected' }),
+  });
+  const count = {
+    place: countersOf('place'),
+    oco: countersOf('oco'),
+    replace: countersOf('replace'),
+    cancel: countersOf('cancel'),
+  };
   const submit = async (command: OrderCommand): Promise<AppliedOutcome> => {
     const suspension = command.kind === 'cancel' ? undefined : rejection();
     if (suspension !== undefined) throw suspension;
@@ -136,8 +149,8 @@ function submitter(admission: Admission): (command: OrderCommand, releases?: Rel
     }
     const started = clock.monotonic();
     const outcome = await sequencer.submit(command);
-    metrics.acknowledgeSeconds.observe((clock.monotonic() - started) / 1_000);
-    metrics.commands.inc({ kind: command.kind, result: resultOf(outcome) });
+    observe((clock.monotonic() - started) / 1_000);
+    count[command.kind][resultOf(outcome)]();
     if (outcome.kind === 'rejected') throw rejectionError(outcome);
     return outcome;
   };
@@ -171,7 +184,9 @@ function accepted(outcome: Extract<AppliedOutcome, { kind: 'order' | 'oco' }>, o
 
 const NOTHING_EXECUTED: Executed = { filled: 0, traded: 0n };
 
-function resultOf(outcome: Outcome): string {
+type Result = 'accepted' | 'repeated' | 'rejected';
+
+function resultOf(outcome: Outcome): Result {
   if (outcome.kind === 'order' || outcome.kind === 'oco') return outcome.repeated ? 'repeated' : 'accepted';
-  return outcome.kind === 'rejected' ? 'rejected' : 'configured';
+  return 'rejected';
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { DecimalStep } from './decimal.ts';
+import { DecimalStep, decimalText } from './decimal.ts';
 
 describe('parsing decimal strings', () => {
   it.each([
@@ -73,5 +73,20 @@ it('formatting and parsing round-trip exactly for any step size', () => {
       expect(decimal.parse(written, 2_147_483_647)).toBe(steps);
       expect(decimal.parse(written, steps - 1)).toBe('outOfRange');
     }),
+  );
+});
+
+it('is exact on both sides of the precision of a double', () => {
+  const amount = fc.integer({ min: 1, max: 18 }).chain((digits) => fc.bigInt(1n, 10n ** BigInt(digits)));
+  const max = Number.MAX_SAFE_INTEGER;
+  fc.assert(
+    fc.property(amount, fc.constantFrom(1n, 3n, 25n, 1000n), fc.nat(18), (units, step, scale) => {
+      const decimal = new DecimalStep(decimalText(step, scale));
+      const steps = units / step;
+      const onStep = steps > max ? 'outOfRange' : Number(steps);
+      expect(decimal.parse(decimalText(units, scale), max)).toBe(units % step === 0n ? onStep : 'offStep');
+      if (steps <= max) expect(decimal.format(Number(steps))).toBe(decimalText(steps * step, scale));
+    }),
+    { numRuns: 5_000 },
   );
 });

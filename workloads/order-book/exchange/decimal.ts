@@ -4,6 +4,8 @@ const NUMBER = /^(0|[1-9]\d*)(?:\.(\d+))?$/;
  * BigInt arithmetic cheap.
  */
 const MAX_LENGTH = 40;
+/** Doubles are precise enough for decimals of this many digits, and several times faster than BigInt. */
+const DOUBLE_DIGITS = 15;
 
 export type StepsError = 'malformed' | 'zero' | 'offStep' | 'outOfRange';
 
@@ -19,6 +21,8 @@ export class DecimalStep {
   readonly units: bigint;
   /** The number of decimal places. */
   readonly scale: number;
+  private readonly unitsAsDouble: number;
+  private readonly unitsPerOne: number;
 
   /** Throws if `text` is not a positive decimal number. */
   constructor(text: string) {
@@ -28,10 +32,28 @@ export class DecimalStep {
     this.scale = parsed[2]?.length ?? 0;
     this.units = BigInt((parsed[1] ?? '') + (parsed[2] ?? ''));
     if (this.units === 0n) throw new Error(`"${text}" must be greater than zero`);
+    this.unitsAsDouble = Number(this.units);
+    this.unitsPerOne = Number(`1e${this.scale}`);
   }
 
   /** Converts `text` to a number of steps in 1 … `max`, or returns the reason why it is invalid. */
   parse(text: string, max: number): number | StepsError {
+    if (!this.fitsDouble(text)) return this.parseWithBigInt(text, max);
+    const units = Math.round(Number(text) * this.unitsPerOne);
+    if (units === 0) return 'zero';
+    if (units % this.unitsAsDouble !== 0) return 'offStep';
+    const steps = units / this.unitsAsDouble;
+    return steps > max ? 'outOfRange' : steps;
+  }
+
+  /** Whether `text` is a well-formed whole number of units with at most DOUBLE_DIGITS digits. */
+  private fitsDouble(text: string): boolean {
+    const point = text.indexOf('.');
+    const whole = point === -1 ? text.length : point;
+    return whole + this.scale <= DOUBLE_DIGITS && text.length <= whole + 1 + this.scale && NUMBER.test(text);
+  }
+
+  private parseWithBigInt(text: string, max: number): number | StepsError {
     const parsed = text.length <= MAX_LENGTH ? NUMBER.exec(text) : null;
     if (parsed === null) return text.length > MAX_LENGTH && NUMBER.test(text) ? 'outOfRange' : 'malformed';
     const fraction = (parsed[2] ?? '').replace(/0+$/, '');
@@ -44,12 +66,13 @@ export class DecimalStep {
 
   /** Formats `steps`, a non-negative integer, as a decimal string with as many decimal places as the step. */
   format(steps: number): string {
-    return decimalText(BigInt(steps) * this.units, this.scale);
+    const units = steps * this.unitsAsDouble;
+    return decimalText(Number.isSafeInteger(units) ? units : BigInt(steps) * this.units, this.scale);
   }
 }
 
 /** Formats the non-negative integer `units` with its last `scale` digits after the decimal point. */
-export function decimalText(units: bigint, scale: number): string {
+export function decimalText(units: bigint | number, scale: number): string {
   const digits = units.toString().padStart(scale + 1, '0');
   return scale === 0 ? digits : `${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
 }

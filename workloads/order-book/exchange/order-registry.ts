@@ -248,7 +248,7 @@ export class OrderRegistry {
     const market = this.markets[table.marketOf(slot)];
     if (terms === undefined || market === undefined)
       throw new Error(`the in-memory record of order ${this.idOf(slot)} is corrupt`);
-    const { selfTrade, ...plain } = terms;
+    const { selfTrade, side, type, timeInForce, postOnly } = terms;
     const hasExtra = (state & HAS_EXTRA) !== 0 || selfTrade !== 'allow';
     return {
       id: this.idOf(slot),
@@ -256,7 +256,10 @@ export class OrderRegistry {
       clientOrderId: this.clientIds.text(slot),
       market,
       placed: { price: table.placedPrice(slot), quantity: table.placedQuantity(slot) },
-      ...plain,
+      side,
+      type,
+      timeInForce,
+      postOnly,
       price: words[slot + PRICE] as number,
       quantity: words[slot + QUANTITY] as number,
       ...(hasExtra && { extra: { ...this.extraOf(slot), selfTrade } }),
