@@ -53,8 +53,8 @@ ab: $(READY) ## Load a counter with ApacheBench [REQUESTS=100000]
 bench-rollouts: $(READY) ## Count the streams that a Deployment and an AppDeployment interrupt, for five servers [STREAMS=20]
 	@$(NODE) bench/rollouts/main.ts --only '$(ONLY)' --streams $(or $(STREAMS),20)
 
-bench-apps: $(READY) ## Measure the operator with many AppDeployments on an API server without nodes [APPS=500]
-	@$(NODE) bench/soak/apps.ts --apps $(or $(APPS),500)
+bench-apps: $(READY) ## Measure the operator with many AppDeployments on an API server without nodes [APPS=500 ROLLOUT=0]
+	@$(NODE) bench/soak/apps.ts --apps $(or $(APPS),500) $(if $(filter 0,$(ROLLOUT)),--skip-rollout)
 
 tenants: $(READY) ## Measure the operator with many releases of the tenant chart on an API server without nodes [COUNT=120]
 	@$(NODE) bench/soak/tenants.ts --count $(or $(COUNT),120)

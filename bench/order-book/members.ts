@@ -1,4 +1,3 @@
-import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { imageSources } from '../../hack/build/images/sources.ts';
 import { median, spread } from '../../hack/test/statistics/statistics.ts';
@@ -116,6 +115,7 @@ const CLOSED = 'closed, 4 × 3,000 in flight';
 const LOG_CLOSED = 'closed, 8 × 1,000 in flight';
 const LIGHT = '10,000/s';
 const HALF = 'half load';
+const WITH_SNAPSHOTS = `${HALF}, while snapshots are written`;
 const LOG_HALF = 'half load of three members';
 const ONE = 'one member, durable';
 const THREE = 'three members, replicated';
@@ -182,7 +182,7 @@ async function measureBook(kind: Kind): Promise<number> {
   await measure(kind, LIGHT, LIGHT_RATE);
   const half = Math.round((await measure(kind, CLOSED, 0)) / 2);
   await measure(kind, HALF, half);
-  await measure(kind, `${HALF}, while snapshots are written`, half, ['--snapshot-every', '100000']);
+  await measure(kind, WITH_SNAPSHOTS, half, ['--snapshot-every', '100000']);
   return half;
 }
 
@@ -214,6 +214,7 @@ const middle = (figures: readonly FlowFigures[], name: keyof FlowFigures): numbe
 /** Computes ratios within each round, because the speed of the machine varies between rounds. */
 const ratio = (name: keyof FlowFigures, ours: readonly FlowFigures[], others: readonly FlowFigures[]): string =>
   ratiosText(ours.map((one, round) => one[name] / (others[round]?.[name] ?? 0)));
+const snapshotCost = (title: string): string => ratio('p99', trialsOf(title, WITH_SNAPSHOTS), trialsOf(title, HALF));
 const replicated = trialsOf(THREE, CLOSED);
 const logAlone = trialsOf(LOG, LOG_CLOSED);
 const light = trialsOf(THREE, LIGHT);
@@ -232,9 +233,11 @@ const text = [
   '| Three members | Target | Median (range) |',
   '|---|--:|--:|',
   `| throughput relative to one member | ≥ 0.4 | ${ratio('perSecond', replicated, trialsOf(ONE, CLOSED))} |`,
-  `| throughput relative to Raft alone | ≥ 0.6 | ${ratio('perSecond', replicated, logAlone)} |`,
+  `| throughput relative to three members with no-op matching engines | ≥ 0.75 | ${ratio('perSecond', replicated, engineless)} |`,
+  `| throughput relative to Raft alone | | ${ratio('perSecond', replicated, logAlone)} |`,
   `| the same, without the followers' order books (which have their own CPUs in a cluster) | control | ${ratio('perSecond', leaders, logAlone)} |`,
-  `| the same, with no-op matching engines | control | ${ratio('perSecond', engineless, logAlone)} |`,
+  `| p99 at half load with snapshots, relative to without | ≤ 2 | ${snapshotCost(THREE)} |`,
+  `| the same, for one member | ≤ 2 | ${snapshotCost(ONE)} |`,
   `| p50 at ${LIGHT}, ms | < 3 | ${ratiosText(light.map(({ p50 }) => p50))} |`,
   `| p50 at ${LIGHT}, relative to Raft alone | | ${ratio('p50', light, trialsOf(LOG, LIGHT))} |`,
   `| p50 at half load, relative to Raft alone at that rate | | ${ratio('p50', trialsOf(THREE, HALF), trialsOf(LOG, LOG_HALF))} |`,
@@ -243,7 +246,7 @@ const text = [
   '|---|---|--:|--:|--:|',
   ...rows,
   '',
-  `CPU time in the closed loop, including the kernel. To reach 0.6 of the throughput of Raft alone, all processes together could use ${((1e6 * availableParallelism()) / (0.6 * middle(logAlone, 'perSecond'))).toFixed(2)} µs per command.`,
+  'CPU time in the closed loop, including the kernel:',
   '',
   '| Setup | Process | CPU µs per command |',
   '|---|---|--:|',

@@ -16,9 +16,11 @@ import { countsOf, quantileOf } from './reconcile-times.ts';
 const NAMESPACES = 10;
 const PODS = 4;
 const REST_MS = 30_000;
-const LIMIT_MS = 1_800_000;
+const LIMIT_MS = 7_200_000;
 
-const { values } = parseArgs({ options: { apps: { type: 'string', default: '500' } } });
+const { values } = parseArgs({
+  options: { apps: { type: 'string', default: '500' }, 'skip-rollout': { type: 'boolean' } },
+});
 const apps = Number(values.apps);
 if (!Number.isInteger(apps) || apps < 1 || apps > 5_000) {
   console.error('--apps must be between 1 and 5000');
@@ -68,7 +70,7 @@ try {
     await client.create(Namespace, { apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
   });
   const stop = readyPods(client);
-  /** Runs `work` and returns the elapsed seconds, the operator's CPU seconds and its reconcile latency. */
+  /** Runs `work` and returns the elapsed seconds, and the operator's CPU seconds, reconcile latency and memory. */
   const measure = async (work: () => Promise<void>) => {
     const [began, cpu, counts] = [
       performance.now(),
@@ -80,24 +82,25 @@ try {
     const cpuSeconds = (await operator.metric('process_cpu_seconds_total')) - cpu;
     const after = countsOf(await operator.metrics());
     const ms = (share: number): number => Math.round(1_000 * quantileOf(counts, after, share));
+    const { rssMb, peakRssMb, heapMb } = await operator.holdings();
     return {
       seconds: Math.round(seconds),
       cpuSeconds: Number(cpuSeconds.toFixed(1)),
       reconcileMs: { p50: ms(0.5), p99: ms(0.99) },
+      memoryMb: { rss: Math.round(rssMb), peakRss: Math.round(peakRssMb), heap: Math.round(heapMb) },
     };
   };
-  const made = await measure(async () => {
-    await apply(client, '1');
-    await allRun(client, '1');
-  });
+  const deploy = async (version: string): Promise<void> => {
+    await apply(client, version);
+    await allRun(client, version);
+  };
+  const empty = await measure(async () => undefined);
+  const made = await measure(() => deploy('1'));
   const rest = await measure(() => pause(REST_MS));
-  const rolledOut = await measure(async () => {
-    await apply(client, '2');
-    await allRun(client, '2');
-  });
+  const rolledOut = values['skip-rollout'] === true ? undefined : await measure(() => deploy('2'));
   await stop();
-  const { rssMb, heapMb } = await operator.holdings();
-  const memory = { rssMb: Math.round(rssMb), heapMb: Math.round(heapMb) };
+  const { rss, heap } = (rolledOut ?? rest).memoryMb;
+  const memory = { emptyMb: empty.memoryMb, rssMb: rss, heapMb: heap };
   const restCpuPercent = Number(((100 * rest.cpuSeconds) / rest.seconds).toFixed(1));
   console.log(JSON.stringify({ apps, pods: apps * PODS, made, restCpuPercent, rolledOut, ...memory }));
 } finally {

@@ -1,7 +1,7 @@
 /**
- * `make book-scale`: scales an order book under load from one member to three, five, three and one, by changing only
- * `spec.replicas`. Prints one line of JSON at the end, and exits with 1 if an order was lost, duplicated or missing
- * from a read.
+ * `make book-scale`: scales an order book under load from one member to three, five, three, one and three, by changing only
+ * `spec.replicas`. The first step starts from a file journal, and the last from a replicated log. Prints one line of JSON
+ * at the end, and exits with 1 if an order was lost, duplicated or missing from a read.
  */
 import { parseArgs } from 'node:util';
 import { during } from '../../local/screen/screen.ts';
@@ -20,7 +20,7 @@ const restart = await during(environment.screen, 'restart', () =>
 );
 const steps = await during(environment.screen, 'scaling', async (step) => {
   const done: { readonly to: number; readonly seconds: number; readonly gapMs: number }[] = [];
-  for (const to of [3, 5, 3, 1]) {
+  for (const to of [3, 5, 3, 1, 3]) {
     const from = performance.now();
     const { silenceMs } = await environment.watch(async () => {
       await environment.change({ replicas: to });
