@@ -32,7 +32,7 @@ export interface CreateInformersOptions {
   readonly registry?: Registry;
 }
 
-interface RunnableInformer extends Informer, Pick<Cached, 'store' | 'selection' | 'isServed'> {
+interface RunnableInformer extends Informer, Pick<Cached, 'store' | 'selection' | 'isServed' | 'isUnfiltered'> {
   run(signal: AbortSignal): Promise<void>;
   whenSynced: Promise<void>;
   /** Describes what has not synced yet, or returns undefined if the informer has synced. */
