@@ -1,5 +1,4 @@
-import { readFile } from 'node:fs/promises';
-import { logLevelOption, trueOrFalse, UsageError } from '@sluice/kit';
+import { logLevelOption, readTextFile, trueOrFalse, UsageError } from '@sluice/kit';
 import { systemClock } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { type Command, Option } from 'commander';
@@ -45,7 +44,7 @@ export async function openDatabase(
   timeoutMs: number,
 ): Promise<Database> {
   const url = async (): Promise<string> =>
-    (databaseFile === undefined ? database : await readFile(databaseFile, 'utf8')).trim();
+    (databaseFile === undefined ? database : await readTextFile(databaseFile)).trim();
   if (!/^postgres(ql)?:\/\//.test(await url()))
     throw new UsageError('specify a postgres:// URL with --database or --database-file');
   if (!/^[a-z_][a-z0-9_-]{0,62}$/.test(schema)) {

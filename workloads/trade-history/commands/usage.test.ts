@@ -1,5 +1,11 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { createCommand } from '@sluice/kit';
-import { expect, test } from 'vitest';
+import { createLogger } from '@sluice/runtime/telemetry';
+import { expect, onTestFinished, test } from 'vitest';
+import { Database } from '../store/database.ts';
+import { openDatabase } from './flags.ts';
 import { addIngestCommand } from './ingest.ts';
 import { addServeCommand } from './serve.ts';
 
@@ -19,4 +25,15 @@ test.each([
   addServeCommand(program, 'test');
   const args = [...line.split(' '), '--database', 'postgres://localhost/history'];
   await expect(program.parseAsync(args, { from: 'user' })).rejects.toThrow(message);
+});
+
+test.each(['utf8', 'utf16le'] as const)('--database-file accepts %s with a byte order mark', async (encoding) => {
+  const folder = await mkdtemp(join(tmpdir(), 'sluice-history-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const databaseFile = join(folder, 'url');
+  await writeFile(databaseFile, '\ufeffpostgres://localhost/history\r\n', encoding);
+  const flags = { databaseFile, schema: 'history', logLevel: 'silent' };
+  const database = await openDatabase(flags, createLogger('test', 'silent'), 1_000);
+  onTestFinished(() => database.close());
+  expect(database).toBeInstanceOf(Database);
 });
