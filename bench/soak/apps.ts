@@ -82,12 +82,12 @@ try {
     const cpuSeconds = (await operator.metric('process_cpu_seconds_total')) - cpu;
     const after = countsOf(await operator.metrics());
     const ms = (share: number): number => Math.round(1_000 * quantileOf(counts, after, share));
-    const { rssMb, peakRssMb, heapMb } = await operator.holdings();
+    const { rssMb, heapMb } = await operator.holdings();
     return {
       seconds: Math.round(seconds),
       cpuSeconds: Number(cpuSeconds.toFixed(1)),
       reconcileMs: { p50: ms(0.5), p99: ms(0.99) },
-      memoryMb: { rss: Math.round(rssMb), peakRss: Math.round(peakRssMb), heap: Math.round(heapMb) },
+      memoryMb: { rss: Math.round(rssMb), heap: Math.round(heapMb) },
     };
   };
   const deploy = async (version: string): Promise<void> => {

@@ -6,7 +6,6 @@
 /** Resource usage of a process. Handles are the resources that keep Node from exiting: sockets, timers and servers. */
 export interface Holdings {
   readonly rssMb: number;
-  readonly peakRssMb: number;
   readonly heapMb: number;
   /** Memory used by buffers outside the heap. */
   readonly buffersMb: number;
@@ -26,7 +25,6 @@ function holdings(): Holdings {
   const count = (kind: RegExp): number => resources.filter((name) => kind.test(name)).length;
   return {
     rssMb: rss / MB,
-    peakRssMb: process.resourceUsage().maxRSS / 1_024,
     heapMb: heapUsed / MB,
     buffersMb: (external + arrayBuffers) / MB,
     sockets: count(/^(TCP|TLS)/),
