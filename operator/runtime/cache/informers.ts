@@ -32,7 +32,7 @@ export interface CreateInformersOptions {
   readonly registry?: Registry;
 }
 
-interface RunnableInformer extends Informer, Pick<Cached, 'store' | 'selection' | 'isServed' | 'isUnfiltered'> {
+interface RunnableInformer extends Informer, Pick<Cached, 'store' | 'selection' | 'isServed'> {
   run(signal: AbortSignal): Promise<void>;
   whenSynced: Promise<void>;
   /** Describes what has not synced yet, or returns undefined if the informer has synced. */
@@ -157,7 +157,6 @@ function createInformer<T extends KubeObject>(
     selection: selectionText(selection),
     store,
     isServed: () => isServed,
-    isUnfiltered: (key: ObjectKey) => Object.keys(labels).length === 0 && waitersOf(key) !== undefined,
     whenSynced,
     selects: (key: Pick<ObjectKey, 'namespace'>, has: KubeObject['metadata']['labels']) =>
       waitersOf(key) !== undefined && selectsLabels(labels, has),

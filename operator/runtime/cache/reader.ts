@@ -1,18 +1,17 @@
 import { selectsLabels } from '../kube/label-selector.ts';
 import type { KubeObject, ObjectKey, Resource } from '../kube/object.ts';
 import { resourceName } from '../watch/reflector.ts';
-import type { CacheReader } from './informer.ts';
+import type { CacheReader, Informer } from './informer.ts';
 import type { Store } from './store.ts';
 
 /** A store, with a description of the objects that it holds. */
-export interface Cached {
+export interface Cached extends Pick<Informer, 'selects'> {
   readonly resource: Resource;
   readonly metadataOnly: boolean;
   /** Identifies the labels and namespaces that the store selects, to tell stores of the same resource apart. */
   readonly selection: string;
   readonly store: Store<KubeObject>;
   isServed(): boolean;
-  isUnfiltered(key: ObjectKey): boolean;
 }
 
 /** Creates a reader over these stores. Throws if two of them hold different selections of the same resource. */
@@ -39,7 +38,8 @@ export function createReader(stores: readonly Cached[]): CacheReader {
   };
   return {
     isServed: (resource) => find(resource).isServed(),
-    isUnfiltered: (resource, key) => chosen.get(resourceName(resource))?.isUnfiltered(key) === true,
+    // Only an empty selector matches an object without labels.
+    isUnfiltered: (resource, key) => chosen.get(resourceName(resource))?.selects(key, {}) === true,
     get: <T extends KubeObject>(resource: Resource<T>, key: ObjectKey) => open(resource).get(key),
     list: (resource, namespace, labels) => withLabels(open(resource).inNamespace(namespace), labels),
     ownedBy: (resource, ownerUid) => open(resource).ownedBy(ownerUid),
