@@ -2,6 +2,7 @@ import { runCounterLoad } from '../../../workloads/sequence-counter/load/run-cou
 import type { Step } from '../screen/screen.ts';
 import { AUDIENCE, urls } from './endpoints.ts';
 import { exactly, type Figure, informational } from './figures.ts';
+import { requestWithRetries } from './request.ts';
 
 const NUMBERS = 10_000;
 const CLIENTS = 2;
@@ -27,16 +28,16 @@ export async function takeNumbers(step: Step): Promise<Figure[]> {
 }
 
 async function demoToken(): Promise<string> {
-  const response = await fetch(`${urls.issuer}/token`, {
+  const { status, body } = await requestWithRetries(`${urls.issuer}/token`, {
     method: 'POST',
     headers: { 'content-type': 'application/json' },
     body: JSON.stringify({ subject: 'demo', audience: AUDIENCE, ttlSeconds: 3600 }),
   });
-  const { access_token: token } = (await response.json()) as { access_token?: string };
-  if (token === undefined) throw new Error(`cannot get a token from the demo issuer: HTTP ${response.status}`);
+  const { access_token: token } = JSON.parse(body) as { access_token?: string };
+  if (token === undefined) throw new Error(`cannot get a token from the demo issuer: HTTP ${status}`);
   return token;
 }
 
 async function statusWithoutToken(): Promise<number> {
-  return (await fetch(`${urls.counter}/v1/next`, { method: 'POST' })).status;
+  return (await requestWithRetries(`${urls.counter}/v1/next`, { method: 'POST' })).status;
 }

@@ -2,6 +2,7 @@ import { runOrderLoad } from '../../../workloads/order-book-verification/load/ru
 import type { Step } from '../screen/screen.ts';
 import { urls } from './endpoints.ts';
 import { exactly, type Figure, informational } from './figures.ts';
+import { requestWithRetries } from './request.ts';
 
 const COMMANDS = 10_000;
 /** Number of most recently acknowledged orders that are read back at the end. */
@@ -40,9 +41,9 @@ export async function matchOrders(step: Step): Promise<Figure[]> {
 async function countMissing(orders: readonly Acknowledged[]): Promise<number> {
   let missing = 0;
   for (const { id, account } of orders) {
-    const response = await fetch(`${urls.orderBook}/v1/orders/${id}`, { headers: { 'sluice-account': account } });
-    await response.arrayBuffer();
-    if (response.status !== 200) missing += 1;
+    const headers = { 'sluice-account': account };
+    const { status } = await requestWithRetries(`${urls.orderBook}/v1/orders/${id}`, { headers });
+    if (status !== 200) missing += 1;
   }
   return missing;
 }
