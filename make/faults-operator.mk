@@ -1,6 +1,5 @@
 ## Fault injection: operator and rollouts
 .PHONY: campaign watch-faults freezes leadership hostile port-abuse leak-check rollouts hold rollout-times conformance foreign-cluster operator-upgrade busy-nodes alert-drill fleet fleet-kind
-export RUNS SEED KIND
 
 campaign: $(READY) ## Inject faults into the controllers on a simulated API server [RUNS=10000 SEED=n KIND=OrderBook]
 	@$(NODE) hack/chaos/controllers/main.ts
