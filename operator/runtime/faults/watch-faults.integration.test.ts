@@ -70,6 +70,8 @@ function faults(
     breakAll();
     await vi.waitUntil(() => wire.accepted >= before + times, soon);
   };
+  /** Number of running faults that need the wire to reject connections. */
+  let rejecting = 0;
   const spoil = (kind: 'list' | 'watch', fault: (typeof REQUEST_FAULTS)[number]): Inject => {
     return async () => {
       const met = proxy.spoil(kind, fault);
@@ -91,9 +93,11 @@ function faults(
     'connection: reset': () => reconnected(() => wire.cut()),
     'connection: half-open': () => reconnected(() => wire.freeze()),
     'connection: rejected twice': async () => {
+      rejecting++;
       wire.reject(true);
       await reconnected(() => wire.cut(), 2);
-      wire.reject(false);
+      // A client that is let in stops reconnecting, so an overlapping fault would never see its second connection.
+      wire.reject(--rejecting > 0);
     },
     'connection: GOAWAY': async () => proxy.goAway(),
     'clock: wall clock jumps': async () => clock.setWall((random() - 0.5) * 1e10),
