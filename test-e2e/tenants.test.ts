@@ -57,13 +57,27 @@ describe('two tenants', { tags: LONG_TAG }, () => {
     );
   const appPod = async (tenant: string) => (await readyAppPods(tenant))[0]?.metadata.name ?? '';
 
-  /** Reads the branding, takes a number and places an order, as the tenant's application would. */
+  /**
+   * Reads the branding, takes a number and places an order, as the tenant's application would. A node programs a
+   * Service's endpoints some time after its pods are Ready, so the client retries until it has connected. It never
+   * repeats a request that it has sent.
+   */
   async function use(tenant: string): Promise<{ brand: string; number: string; order: string }> {
     const script = `
-      const post = (url, body) => fetch(url, body && { method: 'POST', body: JSON.stringify(body),
-        headers: { 'content-type': 'application/json', 'sluice-account': 'a' } }).then((response) => response.json());
+      const deadline = Date.now() + 120000;
+      const post = async (url, body) => {
+        const headers = { 'content-type': 'application/json', 'sluice-account': 'a' };
+        try {
+          return await (await fetch(url, { method: 'POST', headers, body: JSON.stringify(body) })).json();
+        } catch (error) {
+          const isUnsent = error.cause?.syscall === 'connect' || error.cause?.code === 'UND_ERR_CONNECT_TIMEOUT';
+          if (!isUnsent || Date.now() > deadline) throw error;
+          await new Promise((resolve) => setTimeout(resolve, 250));
+          return post(url, body);
+        }
+      };
       const order = { symbol: 'BTC-EUR', side: 'buy', price: '1', quantity: '1' };
-      const { value } = await fetch(process.env.COUNTER_URL + '/v1/next', { method: 'POST' }).then((one) => one.json());
+      const { value } = await post(process.env.COUNTER_URL + '/v1/next', {});
       const placed = await post(process.env.ORDER_BOOK_URL + '/v1/orders', order);
       const { name } = JSON.parse(fs.readFileSync('/etc/tenant/branding.json'));
       console.log(JSON.stringify({ brand: name, number: value, order: placed.id }));`;
