@@ -1,7 +1,8 @@
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { SlowFilesFirst } from './hack/test/slow-files-first.ts';
-import { LONG_TAG, TAGS, tier } from './hack/test/tier.ts';
+import { byTier, LONG_TAG, TAGS, tier } from './hack/test/tier.ts';
 
 // Disable V8's memory protection keys. V8 can lose track of the code pages that it guards with them, and then aborts:
 // nodejs/node#64500.
@@ -58,8 +59,8 @@ export default defineConfig({
           ...shared,
           name: 'unit',
           setupFiles: ['hack/test/forbid-processes.ts', seedProperties],
-          // Use all CPUs. By default, Vitest leaves one idle, which is half of a small machine.
-          maxWorkers: '100%',
+          // The extra worker uses the time in which the others wait for a socket or a disk.
+          maxWorkers: availableParallelism() + 1,
           include: ['{operator,workloads,cli,hack,bench}/**/*.test.ts'],
           exclude: ['**/node_modules/**', '**/*.integration.test.ts'],
           testTimeout: 60_000,
@@ -92,9 +93,9 @@ export default defineConfig({
           name: 'e2e',
           include: ['test-e2e/**/*.test.ts'],
           exclude: ['**/node_modules/**', ...disruptive],
-          // Each test has its own namespace, so tests can run concurrently. On two cores, starting more pods at once
-          // makes the control plane miss its lease renewals.
-          maxWorkers: 2,
+          // Each test has its own namespace, so tests can run concurrently. More workers would saturate two cores. The
+          // long tier has fewer, because more of its files run several tests at once.
+          maxWorkers: byTier({ short: 3, long: 2 }),
           maxConcurrency: 3,
           sequence: { groupOrder: 1 },
         },

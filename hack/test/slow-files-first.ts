@@ -5,11 +5,16 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
  * last and leave the other workers idle. The list affects only the order; update it from the slowest files that `make test` prints.
  */
 const SLOW_FILES = [
-  'test-e2e/order-book-members',
-  'test-e2e/app-deployment-strategies',
-  'test-e2e/sequence-counter',
+  'test-e2e/gateway.test',
   'test-e2e/app-deployment.test',
-  'test-e2e/order-book',
+  'test-e2e/order-book-backup',
+  'test-e2e/order-book-members',
+  'test-e2e/app-deployment-cases',
+  'test-e2e/order-book.test',
+  'test-e2e/order-book-standby',
+  'test-e2e/trade-history',
+  'test-e2e/sequence-counter',
+  'test-e2e/app-deployment-strategies',
   'hack/chaos/counter-faults/campaigns',
   'operator/controllers/testing/foreign-objects',
   'hack/chaos/hostile/hostile',
@@ -17,6 +22,10 @@ const SLOW_FILES = [
   'hack/test/api-documents/',
   'hack/build/packages/packages',
   'workloads/order-book-verification/kills/',
+  'hack/chaos/backup-drill/',
+  'hack/chaos/leak-check/',
+  'operator/runtime/testing/conformance/real-server',
+  'operator/main.integration',
   'operator/controllers/testing/campaign',
 ];
 
