@@ -337,7 +337,10 @@ export const ordersBugs: readonly SeededBug[] = [
     name: 'a negative amount is accepted and its sign is dropped',
     guarantee: 'orders',
     file: `${exchange}/decimal.ts`,
-    edits: [['/^(0|[1-9]\\d*)(?:\\.(\\d+))?$/', '/^-?(0|[1-9]\\d*)(?:\\.(\\d+))?$/']],
+    edits: [
+      ['/^(0|[1-9]\\d*)(?:\\.(\\d+))?$/', '/^-?(0|[1-9]\\d*)(?:\\.(\\d+))?$/'],
+      ['Number(text) * this.unitsPerOne', 'Math.abs(Number(text)) * this.unitsPerOne'],
+    ],
     caughtBy: {
       file: `${fuzz}/fuzz.test.ts`,
       test: 'rest > the saved corpus and its mutations violate no invariant',
@@ -357,8 +360,22 @@ export const ordersBugs: readonly SeededBug[] = [
     name: 'an out-of-range amount is accepted',
     guarantee: 'orders',
     file: `${exchange}/decimal.ts`,
-    edits: [["steps > BigInt(max) ? 'outOfRange' : Number(steps)", 'Number(steps)']],
+    edits: [["steps > max ? 'outOfRange' : steps", 'steps']],
     caughtBy: { file: `${exchange}/decimal.test.ts`, test: 'parsing decimal strings > "21474836.48" is outOfRange' },
+  },
+  {
+    name: 'an out-of-range amount with more digits than a double is accepted',
+    guarantee: 'orders',
+    file: `${exchange}/decimal.ts`,
+    edits: [["steps > BigInt(max) ? 'outOfRange' : Number(steps)", 'Number(steps)']],
+    caughtBy: { file: `${exchange}/decimal.test.ts`, test: 'is exact on both sides of the precision of a double' },
+  },
+  {
+    name: 'an amount between two steps is accepted if it fits a double',
+    guarantee: 'orders',
+    file: `${exchange}/decimal.ts`,
+    edits: [["if (units % this.unitsAsDouble !== 0) return 'offStep';", '']],
+    caughtBy: { file: `${exchange}/decimal.test.ts`, test: 'is exact on both sides of the precision of a double' },
   },
   {
     name: 'the high bits of a client order ID are dropped',
