@@ -47,7 +47,7 @@ async function main(): Promise<void> {
     }
     if (performance.now() - reportedMs < REPORT_MS) continue;
     reportedMs = performance.now();
-    process.stderr.write(`${sum.runs} of ${runs} runs, ${sum.broken} with an invariant violation`);
+    process.stderr.write(`${sum.runs} of ${runs} runs, ${sum.broken} with an invariant violation\n`);
   }
   console.log(JSON.stringify(sum));
   process.exitCode = sum.broken === 0 ? 0 : 1;
