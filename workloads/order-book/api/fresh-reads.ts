@@ -15,8 +15,8 @@ declare module 'fastify' {
 }
 
 /**
- * The response header with the sequence number of a command that this member has applied. The response reflects no
- * later command.
+ * The response header with the sequence number of the last command that the serving member has applied. The response
+ * reflects no later command.
  */
 export const SEQUENCE_HEADER = 'sluice-sequence';
 /**
@@ -59,7 +59,8 @@ export function addFreshReads(app: FastifyInstance, options: FreshReadsOptions):
     else if (routeOptions.config.readsOrders === true) await barrier();
   });
   app.addHook('onSend', async (_request, reply) => {
-    reply.header(SEQUENCE_HEADER, String(exchange.sequence));
+    // A forwarded response has the leader's sequence number, which this member may not have reached.
+    if (!reply.hasHeader(SEQUENCE_HEADER)) reply.header(SEQUENCE_HEADER, String(exchange.sequence));
   });
 }
 

@@ -196,6 +196,16 @@ export const membersBugs: readonly SeededBug[] = [
     },
   },
   {
+    name: "a forwarded response has the follower's sequence number",
+    guarantee: 'high availability',
+    file: 'workloads/order-book/api/fresh-reads.ts',
+    edits: [['if (!reply.hasHeader(SEQUENCE_HEADER)) reply', 'reply']],
+    caughtBy: {
+      file: 'workloads/order-book/members/session-reads.integration.test.ts',
+      test: 'a client reads its own write from the lagging follower that forwarded it',
+    },
+  },
+  {
     name: 'the two members that agree are reported as diverged',
     guarantee: 'high availability',
     file: `${members}/membership.ts`,

@@ -136,6 +136,14 @@ export function leaderAmong(members: readonly Member[]): Member {
   return leader;
 }
 
+/** Pauses the Raft sidecar of a follower, which then lags but still forwards requests to the leader. */
+export function pauseFollower(members: readonly Member[]): { readonly follower: Member; readonly resume: () => void } {
+  const follower = members.find((member) => member !== leaderAmong(members));
+  if (follower === undefined) throw new Error('the book has no follower');
+  process.kill(follower.server.pid, 'SIGSTOP');
+  return { follower, resume: () => void process.kill(follower.server.pid, 'SIGCONT') };
+}
+
 /** Places an order through a member. Resolves to the order ID, or to the error code if the order is rejected. */
 export async function place({ book }: Member, clientOrderId: string): Promise<string | undefined> {
   const response = await fetch(`${book.address}/v1/orders`, {
