@@ -3,7 +3,7 @@ import { onEngine } from '../../local/deploy/containers.ts';
 import { kubectlSluice } from '../../local/deploy/plugin.ts';
 import { during, type Screen } from '../../local/screen/screen.ts';
 import type { Bucket } from '../book-failover/bucket.ts';
-import { bidsOf } from '../foreign-cluster/book.ts';
+import { bidsOf } from '../foreign-cluster/bids.ts';
 import { QUANTITY } from '../foreign-cluster/ledger.ts';
 import { SiteClient } from './client.ts';
 import { PRIMARY_NODE } from './primary-cluster.ts';

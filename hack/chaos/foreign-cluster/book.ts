@@ -2,8 +2,9 @@ import { OrderBook } from '@sluice/api';
 import { eventually, HopelessError } from '@sluice/runtime';
 import type { Step } from '../../local/screen/screen.ts';
 import { applyBook, leaderWith } from '../book-failover/book.ts';
+import { bidsOf } from './bids.ts';
 import { type ForeignCluster, NAMESPACE, patience } from './cluster.ts';
-import { bidAt, compareWithLedger, type Discrepancies, type Level } from './ledger.ts';
+import { bidAt, compareWithLedger, type Discrepancies } from './ledger.ts';
 import { poolSettings } from './restrictions.ts';
 
 const ORDERS_PER_PHASE = 200;
@@ -84,12 +85,5 @@ function place(url: string, price: number): Promise<number> {
     const text = await response.text();
     if (response.ok) return price;
     throw response.status >= 500 ? new Error(text) : new HopelessError(text);
-  });
-}
-
-export function bidsOf(url: string): Promise<Level[]> {
-  return eventually(`the depth at ${url}`, patience, async () => {
-    const response = await fetch(`${url}/v1/depth?symbol=BTC-EUR&limit=5000`, { signal: AbortSignal.timeout(5_000) });
-    return ((await response.json()) as { bids?: Level[] }).bids;
   });
 }
