@@ -1,4 +1,6 @@
-import { beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import type { ClientRequest } from 'node:http';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { pauseFollower, place, startPods } from '../../../workloads/order-book/members/testing/pods.ts';
 import { logProgram } from '../../test/servers/replicated-log.ts';
 import { bidsOf } from './bids.ts';
@@ -8,15 +10,13 @@ beforeAll(async () => void (await logProgram()), 300_000);
 test('the bids include an acknowledged order that a follower has not applied yet', async () => {
   const { members } = await startPods(3);
   const { follower, resume } = pauseFollower(members);
-  const send = fetch;
   // The follower catches up only after it has responded to the first request for the depth.
-  const spy = vi.spyOn(globalThis, 'fetch').mockImplementation(async (url, init) => {
-    const response = await send(url, init);
-    if (String(url).includes('/v1/depth')) resume();
-    return response;
-  });
+  const onResponse = (message: unknown): void => {
+    if ((message as { request: ClientRequest }).request.path.startsWith('/v1/depth')) resume();
+  };
+  subscribe('http.client.response.finish', onResponse);
   onTestFinished(async () => {
-    spy.mockRestore();
+    unsubscribe('http.client.response.finish', onResponse);
     resume();
     await Promise.all(members.map((member) => member.stop()));
   });
