@@ -22,7 +22,7 @@ type report struct {
 	Drained int `json:"drained"`
 	// ClosedByApp counts the connections that closed after SIGTERM while the app was still running.
 	ClosedByApp int `json:"closedByApp"`
-	// Open counts the connections that were open in the last sample.
+	// Open counts the connections that were open in the last sample, except for TCP probes.
 	Open int `json:"open"`
 	// Idle counts the open connections that transferred no data during the quiet period.
 	Idle int `json:"idle"`

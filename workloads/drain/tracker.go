@@ -55,16 +55,22 @@ type tracked struct {
 	lastActive time.Duration
 	bytes      uint64
 	measured   bool
-	// confirmed is set when the connection has carried data or appeared in two samples. Short-lived connections from
-	// probes and port scans are never confirmed, and are not counted when they close.
+	// confirmed is set when the connection has carried data or appeared in two samples. Connections from TCP probes and
+	// port scans are never confirmed, and are not counted when they close.
 	confirmed bool
+	// isProbe is set while the peer has closed its side and no data has been transferred.
+	isProbe bool
 	// isNew is set if the connection appeared after the first sample, which means that proxies still route to this pod.
 	isNew bool
 	// lastSample is the number of the last sample that contained the connection.
 	lastSample uint64
 }
 
-// openingBytes is the highest byte count of a connection that has only completed the handshake.
+// isCounted reports whether an open connection is reported as a client's. A connection in the first sample may have
+// been open for a long time, so it needs no confirmation.
+func (c *tracked) isCounted() bool { return c.confirmed || (!c.isNew && !c.isProbe) }
+
+// openingBytes is the highest byte count of a connection that has transferred no data. The kernel counts a FIN as a byte.
 const openingBytes = 1
 
 // tracker computes the connection counts and the phase of the drain from periodic samples of the open sockets. It has
@@ -108,7 +114,9 @@ func (t *tracker) observe(now time.Duration, conns []conn) phase {
 			known.lastActive, known.bytes = now, c.bytes
 		}
 		known.lastSample = t.samples
-		if !known.confirmed && (ok || c.bytes > openingBytes) {
+		// A busy app can take several samples to close a probe's connection.
+		known.isProbe = c.measured && c.state == stateCloseWait && c.bytes <= openingBytes
+		if !known.confirmed && !known.isProbe && (ok || c.bytes > openingBytes) {
 			known.confirmed = true
 			if known.isNew {
 				t.lastNew = max(t.lastNew, known.firstSeen)
@@ -131,7 +139,7 @@ func (t *tracker) observe(now time.Duration, conns []conn) phase {
 
 func (t *tracker) decidePhase(now time.Duration) phase {
 	if now >= t.rules.deadline {
-		if len(t.open) == 0 {
+		if t.clients() == 0 {
 			return phaseFinished
 		}
 		return phaseExpired
@@ -146,6 +154,18 @@ func (t *tracker) decidePhase(now time.Duration) phase {
 		return phaseHanded
 	}
 	return phaseHolding
+}
+
+// clients counts the open connections, except those that look like probes. These still hold the drain until its
+// deadline, because a client that waits for the server to send first can look the same.
+func (t *tracker) clients() int {
+	count := 0
+	for _, known := range t.open {
+		if known.isCounted() {
+			count++
+		}
+	}
+	return count
 }
 
 // oldest returns how long the oldest open connection has been tracked, or zero if none is open.
@@ -163,7 +183,7 @@ func (t *tracker) oldest(now time.Duration) time.Duration {
 func (t *tracker) idle(now time.Duration) int {
 	count := 0
 	for _, known := range t.open {
-		if known.measured && now-known.lastActive >= t.rules.quiet {
+		if known.isCounted() && known.measured && now-known.lastActive >= t.rules.quiet {
 			count++
 		}
 	}

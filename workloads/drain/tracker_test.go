@@ -138,3 +138,59 @@ func TestAnAppThatNeverListenedIsNotShuttingDown(t *testing.T) {
 		t.Errorf("%d drained, %d closed by the app", track.closed, track.closedByApp)
 	}
 }
+
+// probe returns a TCP probe that the kubelet has closed and the app has not.
+func probe(port uint16) conn {
+	c := peer(port, openingBytes)
+	c.state = stateCloseWait
+	return c
+}
+
+func TestProbesAreNotCounted(t *testing.T) {
+	client, silent := peer(1, 100), peer(2, 0)
+	halfClosed := peer(3, 100)
+	halfClosed.state = stateCloseWait
+	unmeasured := probe(4)
+	unmeasured.measured = false
+	cases := map[string]struct {
+		samples       [][]conn // the last one is taken at the deadline
+		want          phase
+		open, drained int
+	}{
+		"a probe that is connected at the deadline": {[][]conn{{client}, {client, peer(9, 0)}}, phaseExpired, 1, 0},
+		"a probe that the app has not closed yet":   {[][]conn{{client}, {client, probe(9)}}, phaseExpired, 1, 0},
+		"a probe and no client":                     {[][]conn{nil, {probe(9)}}, phaseFinished, 0, 0},
+		"a probe in the first sample":               {[][]conn{{probe(9)}}, phaseFinished, 0, 0},
+		"a probe that a busy app closes late":       {[][]conn{nil, {probe(9)}, {probe(9)}, nil}, phaseFinished, 0, 0},
+		"a probe that the app never closes":         {[][]conn{{probe(9)}, {probe(9)}, {probe(9)}}, phaseFinished, 0, 0},
+		"a client that arrives at the deadline":     {[][]conn{nil, {client}}, phaseExpired, 1, 0},
+		"a silent client in the first sample":       {[][]conn{{silent}}, phaseExpired, 1, 0},
+		"a silent client in two samples":            {[][]conn{nil, {silent}, {silent}}, phaseExpired, 1, 0},
+		"a client that waits for its response":      {[][]conn{nil, {halfClosed}}, phaseExpired, 1, 0},
+		"a half-closed client without byte counts":  {[][]conn{nil, {unmeasured}, {unmeasured}}, phaseExpired, 1, 0},
+	}
+	for name, c := range cases {
+		t.Run(name, func(t *testing.T) {
+			deadline := time.Duration(len(c.samples)) * second
+			track := newTracker(rules{mode: modeConnection, settle: deadline, deadline: deadline}, 0)
+			var got phase
+			for i, sample := range c.samples {
+				got = track.observe(time.Duration(i+1)*second, sample)
+			}
+			if got != c.want || track.clients() != c.open || track.closed != c.drained {
+				t.Errorf("%s with %d open and %d drained, want %s with %d and %d",
+					got, track.clients(), track.closed, c.want, c.open, c.drained)
+			}
+		})
+	}
+}
+
+// A client may close its side without sending anything and wait for the server to speak first.
+func TestAnUncountedConnectionStillHoldsTheDrain(t *testing.T) {
+	track := newTracker(rules{mode: modeConnection, deadline: 60 * second}, 0)
+	for i := range 3 {
+		if got := track.observe(time.Duration(i)*second, []conn{probe(1)}); got != phaseHolding {
+			t.Fatalf("sample %d: %s, want %s", i, got, phaseHolding)
+		}
+	}
+}

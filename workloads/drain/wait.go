@@ -79,7 +79,7 @@ func wait(o waitOptions) error {
 		state.Phase = track.observe(now, conns)
 		state.Seconds, state.Drained = now.Seconds(), track.closed
 		state.ClosedByApp = track.closedByApp
-		state.Open, state.Idle, state.OldestSeconds = len(track.open), track.idle(now), track.oldest(now).Seconds()
+		state.Open, state.Idle, state.OldestSeconds = track.clients(), track.idle(now), track.oldest(now).Seconds()
 		publish(o, page, &log, state)
 		if state.Phase != phaseHolding {
 			return leave(o, state)

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -105,6 +106,27 @@ func TestAnInterruptedDrainReportsNoDrainedConnections(t *testing.T) {
 	}
 	if r := readReport(t, message); r.Drained != 1 || r.ClosedByApp != 1 || r.Open != 0 {
 		t.Errorf("the report is %+v", r)
+	}
+}
+
+// The kubelet keeps probing a terminating pod. It closes a TCP probe at once, but a busy app closes its side later.
+func TestAProbeAtTheDeadlineIsNotReportedAsSevered(t *testing.T) {
+	listener := listen(t, "127.0.0.1:0")
+	port := portOf(listener.Addr())
+	connectFrom(t, fromMesh, "127.0.0.1", listener)
+	connectFrom(t, fromMesh, "127.0.0.1", listener).client.Close()
+	eventually(t, "the probe is half closed", func() bool {
+		conns := lastSample(t, procfs{root: "/proc/net"}, port)
+		return slices.ContainsFunc(conns, func(c conn) bool { return c.state == stateCloseWait })
+	})
+	message := messageFile(t, "")
+	if err := wait(waitOptions{
+		ports: []uint16{port}, rules: short(modeConnection, 600*time.Millisecond), messagePath: message, log: io.Discard,
+	}); err != nil {
+		t.Fatal(err)
+	}
+	if r := readReport(t, message); r.Phase != phaseExpired || r.Open != 1 || r.Idle > 1 || r.Drained != 0 {
+		t.Errorf("the report is %+v, want only the client to be open", r)
 	}
 }
 
