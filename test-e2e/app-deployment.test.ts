@@ -204,8 +204,8 @@ test('the client and the status both count connections severed by the deadline',
   await rollRudeApp({ deadlineSeconds: 15 }, async (namespace, held) => {
     const { status } = await rolledOut(namespace, 'rude');
     expect(status?.lastRollout?.connections).toEqual({ ...none, severedByDeadline: 20 });
-    expect(held.ledger().broken).toHaveLength(20);
-    await held.release();
+    await waitFor('the client to see its connections break', async () => held.ledger().open === 0);
+    expect((await held.release()).broken).toHaveLength(20);
   });
 });
 
