@@ -17,6 +17,9 @@ const shared = {
   // Raise the timeout of `expect.poll`, because a busy machine can pause for longer than the default of one second. A
   // long timeout only slows down failing tests.
   expect: { poll: { timeout: 30_000 } },
+  // The summary of a run has only the message of a failed assertion, not its diff. By default, the message abbreviates
+  // any value longer than 40 characters.
+  chaiConfig: { truncateThreshold: 200 },
 };
 const seedProperties = 'hack/test/seed-properties.ts';
 

@@ -3,7 +3,7 @@ import type { VitestReport } from './vitest-report.ts';
 
 /** Limits on the number and length of failures in the summary, so that the last lines of a log show what failed. */
 const MAX_NAMED = 8;
-const MAX_LENGTH = 240;
+const MAX_LENGTH = 600;
 
 /** A line for each test of a vitest JSON report that did not pass, and for each file that could not be loaded. */
 export function failuresOfVitest({ testResults }: VitestReport): string[] {
