@@ -330,3 +330,99 @@ test('a connection is closed after its maximum number of requests', async () => 
   await until(() => expect(client.closed()).toBe(true));
   expect(client.text().match(/served/g)).toHaveLength(2);
 });
+
+/**
+ * Sends `bytes` and then blocks the event loop for `ms`, as an expensive command does. Afterward, Node runs the expired
+ * timers before it reads the sockets.
+ */
+async function sendDuringStall(socket: Socket, bytes: string, ms: number): Promise<void> {
+  await new Promise(setImmediate);
+  socket.write(bytes);
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+}
+
+const servesBody: Handler = (request, response) => request.resume().on('end', () => response.end(`<${request.url}>`));
+
+/** Opens a connection and resolves when the server has read `bytes` from it. */
+async function openWith(bytes: string): ReturnType<typeof open> {
+  const accepted = new Promise<Socket>((resolve) => server?.once('connection', resolve));
+  const client = await open();
+  const socket = await accepted;
+  client.socket.setNoDelay(true).write(bytes);
+  await until(() => expect(socket.bytesRead).toBe(bytes.length));
+  return client;
+}
+
+/** Shortens the timeouts of requests that have already started, so that the setup of a test cannot exceed them. */
+function shortenTimeouts(): void {
+  Object.assign(server ?? {}, { headersTimeout: 100, requestTimeout: 100 });
+}
+
+test.for([
+  { part: 'request', cut: 0 },
+  { part: 'headers', cut: 10 },
+  { part: 'body', cut: -2 },
+])('a client that completes its $part while the server is stalled is served', async ({ cut }) => {
+  await serve(servesBody, { headersMs: 60_000, requestMs: 60_000 });
+  const request = post('/a', 'body');
+  const client = await openWith(request.slice(0, cut));
+  await sendDuringStall(client.socket, request.slice(cut), 1_100);
+  shortenTimeouts();
+  await until(() => expect(client.closed() || client.text() !== '').toBe(true));
+  expect(client.text()).toMatch(/^HTTP\/1.1 200.*<\/a>$/s);
+  expect(await closedFor('late')).toBe(0);
+});
+
+test.for([
+  { part: 'request', cut: 0 },
+  { part: 'headers', cut: 10 },
+  { part: 'body', cut: -2 },
+])('a client that has not completed its $part after a stall still times out', async ({ cut }) => {
+  await serve(servesBody, { headersMs: 60_000, requestMs: 60_000 });
+  const request = post('/a', 'body');
+  const client = await openWith(request.slice(0, cut));
+  await sendDuringStall(client.socket, request.slice(cut, -1), 1_100);
+  shortenTimeouts();
+  await until(() => expect(client.closed()).toBe(true));
+  expect(client.text()).toContain('SLUICE_REQUEST_TIMEOUT');
+});
+
+test('a request that arrives on an idle connection while the server is stalled is served', async () => {
+  await serve(servesBody, { keepAliveMs: 100 });
+  const client = await open();
+  // Node closes an idle connection one second after the timeout that it announces.
+  const stalled = new Promise((resolve) => {
+    client.socket.once('data', () => resolve(sendDuringStall(client.socket, get('/second'), 1_200)));
+  });
+  client.socket.write(get('/first'));
+  await stalled;
+  // The keep-alive timeout still closes the connection once it is idle.
+  await until(() => expect(client.closed()).toBe(true));
+  expect(client.text()).toContain('</second>');
+});
+
+test('a stall of the server does not count toward the time that a client takes to read', async () => {
+  let isSent = false;
+  await serve((_request, response) => {
+    response.end(Buffer.alloc(24 * 1024 * 1024, 'x'));
+    isSent = true;
+  });
+  const client = await open();
+  client.socket.pause().write(get('/'));
+  await until(() => expect(isSent).toBe(true));
+  await clock.advance(1_000);
+  clock.freeze(2 * SERVE_LIMITS.readerMs);
+  await clock.advance(1_000);
+  expect(await closedFor('slow_reader')).toBe(0);
+  await clock.advance(SERVE_LIMITS.readerMs);
+  expect(await closedFor('slow_reader')).toBe(1);
+});
+
+test('empty lines do not keep an unused connection open past its timeout', async () => {
+  await serve(servesBody, { headersMs: 60_000, requestMs: 60_000 });
+  const client = await openWith('');
+  await sendDuringStall(client.socket, '\r\n', 1_100);
+  shortenTimeouts();
+  await until(() => expect(client.closed()).toBe(true));
+  expect(await closedFor('late')).toBe(1);
+});

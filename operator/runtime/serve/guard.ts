@@ -2,9 +2,10 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Registry } from 'prom-client';
 import type { Clock } from '../clock.ts';
-import { type ConnectionActivity, ConnectionLimiter, type LimitedConnection } from './connection-limiter.ts';
+import { ConnectionLimiter } from './connection-limiter.ts';
 import { FairScheduler } from './fair-scheduler.ts';
 import { Gate } from './gate.ts';
+import { GuardedConnection } from './guarded-connection.ts';
 import type { ServeLimits } from './limits.ts';
 import { type CloseReason, countRejected, type Listener, serveMetricsOf } from './metrics.ts';
 import { type Render, rawResponse, rejectionOf, rejections } from './rejections.ts';
@@ -24,6 +25,8 @@ export interface GuardOptions {
 export type Handler = (request: IncomingMessage, response: ServerResponse) => void;
 
 const CHECK_INTERVAL_MS = 1_000;
+/** A longer gap between two checks means that the server was stalled, and could not send its buffered responses. */
+const MAX_CHECK_GAP_MS = 2 * CHECK_INTERVAL_MS;
 /** A client that has read nothing for this long is stalled, rather than busy reading a large response. */
 const STALLED_MS = 1_000;
 /** How long a rejected connection stays open so that the client can read the error response. */
@@ -36,63 +39,13 @@ const MAX_LINGERING = 64;
  */
 const REQUESTS_PER_CHECK = 32;
 
-/** The state of one connection over its lifetime. */
-class GuardedConnection implements LimitedConnection {
-  readonly address: string;
-  since: number;
-  socket: Socket;
-  /** Feeds the connection's input to the HTTP parser one request at a time. Undefined during the TLS handshake. */
-  gate: Gate | undefined;
-  request: IncomingMessage | undefined;
-  response: ServerResponse | undefined;
-  requests = 0;
-  /** Bytes read from the socket before HTTP started, that is, during the TLS handshake. */
-  bytesBefore = 0;
-  /** Whether the connection was upgraded to another protocol, which enforces its own limits. */
-  isUpgraded = false;
-  /**
-   * `flushedBytes` is the number of bytes flushed to the client at the last check. `waitingSince` is when that number last
-   * changed, or undefined while nothing is buffered.
-   */
-  flushedBytes = 0;
-  waitingSince: number | undefined;
-
-  /** Called when the current response is sent or aborted. All responses on the connection share this one function. */
-  readonly responseEnded = (): void => {
-    this.request = undefined;
-    this.response = undefined;
-    this.gate?.responseEnded();
-  };
-
-  constructor(socket: Socket, address: string, now: number) {
-    this.socket = socket;
-    this.address = address;
-    this.since = now;
-  }
-
-  get standing(): ConnectionActivity {
-    if (this.isUpgraded) return 'busy';
-    if (this.request === undefined) return this.requests > 0 ? 'idle' : 'silent';
-    return this.request.complete && this.socket.writableLength === 0 ? 'busy' : 'idle';
-  }
-
-  /** Whether the client has not yet sent any byte of a request. */
-  get isUnused(): boolean {
-    return this.requests === 0 && this.socket.bytesRead === this.bytesBefore;
-  }
-
-  /** Bytes buffered for this connection: unsent response data, pipelined input and an incomplete request body. */
-  get unsentBytes(): number {
-    if (this.isUpgraded) return 0;
-    const { gate, socket } = this;
-    return socket.writableLength + (gate === undefined ? 0 : gate.heldBytes + gate.bodyBytes);
-  }
-}
-
 /**
  * Enforces `limits` on the clients of one port, however they behave. Each connection has at most one response in
  * progress. Buffered bytes are counted, and an excess closes the connection that has been stalled longest. `ConnectionLimiter`
  * allocates connection slots fairly, and `FairScheduler` shares the event loop between requests.
+ *
+ * After the event loop has been blocked, Node runs expired timers before it reads the sockets. The guard therefore
+ * reads pending input before it enforces a timeout, so that a stall of the server does not disconnect its clients.
  */
 export class Guard {
   private readonly options: GuardOptions;
@@ -108,6 +61,9 @@ export class Guard {
   private readonly scheduler: FairScheduler;
   private requests = 0;
   private isCheckScheduled = false;
+  private checkedAt = 0;
+  /** The time in milliseconds against which slow readers are measured. It excludes stalls of the server. */
+  private runningMs = 0;
 
   constructor(options: GuardOptions) {
     this.options = options;
@@ -129,6 +85,13 @@ export class Guard {
       if (!isEncrypted && guarded !== undefined) guarded.gate = new Gate(socket);
     });
     if (isEncrypted) server.on('secureConnection', (socket: Socket) => this.onTlsEstablished(socket));
+    // With a listener for the keep-alive timeout, Node leaves it to the listener to close the connection.
+    server.on('timeout', (socket: Socket) => {
+      const { bytesRead } = socket;
+      setImmediate(() => {
+        if (socket.bytesRead === bytesRead) socket.destroy();
+      });
+    });
   }
 
   /** Passes a request to `handler` now or when its turn comes. Responds with 431 if it has too many headers. */
@@ -174,6 +137,18 @@ export class Guard {
 
   /** Handles `clientError`: responds to a malformed or timed-out request and closes the connection. */
   handleClientError(error: Error & { readonly code?: string }, socket: Socket): void {
+    const guarded = this.bySocket.get(socket);
+    if (guarded === undefined || rejectionOf(error.code) !== rejections.late) {
+      this.closeWithError(error, socket);
+      return;
+    }
+    const hasArrived = guarded.watchLateRequest();
+    setImmediate(() => {
+      if (!hasArrived()) this.closeWithError(error, socket);
+    });
+  }
+
+  private closeWithError(error: Error & { readonly code?: string }, socket: Socket): void {
     const rejection = rejectionOf(error.code);
     const guarded = this.bySocket.get(socket);
     // Clients open connections in advance. A 408 on an unused one could be mistaken for the response to a request that
@@ -274,9 +249,16 @@ export class Guard {
     for (const [socket, until] of this.lingering) if (now >= until) socket.destroy();
   }
 
+  private advanceRunningTime(): number {
+    const now = this.options.clock.monotonic();
+    this.runningMs += Math.min(now - this.checkedAt, MAX_CHECK_GAP_MS);
+    this.checkedAt = now;
+    return this.runningMs;
+  }
+
   private checkBuffers(): void {
-    const { clock, limits } = this.options;
-    const now = clock.monotonic();
+    const { limits } = this.options;
+    const now = this.advanceRunningTime();
     let totalBytes = 0;
     const waiting: GuardedConnection[] = [];
     for (const guarded of this.limiter) {
@@ -306,8 +288,8 @@ export class Guard {
    * connection is closed first, because a client that is reading will finish soon.
    */
   private closeOldest(waiting: GuardedConnection[], unsent: number): number {
-    const { limits, clock } = this.options;
-    const stalledBefore = clock.monotonic() - STALLED_MS;
+    const { limits } = this.options;
+    const stalledBefore = this.runningMs - STALLED_MS;
     const since = ({ waitingSince = 0 }: GuardedConnection): number => waitingSince;
     let totalBytes = unsent;
     for (const guarded of waiting.sort((a, b) => since(a) - since(b))) {
