@@ -109,7 +109,7 @@ async function converse(book: FuzzBook, number: number, bytes: Buffer, pieceByte
   for (let turn = 0; !isClosed; turn++) {
     if (turn === MAX_TURNS)
       throw new Finding('the order book did not close the connection after the client finished sending');
-    connection.checkTime();
+    connection.checkTime(book.clock.monotonic());
     await new Promise((resolve) => setImmediate(resolve));
   }
   return Buffer.concat(output);

@@ -107,9 +107,8 @@ export class Connection {
     });
   }
 
-  /** Enforces the timeouts. Called about once per second. */
-  checkTime(): void {
-    const now = this.options.clock.monotonic();
+  /** Enforces the timeouts that had expired at the monotonic time `now`. Called about once per second. */
+  checkTime(now: number): void {
     const { frameMs, readerMs } = this.options.limits;
     const { incompleteSince, blockedSince, endingSince, state } = this;
     if (state === 'ending') {

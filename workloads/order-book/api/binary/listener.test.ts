@@ -1,4 +1,5 @@
 import { generateKeyPairSync, sign } from 'node:crypto';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -325,6 +326,24 @@ describe('slow clients', () => {
     const bytes = await remains(raw(encodeHello(account('alice')), Buffer.from([2, 0, 0])));
     expect(bytes.toString('utf8').endsWith('The rest of a frame did not arrive within 200 ms.')).toBe(true);
     expect(nameOf((await idle.send(bid)).code)).toBe('done');
+  });
+
+  it('accepts the rest of a frame that arrives while the order book is stalled', async () => {
+    let stalledMs = 0;
+    await start({ clock: { ...systemClock, monotonic: () => systemClock.monotonic() + stalledMs } });
+    const frame = Buffer.alloc(FRAME_BYTES);
+    writeFrame(new DataView(frame.buffer, frame.byteOffset), 0, { ...bid, request: 1 });
+    const socket = raw(encodeHello(account('alice')), frame.subarray(0, 3));
+    await once(socket, 'data');
+    socket.pause();
+    await new Promise(setImmediate);
+    socket.setNoDelay(true).end(frame.subarray(3));
+    // Block the event loop until the periodic check is overdue, so that it runs before the socket is read.
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_100);
+    stalledMs = 60_000;
+    const bytes = await remains(socket.resume());
+    expect(bytes.toString('utf8', RESPONSE_BYTES)).toBe('');
+    expect((await rest('/v1/orders')).orders).toHaveLength(1);
   });
 });
 

@@ -359,8 +359,12 @@ class Listener {
 
   /** Runs the periodic checks for all connections, so that none needs its own timer. */
   private scheduleCheck(): void {
+    // After the event loop has been blocked, the check runs before the sockets are read. It uses the time at which it
+    // was due, so that a client whose data arrived during the stall does not time out.
+    const dueAt = this.clock.monotonic() + CHECK_INTERVAL_MS;
     this.cancelCheck = this.clock.setTimer(CHECK_INTERVAL_MS, () => {
-      for (const { connection } of this.sessions) connection.checkTime();
+      const now = Math.min(dueAt, this.clock.monotonic());
+      for (const { connection } of this.sessions) connection.checkTime(now);
       // Resume paused connections periodically: a group commit that is rejected because of a full disk frees capacity
       // without resuming them.
       this.wake();

@@ -50,10 +50,9 @@ export class ProxiedConnection {
     });
   }
 
-  /** Enforces the timeouts. Called about once per second. */
-  checkTime(): void {
-    const { clock, limits, socket } = this.options;
-    const now = clock.monotonic();
+  /** Enforces the timeouts that had expired at the monotonic time `now`. Called about once per second. */
+  checkTime(now: number): void {
+    const { limits, socket } = this.options;
     if (this.endingSince !== undefined && now - this.endingSince >= limits.readerMs) socket.destroy();
     if (this.silentSince !== undefined && now - this.silentSince >= limits.frameMs) {
       this.end('frameTimeout', `The hello message did not arrive within ${limits.frameMs} ms.`);

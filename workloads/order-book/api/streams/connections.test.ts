@@ -63,6 +63,19 @@ test('closes a connection when its token expires', async () => {
   expect(await ended()).toContain('shape="coinbase",reason="unauthenticated"} 1');
 });
 
+test('waits for a pong that it could not read during a stall, and closes a connection without one', async () => {
+  const { clock, socket, ended } = open(async () => ({ subject: 'a', scopes: new Set() }));
+  socket.ping = () => undefined;
+  await clock.advance(20_000);
+  clock.freeze(60_000);
+  await clock.advance(0);
+  socket.emit('pong');
+  await clock.advance(20_000);
+  expect(await ended()).toContain('shape="coinbase",reason="silent"} 0');
+  await clock.advance(20_000);
+  expect(await ended()).toContain('shape="coinbase",reason="silent"} 1');
+});
+
 test('keeps connections open while the token issuer is unreachable', async () => {
   const { clock, socket } = open(async () => {
     throw new CodedError(serviceErrors.keysUnavailable, 'The keys could not be read.');

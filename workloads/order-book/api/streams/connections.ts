@@ -162,10 +162,13 @@ export class Connections {
   }
 
   private schedulePing(): () => void {
+    const dueAt = this.clock.monotonic() + PING_MS;
     return this.clock.setTimer(PING_MS, () => {
       this.cancelPing = this.schedulePing();
+      // After the event loop has been blocked, this timer runs before the sockets are read, so pongs may be unread.
+      const wasStalled = this.clock.monotonic() - dueAt > CHECK_INTERVAL_MS;
       for (const { connection, authorization } of this.slots) {
-        connection.ping();
+        if (connection.isAlive || !wasStalled) connection.ping();
         void this.checkToken(connection, authorization);
       }
     });
