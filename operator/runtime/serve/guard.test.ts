@@ -343,46 +343,37 @@ async function sendDuringStall(socket: Socket, bytes: string, ms: number): Promi
 
 const servesBody: Handler = (request, response) => request.resume().on('end', () => response.end(`<${request.url}>`));
 
-/** Opens a connection and resolves when the server has read `bytes` from it. */
-async function openWith(bytes: string): ReturnType<typeof open> {
+/** Opens a connection that sends `before`, and then sends `during` while the server stalls past its request timeouts. */
+async function stallPastTimeouts(before: string, during: string): ReturnType<typeof open> {
+  await serve(servesBody, { headersMs: 60_000, requestMs: 60_000 });
   const accepted = new Promise<Socket>((resolve) => server?.once('connection', resolve));
   const client = await open();
   const socket = await accepted;
-  client.socket.setNoDelay(true).write(bytes);
-  await until(() => expect(socket.bytesRead).toBe(bytes.length));
+  client.socket.setNoDelay(true).write(before);
+  await until(() => expect(socket.bytesRead).toBe(before.length));
+  await sendDuringStall(client.socket, during, 1_100);
+  // Shorten the timeouts only now, so that the steps above cannot exceed them.
+  Object.assign(server ?? {}, { headersTimeout: 100, requestTimeout: 100 });
   return client;
 }
 
-/** Shortens the timeouts of requests that have already started, so that the setup of a test cannot exceed them. */
-function shortenTimeouts(): void {
-  Object.assign(server ?? {}, { headersTimeout: 100, requestTimeout: 100 });
-}
-
-test.for([
+const stalledRequest = post('/a', 'body');
+/** The offsets in `stalledRequest` at which the server stalls. */
+const stallCuts = [
   { part: 'request', cut: 0 },
   { part: 'headers', cut: 10 },
   { part: 'body', cut: -2 },
-])('a client that completes its $part while the server is stalled is served', async ({ cut }) => {
-  await serve(servesBody, { headersMs: 60_000, requestMs: 60_000 });
-  const request = post('/a', 'body');
-  const client = await openWith(request.slice(0, cut));
-  await sendDuringStall(client.socket, request.slice(cut), 1_100);
-  shortenTimeouts();
+];
+
+test.for(stallCuts)('a client that completes its $part while the server is stalled is served', async ({ cut }) => {
+  const client = await stallPastTimeouts(stalledRequest.slice(0, cut), stalledRequest.slice(cut));
   await until(() => expect(client.closed() || client.text() !== '').toBe(true));
   expect(client.text()).toMatch(/^HTTP\/1.1 200.*<\/a>$/s);
   expect(await closedFor('late')).toBe(0);
 });
 
-test.for([
-  { part: 'request', cut: 0 },
-  { part: 'headers', cut: 10 },
-  { part: 'body', cut: -2 },
-])('a client that has not completed its $part after a stall still times out', async ({ cut }) => {
-  await serve(servesBody, { headersMs: 60_000, requestMs: 60_000 });
-  const request = post('/a', 'body');
-  const client = await openWith(request.slice(0, cut));
-  await sendDuringStall(client.socket, request.slice(cut, -1), 1_100);
-  shortenTimeouts();
+test.for(stallCuts)('a client that has not completed its $part after a stall still times out', async ({ cut }) => {
+  const client = await stallPastTimeouts(stalledRequest.slice(0, cut), stalledRequest.slice(cut, -1));
   await until(() => expect(client.closed()).toBe(true));
   expect(client.text()).toContain('SLUICE_REQUEST_TIMEOUT');
 });
@@ -419,10 +410,7 @@ test('a stall of the server does not count toward the time that a client takes t
 });
 
 test('empty lines do not keep an unused connection open past its timeout', async () => {
-  await serve(servesBody, { headersMs: 60_000, requestMs: 60_000 });
-  const client = await openWith('');
-  await sendDuringStall(client.socket, '\r\n', 1_100);
-  shortenTimeouts();
+  const client = await stallPastTimeouts('', '\r\n');
   await until(() => expect(client.closed()).toBe(true));
   expect(await closedFor('late')).toBe(1);
 });
