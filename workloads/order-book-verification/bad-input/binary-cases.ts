@@ -1,11 +1,11 @@
 import {
+  encodeFrame,
   FRAME_BYTES,
   type FrameCommand,
   type FramePlace,
   KIND,
   RESERVED,
   TERMS,
-  writeFrame,
 } from '../../order-book/api/binary/command-frame.ts';
 import { encodeHello, HELLO_BYTES } from '../../order-book/api/binary/hello.ts';
 
@@ -33,8 +33,7 @@ const cancel: FrameCommand = { kind: 'cancel', request: 7, orderId: 999_999_999 
 const replace: FrameCommand = { kind: 'replace', request: 7, orderId: 999_999_999, price: 1 };
 
 function frame(command: FrameCommand, change: readonly [at: number, value: number] = [FRAME_BYTES, 0]): Buffer {
-  const bytes = Buffer.alloc(FRAME_BYTES);
-  writeFrame(new DataView(bytes.buffer, bytes.byteOffset), 0, command);
+  const bytes = encodeFrame(command);
   const [at, value] = change;
   if (at < FRAME_BYTES) bytes[at] = value;
   return bytes;

@@ -3,6 +3,7 @@ import type { Random } from '@sluice/runtime/clock';
 import { accountOfName } from '../../order-book/admission/account.ts';
 import { errorOf } from '../../order-book/api/binary/codes.ts';
 import {
+  encodeFrame,
   FRAME_BYTES,
   type FrameCommand,
   KIND,
@@ -256,11 +257,7 @@ const commands: readonly FrameCommand[] = [
 ];
 
 function seeds(): Uint8Array[] {
-  const frames = commands.map((command) => {
-    const frame = Buffer.alloc(FRAME_BYTES);
-    writeFrame(new DataView(frame.buffer, frame.byteOffset), 0, command);
-    return frame;
-  });
+  const frames = commands.map(encodeFrame);
   const pieces = Buffer.of(6);
   return [
     ...frames.map((frame, index) => Buffer.concat([Buffer.of(5 * index), hello, frame])),

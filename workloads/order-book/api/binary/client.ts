@@ -1,7 +1,7 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { errorOf } from './codes.ts';
-import { FRAME_BYTES, type FrameCommand, writeFrame } from './command-frame.ts';
+import { encodeFrame, type FrameCommand } from './command-frame.ts';
 import { type Credentials, encodeHello, readWelcome, type Welcome } from './hello.ts';
 import { ReceiveBuffer } from './receive-buffer.ts';
 import { END, RESPONSE_BYTES, RESULT, type Result, readEnd, readResult } from './response-frame.ts';
@@ -153,9 +153,7 @@ export async function connectOrders(options: Omit<ClientOptions, 'onResults'>): 
     send: (order) => {
       if (over !== undefined) return Promise.reject(over);
       const number = request++ >>> 0;
-      const frame = new Uint8Array(FRAME_BYTES);
-      writeFrame(new DataView(frame.buffer), 0, { ...order, request: number } as FrameCommand);
-      client.write(frame);
+      client.write(encodeFrame({ ...order, request: number } as FrameCommand));
       return new Promise((resolve, reject) => waiting.set(number, { resolve, reject }));
     },
   };

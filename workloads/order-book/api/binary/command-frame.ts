@@ -143,6 +143,13 @@ export function writeFrame(view: DataView, at: number, command: FrameCommand): v
   view.setUint32(at + QUANTITY, command.quantity ?? 0, true);
 }
 
+/** Encodes `command` as a frame in a new buffer. */
+export function encodeFrame(command: FrameCommand): Buffer {
+  const frame = Buffer.alloc(FRAME_BYTES);
+  writeFrame(new DataView(frame.buffer, frame.byteOffset), 0, command);
+  return frame;
+}
+
 function writePlace(view: DataView, at: number, command: FramePlace): void {
   const { side, type = 'limit', timeInForce = 'GTC', selfTrade = 'allow', postOnly = false } = command;
   view.setUint8(at + KIND, RecordKind.place);

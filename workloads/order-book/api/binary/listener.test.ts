@@ -11,7 +11,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { type BookService, type BookServiceOptions, startBook } from '../../service/book-service.ts';
 import { connectOrders, type OrderClient } from './client.ts';
 import { errorOf } from './codes.ts';
-import { FRAME_BYTES, writeFrame } from './command-frame.ts';
+import { encodeFrame, FRAME_BYTES, writeFrame } from './command-frame.ts';
 import { encodeHello, readWelcome } from './hello.ts';
 import type { BinaryLimits } from './listener.ts';
 import { RESPONSE_BYTES, readEnd, readResult } from './response-frame.ts';
@@ -331,8 +331,7 @@ describe('slow clients', () => {
   it('accepts the rest of a frame that arrives while the order book is stalled', async () => {
     let stalledMs = 0;
     await start({ clock: { ...systemClock, monotonic: () => systemClock.monotonic() + stalledMs } });
-    const frame = Buffer.alloc(FRAME_BYTES);
-    writeFrame(new DataView(frame.buffer, frame.byteOffset), 0, { ...bid, request: 1 });
+    const frame = encodeFrame({ ...bid, request: 1 });
     const socket = raw(encodeHello(account('alice')), frame.subarray(0, 3));
     await once(socket, 'data');
     socket.pause();
