@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { run } from '../../hack/local/cluster/command.ts';
-import { CONTEXT, clusterEnv } from '../../hack/local/cluster/env.ts';
+import { CONTEXT } from '../../hack/local/cluster/env.ts';
 import type { Kubectl } from '../../hack/local/deploy/kubectl.ts';
 import { freePorts } from '../../hack/test/control-plane/free-ports.ts';
 import { startServer } from '../../hack/test/control-plane/server-process.ts';
@@ -26,9 +26,7 @@ export async function startArgoRollouts(kubectl: Kubectl): Promise<() => Promise
   }
   await kubectl('apply', '--server-side', '--force-conflicts', '-k', join(source, 'manifests/crds'));
   await kubectl('wait', '--for=condition=Established', '--timeout=60s', 'crd/rollouts.argoproj.io');
-  const { kubeconfig } = await clusterEnv();
   const [metrics = 0, health = 0] = await freePorts(2);
   const flags = ['--leader-elect=false', `--metricsPort=${metrics}`, `--healthzPort=${health}`];
-  const where = [`--kubeconfig=${kubeconfig}`, `--context=${CONTEXT}`];
-  return startServer('argo-rollouts', [program, ...where, ...flags], folder).stop;
+  return startServer('argo-rollouts', [program, `--context=${CONTEXT}`, ...flags], folder).stop;
 }

@@ -42,10 +42,9 @@ export async function openDestination(
   }
   const local = context === checkout?.context ? checkout : undefined;
   const own = await local?.cluster();
-  const from = { context, ...(own && { path: own.kubeconfig }) };
   const remedy = local === undefined ? CHECK_KUBECONFIG : 'Run "make kind-up" to create it';
-  const cluster = await connectKubeconfig(from).catch(kubeconfigFailure(remedy));
-  const namespace = local === undefined ? await kubeconfigNamespace(from) : DEFAULT_NAMESPACE;
+  const cluster = await connectKubeconfig({ context }).catch(kubeconfigFailure(remedy));
+  const namespace = local === undefined ? await kubeconfigNamespace({ context }) : DEFAULT_NAMESPACE;
   return { cluster, context, namespace, env: own?.env ?? process.env, local };
 }
 

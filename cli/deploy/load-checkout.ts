@@ -8,8 +8,8 @@ export interface Checkout {
   /** The kubeconfig context of the repository's kind cluster. */
   readonly context: string;
   readonly samples: Samples;
-  /** Returns the cluster's kubeconfig and the environment for docker and kind. Rejects if there is no cluster. */
-  cluster(): Promise<{ readonly kubeconfig: string; readonly env: NodeJS.ProcessEnv }>;
+  /** Returns the environment for docker and kind. Rejects if there is no cluster. */
+  cluster(): Promise<{ readonly env: NodeJS.ProcessEnv }>;
   loadImages(references: readonly string[]): Promise<void>;
   /** Builds a sample app in the cluster's container engine, and returns the image reference. */
   buildSample(name: string, version: string, report: (line: string) => void): Promise<string>;

@@ -5,6 +5,7 @@ import { type Clock, type Random, systemClock } from '../clock.ts';
 import { isConflict, retryOnConflict } from '../kube/client.ts';
 import { type Cluster, connectCluster } from '../kube/cluster.ts';
 import { configCredentials } from '../kube/kubeconfig.ts';
+import { loadDefaultKubeconfig } from '../kube/kubeconfig-files.ts';
 import type { KubeObject, ObjectKey } from '../kube/object.ts';
 import { CustomResourceDefinition } from '../kube/resources.ts';
 import { createEngine, type Engine } from './engine.ts';
@@ -49,7 +50,7 @@ export abstract class Operator {
   constructor(logger?: OperatorLogger, options: OperatorOptions = {}) {
     this.logger = logger ?? silent;
     this.kubeConfig = new KubeConfig();
-    this.kubeConfig.loadFromDefault();
+    loadDefaultKubeconfig(this.kubeConfig, () => new KubeConfig());
     this.options = options;
   }
 

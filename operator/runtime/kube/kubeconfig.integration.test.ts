@@ -1,9 +1,9 @@
 import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { delimiter, join } from 'node:path';
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { VirtualClock } from '../testing/virtual-clock.ts';
-import { kubeconfigCredentials } from './kubeconfig.ts';
+import { kubeconfigContext, kubeconfigCredentials } from './kubeconfig.ts';
 
 let folder: string;
 let path: string;
@@ -90,4 +90,27 @@ test('an unusable kubeconfig is rejected at startup', async () => {
   await expect(kubeconfigCredentials({ path }, clock)).rejects.toThrow('impersonation is not supported');
   await write({ token: 'x' });
   await expect(kubeconfigCredentials({ path, context: 'elsewhere' }, clock)).rejects.toThrow('elsewhere');
+});
+
+test('the files of KUBECONFIG are merged as kubectl merges them', async () => {
+  await write({ token: 'first' });
+  const [empty, second] = [join(folder, 'empty'), join(folder, 'second')];
+  await writeFile(empty, '# Nothing yet.\n');
+  const config = {
+    'current-context': 'there',
+    contexts: [{ name: 'there', context: { cluster: 'd', user: 'u' } }],
+    clusters: ['c', 'd'].map((name) => ({ name, cluster: { server: 'https://127.0.0.1:7443' } })),
+    users: [{ name: 'u', user: { token: 'shadowed' } }],
+  };
+  await writeFile(second, JSON.stringify(config));
+  vi.stubEnv('KUBECONFIG', [join(folder, 'missing'), '', empty, path, second, path].join(delimiter));
+  onTestFinished(() => void vi.unstubAllEnvs());
+
+  expect(await kubeconfigContext()).toBe('here');
+  expect((await kubeconfigCredentials({}, clock)).server).toBe('https://127.0.0.1:6443');
+  const credentials = await kubeconfigCredentials({ context: 'there' }, clock);
+  expect([credentials.server, await credentials.authorization()]).toEqual(['https://127.0.0.1:7443', 'Bearer first']);
+  await write({ token: 'renewed' });
+  await clock.advance(10_000);
+  expect(await credentials.authorization()).toBe('Bearer renewed');
 });

@@ -1,14 +1,15 @@
 import { readFile } from 'node:fs/promises';
 import type { RequestOptions } from 'node:https';
 import { homedir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import type { KubeConfig } from '@kubernetes/client-node';
 import { type Clock, systemClock } from '../clock.ts';
 import type { Credentials, TlsMaterial } from './credentials.ts';
+import { listedKubeconfigs, loadDefaultKubeconfig } from './kubeconfig-files.ts';
 import { remembered } from './remembered.ts';
 
 export interface KubeconfigOptions {
-  /** Path of the kubeconfig file. Default: `$KUBECONFIG`, then `~/.kube/config`. */
+  /** Path of the kubeconfig file. Default: the merged files of `$KUBECONFIG`, then `~/.kube/config`. */
   readonly path?: string;
   /** Name of the kubeconfig context to use. Default: the current context. */
   readonly context?: string;
@@ -83,7 +84,7 @@ async function loader(path: string | undefined, context: string | undefined): Pr
   const { KubeConfig } = await import('@kubernetes/client-node');
   return () => {
     const config = new KubeConfig();
-    if (path === undefined) config.loadFromDefault();
+    if (path === undefined) loadDefaultKubeconfig(config, () => new KubeConfig());
     else config.loadFromFile(path);
     if (context !== undefined) config.setCurrentContext(context);
     return checked(
@@ -108,9 +109,8 @@ function checked(config: KubeConfig, otherwise: string): Loaded {
  * read or loaded, it is assumed to be in the middle of a write, and the last loaded configuration is used.
  */
 function reloading(load: () => Loaded, path: string | undefined): () => Promise<Loaded> {
-  const { KUBECONFIG } = process.env;
-  const named = path === undefined ? KUBECONFIG?.split(delimiter).filter((part) => part !== '') : [path];
-  const paths = named ?? [join(homedir(), '.kube', 'config')];
+  const named = path === undefined ? listedKubeconfigs() : [path];
+  const paths = named.length > 0 ? named : [join(homedir(), '.kube', 'config')];
   let loaded = load();
   let text: string | undefined;
   return async () => {
@@ -118,7 +118,7 @@ function reloading(load: () => Loaded, path: string | undefined): () => Promise<
     const user = loaded.config.getCurrentUser();
     const usesAuthPlugin = user?.exec !== undefined || user?.authProvider !== undefined;
     try {
-      text = (await Promise.all(paths.map((file) => readFile(file, 'utf8')))).join('\n');
+      text = (await Promise.all(paths.map((file) => readFile(file, 'utf8').catch(() => '')))).join('\n');
       if (!usesAuthPlugin || (before !== undefined && before !== text)) loaded = load();
     } catch {
       return loaded;
