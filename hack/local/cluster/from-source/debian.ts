@@ -7,6 +7,7 @@ import { emptyFolder } from '../files.ts';
 import { findHostProgram, notInstalled } from '../host-programs.ts';
 import type { Layout } from '../layout.ts';
 import type { StepContext } from '../steps.ts';
+import { mirrorIn } from './apt-sources.ts';
 
 /** `bookworm` is Debian 12. `trixie` has a newer container engine whose binaries still run on Debian 12. */
 export type Suite = 'bookworm' | 'trixie';
@@ -19,21 +20,6 @@ export interface DebianPackage {
 }
 
 const KEYRING = '/usr/share/keyrings/debian-archive-keyring.gpg';
-
-/**
- * Returns the first Debian mirror in the contents of apt source files (one-line or deb822 format), or undefined if
- * there is none.
- */
-export function mirrorIn(sources: readonly string[]): string | undefined {
-  for (const text of sources) {
-    const lines = text.split('\n').filter((line) => !line.trim().startsWith('#'));
-    for (const line of lines) {
-      const [, url] = /^\s*(?:URIs:|deb(?:\s+\[[^\]]*\])?)\s+(\S+\/debian\/?)(?=\s|$)/.exec(line) ?? [];
-      if (url !== undefined) return url.replace(/\/$/, '');
-    }
-  }
-  return undefined;
-}
 
 /** Returns the Debian mirror that this machine is configured to use. Other systems, such as Ubuntu, have none. */
 export function findDebianMirror(): string | undefined {
@@ -58,6 +44,9 @@ export function debianMirror(): string {
   );
 }
 
+/** The apt directories whose package lists this process has updated. */
+const updated = new Set<string>();
+
 /** Downloads packages into an emptied directory and checks their versions. Nothing is installed on the host. */
 export async function downloadPackages(
   { apt }: Layout,
@@ -66,7 +55,8 @@ export async function downloadPackages(
   { log, signal }: StepContext,
 ): Promise<string[]> {
   const options = await aptOptions(apt);
-  await run('apt-get', [...options, 'update'], { log, signal });
+  if (!updated.has(apt)) await run('apt-get', [...options, 'update'], { log, signal });
+  updated.add(apt);
   await emptyFolder(folder);
   const wanted = packages.map(({ name, suite }) => `${name}/${suite}`);
   await run('apt-get', [...options, 'download', ...wanted], { cwd: folder, log, signal });
@@ -96,8 +86,11 @@ async function aptOptions(apt: string): Promise<string[]> {
     'Dir::Etc::sourceparts': '/dev/null',
     'Dir::State::lists': join(apt, 'lists'),
     'Dir::Cache': join(apt, 'cache'),
-    // Skip translations, which make up more than half of the lists and are not needed.
+    // Container images disable this cache, so that each apt command would parse the lists again.
+    'Dir::Cache::pkgcache': 'pkgcache.bin',
+    // Skip translations and AppStream metadata, which make up most of the lists and are not needed.
     'Acquire::Languages': 'none',
+    'Acquire::IndexTargets::deb::DEP-11::DefaultEnabled': 'false',
     'APT::Sandbox::User': 'root',
   };
   return Object.entries(settings).flatMap(([name, value]) => ['-o', `${name}=${value}`]);
@@ -118,7 +111,10 @@ export async function ensureInstalled(
   if (findHostProgram(program) !== undefined) return;
   if (process.getuid?.() !== 0) throw notInstalled(program, packageName);
   const options = { log, signal, env: { ...process.env, DEBIAN_FRONTEND: 'noninteractive' } };
+  const install = ['install', '-y', '--no-install-recommends', packageName];
+  // Updating the package lists takes longer than installing, so try the present ones first.
+  if ((await attempt('apt-get', install, options)).code === 0) return;
   // Ignore update failures. An unreachable apt source does not matter if the package comes from another one.
   await attempt('apt-get', ['update'], options);
-  await run('apt-get', ['install', '-y', '--no-install-recommends', packageName], options);
+  await run('apt-get', install, options);
 }
