@@ -1,14 +1,14 @@
 import { globSync } from 'node:fs';
 import { chmod, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import repository from '../../../package.json' with { type: 'json' };
 import { run } from '../../local/cluster/command.ts';
 import { debianMirror, findDebianMirror } from '../../local/cluster/from-source/debian.ts';
 
 export const architectures = ['amd64', 'arm64'] as const;
 export type Architecture = (typeof architectures)[number];
 
-const NODE_VERSION = repository.devDependencies.node;
+/** The Node.js of released images. It can be newer than the pin in package.json, which must also exist for macOS. */
+const NODE_VERSION = '24.21.0';
 /** The value of BASE_IMAGE that selects `assembleNodeBase` instead of an image in a registry. */
 export const ASSEMBLED_BASE = 'debian-packages';
 export const ASSEMBLED_BASE_PATH = 'PATH=/usr/local/bin';
