@@ -250,12 +250,12 @@ test('kubectl completes names through kubectl_complete-sluice', { tags: LONG_TAG
   await mkdir(bin);
   for (const name of ['kubectl-sluice', 'kubectl_complete-sluice'])
     await symlink(join(root, `bin/${name}.js`), join(bin, name));
-  const { hyperkube } = await controlPlaneBinaries();
+  const { kubectl } = await controlPlaneBinaries();
   const env = {
     HOME: plane.directory,
     KUBECONFIG: viewerKubeconfig,
     PATH: [bin, dirname(process.execPath)].join(delimiter),
   };
   const words = ['sluice', 'rollout', 'undo', '-n', namespace, ''];
-  expect(await run(hyperkube, ['kubectl', '__complete', ...words], { env })).toMatch(/^shop\n:4/);
+  expect(await run(kubectl, ['__complete', ...words], { env })).toMatch(/^shop\n:4/);
 });

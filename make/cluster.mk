@@ -1,8 +1,10 @@
 ## Local cluster
 .PHONY: kind-up kind-down kind-env kind-status kind-load control-plane
 
-kind-up: $(READY) ## Create or repair the kind cluster (4 nodes in 3 regions)
-	@$(NODE) hack/local/cluster/main.ts up
+ADDONS := network-policies metrics-server
+
+kind-up: $(READY) ## Create or repair the kind cluster (4 nodes in 3 regions) [ADDONS="network-policies metrics-server"]
+	@$(NODE) hack/local/cluster/main.ts up $(ADDONS)
 
 kind-down: $(READY) ## Delete the kind cluster [ENGINE=1 also stops the private container engine]
 	@$(NODE) hack/local/cluster/main.ts down $(if $(ENGINE),--engine)

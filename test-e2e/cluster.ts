@@ -6,7 +6,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { connectKubeconfig, eventually, type KubeClient, ServiceAccount } from '@sluice/runtime';
 import { inject, type ProvidedContext } from 'vitest';
-import { clusterEnv } from '../hack/local/cluster/env.ts';
+import { CONTEXT, clusterEnv } from '../hack/local/cluster/env.ts';
 import { killContainer as kill } from '../hack/local/deploy/containers.ts';
 import { type Kubectl, kubectlFor } from '../hack/local/deploy/kubectl.ts';
 import { byTier } from '../hack/test/tier.ts';
@@ -27,9 +27,8 @@ export function useCluster(): Promise<Cluster> {
 }
 
 async function connect(): Promise<Cluster> {
-  const { kubeconfig, context } = await clusterEnv();
   return {
-    client: (await connectKubeconfig({ path: kubeconfig, context })).client,
+    client: (await connectKubeconfig({ context: CONTEXT })).client,
     kubectl: kubectlFor(),
     images: inject('images'),
   };

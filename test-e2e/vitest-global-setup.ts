@@ -1,6 +1,7 @@
 import { systemClock } from '@sluice/runtime';
 import type { TestProject } from 'vitest/node';
 import { buildImages } from '../hack/build/images/build.ts';
+import { installAddon } from '../hack/local/cluster/addons/install.ts';
 import { loadImages, up } from '../hack/local/cluster/env.ts';
 import { kubectlFor } from '../hack/local/deploy/kubectl.ts';
 import { installOperator, type OperatorRefs, operatorImages } from '../hack/local/deploy/operator.ts';
@@ -25,6 +26,7 @@ export async function setup({ vitest }: TestProject): Promise<void> {
   if (vitest.getProvidedContext().images !== undefined) return;
   const screen = createScreen(systemClock, process.stderr);
   await during(screen, 'cluster', (step) => up((line) => step.update(line)));
+  await during(screen, 'network policies', (step) => installAddon('network-policies', (line) => step.update(line)));
   const images = await during(screen, 'images', async (step) => {
     const samples = await buildImages(SAMPLES, { report: (line) => step.update(line) });
     await loadImages(Object.values(samples));

@@ -29,7 +29,7 @@ export async function operatedNamespace(group: CommandGroup, controllers: readon
 
   // `exec` needs a kubelet, so its command runs here with the pod's environment.
   const kubectl: Kubectl = async (args, { input } = {}) => {
-    if (!args.includes('exec')) return run((await controlPlaneBinaries()).hyperkube, ['kubectl', ...args]);
+    if (!args.includes('exec')) return run((await controlPlaneBinaries()).kubectl, args);
     const pod = await pods?.get(args[args.indexOf('exec') + 1] ?? '');
     return run(process.execPath, args.slice(args.indexOf('node') + 1), pod?.env ?? {}, input);
   };

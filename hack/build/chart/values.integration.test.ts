@@ -38,8 +38,8 @@ async function kustomize(main: object, others: Record<string, object> = {}): Pro
     await mkdir(join(folder, name), { recursive: true });
     await writeFile(join(folder, name, 'kustomization.yaml'), JSON.stringify(content));
   }
-  const { hyperkube } = await controlPlaneBinaries();
-  return parseManifests(execFileSync(hyperkube, ['kubectl', 'kustomize', folder], { encoding: 'utf8' }));
+  const { kubectl } = await controlPlaneBinaries();
+  return parseManifests(execFileSync(kubectl, ['kustomize', folder], { encoding: 'utf8' }));
 }
 
 /** Removes the intended differences: who creates the namespace, and how a new catalog replaces the operator's pods. */

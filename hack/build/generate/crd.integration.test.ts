@@ -10,11 +10,11 @@ import { samples } from './samples.ts';
 const namespace = 'generated-files';
 const root = join(import.meta.dirname, '../../..');
 
-let hyperkube: string;
+let kubectlPath: string;
 
 async function kubectl(...args: string[]): Promise<string> {
   const where = ['--kubeconfig', inject('kubeconfig'), '--namespace', namespace];
-  const { stdout } = await promisify(execFile)(hyperkube, ['kubectl', ...args, ...where]);
+  const { stdout } = await promisify(execFile)(kubectlPath, [...args, ...where]);
   return stdout;
 }
 
@@ -24,7 +24,7 @@ async function explain(field: string): Promise<string> {
 }
 
 beforeAll(async () => {
-  ({ hyperkube } = await controlPlaneBinaries());
+  kubectlPath = (await controlPlaneBinaries()).kubectl;
   await kubectl('create', 'namespace', namespace);
 });
 

@@ -19,10 +19,10 @@ const publish = { addresses: ['nats://nats:4222'], subject: 'trades.spot', crede
 const authOptions =
   '"auth: {jwt: {issuer: …, audience: …, jwksURL: …}}" to require tokens, or "auth: {allowAnonymous: true}"';
 
-let hyperkube: string;
+let kubectlPath: string;
 let folder: string;
 beforeAll(async () => {
-  ({ hyperkube } = await controlPlaneBinaries());
+  kubectlPath = (await controlPlaneBinaries()).kubectl;
   folder = await mkdtemp(join(tmpdir(), 'version-before-'));
   await kubectl('create', 'namespace', namespace);
   await define('before');
@@ -34,7 +34,7 @@ afterAll(() => rm(folder, { recursive: true }));
 
 async function kubectl(...args: string[]): Promise<string> {
   const where = ['--kubeconfig', inject('kubeconfig'), '--namespace', namespace];
-  const { stdout } = await promisify(execFile)(hyperkube, ['kubectl', ...args, ...where]);
+  const { stdout } = await promisify(execFile)(kubectlPath, [...args, ...where]);
   return stdout;
 }
 

@@ -1,9 +1,9 @@
 import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { attempt, run } from '../../local/cluster/command.ts';
+import { run } from '../../local/cluster/command.ts';
 import { exists } from '../../local/cluster/files.ts';
+import { downloadFromConda } from '../../local/cluster/from-source/conda.ts';
 import { goEnvironment } from '../../local/cluster/from-source/go-programs.ts';
-import { findHostProgram } from '../../local/cluster/host-programs.ts';
 import { layout } from '../../local/cluster/layout.ts';
 import type { Registry } from '../images/registry.ts';
 
@@ -17,16 +17,16 @@ export async function syftPath(): Promise<string> {
   await mkdir(bin, { recursive: true });
   const scratch = await mkdtemp(`${path}-`);
   try {
-    const prefix = join(scratch, 'prefix');
-    const create = ['create', '-y', '-p', prefix, '--override-channels', '-c', 'conda-forge', '--always-copy'];
-    const isInstalled =
-      findHostProgram('micromamba') && (await attempt('micromamba', [...create, `syft==${SYFT_VERSION}`])).code === 0;
-    if (!isInstalled) {
-      const env = { ...goEnvironment(), GOBIN: join(prefix, 'bin') };
+    const syft = { packages: ['syft'], version: SYFT_VERSION, programs: ['syft'] };
+    await downloadFromConda(syft, scratch).catch(() => {
+      const env = { ...goEnvironment(), GOBIN: scratch };
       const version = `-ldflags=-X main.version=${SYFT_VERSION}`;
-      await run('go', ['install', version, `github.com/anchore/syft/cmd/syft@v${SYFT_VERSION}`], { cwd: scratch, env });
-    }
-    await rename(join(prefix, 'bin/syft'), path);
+      return run('go', ['install', version, `github.com/anchore/syft/cmd/syft@v${SYFT_VERSION}`], {
+        cwd: scratch,
+        env,
+      });
+    });
+    await rename(join(scratch, 'syft'), path);
   } finally {
     await rm(scratch, { recursive: true });
   }

@@ -1,5 +1,6 @@
 import { connectKubeconfig, type KubeClient, systemClock } from '@sluice/runtime';
-import { clusterEnv, up } from '../../local/cluster/env.ts';
+import { installAddon } from '../../local/cluster/addons/install.ts';
+import { CONTEXT, up } from '../../local/cluster/env.ts';
 import { type Kubectl, kubectlFor } from '../../local/deploy/kubectl.ts';
 import { installOperator, operatorImages } from '../../local/deploy/operator.ts';
 import { createScreen, during, type Screen } from '../../local/screen/screen.ts';
@@ -36,10 +37,10 @@ export class CampaignEnvironment {
     const screen = createScreen(systemClock, process.stderr);
     const kubectl = kubectlFor();
     await during(screen, 'cluster', (step) => up((line) => step.update(line)));
+    await during(screen, 'network policies', (step) => installAddon('network-policies', (line) => step.update(line)));
     const images = await during(screen, 'images', (step) => operatorImages(step, { load: true }));
     await during(screen, 'operator', (step) => installOperator(kubectl, images, step));
-    const { kubeconfig, context } = await clusterEnv();
-    const { client, close } = await connectKubeconfig({ path: kubeconfig, context });
+    const { client, close } = await connectKubeconfig({ context: CONTEXT });
     await kubectl('delete', 'namespace', namespace, '--ignore-not-found');
     await kubectl('create', 'namespace', namespace);
     for (const line of await noisyNeighborWarnings(kubectl)) screen.line(line);

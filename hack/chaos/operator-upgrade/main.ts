@@ -5,7 +5,8 @@
 import { connectKubeconfig, systemClock } from '@sluice/runtime';
 import { helmPath } from '../../build/chart/helm.ts';
 import { buildImages } from '../../build/images/build.ts';
-import { clusterEnv, loadImages, up } from '../../local/cluster/env.ts';
+import { installAddon } from '../../local/cluster/addons/install.ts';
+import { CONTEXT, loadImages, up } from '../../local/cluster/env.ts';
 import { kubectlFor } from '../../local/deploy/kubectl.ts';
 import { operatorImages } from '../../local/deploy/operator.ts';
 import { uninstallOperator } from '../../local/deploy/uninstall.ts';
@@ -36,8 +37,8 @@ async function cleanUp(workloads: Workloads): Promise<void> {
 
 async function main(): Promise<boolean> {
   await during(screen, 'cluster', (step) => up((line) => step.update(line)));
-  const { kubeconfig, context } = await clusterEnv();
-  const { client } = await connectKubeconfig({ path: kubeconfig, context });
+  await during(screen, 'network policies', (step) => installAddon('network-policies', (line) => step.update(line)));
+  const { client } = await connectKubeconfig({ context: CONTEXT });
   const workloads = new Workloads(client, kubectl);
   await cleanUp(workloads);
   await during(screen, 'Helm', (step) => helmPath((line) => step.update(line)));

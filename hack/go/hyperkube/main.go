@@ -22,7 +22,7 @@ import (
 	kubelet "k8s.io/kubernetes/cmd/kubelet/app"
 )
 
-// The programs that are a cobra command. kubeadm and cnid run by themselves.
+// The programs that are a cobra command. kubeadm runs by itself.
 var commands = map[string]func() *cobra.Command{
 	"kube-apiserver":          apiserver.NewAPIServerCommand,
 	"kube-controller-manager": controllermanager.NewControllerManagerCommand,
@@ -41,8 +41,6 @@ func main() {
 	switch name {
 	case "kubeadm":
 		exitOn(kubeadm.Run())
-	case "cnid":
-		exitOn(runCNI(context.Background()))
 	default:
 		command, known := commands[name]
 		if !known {

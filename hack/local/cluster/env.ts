@@ -35,12 +35,6 @@ export async function hasRegistry(): Promise<boolean> {
   return (await knownState(layout())).path.images === 'pulled';
 }
 
-/** Returns the reference of a third-party image: the published one, or else the one that was built into the engine. */
-export async function systemImage(name: 'prometheus' | 'metrics-server'): Promise<string> {
-  const state = await knownState(layout());
-  return name === 'prometheus' ? state.prometheusImage : state.metricsServerImage;
-}
-
 /** Returns the host's IP address on the kind network. Pods can reach host processes that listen on it. */
 export async function hostAddress(): Promise<string> {
   const { env } = await clusterEnv();

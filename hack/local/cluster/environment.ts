@@ -14,6 +14,7 @@ export interface ClusterEnv {
   readonly docker: string;
   readonly kind: string;
   readonly kubectl: string;
+  /** The value of KUBECONFIG, which can list several files. */
   readonly kubeconfig: string;
   readonly context: 'kind-sluice';
 }
@@ -24,7 +25,7 @@ export function environmentFor(path: Path, paths: Layout, base: NodeJS.ProcessEn
   const folders = path.engine === 'private' ? own : own.slice(0, 1);
   const kubeconfig = base.KUBECONFIG || join(base.HOME || homedir(), '.kube/config');
   const before = (base.PATH ?? '').split(delimiter).filter((folder) => !own.includes(folder));
-  // iptables and debootstrap are in these directories, which a non-login `su` omits from PATH.
+  // iptables and chroot are in these directories, which a non-login `su` omits from PATH.
   const system = path.engine === 'private' ? ['/usr/sbin', '/sbin'].filter((folder) => !before.includes(folder)) : [];
   const exports: Record<string, string> = {
     PATH: [...folders, ...before, ...system].join(delimiter),

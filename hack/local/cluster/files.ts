@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { accessSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { access, mkdir, rename, rm, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { access, chmod, cp, mkdir, realpath, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 
 export async function exists(path: string): Promise<boolean> {
   return access(path).then(
@@ -23,6 +23,22 @@ export async function putInPlace(finished: string, path: string): Promise<void> 
   await mkdir(dirname(path), { recursive: true });
   await rm(path, { recursive: true, force: true });
   await rename(finished, path);
+}
+
+/** Copies an executable file, or the target of a symlink to one. */
+export async function copyProgram(from: string, to: string): Promise<void> {
+  await mkdir(dirname(to), { recursive: true });
+  await cp(from, to, { dereference: true });
+  await chmod(to, 0o755);
+}
+
+/** Copies programs from one directory to another. A multi-call binary is copied once, and its names stay symlinks. */
+export async function copyPrograms(names: readonly string[], from: string, to: string): Promise<void> {
+  for (const name of names) {
+    const target = basename(await realpath(join(from, name)));
+    if (!(await exists(join(to, target)))) await copyProgram(join(from, name), join(to, target));
+    if (target !== name) await symlink(target, join(to, name));
+  }
 }
 
 /** Creates an empty directory at `path`, deleting whatever is there. */

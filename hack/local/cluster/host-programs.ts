@@ -12,6 +12,12 @@ export function findHostProgram(name: string, env: NodeJS.ProcessEnv = process.e
   return directories.map((directory) => join(directory, name)).find((path) => isAccessible(path, constants.X_OK));
 }
 
+/** Returns `SLUICE_CHROMIUM`, or the path of an installed Chrome or Chromium, or undefined if there is none. */
+export function findHostBrowser(env: NodeJS.ProcessEnv = process.env): string | undefined {
+  const names = ['google-chrome', 'chromium', 'chromium-browser'];
+  return env.SLUICE_CHROMIUM || names.map((name) => findHostProgram(name, env)).find(Boolean);
+}
+
 /** Returns the path of a program that is installed on the host. Throws SLUICE_TOOL_MISSING if there is none. */
 export function requireHostProgram(name: string, env: NodeJS.ProcessEnv = process.env): string {
   const path = findHostProgram(name, env);

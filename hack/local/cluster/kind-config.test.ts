@@ -12,12 +12,12 @@ interface Config {
 
 const config = parse(kindConfig()) as Config;
 
-test('the control plane node maps loopback ports 30080 to 30089 to the same NodePorts', () => {
+test('the control plane node maps loopback ports 30080 to 30090 to the same NodePorts', () => {
   const [controlPlane] = config.nodes.filter(({ role }) => role === 'control-plane');
   const mappings = controlPlane?.extraPortMappings ?? [];
   expect(mappings.map(({ hostPort }) => hostPort)).toEqual(hostPorts);
-  expect(hostPorts).toHaveLength(10);
-  expect([hostPorts[0], hostPorts[9]]).toEqual([30080, 30089]);
+  expect(hostPorts).toHaveLength(11);
+  expect([hostPorts[0], hostPorts[10]]).toEqual([30080, 30090]);
   for (const { containerPort, hostPort, listenAddress } of mappings) {
     expect([containerPort, listenAddress]).toEqual([hostPort, '127.0.0.1']);
   }

@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 
 /** Host ports that forward to the NodePorts with the same numbers. They listen on loopback only. */
-export const hostPorts: readonly number[] = Array.from({ length: 10 }, (_, index) => 30080 + index);
+export const hostPorts: readonly number[] = Array.from({ length: 11 }, (_, index) => 30080 + index);
 
 /** The regions that the worker nodes simulate. Each has one zone. */
 export const regions = ['eu', 'us', 'ap'] as const;

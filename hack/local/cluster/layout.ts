@@ -4,7 +4,7 @@ import { join } from 'node:path';
 /** The paths of the files that the local cluster needs. All are in one directory, shared by all clones of a user. */
 export interface Layout {
   readonly root: string;
-  /** Built binaries, such as etcd, hyperkube and its aliases, kind and docker. */
+  /** Downloaded and compiled binaries, such as etcd, kube-apiserver and kind. */
   readonly bin: string;
   readonly stamps: string;
   readonly logs: string;

@@ -1,5 +1,6 @@
 /** `node hack/local/cluster/main.ts COMMAND`: manages this repository's kind cluster. See docs/development/local-cluster.md. */
 
+import { addonNames, installAddon, isAddonName } from './addons/install.ts';
 import { down } from './down.ts';
 import { clusterEnv, loadImages } from './env.ts';
 import { ClusterError } from './errors.ts';
@@ -8,15 +9,16 @@ import { statusLines } from './status.ts';
 import { bringUp } from './up.ts';
 
 const usage = `usage: node hack/local/cluster/main.ts COMMAND
-  up                 create or repair the kind cluster
+  up [ADDON…]        create or repair the kind cluster, and install add-ons: ${addonNames.join(', ')}
   down [--engine]    delete the cluster; --engine also stops the private container engine
   load IMAGE…        load images into the nodes
   env                print shell exports for docker, kind and kubectl
   status             show the state of the cluster and the location of its files
   binaries [NAME…]   build the binaries for integration tests: ${binaryNames.join(', ')}`;
 
+const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 const stop = new AbortController();
-for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => stop.abort());
+for (const signal of SIGNALS) process.once(signal, () => stop.abort());
 
 function reject(message: string): never {
   console.error(message);
@@ -25,9 +27,15 @@ function reject(message: string): never {
 
 async function main([verb, ...rest]: readonly string[]): Promise<void> {
   switch (verb) {
-    case 'up':
-      if (rest.length > 0) reject(`unexpected argument ${rest[0]}: the up command takes no arguments`);
-      return bringUp(process.stderr, stop.signal);
+    case 'up': {
+      const unknown = rest.find((name) => !isAddonName(name));
+      if (unknown !== undefined) reject(`unknown add-on ${unknown}; valid names are ${addonNames.join(', ')}`);
+      await bringUp(process.stderr, stop.signal);
+      // The installation of an add-on needs no cleanup, so an interrupt may end the process at once.
+      for (const signal of SIGNALS) process.removeAllListeners(signal);
+      for (const name of rest.filter(isAddonName)) await installAddon(name, console.error);
+      return;
+    }
     case 'down':
       if (rest.some((word) => word !== '--engine')) reject('the down command accepts only the --engine flag');
       return down({ engine: rest.includes('--engine') });

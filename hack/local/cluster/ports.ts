@@ -23,8 +23,14 @@ export function listenersIn(text: string): Listener[] {
   return found;
 }
 
-/** Throws SLUICE_PORT_TAKEN if one of `ports` is in use. The message names the port and, if known, the process. */
+/** Throws SLUICE_PORT_TAKEN if one of `ports` is in use. */
 export function checkPortsFree(ports: readonly number[]): void {
+  const [problem] = portProblems(ports);
+  if (problem !== undefined) throw problem;
+}
+
+/** Returns a problem for each of `ports` that is in use. The message names the port and, if known, the process. */
+export function portProblems(ports: readonly number[]): ClusterError[] {
   const listeners = ['/proc/net/tcp', '/proc/net/tcp6'].flatMap((file) => {
     try {
       return listenersIn(readFileSync(file, 'utf8'));
@@ -32,14 +38,14 @@ export function checkPortsFree(ports: readonly number[]): void {
       return [];
     }
   });
-  const taken = listeners.find(({ port }) => ports.includes(port));
-  if (taken === undefined) return;
-  const owner = processOf(taken.inode);
-  const who = owner === undefined ? 'another program' : `${owner.name} (process ${owner.pid})`;
-  throw new ClusterError(
-    'SLUICE_PORT_TAKEN',
-    `port ${taken.port} on 127.0.0.1 is in use by ${who}: free it, because the kind cluster needs ports ${ports.at(0)} to ${ports.at(-1)}`,
-  );
+  return ports.flatMap((port) => {
+    const taken = listeners.find((listener) => listener.port === port);
+    if (taken === undefined) return [];
+    const owner = processOf(taken.inode);
+    const who = owner === undefined ? 'another program' : `${owner.name} (process ${owner.pid})`;
+    const message = `port ${port} on 127.0.0.1 is in use by ${who}: free it, because the kind cluster needs ports ${ports.at(0)} to ${ports.at(-1)}`;
+    return [new ClusterError('SLUICE_PORT_TAKEN', message)];
+  });
 }
 
 /** Returns the process that has the socket open, or undefined if it belongs to another user. */

@@ -5,7 +5,8 @@ import type { Clock } from '../../../operator/runtime/clock.ts';
 import { run } from './command.ts';
 import { ALERTMANAGER_VERSION } from './from-source/alertmanager.ts';
 import { imageId } from './from-source/engine.ts';
-import { goStep, kubectlProgram, PROMETHEUS_VERSION } from './from-source/go-programs.ts';
+import { kubectlProgram, PROMETHEUS_VERSION } from './from-source/go-programs.ts';
+import { programStep } from './from-source/programs.ts';
 import type { Layout } from './layout.ts';
 import type { Step } from './steps.ts';
 
@@ -51,7 +52,7 @@ function beginsToPull(clock: Clock, ref: string, env: NodeJS.ProcessEnv): Promis
 
 /**
  * Provides a kubectl whose version matches the cluster, regardless of what the host has. On Linux, it is copied out of
- * the node image. Other systems cannot run that binary, so it is built for them.
+ * the node image. Other systems cannot run that binary, so they get their own build.
  */
 export function kubectlStep(
   paths: Layout,
@@ -59,7 +60,7 @@ export function kubectlStep(
   env: NodeJS.ProcessEnv,
   platform: string = process.platform,
 ): Step {
-  if (platform !== 'linux') return goStep(kubectlProgram, paths.bin);
+  if (platform !== 'linux') return programStep(kubectlProgram, paths.bin);
   const kubectl = join(paths.bin, 'kubectl');
   return {
     name: 'kubectl',

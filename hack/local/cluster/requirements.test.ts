@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { layout } from './layout.ts';
 import { kubectlStep } from './published-images.ts';
-import { checkMachine, isRecentGo, type Machine, thisMachine } from './requirements.ts';
+import { isRecentGo, type Machine, machineProblems, requireNone, thisMachine } from './requirements.ts';
 import type { Path } from './state.ts';
 
 vi.mock('node:fs', { spy: true });
@@ -19,9 +19,12 @@ const root: Machine = {
   userNamespace: false,
   cgroups: true,
   freeBytes: 50e9,
+  docker: 'installed',
+  debian: true,
 };
 const built: Path = { engine: 'private', images: 'built' };
 const pulled: Path = { engine: 'running', images: 'pulled' };
+const checkMachine = (...args: Parameters<typeof machineProblems>): void => requireNone(machineProblems(...args));
 
 test('root on Linux with enough disk space passes', () => {
   expect(() => checkMachine(built, root, paths, false)).not.toThrow();
@@ -41,6 +44,8 @@ test('macOS: the Docker path passes without reading /proc', async () => {
 });
 
 test('macOS: kubectl is built for the host instead of being copied from the Linux node image', () => {
+  vi.stubEnv('PATH', '');
+  onTestFinished(() => void vi.unstubAllEnvs());
   expect(kubectlStep(paths, 'node:1', {}, 'darwin')).toMatchObject({ name: 'kubectl', lane: 'compile', after: [] });
   expect(kubectlStep(paths, 'node:1', {}, 'linux')).toMatchObject({ name: 'kubectl', after: ['node-image'] });
 });
@@ -57,6 +62,35 @@ test.each([
   const check = (): void => checkMachine(built, { ...root, ...lack }, paths, false);
   expect(check).toThrowError(expect.objectContaining({ code, message: expect.stringContaining(words) }));
   expect(check).toThrowError(/^[^\n]+$/);
+});
+
+const ubuntu: Machine = {
+  ...root,
+  uid: 1000,
+  capabilities: 0n,
+  debian: false,
+  inotify: { max_user_instances: 128, max_user_watches: 65_536 },
+};
+const SYSCTL = 'sudo sysctl fs.inotify.max_user_instances=512 fs.inotify.max_user_watches=524288';
+
+test('stock Ubuntu with Docker: the inotify limits are reported with the command that raises them', () => {
+  expect(() => checkMachine(pulled, ubuntu, paths, false)).toThrowError(SYSCTL);
+  const half = { ...ubuntu, inotify: { max_user_instances: 8192, max_user_watches: 65_536 } };
+  expect(() => checkMachine(pulled, half, paths, false)).toThrowError(
+    '`sudo sysctl fs.inotify.max_user_watches=524288`',
+  );
+  expect(() => checkMachine(built, { ...root, inotify: half.inotify }, paths, false)).not.toThrow();
+});
+
+test.each([
+  ['is missing', built, { docker: 'missing' }, 'sudo apt-get install docker.io'],
+  ['is stopped', built, {}, 'sudo systemctl start docker'],
+  ['is not permitted', built, { docker: 'denied' }, 'sudo usermod -aG docker $USER'],
+  ['has no registry', { engine: 'running', images: 'built' }, {}, 'docker pull kindest/node'],
+] as const)('if Docker %s, all problems are listed at once', (_, path, lack, command) => {
+  const check = (): void => checkMachine(path, { ...ubuntu, ...lack, freeBytes: 1e9 }, paths, false);
+  for (const text of ['3 prerequisites are missing:', command, SYSCTL, 'needs 6.0 GB'])
+    expect(check).toThrowError(text);
 });
 
 test('an existing cluster needs less disk space', () => {

@@ -4,11 +4,14 @@ import { join } from 'node:path';
 import { attempt } from './command.ts';
 import { ClusterError } from './errors.ts';
 import { isAccessible } from './files.ts';
+import { findDebianMirror } from './from-source/debian.ts';
 import { goModules, goPrograms } from './from-source/go-programs.ts';
+import { findHostProgram } from './host-programs.ts';
 import type { Layout } from './layout.ts';
+import { publishedImages } from './published-images.ts';
 import type { Path } from './state.ts';
 
-/** The host properties that `checkMachine` validates. */
+/** The host properties that `machineProblems` checks. */
 export interface Machine {
   readonly platform: string;
   readonly arch: string;
@@ -20,6 +23,12 @@ export interface Machine {
   /** Whether this process can create cgroups. */
   readonly cgroups: boolean;
   readonly freeBytes: number;
+  /** Whether the docker client is installed, and whether this user may use the daemon's default socket. */
+  readonly docker: 'missing' | 'denied' | 'installed';
+  /** Whether apt has a Debian mirror. */
+  readonly debian: boolean;
+  /** The `fs.inotify` limits. Only Linux has them. */
+  readonly inotify?: Readonly<Record<keyof typeof leastInotify, number>>;
 }
 
 const GIGABYTE = 1e9;
@@ -32,83 +41,145 @@ const neededBytes = { pulled: 6 * GIGABYTE, built: 15 * GIGABYTE, again: 3 * GIG
 const LONGEST_SOCKET_PATH = 107;
 /** Mount point of the cgroup v1 memory controller. cgroup v2 has all controllers in the parent folder. */
 const CGROUP_V1 = '/sys/fs/cgroup/memory';
+const DOCKER_SOCKET = '/var/run/docker.sock';
 const leastGo = [1, 26, 4] as const;
+/** The limits that kind's known issues recommend. Below them, the pods of four nodes fail with "too many open files". */
+const leastInotify = { max_user_instances: 512, max_user_watches: 524_288 } as const;
 
-/** The capabilities that containers and debootstrap require, with their bit numbers from capability.h. */
+/** The capabilities that containers and mmdebstrap require, with their bit numbers from capability.h. */
 const capabilitiesNeeded = { CAP_NET_ADMIN: 12, CAP_SYS_CHROOT: 18, CAP_SYS_ADMIN: 21, CAP_MKNOD: 27 } as const;
 
 /** Inspects the host. Capabilities, user namespaces and cgroups exist only on Linux. */
 export async function thisMachine({ root }: Layout, platform: string = process.platform): Promise<Machine> {
   await mkdir(root, { recursive: true });
   const { bavail, bsize } = statfsSync(root);
-  const host = { platform, arch: process.arch, uid: process.getuid?.() ?? -1, freeBytes: bavail * bsize };
+  const host = {
+    platform,
+    arch: process.arch,
+    uid: process.getuid?.() ?? -1,
+    freeBytes: bavail * bsize,
+    docker: dockerAccess(),
+    debian: findDebianMirror() !== undefined,
+  };
   if (platform !== 'linux') return { ...host, capabilities: 0n, userNamespace: false, cgroups: false };
   const [, capabilities = '0'] = /^CapEff:\s*([0-9a-f]+)$/m.exec(readFileSync('/proc/self/status', 'utf8')) ?? [];
+  const limit = (name: string): number => Number(readFileSync(`/proc/sys/fs/inotify/${name}`, 'utf8'));
   return {
     ...host,
     capabilities: BigInt(`0x${capabilities}`),
     userNamespace: !/^\s*0\s+0\s+4294967295$/m.test(readFileSync('/proc/self/uid_map', 'utf8')),
     cgroups: isAccessible(existsSync(CGROUP_V1) ? CGROUP_V1 : '/sys/fs/cgroup', constants.W_OK),
+    inotify: { max_user_instances: limit('max_user_instances'), max_user_watches: limit('max_user_watches') },
   };
 }
 
+function dockerAccess(): Machine['docker'] {
+  if (findHostProgram('docker') === undefined) return 'missing';
+  return existsSync(DOCKER_SOCKET) && !isAccessible(DOCKER_SOCKET, constants.W_OK) ? 'denied' : 'installed';
+}
+
+/** Throws an error that lists all `problems`, if there are any. It has the code of the first. */
+export function requireNone(problems: readonly ClusterError[]): void {
+  const [first, second] = problems;
+  if (first === undefined) return;
+  if (second === undefined) throw first;
+  const lines = problems.map(({ message }) => `  - ${message}`);
+  throw new ClusterError(first.code, [`${problems.length} prerequisites are missing:`, ...lines].join('\n'));
+}
+
+/** Reports whether the host is one on which the cluster can be built without a registry. */
+export function canBuildCluster({ platform, arch, uid, debian }: Machine): boolean {
+  return platform === 'linux' && arch === 'x64' && uid === 0 && debian;
+}
+
 /**
- * Checks that the host can run the cluster with the chosen container engine and image source (`path`). Throws for the
- * first unmet requirement: SLUICE_NOT_SUPPORTED, SLUICE_NOT_PERMITTED or SLUICE_DISK_FULL. `again` means that the
- * cluster has been created before, so less free disk space is needed.
+ * Returns everything that keeps the host from running the cluster with the chosen container engine and image source
+ * (`path`), each with its remedy. `again` means that the cluster has been created before, so less free disk space is
+ * needed.
  */
-export function checkMachine(path: Path, machine: Machine, paths: Layout, again: boolean): void {
-  if (path.images === 'built') checkBuilding(machine);
+export function machineProblems(path: Path, machine: Machine, paths: Layout, again: boolean): ClusterError[] {
+  if (path.images === 'built' && !canBuildCluster(machine)) {
+    // The only remedy is Docker with a registry, so also report what that mode would lack.
+    return [
+      needsDocker(path, machine),
+      ...machineProblems({ engine: 'running', images: 'pulled' }, machine, paths, again),
+    ];
+  }
+  const problems = [
+    ...(path.images === 'built' ? privilegeProblems(machine) : []),
+    // The private engine raises the limits itself.
+    ...(path.engine === 'running' ? inotifyProblems(machine) : []),
+  ];
   if (path.engine === 'private' && Buffer.byteLength(paths.engineSocket) > LONGEST_SOCKET_PATH) {
     const message = `the path of the cache directory ${paths.root} is too long for a socket: set XDG_CACHE_HOME to a shorter path`;
-    throw new ClusterError('SLUICE_NOT_SUPPORTED', message);
+    problems.push(new ClusterError('SLUICE_NOT_SUPPORTED', message));
   }
   const needed = again ? neededBytes.again : neededBytes[path.images];
   if (machine.freeBytes < needed) {
-    const message = `not enough disk space: the kind cluster needs ${gigabytes(needed)} in ${paths.root}, but only ${gigabytes(machine.freeBytes)} are free`;
-    throw new ClusterError('SLUICE_DISK_FULL', message);
+    const message = `not enough disk space: the kind cluster needs ${gigabytes(needed)} in ${paths.root}, but only ${gigabytes(machine.freeBytes)} are free: free some, or set XDG_CACHE_HOME to a larger disk`;
+    problems.push(new ClusterError('SLUICE_DISK_FULL', message));
   }
+  return problems;
 }
 
-function checkBuilding({ platform, arch, uid, capabilities, userNamespace, cgroups }: Machine): void {
-  if (platform !== 'linux' || arch !== 'x64') {
-    const message = `building the cluster from source requires Linux on x64, but this is ${platform} on ${arch}: use a Docker daemon with registry access`;
-    throw new ClusterError('SLUICE_NOT_SUPPORTED', message);
-  }
-  if (uid !== 0) {
-    const message =
-      'no Docker daemon with registry access was found, and building the cluster from source requires root: start Docker, or run this command as root';
-    throw new ClusterError('SLUICE_NOT_PERMITTED', message);
-  }
-  if (userNamespace) {
-    const message =
-      'cannot run containers in a user namespace (such as a rootless container), which does not permit mounts: run this command on the host';
-    throw new ClusterError('SLUICE_NOT_PERMITTED', message);
-  }
-  for (const [name, bit] of Object.entries(capabilitiesNeeded)) {
-    if ((capabilities >> BigInt(bit)) & 1n) continue;
-    const message = `cannot run containers without the ${name} capability: run this command on the host or in a privileged container`;
-    throw new ClusterError('SLUICE_NOT_PERMITTED', message);
-  }
-  if (!cgroups) {
-    const message =
-      'cannot run containers because /sys/fs/cgroup is read-only: run this command on the host or in a privileged container';
-    throw new ClusterError('SLUICE_NOT_PERMITTED', message);
-  }
+function needsDocker(path: Path, machine: Machine): ClusterError {
+  const { platform, arch, debian } = machine;
+  const [code, needs] =
+    platform !== 'linux' || arch !== 'x64'
+      ? (['SLUICE_NOT_SUPPORTED', `Linux on x64, but this is ${platform} on ${arch}`] as const)
+      : debian
+        ? (['SLUICE_NOT_PERMITTED', 'root'] as const)
+        : (['SLUICE_NOT_SUPPORTED', 'a Debian package source'] as const);
+  return new ClusterError(
+    code,
+    `${dockerRemedy(path, machine)} (building the cluster without a registry requires ${needs})`,
+  );
 }
 
-/**
- * Rejects with SLUICE_TOOL_MISSING if Go is missing, or if it is too old for the pinned modules and is not allowed to
- * download a newer toolchain.
- */
-export async function checkGo(): Promise<void> {
+function dockerRemedy({ engine }: Path, { platform, docker }: Machine): string {
+  if (engine === 'running') {
+    return `Docker cannot pull the cluster's images: fix the error that \`docker pull ${publishedImages.node}\` reports`;
+  }
+  if (docker === 'denied') return 'this user may not use Docker: run `sudo usermod -aG docker $USER`, and log in again';
+  const [install, start] =
+    platform === 'darwin'
+      ? ['brew install --cask docker-desktop', 'open -a Docker']
+      : ['sudo apt-get install docker.io && sudo usermod -aG docker $USER', 'sudo systemctl start docker'];
+  return docker === 'missing'
+    ? `Docker is not installed: run \`${install}\``
+    : `Docker is not running: run \`${start}\``;
+}
+
+function privilegeProblems({ capabilities, userNamespace, cgroups }: Machine): ClusterError[] {
+  const remedy = 'run this command on the host or in a privileged container';
+  const lacking = Object.entries(capabilitiesNeeded).filter(([, bit]) => ((capabilities >> BigInt(bit)) & 1n) === 0n);
+  return [
+    userNamespace &&
+      'in a user namespace (such as a rootless container), which does not permit mounts: run this command on the host',
+    lacking.length > 0 && `without ${lacking.map(([name]) => name).join(', ')}: ${remedy}`,
+    !cgroups && `because /sys/fs/cgroup is read-only: ${remedy}`,
+  ].flatMap((reason) => (reason ? [new ClusterError('SLUICE_NOT_PERMITTED', `cannot run containers ${reason}`)] : []));
+}
+
+function inotifyProblems({ inotify = leastInotify }: Machine): ClusterError[] {
+  const names = Object.keys(leastInotify) as (keyof typeof leastInotify)[];
+  const settings = names
+    .filter((name) => inotify[name] < leastInotify[name])
+    .map((name) => `fs.inotify.${name}=${leastInotify[name]}`);
+  if (settings.length === 0) return [];
+  const message = `the inotify limits are too low for four nodes: run \`sudo sysctl ${settings.join(' ')}\``;
+  return [new ClusterError('SLUICE_NOT_SUPPORTED', message)];
+}
+
+/** Returns a problem if Go is missing, or is too old for the pinned modules and may not download a newer toolchain. */
+export async function goProblems(): Promise<ClusterError[]> {
   // Run in the module with the highest Go requirement, so that go reports the toolchain that it would select there.
-  const { stdout } = await attempt('go', ['env', 'GOVERSION'], {
-    cwd: join(goModules, goPrograms.metricsServer.module),
-  });
-  if (isRecentGo(stdout.trim())) return;
-  const found = (await attempt('go', ['version'], { cwd: '/' })).stdout.split(' ')[2] ?? 'the installed Go';
-  throw new ClusterError('SLUICE_TOOL_MISSING', `${found} is too old: install Go ${leastGo.join('.')} or newer`);
+  const cwd = join(goModules, goPrograms.metricsServer.module);
+  const result = await attempt('go', ['env', 'GOVERSION'], { cwd }).catch(() => undefined);
+  if (result !== undefined && isRecentGo(result.stdout.trim())) return [];
+  const install = process.platform === 'darwin' ? 'brew install go' : 'sudo snap install go --classic';
+  const message = `Go ${leastGo.join('.')} or newer was not found: run \`${install}\`, or see https://go.dev/doc/install`;
+  return [new ClusterError('SLUICE_TOOL_MISSING', message)];
 }
 
 export function isRecentGo(version: string): boolean {

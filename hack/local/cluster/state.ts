@@ -16,8 +16,6 @@ export interface State {
   /** Base image for Node.js programs. */
   readonly baseImage: string;
   readonly nodeImage: string;
-  readonly prometheusImage: string;
-  readonly metricsServerImage: string;
 }
 
 export async function readState({ state }: Layout): Promise<State | undefined> {

@@ -27,11 +27,12 @@ export interface Step {
   /** Checks whether a result that is not a file, such as an image in the container engine, still exists. */
   readonly present?: () => Promise<boolean>;
   /**
-   * The queue that the step runs in. Steps in the same lane run sequentially. A `compile` step uses all CPU cores, and
-   * a `fetch` step waits for the network and dpkg.
+   * The queue that the step runs in. Steps in the same lane run sequentially. A `compile` step uses all CPU cores, a
+   * `download` step waits for conda-forge, and a `fetch` step waits for apt or the container engine.
    */
-  readonly lane: 'compile' | 'fetch';
-  readonly run: (context: StepContext) => Promise<void>;
+  readonly lane: 'compile' | 'download' | 'fetch';
+  /** `report` prints a line for the user. */
+  readonly run: (context: StepContext & { readonly report: (line: string) => void }) => Promise<void>;
 }
 
 /** The record that is saved for a completed step. */
@@ -107,7 +108,7 @@ async function build(clock: Clock, step: Step, digest: string, options: RunOptio
   const begun = clock.monotonic();
   progress.started(step);
   try {
-    await step.run({ log: join(logs, `${step.name}.log`), signal });
+    await step.run({ log: join(logs, `${step.name}.log`), signal, report: progress.line });
   } catch (error) {
     progress.failed(step, signal.aborted ? 'stopped' : 'failed');
     throw error;

@@ -8,33 +8,27 @@ import {
   type Resource,
 } from '@sluice/runtime';
 import { buildImages } from '../../build/images/build.ts';
-import { clusterEnv, loadImages, up } from '../cluster/env.ts';
-import { installAlertmanager } from '../deploy/alertmanager.ts';
+import { CONTEXT, loadImages } from '../cluster/env.ts';
 import type { Kubectl } from '../deploy/kubectl.ts';
 import { installOperator, operatorImages } from '../deploy/operator.ts';
 import { writeOverlay } from '../deploy/overlay.ts';
-import { installPrometheus } from '../deploy/prometheus.ts';
 import { rolledOut } from '../deploy/rollout.ts';
 import { during, type Screen, type Step } from '../screen/screen.ts';
 import { DEMO_NAMESPACE } from './endpoints.ts';
 import { apps, deployFirst, versions } from './rollouts.ts';
 
 /**
- * Sets up the cluster, operator, monitoring, token issuer and samples, and waits until all three kinds are Ready.
+ * Sets up the operator, token issuer and samples in the running cluster, and waits until all three kinds are Ready.
  * Existing components are reused.
  */
 export async function bringUp(screen: Screen, kubectl: Kubectl): Promise<Cluster> {
-  await during(screen, 'cluster', (step) => up((line) => step.update(line)));
-  const { kubeconfig, context } = await clusterEnv();
-  const cluster = await connectKubeconfig({ path: kubeconfig, context });
+  const cluster = await connectKubeconfig({ context: CONTEXT });
   const refs = await during(screen, 'images', buildAll);
   await during(screen, 'operator', (step) => installOperator(kubectl, refs, step));
   await during(screen, 'demo namespace', async (step) => {
     step.update('config/demo');
     const folder = await writeOverlay({ name: 'demo', base: 'config/demo', images: { 'sluice/issuer': refs.issuer } });
     await kubectl('apply', '--server-side', '--force-conflicts', '-k', folder);
-    await installPrometheus(kubectl, step);
-    await installAlertmanager(kubectl, step);
     await rolledOut(kubectl, DEMO_NAMESPACE, 'deployment/sluice-issuer', step);
   });
   await during(screen, 'samples ready', async (step) => {
@@ -46,14 +40,18 @@ export async function bringUp(screen: Screen, kubectl: Kubectl): Promise<Cluster
 }
 
 async function buildAll(step: Step) {
-  const operator = await operatorImages(step, { load: false });
-  const own = await buildImages(['issuer'], { report: (line) => step.update(line) });
-  const refs = { ...operator, ...own };
-  // Build both app versions up front, so that the later rollout does not include a build.
-  const rolled = [];
-  for (const version of versions.slice(0, 2)) {
-    rolled.push(...Object.values(await buildImages(apps, { version, report: (line) => step.update(line) })));
-  }
+  const report = (line: string): void => step.update(line);
+  const buildSamples = async () => {
+    const { issuer } = await buildImages(['issuer'], { report });
+    // Build both app versions up front, so that the later rollout does not include a build.
+    const rolled = [];
+    for (const version of versions.slice(0, 2))
+      rolled.push(...Object.values(await buildImages(apps, { version, report })));
+    return { issuer, rolled };
+  };
+  // A build mostly waits for the container engine, so two run side by side.
+  const [operator, { issuer, rolled }] = await Promise.all([operatorImages(step, { load: false }), buildSamples()]);
+  const refs = { ...operator, issuer };
   step.update('loading images into the nodes');
   await loadImages([...Object.values(refs), ...rolled]);
   return refs;

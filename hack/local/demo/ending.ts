@@ -2,10 +2,11 @@ import type { Kubectl } from '../deploy/kubectl.ts';
 import { MONITORING_NAMESPACE, uninstallMonitoring } from '../deploy/prometheus.ts';
 import { AUDIENCE, DEMO_NAMESPACE, urls } from './endpoints.ts';
 
+const host = (url: string): string => url.replace('http://', '');
+
 /** Returns the commands to try after the demo, and to clean up. Each can be pasted into a shell that has curl. */
 export function addresses(): string[] {
   const json = "-H 'content-type: application/json'";
-  const host = (url: string): string => url.replace('http://', '');
   return [
     'Try it:',
     `  curl -s ${host(urls.goApp)}/          # the Go app; ${host(urls.nodeApp)} is the Node.js app; also try /slow, /events and /ws`,
@@ -13,13 +14,20 @@ export function addresses(): string[] {
     `  curl -s '${host(urls.orderBook)}/v1/depth?symbol=BTC-EUR'`,
     `  TOKEN=$(curl -s -X POST ${host(urls.issuer)}/token ${json} -d '{"subject":"me","audience":"${AUDIENCE}"}' | cut -d'"' -f4)`,
     `  curl -s -X POST ${host(urls.counter)}/v1/next -H "authorization: Bearer $TOKEN"`,
-    `  curl -s '${host(urls.prometheus)}/api/v1/query?query=sluice_resource_condition'     # Prometheus`,
     '  eval "$(make -s kind-env)"     # point kubectl and docker at this cluster',
-    `  kubectl get --raw /api/v1/namespaces/${MONITORING_NAMESPACE}/services/alertmanager:http/proxy/api/v2/alerts     # firing alerts`,
     '  ./deploy-apps go-app           # roll out another version',
     'Clean up:',
     '  make demo-clean                # delete the demo, but keep the cluster and the operator',
     '  make kind-down                 # delete the cluster',
+  ];
+}
+
+/** Returns the commands that query Prometheus and Alertmanager. */
+export function monitoringAddresses(): string[] {
+  return [
+    'Try it:',
+    `  curl -s '${host(urls.prometheus)}/api/v1/query?query=sluice_resource_condition'     # Prometheus`,
+    `  kubectl get --raw /api/v1/namespaces/${MONITORING_NAMESPACE}/services/alertmanager:http/proxy/api/v2/alerts     # firing alerts`,
   ];
 }
 

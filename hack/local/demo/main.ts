@@ -1,15 +1,18 @@
 /** `make demo` and `make demo-clean`. The demo exits with 0 only if every figure meets its expectation. */
 import { systemClock } from '@sluice/runtime';
+import { up } from '../cluster/env.ts';
 import { kubectlFor } from '../deploy/kubectl.ts';
+import { mustBuildPrometheus } from '../deploy/prometheus.ts';
 import { createScreen, during, type Screen, timingTable } from '../screen/screen.ts';
 import { bringUp } from './bring-up.ts';
-import { addresses, cleanDemo } from './ending.ts';
+import { addresses, cleanDemo, monitoringAddresses } from './ending.ts';
 import { DEMO_NAMESPACE } from './endpoints.ts';
 import { type Figure, figureTable } from './figures.ts';
-import { monitoringFigures } from './monitoring.ts';
+import { installMonitoring, monitoringFigures } from './monitoring.ts';
 import { watchNodes } from './nodes.ts';
 import { takeNumbers } from './numbers.ts';
 import { matchOrders } from './orders.ts';
+import { preflight } from './preflight.ts';
 import { rollWhileHeld } from './rollouts.ts';
 
 const kubectl = kubectlFor();
@@ -17,6 +20,11 @@ const kubectl = kubectlFor();
 async function demo(): Promise<boolean> {
   const started = performance.now();
   const screen = createScreen(systemClock, process.stdout);
+  await preflight(screen.line);
+  await during(screen, 'cluster', (step) => up((line) => step.update(line)));
+  const startMonitoring = (): Promise<Figure> => installMonitoring(screen, kubectl).catch(failure);
+  // The scenarios never wait for monitoring. It starts beside them, unless compiling it would slow them down.
+  const early = (await mustBuildPrometheus()) ? undefined : startMonitoring();
   const { client, close } = await bringUp(screen, kubectl);
   const nodes = watchNodes(client, DEMO_NAMESPACE, screen.line);
   const scenarios = await Promise.allSettled([
@@ -25,22 +33,28 @@ async function demo(): Promise<boolean> {
     during(screen, 'rollouts', (step) => rollWhileHeld(client, nodes, step)),
   ]);
   await nodes.stop();
-  close();
   const measured = scenarios.flatMap((scenario) =>
     scenario.status === 'fulfilled' ? scenario.value : [failure(scenario.reason)],
   );
-  const figures = [...measured, ...(await monitoringFigures().catch((error) => [failure(error)]))];
-  await printSummary(screen, figures, performance.now() - started);
-  return figures.every(({ passed }) => passed !== false);
+  await printResults(screen, measured, performance.now() - started);
+
+  if (early === undefined)
+    screen.line('Compiling Prometheus takes a few minutes, once. Press Ctrl-C to skip monitoring.');
+  const installed = await (early ?? startMonitoring());
+  const scraped = installed.passed === false ? [] : await monitoringFigures(client).catch((error) => [failure(error)]);
+  close();
+  const monitoring = [...scraped, installed];
+  printBlocks(screen, [['Monitoring:', ...figureTable(monitoring)], monitoringAddresses()]);
+  return [...measured, ...monitoring].every(({ passed }) => passed !== false);
 }
 
 function failure(reason: unknown): Figure {
   return { what: 'demo step failed', value: reason instanceof Error ? reason.message : String(reason), passed: false };
 }
 
-async function printSummary(screen: Screen, figures: readonly Figure[], totalMs: number): Promise<void> {
+async function printResults(screen: Screen, figures: readonly Figure[], totalMs: number): Promise<void> {
   const resources = await kubectl('get', 'appd,seqc,ob', '-n', DEMO_NAMESPACE);
-  const blocks = [
+  printBlocks(screen, [
     ['Results:', ...figureTable(figures)],
     [
       'Duration of each step and its share of the total (some steps run concurrently):',
@@ -48,8 +62,11 @@ async function printSummary(screen: Screen, figures: readonly Figure[], totalMs:
     ],
     [`kubectl get appd,seqc,ob -n ${DEMO_NAMESPACE}`, ...resources.trimEnd().split('\n')],
     addresses(),
-  ];
-  console.log(`\n${blocks.map((lines) => lines.join('\n')).join('\n\n')}`);
+  ]);
+}
+
+function printBlocks(screen: Screen, blocks: readonly (readonly string[])[]): void {
+  screen.line(`\n${blocks.map((lines) => lines.join('\n')).join('\n\n')}\n`);
 }
 
 async function clean(): Promise<boolean> {

@@ -34,6 +34,7 @@ async function ownImage(step: Step): Promise<string> {
     const input = `FROM ${await baseImage()}\nCOPY usr /usr\nENTRYPOINT ["${ALERTMANAGER_PROGRAM}"]\n`;
     await run('docker', ['build', '--quiet', '--tag', ref, '--file', '-', layout().alertmanager], { env, input });
   }
+  step.update(`loading ${ref} into the nodes`);
   await loadImages([ref]);
   return ref;
 }

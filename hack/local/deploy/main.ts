@@ -5,6 +5,7 @@
  */
 import { parseArgs } from 'node:util';
 import { systemClock } from '@sluice/runtime';
+import { CONTEXT, up } from '../cluster/env.ts';
 import { createScreen, during } from '../screen/screen.ts';
 import { kubectlFor } from './kubectl.ts';
 import { installOperator, operatorImages } from './operator.ts';
@@ -20,14 +21,14 @@ interface Flags {
 function readFlags(): Flags {
   const { values } = parseArgs({
     options: {
-      context: { type: 'string', default: 'kind-sluice' },
+      context: { type: 'string', default: CONTEXT },
       'skip-load': { type: 'boolean', default: false },
       undeploy: { type: 'boolean', default: false },
       'watch-namespaces': { type: 'string', default: '' },
     },
   });
   const { context, 'skip-load': skipLoad, undeploy, 'watch-namespaces': namespaces } = values;
-  if (context !== 'kind-sluice' && !skipLoad && !undeploy) {
+  if (context !== CONTEXT && !skipLoad && !undeploy) {
     throw new Error(
       `cannot load images into context ${context}, which is not the local kind cluster: make the images available to its nodes and pass --skip-load`,
     );
@@ -40,6 +41,7 @@ async function main({ context, load, undeploy, watched }: Flags): Promise<void> 
   const screen = createScreen(systemClock, process.stdout);
   const kubectl = kubectlFor(context);
   if (undeploy) return during(screen, 'undeploy', (step) => uninstallOperator(kubectl, step));
+  if (context === CONTEXT) await during(screen, 'cluster', (step) => up((line) => step.update(line)));
   const refs = await during(screen, 'images', (step) => operatorImages(step, { load }));
   await during(screen, 'operator', (step) => installOperator(kubectl, refs, step, watched));
 }

@@ -15,18 +15,18 @@ interface Manifest {
 }
 
 let folder: string;
-let hyperkube: string;
+let kubectlPath: string;
 
 beforeAll(async () => {
-  ({ hyperkube } = await controlPlaneBinaries());
+  kubectlPath = (await controlPlaneBinaries()).kubectl;
   folder = await mkdtemp(join(tmpdir(), 'sluice-config-'));
   await cp(resolve(import.meta.dirname, '../../../config'), join(folder, 'config'), { recursive: true });
 });
 afterAll(() => rm(folder, { recursive: true }));
 
 async function build(path: string): Promise<{ text: string; manifests: Manifest[] }> {
-  const command = ['kubectl', 'kustomize', join(folder, path)];
-  const { stdout } = await promisify(execFile)(hyperkube, command, { maxBuffer: 2 ** 24 });
+  const command = ['kustomize', join(folder, path)];
+  const { stdout } = await promisify(execFile)(kubectlPath, command, { maxBuffer: 2 ** 24 });
   return { text: stdout, manifests: parseAllDocuments(stdout).map((document) => document.toJS() as Manifest) };
 }
 

@@ -9,6 +9,13 @@ export interface LoadedRule {
   readonly lastError?: string;
 }
 
+export interface Target {
+  readonly labels: Labels;
+  /** `unknown` until the first scrape. */
+  readonly health: 'up' | 'down' | 'unknown';
+  readonly lastError: string;
+}
+
 const TIMEOUT_MS = 30_000;
 
 /**
@@ -24,6 +31,10 @@ export async function querySeries(query: string, since?: Date): Promise<Labels[]
 export async function loadedRules(): Promise<LoadedRule[]> {
   const { groups } = await get<{ groups: { rules: LoadedRule[] }[] }>('rules', {});
   return groups.flatMap(({ rules }) => rules);
+}
+
+export async function activeTargets(): Promise<Target[]> {
+  return (await get<{ activeTargets: Target[] }>('targets', { state: 'active' })).activeTargets;
 }
 
 async function get<Data>(endpoint: string, parameters: Record<string, string>): Promise<Data> {

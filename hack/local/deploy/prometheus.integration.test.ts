@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { systemClock } from '@sluice/runtime';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { parse } from 'yaml';
+import { goPrograms } from '../cluster/from-source/go-programs.ts';
+import { programImage } from '../cluster/from-source/program-image.ts';
 import { layout } from '../cluster/layout.ts';
 import { publishedImages } from '../cluster/published-images.ts';
 import { createScreen, during } from '../screen/screen.ts';
@@ -16,7 +18,7 @@ const available = {
 };
 
 /** Installs Prometheus with stand-ins for docker, kind and kubectl. Returns what was loaded and what was applied. */
-async function install(images: 'pulled' | 'built', prometheusImage: string) {
+async function install(images: 'pulled' | 'built') {
   const cache = await mkdtemp(join(tmpdir(), 'sluice-cache-'));
   vi.stubEnv('XDG_CACHE_HOME', cache);
   onTestFinished(async () => {
@@ -27,7 +29,7 @@ async function install(images: 'pulled' | 'built', prometheusImage: string) {
   const loads = join(cache, 'loads');
   await mkdir(bin, { recursive: true });
   await writeFile(loads, '');
-  await writeFile(state, JSON.stringify({ path: { engine: 'running', images }, prometheusImage }));
+  await writeFile(state, JSON.stringify({ path: { engine: 'running', images } }));
   await writeFile(join(bin, 'docker'), '#!/bin/sh\n', { mode: 0o755 });
   const kind = `#!/bin/sh\ncase "$1" in get) echo node;; load) echo "$5" >> '${loads}';; esac\n`;
   await writeFile(join(bin, 'kind'), kind, { mode: 0o755 });
@@ -44,10 +46,10 @@ async function install(images: 'pulled' | 'built', prometheusImage: string) {
 
 test('the containerd image store: nodes pull a published image, because kind cannot load it', async () => {
   const image = publishedImages.prometheus;
-  expect(await install('pulled', image)).toEqual({ loaded: '', applied: image });
+  expect(await install('pulled')).toEqual({ loaded: '', applied: image });
 });
 
 test('an image that was built without a registry is loaded into the nodes', async () => {
-  const image = 'sluice/prometheus:1';
-  expect(await install('built', image)).toEqual({ loaded: image, applied: image });
+  const image = programImage(goPrograms.prometheus);
+  expect(await install('built')).toEqual({ loaded: image, applied: image });
 });

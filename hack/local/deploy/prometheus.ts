@@ -1,6 +1,10 @@
 import { resolve } from 'node:path';
-import { hasRegistry, loadImages, systemImage } from '../cluster/env.ts';
+import { clusterEnv, hasRegistry } from '../cluster/env.ts';
 import { contentDigest } from '../cluster/files.ts';
+import { imageId } from '../cluster/from-source/engine.ts';
+import { goPrograms } from '../cluster/from-source/go-programs.ts';
+import { loadProgramImage, programImage } from '../cluster/from-source/program-image.ts';
+import { publishedImages } from '../cluster/published-images.ts';
 import type { Step } from '../screen/screen.ts';
 import type { Kubectl } from './kubectl.ts';
 import { type OverlayChanges, writeOverlay } from './overlay.ts';
@@ -15,8 +19,9 @@ const RULES = resolve(import.meta.dirname, '../../../config/alerts/rules');
 /** Installs the Prometheus that the operator on the kind cluster queries. It scrapes every port named `metrics`. */
 export async function installPrometheus(kubectl: Kubectl, step: Step, changes: OverlayChanges = {}): Promise<void> {
   step.update('config/prometheus');
-  const image = await systemImage('prometheus');
-  if (!(await hasRegistry())) await loadImages([image]);
+  const image = (await hasRegistry())
+    ? publishedImages.prometheus
+    : await loadProgramImage(goPrograms.prometheus, (line) => step.update(line));
   const folder = await writeOverlay({
     ...changes,
     name: 'prometheus',
@@ -29,7 +34,13 @@ export async function installPrometheus(kubectl: Kubectl, step: Step, changes: O
   await rolledOut(kubectl, MONITORING_NAMESPACE, 'deployment/prometheus', step);
 }
 
-/** Deletes Prometheus with its data. Alertmanager is deleted with their namespace. */
+/** Reports whether `installPrometheus` would first compile Prometheus, which takes minutes. */
+export async function mustBuildPrometheus(): Promise<boolean> {
+  if (await hasRegistry()) return false;
+  return (await imageId(programImage(goPrograms.prometheus), (await clusterEnv()).env)) === undefined;
+}
+
+/** Deletes Prometheus with its data. Alertmanager and Grafana are deleted with their namespace. */
 export async function uninstallMonitoring(kubectl: Kubectl): Promise<void> {
   await kubectl('delete', '-k', 'config/prometheus', '--ignore-not-found', '--timeout=120s');
 }

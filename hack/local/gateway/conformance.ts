@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { attempt, outputTail, run } from '../cluster/command.ts';
 import { clusterEnv, hasRegistry, loadImages } from '../cluster/env.ts';
 import { goEnvironment, goModules, moduleSources } from '../cluster/from-source/go-programs.ts';
+import { buildProgramImage } from '../cluster/from-source/program-image.ts';
 import { imageName } from '../cluster/from-source/system-images.ts';
 import { layout } from '../cluster/layout.ts';
 import type { Kubectl } from '../deploy/kubectl.ts';
 import { gateway } from './install.ts';
-import { buildProgramImage } from './program-image.ts';
 
 const module = 'gateway-conformance';
 const folder = join(goModules, module);

@@ -1,15 +1,12 @@
-import { copyFile, rm } from 'node:fs/promises';
-import { join } from 'node:path';
-import { run } from '../cluster/command.ts';
+import { dirname, join } from 'node:path';
 import { hasRegistry, loadImages } from '../cluster/env.ts';
-import { emptyFolder } from '../cluster/files.ts';
+import { downloadFromConda } from '../cluster/from-source/conda.ts';
 import { moduleSources } from '../cluster/from-source/go-programs.ts';
-import { layout } from '../cluster/layout.ts';
+import { buildProgramImage } from '../cluster/from-source/program-image.ts';
 import type { Kubectl } from '../deploy/kubectl.ts';
 import { writeOverlay } from '../deploy/overlay.ts';
 import { rolledOut } from '../deploy/rollout.ts';
 import type { Step } from '../screen/screen.ts';
-import { buildProgramImage } from './program-image.ts';
 
 const VERSION = '3.7.1';
 
@@ -43,13 +40,8 @@ export async function installGateway(kubectl: Kubectl, step: Step): Promise<void
 /** Builds an image from conda-forge's Traefik binary and loads it into the nodes, for when no registry is reachable. */
 async function ownImage(): Promise<string> {
   const ref = `sluice/traefik:${VERSION}`;
-  await buildProgramImage(ref, async (program) => {
-    const prefix = await emptyFolder(join(layout().scratch, 'traefik'));
-    const packages = ['create', '--yes', '--quiet', '--prefix', prefix, '--channel', 'conda-forge'];
-    await run('micromamba', [...packages, `traefik=${VERSION}`]);
-    await copyFile(join(prefix, 'bin/traefik'), program);
-    await rm(prefix, { recursive: true });
-  });
+  const traefik = { packages: ['traefik'], version: VERSION, programs: ['traefik'] };
+  await buildProgramImage(ref, (program) => downloadFromConda(traefik, dirname(program)));
   await loadImages([ref]);
   return ref;
 }

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { eventually, HopelessError } from '@sluice/runtime/clock';
-import { controlPlaneBinaries } from './binaries.ts';
+import { type ControlPlaneBinaries, controlPlaneBinaries } from './binaries.ts';
 import { freePorts } from './free-ports.ts';
 import { type ServerProcess, startServer } from './server-process.ts';
 
@@ -39,10 +39,8 @@ export interface ControlPlane {
   stop(): Promise<void>;
 }
 
-interface Setting {
+interface Setting extends ControlPlaneBinaries {
   readonly directory: string;
-  readonly etcd: string;
-  readonly hyperkube: string;
   readonly ports: { readonly api: number; readonly etcd: number; readonly peer: number; readonly controllers: number };
   readonly token: string;
   readonly apiServerFlags: readonly string[];
@@ -78,7 +76,7 @@ export async function startControlPlane(options: ControlPlaneOptions = {}): Prom
     running.push(startControllers(setting));
     const kubectl = async (...args: string[]): Promise<string> =>
       (
-        await execute(setting.hyperkube, ['kubectl', '--kubeconfig', kubeconfigOf(setting), ...args], {
+        await execute(setting.kubectl, ['--kubeconfig', kubeconfigOf(setting), ...args], {
           maxBuffer: 2 ** 26,
         })
       ).stdout;
@@ -135,10 +133,9 @@ function startEtcd(setting: Setting): ServerProcess {
   return startServer('etcd', command, directory);
 }
 
-function startApiServer({ directory, hyperkube, ports, apiServerFlags }: Setting): ServerProcess {
+function startApiServer({ directory, apiServer, ports, apiServerFlags }: Setting): ServerProcess {
   const command = [
-    hyperkube,
-    'kube-apiserver',
+    apiServer,
     `--etcd-servers=http://127.0.0.1:${ports.etcd}`,
     `--cert-dir=${join(directory, 'certs')}`,
     '--bind-address=127.0.0.1',
@@ -156,10 +153,9 @@ function startApiServer({ directory, hyperkube, ports, apiServerFlags }: Setting
 }
 
 function startControllers(setting: Setting): ServerProcess {
-  const { directory, hyperkube, ports } = setting;
+  const { directory, controllerManager, ports } = setting;
   const command = [
-    hyperkube,
-    'kube-controller-manager',
+    controllerManager,
     // Raise the default limit of 20 requests per second so that the controller manager does not slow tests down.
     '--kube-api-qps=1000',
     '--kube-api-burst=2000',

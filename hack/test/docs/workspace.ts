@@ -13,11 +13,11 @@ const DOCUMENTED_PORTS = ['8080', '8081'];
  * its entry in `bundles`, which is faster, and everything else from `node_modules/.bin`.
  */
 export async function installTools(parent: string, bundles: Readonly<Record<string, string>>): Promise<void> {
-  const { hyperkube } = await controlPlaneBinaries();
+  const { kubectl } = await controlPlaneBinaries();
   const node = `exec '${process.execPath}'`;
   const servers = Object.entries(bundles).map(([name, path]) => `"${name} --"*) ${node} '${path}' "$@";;`);
   const scripts = {
-    kubectl: `if [ "$1" = sluice ]; then shift; exec '${root}/kubectl-sluice' "$@"; fi\nexec '${hyperkube}' kubectl "$@"`,
+    kubectl: `if [ "$1" = sluice ]; then shift; exec '${root}/kubectl-sluice' "$@"; fi\nexec '${kubectl}' "$@"`,
     npx: `name=$1; shift\ncase "$name $1" in ${servers.join(' ')} esac\n${node} '${root}/node_modules/.bin/'"$name" "$@"`,
   };
   await mkdir(join(parent, 'bin'));

@@ -7,9 +7,9 @@ import { controlPlaneBinaries } from '../../../test/control-plane/binaries.ts';
 import { dashboards } from './index.ts';
 
 test('kustomize builds ConfigMaps that the Grafana sidecar discovers and that fit a client-side apply', async () => {
-  const { hyperkube } = await controlPlaneBinaries();
+  const { kubectl } = await controlPlaneBinaries();
   const folder = join(import.meta.dirname, '../../../../config/grafana');
-  const { stdout } = await promisify(execFile)(hyperkube, ['kubectl', 'kustomize', folder]);
+  const { stdout } = await promisify(execFile)(kubectl, ['kustomize', folder]);
   const objects = parseAllDocuments(stdout).map((document) => document.toJS());
   for (const object of objects) {
     expect(object).toMatchObject({ kind: 'ConfigMap', metadata: { labels: { grafana_dashboard: '1' } } });

@@ -3,19 +3,20 @@ import { type Layout, layout } from '../layout.ts';
 import type { Step } from '../steps.ts';
 import { alertmanagerStep } from './alertmanager.ts';
 import { findDebianMirror } from './debian.ts';
-import { goPrograms, goStep, testPrograms } from './go-programs.ts';
+import { goPrograms, testPrograms } from './go-programs.ts';
 import { pgBouncerStep } from './pgbouncer.ts';
+import { programStep } from './programs.ts';
 import { redisStep } from './redis.ts';
 
 /**
- * The programs that tests without a cluster need. `hyperkube` provides kube-apiserver, kube-controller-manager, kubectl
- * and kubeadm. `alertmanager`, `pgbouncer` and `redis` are Debian packages that are unpacked into their own directories;
+ * The programs that tests without a cluster need. `kubernetes` provides kube-apiserver, kube-controller-manager, kubectl
+ * and the rest. `alertmanager`, `pgbouncer` and `redis` are Debian packages that are unpacked into their own directories;
  * see `Layout`. A host without a Debian mirror must have these three installed.
  */
 export const binaryNames = [
   'alertmanager',
   'etcd',
-  'hyperkube',
+  'kubernetes',
   'nats',
   'pgbouncer',
   'prometheus',
@@ -31,15 +32,9 @@ export function isBinaryName(name: string): name is BinaryName {
 const programs = { ...goPrograms, ...testPrograms };
 const debianSteps = { alertmanager: alertmanagerStep, pgbouncer: pgBouncerStep, redis: redisStep };
 
-/** Returns the directory of the built binaries: `${XDG_CACHE_HOME:-~/.cache}/sluice/bin`. */
-export function binDir(): string {
-  return layout().bin;
-}
-
 /**
- * Builds the missing binaries and returns `binDir()`. The first build on a machine takes minutes. `hyperkube` is also
- * installed as `kube-apiserver`, `kube-controller-manager`, `kubectl`, `kubeadm` and `kubelet`. `report` receives one
- * line per step.
+ * Downloads or builds the missing binaries, and returns their directory. The first build on a machine takes minutes.
+ * `report` receives one line per step.
  */
 export async function ensureBinaries(
   names: readonly BinaryName[] = binaryNames,
@@ -52,7 +47,8 @@ export async function ensureBinaries(
 }
 
 function stepsOf(name: BinaryName, paths: Layout): Step[] {
-  if (name !== 'alertmanager' && name !== 'pgbouncer' && name !== 'redis') return [goStep(programs[name], paths.bin)];
+  if (name !== 'alertmanager' && name !== 'pgbouncer' && name !== 'redis')
+    return [programStep(programs[name], paths.bin)];
   if (findDebianMirror() === undefined) return [];
   return [debianSteps[name](paths)];
 }

@@ -56,7 +56,10 @@ export function engineStep(paths: Layout, env: NodeJS.ProcessEnv): Step {
       await raiseWatchLimits();
       return isEngineResponding(env);
     },
-    run: (context) => startEngine(systemClock, paths, env, context),
+    run: async (context) => {
+      await raiseWatchLimits();
+      await startEngine(systemClock, paths, env, context);
+    },
   };
 }
 

@@ -9,7 +9,7 @@ const programs = { ...goPrograms, ...testPrograms };
 const upstream: Partial<Record<keyof typeof programs, string>> = {
   kind: 'sigs.k8s.io/kind',
   etcd: 'go.etcd.io/etcd/server/v3',
-  hyperkube: 'k8s.io/kubernetes',
+  kubernetes: 'k8s.io/kubernetes',
   cni: 'github.com/containernetworking/plugins',
   localPath: 'github.com/rancher/local-path-provisioner',
   coredns: 'github.com/coredns/coredns',
@@ -30,7 +30,7 @@ test.each(Object.entries(upstream))('the version shown for %s is the one that go
 });
 
 test('the outputs of a step are its binaries and their symlinks', () => {
-  const { outputs } = goStep(goPrograms.hyperkube, '/bin');
+  const { outputs } = goStep(goPrograms.kubernetes, '/bin');
   expect(outputs).toContain('/bin/hyperkube');
   expect(outputs).toContain('/bin/kube-apiserver');
 });

@@ -1,4 +1,3 @@
-import { readdirSync } from 'node:fs';
 import { mkdir, rename, rm, symlink } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { type CommandOptions, run } from '../command.ts';
@@ -6,7 +5,7 @@ import { contentDigest } from '../files.ts';
 import type { Step } from '../steps.ts';
 
 /** A Go module under hack/go and the binaries that are built from it. */
-interface GoProgram {
+export interface GoProgram {
   readonly name: string;
   readonly version: string;
   /** Directory under hack/go. Its go.mod and go.sum pin all dependencies. */
@@ -17,12 +16,19 @@ interface GoProgram {
   readonly linkerFlags?: string;
   /** Symlink names for a multi-call binary, which selects its behavior by the name it is invoked with. */
   readonly names?: readonly string[];
+  /** The conda-forge packages that contain the same version of the binaries (programs.ts). */
+  readonly conda?: readonly string[];
 }
 
-export const KUBERNETES_VERSION = 'v1.34.4';
+export const KUBERNETES_VERSION = 'v1.34.3';
 
 /** Release 3.x.y of Prometheus is version 0.3xx.y of its Go module. */
 export const PROMETHEUS_VERSION = '3.13.0';
+
+/** The Kubernetes programs that run in pods. */
+export const podPrograms = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kube-proxy'];
+/** The Kubernetes programs that run directly on a node. */
+export const nodePrograms = ['kubelet', 'kubeadm', 'kubectl'];
 
 const cniPlugins = ['main/ptp', 'main/loopback', 'ipam/host-local', 'meta/portmap'];
 const kubernetesLinkerFlags = [
@@ -32,12 +38,13 @@ const kubernetesLinkerFlags = [
 ].join(' ');
 
 /**
- * The binaries needed for Kubernetes, kind and the demo, in build order, with the node image's dependencies first. A
- * test checks that the versions match the go.mod files.
+ * The binaries of the cluster and its add-ons. A test checks that the versions match the go.mod files. Programs
+ * share a module so that the Kubernetes client and gRPC are compiled only once. conda-forge's builds of
+ * kind, etcd, CoreDNS and Prometheus are too old for this cluster.
  */
 export const goPrograms = {
   kind: { name: 'kind', version: '0.33.0', module: 'kind', programs: { 'sigs.k8s.io/kind': 'kind' } },
-  etcd: { name: 'etcd', version: '3.6.5', module: 'etcd', programs: { 'go.etcd.io/etcd/server/v3': 'etcd' } },
+  etcd: { name: 'etcd', version: '3.6.5', module: 'system', programs: { 'go.etcd.io/etcd/server/v3': 'etcd' } },
   pause: { name: 'pause', version: '1', module: 'pause', programs: { '.': 'pause' } },
   cni: {
     name: 'cni-plugins',
@@ -47,22 +54,23 @@ export const goPrograms = {
       cniPlugins.map((path) => [`github.com/containernetworking/plugins/plugins/${path}`, `cni/${basename(path)}`]),
     ),
   },
-  hyperkube: {
-    name: 'hyperkube',
+  kubernetes: {
+    name: 'kubernetes',
     version: KUBERNETES_VERSION.slice(1),
     module: 'hyperkube',
     programs: { '.': 'hyperkube' },
     // The build tags of Kubernetes releases, except those that need cgo.
     tags: 'selinux,providerless',
     linkerFlags: kubernetesLinkerFlags,
-    names: ['kube-apiserver', 'kube-controller-manager', 'kubectl', 'kubeadm', 'kubelet'],
+    names: [...podPrograms, ...nodePrograms],
+    conda: ['kubernetes-server', 'kubernetes-node', 'kubernetes-client'],
   },
-  coredns: { name: 'coredns', version: '1.12.1', module: 'coredns', programs: { '.': 'coredns' } },
-  // These programs share one module so that the Kubernetes client is compiled only once.
+  coredns: { name: 'coredns', version: '1.12.1', module: 'system', programs: { './coredns': 'coredns' } },
+  cnid: { name: 'cnid', version: '1', module: 'system', programs: { './cnid': 'cnid' } },
   localPath: {
     name: 'local-path-provisioner',
     version: '0.0.30',
-    module: 'addons',
+    module: 'system',
     programs: { 'github.com/rancher/local-path-provisioner': 'local-path-provisioner' },
   },
   metricsServer: {
@@ -85,7 +93,7 @@ export const goPrograms = {
   networkPolicies: {
     name: 'kube-network-policies',
     version: '0.8.0',
-    module: 'network-policies',
+    module: 'system',
     programs: { 'sigs.k8s.io/kube-network-policies/cmd': 'kube-network-policies' },
   },
 } as const satisfies Record<string, GoProgram>;
@@ -97,6 +105,7 @@ export const kubectlProgram = {
   module: 'hyperkube',
   programs: { 'k8s.io/kubernetes/cmd/kubectl': 'kubectl' },
   linkerFlags: kubernetesLinkerFlags,
+  conda: ['kubernetes-client'],
 } as const satisfies GoProgram;
 
 /** Binaries that only tests and benchmarks use. They are built on first use. */
@@ -127,7 +136,7 @@ export function goStep(program: GoProgram, bin: string): Step {
   return {
     name: program.name,
     version: program.version,
-    inputs: [moduleDigest(folder), program.tags ?? '', program.linkerFlags ?? '', ...names],
+    inputs: [contentDigest(folder), program.tags ?? '', program.linkerFlags ?? '', ...names],
     after: [],
     outputs: [...outputs, ...names.map((name) => join(bin, name))],
     lane: 'compile',
@@ -147,7 +156,7 @@ export function goStep(program: GoProgram, bin: string): Step {
       }
       for (const name of names) {
         await rm(join(bin, name), { force: true });
-        await symlink(program.name, join(bin, name));
+        await symlink(Object.values(program.programs)[0] ?? '', join(bin, name));
       }
     },
   };
@@ -169,10 +178,4 @@ export async function moduleSources(module: string, dependency: string, options:
   const cwd = join(goModules, module);
   const answer = await run('go', ['mod', 'download', '-json', dependency], { ...options, cwd });
   return (JSON.parse(answer) as { readonly Dir: string }).Dir;
-}
-
-/** Returns a digest of a module's own files: go.mod, go.sum and non-test sources. */
-function moduleDigest(folder: string): string {
-  const names = readdirSync(folder).filter((name) => !name.endsWith('_test.go'));
-  return names.map((name) => `${name}:${contentDigest(join(folder, name))}`).join();
 }

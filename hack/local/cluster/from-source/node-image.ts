@@ -1,18 +1,22 @@
 import { spawn } from 'node:child_process';
-import { cp, mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { systemClock, until } from '../../../../operator/runtime/clock.ts';
 import { attempt, run } from '../command.ts';
 import { ClusterError } from '../errors.ts';
-import { contentDigest, emptyFolder } from '../files.ts';
+import { contentDigest, copyPrograms, emptyFolder } from '../files.ts';
 import type { Layout } from '../layout.ts';
 import type { Step, StepContext } from '../steps.ts';
 import { imageId } from './engine.ts';
-import { KUBERNETES_VERSION } from './go-programs.ts';
+import { goPrograms, KUBERNETES_VERSION, nodePrograms } from './go-programs.ts';
 import { kindSource, rootfsFolder } from './node-rootfs.ts';
 import { buildSystemImages, kubeadmImages, ownImages } from './system-images.ts';
 
 export const BUILT_NODE_IMAGE = `sluice/node:${KUBERNETES_VERSION}`;
+
+const { kubernetes, pause, cni, localPath, cnid, coredns, etcd } = goPrograms;
+/** The programs in the node image. */
+export const nodeImagePrograms = [kubernetes, pause, cni, localPath, cnid, coredns, etcd];
 
 const CONTAINERD_LIMIT_MS = 20_000;
 
@@ -25,10 +29,7 @@ export function nodeImageStep(paths: Layout, env: NodeJS.ProcessEnv): Step {
     name: 'node-image',
     version: KUBERNETES_VERSION.slice(1),
     inputs: sources,
-    after: [
-      ...['engine', 'engine-packages', 'node-rootfs', 'hyperkube', 'etcd', 'cni-plugins', 'coredns', 'pause'],
-      ...['local-path-provisioner', 'metrics-server'],
-    ],
+    after: ['engine', 'engine-packages', 'node-rootfs', ...nodeImagePrograms.map(({ name }) => name)],
     outputs: [],
     present: async () => (await imageId(BUILT_NODE_IMAGE, env)) !== undefined,
     lane: 'fetch',
@@ -49,7 +50,6 @@ async function nodeImage(paths: Layout, env: NodeJS.ProcessEnv, context: StepCon
 
 async function copyBinaries(paths: Layout, folder: string): Promise<void> {
   const copies: Record<string, string> = {
-    [join(paths.bin, 'hyperkube')]: 'usr/bin/hyperkube',
     [join(paths.bin, 'cni')]: 'opt/cni/bin',
     [join(paths.engine, 'usr/sbin/runc')]: 'usr/local/sbin/runc',
   };
@@ -57,19 +57,19 @@ async function copyBinaries(paths: Layout, folder: string): Promise<void> {
     copies[join(paths.engine, 'usr/bin', name)] = `usr/local/bin/${name}`;
   }
   for (const [from, to] of Object.entries(copies)) await cp(from, join(folder, to), { recursive: true });
-  for (const name of ['kubelet', 'kubeadm', 'kubectl']) await symlink('hyperkube', join(folder, 'usr/bin', name));
+  await copyPrograms(nodePrograms, paths.bin, join(folder, 'usr/bin'));
   await mkdir(join(folder, 'kind/manifests'), { recursive: true });
   await writeFile(join(folder, 'kind/version'), KUBERNETES_VERSION);
 }
 
 /** Configures containerd with the pause image of this Kubernetes version, and adds kind's hook to the base OCI spec. */
 async function writeContainerdConfig(paths: Layout, folder: string, context: StepContext): Promise<void> {
-  const pause = (await kubeadmImages(paths, context)).find((ref) => ref.includes('/pause:'));
+  const sandbox = (await kubeadmImages(paths, context)).find((ref) => ref.includes('/pause:'));
   const settings = await readFile(join(rootfsFolder(paths), 'etc/containerd/config.toml'), 'utf8');
   await mkdir(join(folder, 'etc/containerd'), { recursive: true });
   await writeFile(
     join(folder, 'etc/containerd/config.toml'),
-    settings.replace(/sandbox_image = ".*"/, `sandbox_image = "${pause}"`),
+    settings.replace(/sandbox_image = ".*"/, `sandbox_image = "${sandbox}"`),
   );
   const spec = JSON.parse(await run(join(paths.engine, 'usr/bin/ctr'), ['oci', 'spec'], context)) as {
     hooks?: Record<string, object[]>;

@@ -48,11 +48,11 @@ export function nodeRootfsStep(paths: Layout): Step {
     outputs: [rootfsFolder(paths)],
     lane: 'fetch',
     run: async (context) => {
-      await ensureInstalled('debootstrap', 'debootstrap', context);
+      await ensureInstalled('mmdebstrap', 'mmdebstrap', context);
       const root = await emptyFolder(join(paths.scratch, 'rootfs'));
       const { log, signal } = context;
-      const flags = ['--variant=minbase', `--include=${packages.join(',')}`, SUITE, root, debianMirror()];
-      await run('debootstrap', flags, { log, signal });
+      const flags = ['--variant=essential', `--include=${packages.join(',')}`, SUITE, root, debianMirror()];
+      await run('mmdebstrap', flags, { log, signal });
       await installKindFiles(root, context);
       await removePrivilegedSettings(root);
       await rejectUnknownServiceIPs(root);

@@ -1,12 +1,12 @@
 import { globSync } from 'node:fs';
-import { chmod, cp, mkdir, symlink, writeFile } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
+import { chmod, mkdir, symlink, writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
 import { run } from '../command.ts';
-import { emptyFolder } from '../files.ts';
+import { copyProgram, copyPrograms, emptyFolder } from '../files.ts';
 import type { Layout } from '../layout.ts';
 import type { StepContext } from '../steps.ts';
 import { buildFromFolder } from './engine.ts';
-import { goPrograms, KUBERNETES_VERSION } from './go-programs.ts';
+import { goPrograms, KUBERNETES_VERSION, podPrograms } from './go-programs.ts';
 import { rootfsFolder } from './node-rootfs.ts';
 
 /** The images that are preloaded on each node in addition to those that kubeadm requires. */
@@ -14,17 +14,8 @@ export const ownImages = {
   cni: `sluice/cnid:${KUBERNETES_VERSION}`,
   localPath: `sluice/local-path-provisioner:${goPrograms.localPath.version}`,
   localPathHelper: `sluice/busybox:${goPrograms.localPath.version}`,
-  metricsServer: `sluice/metrics-server:${goPrograms.metricsServer.version}`,
 } as const;
 
-const kubernetesPrograms = [
-  'kube-apiserver',
-  'kube-controller-manager',
-  'kube-scheduler',
-  'kube-proxy',
-  'kubectl',
-  'cnid',
-];
 const iptablesNames = ['iptables', 'ip6tables'].flatMap((name) =>
   ['', '-save', '-restore'].map((end) => `${name}${end}`),
 );
@@ -55,7 +46,6 @@ export async function buildSystemImages(
     [ownImages.cni]: [kubernetes],
     [ownImages.localPath]: [await program('local-path-provisioner', 'usr/local/bin/local-path-provisioner')],
     [ownImages.localPathHelper]: [await busyboxFolder(paths, join(scratch, 'busybox'), context)],
-    [ownImages.metricsServer]: [await program('metrics-server', 'metrics-server'), 'ENTRYPOINT ["/metrics-server"]'],
   };
   const required = await kubeadmImages(paths, context);
   for (const ref of required) {
@@ -64,7 +54,13 @@ export async function buildSystemImages(
       throw new Error(`kubeadm requires the image ${ref}, but system-images.ts does not build it`);
     own[ref] = content;
   }
-  for (const [ref, [folder, ...lines]] of Object.entries(own)) await buildFromFolder(ref, folder, lines, env, context);
+  const built = new Map<string, string>();
+  for (const [ref, [folder, ...lines]] of Object.entries(own)) {
+    const same = built.get(folder);
+    if (same === undefined) await buildFromFolder(ref, folder, lines, env, context);
+    else await run('docker', ['tag', same, ref], { ...context, env });
+    built.set(folder, ref);
+  }
   return Object.keys(own);
 }
 
@@ -80,20 +76,13 @@ export function imageName(ref: string): string {
   return basename(ref).split(':')[0] ?? '';
 }
 
-async function copyProgram(from: string, to: string): Promise<void> {
-  await mkdir(dirname(to), { recursive: true });
-  await cp(from, to, { dereference: true });
-  await chmod(to, 0o755);
-}
-
 /**
  * Assembles the Kubernetes binaries, and iptables for kube-proxy and cnid. iptables uses the nft backend, like the
  * container engine. The libraries of all extensions are required: without libm, Services with several endpoints fail.
  */
 async function kubernetesFolder(paths: Layout, folder: string, context: StepContext): Promise<string> {
   const root = rootfsFolder(paths);
-  await copyProgram(join(paths.bin, 'hyperkube'), join(folder, 'usr/local/bin/hyperkube'));
-  for (const name of kubernetesPrograms) await symlink('hyperkube', join(folder, 'usr/local/bin', name));
+  await copyPrograms([...podPrograms, 'cnid'], paths.bin, join(folder, 'usr/local/bin'));
   const extensions = globSync('usr/lib/*/xtables/*.so', { cwd: root });
   const programs = ['usr/sbin/xtables-nft-multi', 'usr/sbin/conntrack', 'usr/sbin/nft'];
   for (const path of [...programs, ...extensions]) await copyProgram(join(root, path), join(folder, path));

@@ -1,25 +1,16 @@
-import { readFile } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { run } from './command.ts';
-import { type ClusterEnv, CONTEXT } from './environment.ts';
-import type { Step } from './steps.ts';
-
-/** The manifests of metrics-server and of the APIService that registers it with the API server. */
-export interface Manifests {
-  readonly server: string;
-  readonly api: string;
-}
-
-export async function metricsServerManifests(): Promise<Manifests> {
-  const read = (name: string): Promise<string> => readFile(join(import.meta.dirname, name), 'utf8');
-  return { server: await read('metrics-server.yaml'), api: await read('metrics-api.yaml') };
-}
+import { run } from '../command.ts';
+import { type ClusterEnv, CONTEXT } from '../environment.ts';
+import type { Step } from '../steps.ts';
 
 /**
  * The step that installs metrics-server, which `kubectl top` and horizontal autoscaling need. It is up to date while
  * the APIService is available.
  */
-export function metricsServerStep({ env }: ClusterEnv, image: string, { server, api }: Manifests): Step {
+export function metricsServerStep({ env }: ClusterEnv, image: string): Step {
+  const read = (name: string): string => readFileSync(join(import.meta.dirname, name), 'utf8');
+  const [server, api] = [read('metrics-server.yaml'), read('metrics-api.yaml')];
   const kubectl = ['--context', CONTEXT];
   const deployment = ['--namespace=kube-system', 'deployment/metrics-server'];
   const apiService = 'apiservice/v1beta1.metrics.k8s.io';
@@ -27,7 +18,7 @@ export function metricsServerStep({ env }: ClusterEnv, image: string, { server, 
     name: 'metrics-server-pod',
     version: '',
     inputs: [image, server, api],
-    after: ['cluster'],
+    after: [],
     outputs: [],
     present: async () => {
       const column = 'jsonpath={.status.conditions[?(@.type=="Available")].status}';

@@ -1,3 +1,4 @@
+// Command cnid is the network daemon of the cluster that is built without a registry.
 package main
 
 import (
@@ -37,6 +38,12 @@ type network struct {
 	node      string
 	podSubnet string
 	podCIDR   string // of this node, once configured
+}
+
+func main() {
+	if err := runCNI(context.Background()); err != nil {
+		log.Fatal(err)
+	}
 }
 
 // runCNI follows the nodes until the context ends.

@@ -1,0 +1,39 @@
+import { systemClock } from '../../../operator/runtime/clock.ts';
+import { choosePath } from './choose-path.ts';
+import { type ClusterEnv, environmentFor } from './environment.ts';
+import { isEngineResponding } from './from-source/engine.ts';
+import type { Layout } from './layout.ts';
+import { isImageAvailable, publishedImages } from './published-images.ts';
+import type { Path, State } from './state.ts';
+
+/**
+ * Returns the engine and image source of the existing cluster, or chooses new ones. A stopped private engine is not
+ * restarted if the user's Docker daemon is running, because starting it would flush that daemon's network rules.
+ */
+export async function findPath(known: State | undefined, paths: Layout, report: (line: string) => void): Promise<Path> {
+  const mine = known?.path.engine === 'private';
+  if (mine && (await isEngineResponding(environmentFor(known.path, paths, process.env).env))) return known.path;
+  const env = userEnvironment(paths);
+  const docker = await isEngineResponding(env);
+  const stays = mine ? !docker : docker;
+  if (known !== undefined && stays) return known.path;
+  if (docker) report('Docker is running; checking whether the published images can be pulled');
+  const { node, base } = publishedImages;
+  const images =
+    docker && (await isImageAvailable(systemClock, node, env)) && (await isImageAvailable(systemClock, base, env));
+  return choosePath({ docker, images });
+}
+
+/**
+ * Returns the environment without the settings of `make kind-env`, so that docker connects to the user's own daemon.
+ */
+function userEnvironment(paths: Layout): NodeJS.ProcessEnv {
+  const env = environmentFor({ engine: 'running', images: 'pulled' }, paths, process.env).env;
+  if (env.DOCKER_HOST === `unix://${paths.engineSocket}`) delete env.DOCKER_HOST;
+  return env;
+}
+
+/** Returns the environment that reaches the container engine of `path`. */
+export function accessFor(path: Path, paths: Layout): ClusterEnv {
+  return environmentFor(path, paths, path.engine === 'private' ? process.env : userEnvironment(paths));
+}

@@ -1,0 +1,42 @@
+import { observe } from './cluster.ts';
+import type { ClusterError } from './errors.ts';
+import { accessFor, findPath } from './find-path.ts';
+import { hasMicromamba } from './from-source/conda.ts';
+import { hostPorts } from './kind-config.ts';
+import { layout } from './layout.ts';
+import { portProblems } from './ports.ts';
+import { canBuildCluster, machineProblems, thisMachine } from './requirements.ts';
+import { readState } from './state.ts';
+
+/** Where the cluster's programs come from. The README gives the duration of a first run in each mode. */
+export const modes = {
+  docker: 'Docker with published images',
+  prebuilt: 'no registry; Kubernetes is downloaded from conda-forge',
+  source: 'no registry; Kubernetes is compiled, because micromamba is not on the PATH',
+} as const;
+export type Mode = keyof typeof modes;
+
+export interface ClusterPreflight {
+  readonly mode: Mode;
+  /** Whether the cluster has never been created from this cache, so that its programs and images are still missing. */
+  readonly isFirstRun: boolean;
+  readonly problems: readonly ClusterError[];
+}
+
+/** Finds out how `up` would create the cluster, and what keeps it from doing so. Builds and starts nothing. */
+export async function clusterPreflight(report: (line: string) => void): Promise<ClusterPreflight> {
+  const paths = layout();
+  const [known, machine] = await Promise.all([readState(paths), thisMachine(paths)]);
+  const path = await findPath(known, paths, report);
+  // The nodes of an existing cluster hold its ports.
+  const { nodes } = await observe(paths, accessFor(path, paths)).catch(() => ({ nodes: [] }));
+  const built = hasMicromamba() ? 'prebuilt' : 'source';
+  return {
+    mode: path.images === 'built' && canBuildCluster(machine) ? built : 'docker',
+    isFirstRun: known === undefined,
+    problems: [
+      ...machineProblems(path, machine, paths, known !== undefined),
+      ...(nodes.length === 0 ? portProblems(hostPorts) : []),
+    ],
+  };
+}

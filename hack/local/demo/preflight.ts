@@ -1,0 +1,13 @@
+import { clusterPreflight, type Mode, modes } from '../cluster/preflight.ts';
+import { goProblems, requireNone } from '../cluster/requirements.ts';
+
+/** Minutes until the results of a first run on two cores, from docs/performance/tests.md. */
+const FIRST_RUN_MINUTES: Readonly<Record<Mode, number>> = { docker: 6, prebuilt: 10, source: 20 };
+
+/** Reports the mode and the expected duration of the demo. Rejects with a list of all missing prerequisites. */
+export async function preflight(report: (line: string) => void): Promise<void> {
+  const [{ mode, isFirstRun, problems }, go] = await Promise.all([clusterPreflight(report), goProblems()]);
+  const minutes = isFirstRun ? `about ${FIRST_RUN_MINUTES[mode]} minutes for this first run` : '1 to 3 minutes';
+  report(`Mode: ${modes[mode]}. On two cores, the results take ${minutes}.`);
+  requireNone([...problems, ...go]);
+}
