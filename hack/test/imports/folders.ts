@@ -287,11 +287,16 @@ export const folders: Readonly<Record<string, Folder>> = {
     runtime,
     'hack/local/cluster',
   ),
+  'hack/test/python-env.ts': folder(
+    'Python environments for tests, in the cache that all clones share.',
+    'hack/local/cluster',
+  ),
   'hack/test/servers': folder(
     'Starts databases, brokers and the Raft sidecar on loopback for tests, without a cluster.',
     'operator/runtime/clock.ts',
     'hack/local/cluster',
     'hack/test/control-plane',
+    'hack/test/python-env.ts',
     'hack/build/images',
   ),
   'workloads/http-client': folder('Code shared by the client libraries does not depend on a specific service.'),
@@ -560,10 +565,6 @@ export const folders: Readonly<Record<string, Folder>> = {
     'hack/build/images',
     'hack/chaos/leak-check',
   ),
-  'hack/test/python-env.ts': folder(
-    'Python environments for tests, in the cache that all clones share.',
-    'hack/local/cluster',
-  ),
   'hack/test/stored-formats': folder(
     'Writes fixtures of stored data with earlier commits, and opens them with the working tree.',
     runtime,
@@ -614,7 +615,11 @@ export const folders: Readonly<Record<string, Folder>> = {
     'hack/build/generate',
     'hack/chaos/harness',
   ),
-  'hack/test': folder('The test runner, and the setup files of the test projects.', 'hack/build/images'),
+  'hack/test': folder(
+    'The test runner, and the setup files of the test projects.',
+    'hack/local/cluster',
+    'hack/build/images',
+  ),
   'hack/local/demo': folder(
     'The demo acts as a user, through the CLI and the load generators of the workloads.',
     runtime,

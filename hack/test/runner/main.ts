@@ -4,11 +4,13 @@
  */
 import { mkdirSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { ClusterError } from '../../local/cluster/errors.ts';
 import { tier } from '../tier.ts';
 import { describeFailures } from './failures.ts';
+import { preflight } from './preflight.ts';
 import { reports, runStage } from './run-stage.ts';
 import { line, runSideBySide } from './side-by-side.ts';
-import { describeSlowest } from './slowest.ts';
+import { budgetWarnings, describeSlowest } from './slowest.ts';
 import { stages } from './stages.ts';
 
 async function main(): Promise<void> {
@@ -27,6 +29,11 @@ async function main(): Promise<void> {
     process.exit(2);
   }
   const chosen = all.filter((stage) => wanted === undefined || wanted.includes(stage.name));
+  const isMakeTest = wanted === undefined && tier === 'short';
+  await preflight(chosen, isMakeTest, console.log).catch((error) => {
+    console.error(error instanceof ClusterError ? error.message : error);
+    process.exit(1);
+  });
   const quick = chosen.filter((stage) => stage.quick === true);
   const slow = chosen.filter((stage) => stage.quick !== true);
   mkdirSync(reports, { recursive: true });
@@ -44,7 +51,8 @@ async function main(): Promise<void> {
     total.passed += passed;
     total.failed += failed;
   }
-  const summary = describeSlowest([...outcomes.values()].flatMap(({ files = [] }) => files));
+  const files = [...outcomes.values()].flatMap((outcome) => outcome.files ?? []);
+  const summary = [...describeSlowest(files), ...(isMakeTest ? budgetWarnings(files) : [])];
   if (slow.length > 0) summary.push(...[...outcomes].map(([stage, outcome]) => line(stage, outcome)));
   summary.push(`  total (${tier} tier) ${Math.round((performance.now() - started) / 1000)} s`);
   summary.push(

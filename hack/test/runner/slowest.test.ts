@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { describeSlowest, fileTimes } from './slowest.ts';
+import { budgetWarnings, describeSlowest, fileTimes } from './slowest.ts';
 
 test('the ten slowest files are listed, slowest first', () => {
   const testResults = [3, 12, 1, 7, 5, 9, 2, 11, 4, 6, 8, 10].map((seconds) => ({
@@ -18,4 +18,13 @@ test('the ten slowest files are listed, slowest first', () => {
 
 test('a run without test files lists nothing', () => {
   expect(describeSlowest([])).toEqual([]);
+});
+
+test('only a file with more than 2 % of the total gets a warning', () => {
+  const even = Array.from({ length: 50 }, (_, index) => ({ file: `${index}.test.ts`, seconds: 2 }));
+  expect(budgetWarnings(even)).toEqual([]);
+  const warnings = budgetWarnings([...even, { file: 'slow.test.ts', seconds: 3 }]);
+  expect(warnings.filter((line) => line.startsWith('warning'))).toEqual([
+    'warning: slow.test.ts takes 2.9 % of the test time',
+  ]);
 });

@@ -14,6 +14,8 @@ export interface Stage {
   /** Extra arguments that are passed if all earlier stages have run and passed. */
   readonly whenGreen?: readonly string[];
   readonly cwd?: string;
+  /** What the preflight checks for this stage. `servers` and `cluster` include Go. Default: only Node.js. */
+  readonly needs?: 'go' | 'servers' | 'cluster';
   /** The command is killed and counted as failed after this many minutes. */
   readonly limitMinutes: number;
   /** The stage takes only seconds. It runs in parallel with other quick stages and prints output only on failure. */
@@ -92,6 +94,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     {
       name: 'go-drain',
       about: 'drain agent',
+      needs: 'go',
       command: goTest,
       counts: 'go',
       cwd: 'workloads/drain',
@@ -102,6 +105,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     {
       name: 'go-log',
       about: 'Raft sidecar of the order book',
+      needs: 'go',
       command: goTest,
       counts: 'go',
       cwd: 'workloads/order-book-log',
@@ -112,6 +116,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     {
       name: 'go-app',
       about: 'Go sample app',
+      needs: 'go',
       command: goTest,
       counts: 'go',
       cwd: 'workloads/go-app',
@@ -122,6 +127,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     {
       name: 'github',
       about: 'actionlint: GitHub Actions workflows',
+      needs: 'go',
       command: [
         'go',
         'tool',
@@ -217,6 +223,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     {
       name: 'history',
       about: '200,000 trades through the trade history, while its parts are killed',
+      needs: 'servers',
       command: [node, 'hack/chaos/history-drill/main.ts'],
       counts: 'one',
       limitMinutes: 30,
@@ -225,6 +232,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     {
       name: 'integration',
       about: 'real processes and servers on loopback (built on first use)',
+      needs: 'servers',
       command: vitest('integration'),
       counts: 'vitest',
       limitMinutes: 60,
@@ -232,6 +240,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     {
       name: 'seeded-bugs',
       about: `${tier === 'long' ? 'every seeded bug' : 'one seeded bug per guarantee'} makes its test fail`,
+      needs: 'servers',
       command: [node, 'hack/test/seeded-bugs/main.ts', ...(tier === 'long' ? [] : ['--sample'])],
       whenGreen: ['--tests-pass'],
       counts: 'one',
@@ -240,6 +249,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     {
       name: 'e2e',
       about: 'end-to-end tests on a kind cluster (created on first use)',
+      needs: 'cluster',
       command: vitest('e2e', 'e2e-faults'),
       counts: 'vitest',
       limitMinutes: 60,
@@ -247,6 +257,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     {
       name: 'alert-drill',
       about: 'faults on the kind cluster, each followed from its alert to its remedy',
+      needs: 'cluster',
       command: [node, 'hack/chaos/alert-drill/main.ts'],
       counts: 'one',
       limitMinutes: 60,
@@ -255,6 +266,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     {
       name: 'fleet-kind',
       about: 'FleetUpgrades of order books and counters, under load on the kind cluster',
+      needs: 'cluster',
       command: [node, 'hack/chaos/fleet-kind/main.ts'],
       counts: 'one',
       limitMinutes: 60,
@@ -263,6 +275,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     {
       name: 'node-drill',
       about: 'healthy nodes and a slow disk, under load on the kind cluster',
+      needs: 'cluster',
       command: [node, 'hack/chaos/book-failover/slow-node.ts'],
       counts: 'one',
       limitMinutes: 60,
@@ -271,6 +284,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     {
       name: 'dr-drill',
       about: 'the loss of a second kind cluster, and the promotion of its standby',
+      needs: 'cluster',
       command: [node, 'hack/chaos/dr-drill/main.ts'],
       counts: 'one',
       limitMinutes: 60,
@@ -279,6 +293,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     {
       name: 'upgrade',
       about: 'an upgrade from the previous release to the chart, under load on the kind cluster',
+      needs: 'cluster',
       command: [node, 'hack/chaos/operator-upgrade/main.ts'],
       counts: 'one',
       limitMinutes: 60,
@@ -287,6 +302,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     {
       name: 'foreign',
       about: 'a release on a second, IPv6-only kind cluster with restrictive settings',
+      needs: 'cluster',
       command: [node, 'hack/chaos/foreign-cluster/main.ts'],
       counts: 'one',
       limitMinutes: 60,

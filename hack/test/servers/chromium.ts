@@ -6,10 +6,9 @@ import { type Browser, chromium } from 'playwright-core';
 import { attempt, run } from '../../local/cluster/command.ts';
 import { exists, putInPlace } from '../../local/cluster/files.ts';
 import { findDebianMirror, unpack } from '../../local/cluster/from-source/debian.ts';
-import { findHostProgram, notInstalled } from '../../local/cluster/host-programs.ts';
+import { findHostBrowser, notInstalled } from '../../local/cluster/host-programs.ts';
 import { layout } from '../../local/cluster/layout.ts';
 
-const HOST_BROWSERS = ['google-chrome', 'chromium', 'chromium-browser'];
 const PACKAGES = ['chromium-headless-shell', 'fonts-inter'];
 const FONT_CONFIG = `<fontconfig>
   <dir prefix="relative">usr/share/fonts</dir>
@@ -25,7 +24,7 @@ interface Installation {
 
 /** Starts a headless browser: `SLUICE_CHROMIUM`, else one on the PATH, else a cached copy of Debian's Chromium. */
 export async function launchChromium(): Promise<Browser> {
-  const installed = process.env.SLUICE_CHROMIUM || HOST_BROWSERS.map((name) => findHostProgram(name)).find(Boolean);
+  const installed = findHostBrowser();
   const installation = installed ? { executablePath: installed } : await debianChromium();
   return chromium.launch({ ...installation, args: ['--disable-gpu', '--disable-quic'] });
 }

@@ -5,11 +5,11 @@ import { eventually } from '@sluice/runtime/clock';
 import { attempt, run } from '../../local/cluster/command.ts';
 import { ensureInstalled } from '../../local/cluster/from-source/debian.ts';
 import { freePorts } from '../control-plane/free-ports.ts';
+import { POSTGRES_DIRECTORIES } from './prerequisites.ts';
 import { type BrokerServer, startBroker } from './server.ts';
 
 /** The UID and GID of `nobody`. PostgreSQL refuses to run as root. */
 const NOBODY = 65_534;
-const INSTALLED = '/usr/lib/postgresql/*/bin';
 
 const isRoot = process.getuid?.() === 0;
 
@@ -20,7 +20,7 @@ export const unprivileged: readonly string[] = isRoot
 
 /** Returns the path of a program in the newest installed PostgreSQL version. */
 export function postgresProgram(name: string): string {
-  return join(globSync(INSTALLED).sort().at(-1) ?? '', name);
+  return join(globSync(POSTGRES_DIRECTORIES).sort().at(-1) ?? '', name);
 }
 
 /**
@@ -28,7 +28,7 @@ export function postgresProgram(name: string): string {
  * without a password. If `primary` is set, the server is a standby of it.
  */
 export async function startPostgres(host = '127.0.0.1', primary?: BrokerServer): Promise<BrokerServer> {
-  if (globSync(INSTALLED).length === 0) {
+  if (globSync(POSTGRES_DIRECTORIES).length === 0) {
     await ensureInstalled('postgres', 'postgresql', { log: '/dev/null', signal: new AbortController().signal });
   }
   const [port = 0] = await freePorts(1);
