@@ -4,7 +4,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Clock } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { CodedError } from './errors.ts';
+import { CodedError } from './coded-error.ts';
 import { isFromPeer } from './peer-port.ts';
 
 const REQUEST_ID_HEADER = 'x-request-id';

@@ -10,7 +10,8 @@ import {
 } from 'jose';
 import type { Registry } from 'prom-client';
 import type { AuthConfig, Revoked } from './auth-config.ts';
-import { CodedError, serviceErrors } from './errors.ts';
+import { CodedError } from './coded-error.ts';
+import { serviceErrors } from './errors.ts';
 import { keysOf } from './issuer.ts';
 import { inlineKeys, type KeySource, remoteKeys } from './keys.ts';
 import { authMetrics } from './metrics.ts';

@@ -5,7 +5,8 @@ import { createSecureContext, type SecureContext, type SecureContextOptions, TLS
 import type { Clock } from '@sluice/runtime/clock';
 import { createMetrics, type Logger } from '@sluice/runtime/telemetry';
 import type { Registry } from 'prom-client';
-import { CodedError, serviceErrors } from './errors.ts';
+import { CodedError } from './coded-error.ts';
+import { serviceErrors } from './errors.ts';
 import { certificateMetrics } from './metrics.ts';
 
 /** Paths of the PEM files with the listeners' certificate and private key. */

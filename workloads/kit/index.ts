@@ -17,7 +17,8 @@ export {
 } from './certificate.ts';
 export { type ClientCertificate, clientCertificateProblem, clientTlsOptions } from './client-tls.ts';
 export { closeService } from './close-service.ts';
-export { CodedError, type CodedErrorOptions, defineErrors, type ErrorDefinition, serviceErrors } from './errors.ts';
+export { CodedError, type CodedErrorOptions, defineErrors, type ErrorDefinition } from './coded-error.ts';
+export { serviceErrors } from './errors.ts';
 export {
   accessLogOption,
   addAuthOptions,

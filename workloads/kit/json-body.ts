@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { CodedError, serviceErrors } from './errors.ts';
+import { CodedError } from './coded-error.ts';
+import { serviceErrors } from './errors.ts';
 import { notJsonError } from './problem.ts';
 
 /**

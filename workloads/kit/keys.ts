@@ -1,6 +1,7 @@
 import type { Clock } from '@sluice/runtime/clock';
 import { createLocalJWKSet, type JSONWebKeySet, type JWK, type JWTVerifyGetKey } from 'jose';
-import { CodedError, serviceErrors } from './errors.ts';
+import { CodedError } from './coded-error.ts';
+import { serviceErrors } from './errors.ts';
 import type { ReadKeys } from './issuer.ts';
 
 /** Provides the public keys of the token issuer. */

@@ -1,5 +1,6 @@
 import type { FastifyInstance, RouteOptions } from 'fastify';
-import { type ErrorDefinition, serviceErrors } from './errors.ts';
+import type { ErrorDefinition } from './coded-error.ts';
+import { serviceErrors } from './errors.ts';
 
 declare module 'fastify' {
   interface FastifySchema {

@@ -1,5 +1,6 @@
 import type { FastifyRequest } from 'fastify';
-import { CodedError, serviceErrors } from './errors.ts';
+import { CodedError } from './coded-error.ts';
+import { serviceErrors } from './errors.ts';
 
 /**
  * Throws SLUICE_FOREIGN_ORIGIN unless the `origin` header is absent or matches this service. A browser lets any web

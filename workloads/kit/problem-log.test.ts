@@ -1,7 +1,8 @@
 import { type Clock, systemClock } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { expect, it } from 'vitest';
-import { CodedError, serviceErrors } from './errors.ts';
+import { CodedError } from './coded-error.ts';
+import { serviceErrors } from './errors.ts';
 import { createProblemLog } from './problem-log.ts';
 
 it('a retryable error is logged once per ten seconds, a server error always, and a client error never', () => {

@@ -1,6 +1,6 @@
 import type { Clock } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
-import type { CodedError } from './errors.ts';
+import type { CodedError } from './coded-error.ts';
 
 /** Minimum interval between log lines for a retryable error, which clients can trigger as often as they like. */
 const LOG_INTERVAL_MS = 10_000;

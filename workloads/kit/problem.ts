@@ -1,6 +1,7 @@
 import type { Render } from '@sluice/runtime/serve';
 import type { FastifyRequest } from 'fastify';
-import { CodedError, type ErrorDefinition, serviceErrors } from './errors.ts';
+import { CodedError, type ErrorDefinition } from './coded-error.ts';
+import { serviceErrors } from './errors.ts';
 
 /** An RFC 9457 problem document. `type` is a URN, because the codes are identifiers and need no web page. */
 export interface Problem {

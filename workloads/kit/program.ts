@@ -1,5 +1,5 @@
 import { EXIT_USAGE } from '@sluice/contract';
-import { CodedError } from './errors.ts';
+import { CodedError } from './coded-error.ts';
 
 /** The command line or a configuration file is invalid. The program prints one line to stderr and exits with code 2. */
 export class UsageError extends Error {

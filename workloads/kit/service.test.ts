@@ -3,7 +3,8 @@ import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
 import type { FastifyInstance } from 'fastify';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { TokenVerifier } from './auth.ts';
-import { CodedError, serviceErrors } from './errors.ts';
+import { CodedError } from './coded-error.ts';
+import { serviceErrors } from './errors.ts';
 import { createHealth, type Health } from './health.ts';
 import { createService } from './service.ts';
 

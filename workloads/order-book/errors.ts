@@ -1,5 +1,5 @@
 import { backupErrors, DATA_LOST, publishErrors } from '@sluice/contract';
-import { defineErrors } from '@sluice/kit';
+import { defineErrors } from '@sluice/kit/coded-error';
 import { rejections } from './rejections.ts';
 
 /** All rejections and errors of the order book, except for those that are common to all Sluice services. */

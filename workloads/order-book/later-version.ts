@@ -1,4 +1,4 @@
-import { CodedError } from '@sluice/kit';
+import { CodedError } from '@sluice/kit/coded-error';
 import { errors } from './errors.ts';
 
 /** Returns the error for data that is intact but was written in a newer version's format. `what` describes the data. */

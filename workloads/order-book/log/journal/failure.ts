@@ -1,4 +1,4 @@
-import { CodedError } from '@sluice/kit';
+import { CodedError } from '@sluice/kit/coded-error';
 import { errors } from '../../errors.ts';
 
 /** A CodedError in a form that can be passed between threads. */

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { CodedError } from '@sluice/kit';
+import { CodedError } from '@sluice/kit/coded-error';
 import { errors } from '../../errors.ts';
 import { type Disk, type DiskFile, isDiskFull, isForbidden } from './disk.ts';
 import { diskFullAtStartup, reasonOf } from './failure.ts';

@@ -1,4 +1,4 @@
-import { CodedError } from '@sluice/kit';
+import { CodedError } from '@sluice/kit/coded-error';
 import { errors } from '../../errors.ts';
 import { crc32c } from './crc32c.ts';
 

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { CodedError } from '@sluice/kit';
+import { CodedError } from '@sluice/kit/coded-error';
 import { errors } from '../../errors.ts';
 import { crc32c } from './crc32c.ts';
 import type { Disk } from './disk.ts';

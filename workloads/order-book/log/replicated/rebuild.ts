@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createConnection } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { CodedError } from '@sluice/kit';
+import { CodedError } from '@sluice/kit/coded-error';
 import { errors } from '../../errors.ts';
 import type { Frame } from '../journal/frame.ts';
 import { after, beginning, frameAt, type Position } from './position.ts';
