@@ -4,12 +4,15 @@ import { dirname, join, resolve } from 'node:path';
 import { tier } from '../tier.ts';
 import { type Count, countExit, countGo, countVitest } from './counts.ts';
 import { failuresOfGo, failuresOfVitest } from './failures.ts';
-import { type FileTime, fileTimes } from './slowest.ts';
+import { TIMES_VARIABLE } from './file-time-reporter.ts';
+import type { FileTime } from './slowest.ts';
 import type { Stage } from './stages.ts';
 import { type VitestReport, withinTier } from './vitest-report.ts';
 
 export const root = resolve(import.meta.dirname, '../../..');
 export const reports = join(root, '.cache/test-reports');
+
+const REPORTERS = ['default', 'json', './hack/test/runner/file-time-reporter.ts'].map((name) => `--reporter=${name}`);
 
 interface Finished {
   readonly exitCode: number | null;
@@ -29,6 +32,8 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   });
 }
 
+const timesFile = (stage: Stage): string => join(reports, `${stage.name}.times.json`);
+
 function environmentOf(stage: Stage): NodeJS.ProcessEnv {
   return {
     ...process.env,
@@ -37,6 +42,7 @@ function environmentOf(stage: Stage): NodeJS.ProcessEnv {
     // Enable the compile cache for Vitest stages, whose tests start hundreds of Node.js processes that compile the same
     // sources. Other stages do not get it, because the fuzzer needs the coverage counters of a fresh compile.
     ...(stage.counts === 'vitest' && { NODE_COMPILE_CACHE: join(root, '.cache/node-compile-cache') }),
+    [TIMES_VARIABLE]: timesFile(stage),
   };
 }
 
@@ -76,12 +82,12 @@ function run(stage: Stage, extraArguments: readonly string[]): Promise<Finished>
   });
 }
 
-/** A run that crashed before it wrote its report has no tests. */
-function readReport(file: string): VitestReport {
+/** Returns `missing` for a run that crashed before it wrote the report. */
+function readReport<T>(file: string, missing: T): T {
   try {
-    return JSON.parse(readFileSync(file, 'utf8')) as VitestReport;
+    return JSON.parse(readFileSync(file, 'utf8')) as T;
   } catch {
-    return { testResults: [] };
+    return missing;
   }
 }
 
@@ -109,9 +115,8 @@ export interface Outcome extends Count {
 export async function runStage(stage: Stage, furtherArguments: readonly string[] = []): Promise<Outcome> {
   const from = performance.now();
   const report = join(reports, `${stage.name}.json`);
-  rmSync(report, { force: true });
-  const reporters =
-    stage.counts === 'vitest' ? ['--reporter=default', '--reporter=json', `--outputFile.json=${report}`] : [];
+  for (const file of [report, timesFile(stage)]) rmSync(file, { force: true });
+  const reporters = stage.counts === 'vitest' ? [...REPORTERS, `--outputFile.json=${report}`] : [];
   const { exitCode, output } = await run(stage, [...furtherArguments, ...reporters]);
   const seconds = Math.round((performance.now() - from) / 1000);
   if (stage.counts === 'go') {
@@ -119,7 +124,7 @@ export async function runStage(stage: Stage, furtherArguments: readonly string[]
     return { ...countGo(lines, exitCode), output: goOutput(lines), failures: failuresOfGo(lines), seconds };
   }
   if (stage.counts === 'one') return { ...countExit(exitCode), output, failures: [], seconds };
-  const results = withinTier(readReport(report), tier);
-  const files = fileTimes(results, root);
+  const results = withinTier(readReport<VitestReport>(report, { testResults: [] }), tier);
+  const files = readReport<FileTime[]>(timesFile(stage), []);
   return { ...countVitest(results, exitCode), output, failures: failuresOfVitest(results), files, seconds };
 }

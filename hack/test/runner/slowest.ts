@@ -1,6 +1,3 @@
-import { relative } from 'node:path';
-import type { VitestReport } from './vitest-report.ts';
-
 const LISTED_FILES = 10;
 /** The largest share of the time of all files that one file of `make test` should take. */
 const BUDGET_PERCENT = 2;
@@ -9,14 +6,6 @@ export interface FileTime {
   /** Path of the test file, relative to the checkout. */
   readonly file: string;
   readonly seconds: number;
-}
-
-/** The time from the start of each file's first test to the end of its last one. */
-export function fileTimes({ testResults }: VitestReport, root: string): FileTime[] {
-  return testResults.map(({ name, startTime = 0, endTime = startTime }) => ({
-    file: relative(root, name),
-    seconds: (endTime - startTime) / 1000,
-  }));
 }
 
 /** The summary lines that list the ten slowest files, or no lines when no file ran. */

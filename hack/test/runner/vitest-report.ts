@@ -15,9 +15,6 @@ export interface ReportedFile {
   readonly status?: string;
   /** The error of a file that could not be loaded. */
   readonly message?: string;
-  /** Start of the first test and end of the last one, in milliseconds since the epoch. */
-  readonly startTime?: number;
-  readonly endTime?: number;
   readonly assertionResults: readonly ReportedTest[];
 }
 
