@@ -14,6 +14,9 @@ const disruptive = ['demo', 'leadership', 'operator'].map((name) => `test-e2e/${
 const shared = {
   execArgv,
   tags: TAGS,
+  // Node.js runs the sources directly, as it does outside tests, so Vite transforms nothing and the compile cache applies.
+  // `vi.mock` is not available.
+  experimental: { viteModuleRunner: false, nodeLoader: false },
   // Raise the timeout of `expect.poll`, because a busy machine can pause for longer than the default of one second. A
   // long timeout only slows down failing tests.
   expect: { poll: { timeout: 30_000 } },
@@ -21,6 +24,8 @@ const shared = {
   // any value longer than 40 characters.
   chaiConfig: { truncateThreshold: 200 },
 };
+// A worker loads each module once for all its files, so a test must restore any global state that it changes.
+const isolate = false;
 const seedProperties = 'hack/test/seed-properties.ts';
 
 const onCluster = {
@@ -61,9 +66,10 @@ export default defineConfig({
         test: {
           ...shared,
           name: 'unit',
+          isolate,
           setupFiles: ['hack/test/forbid-processes.ts', seedProperties],
-          // The extra worker uses the time in which the others wait for a socket or a disk.
-          maxWorkers: availableParallelism() + 1,
+          // The extra workers use the time in which the others wait for a socket or a disk.
+          maxWorkers: availableParallelism() + 2,
           include: ['{operator,workloads,cli,hack,bench}/**/*.test.ts'],
           exclude: ['**/node_modules/**', '**/*.integration.test.ts'],
           testTimeout: 60_000,
@@ -74,6 +80,7 @@ export default defineConfig({
         test: {
           ...shared,
           name: 'integration',
+          isolate,
           setupFiles: [seedProperties],
           // Keeps the state files of standalone counters out of the home directory.
           env: { XDG_STATE_HOME: join(import.meta.dirname, '.cache/state') },
@@ -86,8 +93,8 @@ export default defineConfig({
           ],
           testTimeout: 120_000,
           hookTimeout: 120_000,
-          // Many of these tests wait for a lease or a retry, so a third worker can use the idle time.
-          maxWorkers: 3,
+          // Many of these tests wait for a lease or a retry, so additional workers can use the idle time.
+          maxWorkers: byTier({ short: 4, long: 3 }),
         },
       },
       {

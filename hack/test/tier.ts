@@ -27,3 +27,8 @@ export const tier: Tier = parseTier(process.env[TIER_VARIABLE]);
 export function byTier<T>(values: Readonly<Record<Tier, T>>): T {
   return values[tier];
 }
+
+/** Scales the number of random cases of a property or simulation: all of them in the long tier, and a fifth in the short. */
+export function cases(count: number): number {
+  return byTier({ short: Math.ceil(count / 5), long: count });
+}

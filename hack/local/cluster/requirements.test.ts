@@ -1,4 +1,5 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import fs, { mkdtempSync, rmSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -6,8 +7,6 @@ import { layout } from './layout.ts';
 import { kubectlStep } from './published-images.ts';
 import { isRecentGo, type Machine, machineProblems, requireNone, thisMachine } from './requirements.ts';
 import type { Path } from './state.ts';
-
-vi.mock('node:fs', { spy: true });
 
 const paths = layout({ XDG_CACHE_HOME: '/home/a/.cache' });
 const ALL = (1n << 41n) - 1n;
@@ -38,6 +37,12 @@ test('a user in the docker group needs neither root nor capabilities, on any arc
 test('macOS: the Docker path passes without reading /proc', async () => {
   const cache = mkdtempSync(join(tmpdir(), 'sluice-requirements-'));
   onTestFinished(() => rmSync(cache, { recursive: true }));
+  const readFileSync = vi.spyOn(fs, 'readFileSync');
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    readFileSync.mockRestore();
+    syncBuiltinESMExports();
+  });
   const mac = await thisMachine(layout({ XDG_CACHE_HOME: cache }), 'darwin');
   expect(readFileSync).not.toHaveBeenCalledWith(expect.stringMatching(/^\/proc/), expect.anything());
   expect(() => checkMachine(pulled, { ...mac, freeBytes: root.freeBytes }, paths, false)).not.toThrow();

@@ -19,9 +19,7 @@ const RULES = resolve(import.meta.dirname, '../../../config/alerts/rules');
 /** Installs the Prometheus that the operator on the kind cluster queries. It scrapes every port named `metrics`. */
 export async function installPrometheus(kubectl: Kubectl, step: Step, changes: OverlayChanges = {}): Promise<void> {
   step.update('config/prometheus');
-  const image = (await hasRegistry())
-    ? publishedImages.prometheus
-    : await loadProgramImage(goPrograms.prometheus, (line) => step.update(line));
+  const image = await prometheusImage(step);
   const folder = await writeOverlay({
     ...changes,
     name: 'prometheus',
@@ -32,6 +30,12 @@ export async function installPrometheus(kubectl: Kubectl, step: Step, changes: O
   });
   await kubectl('apply', '--server-side', '--force-conflicts', '-k', folder);
   await rolledOut(kubectl, MONITORING_NAMESPACE, 'deployment/prometheus', step);
+}
+
+/** Returns the published image. Without a registry, it builds one on first use and loads it into the nodes. */
+export async function prometheusImage(step: Step): Promise<string> {
+  if (await hasRegistry()) return publishedImages.prometheus;
+  return loadProgramImage(goPrograms.prometheus, (line) => step.update(line));
 }
 
 /** Reports whether `installPrometheus` would first compile Prometheus, which takes minutes. */

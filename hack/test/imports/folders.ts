@@ -296,6 +296,7 @@ export const folders: Readonly<Record<string, Folder>> = {
     'operator/runtime/clock.ts',
     'hack/local/cluster',
     'hack/test/control-plane',
+    'hack/test/programs.ts',
     'hack/test/python-env.ts',
     'hack/build/images',
   ),

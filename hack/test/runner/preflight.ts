@@ -2,6 +2,7 @@ import { ClusterError } from '../../local/cluster/errors.ts';
 import { clusterPreflight, type Mode, modes } from '../../local/cluster/preflight.ts';
 import { goProblems, requireNone } from '../../local/cluster/requirements.ts';
 import { testHostProblems, thisTestHost } from '../servers/prerequisites.ts';
+import { tier } from '../tier.ts';
 import type { Stage } from './stages.ts';
 
 /** Minutes that `make test` takes on two cores, and that empty caches add, from docs/performance/tests.md. */
@@ -27,7 +28,7 @@ export async function preflight(
     const duration = ` On two cores, the tests take about ${MINUTES} minutes, and up to ${BUILD_MINUTES[cluster.mode]} more while the caches are empty.`;
     report(`Mode: ${modes[cluster.mode]}.${isMakeTest ? duration : ''}`);
     problems.push(...cluster.problems);
-    if (cluster.mode === 'source') {
+    if (cluster.mode === 'source' && tier === 'long' && stages.some(({ name }) => name === 'e2e')) {
       const message =
         'without a registry, the Gateway tests download Traefik from conda-forge: put micromamba on the PATH (https://mamba.readthedocs.io), or leave out the e2e stage with STAGES';
       problems.push(new ClusterError('SLUICE_TOOL_MISSING', message));

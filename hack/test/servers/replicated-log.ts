@@ -6,6 +6,7 @@ import { join, resolve } from 'node:path';
 import { goBinary, writeContents } from '../../build/images/contents.ts';
 import { orderBookLog } from '../../build/images/sources.ts';
 import { freePorts } from '../control-plane/free-ports.ts';
+import { BUNDLES_VARIABLE } from '../programs.ts';
 import { type BrokerServer, startBroker } from './server.ts';
 
 /**
@@ -37,8 +38,8 @@ export interface LogServerOptions {
 let program: Promise<string> | undefined;
 
 /**
- * Builds the sidecar binary as for its image, once per process, and resolves to its path. This takes about a second
- * with a warm Go cache.
+ * Resolves to the path of the sidecar binary. The integration project builds it once. Elsewhere, it is built once per
+ * process, which takes a few seconds with a warm Go cache.
  */
 export function logProgram(): Promise<string> {
   program ??= buildProgram();
@@ -46,6 +47,8 @@ export function logProgram(): Promise<string> {
 }
 
 async function buildProgram(): Promise<string> {
+  const bundles = process.env[BUNDLES_VARIABLE];
+  if (bundles !== undefined) return join(bundles, orderBookLog.name);
   const folder = await mkdtemp(join(tmpdir(), 'sluice-log-program-'));
   process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
   const root = resolve(import.meta.dirname, '../../..');
