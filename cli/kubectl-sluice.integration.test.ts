@@ -4,13 +4,16 @@ import { AppDeployment } from '@sluice/api';
 import { eventually, Namespace } from '@sluice/runtime';
 import { expect, inject, onTestFinished, test } from 'vitest';
 import { attempt } from '../hack/local/cluster/command.ts';
+import { LONG_TAG } from '../hack/test/tier.ts';
 import { appDeploymentController } from '../operator/controllers/app-deployment/controller.ts';
 import { simulateKubelet } from '../operator/controllers/app-deployment/testing/kubelet.ts';
 import { startController } from '../operator/controllers/testing/start-controller.ts';
 import { commandGroups } from './command-groups.ts';
 import { runPlugin } from './testing/run-plugin.ts';
 
-test('exit codes match the outcome, and undo skips the steps and warns about server-side apply', async () => {
+test('exit codes match the outcome, and undo skips the steps and warns about server-side apply', {
+  tags: LONG_TAG,
+}, async () => {
   const kubeconfig = inject('kubeconfig');
   const controller = appDeploymentController({ catalog: { drain: 'sluice/drain:1' }, poll: async () => undefined });
   const { client, stop } = await startController(kubeconfig, /^plugin-/, controller);

@@ -4,10 +4,14 @@ import { expect, onTestFinished, test } from 'vitest';
 import { startControlPlane } from '../hack/test/control-plane/control-plane.ts';
 import { freePorts } from '../hack/test/control-plane/free-ports.ts';
 import { startServer } from '../hack/test/control-plane/server-process.ts';
+import { LONG_TAG } from '../hack/test/tier.ts';
 
 const root = resolve(import.meta.dirname, '..');
 
-test('a cluster-wide operator serves the metrics of resources and nodes', async () => {
+test('a cluster-wide operator serves the metrics of resources and nodes', {
+  tags: LONG_TAG,
+  timeout: 300_000,
+}, async () => {
   // This operator reconciles every namespace, so it cannot use the shared API server.
   const plane = await startControlPlane({ crds: [join(root, 'crds')] });
   onTestFinished(() => plane.stop());
@@ -29,4 +33,4 @@ test('a cluster-wide operator serves the metrics of resources and nodes', async 
     return (!response.ok || text.includes('sluice_resource_active{kind="OrderBook"')) && text;
   });
   expect(metrics).toContain('sluice_node_reachable{node="lost"} 0');
-}, 300_000);
+});

@@ -208,7 +208,9 @@ describe.concurrent('an app behind a client', () => {
     });
   });
 
-  test('the Service of a Deployment is reported as a conflict, then adopted without a failed request', async () => {
+  test('the Service of a Deployment is reported as a conflict, then adopted without a failed request', {
+    tags: LONG_TAG,
+  }, async () => {
     await scene(async ({ namespace, apply, reaches, load: start, seesMore }) => {
       await applyTheirs(namespace, 'apps/v1', 'Deployment', {
         replicas: 3,

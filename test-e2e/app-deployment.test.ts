@@ -4,7 +4,7 @@ import { type KubeObject, Pod, PodDisruptionBudget, ReplicaSet, Service } from '
 import { beforeAll, expect, test } from 'vitest';
 import { deployApps } from '../cli/deploy/deploy-apps.ts';
 import { exposeAt, exposedLabel } from '../hack/local/deploy/expose.ts';
-import { byTier, LONG_TAG } from '../hack/test/tier.ts';
+import { LONG_TAG } from '../hack/test/tier.ts';
 import {
   type HeldConnections,
   type HoldOptions,
@@ -86,8 +86,10 @@ const none: ConnectionOutcomes = {
   podsWithoutReport: 0,
 };
 
-test('connections of three kinds held over a rollout of both apps: none broken, and status counts them', async () => {
-  const each = byTier({ short: 20, long: 100 });
+test('connections of three kinds held over a rollout of both apps: none broken, and status counts them', {
+  tags: LONG_TAG,
+}, async () => {
+  const each = 100;
   const all = 3 * each;
   await withApps(async (namespace) => {
     const apps = ['go-app', 'node-app'];
@@ -99,7 +101,7 @@ test('connections of three kinds held over a rollout of both apps: none broken, 
       webSockets: each,
       eventStreams: each,
       slowRequests: each,
-      slowSeconds: byTier({ short: 30, long: 75 }),
+      slowSeconds: 75,
     };
     const held = await Promise.all(
       [spare.first, spare.second].map((port) => holdConnections({ baseUrl: urlOf(port), ...options })),
@@ -200,7 +202,7 @@ test('an app that dies on SIGTERM breaks nothing, and idle pods do not linger', 
   });
 });
 
-test('the client and the status both count connections severed by the deadline', async () => {
+test('the client and the status both count connections severed by the deadline', { tags: LONG_TAG }, async () => {
   await rollRudeApp({ deadlineSeconds: 15 }, async (namespace, held) => {
     const { status } = await rolledOut(namespace, 'rude');
     expect(status?.lastRollout?.connections).toEqual({ ...none, severedByDeadline: 20 });

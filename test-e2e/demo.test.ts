@@ -34,6 +34,7 @@ function expectRight({ code, stdout, stderr }: CommandResult): void {
   expect(stdout).toMatch(/✓ duplicate numbers +0\n/);
   expect(stdout).toMatch(/✓ connections held open during both rollouts +50\n/);
   expect(stdout).toMatch(/✓ broken connections +0\n/);
+  expect(stdout).toMatch(/✓ Prometheus targets \(total, up\) +(\d+), \1\n/);
   expect(code).toBe(0);
 }
 

@@ -80,9 +80,9 @@ const canary = (weight: number) => ({
 
 // Each test uses the `expect` of its context, because the global one is bound to the test that started last.
 describe.concurrent('through a Gateway', () => {
-  test('a canary gets its share of the requests and those with its header; promoted and aborted, nothing is lost', async ({
-    expect,
-  }) => {
+  test('a canary gets its share of the requests and those with its header; promoted and aborted, nothing is lost', {
+    tags: LONG_TAG,
+  }, async ({ expect }) => {
     await scene(async ({ namespace, apply, reaches, order }) => {
       const host = `${namespace}.example.com`;
       const version = (name: string) => apply(spec(name, {}, { ...exposed(host), ...patient, strategy: canary(10) }));

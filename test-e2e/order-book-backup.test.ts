@@ -2,6 +2,7 @@ import { Backup, OrderBook, type OrderBookSpec } from '@sluice/api';
 import { beforeAll, expect, test } from 'vitest';
 import { applyBook, leaderWith } from '../hack/chaos/book-failover/book.ts';
 import { startBucket } from '../hack/chaos/book-failover/bucket.ts';
+import { LONG_TAG } from '../hack/test/tier.ts';
 import { withClient } from './book-client.ts';
 import { type Cluster, conditionOf, useCluster, waitFor, withNamespace } from './cluster.ts';
 
@@ -12,7 +13,10 @@ beforeAll(async () => {
   cluster = await useCluster();
 });
 
-test('a book that was deleted with its volumes is restored from its backups, to the latest and to an earlier command', async () => {
+test('a book that was deleted with its volumes is restored from its backups, to the latest and to an earlier command', {
+  tags: LONG_TAG,
+  timeout: 900_000,
+}, async () => {
   const store = await startBucket();
   const { client, kubectl } = cluster;
   try {
@@ -85,4 +89,4 @@ test('a book that was deleted with its volumes is restored from its backups, to 
   } finally {
     await store.stop();
   }
-}, 900_000);
+});

@@ -3,12 +3,16 @@ import { expect, onTestFinished, test } from 'vitest';
 import { applyBook, leaderWith } from '../hack/chaos/book-failover/book.ts';
 import { startBucket } from '../hack/chaos/book-failover/bucket.ts';
 import { kubectlSluice } from '../hack/local/deploy/plugin.ts';
+import { LONG_TAG } from '../hack/test/tier.ts';
 import { withClient } from './book-client.ts';
 import { conditionOf, useCluster, waitFor, withNamespace } from './cluster.ts';
 
 // The short form of `make dr-drill`, with both sites in one namespace.
 
-test('a promoted standby has the orders of its primary, which is fenced', { timeout: 900_000 }, async () => {
+test('a promoted standby has the orders of its primary, which is fenced', {
+  tags: LONG_TAG,
+  timeout: 900_000,
+}, async () => {
   const cluster = await useCluster();
   const { client, kubectl } = cluster;
   const bucket = await startBucket();

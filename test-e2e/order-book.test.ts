@@ -112,7 +112,9 @@ async function get(url: string, account = 'default'): Promise<Record<string, unk
 
 const depth = (url: string) => get(`${url}/v1/depth?symbol=BTC-EUR&limit=5000`);
 
-test('every acknowledged order survives kill -9 of the program and deletion of the pod', async () => {
+test('every acknowledged order survives kill -9 of the program and deletion of the pod', {
+  tags: LONG_TAG,
+}, async () => {
   await withNamespace(cluster, async (namespace) => {
     await apply(namespace, { deletionPolicy: 'Delete' });
     await becomesReady(namespace);
@@ -241,7 +243,9 @@ async function binaryPortAnswers(namespace: string): Promise<void> {
   tunnel.stop();
 }
 
-test('each trade reaches the broker exactly once, despite a late Secret and a pod deletion', async () => {
+test('each trade reaches the broker exactly once, despite a late Secret and a pod deletion', {
+  tags: LONG_TAG,
+}, async () => {
   await withNamespace(cluster, async (namespace) => {
     const publish = {
       addresses: ['nats://nats:4222'],

@@ -87,7 +87,9 @@ async function loadWhile(
   return figures;
 }
 
-test('Strict: 10,000 numbers for two clients while the holder is killed and a pod is deleted; only the ledger is retained', async () => {
+test('Strict: 10,000 numbers for two clients while the holder is killed and a pod is deleted; only the ledger is retained', {
+  tags: LONG_TAG,
+}, async () => {
   await withNamespace(cluster, async (namespace) => {
     await create(namespace, { replicas: 3 });
     const counter = await ready(namespace);

@@ -1,6 +1,7 @@
 import type { AppDeployment } from '@sluice/api';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { cases } from '../../hack/test/tier.ts';
 import { revisionOfPod } from '../../operator/controllers/app-deployment/pods.ts';
 import { revisionOf } from '../../operator/controllers/app-deployment/revisions/revision-hash.ts';
 import { condition, running, settle } from '../../operator/controllers/app-deployment/testing/settled.ts';
@@ -165,6 +166,6 @@ test('any sequence of user actions does what the user meant', () => {
         checkPods(cluster, model);
       }
     }),
-    { numRuns: 60 },
+    { numRuns: cases(60) },
   );
 });

@@ -1,6 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { afterEach, expect, it } from 'vitest';
+import { byTier } from '../../hack/test/tier.ts';
 import { runOrderLoad } from '../order-book-verification/load/run-order-load.ts';
 import { BookProcess, type BookProcessOptions } from './testing/book-process.ts';
 
@@ -20,8 +21,7 @@ it('repeated SIGKILL under load neither loses nor duplicates an acknowledged ord
   const book = createBook();
   await book.start();
   const acknowledged: { readonly id: string; readonly clientOrderId: string; readonly account: string }[] = [];
-  const aim = 1_500;
-  const kills = 4;
+  const { aim, kills } = byTier({ short: { aim: 900, kills: 2 }, long: { aim: 1_500, kills: 4 } });
   const controller = new AbortController();
   const load = runOrderLoad({
     url: book.url,

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { LONG_TAG } from '../../hack/test/tier.ts';
 import { connectOrders, type OrderClient } from './api/binary/client.ts';
 import { errorOf } from './api/binary/codes.ts';
 import { BookProcess } from './testing/book-process.ts';
@@ -176,7 +177,10 @@ it('a full disk rejects orders on both protocols but serves reads, and orders su
   }
 }, 120_000);
 
-it('a snapshot that does not fit logs a warning and is retried later, and the journal is kept', async () => {
+it('a snapshot that does not fit logs a warning and is retried later, and the journal is kept', {
+  tags: LONG_TAG,
+  timeout: 300_000,
+}, async () => {
   const every = 2_000;
   const snapshots = () => readdirSync(join(small.here, 'data')).filter((name) => name.startsWith('snapshot'));
   const warnings = () => book.stdout.split('the snapshot could not be written').length - 1;
@@ -213,4 +217,4 @@ it('a snapshot that does not fit logs a warning and is retried later, and the jo
   await book.end('SIGKILL');
   await book.start();
   await expectOrders('binary', binary);
-}, 300_000);
+});

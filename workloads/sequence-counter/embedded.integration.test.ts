@@ -9,6 +9,7 @@ import { createInterface } from 'node:readline';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { freePorts } from '../../hack/test/control-plane/free-ports.ts';
 import { programPath } from '../../hack/test/programs.ts';
+import { byTier } from '../../hack/test/tier.ts';
 import { certificateFolder } from '../kit/testing/certificates.ts';
 import { runCounterLoad } from './load/run-counter-load.ts';
 import { runLoadWithFaults } from './testing/disturbed-load.ts';
@@ -74,10 +75,11 @@ describe('sluice-counter without a cluster', () => {
       await end(running.process, 'SIGKILL');
       running = await start(data, port);
     };
-    const load = { baseUrl: first.url, numbers: 5_000, clients: 4 };
+    const numbers = byTier({ short: 1_500, long: 5_000 });
+    const load = { baseUrl: first.url, numbers, clients: 4 };
     const figures = await runLoadWithFaults(load, [restart, restart, restart]);
     expect(figures.retried).toBeGreaterThan(0);
-    expect(figures).toMatchObject({ answers: 5_000, duplicates: 0, inverted: false });
+    expect(figures).toMatchObject({ answers: numbers, duplicates: 0, inverted: false });
   });
 
   it('leaves no gap after a clean stop', async () => {

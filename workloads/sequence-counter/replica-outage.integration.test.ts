@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { seededRandom } from '@sluice/runtime/testing';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, inject, it, vi } from 'vitest';
-import { byTier } from '../../hack/test/tier.ts';
+import { LONG_TAG } from '../../hack/test/tier.ts';
 import type { FaultProxy } from '../../operator/runtime/testing/fault-proxy.ts';
 import type { Ordering } from './core/allocator.ts';
 import { runCounterLoad } from './load/run-counter-load.ts';
@@ -39,13 +39,15 @@ describe('replicas with a faulty connection to the API server', () => {
     return replicas.start(ordinal, { ordering, kubeconfig });
   }
 
-  it('Strict: any mix of closed, frozen and refused connections causes no duplicates or inversions', async () => {
+  it('Strict: any mix of closed, frozen and refused connections causes no duplicates or inversions', {
+    tags: LONG_TAG,
+  }, async () => {
     const started = await Promise.all([0, 1, 2].map((ordinal) => startProxied(ordinal, 'Strict')));
     const urls = started.map(({ url }) => url);
     await runCounterLoad({ baseUrl: urls, numbers: 30, clients: 3 });
     const random = seededRandom(SEED);
     const harm = async (): Promise<void> => {
-      for (let round = 0; round < byTier({ short: 5, long: 12 }); round += 1) {
+      for (let round = 0; round < 12; round += 1) {
         const proxy = proxies[Math.floor(random() * proxies.length)];
         const kind = random();
         if (kind < 0.4) proxy?.cut();

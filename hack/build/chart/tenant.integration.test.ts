@@ -11,7 +11,7 @@ async function render(values: object, ...flags: string[]) {
   return (kind: string) => manifests.find((manifest) => manifest.kind === kind);
 }
 
-describe('the values of a tenant', { tags: LONG_TAG }, () => {
+describe('the values of a tenant', () => {
   beforeAll(() => helmPath().then(() => {}), HELM_BUILD_MS);
 
   test.for([
@@ -88,7 +88,7 @@ async function platform() {
 describe('on an API server', { timeout: 600_000 }, () => {
   beforeAll(() => helmPath().then(() => {}), HELM_BUILD_MS);
 
-  test('a tenant is onboarded, suspended, resumed and uninstalled', async () => {
+  test('a tenant is onboarded, suspended, resumed and uninstalled', { tags: LONG_TAG }, async () => {
     const { kubectl, installTenant, get, untilPods, waitFor, helm: runHelm } = await platform();
     const can = (group: string, request: string, namespace = 'tenant-acme') =>
       kubectl('auth', 'can-i', ...request.split(' '), '-n', namespace, '--as=user', `--as-group=${group}`).then(

@@ -10,6 +10,7 @@ import { serveGreetings } from '../../../operator/runtime/examples/testing/real-
 import { ConfigMap, connectKubeconfig, Namespace } from '../../../operator/runtime/index.ts';
 import repository from '../../../package.json' with { type: 'json' };
 import { run } from '../../local/cluster/command.ts';
+import { LONG_TAG } from '../../test/tier.ts';
 import { buildPackages } from './build.ts';
 
 // Tests the packages from an external project that installs their tarballs.
@@ -53,6 +54,7 @@ test('the API package does not make npm download the runtime', async () => {
 });
 
 test('the example operator from the documentation compiles in strict mode and works', {
+  tags: LONG_TAG,
   timeout: 300_000,
 }, async () => {
   // The example reconciles all namespaces, so it needs an API group that no parallel test uses.

@@ -1,11 +1,14 @@
 import { expect, test } from 'vitest';
-import { byTier } from '../../test/tier.ts';
-import { FAULTS, runDrill } from './drill.ts';
+import { LONG_TAG } from '../../test/tier.ts';
+import { runDrill } from './drill.ts';
 
-test('after every kind of fault, each restore matches the orders that the client recorded or is correctly refused', async () => {
-  const cycles = byTier({ short: FAULTS.length, long: 30 });
+test('after every kind of fault, each restore matches the orders that the client recorded or is correctly refused', {
+  tags: LONG_TAG,
+  timeout: 1_200_000,
+}, async () => {
+  const cycles = 30;
   const lines: string[] = [];
   const result = await runDrill(cycles, 1, (line) => lines.push(line));
   expect(result, lines.join('\n')).toMatchObject({ cycles, wrongRestores: 0, undetected: 0, falseAlarms: 0 });
   expect(result.restores - result.refused).toBeGreaterThan(2 * cycles);
-}, 1_200_000);
+});

@@ -23,6 +23,6 @@ test('a ledger migrates to PostgreSQL and back when the migrating replica is kil
   expect(figures).toMatchObject({ moves: 8, crashes: 10, duplicates: 0, inversions: 0, lostMarks: 0, failed: 0 });
 });
 
-test('no request fails in a rolling upgrade', limit, async () => {
+test('no request fails in a rolling upgrade', { ...limit, tags: LONG_TAG }, async () => {
   expect(await runUpgrades(1, quiet)).toMatchObject({ duplicates: 0, inversions: 0, upgrades: { failed: 0 } });
 });

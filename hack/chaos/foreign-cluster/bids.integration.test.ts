@@ -3,11 +3,12 @@ import type { ClientRequest } from 'node:http';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { pauseFollower, place, startPods } from '../../../workloads/order-book/members/testing/pods.ts';
 import { logProgram } from '../../test/servers/replicated-log.ts';
+import { LONG_TAG } from '../../test/tier.ts';
 import { bidsOf } from './bids.ts';
 
 beforeAll(async () => void (await logProgram()), 300_000);
 
-test('the bids include an acknowledged order that a follower has not applied yet', async () => {
+test('the bids include an acknowledged order that a follower has not applied yet', { tags: LONG_TAG }, async () => {
   const { members } = await startPods(3);
   const { follower, resume } = pauseFollower(members);
   // The follower catches up only after it has responded to the first request for the depth.

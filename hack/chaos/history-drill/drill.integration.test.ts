@@ -1,6 +1,7 @@
 import { seededRandom } from '@sluice/runtime/testing';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ccxtBinance, installClients } from '../../../workloads/order-book-verification/clients/public-clients.ts';
+import { LONG_TAG } from '../../test/tier.ts';
 import { judge, tradeUnderFaults } from './drill.ts';
 import { type Environment, startEnvironment, untilIngested } from './environment.ts';
 import { Trader } from './trader.ts';
@@ -20,7 +21,7 @@ beforeAll(async () => {
 }, 900_000);
 afterAll(() => cleanUp.disposeAsync(), 120_000);
 
-test("the history equals the client's ledger after every part was killed", async () => {
+test("the history equals the client's ledger after every part was killed", { tags: LONG_TAG }, async () => {
   expect(await judge(environment, trader.ledger)).toEqual({
     missing: 0,
     doubled: 0,
@@ -29,7 +30,9 @@ test("the history equals the client's ledger after every part was killed", async
   });
 });
 
-test("unmodified ccxt pages through an account's trades, and reads orders, candles and the ticker", async () => {
+test("unmodified ccxt pages through an account's trades, and reads orders, candles and the ticker", {
+  tags: LONG_TAG,
+}, async () => {
   const { ledger } = trader;
   const book = ccxtBinance(new URL(environment.pods.members[0]?.book.address ?? '').host);
   const history = ccxtBinance(new URL(environment.api.url).host);

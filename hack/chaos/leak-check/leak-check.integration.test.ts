@@ -19,7 +19,7 @@ async function expectFlat(name: ScenarioName, threads: readonly string[]): Promi
 
 const bookThreads = ['book/main', 'book/publisher-thread', 'backup/main'];
 
-test('a book with publishing, backups and WebSocket readers retains no memory', { timeout }, () =>
+test('a book with publishing, backups and WebSocket readers retains no memory', { timeout, tags: LONG_TAG }, () =>
   expectFlat('book-redis', bookThreads),
 );
 
@@ -29,7 +29,7 @@ test('a book that publishes to NATS retains no memory', { timeout, tags: LONG_TA
 
 test('a counter retains no memory', { timeout }, () => expectFlat('counter', ['numbers-0/main', 'numbers-1/main']));
 
-test('the operator retains no memory', { timeout }, () => expectFlat('operator', ['operator/main']));
+test('the operator retains no memory', { timeout, tags: LONG_TAG }, () => expectFlat('operator', ['operator/main']));
 
 /** The source of a worker thread that leaks: each `Promise.race` stays attached to a promise that never settles. */
 const RACING_WORKER = `

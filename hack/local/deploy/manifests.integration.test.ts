@@ -1,11 +1,14 @@
 import { execFile } from 'node:child_process';
+import { globSync } from 'node:fs';
 import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import type { V1DeploymentSpec, V1ServiceSpec } from '@kubernetes/client-node';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { parseAllDocuments } from 'yaml';
+import { parse, parseAllDocuments } from 'yaml';
 import { controlPlaneBinaries } from '../../test/control-plane/binaries.ts';
+import { GRAFANA_URL } from './grafana.ts';
 
 // Builds `config` with the test control plane's `kubectl kustomize`, and checks what no schema validates.
 
@@ -69,4 +72,28 @@ test('every admission policy names the service account in the namespace where th
 test('the default installation does not include the strict admission policy', async () => {
   expect(named(await build('config/default')).filter((name) => name.includes('strict'))).toEqual([]);
   expect(await readFile(join(folder, 'config/default/kustomization.yaml'), 'utf8')).not.toContain('strict');
+});
+
+test('Grafana mounts every dashboard where its provider looks, and queries the Prometheus Service', async () => {
+  type Named = Manifest & { data: Record<string, string>; spec: V1DeploymentSpec & V1ServiceSpec };
+  const manifests = [
+    ...(await build('config/grafana-server')).manifests,
+    ...(await build('config/prometheus')).manifests,
+  ] as Named[];
+  const find = (kind: string, name = '') => manifests.find((one) => one.kind === kind && one.metadata.name === name);
+  const pod = find('Deployment', 'grafana')?.spec.template.spec;
+  const volumeAt = (path: string) => {
+    const mount = pod?.containers[0]?.volumeMounts?.find(({ mountPath }) => mountPath === path);
+    return pod?.volumes?.find(({ name }) => name === mount?.name);
+  };
+  const provisioning = find('ConfigMap', volumeAt('/etc/grafana/provisioning')?.configMap?.name)?.data ?? {};
+
+  const sources =
+    volumeAt(parse(provisioning['dashboards.yaml'] ?? '').providers[0].options.path)?.projected?.sources ?? [];
+  const mounted = sources.flatMap(({ configMap }) => Object.keys(find('ConfigMap', configMap?.name)?.data ?? {}));
+  expect(mounted.sort()).toEqual(globSync('*.json', { cwd: join(folder, 'config/grafana') }).sort());
+
+  const { hostname, port } = new URL(parse(provisioning['datasources.yaml'] ?? '').datasources[0].url);
+  expect(find('Service', hostname)?.spec.ports?.[0]?.port).toBe(Number(port));
+  expect(find('Service', 'grafana')?.spec.ports?.[0]?.nodePort).toBe(Number(new URL(GRAFANA_URL).port));
 });

@@ -5,6 +5,8 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { Readable } from 'node:stream';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { programPath } from '../programs.ts';
+import { byTier } from '../tier.ts';
 import { checkDocument, python } from './check-document.ts';
 
 // Uses third-party tools to validate the OpenAPI documents of both programs, and to test the running programs against
@@ -18,17 +20,17 @@ beforeAll(async () => {
 }, 300_000);
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const programs = [
-  ['the order book', 'workloads/order-book/main.ts', ['--symbols', join(root, 'config/samples/symbols.yaml')]],
-  ['the sequence counter', 'workloads/sequence-counter/main.ts', []],
-] as const;
+const book = ['the order book', 'order-book', ['--symbols', join(root, 'config/samples/symbols.yaml')]] as const;
+const counter = ['the sequence counter', 'sequence-counter', []] as const;
+// In both tiers, the REST tests of the order book check each response against its document.
+const programs = byTier<readonly (typeof book | typeof counter)[]>({ short: [counter], long: [book, counter] });
 
 test.for(programs)(
   '%s: the OpenAPI document is valid, and the responses conform to it',
   { timeout: 240_000 },
-  async ([, main, flags]) => {
+  async ([, name, flags]) => {
     const data = mkdtempSync(join(folder, 'data-'));
-    const child = spawn(process.execPath, [join(root, main), '--port', '0', '--data', join(data, 'book'), ...flags], {
+    const child = spawn(process.execPath, [programPath(name), '--port', '0', '--data', join(data, 'book'), ...flags], {
       stdio: ['ignore', 'pipe', 'ignore'],
     });
     const exited = once(child, 'exit');

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { LONG_TAG } from '../tier.ts';
 import { readSnapshot, writeSnapshot } from './snapshot.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'sluice-compatibility-'));
@@ -11,7 +12,9 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const run = (...args: string[]) =>
   spawnSync(process.execPath, [join(import.meta.dirname, 'main.ts'), ...args], { encoding: 'utf8' });
 
-test('--update refuses to record the removal of a metric, and leaves the snapshot unchanged', () => {
+test('--update refuses to record the removal of a metric, and leaves the snapshot unchanged', {
+  tags: LONG_TAG,
+}, () => {
   const committed = readSnapshot(join(import.meta.dirname, 'snapshot'));
   const snapshot = { ...committed, metrics: { ...committed.metrics, retired_total: { type: 'counter', labels: [] } } };
   writeSnapshot(folder, snapshot);

@@ -12,7 +12,7 @@ beforeAll(async () => {
 
 afterAll(() => plane.stop());
 
-test('the shared control plane serves the Sluice resources', async () => {
+test('the shared control plane serves the Sluice resources', { tags: LONG_TAG }, async () => {
   const resources = await plane.kubectl(
     '--kubeconfig',
     inject('kubeconfig'),
@@ -30,14 +30,16 @@ test('the shared control plane serves the Sluice resources', async () => {
   ]);
 });
 
-test('the built-in controllers create the pods of a ReplicaSet although there are no nodes', async () => {
+test('the built-in controllers create the pods of a ReplicaSet although there are no nodes', {
+  tags: LONG_TAG,
+}, async () => {
   await plane.kubectl('create', 'deployment', 'web', '--image=web', '--replicas=2');
   await expect
     .poll(() => plane.kubectl('get', 'pods', '-l', 'app=web', '-o', 'name'), { timeout: 30_000, interval: 100 })
     .toMatch(/pod\/.+\npod\/.+\n/);
 });
 
-test('a killed API server restarts on the same port with the same data', async () => {
+test('a killed API server restarts on the same port with the same data', { tags: LONG_TAG }, async () => {
   await plane.kubectl('create', 'configmap', 'kept', '--from-literal=a=1');
   await plane.restartApiServer();
   expect(await plane.kubectl('get', 'configmap', 'kept', '-o', 'jsonpath={.data.a}')).toBe('1');

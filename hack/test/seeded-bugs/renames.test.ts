@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { expect, it } from 'vitest';
+import { cases } from '../tier.ts';
 import { seededBugs } from './bugs.ts';
 import { edited } from './edit.ts';
 import { tokensOf } from './tokens.ts';
@@ -31,7 +32,8 @@ it.each(seededBugs.map((bug) => [bug.name, bug] as const))(
   (_, { file, edits }) => {
     const source = readFileSync(resolve(root, file), 'utf8');
     const planted = edited(source, edits, file);
-    for (const name of new Set(edits.flatMap(([from]) => namesIn(from)))) {
+    const names = [...new Set(edits.flatMap(([from]) => namesIn(from)))];
+    for (const name of names.slice(0, cases(names.length))) {
       expect(edited(renamed(source, name), edits, file) === renamed(planted, name), name).toBe(true);
     }
   },

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { cases } from '../../../hack/test/tier.ts';
 import { addOutcomes, noConnections } from './drain/drain-report.ts';
 import { plan } from './plan.ts';
 import { revisionOf } from './revisions/revision-hash.ts';
@@ -125,7 +126,7 @@ test('bounds hold at every step: surge and readiness', () => {
         }
       },
     ),
-    { numRuns: 200 },
+    { numRuns: cases(200) },
   );
 });
 
@@ -158,7 +159,7 @@ test('after any sequence of edits, a healthy version replaces all others and the
       expect(cluster.services.size).toBe(2);
       expect(cluster.replicaSets.size).toBeLessThanOrEqual(1 + spec.revisionHistoryLimit);
     }),
-    { numRuns: 200 },
+    { numRuns: cases(200) },
   );
 });
 
@@ -175,7 +176,7 @@ test('a rollout counts every terminated pod exactly once despite operator crashe
       expect(total.drained).toBe(8); // four pods of v1 with two connections each
       expect(cluster.app.status?.lastRollout?.connections).toEqual(total);
     }),
-    { numRuns: 100 },
+    { numRuns: cases(100) },
   );
 });
 
@@ -190,6 +191,6 @@ test('a deleted app drains, is counted and leaves nothing', () => {
       expect(last).toMatchObject({ finalizer: false, apply: [], delete: [] });
       expect([cluster.pods.size, cluster.replicaSets.size]).toEqual([0, 0]);
     }),
-    { numRuns: 100 },
+    { numRuns: cases(100) },
   );
 });

@@ -1,6 +1,7 @@
 import type { OrderBookSpec } from '@sluice/api';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { cases } from '../../../hack/test/tier.ts';
 import { plan } from './plan.ts';
 import { quantityBytes } from './quantity.ts';
 import { images, limitsOf, publishTo, specOf, World } from './testing/world.ts';
@@ -101,7 +102,7 @@ it('after any history, a book with a valid spec becomes Ready and then causes no
       expect(world.writes).toBe(writes);
       expect(JSON.stringify([world.statefulSet, world.claim, [...world.others]])).toBe(before);
     }),
-    { numRuns: 500 },
+    { numRuns: cases(500) },
   );
 });
 
@@ -123,7 +124,7 @@ it('deletion applies the latest deletionPolicy to the volume, regardless of when
         if (volume !== undefined) expect(world.claim?.metadata.uid).toBe(last === 'Retain' ? volume : undefined);
       },
     ),
-    { numRuns: 500 },
+    { numRuns: cases(500) },
   );
 });
 
@@ -143,7 +144,7 @@ it('a plan never deletes anything, and a rejected spec changes nothing', () => {
       const isKnown = channel !== undefined || Object.hasOwn(images, version);
       if (wrongLimit || !isKnown) expect(result.apply).toEqual([]);
     }),
-    { numRuns: 300 },
+    { numRuns: cases(300) },
   );
 });
 

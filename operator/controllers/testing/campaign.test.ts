@@ -1,11 +1,15 @@
 import { FAULT_CLASSES, type FaultClass, type Verdict } from '@sluice/runtime/testing';
 import { expect, test } from 'vitest';
+import { LONG_TAG } from '../../../hack/test/tier.ts';
 import { createCampaign, scenarioOfSeed, seedsFrom } from './campaign.ts';
 
-/** A small number of runs for quick feedback during development. `make campaign` runs more. */
+/** Enough runs to inject every class of fault. `make campaign` runs more. */
 const RUNS = 100;
 
-test(`${RUNS} runs with faults reach the same state as without faults`, async () => {
+test(`${RUNS} runs with faults reach the same state as without faults`, {
+  tags: LONG_TAG,
+  timeout: 300_000,
+}, async () => {
   const play = createCampaign();
   const verdicts: Verdict[] = [];
   for (const seed of seedsFrom(0, RUNS)) verdicts.push(await play(seed));
@@ -15,7 +19,7 @@ test(`${RUNS} runs with faults reach the same state as without faults`, async ()
   const injected = (fault: FaultClass) => verdicts.reduce((sum, { faults }) => sum + (faults[fault] ?? 0), 0);
   expect(FAULT_CLASSES.filter((fault) => injected(fault) < 5)).toEqual([]);
   expect(new Set(seedsFrom(0, RUNS).map((seed) => scenarioOfSeed(seed).kind)).size).toBe(3);
-}, 300_000); // On a machine that does nothing else it takes half a minute.
+});
 
 // Regression seeds, with the bug that each one detects:
 // - 11: a ledger was released after its counter.

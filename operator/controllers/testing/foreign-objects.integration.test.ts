@@ -17,6 +17,7 @@ import {
   StatefulSet,
 } from '@sluice/runtime';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, inject, test } from 'vitest';
+import { byTier } from '../../../hack/test/tier.ts';
 import { controllers } from '../../controllers.ts';
 import { catalog } from './scenarios/catalog.ts';
 import { type RunningController, startController } from './start-controller.ts';
@@ -183,7 +184,8 @@ test('nothing is created or changed in kube-system', async () => {
   expect(await client.get(ConfigMap, key)).toBeUndefined();
 });
 
-test.each(Object.keys(specs) as Kind[])(
+// An AppDeployment and an OrderBook retry after 30 seconds.
+test.each(byTier<Kind[]>({ short: ['SequenceCounter'], long: Object.keys(specs) as Kind[] }))(
   '%s: an exceeded quota is reported, and the children are created once it allows them',
   async (kind) => {
     const quotas: Resource = {

@@ -14,6 +14,7 @@ import {
 } from '@sluice/runtime';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { cases } from '../../../hack/test/tier.ts';
 import { valuesOf, violations } from '../../api/testing/schema-values.ts';
 import { plan as planBook } from '../order-book/plan.ts';
 import { specOf } from '../order-book/testing/world.ts';
@@ -300,7 +301,7 @@ test('an order book has a plan for arbitrary status, Lease, pod and claim conten
       expect(decide).not.toThrow();
       expectSound('OrderBook', decide());
     }),
-    { numRuns: 1_500 },
+    { numRuns: cases(1_500) },
   );
 });
 
@@ -344,7 +345,7 @@ test('a counter has a plan for arbitrary status, annotation, ledger and member c
       expectSound('SequenceCounter', result);
       expect(JSON.stringify(result.before).length).toBeLessThan(131_072);
     }),
-    { numRuns: 1_500 },
+    { numRuns: cases(1_500) },
   );
 });
 

@@ -1,5 +1,6 @@
 import { Registry } from 'prom-client';
 import { expect, test } from 'vitest';
+import { cases } from '../../../hack/test/tier.ts';
 import type { Random } from '../clock.ts';
 import type { Lease } from '../kube/resources.ts';
 import { createLogger } from '../telemetry/log.ts';
@@ -9,7 +10,7 @@ import { createLeaderElection } from './leader.ts';
 import { Deposed, type Leadership } from './leadership.ts';
 import { createLeaseServer, ProcessClock } from './testing/lease-world.ts';
 
-const SEEDS = Array.from({ length: 150 }, (_, i) => i + 1);
+const SEEDS = Array.from({ length: cases(150) }, (_, i) => i + 1);
 const log = createLogger('test', 'silent');
 const key = { namespace: 'n', name: 'operator' };
 

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, afterEach, beforeAll, expect, inject, test } from 'vitest';
+import { LONG_TAG } from '../../../hack/test/tier.ts';
 import { type Cluster, ConfigMap, connectKubeconfig, Namespace } from '../index.ts';
 import { Greeting } from './greetings.ts';
 import { endProcess, serveGreetings } from './testing/real-server.ts';
@@ -106,7 +107,9 @@ test('the example follows the spec, removes obsolete entries and repairs externa
   await expect.poll(() => cardOf('drift'), soon).toEqual({ bob: 'Hello, bob!', eve: 'Hello, eve!' });
 });
 
-test('after a crash, the example catches up with missed changes and writes nothing else', async () => {
+test('after a crash, the example catches up with missed changes and writes nothing else', {
+  tags: LONG_TAG,
+}, async () => {
   operator = await startOperator();
   await create('changed', ['ann']);
   await create('kept', ['ann']);

@@ -23,7 +23,7 @@ import { type AcceptedWrite, acceptedWrites, auditFlags } from './testing/audit-
 // Pauses a writing leader with SIGSTOP for longer than its lease, and resumes it once another replica is the leader.
 // The API server's audit log, with writes ordered by resourceVersion, shows whether a stale write was accepted.
 
-const FREEZES = Number(process.env.FREEZES ?? byTier({ short: 3, long: 10 }));
+const FREEZES = Number(process.env.FREEZES ?? byTier({ short: 2, long: 10 }));
 const SEED = Number(process.env.SEED ?? 1);
 const namespace = 'freezes';
 const soon = { timeout: 30_000, interval: 20 };

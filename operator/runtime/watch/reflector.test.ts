@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { cases } from '../../../hack/test/tier.ts';
 import { createInformers } from '../cache/informers.ts';
 import { KubeApiError } from '../kube/client.ts';
 import type { KubeObject } from '../kube/object.ts';
@@ -8,7 +9,7 @@ import { seededRandom } from '../testing/seeded-random.ts';
 import { VirtualClock } from '../testing/virtual-clock.ts';
 import { createFaultyServer } from './testing/faulty-server.ts';
 
-const SEEDS = Array.from({ length: 300 }, (_, i) => i + 1);
+const SEEDS = Array.from({ length: cases(300) }, (_, i) => i + 1);
 
 type StreamedLists = Parameters<typeof createFaultyServer>[3];
 
@@ -61,7 +62,7 @@ test('after any faults, the watch is running and the cache is complete', async (
     for (const [fault, count] of server.faults) total.set(fault, (total.get(fault) ?? 0) + count);
   }
   expect(total.size).toBe(17);
-  expect(Math.min(...total.values())).toBeGreaterThan(50);
+  expect(Math.min(...total.values())).toBeGreaterThan(SEEDS.length / 6);
 }, 120_000);
 
 test.each([undefined, 'served'] as const)(

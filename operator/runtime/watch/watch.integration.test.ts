@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { afterEach, beforeAll, expect, inject, test } from 'vitest';
 import { startControlPlane } from '../../../hack/test/control-plane/index.ts';
+import { LONG_TAG } from '../../../hack/test/tier.ts';
 import type { InformerOptions } from '../cache/index.ts';
 import { createInformers } from '../cache/informers.ts';
 import { systemClock } from '../clock.ts';
@@ -159,7 +160,7 @@ test('a metadata-only cache holds the metadata under the type of the resource, a
   expect(cached?.kind).toBe('ConfigMap');
 });
 
-test('the watch survives a crash of the API server, and the cache is complete again', async () => {
+test('the watch survives a crash of the API server, and the cache is complete again', { tags: LONG_TAG }, async () => {
   const plane = await startControlPlane();
   cleanup.push(() => plane.stop());
   const { cluster, informers, count } = await watcher(plane.kubeconfigPath);

@@ -15,11 +15,8 @@ import { runExtremes } from './run-extremes.ts';
 
 const timeout = byTier({ short: 180_000, long: 1_800_000 });
 
-it('replays whatever it accepts to the same state, under a 256 MB heap', { timeout }, async () => {
-  const scale = byTier({
-    short: { orders: 2_000, restOrders: 60, accounts: 1, icebergLots: 150_000 },
-    long: { orders: 250_000, restOrders: 20_000, accounts: 5, icebergLots: MAX_QUANTITY },
-  });
+it('replays whatever it accepts to the same state, under a 256 MB heap', { tags: LONG_TAG, timeout }, async () => {
+  const scale = { orders: 250_000, restOrders: 20_000, accounts: 5, icebergLots: MAX_QUANTITY };
   const portions = Math.min(scale.icebergLots, PORTION_LIMIT.perBook, scale.accounts * PORTION_LIMIT.perAccount);
   const property = fc.asyncProperty(fc.noShrink(fc.noBias(fc.nat())), async (seed) => {
     const { sameState, episodes, rejections } = await runExtremes(seed, scale);
@@ -42,7 +39,7 @@ it('replays whatever it accepts to the same state, under a 256 MB heap', { timeo
       linkedAuction: { trades: scale.restOrders / 2 },
     });
   });
-  await fc.assert(property, { numRuns: byTier({ short: 1, long: 3 }) });
+  await fc.assert(property, { numRuns: 3 });
 });
 
 /** Starts a book whose journal has these commands, without passing them through admission. */
@@ -103,17 +100,18 @@ describe('sell 2000 with displayQuantity 0.0001, then buy 2000, under a 256 MB h
     await expectTrades(book, LOTS);
   });
 
-  it('survives an order that hits such an iceberg, with publishing and WebSocket readers, and replays it', async () => {
-    const lots = byTier({ short: 1_000_000, long: LOTS });
+  it('survives an order that hits such an iceberg, with publishing and WebSocket readers, and replays it', {
+    tags: LONG_TAG,
+  }, async () => {
     const book = await startWith([sell], true);
     await book.subscribe();
-    const quantity = String(lots / 10_000);
+    const quantity = String(LOTS / 10_000);
     const { fills, ...order } = await book.call('b', 'POST', '/v1/orders', { ...terms, side: 'buy', quantity });
-    expect(order).toMatchObject({ status: 'filled', omittedFills: { quantity: `${lots / 10_000 - 10}.0000` } });
+    expect(order).toMatchObject({ status: 'filled', omittedFills: { quantity: `${LOTS / 10_000 - 10}.0000` } });
     expect((fills as unknown[]).length).toBe(100_000);
     await book.stop('SIGKILL');
     await book.process.start();
-    expect(await book.call('a', 'GET', '/v1/status')).toMatchObject({ publisher: { last: String(lots) } });
-    await expectTrades(book, lots);
+    expect(await book.call('a', 'GET', '/v1/status')).toMatchObject({ publisher: { last: String(LOTS) } });
+    await expectTrades(book, LOTS);
   });
 });

@@ -1,6 +1,6 @@
 import { seededRandom } from '@sluice/runtime/testing';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { byTier } from '../../../hack/test/tier.ts';
+import { byTier, LONG_TAG } from '../../../hack/test/tier.ts';
 import { createBook, depthOf, randomOrders } from '../../order-book/api/streams/testing/random-orders.ts';
 import {
   binanceConnector,
@@ -23,6 +23,7 @@ beforeAll(async () => {
 afterAll(() => book.remove());
 
 test('third-party clients rebuild the order book, including after the server is killed', {
+  tags: LONG_TAG,
   timeout: 120_000,
 }, async () => {
   const random = seededRandom(7);

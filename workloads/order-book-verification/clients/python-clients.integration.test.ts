@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline';
 import { seededRandom } from '@sluice/runtime/testing';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { pythonWith } from '../../../hack/test/python-env.ts';
+import { LONG_TAG } from '../../../hack/test/tier.ts';
 import { createBook, depthOf, randomOrders } from '../../order-book/api/streams/testing/random-orders.ts';
 
 // Tests unmodified clients from PyPI. Two of them name their package `binance`, so they need separate Python
@@ -45,6 +46,7 @@ test('ccxt reads the cost and average price of an order through both compatibili
 });
 
 test('the DepthCacheManager of python-binance has the current price levels and no stale ones', {
+  tags: LONG_TAG,
   timeout: 90_000,
 }, async () => {
   const child = spawn(python.clients, [join(folder, 'depth_cache.py'), book.host], {

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { cases } from '../../../hack/test/tier.ts';
 import { Exchange } from '../exchange/exchange.ts';
 import { listing, place } from '../exchange/testing/command-flow.ts';
 import { recordBytes } from '../exchange/testing/record-bytes.ts';
@@ -74,7 +75,7 @@ it('after any disk fault or power failure, every acknowledged command is present
         }
       },
     ),
-    { numRuns: 300 },
+    { numRuns: cases(300) },
   );
 });
 

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { cases } from '../../../hack/test/tier.ts';
 import { clientIdText } from '../exchange/client-ids.ts';
 import { type Command, NO_EXTRA } from '../exchange/command.ts';
 import { Exchange } from '../exchange/exchange.ts';
@@ -97,7 +98,7 @@ it('a binary record has the same effect as the equivalent command', () => {
       expect(digest(byRecord)).toBe(digest(byCommand));
       expect(byRecord.tally).toEqual(byCommand.tally);
     }),
-    { numRuns: 300 },
+    { numRuns: cases(300) },
   );
 });
 

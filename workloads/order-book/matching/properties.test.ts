@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { cases } from '../../../hack/test/tier.ts';
 import * as book from './book.ts';
 import { MAX_PRICE } from './ladder.ts';
 import { checkAgainstReference, fullFlow, messageFlow, wideFlow } from './testing/conformance.ts';
@@ -116,7 +117,7 @@ describe('properties of the book', () => {
       fc.property(anyMessages, (tape) => {
         checkAgainstReference(tape);
       }),
-      { numRuns: 300 },
+      { numRuns: cases(300) },
     );
   });
 
@@ -129,7 +130,7 @@ describe('properties of the book', () => {
       fc.property(messages, (tape) => {
         checkAgainstReference(tape);
       }),
-      { numRuns: 400 },
+      { numRuns: cases(400) },
     );
   });
 

@@ -1,6 +1,7 @@
 import { dataLossKeys, quorumKeys } from '@sluice/contract';
 import { afterEach, beforeAll, expect, test } from 'vitest';
 import { logProgram } from '../../../hack/test/servers/replicated-log.ts';
+import { LONG_TAG } from '../../../hack/test/tier.ts';
 import { until } from '../log/replicated/testing/until.ts';
 import { digest } from '../log/snapshot.ts';
 import { leaderAmong, Member, type Pods, place, startPods } from './testing/pods.ts';
@@ -31,7 +32,9 @@ async function loseVolumes({ leases, peerPort }: Pods, lost: readonly Member[]) 
 const voters = ({ leases }: Pods): string[] =>
   leases.annotation('spot-leader', quorumKeys.voterIds)?.split(/[:,]/) ?? [];
 
-test('three members, two volumes lost: the chosen survivor continues with its orders, and the others copy them', async () => {
+test('three members, two volumes lost: the chosen survivor continues with its orders, and the others copy them', {
+  tags: LONG_TAG,
+}, async () => {
   const pods = await startPods(3);
   const { leases } = pods;
   members = [...pods.members];

@@ -75,7 +75,10 @@ test('members discover each other, each accepts orders even during a leader chan
   expect(after.every((id) => /^\d+$/.test(id ?? ''))).toBe(true);
 }, 120_000);
 
-test('a member that loses the response from the leader retries only idempotent requests', async () => {
+test('a member that loses the response from the leader retries only idempotent requests', {
+  tags: LONG_TAG,
+  timeout: 120_000,
+}, async () => {
   await startThree();
   const { book } = members.find((member) => member !== leaderOf()) as Member;
   let tries = 0;
@@ -129,7 +132,7 @@ test('a member that loses the response from the leader retries only idempotent r
   lostTries = Number.POSITIVE_INFINITY;
   const givenUp = await post('/v1/orders', { ...own, clientOrderId: 'f' });
   expect(await givenUp.json()).toMatchObject({ code: 'SLUICE_OUTCOME_UNKNOWN' });
-}, 120_000);
+});
 
 test('a member with a new volume and one other member fail over when the leader crashes and no Lease is readable', {
   tags: LONG_TAG,
@@ -159,7 +162,10 @@ test('a member with a new volume and one other member fail over when the leader 
   await leader.server.start();
 });
 
-test('a member whose state diverged reports it, stops serving, and recovers after a restart', async () => {
+test('a member whose state diverged reports it, stops serving, and recovers after a restart', {
+  tags: LONG_TAG,
+  timeout: 120_000,
+}, async () => {
   const { leases, peerPort } = await startThree();
   const wrong = members.find((member) => member !== leaderOf()) as Member;
   await place(wrong, 'first');
@@ -179,9 +185,12 @@ test('a member whose state diverged reports it, stops serving, and recovers afte
   await wrong.startBook(leases, peerPort);
   await agree();
   await until('it says that it is well', () => leases.annotation(wrong.name, quorumKeys.divergedAt) === '');
-}, 120_000);
+});
 
-test('members report their fsync latency, leadership leaves a suspect node, and a fence stops every protocol', async () => {
+test('members report their fsync latency, leadership leaves a suspect node, and a fence stops every protocol', {
+  tags: LONG_TAG,
+  timeout: 300_000,
+}, async () => {
   const { leases } = await startThree();
   const first = leaderOf();
   const patience = { interval: 250, timeout: 90_000 };
@@ -196,4 +205,4 @@ test('members report their fsync latency, leadership leaves a suspect node, and 
   leases.annotate('spot-leader', quorumKeys.backup, 'spot-backup');
   await expect.poll(order, patience).toBe('SLUICE_FENCED');
   await expect(connect(first)).rejects.toMatchObject({ code: 'SLUICE_FENCED' });
-}, 300_000);
+});

@@ -21,7 +21,7 @@ async function start(options?: BookMembersOptions): Promise<BookMembers> {
   return book;
 }
 
-test('an order that the leader accepts is replicated to every member', async () => {
+test('an order that the leader accepts is replicated to every member', { tags: LONG_TAG }, async () => {
   const three = await start();
   const first = await three.leader();
   const placed = await place(first, 'one');

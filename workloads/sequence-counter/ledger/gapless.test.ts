@@ -49,7 +49,7 @@ describe('gapless numbers', () => {
 
   it('stop when the database has lost commits, and resume above them after an advance', async () => {
     for (const lostMs of [20, 400]) {
-      for (let seed = 1; seed <= byTier({ short: 2, long: 5 }); seed++) {
+      for (let seed = 1; seed <= byTier({ short: 1, long: 5 }); seed++) {
         const simulation = new GaplessSimulation(seed);
         await simulation.clock.advance(4_000 + seed * 37);
         const before = simulation.answers.length;

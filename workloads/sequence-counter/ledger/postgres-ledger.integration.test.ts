@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startPostgres } from '../../../hack/test/servers/postgres.ts';
 import type { BrokerServer } from '../../../hack/test/servers/server.ts';
+import { LONG_TAG } from '../../../hack/test/tier.ts';
 import { emptyRecord } from '../core/record.ts';
 import { LedgerConflict } from './ledger.ts';
 import { createPostgresStore, openPostgresLedger } from './postgres-ledger.ts';
@@ -53,7 +54,9 @@ it('creates a ledger only on request, and never over an existing one', async () 
   });
 });
 
-it('creates the ledger exactly once when several processes create it and its table concurrently', async () => {
+it('creates the ledger exactly once when several processes create it and its table concurrently', {
+  tags: LONG_TAG,
+}, async () => {
   for (let round = 0; round < 40; round++) {
     const options = { url: async () => url, table: `race_${round}`, name: 'a' };
     const stores = Array.from({ length: 6 }, () => createPostgresStore(options));

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, expect, inject, onTestFinished, test, vi } from 'v
 import { startPgBouncer } from '../../../hack/test/servers/pgbouncer.ts';
 import { startPostgres } from '../../../hack/test/servers/postgres.ts';
 import type { BrokerServer } from '../../../hack/test/servers/server.ts';
-import { byTier } from '../../../hack/test/tier.ts';
+import { byTier, LONG_TAG } from '../../../hack/test/tier.ts';
 import { assign } from '../core/assignment.ts';
 import { emptyRecord } from '../core/record.ts';
 import { runLoadWithFaults } from '../testing/disturbed-load.ts';
@@ -38,7 +38,9 @@ async function dropSessions(): Promise<void> {
   await rowsOf(postgres, `SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE ${others}`);
 }
 
-test.for(['Unique', 'Strict', 'Confirmed', 'Gapless'] as const)(
+const orderings = ['Gapless', 'Strict', 'Unique', 'Confirmed'] as const;
+
+test.for(orderings.slice(0, byTier({ short: 2, long: orderings.length })))(
   'ordering %s works through PgBouncer in transaction mode',
   async (ordering) => {
     const replicas = await createReplicaSet(inject('kubeconfig'));
@@ -98,7 +100,7 @@ test('a Gapless request takes one round trip from a sole writer, two otherwise, 
   expect(await rowsOf(single, state)).toEqual([]);
 });
 
-test('standalone counters repeat no number through PgBouncer when the server crashes', async () => {
+test('standalone counters repeat no number through PgBouncer when the server crashes', { tags: LONG_TAG }, async () => {
   // By default, PgBouncer waits 15 seconds after a failed server connection before it tries again.
   const eager = await startPgBouncer(postgres, ['server_login_retry = 0']);
   onTestFinished(() => eager.stop());

@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { startPostgres } from '../../../hack/test/servers/postgres.ts';
+import { LONG_TAG } from '../../../hack/test/tier.ts';
 import { rowsOf, urlOf } from '../testing/postgres.ts';
 import { createMachine, type StandaloneProcess } from '../testing/standalone.ts';
 
@@ -24,7 +25,9 @@ test('a UTF-16 manifest sets the start, step, format and cycle of several counte
   expect(await (await start(...args)).next()).toBe('1010');
 });
 
-test('a gapless counter survives a kill, and stops after a restore until it is advanced', async () => {
+test('a gapless counter survives a kill, and stops after a restore until it is advanced', {
+  tags: LONG_TAG,
+}, async () => {
   const postgres = await startPostgres();
   onTestFinished(() => postgres.stop());
   const { home, start, run } = createMachine();

@@ -5,6 +5,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { postgresProgram, startPostgres } from '../../../hack/test/servers/postgres.ts';
 import type { BrokerServer } from '../../../hack/test/servers/server.ts';
+import { LONG_TAG } from '../../../hack/test/tier.ts';
 import { rowsOf, urlOf } from '../testing/postgres.ts';
 import { createMachine, type Machine, type StandaloneProcess } from '../testing/standalone.ts';
 
@@ -68,7 +69,7 @@ describe('PostgreSQL restored from an older dump', () => {
     expect([Math.min(...issued), new Set(issued).size]).toEqual([1_000_001, 2]);
   });
 
-  test('a restore while the counter is down is detected by its state directory', async () => {
+  test('a restore while the counter is down is detected by its state directory', { tags: LONG_TAG }, async () => {
     const machine = createMachine();
     const first = await machine.start(...ledger, '--new-ledger');
     await first.next();
@@ -79,7 +80,7 @@ describe('PostgreSQL restored from an older dump', () => {
     expect(await (await machine.start(...ledger)).next()).toMatch(STOPPED);
   });
 
-  test('a ledger that the dump does not contain is recreated by advance --new-ledger', async () => {
+  test('a ledger that the dump does not contain is recreated by advance --new-ledger', { tags: LONG_TAG }, async () => {
     const machine = createMachine();
     const running = await machine.start(...ledger, '--new-ledger');
     await running.next();

@@ -49,7 +49,7 @@ const provided: [string, Scraping][] = [
 describe.each(byTier({ short: [bare], long: [bare, ...provided] }))('with %s', (_, scraping) => {
   const all = Object.entries(clusters);
 
-  test.for(byTier({ short: all.slice(0, 1), long: all }))(
+  test.for(byTier({ short: all.filter(([name]) => name === 'the operator is down'), long: all }))(
     'exactly the expected alerts fire: %s',
     { timeout },
     async ([, cluster]) => {

@@ -1,6 +1,7 @@
 import type { AppDeployment } from '@sluice/api';
 import fc from 'fast-check';
 import { describe, expect, it, test } from 'vitest';
+import { cases } from '../../../../hack/test/tier.ts';
 import { revisionOfPod } from '../pods.ts';
 import { condition, running, settle } from '../testing/settled.ts';
 import type { SimulatedCluster } from '../testing/simulated-cluster.ts';
@@ -285,6 +286,6 @@ test('enough pods serve during any sequence of actions, and the rollout complete
         expect(new Set(cluster.live().map(revisionOfPod)).size).toBe(1);
       },
     ),
-    { numRuns: 60 },
+    { numRuns: cases(60) },
   );
 });

@@ -2,6 +2,7 @@ import { type AppDeployment, type AppDeploymentStatus, kinds } from '@sluice/api
 import { controllerOf } from '@sluice/runtime';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { cases } from '../../../../hack/test/tier.ts';
 import { valuesOf, violations } from '../../../api/testing/schema-values.ts';
 import { hostileValues } from '../../../runtime/testing/hostile-objects.ts';
 import { plan } from '../plan.ts';
@@ -89,7 +90,7 @@ test('any JSON template yields a plan that touches only children of the app and 
       expect(JSON.stringify(planned.status ?? null).length).toBeLessThan(16_384);
       expect(JSON.stringify(planned.apply).length).toBeLessThan(JSON.stringify(hostile ?? null).length * 8 + 32_768);
     }),
-    { numRuns: 3_000 },
+    { numRuns: cases(3_000) },
   );
 });
 
@@ -111,6 +112,6 @@ test('any stored status yields a plan with a valid status', () => {
       expect(planned.status === undefined ? [] : violations(kinds.AppDeployment.status, planned.status)).toEqual([]);
       expect(JSON.stringify(planned.apply).length).toBeLessThan(32_768);
     }),
-    { numRuns: 1_000 },
+    { numRuns: cases(1_000) },
   );
 });

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, inject, test } from 'vitest';
+import { LONG_TAG } from '../../../../hack/test/tier.ts';
 import { connectKubeconfig } from '../../kube/index.ts';
 import { suite } from './suite.ts';
 import { type Bed, createWorld, installWidgets } from './world.ts';
@@ -18,8 +19,9 @@ beforeAll(async () => {
 
 afterAll(() => bed.cluster.close());
 
+// In the short tier, differential.integration.test.ts compares the model with the real server.
 for (const [topic, cases] of suite) {
-  describe(topic, () => {
+  describe(topic, { tags: LONG_TAG }, () => {
     for (const { name, run } of cases) {
       test(name, async () => run(await createWorld(bed, `case-${randomUUID().slice(0, 8)}`)));
     }

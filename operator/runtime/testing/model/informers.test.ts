@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { cases } from '../../../../hack/test/tier.ts';
 import { createInformers } from '../../cache/informers.ts';
 import { ConfigMap, KubeApiError, type KubeObject } from '../../kube/index.ts';
 import { createLogger } from '../../telemetry/log.ts';
@@ -6,7 +7,7 @@ import { seededRandom } from '../seeded-random.ts';
 import { VirtualClock } from '../virtual-clock.ts';
 import { ApiServerModel, createModelCluster, type Fault } from './index.ts';
 
-const SEEDS = Array.from({ length: 60 }, (_, index) => index + 1);
+const SEEDS = Array.from({ length: cases(60) }, (_, index) => index + 1);
 const namespace = 'default';
 
 const path = (name: string) => `/api/v1/namespaces/${namespace}/configmaps/${name}`;

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { cases } from '../../../../hack/test/tier.ts';
 import { listing, place } from '../../exchange/testing/command-flow.ts';
 import { directed } from './testing/directed.ts';
 import { FeedSimulation } from './testing/feed-simulation.ts';
@@ -10,7 +11,7 @@ test('every conforming client rebuilds the order book, for any commands, join ti
     fc.asyncProperty(script, async (steps) => {
       await playScript(steps);
     }),
-    { numRuns: 500 },
+    { numRuns: cases(500) },
   );
 });
 

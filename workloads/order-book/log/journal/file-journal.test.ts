@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { cases } from '../../../../hack/test/tier.ts';
 import type { Disk } from './disk.ts';
 import { type FileJournal, openFileJournal } from './file-journal.ts';
 import type { Frame } from './frame.ts';
@@ -406,7 +407,7 @@ describe('disk failures', () => {
           expect(frames).toEqual(sent.slice(0, frames.length));
         },
       ),
-      { numRuns: 500 },
+      { numRuns: cases(500) },
     );
   });
 });
