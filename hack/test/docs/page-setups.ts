@@ -40,7 +40,7 @@ export const pageSetups: Readonly<Record<string, PageSetup>> = {
   'quickstart.md': {
     replace: WATCH_ONCE,
     notRun: {
-      'make kind-up deploy': NEEDS_KIND,
+      'make deploy': NEEDS_KIND,
       'eval "$(make -s kind-env)"': NEEDS_KIND,
       'kubectl wait': NEEDS_PODS,
       'kubectl port-forward': NEEDS_PODS,
