@@ -38,6 +38,7 @@ export { keepNumbersAsText } from './json-body.ts';
 export { checkPorts, hostAndPort, listen, listenHost } from './listen-address.ts';
 export { authMetrics, certificateMetrics, serviceMetrics } from './metrics.ts';
 export { rejectForeignPage } from './origin.ts';
+export { parseYaml, unambiguousNumber } from './parse-yaml.ts';
 export {
   isFromPeer,
   openLog,

@@ -1,4 +1,4 @@
-import { parseDocument, visit } from 'yaml';
+import { parseYaml } from '@sluice/kit';
 import { decimalText } from '../exchange/decimal.ts';
 
 /** An unquoted number. It keeps its text, because a double cannot hold every decimal number. */
@@ -12,30 +12,9 @@ export class Numeral {
   }
 }
 
-/** Allows 10,000 accounts to share nested anchors, and still stops a document that expands exponentially. */
-const MAX_ALIAS_COUNT = 1_000_000;
-
-/** Parses YAML with merge keys, and returns every number as a Numeral. */
+/** Like `parseYaml`, but returns every number as a Numeral. */
 export function parseExactYaml(text: string): unknown {
-  try {
-    // The operator writes JSON, for which this parser is many times faster.
-    return JSON.parse(text, (_key, value, { source = '' }: { source?: string } = {}) =>
-      typeof value === 'number' ? new Numeral(value, source) : value,
-    );
-  } catch {
-    return parseYaml(text);
-  }
-}
-
-function parseYaml(text: string): unknown {
-  const document = parseDocument(text, { merge: true });
-  if (document.errors.length > 0) throw document.errors[0];
-  visit(document, {
-    Scalar: (key, node) => {
-      if (key !== 'key' && typeof node.value === 'number') node.value = new Numeral(node.value, node.source ?? '');
-    },
-  });
-  return document.toJS({ maxAliasCount: MAX_ALIAS_COUNT });
+  return parseYaml(text, { number: (value, source) => new Numeral(value, source) });
 }
 
 /** Returns the text of a Numeral, and any other value unchanged. */

@@ -1,5 +1,5 @@
 import type { AccountSettings, BookSettings, RiskSettings, SymbolSettings } from '@sluice/contract';
-import { type AuthConfig, parseAuthConfig, readTextFile, UsageError } from '@sluice/kit';
+import { type AuthConfig, parseAuthConfig, readTextFile, UsageError, unambiguousNumber } from '@sluice/kit';
 import type { SymbolConfig } from '../exchange/command.ts';
 import { DecimalStep } from '../exchange/decimal.ts';
 import { asDecimal, asText, Numeral, parseExactYaml } from './exact-yaml.ts';
@@ -171,7 +171,7 @@ function limits(value: unknown): AccountLimits {
 
 function optionalWhole(value: unknown, where: string): number | undefined {
   if (value === undefined || value === null) return undefined;
-  const number = value instanceof Numeral ? value.value : 0;
+  const number = value instanceof Numeral ? unambiguousNumber(value.value, value.text) : 0;
   if (Number.isInteger(number) && number >= 1 && number <= 1_000_000) return number;
   throw new Error(`${where} must be a whole number from 1 to 1000000`);
 }

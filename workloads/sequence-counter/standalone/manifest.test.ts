@@ -12,6 +12,8 @@ test.each([
   ['{ kind: OrderBook, spec: {} }', 'kind must be SequenceCounter'],
   ['spec: { counters: [{ name: a, strat: 5 }] }', 'spec.counters[0] has the unknown field "strat"'],
   ['spec: { counters: [{ name: a, start: 9007199254740993 }] }', 'spec.counters[0].start must be <='],
+  ['spec: { counters: [{ name: a, start: 001000 }] }', 'Write 1000 or 512'],
+  ['spec: { auth: { jwt: } }', 'auth.jwt must be'],
   ['spec: { counters: [{ name: a }, { name: a }] }', 'listed twice'],
   ['spec: { counters: [{ name: a, cycle: true }] }', 'cycle requires max'],
   ['spec: { counters: [{ name: a, start: 5, max: 4 }] }', 'start must be at most max'],
@@ -26,4 +28,10 @@ test.each([
 test('a shared ledger does not weaken the default ordering silently', () => {
   const has = { fileLedger: false, auth: false, tls: false };
   expect(() => checkManifest(parseManifest('spec: {}'), has)).toThrow('cannot provide ordering Strict');
+});
+
+test('a trailing document marker, `cycle: yes` and empty limits mean what they mean to kubectl', () => {
+  expect(parseManifest('spec:\n  limits:\n  counters: [{ name: a, max: 9, cycle: yes }]\n---\n')).toEqual(
+    parseManifest('spec: { counters: [{ name: a, max: 9, cycle: true }] }'),
+  );
 });

@@ -1,8 +1,7 @@
 import type { CounterSettings } from '@sluice/contract';
-import { type AuthConfig, parseAuthConfig, readTextFile, UsageError } from '@sluice/kit';
+import { type AuthConfig, parseAuthConfig, parseYaml, readTextFile, UsageError } from '@sluice/kit';
 import { Ajv, type ErrorObject } from 'ajv';
 import * as Type from 'typebox';
-import { parse } from 'yaml';
 import type { CounterConfig } from '../core/record.ts';
 import { counterConfigOf } from '../replica-config.ts';
 import { NAME } from './counter-names.ts';
@@ -83,7 +82,7 @@ export async function readManifest(file: string): Promise<Manifest> {
 }
 
 export function parseManifest(text: string): Manifest {
-  const value: unknown = parse(text, { merge: true });
+  const value = parseYaml(text, { booleanFields: ['cycle', 'accessLog', 'allowAnonymous'] });
   const isValid = new Ajv({ useDefaults: true }).compile<Type.Static<typeof resource>>(resource);
   if (!isValid(value)) throw new Error(isValid.errors?.map(describe).join());
   const { ordering, counters, auth, limits, accessLog = false, tls } = value.spec;

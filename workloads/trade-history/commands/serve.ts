@@ -16,6 +16,7 @@ import {
   listenHost,
   openServerCertificate,
   parseAuthConfig,
+  parseYaml,
   readTextFile,
   UsageError,
   withScheme,
@@ -23,7 +24,6 @@ import {
 import { systemClock as clock } from '@sluice/runtime/clock';
 import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
 import type { Command } from 'commander';
-import { parse } from 'yaml';
 import { createApp } from '../api/app.ts';
 import { createPositionReader } from '../positions/position-reader.ts';
 import {
@@ -103,7 +103,7 @@ async function authOf(flags: ServeFlags): Promise<AuthConfig | undefined> {
     throw new UsageError('specify --auth-issuer and --auth-audience, --auth-file, or --allow-anonymous');
   const text = await readTextFile(flags.authFile);
   try {
-    return parseAuthConfig(parse(text));
+    return parseAuthConfig(parseYaml(text));
   } catch (error) {
     throw new UsageError(`--auth-file ${flags.authFile}: ${(error as Error).message}`);
   }
