@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { VERSION } from '@sluice/api';
 import { expect, test } from 'vitest';
+import { RECOVERY_FORMAT } from '../../../workloads/order-book/backup/recover.ts';
 import { FORMAT as BACKUP_FORMAT } from '../../../workloads/order-book/backup/seal.ts';
 import { FORMAT as JOURNAL_FORMAT } from '../../../workloads/order-book/log/journal/segment.ts';
 import { FORMAT as SNAPSHOT_FORMAT } from '../../../workloads/order-book/log/snapshot-format.ts';
@@ -26,6 +27,7 @@ const releasedVersions: Record<Format, readonly (number | string)[]> = {
   outbox: upTo(OUTBOX_FORMAT),
   raftVolume: upTo(Number(/volumeFormat\s*=\s*(\d+)/.exec(identitySource)?.[1])),
   backup: upTo(BACKUP_FORMAT),
+  recoveryRecord: upTo(RECOVERY_FORMAT),
   ledgerRecord: upTo(Math.max(FORMAT_VERSION, CLOSED_FORMAT)),
   counterState: upTo(STATE_FORMAT),
   gaplessTable: upTo(NUMBERS_TABLE_FORMAT),
@@ -43,6 +45,7 @@ const storedVersions: Record<Format, (path: string, bytes: Buffer) => (number | 
   outbox: (path, bytes) => (path.startsWith('trades-') ? [bytes.readUInt32LE(4)] : []),
   raftVolume: (path, bytes) => (path === 'member.json' ? [JSON.parse(bytes.toString()).format] : []),
   backup: (_, bytes) => [bytes.readUInt8(4)],
+  recoveryRecord: (path, bytes) => (path.endsWith('.recovery.json') ? numbersIn(bytes, /"formatVersion":(\d+)/g) : []),
   ledgerRecord: async (path, bytes) => {
     if (!path.endsWith('ledger.sqlite')) return numbersIn(bytes, /format-?version\\?": ?"?(\d+)/gi);
     using database = new DatabaseSync(join(await temporaryDirectory(new Map([[path, bytes]])), path));

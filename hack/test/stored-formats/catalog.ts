@@ -8,6 +8,7 @@ export type Format =
   | 'outbox'
   | 'raftVolume'
   | 'backup'
+  | 'recoveryRecord'
   | 'ledgerRecord'
   | 'counterState'
   | 'gaplessTable'
@@ -19,6 +20,7 @@ type Recipe =
   | { readonly writer: 'data-directory'; readonly stage: Stage }
   | { readonly writer: 'raft-volume'; readonly stage: Stage }
   | { readonly writer: 'backup'; readonly stage: Stage }
+  | { readonly writer: 'recovery-record' }
   | { readonly writer: 'sqlite-ledger' }
   | { readonly writer: 'stopped-ledger' }
   | { readonly writer: 'lease-ledger' }
@@ -60,12 +62,13 @@ export const catalog: readonly Fixture[] = [
   { writer: 'raft-volume', commit: '4a0d689', stage: 'lifetimes', versions: { raftVolume: [1] } },
   { writer: 'backup', commit: 'f0ce487', stage: 'lifetimes', versions: { backup: [1] } },
   { writer: 'backup', commit: '4a0d689', stage: 'lifetimes', versions: { backup: [1] } },
-  { writer: 'backup', commit: 'e238c1a', stage: 'lifetimes', versions: { backup: [2] } },
+  { writer: 'backup', commit: 'ded9ca9', stage: 'lifetimes', versions: { backup: [2] } },
+  { writer: 'recovery-record', commit: 'ded9ca9', versions: { recoveryRecord: [1] } },
   { writer: 'sqlite-ledger', commit: '3461371', versions: { ledgerRecord: [1] } },
   { writer: 'sqlite-ledger', commit: '1c1d614', versions: { ledgerRecord: [1] } },
   // A SQLite ledger cannot migrate to another store, so it gets a closed record (format version 2) only when its
   // counter stops for safety.
-  { writer: 'stopped-ledger', commit: '943ce42', versions: { ledgerRecord: [2], counterState: [1] } },
+  { writer: 'stopped-ledger', commit: 'ded9ca9', versions: { ledgerRecord: [2], counterState: [1] } },
   { writer: 'lease-ledger', commit: 'f4f011f', versions: { ledgerRecord: [1] } },
   { writer: 'lease-ledger', commit: '1c1d614', versions: { ledgerRecord: [1] } },
   { writer: 'external-ledger', commit: '1c1d614', store: 'postgres', versions: { ledgerRecord: [1, 2] } },

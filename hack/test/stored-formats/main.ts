@@ -14,6 +14,7 @@ import { writeExternalLedger } from './writers/external-ledger.ts';
 import { writeGaplessTable } from './writers/gapless-table.ts';
 import { writeLeaseLedger } from './writers/lease-ledger.ts';
 import { writeRaftVolume } from './writers/raft-volume.ts';
+import { writeRecoveryRecord } from './writers/recovery-record.ts';
 import { writeSqliteLedger } from './writers/sqlite-ledger.ts';
 import { writeStoppedLedger } from './writers/stopped-ledger.ts';
 import { writeTradeHistory } from './writers/trade-history.ts';
@@ -28,6 +29,8 @@ async function write(fixture: Fixture, tree: SourceTree, directory: string): Pro
       return writeRaftVolume(tree, directory, fixture.stage);
     case 'backup':
       return writeBackup(tree, directory, fixture.stage);
+    case 'recovery-record':
+      return writeRecoveryRecord(tree, directory);
     case 'sqlite-ledger':
       return writeSqliteLedger(tree, directory);
     case 'stopped-ledger':

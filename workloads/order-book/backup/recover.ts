@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import type { RecoveryResult } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { errors } from '../errors.ts';
+import { laterVersion } from '../later-version.ts';
 import { disk } from '../log/journal/disk.ts';
 import { segmentName } from '../log/journal/segment.ts';
 import { SnapshotStore } from '../log/journal/snapshot-store.ts';
@@ -12,11 +13,13 @@ import type { Limit } from './limit.ts';
 import { isoOf } from './range.ts';
 import { type Restored, restore } from './restore.ts';
 
+export const RECOVERY_FORMAT = 1;
+
 /**
  * The record of a completed restore. It is stored next to the data directory, where the order book does not modify it.
  */
 interface RecoveryRecord {
-  readonly formatVersion: 1;
+  readonly formatVersion: number;
   readonly recoveryId: string;
   readonly result: RecoveryResult;
 }
@@ -59,7 +62,7 @@ export async function recoverWith(
     await writeDurably(join(temporary, segmentName(sequence + 1)), '');
     // Write the recovery record before renaming the data directory, so that restored data never exists without it.
     if (recoveryId !== undefined) {
-      const record: RecoveryRecord = { formatVersion: 1, recoveryId, result };
+      const record: RecoveryRecord = { formatVersion: RECOVERY_FORMAT, recoveryId, result };
       await writeDurably(recordPath(directory), JSON.stringify(record));
     }
     await rename(temporary, directory);
@@ -80,7 +83,7 @@ export const dataPaths = (directory: string): string[] => [directory, join(dirna
 
 /**
  * Returns the result of the restore that produced the data on this volume, or undefined if the volume has no data.
- * Rejects with SLUICE_BACKUP_VOLUME_IN_USE if the data has any other origin.
+ * Rejects with SLUICE_BACKUP_VOLUME_IN_USE if the data has any other origin, or with SLUICE_LATER_VERSION.
  */
 export async function earlierRecovery(directory: string, recoveryId: string): Promise<RecoveryResult | undefined> {
   const entriesOf = (path: string): Promise<string[]> =>
@@ -89,6 +92,8 @@ export async function earlierRecovery(directory: string, recoveryId: string): Pr
   const record = await readFile(recordPath(directory), 'utf8')
     .then((text) => JSON.parse(text) as RecoveryRecord | null)
     .catch((error) => (error.code === 'ENOENT' || error instanceof SyntaxError ? null : Promise.reject(error)));
+  if (record !== null && record.formatVersion > RECOVERY_FORMAT)
+    throw laterVersion(`a recovery record in format ${record.formatVersion}`);
   if (record?.recoveryId === recoveryId) return record.result;
   const message = `The volume at ${dirname(directory)} already holds an order book that this restore did not create. Nothing was changed. Restore under another name, or delete the PersistentVolumeClaim if its data is no longer needed.`;
   throw new CodedError(errors.backupVolumeInUse, message);
