@@ -188,11 +188,15 @@ export class HolderLink implements RemoteSource {
     this.watching = true;
     const { clock, silenceMs } = this.options;
     clock.setTimer(silenceMs / 4, () => {
-      this.watching = false;
-      const [oldest] = this.frames.values();
-      if (oldest === undefined) return;
-      if (clock.monotonic() - oldest.sentAt > silenceMs) this.socket?.destroy();
-      this.watch();
+      const firedAt = clock.monotonic();
+      // After a stall of this process, timers run before sockets are read. A response may have arrived in time.
+      setImmediate(() => {
+        this.watching = false;
+        const [oldest] = this.frames.values();
+        if (oldest === undefined) return;
+        if (firedAt - oldest.sentAt > silenceMs) this.socket?.destroy();
+        this.watch();
+      });
     });
   }
 

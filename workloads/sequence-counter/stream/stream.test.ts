@@ -207,6 +207,17 @@ describe('a replica and the holder', () => {
     expect(events.lost).toHaveBeenCalled();
   });
 
+  it('keep a response that arrives while the replica is stalled for longer than the timeout', async () => {
+    const holder = await connected(1_000);
+    const respond = serve;
+    serve = (counter, count) => {
+      setImmediate(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_100));
+      return respond(counter, count);
+    };
+    expect(await holder.request('default', 1)).toEqual({ ranges: [{ first: 0n, count: 1 }], epoch: 3n });
+    expect(events.lost).not.toHaveBeenCalled();
+  });
+
   it('announce a release and invite one replica as the successor', async () => {
     await connected();
     server?.announceRelease();
