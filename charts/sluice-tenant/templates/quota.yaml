@@ -34,6 +34,20 @@ spec:
       - { scopeName: PriorityClass, operator: NotIn, values: {{ toJson . }} }
       {{- end }}
 ---
+# The scheduler also applies a pod's anti-affinity to the pods that it selects, which could keep other tenants off the nodes.
+apiVersion: v1
+kind: ResourceQuota
+metadata:
+  name: tenant-cross-namespace-affinity
+  {{- include "tenant.metadata" . | nindent 2 }}
+  {{- include "tenant.keep" . | nindent 2 }}
+spec:
+  hard:
+    pods: "0"
+  scopeSelector:
+    matchExpressions:
+      - { scopeName: CrossNamespacePodAffinity, operator: Exists }
+---
 # There is no CPU limit, because throttling delays lease renewals. A busy node shares its CPU in proportion to requests.
 apiVersion: v1
 kind: LimitRange

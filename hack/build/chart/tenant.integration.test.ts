@@ -1,4 +1,5 @@
-import { beforeAll, describe, expect, test } from 'vitest';
+import { connectKubeconfig } from '@sluice/runtime';
+import { beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest';
 import { LONG_TAG } from '../../test/tier.ts';
 import { helmPath } from './helm.ts';
 import { exampleTenantValues, installTenantArguments, tenantChartDirectory } from './tenant.ts';
@@ -66,6 +67,36 @@ describe('the values of a tenant', () => {
     expect(find('PersistentVolumeClaim')).toBeUndefined();
     expect(find('AppDeployment')?.spec).not.toHaveProperty('expose.tls');
   });
+});
+
+test('a pod of a tenant cannot have affinity or anti-affinity to pods of other namespaces', async () => {
+  const cluster = await connectKubeconfig({ path: inject('kubeconfig') }, { userAgent: 'test/1.0' });
+  onTestFinished(() => cluster.close());
+  const { client } = cluster;
+  const path = '/api/v1/namespaces/tenant-affinity';
+  const rendered = await helm([
+    'template',
+    'affinity',
+    tenantChartDirectory,
+    '--kube-version=1.34.4',
+    ...exampleTenantValues('affinity', {}),
+  ]);
+  const quota = parseManifests(rendered).find(({ metadata }) => metadata.name === 'tenant-cross-namespace-affinity');
+  await client.raw('POST', '/api/v1/namespaces', { metadata: { name: 'tenant-affinity' } });
+  await client.raw('POST', `${path}/resourcequotas`, quota);
+  const create = (kind: string, scope: object) => {
+    const term = { topologyKey: 'kubernetes.io/hostname', labelSelector: {}, ...scope };
+    const affinity = { [kind]: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
+    const pod = { metadata: { generateName: 'pod-' }, spec: { containers: [{ name: 'app', image: 'app' }], affinity } };
+    return client.raw('POST', `${path}/pods`, pod).then(
+      () => 'created',
+      ({ message }) => message,
+    );
+  };
+  await expect.poll(() => create('podAntiAffinity', { namespaces: ['neighbor'] })).toContain('exceeded quota');
+  expect(await create('podAntiAffinity', { namespaceSelector: {} })).toContain('exceeded quota');
+  expect(await create('podAffinity', { namespaces: ['neighbor'] })).toContain('exceeded quota');
+  expect(await create('podAntiAffinity', {})).toBe('created');
 });
 
 /** Starts a control plane with the operator and its admission policies. */
