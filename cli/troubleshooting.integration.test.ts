@@ -163,6 +163,17 @@ test.for(['ob/spot', 'orderbook spot', 'spot', 'pod/spot-0'])(
   },
 );
 
+test('status describes a FleetUpgrade under each name of its kind', async () => {
+  const upgrade = { apiVersion: 'sluice.dev/v1alpha1', kind: 'FleetUpgrade', metadata: { name: 'next' } };
+  await client.raw('POST', '/apis/sluice.dev/v1alpha1/fleetupgrades', { ...upgrade, spec: { version: '1.1.0' } });
+  for (const argument of ['fup/next', 'FleetUpgrade next', 'fleetupgrades.sluice.dev'])
+    expect((await asAdmin(`status ${argument}`)).stdout).toMatch(
+      /^FleetUpgrade next: Unknown\n\nProblem: NotReconciled/,
+    );
+  expect((await asAdmin('status fup/other')).stderr).toContain('FleetUpgrade other not found');
+  expect((await asAdmin('logs fup/next')).stderr).toContain('does not apply to FleetUpgrade');
+});
+
 test('fleet, status operator and version describe the whole cluster', async () => {
   expect(JSON.parse((await asAdmin('fleet -A -n default -o json')).stdout).items).toMatchObject([
     { name: 'shop' },

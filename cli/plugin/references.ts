@@ -1,13 +1,16 @@
 /** Resource references in kubectl's notation, such as `ob/spot` or `orderbooks.sluice.dev/spot`. */
-import { GROUP, type KindDefinition, namespacedKinds, VERSION } from '@sluice/api';
+import { allKinds, GROUP, type KindDefinition, namespacedKinds, VERSION } from '@sluice/api';
 import type { KubeObject, Resource } from '@sluice/runtime';
 import { UsageError } from './errors.ts';
 import type { Session } from './session.ts';
 
 /** Finds a kind by its singular, plural or short name, with or without the API group. */
-export function findKind(text: string): KindDefinition | undefined {
+export function findKind(
+  text: string,
+  among: Readonly<Record<string, KindDefinition>> = namespacedKinds,
+): KindDefinition | undefined {
   const name = text.toLowerCase();
-  return Object.values(namespacedKinds).find(({ resource, singular, shortName }) => {
+  return Object.values(among).find(({ resource, singular, shortName }) => {
     const names = [singular, resource.plural, shortName];
     return names.some((one) => [one, `${one}.${GROUP}`, `${one}.${VERSION}.${GROUP}`].includes(name));
   });
@@ -16,6 +19,8 @@ export function findKind(text: string): KindDefinition | undefined {
 export function requireKind(text: string): KindDefinition {
   const found = findKind(text);
   if (found !== undefined) return found;
+  const other = findKind(text, allKinds);
+  if (other !== undefined) throw new UsageError(`this command does not apply to ${other.resource.kind} resources`);
   const known = Object.values(namespacedKinds).map(({ singular, shortName }) => `${singular} (${shortName})`);
   throw new UsageError(`unknown kind "${text}". Use one of: ${known.join(', ')}`);
 }

@@ -1,4 +1,5 @@
 /** The `kubectl sluice status` command. */
+import { allKinds } from '@sluice/api';
 import { OPERATOR_ARGUMENT } from '../inventory/operator.ts';
 import { findResource, listResources } from '../inventory/resources.ts';
 import { readLogLines } from '../logs/pod-log.ts';
@@ -6,11 +7,12 @@ import { EXIT_FAILURE, UsageError } from '../plugin/errors.ts';
 import { allNamespacesOption, outputOption, type ViewFlags, watchOption } from '../plugin/flags.ts';
 import { clusterArguments } from '../plugin/kubectl.ts';
 import type { Plugin } from '../plugin/plugin.ts';
-import { findKind } from '../plugin/references.ts';
+import { findKind, parseReference } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
 import { showView, type View } from '../plugin/view.ts';
 import { type Assessment, hasProblem } from './assess.ts';
 import { type Finding, isProblem, withFlags } from './finding.ts';
+import { readFleetUpgrades } from './fleet-upgrade.ts';
 import { type Assessments, readAssessments, readOperatorAssessments } from './read-assessments.ts';
 import { renderAssessments } from './render.ts';
 
@@ -52,6 +54,11 @@ async function select(
 ): Promise<Assessments & { readonly isList: boolean }> {
   if (argument === OPERATOR_ARGUMENT)
     return { ...(await readOperatorAssessments(session, session.namespace)), isList: true };
+  const [kind = '', name] = argument?.split('/') ?? [];
+  if (findKind(kind, allKinds) === allKinds.FleetUpgrade) {
+    const items = await readFleetUpgrades(session.client, name === undefined ? undefined : parseReference(name).name);
+    return { items, notChecked: [], isList: name === undefined };
+  }
   const namespace = allNamespaces ? '' : session.namespace;
   const isList = argument === undefined || findKind(argument) !== undefined;
   if (!isList && allNamespaces) throw new UsageError('--all-namespaces cannot be used with a name. Use --namespace');

@@ -15,7 +15,7 @@ export function renderAssessments({ items, notChecked }: Assessments, nowMs: num
 function renderAssessment(assessment: Assessment, nowMs: number): string {
   const { kind, namespace, name, state, findings } = assessment;
   const sections = [
-    `${kind} ${namespace}/${name}: ${state}`,
+    `${kind} ${namespace === '' ? name : `${namespace}/${name}`}: ${state}`,
     ...findings.map((finding) => renderFinding(finding, nowMs)),
     renderDetails(assessment),
     renderPods(assessment, nowMs),
