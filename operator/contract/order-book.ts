@@ -107,6 +107,8 @@ export const reportKeys = {
   publishState: 'sluice.dev/publish-state',
   tradesWaiting: 'sluice.dev/trades-waiting',
   publishSentence: 'sluice.dev/publish-sentence',
+  /** `true` while the leader rejects orders because its volume is full, and absent otherwise. */
+  volumeFull: 'sluice.dev/volume-full',
 } as const;
 
 /** Lease annotations with which the operator and the members coordinate the membership of a replicated order book. */

@@ -38,6 +38,8 @@ export interface SequencerOptions {
   readonly fence?: { rejection(): CodedError | undefined } | undefined;
   /** Called after each group commit with its size, for metrics. */
   readonly onCommit?: (commands: number, bytes: number) => void;
+  /** Called when the log has rejected a group. */
+  readonly onRejected?: (error: unknown) => void;
   /** Called between groups, when the state reflects the last command of a group. The callback may start a snapshot. */
   readonly onQuiet?: () => void;
   /** Called synchronously by `submit`, and so in the caller's asynchronous context. Returns the command's observer. */
@@ -141,6 +143,18 @@ export class Sequencer {
         reject: reject,
       });
     });
+  }
+
+  /**
+   * Submits commands in order, as many at a time as may be pending, so that they share group commits. Rejects like
+   * `submit`, in which case some of them may have been applied.
+   */
+  async submitAll(commands: readonly Command[]): Promise<void> {
+    for (let next = 0; next < commands.length; ) {
+      const room = Math.max(1, Math.min(MAX_GROUP, this.options.maxPending - this.pending));
+      await Promise.all(commands.slice(next, next + room).map((command) => this.submit(command)));
+      next += room;
+    }
   }
 
   /** Submits `count` command records (1 to 4,096) atomically: either all of them are journaled or none is. */
@@ -311,6 +325,7 @@ export class Sequencer {
   }
 
   private reject(group: Group, error: unknown): void {
+    this.options.onRejected?.(error);
     group.rejectAll(error);
     this.release(group);
     if (this.failure === undefined) return;

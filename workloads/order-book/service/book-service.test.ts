@@ -55,3 +55,14 @@ it('stops its components in reverse start order', async () => {
   expect(names).toEqual(['binary port', 'orders', 'service', 'publisher', 'store', 'admin', 'certificate']);
   await stop(service);
 });
+
+it('journals the limits of many accounts in a few group commits, within maxPending', async () => {
+  const accounts = new Map(Array.from({ length: 1_000 }, (_, index) => [`account-${index}`, { maxOrders: 5 }]));
+  const symbols = [{ name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.0001' }];
+  const config = { symbols, accounts, limits: { maxOrdersPerAccount: 100, ordersPerSecondPerAccount: 100 } };
+  const service = await start('0.01', { config, store: { directory: join(folder, 'accounts') } });
+  const metrics = await (await fetch(`http://127.0.0.1:${service.adminPort}/metrics`)).text();
+  expect(service.store.exchange.risk.maxOrders.size).toBe(1_000);
+  await stop(service);
+  expect(/_commit_commands_count (\d+)/.exec(metrics)?.[1]).toBe('11');
+});

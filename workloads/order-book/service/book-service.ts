@@ -53,6 +53,7 @@ import { configuration } from './configuration.ts';
 import { sweepExpired } from './expiry-sweep.ts';
 import { readFormerJournal, removeFormerJournal } from './former-journal.ts';
 import type { BookConfig } from './symbols.ts';
+import { VolumeState } from './volume-state.ts';
 import { observeVolume } from './volume-usage.ts';
 
 type Registry = ReturnType<typeof createRegistry>;
@@ -122,6 +123,8 @@ export interface BookService {
   readonly store: BookStore;
   /** Returns the publishing status, or undefined if publishing is disabled or has not reported yet. */
   readonly publication: () => PublicationReport | undefined;
+  /** Reports whether orders are rejected because the journal's volume is full. */
+  readonly isVolumeFull: () => boolean;
   readonly health: Health;
   /** The steps of a graceful shutdown, in order. */
   readonly stopSteps: readonly ShutdownStep[];
@@ -173,7 +176,8 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
   stopsWith('publisher', () => publication?.stop());
   await options.admit?.(store);
   const metrics = createBookMetrics(registry, config.symbols);
-  const sequencer = createSequencer(options, store, metrics);
+  const volume = new VolumeState(options.store.directory);
+  const sequencer = createSequencer(options, store, metrics, volume);
   observeBook(metrics, store, sequencer);
   observeVolume(metrics.volumeUsed, options.store.directory);
   // Only a restart, which rereads the disk, recovers a journal or outbox that has failed permanently.
@@ -195,7 +199,7 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
   reserve();
   await store.open({
     lead: async () => {
-      for (const command of configuration(store.exchange, config)) await sequencer.submit(command);
+      await sequencer.submitAll(configuration(store.exchange, config));
       reserve();
       await publication?.lead(store.exchange);
     },
@@ -246,7 +250,8 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
   if (store.handOver !== undefined) stopsWith('hand over', () => store.handOver?.());
   isOpen = true;
   const report = (): PublicationReport | undefined => publication?.report();
-  return { address, adminPort, binaryPort: binary?.port, adminSocket, store, publication: report, health, stopSteps };
+  const reports = { publication: report, isVolumeFull: (): boolean => volume.isFull() };
+  return { address, adminPort, binaryPort: binary?.port, adminSocket, store, ...reports, health, stopSteps };
 }
 
 /**
@@ -296,6 +301,7 @@ function createSequencer(
   { maxPending, accessLog, member }: BookServiceOptions,
   store: BookStore,
   metrics: BookMetrics,
+  volume: VolumeState,
 ): Sequencer {
   return new Sequencer({
     exchange: store.exchange,
@@ -305,7 +311,9 @@ function createSequencer(
     onCommit: (commands, bytes) => {
       metrics.commitCommands.observe(commands);
       metrics.journalBytes.inc(bytes);
+      volume.committed();
     },
+    onRejected: (error) => volume.rejected(error),
     onQuiet: () => store.snapshotIfDue(),
     observe: accessLog && (() => observeForAccessLog(accessLog)),
   });

@@ -166,3 +166,13 @@ it('stop releases the Lease and ends the renewals', async () => {
   expect(server.lease?.metadata.resourceVersion).toBe(resourceVersion);
   expect(clock.pending).toBe(0);
 });
+
+it('reports a full volume for as long as it is full', async () => {
+  const server = new LeaseServer();
+  const { clock, state } = started(server);
+  for (const isVolumeFull of [true, false]) {
+    Object.assign(state, { isVolumeFull });
+    await clock.advance(2_000);
+    expect(server.lease?.metadata.annotations?.['sluice.dev/volume-full']).toBe(isVolumeFull ? 'true' : undefined);
+  }
+});

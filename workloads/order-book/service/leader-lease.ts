@@ -24,6 +24,7 @@ export interface MemberState {
   readonly sequence: number;
   readonly epoch: number;
   readonly publication: PublicationReport | undefined;
+  readonly isVolumeFull?: boolean;
 }
 
 export interface LeaderLeaseOptions {
@@ -96,7 +97,7 @@ export class LeaderLease {
 
   private next(read: Lease, holder: string, nowMs: number): Lease {
     const { identity, version, state, fence } = this.options;
-    const { sequence, epoch, publication } = state();
+    const { sequence, epoch, publication, isVolumeFull } = state();
     if (this.active?.sequence !== sequence) this.active = { sequence, atMs: nowMs };
     const takesOver = read.spec?.holderIdentity !== identity && holder !== '';
     // metav1.MicroTime requires six fractional digits.
@@ -115,6 +116,7 @@ export class LeaderLease {
           [reportKeys.activeAt]: new Date(this.active?.atMs ?? nowMs).toISOString(),
           ...(isLossAccepted(annotations) && { [dataLossKeys.timeline]: String(currentTimeline(annotations)) }),
           ...(fence?.location !== undefined && { [fenceKeys.enforced]: fence.location }),
+          ...(isVolumeFull === true && { [reportKeys.volumeFull]: 'true' }),
           ...publicationAnnotations(publication),
         },
       },
@@ -138,6 +140,7 @@ const PREDECESSOR_KEYS: ReadonlySet<string> = new Set([
   reportKeys.publishState,
   reportKeys.tradesWaiting,
   reportKeys.publishSentence,
+  reportKeys.volumeFull,
 ]);
 const MAX_MESSAGE_LENGTH = 1_024;
 
@@ -156,14 +159,19 @@ function publicationAnnotations(publication: PublicationReport | undefined): Rec
  * Lease.
  */
 export function startLeaderLease(
-  { store, publication }: BookService,
+  { store, publication, isVolumeFull }: BookService,
   options: Omit<LeaderLeaseOptions, 'clock' | 'leads' | 'state'>,
 ): ShutdownStep {
   const leader = new LeaderLease({
     ...options,
     clock: systemClock,
     leads: () => store.member?.leads ?? true,
-    state: () => ({ sequence: store.exchange.sequence, epoch: store.log.epoch, publication: publication() }),
+    state: () => ({
+      sequence: store.exchange.sequence,
+      epoch: store.log.epoch,
+      publication: publication(),
+      isVolumeFull: isVolumeFull(),
+    }),
   });
   leader.start();
   return { name: 'lease', run: () => leader.stop() };
