@@ -55,3 +55,18 @@ test("does not share the source's stream, address or backup volume", () => {
   expect([book.spec.publish, book.spec.service, book.spec.backup]).toEqual([undefined, undefined, undefined]);
   expect(warnings).toHaveLength(3);
 });
+
+test('warns if the source hibernated before its last commands were archived', () => {
+  const book = source();
+  const behind = {
+    type: 'BackedUp',
+    status: 'False',
+    reason: 'ArchiveBehind',
+    message: '',
+    observedGeneration: 1,
+  } as const;
+  const status = { ...book.status, conditions: [{ ...behind, lastTransitionTime: times.lastTime }] };
+  expect(planRestore({ ...book, status }, 'copy', {}).warnings).toEqual([
+    'archiving has stopped (ArchiveBehind). Commands after 2026-01-01T11:00:00Z may be missing.',
+  ]);
+});

@@ -21,7 +21,9 @@ export function checkHibernation({ book, leaderLease }: LiveBook): void {
 function hibernationProgress({ book, members }: LiveBook): Progress<true> {
   if (currentCondition(book, 'Hibernated')?.reason !== 'Requested') return waitingOn(undefined);
   const running = members.filter(({ pod }) => pod !== undefined).map(({ name }) => name);
-  return running.length === 0 ? { done: true } : { waiting: `Stopping ${running.join(', ')}.` };
+  if (running.length > 0) return { waiting: `Stopping ${running.join(', ')}.` };
+  const backedUp = currentCondition(book, 'BackedUp');
+  return backedUp?.reason === 'FinishingUpload' ? waitingOn(backedUp) : { done: true };
 }
 
 export async function hibernate(session: Session, reference: string, { timeout }: Flags): Promise<void> {
@@ -34,6 +36,9 @@ export async function hibernate(session: Session, reference: string, { timeout }
     hibernationProgress(await readLiveBook(session, name)),
   );
   session.print(`OrderBook ${name} is hibernated. Its volumes are kept.`);
+  const backedUp = currentCondition(await getNamed(session, OrderBook, name), 'BackedUp');
+  if (backedUp?.status === 'False')
+    session.warn(`the backups may be incomplete (${backedUp.reason}): ${backedUp.message}`);
 }
 
 export async function wake(session: Session, reference: string, { timeout }: Flags): Promise<void> {

@@ -118,6 +118,11 @@ describe('conditions', () => {
     }
   });
 
+  test('a book whose volume is full is unavailable although its pod is ready', () => {
+    const status = { conditions: [condition('Ready', 'False', 'VolumeFull')] };
+    expect(verdict(assessState('OrderBook: ready', { status }))).toBe('Unavailable VolumeFull');
+  });
+
   test('next steps exist only for reasons that the operator reports', () => {
     const known = conditionReasons.flatMap(({ reasons }) => reasons.map(([reason]) => reason));
     expect([...adviceByReason.keys()].filter((reason) => !known.includes(reason))).toEqual([]);

@@ -27,6 +27,7 @@ const rootReadyReasons = [
   'QuorumLost',
   'DataLossAccepted',
   'PodRejected',
+  'VolumeFull',
   'Fenced',
   'AlreadyPromoted',
   'StandbyFails',

@@ -1,4 +1,5 @@
 /** Explains containers that cannot start or that crash. */
+import { failureLine } from '@sluice/contract';
 import type { Pod } from '@sluice/runtime';
 import type { ContainerStatus } from '../../inventory/pods.ts';
 import { advice, type Finding, notice, problem } from '../finding.ts';
@@ -66,7 +67,7 @@ function crashed({ pod, warning, nowMs }: PodEvidence, container: ContainerStatu
   }
   // The last output of a process that a signal killed is unrelated to its exit.
   const isSignaled = exit.exitCode > 128 || exit.exitCode === 0;
-  const output = exit.message?.trim().split('\n').at(-1)?.slice(0, MAX_OUTPUT_LENGTH);
+  const output = failureLine(exit.message)?.slice(0, MAX_OUTPUT_LENGTH);
   const cause = isSignaled ? warning(/^Unhealthy: (Liveness|Startup)/) : output;
   const previous = state?.terminated === undefined;
   const finding = report(

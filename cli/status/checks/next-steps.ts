@@ -41,6 +41,7 @@ export const adviceByReason: ReadonlyMap<string, Advice> = new Map(
     RolloutAborted: advice('Apply a corrected version, or restore the spec of the stable revision.', UNDO),
     ProgressDeadlineExceeded: advice('Fix the new pods, or roll back.', UNDO),
     Deleting: advice('Wait for the pods to drain.'),
+    VolumeFull: advice('Increase spec.storage.size. Orders are accepted again once the volume has grown.', EDIT),
     DataLost: dataLoss,
     QuorumLost: dataLoss,
     DataLossAccepted: advice('Wait for the members to start.'),
@@ -75,6 +76,10 @@ export const adviceByReason: ReadonlyMap<string, Advice> = new Map(
       BACKUP_LOGS,
     ),
     NoMember: advice('Restore the members, and check that the backup pod can connect to them.', BACKUP_LOGS),
+    ArchiveBehind: advice(
+      'Wake the order book, and hibernate it again when its backups have caught up.',
+      'kubectl sluice book wake $book',
+    ),
     BackupFails: advice('Find the error in the log of the backup pod.', BACKUP_LOGS),
     OrderBookNotFound: advice('Create the OrderBook, or create a Backup with the right spec.orderBookName.'),
     BackupNotConfigured: advice('Set spec.backup on the OrderBook.', 'kubectl edit ob/$book'),

@@ -18,6 +18,14 @@ export function ready({ book, pods, lease, podRejection }: Observed, model: Mode
   if (stop !== undefined) return no(stop.reason, stop.message);
   const hibernation = hibernated(book, model.idleness);
   if (hibernation?.status === 'True') return no('Hibernated', hibernation.message);
+  const leader = leaderOf(pods, report);
+  if (leader !== undefined && report?.isVolumeFull === true) {
+    const { name } = leader.metadata;
+    return no(
+      'VolumeFull',
+      `SLUICE_DISK_FULL: ${name} rejects orders, because its volume data-${name} is full. Increase spec.storage.size.`,
+    );
+  }
   const readyPods = pods.filter(isServing);
   if (readyPods.length < book.spec.replicas || !complete) {
     if (podRejection !== undefined) return no('PodRejected', podRejection);
@@ -30,7 +38,6 @@ export function ready({ book, pods, lease, podRejection }: Observed, model: Mode
       `${readyPods.length} of ${book.spec.replicas} members are ready. Waiting for all members to run the current spec.`,
     );
   }
-  const leader = leaderOf(pods, report);
   if (leader === undefined) return no('NoLeader', 'Waiting for a member to become the leader.');
   if (report?.version !== book.spec.version) {
     return no(

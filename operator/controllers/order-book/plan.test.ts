@@ -314,6 +314,10 @@ it('scheduling and image failures are reported, but a container that is being cr
     reason: 'MemberFails',
     message: 'A container of pod p exited with code 137: OOMKilled',
   });
+  const failed = { exitCode: 1, message: 'SLUICE_SYMBOL_CHANGED: Why.\n{"level":"info","msg":"stopped"}\n' };
+  expect(podFailureOf(pod({ containerStatuses: [{ ready: false, lastState: { terminated: failed } }] }))?.message).toBe(
+    'A container of pod p exited with code 1: SLUICE_SYMBOL_CHANGED: Why.',
+  );
   const conditions = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message: 'no node fits' }];
   expect(podFailureOf(pod({ conditions }))).toEqual({ reason: 'Unschedulable', message: 'p: no node fits' });
 });

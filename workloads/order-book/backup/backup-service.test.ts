@@ -28,6 +28,17 @@ describe('health', () => {
     expect(await rig.metric('lag_seconds')).toBeGreaterThanOrEqual(50);
   });
 
+  test('the commands that are uploaded during the shutdown are reported', async () => {
+    await rig.start();
+    await rig.order(2);
+    rig.book.append([place({ timeMs: rig.clock.now(), price: 100 })]);
+    await rig.clock.advance(1);
+    expect(rig.range.toSequence).toBeLessThan(rig.book.exchange.sequence);
+    await rig.stop();
+    expect(rig.range.toSequence).toBe(rig.book.exchange.sequence);
+    expect(await rig.restored()).toBe(rig.newest);
+  });
+
   test('credentials that are refused at startup are reported in the Lease, and backups start when they work', async () => {
     rig.target.refuse();
     await rig.start();

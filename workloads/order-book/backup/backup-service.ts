@@ -104,8 +104,8 @@ export class BackupService {
   }
 
   /**
-   * The shutdown step, which uploads the commands received so far. It does not wait for snapshots and merges, because
-   * they are safe to interrupt.
+   * The shutdown step, which uploads the commands received so far and reports them. It does not wait for snapshots and
+   * merges, because they are safe to interrupt.
    */
   readonly stopStep: ShutdownStep = {
     name: 'backups',
@@ -117,6 +117,7 @@ export class BackupService {
       await this.archiver
         ?.flush()
         .catch((error) => hasCode(error, errors.backupDiverged, errors.backupFenced) || Promise.reject(error));
+      await this.reportLast();
     },
   };
 
@@ -212,6 +213,17 @@ export class BackupService {
     if (this.inherited !== undefined) return;
     this.inherited = parseBackups(annotations);
     this.repeat('ship', STEP_MS, () => this.ship());
+  }
+
+  /** The operator compares this report with the last command of an order book that hibernates. */
+  private async reportLast(): Promise<void> {
+    const { archive, leases, log } = this.options;
+    if (this.archiver === undefined) return;
+    // Wait for the reporting loop, whose last write would conflict with this one.
+    await this.loops[0];
+    await leases
+      .report(backupAnnotations(archive.history, this.archiver.backups))
+      .catch((error) => log.warn({ err: error }, 'cannot report the last archived command'));
   }
 
   /**

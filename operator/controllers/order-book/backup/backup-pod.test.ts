@@ -1,4 +1,4 @@
-import { backupKeys, quorumKeys } from '@sluice/contract';
+import { backupKeys, bookRequestKeys, quorumKeys, reportKeys } from '@sluice/contract';
 import {
   controllerReference,
   type Lease,
@@ -10,7 +10,16 @@ import {
 } from '@sluice/runtime';
 import { describe, expect, it } from 'vitest';
 import { noBackup } from '../testing/no-backup.ts';
-import { backup, bookWith, createdSet, leaseWith, observedWith, planned, running } from '../testing/plans.ts';
+import {
+  backup,
+  bookWith,
+  createdSet,
+  leaderLease,
+  leaseWith,
+  observedWith,
+  planned,
+  running,
+} from '../testing/plans.ts';
 
 describe('a book with spec.backup', () => {
   const book = bookWith({ backup });
@@ -78,6 +87,32 @@ describe('a book with spec.backup', () => {
     expect(states(away)).toEqual(['False TargetUnavailable', 'True Restored']);
     const differs = { ...good, [backupKeys.state]: 'SLUICE_BACKUP_DIFFERS', [backupKeys.sentence]: 'Not the book.' };
     expect(states(differs)).toEqual(['False BackupDiffers', 'False BackupDiffers']);
+  });
+
+  it.each([
+    { archived: 3, pods: 1, expected: 'Unknown FinishingUpload' },
+    { archived: 3, pods: 0, expected: 'False ArchiveBehind' },
+    { archived: 6, pods: 0, expected: 'True FollowsTheLog' },
+  ])('that hibernates at command 6 with $archived archived and $pods backup pods is $expected', (row) => {
+    const time = '2026-12-24T09:00:00Z';
+    const range = { fromSequence: 1, fromTime: time, toSequence: row.archived, toTime: time, gaps: 0 };
+    const set = planned(observedWith(book)).find<StatefulSet>('StatefulSet', 'spot-backup') as StatefulSet;
+    const lease = leaseWith({
+      [backupKeys.state]: 'ok',
+      [backupKeys.backedUpAt]: time,
+      [backupKeys.uid]: 'uid-spot',
+      [backupKeys.range]: JSON.stringify(range),
+    });
+    const metadata = { ...book.metadata, annotations: { [bookRequestKeys.hibernate]: 'true' } };
+    const observed = observedWith(
+      { ...book, metadata },
+      {
+        lease: leaderLease(6, { [reportKeys.activeAt]: time }),
+        backup: { ...noBackup.backup, statefulSet: { ...set, status: { replicas: row.pods } }, lease },
+      },
+    );
+    const backedUp = planned(observed).condition('BackedUp');
+    expect(`${backedUp?.status} ${backedUp?.reason}`).toBe(row.expected);
   });
 
   it('stops the backup pod and removes the conditions when spec.backup is removed', () => {

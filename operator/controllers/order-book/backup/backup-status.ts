@@ -2,6 +2,7 @@ import type { OrderBook, OrderBookStatus } from '@sluice/api';
 import { backupErrors, backupName } from '@sluice/contract';
 import type { ConditionInput } from '@sluice/runtime';
 import { type BackupReport, describeProblem, readBackup } from '../../children/backup-report.ts';
+import { readReport } from '../members/members.ts';
 import type { Observed } from '../observed.ts';
 import { describeTarget } from './backup-target.ts';
 
@@ -52,7 +53,11 @@ export function backupSummary(observed: Observed, isHibernated: boolean): Backup
   };
 }
 
-function backedUp({ book, backup }: Observed, isHibernated: boolean, report: BackupReport | undefined): ConditionInput {
+function backedUp(
+  { book, backup, lease }: Observed,
+  isHibernated: boolean,
+  report: BackupReport | undefined,
+): ConditionInput {
   const type = 'BackedUp';
   const pod = `${backupName(book.metadata.name)}-0`;
   if (backup.podRejection !== undefined)
@@ -68,6 +73,20 @@ function backedUp({ book, backup }: Observed, isHibernated: boolean, report: Bac
   if (backup.statefulSet?.status?.readyReplicas !== 1 && !isHibernated) {
     const message = `The backup pod is not ready. For details, run: kubectl describe pod ${pod}`;
     return { type, status: 'False', reason: 'PodNotReady', message };
+  }
+  // A running backup pod reports its own lag. During hibernation, nothing would archive the remaining commands.
+  const acknowledged = BigInt(readReport(lease)?.sequence ?? 0);
+  const archived = BigInt(report?.range?.toSequence ?? 0);
+  if (isHibernated && archived < acknowledged) {
+    if ((backup.statefulSet?.status?.replicas ?? 0) > 0)
+      return {
+        type,
+        status: 'Unknown',
+        reason: 'FinishingUpload',
+        message: `Waiting for ${pod} to upload its last commands and stop.`,
+      };
+    const message = `The order book is hibernated at command ${acknowledged}, but its backups end at command ${archived}. A restore would lack the commands in between.`;
+    return { type, status: 'False', reason: 'ArchiveBehind', message };
   }
   if (report?.backedUpAt === undefined) {
     return {

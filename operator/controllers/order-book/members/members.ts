@@ -1,5 +1,5 @@
 import type { OrderBook, OrderBookMember } from '@sluice/api';
-import { quorumKeys, reportKeys } from '@sluice/contract';
+import { failureLine, quorumKeys, reportKeys } from '@sluice/contract';
 import type { Lease, Pod, StatefulSet } from '@sluice/runtime';
 import { isReady } from '../../children/pod-ready.ts';
 import { isValidText, reasonFrom, truncateMessage } from '../../sanitize-text.ts';
@@ -13,6 +13,8 @@ export interface Report {
   readonly version: string;
   /** The state of trade publishing. Undefined if the leader publishes no trades or does not know the state yet. */
   readonly publication: Publication | undefined;
+  /** Set while the leader rejects orders because its volume is full. */
+  readonly isVolumeFull?: true;
 }
 
 export interface Publication {
@@ -40,6 +42,7 @@ export function readReport(lease: Lease | undefined): Report | undefined {
     sequence: String(BigInt(sequence)),
     version,
     publication: readPublication(annotations),
+    ...(annotations[reportKeys.volumeFull] === 'true' && { isVolumeFull: true }),
   };
 }
 
@@ -145,9 +148,8 @@ export function podFailureOf(pod: Pod): { readonly reason: string; readonly mess
   const waiting = container?.state?.waiting;
   const ended = container?.lastState?.terminated ?? container?.state?.terminated;
   if (ended !== undefined && ended.exitCode !== 0) {
-    // If the process exited by itself, its last output line gives the reason. If a signal killed it, that line is
-    // unrelated.
-    const cause = ended.exitCode < 128 ? ended.message?.trim().split('\n').at(-1) : ended.reason;
+    // If the process exited by itself, its output gives the reason. If a signal killed it, the output is unrelated.
+    const cause = ended.exitCode < 128 ? failureLine(ended.message) : ended.reason;
     return {
       reason: 'MemberFails',
       message: truncateMessage(
