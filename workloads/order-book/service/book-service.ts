@@ -311,7 +311,7 @@ function createSequencer(
     onCommit: (commands, bytes) => {
       metrics.commitCommands.observe(commands);
       metrics.journalBytes.inc(bytes);
-      volume.committed();
+      volume.committed(bytes);
     },
     onRejected: (error) => volume.rejected(error),
     onQuiet: () => store.snapshotIfDue(),

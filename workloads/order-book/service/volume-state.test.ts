@@ -6,13 +6,14 @@ import { VolumeState } from './volume-state.ts';
 
 const diskFull = new CodedError(errors.diskFull, 'Full.');
 
-test('the volume is full from a write that lacks space until one succeeds', () => {
+test('the volume stays full if a small write succeeds after a larger one has failed', () => {
   const volume = new VolumeState('data', () => new Promise(() => undefined));
   volume.rejected(new CodedError(errors.overloaded, 'Busy.'));
   expect(volume.isFull()).toBe(false);
   volume.rejected(diskFull);
+  volume.committed(100);
   expect(volume.isFull()).toBe(true);
-  volume.committed();
+  volume.committed(1 << 20);
   expect(volume.isFull()).toBe(false);
 });
 

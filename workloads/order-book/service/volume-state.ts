@@ -4,18 +4,18 @@ import { errors } from '../errors.ts';
 
 type Measure = (directory: string) => Promise<{ readonly bavail: number; readonly bsize: number }>;
 
-/** The growth of the free space that indicates an expanded volume or deleted files. */
+/** This much new space indicates an expanded volume or deleted files. */
 const FREED_BYTES = 1 << 20;
 
 /**
- * Tracks whether the journal's volume is full. It is full from a write that fails for lack of space, until a write
- * succeeds or space is freed. The second rule lets the status recover while no client sends orders.
+ * Tracks whether the journal's volume is full. It is full from a write that fails for lack of space, until the free
+ * space has grown or more has been written. One successful write proves nothing, because it may fit in the last block.
  */
 export class VolumeState {
   private readonly directory: string;
   private readonly measure: Measure;
-  /** Set while the volume is full, to the least free space since then. */
-  private full: { freeBytes: number } | undefined;
+  /** Set while the volume is full: the least free space and the bytes written since the last failed write. */
+  private full: { freeBytes: number; writtenBytes: number } | undefined;
   private isMeasuring = false;
 
   constructor(directory: string, measure: Measure = statfs) {
@@ -23,13 +23,15 @@ export class VolumeState {
     this.measure = measure;
   }
 
-  committed(): void {
-    this.full = undefined;
+  committed(bytes: number): void {
+    if (this.full === undefined) return;
+    this.full.writtenBytes += bytes;
+    if (this.full.writtenBytes >= FREED_BYTES) this.full = undefined;
   }
 
   rejected(error: unknown): void {
     if (!(error instanceof CodedError) || error.code !== errors.diskFull.code) return;
-    this.full = { freeBytes: Number.POSITIVE_INFINITY };
+    this.full = { freeBytes: Number.POSITIVE_INFINITY, writtenBytes: 0 };
     void this.update();
   }
 
