@@ -46,17 +46,19 @@ export class Terminal {
     this.options = options;
   }
 
-  /** Resolves when the command has succeeded or, for a server, when it accepts connections. */
-  async run(command: string): Promise<void> {
+  /** Resolves to the standard output of a command that has succeeded. For a server, resolves when it accepts connections. */
+  async run(command: string): Promise<string> {
     const text = command.replaceAll(PORT, (port) => String(this.options.ports.get(port) ?? unmapped(port)));
-    if (SERVER.test(text)) return this.serve(text.replace(/ &$/, ''));
+    if (SERVER.test(text)) return this.serve(text.replace(/ &$/, '')).then(() => '');
     const [program = '', ...args] = killedWithParent(this.bash(text));
-    await promisify(execFile)(program, args, { cwd: this.options.directory, timeout: TIMEOUT_MS }).catch(
-      ({ stdout, stderr }) => {
-        throw new Error(`The command failed: ${command}\n${stdout}${stderr}`);
-      },
-    );
+    const { stdout } = await promisify(execFile)(program, args, {
+      cwd: this.options.directory,
+      timeout: TIMEOUT_MS,
+    }).catch(({ stdout, stderr }) => {
+      throw new Error(`The command failed: ${command}\n${stdout}${stderr}`);
+    });
     if (/^(?:export )?\w+=/.test(text)) this.assignments.push(text);
+    return stdout;
   }
 
   async close(): Promise<void> {
