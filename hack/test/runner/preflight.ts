@@ -5,9 +5,9 @@ import { testHostProblems, thisTestHost } from '../servers/prerequisites.ts';
 import { tier } from '../tier.ts';
 import type { Stage } from './stages.ts';
 
-/** Minutes that `make test` takes on two cores, and that empty caches add, from docs/performance/tests.md. */
-const MINUTES = 20;
-const BUILD_MINUTES: Readonly<Record<Mode, number>> = { docker: 15, prebuilt: 20, source: 35 };
+/** Minutes that `make test` takes on two cores, and that empty caches add, estimated from docs/performance/tests.md. */
+const MINUTES = 23;
+const BUILD_MINUTES: Readonly<Record<Mode, number>> = { docker: 15, prebuilt: 20, source: 32 };
 
 /**
  * Reports the mode of the cluster if one of the stages needs it, and the expected duration if `isMakeTest` is set.
