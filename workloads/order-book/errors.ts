@@ -1,5 +1,5 @@
 import { backupErrors, DATA_LOST, publishErrors } from '@sluice/contract';
-import { defineErrors } from '@sluice/kit/coded-error';
+import { CodedError, defineErrors } from '@sluice/kit/coded-error';
 import { rejections } from './rejections.ts';
 
 /** All rejections and errors of the order book, except for those that are common to all Sluice services. */
@@ -143,3 +143,8 @@ export const errors = defineErrors({
     title: "The broker's stream is not configured to accept the trades",
   },
 });
+
+/** Whether `error` is a CodedError with the code of one of `definitions`. */
+export function hasCode(error: unknown, ...definitions: readonly { readonly code: string }[]): error is CodedError {
+  return error instanceof CodedError && definitions.some(({ code }) => code === error.code);
+}

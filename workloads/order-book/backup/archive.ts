@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import { CodedError } from '@sluice/kit';
-import { errors } from '../errors.ts';
+import { errors, hasCode } from '../errors.ts';
 import { type Frame, plainSource, readFrame } from '../log/journal/frame.ts';
 import type { Position } from '../log/replicated/position.ts';
 import {
@@ -74,11 +74,6 @@ const LENGTH_BYTES = 4;
 /** Whether a read failed only because the object is unencrypted while encryption is on. */
 export const isUnencrypted = (error: unknown): boolean =>
   error instanceof CodedError && error.members.unencrypted === true;
-
-/** Whether `error` is a CodedError with the code of one of `definitions`. */
-export function hasCode(error: unknown, ...definitions: readonly { readonly code: string }[]): error is CodedError {
-  return error instanceof CodedError && definitions.some(({ code }) => code === error.code);
-}
 
 /** Reads and writes the objects of one history. A read resolves to undefined if the object no longer exists. */
 export class Archive {

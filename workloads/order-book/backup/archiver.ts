@@ -2,10 +2,10 @@ import { REPORTED_SNAPSHOTS, type RestorableRange, type SnapshotRecord } from '@
 import { CodedError } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
-import { errors } from '../errors.ts';
+import { errors, hasCode } from '../errors.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import { encodeExchange } from '../log/snapshot.ts';
-import { type Archive, hasCode, type Progress } from './archive.ts';
+import type { Archive, Progress } from './archive.ts';
 import { type Contents, type Point, snapshotName } from './contents.ts';
 import { type ArchiveEnd, DivergenceError, Follower, type LogSink } from './follower.ts';
 import { Housekeeper, isComplete } from './housekeeper.ts';

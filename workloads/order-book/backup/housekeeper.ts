@@ -1,6 +1,6 @@
 import type { Clock } from '@sluice/runtime/clock';
-import { errors } from '../errors.ts';
-import { type Archive, framesAfter, hasCode, isUnencrypted, type StoredPayload } from './archive.ts';
+import { errors, hasCode } from '../errors.ts';
+import { type Archive, framesAfter, isUnencrypted, type StoredPayload } from './archive.ts';
 import { type Contents, expired, reachOf, type Segment, segmentAfter, segmentName } from './contents.ts';
 import { planMerges } from './merge-plan.ts';
 

@@ -1,11 +1,10 @@
 import { CodedError } from '@sluice/kit';
-import { errors } from '../errors.ts';
+import { errors, hasCode } from '../errors.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import { decodeExchange } from '../log/snapshot.ts';
 import {
   type Archive,
   framesAfter,
-  hasCode,
   isUnencrypted,
   type Progress,
   type ReadOptions,

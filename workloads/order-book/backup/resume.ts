@@ -1,7 +1,7 @@
 import { CodedError } from '@sluice/kit';
 import type { Logger } from '@sluice/runtime/telemetry';
-import { errors } from '../errors.ts';
-import { type Archive, hasCode, isUnencrypted, type Watermark } from './archive.ts';
+import { errors, hasCode } from '../errors.ts';
+import { type Archive, isUnencrypted, type Watermark } from './archive.ts';
 import { type Contents, DIVERGED_NAME, snapshotName } from './contents.ts';
 import type { ArchiveEnd } from './follower.ts';
 import type { Backups } from './lease-report.ts';

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { CodedError } from '@sluice/kit';
-import { errors } from '../errors.ts';
+import { errors, hasCode } from '../errors.ts';
 import { decodeExchange, digest } from '../log/snapshot.ts';
-import { type Archive, hasCode, isUnencrypted } from './archive.ts';
+import { type Archive, isUnencrypted } from './archive.ts';
 import { type Point, snapshotName } from './contents.ts';
 import { restore } from './restore.ts';
 import { damaged } from './seal.ts';

@@ -170,7 +170,7 @@ function limits(value: unknown): AccountLimits {
 }
 
 function optionalWhole(value: unknown, where: string): number | undefined {
-  if (value === undefined || value === null) return undefined;
+  if (value === undefined) return undefined;
   const number = value instanceof Numeral ? unambiguousNumber(value.value, value.text) : 0;
   if (Number.isInteger(number) && number >= 1 && number <= 1_000_000) return number;
   throw new Error(`${where} must be a whole number from 1 to 1000000`);

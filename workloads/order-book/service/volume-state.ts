@@ -1,6 +1,5 @@
 import { statfs } from 'node:fs/promises';
-import { CodedError } from '@sluice/kit';
-import { errors } from '../errors.ts';
+import { errors, hasCode } from '../errors.ts';
 
 type Measure = (directory: string) => Promise<{ readonly bavail: number; readonly bsize: number }>;
 
@@ -30,7 +29,7 @@ export class VolumeState {
   }
 
   rejected(error: unknown): void {
-    if (!(error instanceof CodedError) || error.code !== errors.diskFull.code) return;
+    if (!hasCode(error, errors.diskFull)) return;
     this.full = { freeBytes: Number.POSITIVE_INFINITY, writtenBytes: 0 };
     void this.update();
   }

@@ -1,5 +1,5 @@
 import { CodedError } from '@sluice/kit';
-import { errors } from '../../errors.ts';
+import { errors, hasCode } from '../../errors.ts';
 import type { Batch, CommandLog } from '../command-log.ts';
 import type { Journal } from './journal.ts';
 
@@ -22,8 +22,7 @@ export class JournalLog implements CommandLog {
       () => batch.committed(),
       (error: unknown) => {
         // A full disk is not a permanent failure: a later append can succeed after space is freed.
-        if (!(error instanceof CodedError) || error.code !== errors.diskFull.code)
-          this.failure = permanentFailure(error);
+        if (!hasCode(error, errors.diskFull)) this.failure = permanentFailure(error);
         batch.rejected(error);
       },
     );
