@@ -18,12 +18,12 @@ export function checkHibernation({ book, leaderLease }: LiveBook): void {
   throw new Error(`OrderBook ${book.metadata.name} has not started yet. Try again when it is ready`);
 }
 
-function hibernationProgress({ book, members }: LiveBook): Progress<true> {
+function hibernationProgress({ book, members }: LiveBook): Progress<OrderBook> {
   if (currentCondition(book, 'Hibernated')?.reason !== 'Requested') return waitingOn(undefined);
   const running = members.filter(({ pod }) => pod !== undefined).map(({ name }) => name);
   if (running.length > 0) return { waiting: `Stopping ${running.join(', ')}.` };
   const backedUp = currentCondition(book, 'BackedUp');
-  return backedUp?.reason === 'FinishingUpload' ? waitingOn(backedUp) : { done: true };
+  return backedUp?.reason === 'FinishingUpload' ? waitingOn(backedUp) : { done: book };
 }
 
 export async function hibernate(session: Session, reference: string, { timeout }: Flags): Promise<void> {
@@ -32,11 +32,11 @@ export async function hibernate(session: Session, reference: string, { timeout }
   checkHibernation(live);
   const annotations = { [bookRequestKeys.hibernate]: 'true' };
   await session.client.mergePatch(OrderBook, keyOf(live.book), { metadata: { annotations } });
-  await waitFor(session, { what: `ob/${name} to hibernate`, timeoutSeconds: timeout }, async () =>
+  const book = await waitFor(session, { what: `ob/${name} to hibernate`, timeoutSeconds: timeout }, async () =>
     hibernationProgress(await readLiveBook(session, name)),
   );
   session.print(`OrderBook ${name} is hibernated. Its volumes are kept.`);
-  const backedUp = currentCondition(await getNamed(session, OrderBook, name), 'BackedUp');
+  const backedUp = currentCondition(book, 'BackedUp');
   if (backedUp?.status === 'False')
     session.warn(`the backups may be incomplete (${backedUp.reason}): ${backedUp.message}`);
 }

@@ -53,11 +53,8 @@ export function backupSummary(observed: Observed, isHibernated: boolean): Backup
   };
 }
 
-function backedUp(
-  { book, backup, lease }: Observed,
-  isHibernated: boolean,
-  report: BackupReport | undefined,
-): ConditionInput {
+function backedUp(observed: Observed, isHibernated: boolean, report: BackupReport | undefined): ConditionInput {
+  const { book, backup } = observed;
   const type = 'BackedUp';
   const pod = `${backupName(book.metadata.name)}-0`;
   if (backup.podRejection !== undefined)
@@ -75,19 +72,8 @@ function backedUp(
     return { type, status: 'False', reason: 'PodNotReady', message };
   }
   // A running backup pod reports its own lag. During hibernation, nothing would archive the remaining commands.
-  const acknowledged = BigInt(readReport(lease)?.sequence ?? 0);
-  const archived = BigInt(report?.range?.toSequence ?? 0);
-  if (isHibernated && archived < acknowledged) {
-    if ((backup.statefulSet?.status?.replicas ?? 0) > 0)
-      return {
-        type,
-        status: 'Unknown',
-        reason: 'FinishingUpload',
-        message: `Waiting for ${pod} to upload its last commands and stop.`,
-      };
-    const message = `The order book is hibernated at command ${acknowledged}, but its backups end at command ${archived}. A restore would lack the commands in between.`;
-    return { type, status: 'False', reason: 'ArchiveBehind', message };
-  }
+  const behind = isHibernated ? archiveBehind(observed, report, pod) : undefined;
+  if (behind !== undefined) return { type, ...behind };
   if (report?.backedUpAt === undefined) {
     return {
       type,
@@ -102,6 +88,23 @@ function backedUp(
     reason: 'FollowsTheLog',
     message: `Commands are being archived to ${targetOf(book)}.`,
   };
+}
+
+/** Returns the state of a hibernated order book whose backups lack its last commands, or undefined if they have all. */
+function archiveBehind(
+  { backup, lease }: Observed,
+  report: BackupReport | undefined,
+  pod: string,
+): Omit<ConditionInput, 'type'> | undefined {
+  const acknowledged = BigInt(readReport(lease)?.sequence ?? 0);
+  const archived = BigInt(report?.range?.toSequence ?? 0);
+  if (archived >= acknowledged) return undefined;
+  if ((backup.statefulSet?.status?.replicas ?? 0) > 0) {
+    const message = `Waiting for ${pod} to upload its last commands and stop.`;
+    return { status: 'Unknown', reason: 'FinishingUpload', message };
+  }
+  const message = `The order book is hibernated at command ${acknowledged}, but its backups end at command ${archived}. A restore would lack the commands in between.`;
+  return { status: 'False', reason: 'ArchiveBehind', message };
 }
 
 function verified(report: BackupReport | undefined): ConditionInput {
