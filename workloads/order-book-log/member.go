@@ -65,6 +65,8 @@ type member struct {
 	bookDisconnected chan struct{}
 	done             chan struct{}
 
+	// running is `raft` for the goroutines that start before it is set.
+	running atomic.Pointer[raft.Raft]
 	started time.Time
 	// Serializes recovery requests.
 	recovering sync.Mutex
@@ -108,6 +110,7 @@ func openMember(s settings) (*member, error) {
 	if m.raft, err = raft.NewRaft(m.config(leading), installingMachine{m.machine, m}, m.logs, m.store, m.snapshots, m.transport); err != nil {
 		return nil, err
 	}
+	m.running.Store(m.raft)
 	m.transport.acknowledgeHeartbeats(m.raft)
 	m.started = time.Now()
 	go m.beginEpochs()
@@ -118,10 +121,10 @@ func openMember(s settings) (*member, error) {
 	return m, nil
 }
 
-// intercept handles the requests that the library would handle unsafely, and reports whether it has responded.
+// intercept handles the requests that the library would handle incorrectly, and reports whether it has responded.
 func (m *member) intercept(rpc raft.RPC) bool {
 	m.stopIfDiverged(rpc.Command)
-	return m.skipRedundantSnapshot(rpc)
+	return m.skipRedundantSnapshot(rpc) || m.voteForUnknownVoter(rpc)
 }
 
 func (m *member) config(leading chan<- bool) *raft.Config {
