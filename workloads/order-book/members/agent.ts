@@ -142,7 +142,8 @@ export class MemberAgent {
     await registry.publish(own);
     const found = await registry.read((members ?? []).map(({ member }) => member));
     await fence?.observe(found.fence);
-    keys.use(found.pins, found.readers);
+    if (found.isPartial === true) keys.add(found.pins, found.readers);
+    else keys.use(found.pins, found.readers);
     this.composition = composition;
     this.isSurplus = !found.isWanted;
     const divergedAt = divergesAt(id, found.members);

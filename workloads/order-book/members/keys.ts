@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { keyFiles } from '@sluice/contract';
@@ -25,7 +25,8 @@ export class MemberKeys implements PeerKeys {
     this.key = key;
     this.certificate = certificate;
     this.pin = pin;
-    this.use([]);
+    // The API server may be unavailable, so start with the peers that the previous process trusted.
+    this.use(this.storedPins());
   }
 
   isPeer(pin: string): boolean {
@@ -53,6 +54,16 @@ export class MemberKeys implements PeerKeys {
     if (text === this.written) return;
     this.write(keyFiles.pins, text);
     this.written = text;
+  }
+
+  /** Like `use`, but removes no peer. It is for a list that lacks the members whose Leases could not be read. */
+  add(pins: readonly string[], readers: readonly string[]): void {
+    this.use([...this.pins, ...pins], [...this.readers, ...readers]);
+  }
+
+  private storedPins(): string[] {
+    const path = join(this.folder, keyFiles.pins);
+    return existsSync(path) ? readFileSync(path, 'utf8').split('\n').filter(Boolean) : [];
   }
 
   private read(): ProcessKey | undefined {

@@ -1,7 +1,7 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { ClientRequest } from 'node:http';
 import { fenceKeys, quorumKeys } from '@sluice/contract';
-import { afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { logProgram } from '../../../hack/test/servers/replicated-log.ts';
 import { LONG_TAG } from '../../../hack/test/tier.ts';
 import { connectOrders, type Order, type OrderClient } from '../api/binary/client.ts';
@@ -206,3 +206,20 @@ test('members report their fsync latency, leadership leaves a suspect node, and 
   await expect.poll(order, patience).toBe('SLUICE_FENCED');
   await expect(connect(first)).rejects.toMatchObject({ code: 'SLUICE_FENCED' });
 });
+
+test('a member that restarts during an API server outage rejoins, and a failed read removes no peer', async () => {
+  const { leases, peerPort } = await startThree();
+  const [follower, other] = members.filter((member) => member !== leaderOf()) as [Member, Member];
+  leases.isUnavailable = true;
+  await follower.stopBook();
+  await follower.server.kill();
+  await follower.server.start();
+  await follower.startBook(leases, peerPort);
+  expect(await place(follower, 'rejoined')).toMatch(/^\d+$/);
+
+  leases.unreadable.add(other.name);
+  const add = vi.spyOn(follower.keys, 'add');
+  leases.isUnavailable = false;
+  await until('it has read the other Leases', () => add.mock.calls.length > 0);
+  expect(follower.keys.isPeer(other.keys.pin)).toBe(true);
+}, 60_000);

@@ -57,6 +57,8 @@ export interface MembershipView extends Registry {
   readonly readers: readonly string[];
   /** Whether this member's ordinal is within the desired member count. */
   readonly isWanted: boolean;
+  /** Whether a request for a Lease failed, so that pins may be missing. */
+  readonly isPartial?: boolean;
   readonly fence?: FenceReport | undefined;
 }
 
@@ -106,13 +108,19 @@ export class MemberRegistry {
       const pod = podOf(id);
       if (ordinalOf(book, pod) !== undefined) names.add(pod);
     }
+    let isPartial = false;
     // Treat a Lease that cannot be read as a member that has not reported yet.
-    const leases = await Promise.all([...names].map((name) => this.latest(name).catch(() => undefined)));
-    const found = leases.filter((one) => one !== undefined);
+    const readOther = (name: string): Promise<Lease | undefined> =>
+      this.find(name).catch(() => {
+        isPartial = true;
+        return undefined;
+      });
+    const found = (await Promise.all([...names].map(readOther))).filter((one) => one !== undefined);
     const backup = annotations[quorumKeys.backup];
-    const reader = backup === undefined ? undefined : await this.latest(backup).catch(() => undefined);
+    const reader = backup === undefined ? undefined : await readOther(backup);
     return {
       wanted,
+      isPartial,
       isWanted: (ordinalOf(book, this.options.pod) ?? 0) < wanted,
       first: firstMember(annotations),
       survivor: isLossAccepted(annotations) ? annotations[dataLossKeys.survivor] : undefined,
@@ -214,12 +222,17 @@ export class MemberRegistry {
   }
 
   private async latest(name: string): Promise<Lease> {
+    const found = await this.find(name);
+    if (found === undefined) throw new Error(`the operator has not created the Lease ${name} yet`);
+    return found;
+  }
+
+  private async find(name: string): Promise<Lease | undefined> {
     const { client, namespace, pod, lease } = this.options;
     const known = this.known.get(name);
     if (known !== undefined) return known;
     const found = await client.get(Lease, { namespace, name }, { timeoutMs: TIMEOUT_MS });
-    if (found === undefined) throw new Error(`the operator has not created the Lease ${name} yet`);
-    if (name === pod || name === lease) this.known.set(name, found);
+    if (found !== undefined && (name === pod || name === lease)) this.known.set(name, found);
     return found;
   }
 

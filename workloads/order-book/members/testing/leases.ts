@@ -6,6 +6,8 @@ export class Leases {
   private version = 0;
   /** While this is true, no Lease can be read or written, as in an API server outage. */
   isUnavailable = false;
+  /** The Leases whose reads fail. */
+  readonly unreadable = new Set<string>();
 
   make(name: string, annotations: Record<string, string> = {}): void {
     const metadata = { name, namespace: 'ns', resourceVersion: '0', annotations };
@@ -25,7 +27,7 @@ export class Leases {
 
   readonly client = {
     get: async (_: unknown, { name }: ObjectKey) => {
-      if (this.isUnavailable) throw new Error('the API server is unavailable');
+      if (this.isUnavailable || this.unreadable.has(name)) throw new Error('the API server is unavailable');
       return structuredClone(this.leases.get(name));
     },
     replace: async (_: unknown, lease: Lease) => {

@@ -27,7 +27,7 @@ type Publish = Parameters<typeof startBook>[0]['publish'];
 export class Member {
   readonly ordinal: number;
   readonly directory = mkdtempSync(join(tmpdir(), 'sluice-member-'));
-  readonly keys: MemberKeys;
+  keys: MemberKeys;
   server!: LogServer;
   book!: BookService;
   agent!: MemberAgent;
@@ -51,6 +51,7 @@ export class Member {
   }
 
   async startBook(leases: Leases, peerPort: number, publish?: Publish): Promise<void> {
+    this.keys = new MemberKeys(join(this.directory, 'keys'), this.name);
     const log = createLogger(this.name, process.env.SLUICE_TEST_LOG ?? 'silent');
     const where = { client: leases.client, clock: systemClock, namespace: 'ns', book: 'spot', lease: 'spot-leader' };
     const addressOf = (pod: string): string => addresses.get(pod) ?? '';
