@@ -17,6 +17,8 @@ export interface Health {
   /** Fails readiness permanently, regardless of the checks. This is the first step of a graceful shutdown. */
   drain(): void;
   readonly draining: boolean;
+  /** The number of requests that were served while draining. The HTTP service increments it. */
+  lateRequests: number;
   live(): HealthReport;
   ready(): HealthReport;
 }
@@ -35,6 +37,7 @@ export function createHealth(): Health {
     get draining() {
       return draining;
     },
+    lateRequests: 0,
     live: () => report(liveness),
     ready: () => report(readiness),
   };

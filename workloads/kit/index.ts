@@ -18,6 +18,7 @@ export {
 export { type ClientCertificate, clientCertificateProblem, clientTlsOptions } from './client-tls.ts';
 export { closeService } from './close-service.ts';
 export { CodedError, type CodedErrorOptions, defineErrors, type ErrorDefinition } from './coded-error.ts';
+export { awaitEndpointRemoval } from './endpoint-removal.ts';
 export { serviceErrors } from './errors.ts';
 export {
   accessLogOption,

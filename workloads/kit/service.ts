@@ -113,7 +113,10 @@ export function createService(options: ServiceOptions): FastifyInstance {
   app.setNotFoundHandler((request, reply) => sendProblem(notFoundError(request), request, reply, problemLog));
   // Hooks use callbacks, because a promise per hook and request would cost a tenth of the time of an empty route.
   app.addHook('onSend', (_request, reply, payload, done) => {
-    if (health.draining) reply.header('connection', 'close');
+    if (health.draining) {
+      health.lateRequests++;
+      reply.header('connection', 'close');
+    }
     done(null, payload);
   });
   authenticate(app, options.auth);

@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import {
   AccessLog,
   authFromOptions,
+  awaitEndpointRemoval,
   certificateFromOptions,
   installShutdown,
   listenHost,
@@ -69,17 +70,19 @@ async function main(): Promise<void> {
   if (pod !== undefined) {
     const beforeReport = (lease: Lease): void => exitOn(guard?.checkLate(lease), log);
     const lease = startLeaderLease(service, { ...pod, beforeReport, fence: members?.fence });
+    steps.unshift({ name: 'leave the Services', run: () => leaveServices(service) });
     steps.push(lease, { name: 'cluster', run: () => pod.close() });
   }
-  installShutdown({
-    log,
-    health: service.health,
-    steps,
-    // In a cluster, the Service needs a moment to route clients to other pods.
-    lameDuckMs: pod === undefined ? 0 : 1_000,
-  });
+  installShutdown({ log, health: service.health, steps });
   if (pod === undefined) process.stdout.write(startupBanner(service, directory, config, auth?.jwt));
   else logStartup(log, service);
+}
+
+/** Keeps serving until no Service routes to this pod. The leader Service does so until another member is the leader. */
+async function leaveServices({ store, health }: BookService): Promise<void> {
+  const isAlone = (store.member?.others.length ?? 0) === 0;
+  if (!isAlone) await store.handOver?.();
+  await awaitEndpointRemoval(systemClock, health, isAlone ? 1_000 : 3_000, isAlone).run();
 }
 
 /** Takes the place of the banner in a pod, where a log collector expects JSON. */

@@ -1,6 +1,7 @@
 import {
   AccessLog,
   type AuthConfig,
+  awaitEndpointRemoval,
   closeService,
   createAdminServer,
   createHealth,
@@ -130,7 +131,9 @@ export function createCounterService(options: CounterServiceOptions): CounterSer
     },
     listenAdmin: (port, host) => admin.listen(port, host),
     stopSteps: (lameDuckMs) => [
-      ...source.stopSteps({ name: 'service', run: () => closeService(app) }, lameDuckMs),
+      ...source.stopSteps({ name: 'service', run: () => closeService(app) }, (isAlone) =>
+        awaitEndpointRemoval(systemClock, health, lameDuckMs, isAlone),
+      ),
       {
         name: 'listeners',
         run: async () => {

@@ -2,7 +2,6 @@ import { CodedError } from '@sluice/kit';
 import { counterErrors } from './errors.ts';
 import { GaplessNumbers, type GaplessOptions } from './ledger/gapless.ts';
 import { type NumberSource, type SourceTelemetry, waitingLimits } from './number-source.ts';
-import { lameDuckStep } from './shared-source.ts';
 
 /** Creates the source for `Gapless` ordering. Every request needs an idempotency key, and every number is recorded. */
 export function createGaplessSource(
@@ -32,10 +31,6 @@ export function createGaplessSource(
       return numbers.next({ ...request, key });
     },
     view: () => numbers.view(),
-    stopSteps: (service, lameDuckMs) => [
-      lameDuckStep(options.clock, lameDuckMs),
-      service,
-      { name: 'ledger', run: () => numbers.close() },
-    ],
+    stopSteps: (service, lameDuck) => [lameDuck(false), service, { name: 'ledger', run: () => numbers.close() }],
   };
 }

@@ -18,10 +18,10 @@ export interface NumberSource {
   next(request: NumberRequest): Promise<Grant>;
   view(): AllocatorView;
   /**
-   * Returns the steps of a graceful shutdown, in order. `service` drains the requests in flight, and `lameDuckMs` is
-   * how long new ones may still arrive.
+   * Returns the steps of a graceful shutdown, in order. `service` drains the requests in flight, and `lameDuck` waits
+   * until no new ones arrive.
    */
-  stopSteps(service: ShutdownStep, lameDuckMs: number): ShutdownStep[];
+  stopSteps(service: ShutdownStep, lameDuck: (isAlone: boolean) => ShutdownStep): ShutdownStep[];
 }
 
 /** Limits on how long requests wait for numbers and how many may wait. They apply to every source. */

@@ -34,7 +34,7 @@ export interface ReplicaOptions {
   readonly tls: CertificateFiles | undefined;
 }
 
-/** The time allowed for the Service to stop routing requests to a pod that is no longer ready. */
+/** A terminating pod stops listening after this long without a request. */
 const LAME_DUCK_MS = 3_000;
 
 /** Starts one of the replicas that share a ledger, which is kept in a Lease or an external store. */

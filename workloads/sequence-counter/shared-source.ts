@@ -1,5 +1,4 @@
-import type { ShutdownStep } from '@sluice/kit';
-import { type Clock, pause } from '@sluice/runtime/clock';
+import type { Clock } from '@sluice/runtime/clock';
 import { countRejected } from '@sluice/runtime/serve';
 import type { Logger } from '@sluice/runtime/telemetry';
 import type { Allocator } from './core/allocator.ts';
@@ -67,7 +66,7 @@ export function createSharedSource(options: SharedSourceOptions, { registry, met
     start: () => driver.advance(),
     next: ({ counter, count }) => dispenser.next(counter, count),
     view,
-    stopSteps: (service, lameDuckMs) => {
+    stopSteps: (service, lameDuck) => {
       // If another replica is connected, hand over the ledger first and then forward requests. A lone replica releases
       // the ledger last, because no other replica could serve its requests in flight.
       const hasNoPeers = (): boolean => link?.hasNoPeers ?? true;
@@ -78,7 +77,7 @@ export function createSharedSource(options: SharedSourceOptions, { registry, met
       };
       return [
         { name: 'hand over lease', run: () => (hasNoPeers() ? undefined : release()) },
-        lameDuckStep(clock, lameDuckMs),
+        { name: 'wait for endpoint removal', run: () => lameDuck(hasNoPeers()).run() },
         service,
         { name: 'release ledger', run: release },
         { name: 'peers', run: () => link?.close() },
@@ -86,14 +85,6 @@ export function createSharedSource(options: SharedSourceOptions, { registry, met
       ];
     },
   };
-}
-
-/**
- * Returns a shutdown step that waits `lameDuckMs`, because requests keep arriving until the Service stops routing to
- * this pod.
- */
-export function lameDuckStep(clock: Clock, lameDuckMs: number): ShutdownStep {
-  return { name: 'wait for endpoint removal', run: () => (lameDuckMs > 0 ? pause(clock, lameDuckMs) : undefined) };
 }
 
 async function handOver(driver: Driver, link: PeerLink | undefined, log: Logger): Promise<void> {
