@@ -129,6 +129,115 @@ spec:
                   description: UID under which the snapshot is stored. Use it as spec.bootstrap.recovery.uid.
                   minLength: 1
                   maxLength: 64
+                target:
+                  type: object
+                  description: Storage location of the backups. Set exactly one of s3 and volume.
+                  properties:
+                    s3:
+                      type: object
+                      description: Location of the backups in an S3-compatible object store.
+                      required:
+                        - bucket
+                      properties:
+                        bucket:
+                          type: string
+                          description: Name of the bucket.
+                          minLength: 3
+                          maxLength: 63
+                          x-kubernetes-validations:
+                            - rule: self.matches('^[a-z0-9][a-z0-9.-]*[a-z0-9]$')
+                              message: 'must be a bucket name: 3 to 63 lower-case letters, digits, "." and "-"'
+                        prefix:
+                          type: string
+                          description: Prefix for the keys of all backup objects in the bucket.
+                          minLength: 0
+                          maxLength: 256
+                          default: ""
+                        endpoint:
+                          type: string
+                          description: URL of the S3-compatible endpoint. If unset, AWS S3 is used.
+                          minLength: 1
+                          maxLength: 256
+                          x-kubernetes-validations:
+                            - rule: self.matches('^https?://[A-Za-z0-9.-]+(:[0-9]{1,5})?$')
+                              message: must be a URL of scheme, host and port only, such as "https://minio.example:9000"
+                        region:
+                          type: string
+                          description: Region of the bucket, such as "eu-west-1". If unset, requests are signed for us-east-1 and follow
+                            redirects.
+                          minLength: 1
+                          maxLength: 63
+                          x-kubernetes-validations:
+                            - rule: self.matches('^[A-Za-z0-9][A-Za-z0-9_-]*$')
+                              message: must be a region name, such as "eu-west-1"
+                        credentials:
+                          type: string
+                          description: Source of the S3 credentials. AccessKey, the default, reads an access key from the Secret. SessionToken
+                            also reads the key sluice.dev_backup-session-token. PodIdentity uses the pod’s
+                            ServiceAccount through IRSA or EKS Pod Identity.
+                          enum:
+                            - AccessKey
+                            - SessionToken
+                            - PodIdentity
+                        roleArn:
+                          type: string
+                          description: IAM role for IRSA. The operator sets it as the eks.amazonaws.com/role-arn annotation of the ServiceAccount.
+                          minLength: 1
+                          maxLength: 2048
+                          x-kubernetes-validations:
+                            - rule: self.matches('^arn:[a-z-]+:iam::[0-9]{12}:role/[A-Za-z0-9+=,.@_/-]+$')
+                              message: must be the ARN of an IAM role, such as "arn:aws:iam::111122223333:role/books"
+                        secretName:
+                          type: string
+                          description: "Name of a Secret in the same namespace that holds the S3 credentials in the keys
+                            sluice.dev_backup-access-key-id and sluice.dev_backup-secret-access-key. If the endpoint
+                            uses a private CA, add its certificate in the key ca.crt. With credentials PodIdentity, the
+                            Secret need not exist. Default: sluice-backup."
+                          minLength: 1
+                          maxLength: 253
+                          default: sluice-backup
+                          x-kubernetes-validations:
+                            - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                              message: 'must be the name of an object: lower-case letters, digits, "-" and ".", starting and ending with a letter or
+                                digit'
+                      x-kubernetes-validations:
+                        - rule: "!has(self.roleArn) || has(self.credentials) && self.credentials == 'PodIdentity'"
+                          message: roleArn requires credentials PodIdentity
+                    volume:
+                      type: object
+                      description: Location of the backups on a persistent volume in this cluster.
+                      required:
+                        - claimName
+                      properties:
+                        claimName:
+                          type: string
+                          description: Name of a PersistentVolumeClaim in the same namespace that holds the backups.
+                          minLength: 1
+                          maxLength: 253
+                          x-kubernetes-validations:
+                            - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                              message: 'must be the name of an object: lower-case letters, digits, "-" and ".", starting and ending with a letter or
+                                digit'
+                  x-kubernetes-validations:
+                    - rule: has(self.s3) != has(self.volume)
+                      message: must have exactly one of s3 and volume
+                encryption:
+                  type: object
+                  description: Client-side encryption of the backups. Data is encrypted with AES-256-GCM before it leaves the pod.
+                  required:
+                    - secretName
+                  properties:
+                    secretName:
+                      type: string
+                      description: "Name of a Secret in the same namespace that holds the encryption key, at least 32 random characters, in
+                        the key sluice.dev_backup-encryption-key. Keep a copy outside the cluster: backups cannot be
+                        restored without it."
+                      minLength: 1
+                      maxLength: 253
+                      x-kubernetes-validations:
+                        - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                          message: 'must be the name of an object: lower-case letters, digits, "-" and ".", starting and ending with a letter or
+                            digit'
                 snapshot:
                   type: string
                   description: Name of the snapshot object in the backup target.

@@ -70,3 +70,10 @@ test('warns if the source hibernated before its last commands were archived', ()
     'archiving has stopped (ArchiveBehind). Commands after 2026-01-01T11:00:00Z may be missing.',
   ]);
 });
+
+test('a Backup from before a change of the prefix is restored from its own target', () => {
+  const place = { target: { s3: { ...backup.target.s3, prefix: 'old' } }, encryption: { secretName: 'old-key' } };
+  const earlier = snapshot({ phase: 'Completed', uid: 'current', sequence: '9', ...place });
+  for (const book of [source(), bookWith({})])
+    expect(planRestore(book, 'copy', { backup: earlier }).book.spec.bootstrap?.recovery).toMatchObject(place);
+});

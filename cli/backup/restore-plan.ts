@@ -1,4 +1,4 @@
-import type { Backup, OrderBook } from '@sluice/api';
+import { type Backup, type BackupPlace, isSameLocation, type OrderBook } from '@sluice/api';
 import { UsageError } from '../plugin/errors.ts';
 import { currentCondition } from '../plugin/readiness.ts';
 
@@ -14,7 +14,7 @@ export interface RestorePlan {
   readonly warnings: readonly string[];
 }
 
-interface RecoveryPoint {
+interface RecoveryPoint extends Partial<BackupPlace> {
   readonly uid: string;
   readonly toTime?: string;
   readonly toSequence?: string;
@@ -30,28 +30,44 @@ export function planRestore(source: OrderBook, name: string, target: RecoveryTar
   const { name: orderBookName, namespace = '' } = source.metadata;
   const { publish, service, backup, ...shared } = source.spec;
   if (name === orderBookName) throw new UsageError(`cannot restore ${name} in place. Choose a new name`);
-  if (backup === undefined)
+  if (backup === undefined && target.backup?.status?.target === undefined)
     throw new Error(`OrderBook ${orderBookName} has no backups, because spec.backup is not set`);
-  const point = target.backup === undefined ? pointInRange(source, target) : pointOf(target.backup, orderBookName);
+  const point = target.backup === undefined ? pointInRange(source, target) : pointOf(target.backup, source);
   const backedUp = currentCondition(source, 'BackedUp');
   const mayBeStale = backedUp?.status === 'False' && (point.toSequence ?? point.toTime) === undefined;
   const warnings = [
     publish && 'spec.publish is not copied. Set it with a new subject before clients trade.',
     service && "spec.service is not copied, because it could claim the source's external address.",
-    backup.target.volume && `spec.backup is not copied, so ${name} has no backups. Set it with a separate volume.`,
+    backup?.target.volume && `spec.backup is not copied, so ${name} has no backups. Set it with a separate volume.`,
     mayBeStale &&
       `archiving has stopped (${backedUp.reason}). Commands after ${source.status?.backup?.lastTime} may be missing.`,
   ].filter((warning) => typeof warning === 'string');
-  const spec = { ...shared, ...(backup.target.s3 && { backup }), bootstrap: { recovery: { orderBookName, ...point } } };
+  const spec = {
+    ...shared,
+    ...(backup?.target.s3 && { backup }),
+    bootstrap: { recovery: { orderBookName, ...point } },
+  };
   return { book: { apiVersion: source.apiVersion, kind: source.kind, metadata: { namespace, name }, spec }, warnings };
 }
 
-function pointOf({ metadata: { name }, spec, status }: Backup, book: string): RecoveryPoint {
+function pointOf({ metadata: { name }, spec, status }: Backup, source: OrderBook): RecoveryPoint {
+  const book = source.metadata.name;
   if (spec.orderBookName !== book)
     throw new UsageError(`Backup ${name} belongs to ${spec.orderBookName}, not to ${book}`);
   const { phase = 'Pending', uid, sequence } = status ?? {};
-  if (phase === 'Completed' && uid !== undefined && sequence !== undefined) return { uid, toSequence: sequence };
+  if (phase === 'Completed' && uid !== undefined && sequence !== undefined)
+    return { uid, toSequence: sequence, ...formerPlace(status, source) };
   throw new Error(`Backup ${name} is ${phase}. Choose one that is Completed`);
+}
+
+/** Returns the target and keys of a Backup that was taken before the order book changed its target. */
+function formerPlace(
+  { target, encryption }: Backup['status'] = {},
+  { spec: { backup } }: OrderBook,
+): Partial<BackupPlace> {
+  if (target === undefined || isSameLocation(target, backup?.target)) return {};
+  // The Secret may hold a later key by now, with the former one among the book's previous keys.
+  return { target, ...(encryption && { encryption, previousKeys: backup?.previousKeys ?? [] }) };
 }
 
 function pointInRange(

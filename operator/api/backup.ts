@@ -8,6 +8,7 @@ import {
   MAX_NAME_LENGTH,
   VERSION,
 } from './kind.ts';
+import { encryption, target } from './order-book-backup.ts';
 import { choice, decimal64, flag, integer, object, optional, type Static, text, time } from './schema.ts';
 import { schemaNode } from './schema-node.ts';
 import { commonStatus, label } from './shared-fields.ts';
@@ -32,6 +33,8 @@ const status = object('Most recently observed state of the Backup.', {
     ),
   ),
   uid: optional(text('UID under which the snapshot is stored. Use it as spec.bootstrap.recovery.uid.', { max: 64 })),
+  target: optional(target),
+  encryption: optional(encryption),
   snapshot: optional(text('Name of the snapshot object in the backup target.', { max: 253 })),
   sequence: optional(
     decimal64('Sequence number of the last command in the snapshot. Use it as spec.bootstrap.recovery.toSequence.'),

@@ -1,6 +1,7 @@
 export { type Activity, IDLE_AFTER_DAYS, inactiveSinceMs } from './activity.ts';
 export * from './app-deployment.ts';
 export * from './backup.ts';
+export { isSameLocation } from './backup-location.ts';
 export { type ConditionReasons, conditionReasons, type ReasonRow, type Severity } from './condition-reasons.ts';
 export { conditionSeverity } from './condition-severity.ts';
 export { type TSchema, UNBUILT, type Unbuilt, unbuiltFields } from './deprecated.ts';
@@ -19,3 +20,4 @@ export type { SchemaNode } from './schema-node.ts';
 export * from './sequence-counter.ts';
 export { AUTH_WAYS, type Auth, type Expose, type Exposed, type NetworkPolicySpec, type Tls } from './shared-fields.ts';
 export type { MaintenanceWindow } from './upgrade-policy.ts';
+export { MAX_HALTED_VERSIONS } from './upgrade-policy.ts';

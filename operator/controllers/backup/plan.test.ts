@@ -70,3 +70,13 @@ test('a snapshot expires when the restorable range of its history moves past it'
   expect(from('book', '2026-12-24T10:00:00Z')).toBe('Expired False Expired');
   expect(from('book-2', '2026-12-24T10:00:00Z')).toBe('Completed True Completed');
 });
+
+test('a Backup records its target, and does not expire when the prefix changes', () => {
+  const at = (prefix: string) => ({ target: { s3: { bucket: 'books', prefix, secretName: 'store' } } });
+  const { status } = seen(bookWith({}, at('old')), { snapshots: [snapshot] });
+  expect(status).toMatchObject(at('old'));
+  expect(seen(bookWith({}, at('new')), { snapshots: [snapshot] }, status).status).toMatchObject(at('old'));
+  const later = { backup: { uid: 'book', firstTime: '2026-12-25T09:00:00Z' } };
+  expect(seen(bookWith(later, at('new')), {}, status).summary).toBe('Completed True Completed');
+  expect(seen(bookWith(later, at('old')), {}, status).summary).toBe('Expired False Expired');
+});

@@ -1,4 +1,4 @@
-import type { BackupStatus } from '@sluice/api';
+import { type BackupStatus, isSameLocation } from '@sluice/api';
 import { backupName, type SnapshotRecord } from '@sluice/contract';
 import type { ConditionInput } from '@sluice/runtime';
 import { describeProblem, SNAPSHOT_ANNOTATION } from '../children/backup-report.ts';
@@ -61,7 +61,11 @@ function assess(observed: Observed): Assessment {
   const record = report?.snapshots.find((snapshot) =>
     name === undefined ? snapshot.requests.includes(backup.metadata.uid ?? '') : snapshot.name === name,
   );
-  if (report !== undefined && record !== undefined) return completed(factsOf(record, report.uid));
+  if (report !== undefined && record !== undefined)
+    return completed({
+      ...factsOf(record, report.uid),
+      ...placeOf(known.target === undefined ? observed.book?.spec.backup : known),
+    });
   if (known.phase === 'Completed') return isPruned(observed, known) ? expired(known) : completed(known);
   return name !== undefined && report?.range !== undefined ? expired(known) : waiting(observed);
 }
@@ -79,11 +83,16 @@ function factsOf({ name, sequence, takenAt, bytes, verified, keyId }: SnapshotRe
   };
 }
 
+function placeOf({ target, encryption }: Facts = {}): Facts {
+  return { ...(target !== undefined && { target }), ...(encryption !== undefined && { encryption }) };
+}
+
 /**
  * Whether retention has removed the Backup's snapshot. It removes snapshots only from the backup history that the order
  * book currently writes.
  */
-function isPruned({ book }: Observed, { uid, time = '' }: Facts): boolean {
+function isPruned({ book }: Observed, { uid, target, time = '' }: Facts): boolean {
+  if (target !== undefined && !isSameLocation(target, book?.spec.backup?.target)) return false;
   const range = book?.status?.backup;
   return range !== undefined && range.uid === uid && Date.parse(time) < Date.parse(range.firstTime);
 }
