@@ -71,6 +71,12 @@ function fleet(resources: Upgradable[], spec: Partial<FleetUpgradeSpec> = {}, ot
 }
 
 describe('waves', () => {
+  test('a tenant’s unready resources do not enlarge the canary wave', () => {
+    const conditions = [condition('Ready', 'False', 'Progressing', START_MS)];
+    const unready = Array.from({ length: 900 }, (_, index) => resource(`u${index}`, {}, { conditions }));
+    expect(fleet([...books(100), ...unready], { maxConcurrent: 100 }).reconcile().active).toHaveLength(1);
+  });
+
   test('200 resources are upgraded in waves of 2, 20, 100 and 200, each followed by the soak time', () => {
     const { reconcile, finishWave, events } = fleet(books(200));
     for (const [index, upgraded] of [2, 20, 100, 200].entries()) {

@@ -49,12 +49,16 @@ function hasRoom(spec: FleetUpgradeSpec, targets: Targets, wave: number): boolea
 /** Returns how many more resources of each kind may start by the end of `wave`. Every wave tests every kind. */
 function roomByKind({ kinds, waves }: FleetUpgradeSpec, targets: Targets, wave: number): Map<string, number> {
   const percent = waves[wave - 1] ?? 100;
+  const startable = targets.pending.filter(({ isStartable }) => isStartable);
   return new Map(
     kinds.map((kind) => {
       const count = (list: readonly { readonly resource: Upgradable }[]): number =>
         list.reduce((sum, { resource }) => sum + (resource.kind === kind ? 1 : 0), 0);
       const started = count(targets.upgraded) + count(targets.upgrading);
-      const quota = Math.ceil(((started + count(targets.pending)) * percent) / 100);
+      const total = started + count(targets.pending);
+      // Only the last wave waits for resources that cannot start. In the others, they would enlarge the wave for the rest.
+      const counted = percent === 100 ? total : started + count(startable);
+      const quota = Math.max(Math.min(1, total), Math.ceil((counted * percent) / 100));
       return [kind, Math.max(0, quota - started)];
     }),
   );
