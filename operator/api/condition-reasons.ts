@@ -289,7 +289,11 @@ export const conditionReasons: readonly ConditionReasons[] = [
       ['AsSpecified', 'True', 'The volumes have the requested size.', 'ok'],
       ['NoVolume', 'False', 'No claim exists yet.', 'info'],
       ['Growing', 'False', 'A volume is being expanded.', 'info'],
-      ['GrowthNotSupported', 'False', 'The StorageClass does not allow expansion.', 'warning'],
+      ['Replacing', 'False', 'The members get new volumes, one at a time.', 'info'],
+      ['GrowthNotSupported', 'False', 'The StorageClass of the only member does not allow expansion.', 'warning'],
+      ['OtherStorageClass', 'False', 'The volume of the only member cannot move to another class.', 'warning'],
+      ['StorageClassNotFound', 'False', 'The requested StorageClass does not exist.', 'warning'],
+      ['MaxSizeReached', 'False', 'The volumes are nearly full, and may not grow further.', 'warning'],
     ],
   },
   {

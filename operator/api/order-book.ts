@@ -28,6 +28,7 @@ import {
   object,
   optional,
   quantity,
+  type Rule,
   type Static,
   text,
   textLike,
@@ -104,27 +105,24 @@ const journal = object(
   { default: {} },
 );
 
+const volumeRange = { min: '100Mi', max: '64Ti', example: '"10Gi"' };
+
 const storage = object(
   'Persistent volume of each member (pod).',
   {
     size: quantity(
-      'Size of each volume, as a Kubernetes quantity from 100Mi to 64Ti. Can be increased but not decreased.',
-      {
-        min: '100Mi',
-        max: '64Ti',
-        example: '"10Gi"',
-        default: '1Gi',
-        rules: [
-          {
-            rule: '!isQuantity(self) || !isQuantity(oldSelf) || quantity(self).compareTo(quantity(oldSelf)) >= 0',
-            message: 'may not shrink: a volume can only be expanded',
-          },
-        ],
-      },
+      'Size of each volume, as a Kubernetes quantity from 100Mi to 64Ti. Cannot be decreased below status.volumeSize.',
+      { ...volumeRange, default: '1Gi' },
+    ),
+    maxSize: optional(
+      quantity(
+        'Enables automatic growth up to this size. The volumes grow by half whenever the leader’s is 80% full.',
+        volumeRange,
+      ),
     ),
     storageClassName: optional(
       objectName(
-        'StorageClass of the volumes. If unset, the default StorageClass of the cluster is used. Cannot be changed.',
+        'StorageClass of the volumes. If it was never set, the default StorageClass of the cluster is used. After a change, an order book with at least three members replaces its volumes one at a time.',
       ),
     ),
   },
@@ -132,12 +130,21 @@ const storage = object(
     default: {},
     rules: [
       {
-        rule: 'has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) || self.storageClassName == oldSelf.storageClassName)',
-        message: 'storageClassName may not change: existing data is not migrated to a new volume',
+        rule: '!has(self.maxSize) || !isQuantity(self.maxSize) || !isQuantity(self.size) || quantity(self.maxSize).compareTo(quantity(self.size)) >= 0',
+        message: 'maxSize must be at least size',
       },
     ],
   },
 );
+
+const isAtLeast = (size: string): string =>
+  `isQuantity(${size}) && quantity(self.spec.storage.size).compareTo(quantity(${size})) >= 0`;
+
+/** Allows an expansion that did not happen to be reverted. The rule is declared on the whole OrderBook, because it reads the status. */
+const shrinkRule: Rule = {
+  rule: `!isQuantity(self.spec.storage.size) || ${isAtLeast('oldSelf.spec.storage.size')} || has(oldSelf.status) && has(oldSelf.status.volumeSize) && ${isAtLeast('oldSelf.status.volumeSize')}`,
+  message: 'spec.storage.size may not shrink below status.volumeSize: a volume can only be expanded',
+};
 
 const limits = object(
   'Order and rate limits, per account and for the order book as a whole.',
@@ -338,6 +345,7 @@ const status = object('Most recently observed state of the OrderBook.', {
     ),
   ),
   suspectNodes: optional(suspectNodes),
+  volumeSize: optional(text('Size of the smallest volume, as a Kubernetes quantity.', { max: 32 })),
   timeline: optional(
     integer(
       'Number of the current history. It is absent for the first, and increases each time a data loss is accepted.',
@@ -384,7 +392,7 @@ export const orderBookKind: KindDefinition<OrderBook> = {
     'OrderBook runs a price-time priority matching engine as a managed database. Every command is written to a journal before it is acknowledged.',
   spec: schemaNode(spec),
   status: schemaNode(status),
-  rules: [...nameRules, bootstrapRule, standbyRule],
+  rules: [...nameRules, bootstrapRule, standbyRule, shrinkRule],
   conditions: {
     ...commonConditions,
     ...idleCondition,
@@ -406,7 +414,7 @@ export const orderBookKind: KindDefinition<OrderBook> = {
       'The state of a member differs from that of the majority, and the member is restarting to rebuild it. Present only with more than one member.',
     MembersSpread: 'No two members run on the same node. Present only with more than one member.',
     NodeSuspect: 'A member runs on a node that shows signs of failure. Present only with more than one member.',
-    VolumeSized: 'The volumes have the size requested in spec.storage.size.',
+    VolumeSized: 'The volumes have the size and the StorageClass that spec.storage requests.',
   },
   columns: [
     { name: 'Version', type: 'string', jsonPath: '.status.version', description: 'Version that is currently running.' },

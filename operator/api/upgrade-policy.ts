@@ -1,4 +1,4 @@
-import { choice, integer, listOf, object, optional, type Rule, type Static, text, textLike } from './schema.ts';
+import { choice, integer, listOf, object, optional, type Rule, type Static, text, textLike, time } from './schema.ts';
 
 // The fields with which an OrderBook or a SequenceCounter opts in to automatic upgrades.
 
@@ -62,7 +62,19 @@ export const upgradeRules: readonly Rule[] = [
   },
 ];
 
+export const MAX_HALTED_VERSIONS = 16;
+
 export const upgradeStatus = {
+  haltedVersions: optional(
+    listOf(
+      object('A version whose FleetUpgrade halted.', {
+        version: text('The version.', { max: 63 }),
+        time: time('Time at which the FleetUpgrade halted.'),
+      }),
+      'Versions whose FleetUpgrade halted, until a FleetUpgrade to the same version completes. New resources with upgrade Fleet avoid them.',
+      { max: MAX_HALTED_VERSIONS },
+    ),
+  ),
   selectedVersion: optional(
     text('Version that the release channel selected. Pods may still run an earlier one. Set only with spec.channel.', {
       max: 63,

@@ -109,6 +109,8 @@ export const reportKeys = {
   publishSentence: 'sluice.dev/publish-sentence',
   /** `true` while the leader rejects orders because its volume is full, and absent otherwise. */
   volumeFull: 'sluice.dev/volume-full',
+  /** The size in bytes of the filesystem on the leader's volume. */
+  volumeBytes: 'sluice.dev/volume-bytes',
 } as const;
 
 /** Lease annotations with which the operator and the members coordinate the membership of a replicated order book. */
@@ -142,7 +144,7 @@ export const quorumKeys = {
   follows: 'sluice.dev/follows',
   /** On a member's Lease: the region of its node. Empty if unknown. */
   region: 'sluice.dev/region',
-  /** On a member's Lease: the percentage of its volume that is used. */
+  /** On a member's Lease and on the leader Lease: the percentage of its volume that is used. */
   diskUsed: 'sluice.dev/disk-used',
   /** On a member's Lease: the median duration of its recent log writes in milliseconds. Empty if there were too few. */
   fsyncMs: 'sluice.dev/fsync-ms',

@@ -200,8 +200,8 @@ spec:
                   properties:
                     size:
                       type: string
-                      description: "Size of each volume, as a Kubernetes quantity from 100Mi to 64Ti. Can be increased but not decreased.
-                        Default: 1Gi."
+                      description: "Size of each volume, as a Kubernetes quantity from 100Mi to 64Ti. Cannot be decreased below
+                        status.volumeSize. Default: 1Gi."
                       minLength: 1
                       maxLength: 20
                       default: 1Gi
@@ -209,12 +209,19 @@ spec:
                         - rule: isQuantity(self) && quantity(self).compareTo(quantity('100Mi')) >= 0 && quantity(self).compareTo(quantity('64Ti'))
                             <= 0
                           message: must be a Kubernetes quantity from "100Mi" to "64Ti", such as "10Gi"
-                        - rule: "!isQuantity(self) || !isQuantity(oldSelf) || quantity(self).compareTo(quantity(oldSelf)) >= 0"
-                          message: "may not shrink: a volume can only be expanded"
-                          reason: FieldValueForbidden
+                    maxSize:
+                      type: string
+                      description: Enables automatic growth up to this size. The volumes grow by half whenever the leader’s is 80% full.
+                      minLength: 1
+                      maxLength: 20
+                      x-kubernetes-validations:
+                        - rule: isQuantity(self) && quantity(self).compareTo(quantity('100Mi')) >= 0 && quantity(self).compareTo(quantity('64Ti'))
+                            <= 0
+                          message: must be a Kubernetes quantity from "100Mi" to "64Ti", such as "10Gi"
                     storageClassName:
                       type: string
-                      description: StorageClass of the volumes. If unset, the default StorageClass of the cluster is used. Cannot be changed.
+                      description: StorageClass of the volumes. If it was never set, the default StorageClass of the cluster is used. After a
+                        change, an order book with at least three members replaces its volumes one at a time.
                       minLength: 1
                       maxLength: 253
                       x-kubernetes-validations:
@@ -222,10 +229,9 @@ spec:
                           message: 'must be the name of an object: lower-case letters, digits, "-" and ".", starting and ending with a letter or
                             digit'
                   x-kubernetes-validations:
-                    - rule: has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName) ||
-                        self.storageClassName == oldSelf.storageClassName)
-                      message: "storageClassName may not change: existing data is not migrated to a new volume"
-                      reason: FieldValueForbidden
+                    - rule: "!has(self.maxSize) || !isQuantity(self.maxSize) || !isQuantity(self.size) ||
+                        quantity(self.maxSize).compareTo(quantity(self.size)) >= 0"
+                      message: maxSize must be at least size
                 limits:
                   type: object
                   description: Order and rate limits, per account and for the order book as a whole.
@@ -2043,6 +2049,29 @@ spec:
                   description: Version that all pods are running. Unset while pods run different versions.
                   minLength: 1
                   maxLength: 63
+                haltedVersions:
+                  type: array
+                  description: Versions whose FleetUpgrade halted, until a FleetUpgrade to the same version completes. New resources with
+                    upgrade Fleet avoid them.
+                  minItems: 0
+                  maxItems: 16
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: object
+                    description: A version whose FleetUpgrade halted.
+                    required:
+                      - version
+                      - time
+                    properties:
+                      version:
+                        type: string
+                        description: The version.
+                        minLength: 1
+                        maxLength: 63
+                      time:
+                        type: string
+                        description: Time at which the FleetUpgrade halted.
+                        format: date-time
                 selectedVersion:
                   type: string
                   description: Version that the release channel selected. Pods may still run an earlier one. Set only with spec.channel.
@@ -2213,6 +2242,11 @@ spec:
                         type: string
                         description: Time at which the signal was last observed, to within a minute.
                         format: date-time
+                volumeSize:
+                  type: string
+                  description: Size of the smallest volume, as a Kubernetes quantity.
+                  minLength: 1
+                  maxLength: 32
                 timeline:
                   type: integer
                   description: Number of the current history. It is absent for the first, and increases each time a data loss is accepted.
@@ -2321,6 +2355,12 @@ spec:
                 has(self.spec.bootstrap.recovery.standby) && self.spec.bootstrap.recovery.standby || has(oldSelf.status)
                 && has(oldSelf.status.sequence)"
               message: "spec.bootstrap.recovery.standby may not be unset before the promotion: run kubectl sluice book promote"
+              reason: FieldValueForbidden
+            - rule: "!isQuantity(self.spec.storage.size) || isQuantity(oldSelf.spec.storage.size) &&
+                quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0 ||
+                has(oldSelf.status) && has(oldSelf.status.volumeSize) && isQuantity(oldSelf.status.volumeSize) &&
+                quantity(self.spec.storage.size).compareTo(quantity(oldSelf.status.volumeSize)) >= 0"
+              message: "spec.storage.size may not shrink below status.volumeSize: a volume can only be expanded"
               reason: FieldValueForbidden
       subresources:
         status: {}

@@ -1236,6 +1236,29 @@ spec:
                   description: Version that all pods are running. Unset while pods run different versions.
                   minLength: 1
                   maxLength: 63
+                haltedVersions:
+                  type: array
+                  description: Versions whose FleetUpgrade halted, until a FleetUpgrade to the same version completes. New resources with
+                    upgrade Fleet avoid them.
+                  minItems: 0
+                  maxItems: 16
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: object
+                    description: A version whose FleetUpgrade halted.
+                    required:
+                      - version
+                      - time
+                    properties:
+                      version:
+                        type: string
+                        description: The version.
+                        minLength: 1
+                        maxLength: 63
+                      time:
+                        type: string
+                        description: Time at which the FleetUpgrade halted.
+                        format: date-time
                 selectedVersion:
                   type: string
                   description: Version that the release channel selected. Pods may still run an earlier one. Set only with spec.channel.

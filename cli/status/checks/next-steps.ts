@@ -101,7 +101,7 @@ const adviceByType: ReadonlyMap<string, Advice> = new Map(
       'kubectl sluice report $resource --logs',
     ),
     NodeSuspect: advice('Repair the node, or cordon and evacuate it.', 'kubectl sluice fleet nodes'),
-    VolumeSized: advice('Set allowVolumeExpansion on the StorageClass.'),
+    VolumeSized: advice('Correct spec.storage or the StorageClass, as the message describes.', EDIT),
     Published: advice('Correct the stream as the message describes, or set a new spec.publish.subject.', LOGS),
     BackedUp: advice('Check the backup pod. New commands are not backed up until it recovers.', BACKUP_LOGS),
     BackupVerified: advice(

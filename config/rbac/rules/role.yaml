@@ -49,10 +49,11 @@ rules:
   - apiGroups: [gateway.networking.k8s.io]
     resources: [httproutes]
     verbs: [get, list, watch, create, patch, delete]
-  # All kinds: children that only the garbage collector deletes, together with their owner.
+  # An OrderBook's StatefulSet is recreated, without its pods, to change its immutable volume claim template.
   - apiGroups: [apps]
     resources: [statefulsets]
-    verbs: [get, list, watch, create, patch]
+    verbs: [get, list, watch, create, patch, delete]
+  # All kinds: children that only the garbage collector deletes, together with their owner.
   - apiGroups: [""]
     resources: [configmaps, serviceaccounts]
     verbs: [get, list, watch, create, patch]
@@ -69,7 +70,8 @@ rules:
     resources: [leases]
     verbs: [get, list, watch, create, update, patch, delete]
   # OrderBook: its volumes outlive it unless deletionPolicy is Delete. Expansion depends on their StorageClass (cluster-reader.yaml).
-  # A volume is deleted only to reinitialize a member (sluice.dev/reclone) while all others serve, or with its book under deletionPolicy Delete.
+  # A volume is deleted only to reinitialize a member while all others serve, after the backups hold all of its data
+  # (restore in place, demotion), or with its book under deletionPolicy Delete.
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [get, list, watch, patch, delete]

@@ -8,11 +8,7 @@ import {
   requeueAfter,
   type StatefulSet,
 } from '@sluice/runtime';
-import {
-  observeFleet,
-  type Upgradable,
-  watchingFleetUpgrades,
-} from '../../../operator/controllers/framework/fleet-permit.ts';
+import { createFleet, type Upgradable } from '../../../operator/controllers/framework/fleet-permit.ts';
 import { followChannel } from '../../../operator/controllers/framework/release-channel.ts';
 import { NEW_VERSION, OLD_VERSION } from './population.ts';
 
@@ -32,13 +28,14 @@ export interface Pods {
  */
 export function standInController(kind: UpgradableKind, pods: Pods): Controller {
   const resource = resourceOf[kind];
-  return watchingFleetUpgrades(controller(resource), kind).reconcile(async (key, ctx) => {
+  const upgrades = createFleet(resource);
+  return upgrades.watch(controller(resource)).reconcile(async (key, ctx) => {
     const primary = ctx.cache.get(resource, key);
     if (primary === undefined) return done();
     const isUpgraded = pods.readyTimeOf(key.name) !== undefined;
     const containers = [{ name: 'main', image: images[isUpgraded ? NEW_VERSION : OLD_VERSION] }];
     const statefulSet = { spec: { template: { spec: { containers } } } } as StatefulSet;
-    const fleet = await observeFleet(ctx, primary);
+    const fleet = await upgrades.observe(ctx, primary);
     const selectedVersion = followChannel(primary, { statefulSet, images, fleet }, ctx.nowMs)?.version;
     const version = selectedVersion ?? primary.spec.version;
     if (version === NEW_VERSION && !isUpgraded) pods.upgrade(key.name);

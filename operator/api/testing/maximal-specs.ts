@@ -170,7 +170,7 @@ export const maximalOrderBook = {
   version: '1.0.0',
   replicas: 9,
   journal: { type: 'Replicated', fsync: 'EveryBatch', snapshotEvery: 1_000_000_000 },
-  storage: { size: '64Ti', storageClassName: 'standard' },
+  storage: { size: '64Ti', maxSize: '64Ti', storageClassName: 'standard' },
   limits: {
     maxOrdersPerAccount: 1_000_000,
     ordersPerSecondPerAccount: 1_000_000,

@@ -242,12 +242,7 @@ export const orderBookRejections: readonly Rejection[] = [
     'must be an https:// URL',
   ),
   update('the volume shrinks', { storage: { size: '2Gi' } }, { storage: { size: '2000Mi' } }, 'may not shrink'),
-  update(
-    'the storage class changes',
-    { storage: { storageClassName: 'fast' } },
-    { storage: { storageClassName: 'slow' } },
-    'storageClassName may not change',
-  ),
+  update('a maximum below the size', {}, { storage: { size: '2Gi', maxSize: '1Gi' } }, 'maxSize must be at least size'),
   update(
     'a recovery added to an existing book',
     {},

@@ -16,13 +16,19 @@ type Rules = NonNullable<Role['rules']>;
  * Builds a resource's ServiceAccount, Role and RoleBinding, which share one name and grant only `rules`. The token is
  * not mounted automatically, so a pod that needs it must opt in.
  */
-export function podIdentity(metadata: ObjectMeta, rules: Rules, settings: ServiceAccountSettings = {}): PlannedApply[] {
+export function podIdentity(
+  metadata: ObjectMeta,
+  rules: Rules,
+  settings: ServiceAccountSettings = {},
+  imagePullSecrets: readonly { readonly name: string }[] = [],
+): PlannedApply[] {
   const { name, namespace = '' } = metadata;
   const account: ServiceAccount = {
     apiVersion: 'v1',
     kind: 'ServiceAccount',
     metadata: withUserMetadata(metadata, settings),
     automountServiceAccountToken: false,
+    ...(imagePullSecrets.length > 0 && { imagePullSecrets: [...imagePullSecrets] }),
   };
   const role: Role = { apiVersion: 'rbac.authorization.k8s.io/v1', kind: 'Role', metadata, rules };
   const binding: RoleBinding = {

@@ -1,54 +1,14 @@
-import type { ImageCatalog, PodSettings } from '@sluice/api';
-import { canonicalJson, type StatefulSet } from '@sluice/runtime';
-import type { PodSecurityIds } from './pod-security.ts';
-import { digest } from './service.ts';
+import type { PodSettings } from '@sluice/api';
+import type { StatefulSet } from '@sluice/runtime';
+import { type TemplatePlatform, templatePullSecrets } from './platform.ts';
 
 // Applies a resource's pod settings, and the settings of the installation, to a pod template that the operator built.
 
 export type PodTemplate = NonNullable<StatefulSet['spec']>['template'];
 type PodSpec = NonNullable<PodTemplate['spec']>;
 
-/** The settings of an operator installation that apply to the pods of all order books and counters. */
-export interface Platform {
-  readonly imagePullSecrets?: ImageCatalog['imagePullSecrets'] | undefined;
-  readonly podSecurityIds?: PodSecurityIds | undefined;
-}
-
-/**
- * Pod template annotation that holds a digest of the pod settings. A template without it was written by an operator
- * version with other defaults. It keeps those defaults until a change replaces its pods anyway.
- */
-const SETTINGS_ANNOTATION = 'sluice.dev/pod-settings';
 /** Lists the emptyDir volumes that do not prevent cluster-autoscaler from removing the pod's node. */
 const EVICTABLE_VOLUMES = 'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes';
-
-function settingsDigest(settings: PodSettings = {}, platform: Platform = {}): string {
-  const { imagePullSecrets = [], podSecurityIds = 'fixed' } = platform;
-  return digest(canonicalJson([settings, imagePullSecrets, podSecurityIds]));
-}
-
-function appliedDigest(statefulSet: StatefulSet | undefined): string | undefined {
-  return statefulSet?.spec?.template.metadata?.annotations?.[SETTINGS_ANNOTATION];
-}
-
-/** Reports whether the StatefulSet's template was built from these settings. */
-export function hasPodSettings(
-  statefulSet: StatefulSet | undefined,
-  settings: PodSettings | undefined,
-  platform: Platform | undefined,
-): boolean {
-  return (appliedDigest(statefulSet) ?? settingsDigest()) === settingsDigest(settings, platform);
-}
-
-/** Reports whether an operator version without pod settings wrote the StatefulSet's template. */
-export function hasEarlierDefaults(statefulSet: StatefulSet | undefined): boolean {
-  return statefulSet !== undefined && appliedDigest(statefulSet) === undefined;
-}
-
-/** Returns the annotation that marks a template as having these settings and the current defaults. */
-export function settingsAnnotation(settings: PodSettings | undefined, platform: Platform | undefined) {
-  return { [SETTINGS_ANNOTATION]: settingsDigest(settings, platform) };
-}
 
 /** Returns the annotation that declares the emptyDir volumes of `pod` disposable. They hold only Unix sockets. */
 export function evictableVolumes({ volumes = [] }: PodSpec): Record<string, string> {
@@ -62,14 +22,13 @@ export function evictableVolumes({ volumes = [] }: PodSpec): Record<string, stri
  */
 export function withPodSettings(
   { metadata: { labels: selector = {}, annotations: own = {} } = {}, spec }: PodTemplate & { spec: PodSpec },
-  settings: PodSettings = {},
-  platform: Platform = {},
+  given: PodSettings | undefined,
+  platform: TemplatePlatform,
 ): PodTemplate {
+  const settings = given ?? {};
   const { nodeSelector, tolerations, priorityClassName, topologySpreadConstraints } = settings;
   const annotations = mergeAnnotations(own, settings.annotations);
-  const secrets = new Set(
-    [...(platform.imagePullSecrets ?? []), ...(settings.imagePullSecrets ?? [])].map(({ name }) => name),
-  );
+  const imagePullSecrets = templatePullSecrets(settings, platform);
   return {
     metadata: {
       labels: { ...settings.labels, ...selector },
@@ -88,7 +47,7 @@ export function withPodSettings(
           ...constraint,
         })),
       }),
-      ...(secrets.size > 0 && { imagePullSecrets: [...secrets].map((name) => ({ name })) }),
+      ...(imagePullSecrets.length > 0 && { imagePullSecrets: [...imagePullSecrets] }),
     },
   };
 }
@@ -102,7 +61,7 @@ function mergeAnnotations(own: Record<string, string>, given: Record<string, str
 function securityContext(
   own: PodSpec['securityContext'] = {},
   ids: PodSettings['securityContext'] = {},
-  { podSecurityIds }: Platform,
+  { podSecurityIds }: TemplatePlatform,
 ): NonNullable<PodSpec['securityContext']> {
   const { runAsUser: _user, runAsGroup: _group, fsGroup: _volumes, ...withoutIds } = own;
   return {

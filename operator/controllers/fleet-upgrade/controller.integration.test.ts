@@ -1,7 +1,15 @@
 import { randomBytes } from 'node:crypto';
 import { FleetUpgrade, SequenceCounter } from '@sluice/api';
-import { Event, type KubeClient, type KubeObject, Namespace, type Resource, StatefulSet } from '@sluice/runtime';
-import { afterAll, beforeAll, expect, inject, onTestFinished, test } from 'vitest';
+import {
+  Event,
+  type KubeClient,
+  type KubeObject,
+  Namespace,
+  type ObjectKey,
+  type Resource,
+  StatefulSet,
+} from '@sluice/runtime';
+import { afterAll, beforeAll, expect, inject, onTestFinished, test, vi } from 'vitest';
 import { sequenceCounterController } from '../sequence-counter/controller.ts';
 import { type RunningController, startController } from '../testing/start-controller.ts';
 import { fleetUpgradeController } from './controller.ts';
@@ -56,6 +64,26 @@ test('with the permissions of the operator, a FleetUpgrade changes the image of 
   await expect(client.mergePatch(FleetUpgrade, upgrade, { spec: { version: '1.0.0' } })).rejects.toThrow(
     'may not change: create another FleetUpgrade',
   );
+});
+
+test('a new counter avoids the version of a FleetUpgrade that halted and was deleted', async () => {
+  const spec = { channel: 'stable', upgrade: 'Fleet', replicas: 1, auth: { allowAnonymous: true } };
+  const statusOf = async (key: ObjectKey) => (await client.get(SequenceCounter, key))?.status;
+  const upgrade = await create(FleetUpgrade, `${namespace}-halts`, { ...pace, version: '1.1.0', paused: true });
+  const first = await create(SequenceCounter, 'first', spec);
+  await expect.poll(async () => (await statusOf(first))?.selectedVersion).toBeDefined();
+  const failure = { kind: 'SequenceCounter', ...first, message: 'Broken.', time: '2026-12-01T00:00:00Z' };
+  const path = `/apis/sluice.dev/v1alpha1/fleetupgrades/${upgrade.name}/status`;
+  await vi.waitFor(async () => {
+    const live = await client.get(FleetUpgrade, upgrade);
+    await client.raw('PUT', path, { ...live, status: { ...live?.status, failure } });
+  });
+  await expect.poll(async () => (await statusOf(first))?.haltedVersions).toMatchObject([{ version: '1.1.0' }]);
+  await client.raw('DELETE', path.replace('/status', ''));
+  const second = await create(SequenceCounter, 'second', spec);
+  await expect
+    .poll(() => statusOf(second))
+    .toMatchObject({ selectedVersion: '1.0.0', haltedVersions: [{ version: '1.1.0' }] });
 });
 
 test.for<[object, string]>([

@@ -1,5 +1,13 @@
-import { FleetUpgrade, type OrderBook, type SequenceCounter, type UpgradableKind } from '@sluice/api';
-import { type ControllerBuilder, isQuarantined, keyOf, type ReconcileContext } from '@sluice/runtime';
+import { FleetUpgrade, type OrderBook, type SequenceCounter } from '@sluice/api';
+import {
+  type ControllerBuilder,
+  isQuarantined,
+  keyOf,
+  type ObjectKey,
+  type ReconcileContext,
+  type Resource,
+} from '@sluice/runtime';
+import { type HaltedVersions, haltedVersions } from './halted-versions.ts';
 import type { Maintenance } from './maintenance-windows.ts';
 
 // A FleetUpgrade writes only its own status. The controller of a resource finds it in `status.active`, and changes the version.
@@ -13,27 +21,53 @@ export interface FleetView {
   readonly permit?: { readonly version: string; readonly maintenance: Maintenance };
   /** The versions whose FleetUpgrade has not completed. */
   readonly unproven: readonly string[];
+  readonly halted?: HaltedVersions;
 }
 
-/** Reconciles the resources of `kind` whose permit was granted or has changed. */
-export function watchingFleetUpgrades(builder: ControllerBuilder, kind: UpgradableKind): ControllerBuilder {
-  const permitsOf = (upgrade: FleetUpgrade | undefined): string =>
-    JSON.stringify(upgrade && isRunning(upgrade) && upgrade.status?.active);
-  return builder.watches(
-    FleetUpgrade,
-    ({ status }) =>
-      (status?.active ?? []).filter((one) => one.kind === kind).map(({ namespace, name }) => ({ namespace, name })),
-    { predicate: (upgrade, previous) => permitsOf(upgrade) !== permitsOf(previous) },
-  );
+/** Connects the controller of one kind to the FleetUpgrades. */
+export interface Fleet {
+  /** Reconciles the resources whose permit has changed, and all managed ones when an upgrade halts or completes. */
+  watch(builder: ControllerBuilder): ControllerBuilder;
+  /** Resolves to undefined for a resource that FleetUpgrades do not manage. */
+  observe(ctx: ReconcileContext, resource: Upgradable): Promise<FleetView | undefined>;
 }
 
-/** Returns undefined for a resource that FleetUpgrades do not manage. */
-export async function observeFleet(ctx: ReconcileContext, resource: Upgradable): Promise<FleetView | undefined> {
-  if (resource.spec.upgrade !== 'Fleet') return undefined;
-  const unfinished = unfinishedUpgrades(ctx);
-  const unproven = unfinished
-    .filter(({ spec }) => spec.kinds.some((kind) => kind === resource.kind))
-    .map(({ spec }) => spec.version);
+export function createFleet<T extends Upgradable>(kind: Resource<T>): Fleet {
+  let managed = (): readonly Upgradable[] => [];
+  const hasEnded = ({ status }: FleetUpgrade): boolean => (status?.failure ?? status?.completionTime) !== undefined;
+  const stateOf = (upgrade: FleetUpgrade | undefined): string =>
+    JSON.stringify(upgrade && [hasEnded(upgrade), isRunning(upgrade) && upgrade.status?.active]);
+  const affected = (upgrade: FleetUpgrade): ObjectKey[] =>
+    hasEnded(upgrade)
+      ? managed().map(keyOf)
+      : (upgrade.status?.active ?? [])
+          .filter((one) => one.kind === kind.kind)
+          .map(({ namespace, name }) => ({ namespace, name }));
+  return {
+    watch: (builder) =>
+      builder.watches(FleetUpgrade, affected, {
+        predicate: (upgrade, previous) => stateOf(upgrade) !== stateOf(previous),
+      }),
+    async observe(ctx, resource) {
+      if (resource.spec.upgrade !== 'Fleet') return undefined;
+      const { cache } = ctx;
+      managed = () => cache.list(kind, '').filter((one) => !isQuarantined(one) && one.spec.upgrade === 'Fleet');
+      const sources = resource.status?.selectedVersion === undefined ? managed() : [resource];
+      return observeFleet(
+        ctx,
+        resource,
+        sources.flatMap(({ status }) => status?.haltedVersions ?? []),
+      );
+    },
+  };
+}
+
+async function observeFleet(ctx: ReconcileContext, resource: Upgradable, recorded: HaltedVersions): Promise<FleetView> {
+  const upgrades = ctx.cache
+    .list(FleetUpgrade, '')
+    .filter((one) => !isQuarantined(one) && one.spec.kinds.some((kind) => kind === resource.kind));
+  const unfinished = upgrades.filter(({ status }) => status?.completionTime === undefined);
+  const view = { unproven: unfinished.map(({ spec }) => spec.version), halted: haltedVersions(upgrades, recorded) };
   const permits = (upgrade: FleetUpgrade): boolean =>
     isRunning(upgrade) &&
     upgrade.spec.version !== resource.status?.selectedVersion &&
@@ -41,8 +75,8 @@ export async function observeFleet(ctx: ReconcileContext, resource: Upgradable):
   const cached = unfinished.find(permits);
   // An upgrade cannot be undone, and the cache may not show yet that the FleetUpgrade was paused, halted or deleted.
   const live = cached && (await ctx.client.get(FleetUpgrade, keyOf(cached), { signal: ctx.signal }));
-  if (live === undefined || !permits(live)) return { unproven };
-  return { unproven, permit: { version: live.spec.version, maintenance: live.spec.maintenance } };
+  if (live === undefined || !permits(live)) return view;
+  return { ...view, permit: { version: live.spec.version, maintenance: live.spec.maintenance } };
 }
 
 export function unfinishedUpgrades({ cache }: ReconcileContext): FleetUpgrade[] {

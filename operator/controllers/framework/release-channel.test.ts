@@ -101,6 +101,31 @@ describe('a book that a FleetUpgrade manages', () => {
   });
 });
 
+it('a new resource avoids a version whose FleetUpgrade halted and was deleted', () => {
+  const fleet = { unproven: ['1.10.0'], halted: [{ version: '1.9.0', time: '2026-12-01T00:00:00Z' }] };
+  const state = followChannel(
+    book({ channel: 'stable', upgrade: 'Fleet' }),
+    { statefulSet: undefined, images, fleet },
+    saturday,
+  );
+  expect(state).toMatchObject({ version: '1.0.0', halted: fleet.halted });
+});
+
+it.each([
+  ['Fleet', '1.10.0', '1.10.0'],
+  ['Immediately', '1.11.0-rc.1', '1.11.0-rc.1'],
+  ['Immediately', '1.0.0', '1.10.0'],
+  ['Never', '2.0.0', '2.0.0'],
+] as const)('with upgrade %s, retained data of version %s starts on %s', (upgrade, data, version) => {
+  const input = {
+    statefulSet: undefined,
+    images,
+    fleet: { unproven: ['1.10.0'] },
+    dataVersions: ['1.0.0', data, 'x', undefined],
+  };
+  expect(followChannel(book({ channel: 'stable', upgrade }), input, saturday)?.version).toBe(version);
+});
+
 it('a channel without a version is not reported as up to date', () => {
   const following = book({ channel: 'stable' });
   expect(

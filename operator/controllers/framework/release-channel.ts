@@ -2,10 +2,14 @@ import type { ConditionInput, StatefulSet } from '@sluice/runtime';
 import { compare, prerelease, valid } from 'semver';
 import type { Rejection } from './acceptance.ts';
 import type { FleetView, Upgradable } from './fleet-permit.ts';
+import type { HaltedVersions } from './halted-versions.ts';
 import { minuteText, nextOpenPeriod, timeZoneRejection } from './maintenance-windows.ts';
 import { DAY_MS } from './time-zones.ts';
 
 // A resource that follows a release channel runs a version of that channel, and upgrades as spec.upgrade allows.
+
+/** Annotation on data that outlives its resource, a PersistentVolumeClaim or a ledger: the version that last used it. */
+export const DATA_VERSION_ANNOTATION = 'sluice.dev/data-version';
 
 type Images = Readonly<Record<string, string>>;
 
@@ -14,6 +18,8 @@ export interface ChannelInput {
   readonly statefulSet: StatefulSet | undefined;
   readonly images: Images;
   readonly fleet?: FleetView | undefined;
+  /** The versions that wrote the data from which a new resource starts. */
+  readonly dataVersions?: readonly (string | undefined)[];
 }
 
 /** The result of resolving a resource's release channel. */
@@ -25,6 +31,7 @@ export interface ChannelState {
    * undefined.
    */
   readonly next?: { readonly version: string; readonly atMs: number | undefined };
+  readonly halted?: HaltedVersions;
 }
 
 /** Whether a channel contains a version. The `fast` channel includes prereleases, such as 1.1.0-rc.1. */
@@ -49,37 +56,52 @@ export function followChannel(resource: Upgradable, input: ChannelInput, nowMs: 
   if (upgrade === 'Fleet') {
     const version = fleetVersion(resource, running, versions, input.fleet, nowMs);
     const isBehind = version !== undefined && newest !== undefined && compare(newest, version) > 0;
-    return { version, ...(isBehind && { next: { version: newest, atMs: undefined } }) };
+    const { halted = [] } = input.fleet ?? {};
+    return {
+      version,
+      ...(isBehind && { next: { version: newest, atMs: undefined } }),
+      ...(halted.length > 0 && { halted }),
+    };
   }
-  const isInCatalog = running !== undefined && input.images[running] !== undefined;
-  if (input.statefulSet === undefined || !isInCatalog || newest === undefined) return { version: newest };
+  if (running === undefined || newest === undefined) return { version: newest };
   // Never downgrade, because an older version cannot read the files of a newer one.
   if (compare(newest, running) <= 0) return { version: running };
+  if (input.statefulSet === undefined || input.images[running] === undefined) return { version: newest };
   if (upgrade === 'Immediately') return { version: newest };
   const atMs = upgrade === 'Never' ? undefined : nextOpenPeriod([maintenance], nowMs)?.startMs;
   return atMs === nowMs ? { version: newest } : { version: running, next: { version: newest, atMs } };
 }
 
-/** The StatefulSet's image takes precedence over the status, which is written after it. */
-function runningVersion({ status }: Upgradable, { statefulSet, images }: ChannelInput): string | undefined {
+/** The StatefulSet's image takes precedence over the status, which is written after it. A new resource has only its data. */
+function runningVersion(
+  { status }: Upgradable,
+  { statefulSet, images, dataVersions = [] }: ChannelInput,
+): string | undefined {
   const image = statefulSet?.spec?.template.spec?.containers[0]?.image;
   const recorded = [status?.selectedVersion, status?.version].find((version) => valid(version) !== null);
+  const ofData = dataVersions
+    .flatMap((version) => valid(version) ?? [])
+    .sort(compare)
+    .at(-1);
   if (recorded !== undefined && images[recorded] === image) return recorded;
-  return Object.keys(images).find((version) => images[version] === image) ?? recorded;
+  return Object.keys(images).find((version) => images[version] === image) ?? recorded ?? ofData;
 }
 
 /**
  * Only a permit changes the version of an existing resource, even if its version has left the catalog. A new resource
- * avoids the versions that are still being rolled out.
+ * avoids the versions that have halted or are still being rolled out.
  */
 function fleetVersion(
   { spec }: Upgradable,
   running: string | undefined,
   versions: readonly string[],
-  { permit, unproven }: FleetView = { unproven: [] },
+  { permit, unproven, halted = [] }: FleetView = { unproven: [] },
   nowMs: number,
 ): string | undefined {
-  if (running === undefined) return versions.findLast((version) => !unproven.includes(version)) ?? versions.at(-1);
+  if (running === undefined) {
+    const usable = versions.filter((version) => !halted.some((one) => one.version === version));
+    return usable.findLast((version) => !unproven.includes(version)) ?? usable.at(-1) ?? versions.at(-1);
+  }
   if (permit === undefined || !versions.includes(permit.version)) return running;
   const isOpen = nextOpenPeriod([spec.maintenance, permit.maintenance], nowMs)?.startMs === nowMs;
   return isOpen && compare(permit.version, running) > 0 ? permit.version : running;
@@ -89,6 +111,17 @@ function fleetVersion(
 export function withChannelVersion<T extends Upgradable>(resource: T, input: ChannelInput, nowMs: number): T {
   const { version } = followChannel(resource, input, nowMs) ?? {};
   return version === undefined ? resource : { ...resource, spec: { ...resource.spec, version } };
+}
+
+/** Returns the status fields of a resource that follows a release channel. */
+export function channelStatus(state: ChannelState | undefined): {
+  selectedVersion?: string;
+  haltedVersions?: HaltedVersions;
+} {
+  return {
+    ...(state?.version !== undefined && { selectedVersion: state.version }),
+    ...(state?.halted !== undefined && { haltedVersions: state.halted }),
+  };
 }
 
 /** Returns the delay until a deferred upgrade is due. The delay is at most a day, because timers have a limit. */
@@ -110,8 +143,12 @@ export function channelRejection({ spec }: Upgradable, images: Images): Rejectio
     const message = `The operator's image catalog has no version for release channel ${channel}. Add one, or change spec.channel.`;
     return { reason, message };
   }
-  if (upgrade !== 'Fleet' || images[version] !== undefined) return undefined;
-  const message = `Version ${version} is no longer in the operator's image catalog. Add it again, or upgrade this resource with a FleetUpgrade that has spec.includeUnready.`;
+  if (images[version] !== undefined) return undefined;
+  const other =
+    upgrade === 'Fleet'
+      ? 'upgrade this resource with a FleetUpgrade that has spec.includeUnready'
+      : 'add a later version';
+  const message = `Version ${version} is no longer in the operator's image catalog. Add it again, or ${other}.`;
   return { reason, message };
 }
 

@@ -1,5 +1,5 @@
 import { hasPolicy, isolationOf } from '../children/network-policy.ts';
-import { hasPodSettings } from '../children/pod-settings.ts';
+import { hasPodSettings } from '../children/platform.ts';
 import {
   authRejection,
   keepsAnonymousAccess,
@@ -60,8 +60,7 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
   const isHeld = !specifiesAuth(book.spec.auth) || outdatedPublish(book) !== undefined;
   const image = imageFor(book, statefulSet, images, isHeld);
   const report = readReport(observed.lease);
-  const isCurrent =
-    matchesSpec(book, image, statefulSet) && hasPodSettings(statefulSet, book.spec.pod, observed.platform);
+  const isCurrent = matchesSpec(book, image, statefulSet) && hasPodSettings(statefulSet, book.spec.pod);
   const complete = isCurrent && !hasRecoverContainer(statefulSet) && rolledOut(book, statefulSet);
   // Trust the reported publishing state only if it comes from a member that runs the current spec.
   const currentReport = complete && leaderOf(pods, report) !== undefined ? report : undefined;

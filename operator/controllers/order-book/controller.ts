@@ -19,7 +19,7 @@ import {
 import { isPendingRequest, readBackup } from '../children/backup-report.ts';
 import { childrenOfKind, ourChildren, ownerByLabels } from '../children/labels.ts';
 import type { PodSecurityIds } from '../children/pod-security.ts';
-import { observeFleet, watchingFleetUpgrades } from '../framework/fleet-permit.ts';
+import { createFleet } from '../framework/fleet-permit.ts';
 import { type Kind, reconcileKind } from '../framework/reconcile-kind.ts';
 import { releaseOversized } from '../framework/release-oversized.ts';
 import { createHighWaterThrottle, reportChanged } from '../framework/status-throttle.ts';
@@ -58,13 +58,14 @@ export function orderBookController({
   fleetUpgrades = false,
 }: OrderBookOptions): Controller {
   const throttle = createHighWaterThrottle(highWaterEveryMs);
+  const fleet = fleetUpgrades ? createFleet(OrderBook) : undefined;
   const platform = { imagePullSecrets: catalog.imagePullSecrets, podSecurityIds };
   const kind: Kind<OrderBook, Observed, OrderBookStatus, BookEffect> = {
     resource: OrderBook,
     observe: async (ctx, book) => ({
       ...(await observe(ctx, book, catalog.orderBook, throttle.dueInMs(book, ctx.nowMs))),
       platform,
-      fleet: fleetUpgrades ? await observeFleet(ctx, book) : undefined,
+      fleet: await fleet?.observe(ctx, book),
     }),
     plan,
     perform: (ctx, book, effect) => perform(ctx, book, effect, throttle),
@@ -96,9 +97,7 @@ export function orderBookController({
       predicate: (backup, previous) =>
         previous === undefined || isPendingRequest(backup) !== isPendingRequest(previous),
     });
-  return (fleetUpgrades ? watchingFleetUpgrades(sources, 'OrderBook') : sources)
-    .concurrency(4)
-    .reconcile(reconcileKind(kind, excluded));
+  return (fleet?.watch(sources) ?? sources).concurrency(4).reconcile(reconcileKind(kind, excluded));
 }
 
 /** An object that exceeds the size limit is cached without its spec, and names no book. */

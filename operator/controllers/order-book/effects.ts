@@ -1,12 +1,14 @@
 import { OrderBook } from '@sluice/api';
-import { executePlan, keyOf, PersistentVolumeClaim, type ReconcileContext } from '@sluice/runtime';
+import { executePlan, keyOf, PersistentVolumeClaim, type ReconcileContext, StatefulSet } from '@sluice/runtime';
+import { systemClock, until } from '@sluice/runtime/clock';
 import { planSettings, rejectionBy } from '../framework/failure-reporting.ts';
 import type { HighWaterThrottle, HighWaterWritten } from '../framework/status-throttle.ts';
 import type { SyncBackupRecords } from './backup/backup-records.ts';
-import type { ReleaseClaim } from './retention.ts';
+import type { OrphanStatefulSet } from './volumes/replacement.ts';
+import type { ReleaseClaim } from './volumes/retention.ts';
 
 /** The steps of an OrderBook's plan that server-side apply cannot express. */
-export type BookEffect = HighWaterWritten | ReleaseClaim | SyncBackupRecords;
+export type BookEffect = HighWaterWritten | OrphanStatefulSet | ReleaseClaim | SyncBackupRecords;
 
 export async function perform(
   ctx: ReconcileContext,
@@ -17,11 +19,23 @@ export async function perform(
   switch (effect.kind) {
     case 'HighWaterWritten':
       return throttle.written(book, ctx.nowMs);
+    case 'OrphanStatefulSet':
+      return orphan(ctx, effect);
     case 'ReleaseClaim':
       return releaseClaim(ctx, effect);
     case 'SyncBackupRecords':
       return syncRecords(ctx, book, effect);
   }
+}
+
+/** Waits for the deletion, because only this reconcile's plan still knows which settings the pod template must keep. */
+async function orphan({ client, signal }: ReconcileContext, { statefulSet }: OrphanStatefulSet): Promise<void> {
+  const key = keyOf(statefulSet);
+  const { uid = '' } = statefulSet.metadata;
+  await client.delete(StatefulSet, key, { preconditions: { uid }, propagationPolicy: 'Orphan', signal });
+  const isGone = async (): Promise<boolean> => (await client.get(StatefulSet, key, { signal }))?.metadata.uid !== uid;
+  if (!(await until(systemClock, { limitMs: 20_000, everyMs: 100 }, isGone)))
+    throw new Error(`the garbage collector has not released the pods of StatefulSet ${key.name} yet`);
 }
 
 async function releaseClaim({ client, signal }: ReconcileContext, { claim, ownerUid }: ReleaseClaim): Promise<void> {

@@ -21,16 +21,18 @@ import { certificateParts } from '../children/certificate.ts';
 import type { ContainerResources } from '../children/container-resources.ts';
 import { emptyLease, leaseRule, podIdentity, readLeases } from '../children/identity.ts';
 import { type Isolation, networkPolicy, withIsolationAnnotation } from '../children/network-policy.ts';
-import { fromField, restrictedContainer, restrictedPod, USER } from '../children/pod-security.ts';
 import {
-  evictableVolumes,
+  accountPullSecrets,
   hasEarlierDefaults,
   hasPodSettings,
+  isDefaultPlatform,
   type Platform,
-  type PodTemplate,
-  settingsAnnotation,
-  withPodSettings,
-} from '../children/pod-settings.ts';
+  settingsAnnotations,
+  type TemplatePlatform,
+  templatePlatform,
+} from '../children/platform.ts';
+import { fromField, restrictedContainer, restrictedPod, USER } from '../children/pod-security.ts';
+import { evictableVolumes, type PodTemplate, withPodSettings } from '../children/pod-settings.ts';
 import { CONFIG_ANNOTATION, configMap, httpService, peerPort } from '../children/service.ts';
 import { type BackupInput, backupChildren, backupPods } from './backup/backup-pod.ts';
 import { roleAnnotation, withRole } from './backup/backup-target.ts';
@@ -59,6 +61,7 @@ import {
   settingsDigest,
   socketFolder,
 } from './settings.ts';
+import { TEMPLATE_ANNOTATION, type TemplateStorage } from './volumes/claims.ts';
 
 const CONFIG_FOLDER = '/etc/sluice';
 const CONFIG_FILE = 'symbols.yaml';
@@ -71,11 +74,8 @@ export interface ChildrenInput {
   readonly platform?: Platform | undefined;
   /** The existing StatefulSet of the members. */
   readonly live?: StatefulSet | undefined;
-  /**
-   * The size in the StatefulSet's volume claim template. The template is immutable, so volumes are expanded
-   * individually.
-   */
-  readonly templateSize: string;
+  /** The size and class in the StatefulSet's volume claim template, which may differ from the spec. */
+  readonly templateStorage: TemplateStorage;
   /** The name of the pod that accepts orders. */
   readonly leader: string;
   readonly isolation: Isolation;
@@ -105,7 +105,10 @@ export function childrenOf(book: OrderBook, input: ChildrenInput): PlannedApply[
     emptyLease(Object.keys(annotations).length === 0 ? leader : { ...leader, annotations }),
     ...members.map((member) => emptyLease(bookChild(book, member))),
     configMap(bookChild(book, name), { [CONFIG_FILE]: configText(book) }),
-    ...withRole(podIdentity(bookChild(book, name), rules, serviceAccount), input.recovery?.place),
+    ...withRole(
+      podIdentity(bookChild(book, name), rules, serviceAccount, accountPullSecrets(book.spec.pod, input.platform)),
+      input.recovery?.place,
+    ),
     httpService(bookChild(book, name), { selector }, { tls, more: extraPorts(book), settings: service }),
     httpService(
       bookChild(book, leaseName(name)),
@@ -131,6 +134,7 @@ export function childrenOf(book: OrderBook, input: ChildrenInput): PlannedApply[
     ...backupChildren(book, {
       image: input.image,
       platform: input.platform,
+      templatePlatform: platformOf(book, input),
       leases: [leaseName(name), ...members],
       isIsolated: input.isolation === 'Managed',
       ...input.backup,
@@ -192,13 +196,18 @@ export function adminSocketWanted(book: OrderBook, image: string, statefulSet: S
 const onDeleteStrategy = { type: 'OnDelete', rollingUpdate: null } as unknown as { type: string };
 
 function statefulSet(book: OrderBook, input: ChildrenInput): PlannedApply {
-  const { templateSize, isolation, size } = input;
+  const { templateStorage, isolation, size } = input;
   const { name } = book.metadata;
   const { deletionPolicy } = book.spec;
+  const { requested } = templateStorage;
+  const metadata = withIsolationAnnotation(isolation, bookChild(book, name));
   const object: StatefulSet = {
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
-    metadata: withIsolationAnnotation(isolation, bookChild(book, name)),
+    metadata:
+      requested === undefined
+        ? metadata
+        : { ...metadata, annotations: { ...metadata.annotations, [TEMPLATE_ANNOTATION]: requested } },
     spec: {
       replicas: size.pods,
       serviceName: `${name}-members`,
@@ -209,7 +218,7 @@ function statefulSet(book: OrderBook, input: ChildrenInput): PlannedApply {
       persistentVolumeClaimRetentionPolicy: { whenDeleted: deletionPolicy, whenScaled: 'Retain' },
       selector: { matchLabels: bookLabels(name) },
       template: podTemplate(book, input),
-      volumeClaimTemplates: [claimTemplate(book, templateSize)],
+      volumeClaimTemplates: [claimTemplate(book, templateStorage)],
     },
   };
   return { resource: StatefulSet, object, implies: claimsOf(book, size.pods) };
@@ -232,8 +241,7 @@ type ClaimTemplate = NonNullable<StatefulSetSpec['volumeClaimTemplates']>[number
 type PodSpec = NonNullable<StatefulSetSpec['template']['spec']>;
 type Container = PodSpec['containers'][number];
 
-function claimTemplate({ metadata, spec }: OrderBook, size: string): ClaimTemplate {
-  const { storageClassName } = spec.storage;
+function claimTemplate({ metadata }: OrderBook, { size, storageClassName }: TemplateStorage): ClaimTemplate {
   return {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
@@ -246,28 +254,29 @@ function claimTemplate({ metadata, spec }: OrderBook, size: string): ClaimTempla
   };
 }
 
-/** Reports whether the pods must keep the defaults of an earlier operator version, because nothing else replaces them. */
-function keepsEarlierDefaults(book: OrderBook, { live, image, platform, isReplicated }: ChildrenInput): boolean {
-  return (
-    hasEarlierDefaults(live) &&
-    matchesSpec(book, image, live) &&
-    hasPodSettings(live, book.spec.pod, platform) &&
-    hasRaftSidecar(live) === isReplicated
-  );
+/** Reports whether nothing in the spec or the catalog replaces the members' pods. */
+function isUnchanged(book: OrderBook, { live, image, isReplicated }: ChildrenInput): boolean {
+  return matchesSpec(book, image, live) && hasPodSettings(live, book.spec.pod) && hasRaftSidecar(live) === isReplicated;
+}
+
+function platformOf(book: OrderBook, input: ChildrenInput): TemplatePlatform {
+  return templatePlatform(input.live, book.spec.pod, input.platform, isUnchanged(book, input));
 }
 
 function podTemplate(book: OrderBook, input: ChildrenInput): PodTemplate {
   const { pod } = book.spec;
-  const isEarlier = keepsEarlierDefaults(book, input);
+  const platform = platformOf(book, input);
+  // The pods keep the defaults of an earlier operator version until another change replaces them.
+  const isEarlier = hasEarlierDefaults(input.live) && isUnchanged(book, input) && isDefaultPlatform(platform);
   const spec = podSpec(book, input, isEarlier);
   const annotations = {
     // The digest makes a configuration change replace the pods.
     [CONFIG_ANNOTATION]: settingsDigest(book),
     ...roleAnnotation(input.recovery?.place),
-    ...(!isEarlier && { ...settingsAnnotation(pod, input.platform), ...evictableVolumes(spec) }),
+    ...(!isEarlier && { ...settingsAnnotations(pod, platform), ...evictableVolumes(spec) }),
   };
   const labels = bookLabels(book.metadata.name);
-  return withPodSettings({ metadata: { labels, annotations }, spec }, pod, input.platform);
+  return withPodSettings({ metadata: { labels, annotations }, spec }, pod, platform);
 }
 
 function podSpec(book: OrderBook, input: ChildrenInput, isEarlier: boolean): PodSpec {

@@ -18,7 +18,8 @@ import { listLive } from '../framework/live-list.ts';
 import { findClaimHolder, observeBackup } from './backup/observe-backup.ts';
 import { bookLabels, leaseName } from './names.ts';
 import type { Observed } from './observed.ts';
-import { claimsToExpand } from './storage.ts';
+import { claimsToExpand } from './volumes/claims.ts';
+import { withGrownSize } from './volumes/growth.ts';
 
 export type StorageClass = KubeObject & { allowVolumeExpansion?: boolean };
 export const StorageClass: Resource<StorageClass> = {
@@ -53,17 +54,20 @@ export async function observe(
   const { orderBookName } = book.spec.bootstrap?.recovery ?? {};
   const source = orderBookName === undefined ? undefined : ctx.cache.get(OrderBook, { namespace, name: orderBookName });
   const ready = book.status?.conditions?.find(({ type }) => type === 'Ready');
+  const lease = own(ctx.cache.get(Lease, { namespace, name: leaseName(name) }));
+  const grown = withGrownSize({ book, claims, lease, statefulSet: own(statefulSet) });
   return {
     book,
     statefulSet: own(statefulSet),
     networkPolicy: ctx.cache.get(NetworkPolicy, key),
     pods: ctx.cache.list(Pod, namespace, labels),
     claims,
-    lease: own(ctx.cache.get(Lease, { namespace, name: leaseName(name) })),
+    lease,
     members: ctx.cache
       .ownedBy(Lease, book.metadata.uid ?? '')
       .filter(({ metadata }) => ordinalOf(name, metadata.name) !== undefined),
-    expandableClasses: await expandableClasses(ctx, claimsToExpand(book, claims)),
+    expandableClasses: await expandableClasses(ctx, claimsToExpand(grown, claims)),
+    isClassMissing: await isClassMissing(ctx, book, claims),
     images,
     podRejection: await podRejection(ctx, own(statefulSet), ready),
     backup: await observeBackup(ctx, book),
@@ -85,17 +89,29 @@ async function expandableClasses(
   const growing = new Set<string>();
   for (const name of new Set(claims.map(({ spec }) => spec?.storageClassName ?? ''))) {
     if (name === '') continue;
-    if (await allowsExpansion(ctx, name)) growing.add(name);
+    if ((await readClass(ctx, name))?.allowVolumeExpansion === true) growing.add(name);
   }
   return growing;
 }
 
-async function allowsExpansion({ client, signal }: ReconcileContext, name: string): Promise<boolean> {
+async function isClassMissing(
+  ctx: ReconcileContext,
+  { spec }: OrderBook,
+  claims: readonly PersistentVolumeClaim[],
+): Promise<boolean> {
+  const name = spec.storage.storageClassName;
+  if (name === undefined || claims.every((claim) => claim.spec?.storageClassName === name)) return false;
+  return (await readClass(ctx, name)) === undefined;
+}
+
+async function readClass(
+  { client, signal }: ReconcileContext,
+  name: string,
+): Promise<Pick<StorageClass, 'allowVolumeExpansion'> | undefined> {
   try {
-    const found = await client.get(StorageClass, { namespace: '', name }, { signal });
-    return found?.allowVolumeExpansion === true;
+    return await client.get(StorageClass, { namespace: '', name }, { signal });
   } catch (error) {
-    if (error instanceof KubeApiError && error.status === 403) return true;
+    if (error instanceof KubeApiError && error.status === 403) return { allowVolumeExpansion: true };
     throw error;
   }
 }

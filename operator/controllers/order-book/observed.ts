@@ -1,6 +1,6 @@
 import type { Backup, ImageCatalog, OrderBook } from '@sluice/api';
 import type { Lease, NetworkPolicy, PersistentVolumeClaim, Pod, StatefulSet } from '@sluice/runtime';
-import type { Platform } from '../children/pod-settings.ts';
+import type { Platform } from '../children/platform.ts';
 import type { FleetView } from '../framework/fleet-permit.ts';
 
 /** The observed state from which an OrderBook's plan is computed. */
@@ -15,9 +15,13 @@ export interface Observed {
   readonly members: readonly Lease[];
   /** Names of the StorageClasses that allow volume expansion, among those whose claims need to be expanded. */
   readonly expandableClasses: ReadonlySet<string>;
+  /** Whether `spec.storage.storageClassName` names no StorageClass. It is checked only if a claim has another class. */
+  readonly isClassMissing?: boolean;
   readonly images: ImageCatalog['orderBook'];
   readonly platform?: Platform;
   readonly fleet?: FleetView | undefined;
+  /** The versions that wrote the retained volumes or the backups to restore. The plan derives them. */
+  readonly dataVersions?: readonly (string | undefined)[];
   /** Why the API server rejected a member's pod. */
   readonly podRejection?: string | undefined;
   readonly backup: ObservedBackup;

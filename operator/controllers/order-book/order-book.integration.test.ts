@@ -253,6 +253,9 @@ it('volumes are expanded if the StorageClass allows it, and the condition report
   await reachesCondition('VolumeSized', { status: 'True' });
   await apply({ storage: { size: '2Gi', storageClassName: name } });
   await reachesCondition('VolumeSized', { status: 'False', reason: 'GrowthNotSupported' });
+  await apply({ storage: { size: '1Gi', storageClassName: name } });
+  await reachesCondition('VolumeSized', { status: 'True' });
+  await expect(apply({ storage: { size: '900Mi', storageClassName: name } })).rejects.toThrow('may not shrink');
   await reachesCondition('Ready', { status: 'True' });
 
   await client.raw('DELETE', `${path}/${name}`);

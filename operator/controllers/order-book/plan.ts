@@ -6,7 +6,7 @@ import { lacksPods, REJECTED_PODS_MS } from '../children/rejected-pods.ts';
 import type { Rejection } from '../framework/acceptance.ts';
 import { isOrphaning } from '../framework/orphaning.ts';
 import type { KindPlan } from '../framework/reconcile-kind.ts';
-import { channelRequeueMs, withChannelVersion } from '../framework/release-channel.ts';
+import { channelRequeueMs, DATA_VERSION_ANNOTATION, withChannelVersion } from '../framework/release-channel.ts';
 import { highWaterStep } from '../framework/status-throttle.ts';
 import { idleStateOf } from './activity.ts';
 import { assess, type Model } from './assess.ts';
@@ -19,13 +19,16 @@ import { isReplicated, roleLabels, sizeOf } from './members/replication.ts';
 import { nextReplacement } from './members/rolling-update.ts';
 import { adminSocketWanted, childrenOf } from './objects.ts';
 import type { Observed } from './observed.ts';
-import { retentionSettled, settleUnusedClaims } from './retention.ts';
 import { statusOf } from './status.ts';
-import { changedClaims, templateSize } from './storage.ts';
+import { changedClaims, templateStorage } from './volumes/claims.ts';
+import { withGrownSize } from './volumes/growth.ts';
+import { claimsToReplace, claimTemplateChange } from './volumes/replacement.ts';
+import { retentionSettled, settleUnusedClaims } from './volumes/retention.ts';
 
 export type BookPlan = KindPlan<OrderBookStatus, BookEffect>;
 
 const WAIT_FOR_OTHERS_MS = 1_000;
+const WAIT_FOR_MEMBERS_MS = 5_000;
 const WAIT_FOR_SOURCE_MS = 10_000;
 /** Upper bound of the requeue delay, because timers do not support much longer delays. */
 const MAX_WAIT_MS = 86_400_000;
@@ -37,7 +40,8 @@ const singleMember = { members: 1, pods: 1 } as const;
  * plan, computed without it, could not be applied.
  */
 export function plan(everything: Observed, nowMs: number, rejection?: Rejection): BookPlan {
-  const observed = { ...withMembersOnly(everything), book: withChannelVersion(everything.book, everything, nowMs) };
+  const own = withDataVersions(withMembersOnly(everything));
+  const observed = { ...own, book: withChannelVersion(withGrownSize(own), own, nowMs) };
   const { book, networkPolicy, highWaterDueInMs } = observed;
   if (book.metadata.deletionTimestamp !== undefined) return finalize(observed);
   const model = assess(observed, nowMs, rejection);
@@ -46,17 +50,19 @@ export function plan(everything: Observed, nowMs: number, rejection?: Rejection)
   const status = statusOf(observed, model, idle, nowMs);
   const { after, waitMs } = highWaterStep(model.throttled.moved, highWaterDueInMs);
   const waits = [waitMs, idle.recheckMs, ...requeueDelays(observed, model, nowMs)].filter((wait) => wait !== undefined);
+  const orphaning = accepts ? claimTemplateChange(observed) : undefined;
   return {
-    before: [],
-    apply: accepts ? desiredChildren(observed, model, model.image) : [],
-    delete: accepts
-      ? [
-          ...obsoletePolicy(model.isolation, book, networkPolicy),
-          ...obsoletePolicy(model.isolation, book, observed.backup.networkPolicy),
-          ...unwantedMembers(observed, model),
-          ...stuckBackupPod(observed.backup.statefulSet, observed.backup.pod),
-        ]
-      : [],
+    before: orphaning === undefined ? [] : [orphaning],
+    apply: accepts ? desiredChildren(observed, model, model.image, orphaning !== undefined) : [],
+    delete:
+      accepts && orphaning === undefined
+        ? [
+            ...obsoletePolicy(model.isolation, book, networkPolicy),
+            ...obsoletePolicy(model.isolation, book, observed.backup.networkPolicy),
+            ...unwantedMembers(observed, model, nowMs),
+            ...stuckBackupPod(observed.backup.statefulSet, observed.backup.pod),
+          ]
+        : [],
     status,
     finalizer: true,
     events: eventsOf(book, status, model),
@@ -67,11 +73,14 @@ export function plan(everything: Observed, nowMs: number, rejection?: Rejection)
 
 /** Returns the requeue delays in milliseconds for changes that trigger no watch event. */
 function requeueDelays(
-  { statefulSet, backup }: Observed,
+  observed: Observed,
   { recovery, idleness, channelState, nodes }: Model,
   nowMs: number,
 ): (number | undefined)[] {
+  const { book, statefulSet, backup } = observed;
   return [
+    // The renewal of a member's Lease triggers no reconcile.
+    book.spec.replicas > 1 && claimsToReplace(observed).length > 0 ? WAIT_FOR_MEMBERS_MS : undefined,
     // Poll during a restore, because changes to the OrderBook that is restored from do not trigger a reconcile of this
     // one.
     recovery.isRunning ? WAIT_FOR_SOURCE_MS : undefined,
@@ -93,8 +102,16 @@ function withMembersOnly(observed: Observed): Observed {
   };
 }
 
-function unwantedMembers(observed: Observed, { isReplicated, report }: Model): PlannedDelete[] {
-  return isReplicated ? nextReplacement({ ...observed, pods: controlledPods(observed) }, report?.holder ?? '') : [];
+function withDataVersions(observed: Observed): Observed {
+  const { book, claims, source } = observed;
+  const ofClaims = claims.map(({ metadata }) => metadata.annotations?.[DATA_VERSION_ANNOTATION]);
+  return { ...observed, dataVersions: [...ofClaims, book.spec.bootstrap && source?.status?.version] };
+}
+
+function unwantedMembers(observed: Observed, { isReplicated, report }: Model, nowMs: number): PlannedDelete[] {
+  return isReplicated
+    ? nextReplacement({ ...observed, pods: controlledPods(observed) }, report?.holder ?? '', nowMs)
+    : [];
 }
 
 /** Returns the pods that the StatefulSet controls. A foreign pod can have a member's name that is not in use. */
@@ -102,33 +119,36 @@ function controlledPods({ statefulSet, pods }: Observed): readonly Pod[] {
   return pods.filter((pod) => statefulSet !== undefined && controllerOf(pod)?.uid === statefulSet.metadata.uid);
 }
 
-function desiredChildren(observed: Observed, model: Model, image: string): PlannedApply[] {
+function desiredChildren(observed: Observed, model: Model, image: string, isRecreated: boolean): PlannedApply[] {
   const { report, isolation, isReplicated, recovery, standby, nodes, data, idleness } = model;
   const { book, statefulSet, lease, backup, source, claimHolder } = observed;
   const shouldHibernate = idleness?.shouldHibernate === true;
   const size = recovery.isRunning ? singleMember : sizeOf(book, statefulSet, lease);
   const leader = report === undefined || report.holder === '' ? memberName(book.metadata.name, 0) : report.holder;
   const place = recovery.isRunning ? recoveryTarget(book, source) : undefined;
+  const children = childrenOf(book, {
+    image,
+    platform: observed.platform,
+    live: statefulSet,
+    leader,
+    templateStorage: templateStorage(book, statefulSet, isRecreated),
+    isolation,
+    hasAdminSocket: adminSocketWanted(book, image, statefulSet),
+    size: shouldHibernate ? { ...size, pods: 0 } : size,
+    isReplicated,
+    backup: {
+      live: backup.statefulSet,
+      isPaused: shouldHibernate || recovery.isRunning,
+      timeline: data.timeline,
+      requests: pendingRequests(backup.resources),
+    },
+    recovery: place && { place, claimHolder },
+    leaseAnnotations: { ...data.annotations, ...standby?.annotations, ...nodes.annotations },
+  });
+  // The pods and claims have no owner until the new StatefulSet has adopted them.
+  if (isRecreated) return children.slice(-1).map((child) => ({ ...child, observed: undefined }));
   return [
-    ...childrenOf(book, {
-      image,
-      platform: observed.platform,
-      live: statefulSet,
-      leader,
-      templateSize: templateSize(book, statefulSet),
-      isolation,
-      hasAdminSocket: adminSocketWanted(book, image, statefulSet),
-      size: shouldHibernate ? { ...size, pods: 0 } : size,
-      isReplicated,
-      backup: {
-        live: backup.statefulSet,
-        isPaused: shouldHibernate || recovery.isRunning,
-        timeline: data.timeline,
-        requests: pendingRequests(backup.resources),
-      },
-      recovery: place && { place, claimHolder },
-      leaseAnnotations: { ...data.annotations, ...standby?.annotations, ...nodes.annotations },
-    }),
+    ...children,
     ...(isReplicated && statefulSet !== undefined
       ? roleLabels(statefulSet, controlledPods(observed), report?.holder ?? '')
       : []),
@@ -155,7 +175,7 @@ function finalize({ book, statefulSet, claims, images, platform, lease, backup }
     platform,
     live: statefulSet,
     leader: memberName(book.metadata.name, 0),
-    templateSize: templateSize(book, statefulSet),
+    templateStorage: templateStorage(book, statefulSet),
     isolation: isolationOf(book, statefulSet),
     hasAdminSocket: adminSocketWanted(book, image, statefulSet),
     size,

@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 import type { OrderBook, OrderBookSpec } from '@sluice/api';
 import { quorumKeys } from '@sluice/contract';
-import type { Pod, Service, ServiceAccount, StatefulSet } from '@sluice/runtime';
+import { canonicalJson, type Pod, type Service, type ServiceAccount, type StatefulSet } from '@sluice/runtime';
 import { describe, expect, test } from 'vitest';
+import { digest } from '../children/service.ts';
 import { bookLabels } from './names.ts';
 import type { Observed } from './observed.ts';
 import { backup, bookWith, createdSet, leaderLease, observedWith, planned } from './testing/plans.ts';
@@ -63,8 +64,48 @@ describe('a dedicated node pool', () => {
 
 test('private registry: every pod gets the pull secrets of the catalog and of the spec, once each', () => {
   const pod = { imagePullSecrets: [{ name: 'team' }, { name: 'registry' }] };
-  const { pods } = childrenWith({ pod }, { platform: { imagePullSecrets: [{ name: 'registry' }] } });
-  for (const spec of pods) expect(spec?.imagePullSecrets).toEqual([{ name: 'registry' }, { name: 'team' }]);
+  const { pods, find } = childrenWith({ pod }, { platform: { imagePullSecrets: [{ name: 'registry' }] } });
+  for (const spec of pods) {
+    expect(spec?.imagePullSecrets).toBeUndefined();
+    const account = find<ServiceAccount>('ServiceAccount', spec?.serviceAccountName ?? '');
+    expect(account?.imagePullSecrets).toEqual([{ name: 'registry' }, { name: 'team' }]);
+  }
+});
+
+describe('a change to the operator’s pull secrets and user IDs', () => {
+  const platform = { imagePullSecrets: [{ name: 'new' }], podSecurityIds: 'platform' } as const;
+  const before = childrenWith({}, { platform: { imagePullSecrets: [{ name: 'old' }] } });
+  const withReady = (readyReplicas: number) => ({
+    ...(before.find('StatefulSet', 'spot') as StatefulSet),
+    status: { replicas: 3, readyReplicas },
+  });
+
+  test('restarts no pod, and reaches the ServiceAccount at once', () => {
+    const { member, backupPod, find } = childrenWith({}, { platform, statefulSet: withReady(3) });
+    expect([member, backupPod]).toEqual([before.member, before.backupPod]);
+    expect(find<ServiceAccount>('ServiceAccount', 'spot')?.imagePullSecrets).toEqual([{ name: 'new' }]);
+  });
+
+  test.for([
+    ['with the next upgrade', { version: '1.1.0' }, 3],
+    ['at once if no pod is ready', {}, 0],
+  ] as const)('reaches the pods %s', ([, spec, ready]) => {
+    const { member } = childrenWith(spec, { platform, statefulSet: withReady(ready) });
+    expect(member).toEqual(childrenWith(spec, { platform }).member);
+    expect(member).not.toEqual(before.member);
+  });
+
+  test('leaves the template of a release that listed the secrets in it', () => {
+    const pod = { imagePullSecrets: [{ name: 'team' }] };
+    const statefulSet = structuredClone(childrenWith({ pod }).find('StatefulSet', 'spot')) as Required<StatefulSet>;
+    const { metadata, spec } = statefulSet.spec.template;
+    Object.assign(metadata?.annotations ?? {}, {
+      'sluice.dev/pod-settings': digest(canonicalJson([pod, [{ name: 'old' }], 'fixed'])),
+    });
+    Object.assign(spec ?? {}, { imagePullSecrets: [{ name: 'old' }, { name: 'team' }] });
+    const unchanged = { imagePullSecrets: [{ name: 'old' }] };
+    expect(childrenWith({ pod }, { platform: unchanged, statefulSet }).member).toEqual(statefulSet.spec.template);
+  });
 });
 
 describe('OpenShift restricted-v2', () => {

@@ -3,7 +3,7 @@ import type { Pod } from '@sluice/runtime';
 import { selectorText } from '../children/labels.ts';
 import type { IdleState } from '../framework/idle.ts';
 import { setConditionsWithKstatus } from '../framework/kstatus.ts';
-import { upToDate } from '../framework/release-channel.ts';
+import { channelStatus, upToDate } from '../framework/release-channel.ts';
 import { statefulConditions } from '../framework/stateful-kind.ts';
 import type { Model } from './assess.ts';
 import { type BackupSummary, backupSummary } from './backup/backup-status.ts';
@@ -16,7 +16,8 @@ import { bookLabels } from './names.ts';
 import { withReadinessLosses } from './nodes/suspects.ts';
 import type { Observed } from './observed.ts';
 import { publishingSecure } from './publishing/secret-keys.ts';
-import { volumeSized } from './storage.ts';
+import { smallestSize } from './volumes/claims.ts';
+import { volumeSized } from './volumes/condition.ts';
 
 const publishingConditions = ['Published', 'PublishingSecure'];
 /** A pod that fails or cannot be scheduled is not stalled, because Kubernetes retries it. */
@@ -28,6 +29,7 @@ const notReadyReasons = {
 export function statusOf(observed: Observed, model: Model, idle: IdleState, nowMs: number): OrderBookStatus {
   const { book, pods } = observed;
   const { report, complete, throttled, idleness, recovery, standby, nodes, data, channelState } = model;
+  const volumeSize = smallestSize(observed.claims);
   const shouldHibernate = idleness?.shouldHibernate === true;
   // The backup pod of a standby starts after the promotion.
   const backups = standby === undefined ? backupSummary(observed, shouldHibernate) : { conditions: [], fields: {} };
@@ -38,12 +40,13 @@ export function statusOf(observed: Observed, model: Model, idle: IdleState, nowM
     readyReplicas: pods.filter(isServing).length,
     selector: selectorText(bookLabels(book.metadata.name)),
     ...(complete && report !== undefined && { version: report.version }),
-    ...(channelState?.version !== undefined && { selectedVersion: channelState.version }),
+    ...channelStatus(channelState),
     ...(report !== undefined && report.holder !== '' && { leader: report.holder }),
     ...throttled.status,
     members: (throttled.status.members ?? []).map((member) => withReadinessLosses(member, nodes)),
     ...(nodes.suspects.length > 0 && { suspectNodes: nodes.suspects }),
     ...(idle.activity !== undefined && { activity: idle.activity }),
+    ...(volumeSize !== undefined && { volumeSize }),
     ...(data.timeline > 1 && { timeline: data.timeline }),
     ...(recovery.status !== undefined && { recovery: recovery.status }),
     ...(standby !== undefined && { recovery: { phase: 'Standby', ...standby.position } }),
@@ -56,8 +59,8 @@ function isNotTerminating({ metadata }: Pod): boolean {
 }
 
 function conditionsOf(observed: Observed, model: Model, backups: BackupSummary, idle: IdleState, nowMs: number) {
-  const { book, claims, members, expandableClasses } = observed;
-  const own = [ready(observed, model), volumeSized(book, claims, expandableClasses)];
+  const { book, members } = observed;
+  const own = [ready(observed, model), volumeSized(observed)];
   const conditions = statefulConditions(book, model, 'trade for any account', own);
   const optional = [
     diverged(members),

@@ -73,7 +73,6 @@ export function assess(observed: Observed, nowMs: number, earlierRejection?: Rej
     storeKey,
     rollout: rolloutOf(counter, statefulSet, {
       image,
-      platform: observed.platform,
       externalStore: placement.externalStore,
       storeKey,
     }),

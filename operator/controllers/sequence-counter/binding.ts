@@ -10,6 +10,7 @@ import {
 } from '@sluice/contract';
 import { controllerOf, controllerReference, isOwn, type Lease } from '@sluice/runtime';
 import { labeledOwner } from '../children/labels.ts';
+import { DATA_VERSION_ANNOTATION } from '../framework/release-channel.ts';
 import { LEDGER_FINALIZER, ledgerLabels } from './names.ts';
 import { originOf, statusLedgerUid } from './origin.ts';
 
@@ -109,6 +110,8 @@ export interface Retention {
   /** The UID of the SequenceCounter that is deleted. */
   readonly counterUid: string;
   readonly isVerified: boolean;
+  /** The version that the SequenceCounter ran. */
+  readonly version?: string;
   /**
    * High-water marks from the SequenceCounter's status and its replicas' Leases. Lower marks in the ledger are raised
    * to them.
@@ -120,7 +123,10 @@ export interface Retention {
  * Returns the ledger Lease without an owner or a finalizer, so that it survives the deletion of its SequenceCounter but
  * not that of its namespace.
  */
-export function retainedLedger(lease: Lease, { name, counterUid, isVerified, marks = new Map() }: Retention): Lease {
+export function retainedLedger(
+  lease: Lease,
+  { name, counterUid, isVerified, version, marks = new Map() }: Retention,
+): Lease {
   const { uid = '', labels, annotations = {} } = lease.metadata;
   const raised = [...marks]
     .map(([counter, high]) => [HIGH_PREFIX + counter, paddedValue(high)] as const)
@@ -132,6 +138,7 @@ export function retainedLedger(lease: Lease, { name, counterUid, isVerified, mar
       [originKeys.storeKey]: counterUid,
       ...annotations,
       ...Object.fromEntries(raised),
+      ...(version !== undefined && { [DATA_VERSION_ANNOTATION]: version }),
       [originKeys.counterUid]: counterUid,
       [originKeys.ledgerUid]: isVerified ? uid : UNVERIFIED,
     },

@@ -21,7 +21,7 @@ import {
 import { ourChildren } from '../children/labels.ts';
 import type { PodSecurityIds } from '../children/pod-security.ts';
 import { watchingRoutes } from '../children/routes.ts';
-import { observeFleet, watchingFleetUpgrades } from '../framework/fleet-permit.ts';
+import { createFleet } from '../framework/fleet-permit.ts';
 import { type Kind, reconcileKind } from '../framework/reconcile-kind.ts';
 import { releaseOversized } from '../framework/release-oversized.ts';
 import { createHighWaterThrottle, reportChanged } from '../framework/status-throttle.ts';
@@ -63,6 +63,7 @@ export function sequenceCounterController({
   fleetUpgrades = false,
 }: SequenceCounterOptions): Controller {
   const throttle = createHighWaterThrottle(highWaterEveryMs);
+  const fleet = fleetUpgrades ? createFleet(SequenceCounter) : undefined;
   const platform = { imagePullSecrets: catalog.imagePullSecrets, podSecurityIds };
   const kind: Kind<SequenceCounter, Observed, SequenceCounterStatus, CounterEffect> = {
     resource: SequenceCounter,
@@ -70,7 +71,7 @@ export function sequenceCounterController({
     observe: async (ctx, counter) => ({
       ...(await observe(ctx, counter, catalog.sequenceCounter, throttle.dueInMs(counter, ctx.nowMs))),
       platform,
-      fleet: fleetUpgrades ? await observeFleet(ctx, counter) : undefined,
+      fleet: await fleet?.observe(ctx, counter),
     }),
     plan,
     async perform(ctx, counter, effect) {
@@ -88,7 +89,7 @@ export function sequenceCounterController({
     .owns(ServiceAccount, { ...ourChildren, metadataOnly: true })
     .owns(Role, { ...ourChildren, metadataOnly: true })
     .owns(RoleBinding, { ...ourChildren, metadataOnly: true });
-  return watchingRoutes(fleetUpgrades ? watchingFleetUpgrades(sources, 'SequenceCounter') : sources)
+  return watchingRoutes(fleet?.watch(sources) ?? sources)
     .concurrency(4)
     .reconcile(reconcileKind(kind, excluded));
 }

@@ -32,10 +32,11 @@ export function disposeLedger(observed: Observed): readonly LedgerDisposal[] | '
     return isNeeded ? [{ kind: 'CreatePlaceholder', lease: placeholderLedger(counter, members) }] : [];
   }
   const marks = isStopped ? { marks: knownMarks(counter, lease, members) } : {};
+  const version = counter.status?.selectedVersion ?? counter.status?.version;
   const retain: LedgerDisposal = {
     kind: 'RetainLedger',
     lease: referenceTo(lease),
-    retention: { name, counterUid, isVerified: !isStopped, ...marks },
+    retention: { name, counterUid, isVerified: !isStopped, ...marks, ...(version !== undefined && { version }) },
   };
   if (!isBound(counter, lease)) {
     // This SequenceCounter never used the ledger, so its deletionPolicy does not apply to the ledger.

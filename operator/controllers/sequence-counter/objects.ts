@@ -15,15 +15,17 @@ import { type CertificateParts, certificateParts } from '../children/certificate
 import { type ContainerResources, containerResources } from '../children/container-resources.ts';
 import { emptyLease, leaseRule, podIdentity } from '../children/identity.ts';
 import { type Isolation, networkPolicy, withIsolationAnnotation } from '../children/network-policy.ts';
-import { fromField, restrictedContainer, restrictedPod, USER } from '../children/pod-security.ts';
 import {
+  accountPullSecrets,
   hasEarlierDefaults,
   hasPodSettings,
+  isDefaultPlatform,
   type Platform,
-  type PodTemplate,
-  settingsAnnotation,
-  withPodSettings,
-} from '../children/pod-settings.ts';
+  settingsAnnotations,
+  templatePlatform,
+} from '../children/platform.ts';
+import { fromField, restrictedContainer, restrictedPod, USER } from '../children/pod-security.ts';
+import { type PodTemplate, withPodSettings } from '../children/pod-settings.ts';
 import { desiredRoutes, type ObservedRoutes } from '../children/routes.ts';
 import { CONFIG_ANNOTATION, configMap, digest, httpService, peerPort } from '../children/service.ts';
 import { counterChild, counterLabels } from './names.ts';
@@ -68,7 +70,7 @@ function configDigest(counter: SequenceCounter, store: StoreInput): string {
   return digest(tls === undefined ? text : `${text} ${tls.secretName}`);
 }
 
-type TemplateInput = StoreInput & Pick<ChildrenInput, 'image' | 'platform'>;
+type TemplateInput = StoreInput & Pick<ChildrenInput, 'image'>;
 
 /** Reports whether the StatefulSet has the pod template and replica count of the current spec. */
 export function isUpToDate(counter: SequenceCounter, statefulSet: StatefulSet, input: TemplateInput): boolean {
@@ -78,13 +80,13 @@ export function isUpToDate(counter: SequenceCounter, statefulSet: StatefulSet, i
 function hasCurrentTemplate(
   counter: SequenceCounter,
   statefulSet: StatefulSet | undefined,
-  { image, platform, ...store }: TemplateInput,
+  { image, ...store }: TemplateInput,
 ): boolean {
   const template = statefulSet?.spec?.template;
   return (
     template?.metadata?.annotations?.[CONFIG_ANNOTATION] === configDigest(counter, store) &&
     template.spec?.containers[0]?.image === image &&
-    hasPodSettings(statefulSet, counter.spec.pod, platform)
+    hasPodSettings(statefulSet, counter.spec.pod)
   );
 }
 
@@ -113,7 +115,12 @@ export function childrenOf(counter: SequenceCounter, input: ChildrenInput): Plan
   return [
     ...leases.map((lease) => emptyLease(counterChild(counter, lease))),
     configMap(counterChild(counter, name), { [CONFIG_FILE]: configText(counter, input) }),
-    ...podIdentity(counterChild(counter, name), rules, serviceAccount),
+    ...podIdentity(
+      counterChild(counter, name),
+      rules,
+      serviceAccount,
+      accountPullSecrets(counter.spec.pod, input.platform),
+    ),
     httpService(counterChild(counter, name), { selector }, { tls, settings: service }),
     httpService(
       counterChild(counter, `${name}-peers`),
@@ -195,16 +202,18 @@ function statefulSet(counter: SequenceCounter, input: ChildrenInput): PlannedApp
 type PodSpec = NonNullable<NonNullable<StatefulSet['spec']>['template']['spec']>;
 
 function podTemplate(counter: SequenceCounter, input: ChildrenInput): PodTemplate {
-  const { live, platform } = input;
+  const { live } = input;
   const { pod } = counter.spec;
+  const isUnchanged = hasCurrentTemplate(counter, live, input);
+  const platform = templatePlatform(live, pod, input.platform, isUnchanged);
   // The pods keep the defaults of an earlier operator version until another change replaces them.
-  const isEarlier = hasEarlierDefaults(live) && hasCurrentTemplate(counter, live, input);
+  const isEarlier = hasEarlierDefaults(live) && isUnchanged && isDefaultPlatform(platform);
   const requests = isEarlier ? { cpu: '30m', memory: '80Mi' } : { cpu: '100m', memory: '128Mi' };
   const resources = containerResources({ requests, limits: { memory: '256Mi' } }, pod?.resources);
   const annotations = {
     // A configuration change triggers a rolling update, in which each pod hands over the ledger gracefully.
     [CONFIG_ANNOTATION]: configDigest(counter, input),
-    ...(!isEarlier && settingsAnnotation(pod, platform)),
+    ...(!isEarlier && settingsAnnotations(pod, platform)),
   };
   const metadata = { labels: counterLabels(counter.metadata.name), annotations };
   return withPodSettings({ metadata, spec: podSpec(counter, input, resources) }, pod, platform);

@@ -1,7 +1,7 @@
 import type { ImageCatalog, SequenceCounter } from '@sluice/api';
 import { ledgerName, replicaOrdinalOf } from '@sluice/contract';
 import { type KubeObject, keyOf, Lease, NetworkPolicy, Pod, type ReconcileContext, StatefulSet } from '@sluice/runtime';
-import type { Platform } from '../children/pod-settings.ts';
+import type { Platform } from '../children/platform.ts';
 import { type ObservedRoutes, observeRoutes } from '../children/routes.ts';
 import type { FleetView } from '../framework/fleet-permit.ts';
 import { listLive } from '../framework/live-list.ts';

@@ -6,7 +6,7 @@ import { obsoletePolicy } from '../children/network-policy.ts';
 import { obsoleteRoutes } from '../children/routes.ts';
 import type { Rejection } from '../framework/acceptance.ts';
 import type { KindPlan } from '../framework/reconcile-kind.ts';
-import { channelRequeueMs, withChannelVersion } from '../framework/release-channel.ts';
+import { channelRequeueMs, DATA_VERSION_ANNOTATION, withChannelVersion } from '../framework/release-channel.ts';
 import { type HighWaterWritten, highWaterStep } from '../framework/status-throttle.ts';
 import { idleStateOf } from './activity.ts';
 import { assess, type Model } from './assess.ts';
@@ -48,7 +48,8 @@ const WAIT_FOR_COLLECTOR_MS = 1_000;
  * plan, computed without it, could not be applied.
  */
 export function plan(given: Observed, nowMs: number, rejection?: Rejection): CounterPlan {
-  const observed = { ...given, counter: withChannelVersion(given.counter, given, nowMs) };
+  const input = { ...given, dataVersions: [given.ledger?.metadata.annotations?.[DATA_VERSION_ANNOTATION]] };
+  const observed = { ...input, counter: withChannelVersion(given.counter, input, nowMs) };
   const { counter, ledger, highWaterDueInMs, surplusPods } = observed;
   if (counter.metadata.deletionTimestamp !== undefined) return finalize(observed);
   const model = assess(observed, nowMs, rejection);

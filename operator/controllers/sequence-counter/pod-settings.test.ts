@@ -35,13 +35,18 @@ test('a busy node: a new counter requests 100m of CPU, and an existing one only 
   expect(setOf({ leaseDurationSeconds: 15 }, { live: changed })).toEqual(changed);
 });
 
-test('a change of the pod settings or of the installation makes the StatefulSet outdated', () => {
+test('a change of the pod settings makes the StatefulSet outdated', () => {
   const pod = { priorityClassName: 'billing' };
   expect(isUpToDate(resource, statefulSet, input)).toBe(true);
   expect(isUpToDate(counterWith({ pod }), statefulSet, input)).toBe(false);
-  expect(isUpToDate(resource, statefulSet, { ...input, platform: { podSecurityIds: 'platform' } })).toBe(false);
   expect(isUpToDate(counterWith({ pod }), setOf({ pod }), input)).toBe(true);
   expect(isUpToDate(resource, setOf({ pod }), input)).toBe(false);
+});
+
+test('a change of the installation restarts no ready counter', () => {
+  const live = { ...setOf({}), status: { replicas: 2, readyReplicas: 2 } };
+  const platform = { imagePullSecrets: [{ name: 'new' }], podSecurityIds: 'platform' } as const;
+  expect(setOf({}, { live, platform }).spec).toEqual(live.spec);
 });
 
 test('OpenShift restricted-v2: a counter that mounts Secrets leaves fsGroup to the platform', () => {

@@ -1,6 +1,5 @@
 import type { SequenceCounter } from '@sluice/api';
 import type { StatefulSet } from '@sluice/runtime';
-import type { Platform } from '../children/pod-settings.ts';
 import { isUpdating } from '../framework/stateful-kind.ts';
 import { isUpToDate, type StoreInput } from './objects.ts';
 
@@ -20,7 +19,7 @@ export interface Rollout {
 export function rolloutOf(
   counter: SequenceCounter,
   statefulSet: StatefulSet | undefined,
-  { image, ...input }: StoreInput & { readonly image: string | undefined; readonly platform?: Platform | undefined },
+  { image, ...input }: StoreInput & { readonly image: string | undefined },
 ): Rollout {
   const { replicas: wanted } = counter.spec;
   const { replicas = 0, readyReplicas = 0, updatedReplicas = 0, observedGeneration = 0 } = statefulSet?.status ?? {};

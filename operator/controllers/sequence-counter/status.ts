@@ -4,7 +4,7 @@ import { keptConditions } from '../children/exposure.ts';
 import { selectorText } from '../children/labels.ts';
 import type { IdleState } from '../framework/idle.ts';
 import { setConditionsWithKstatus } from '../framework/kstatus.ts';
-import { upToDate } from '../framework/release-channel.ts';
+import { channelStatus, upToDate } from '../framework/release-channel.ts';
 import { statefulConditions } from '../framework/stateful-kind.ts';
 import type { Model } from './assess.ts';
 import { exposed, ledgerRegressed, ready } from './conditions.ts';
@@ -47,7 +47,7 @@ export function statusOf(
     observedGeneration: generation,
     conditions: setConditionsWithKstatus(kept, [...conditions, idle.condition], { stalled }, { generation, nowMs }),
     ...replicasStatus(counter, rollout),
-    ...(channelState?.version !== undefined && { selectedVersion: channelState.version }),
+    ...channelStatus(channelState),
     ...(model.ledger !== undefined && { store: placement.now }),
     ...(exposure.claim !== undefined && { exposed: exposure.claim }),
     ...numbers,

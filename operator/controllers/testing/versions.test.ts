@@ -46,7 +46,7 @@ describe.for(versions)('programs of $version', ({ version, orderBook, sequenceCo
   const book = resource('spot', orderBook.spec) as OrderBook;
 
   test('a book gets only settings that it knows', () => {
-    const settings = { image: '', templateSize: '2Gi', leader: 'spot-0', isolation } as const;
+    const settings = { image: '', templateStorage: { size: '2Gi' }, leader: 'spot-0', isolation } as const;
     const input = { ...settings, hasAdminSocket: true, size: { members: 1, pods: 1 }, isReplicated: false };
     const beside = {
       backup: { live: undefined, isPaused: false, timeline: 1, requests: [] },

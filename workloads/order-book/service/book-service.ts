@@ -54,7 +54,7 @@ import { sweepExpired } from './expiry-sweep.ts';
 import { readFormerJournal, removeFormerJournal } from './former-journal.ts';
 import type { BookConfig } from './symbols.ts';
 import { VolumeState } from './volume-state.ts';
-import { observeVolume } from './volume-usage.ts';
+import { observeVolume, type VolumeUsage } from './volume-usage.ts';
 
 type Registry = ReturnType<typeof createRegistry>;
 
@@ -125,6 +125,7 @@ export interface BookService {
   readonly publication: () => PublicationReport | undefined;
   /** Reports whether orders are rejected because the journal's volume is full. */
   readonly isVolumeFull: () => boolean;
+  readonly volumeUsage: () => VolumeUsage | undefined;
   readonly health: Health;
   /** The steps of a graceful shutdown, in order. */
   readonly stopSteps: readonly ShutdownStep[];
@@ -179,7 +180,7 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
   const volume = new VolumeState(options.store.directory);
   const sequencer = createSequencer(options, store, metrics, volume);
   observeBook(metrics, store, sequencer);
-  observeVolume(metrics.volumeUsed, options.store.directory);
+  const volumeUsage = observeVolume(metrics.volumeUsed, options.store.directory);
   // Only a restart, which rereads the disk, recovers a journal or outbox that has failed permanently.
   health.addLiveness('journal', () => sequencer.failure?.message);
   health.addLiveness('outbox', () => publication?.failure?.message);
@@ -250,7 +251,7 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
   if (store.handOver !== undefined) stopsWith('hand over', () => store.handOver?.());
   isOpen = true;
   const report = (): PublicationReport | undefined => publication?.report();
-  const reports = { publication: report, isVolumeFull: (): boolean => volume.isFull() };
+  const reports = { publication: report, volumeUsage, isVolumeFull: (): boolean => volume.isFull() };
   return { address, adminPort, binaryPort: binary?.port, adminSocket, store, ...reports, health, stopSteps };
 }
 

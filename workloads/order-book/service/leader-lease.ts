@@ -4,6 +4,7 @@ import {
   fenceKeys,
   isLossAccepted,
   paddedValue,
+  quorumKeys,
   reportKeys,
   standbyKeys,
 } from '@sluice/contract';
@@ -13,6 +14,7 @@ import { isConflict, type KubeClient, Lease } from '@sluice/runtime/kube';
 import type { Logger } from '@sluice/runtime/telemetry';
 import type { PublicationReport } from '../publishing/publication.ts';
 import type { BookService } from './book-service.ts';
+import type { VolumeUsage } from './volume-usage.ts';
 
 const RENEW_MS = 2_000;
 /** How often a follower checks whether it has become the leader and must report that. */
@@ -25,6 +27,7 @@ export interface MemberState {
   readonly epoch: number;
   readonly publication: PublicationReport | undefined;
   readonly isVolumeFull?: boolean;
+  readonly volume?: VolumeUsage | undefined;
 }
 
 export interface LeaderLeaseOptions {
@@ -97,7 +100,7 @@ export class LeaderLease {
 
   private next(read: Lease, holder: string, nowMs: number): Lease {
     const { identity, version, state, fence } = this.options;
-    const { sequence, epoch, publication, isVolumeFull } = state();
+    const { sequence, epoch, publication, isVolumeFull, volume } = state();
     if (this.active?.sequence !== sequence) this.active = { sequence, atMs: nowMs };
     const takesOver = read.spec?.holderIdentity !== identity && holder !== '';
     // metav1.MicroTime requires six fractional digits.
@@ -117,6 +120,10 @@ export class LeaderLease {
           ...(isLossAccepted(annotations) && { [dataLossKeys.timeline]: String(currentTimeline(annotations)) }),
           ...(fence?.location !== undefined && { [fenceKeys.enforced]: fence.location }),
           ...(isVolumeFull === true && { [reportKeys.volumeFull]: 'true' }),
+          ...(volume !== undefined && {
+            [reportKeys.volumeBytes]: String(volume.bytes),
+            [quorumKeys.diskUsed]: String(Math.round(100 * volume.used)),
+          }),
           ...publicationAnnotations(publication),
         },
       },
@@ -159,7 +166,7 @@ function publicationAnnotations(publication: PublicationReport | undefined): Rec
  * Lease.
  */
 export function startLeaderLease(
-  { store, publication, isVolumeFull }: BookService,
+  { store, publication, isVolumeFull, volumeUsage }: BookService,
   options: Omit<LeaderLeaseOptions, 'clock' | 'leads' | 'state'>,
 ): ShutdownStep {
   const leader = new LeaderLease({
@@ -171,6 +178,7 @@ export function startLeaderLease(
       epoch: store.log.epoch,
       publication: publication(),
       isVolumeFull: isVolumeFull(),
+      volume: volumeUsage(),
     }),
   });
   leader.start();

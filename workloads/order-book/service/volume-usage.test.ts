@@ -11,7 +11,7 @@ function scraper(directory: string, measure?: Parameters<typeof observeVolume>[2
 }
 
 test('follows the used fraction of the volume', async () => {
-  const usage = { blocks: 100, bavail: 75 };
+  const usage = { blocks: 100, bavail: 75, bsize: 4_096 };
   const scrape = scraper('data', async () => usage);
   await expect.poll(scrape).toBe(0.25);
   usage.bavail = 0;

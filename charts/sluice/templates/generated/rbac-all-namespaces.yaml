@@ -143,6 +143,7 @@ rules:
       - watch
       - create
       - patch
+      - delete
   - apiGroups:
       - ""
     resources:

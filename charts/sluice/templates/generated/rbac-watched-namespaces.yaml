@@ -144,6 +144,7 @@ rules:
       - watch
       - create
       - patch
+      - delete
   - apiGroups:
       - ""
     resources:

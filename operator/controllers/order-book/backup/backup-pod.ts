@@ -5,8 +5,9 @@ import { Cron } from 'croner';
 import { emptyLease, leaseRule, podIdentity, readLeases } from '../../children/identity.ts';
 import { podLabels } from '../../children/labels.ts';
 import { networkPolicy } from '../../children/network-policy.ts';
+import { accountPullSecrets, type Platform, type TemplatePlatform } from '../../children/platform.ts';
 import { fromField, restrictedContainer, restrictedPod, USER } from '../../children/pod-security.ts';
-import { type Platform, withPodSettings } from '../../children/pod-settings.ts';
+import { withPodSettings } from '../../children/pod-settings.ts';
 import type { Rejection } from '../../framework/acceptance.ts';
 import { isServing } from '../members/members.ts';
 import { bookChild, historyUid } from '../names.ts';
@@ -39,6 +40,8 @@ export function scheduleRejection({ spec: { backup } }: OrderBook): Rejection | 
 export interface BackupInput {
   readonly image: string;
   readonly platform: Platform | undefined;
+  /** The platform settings of the members' template, which the backup pod shares. */
+  readonly templatePlatform: TemplatePlatform;
   /** Leases of the leader and of all members. */
   readonly leases: readonly string[];
   readonly isIsolated: boolean;
@@ -72,7 +75,12 @@ export function backupChildren(book: OrderBook, input: BackupInput): PlannedAppl
       requests.length === 0 ? metadata : { ...metadata, annotations: { [backupKeys.requests]: requests.join() } },
     ),
     ...withRole(
-      podIdentity(metadata, [leaseRule([name]), readLeases(input.leases)], book.spec.backup.serviceAccount),
+      podIdentity(
+        metadata,
+        [leaseRule([name]), readLeases(input.leases)],
+        book.spec.backup.serviceAccount,
+        accountPullSecrets(backupPodSettings(book), input.platform),
+      ),
       book.spec.backup,
     ),
     ...(input.isIsolated ? [policy] : []),
@@ -93,10 +101,10 @@ export function stuckBackupPod(live: StatefulSet | undefined, pod: Pod | undefin
 }
 
 /**
- * Returns the backup StatefulSet scaled to zero, because the operator is not permitted to delete StatefulSets. The pod
- * template is minimal, because the live one may hold fields that other field managers own.
+ * Returns the backup StatefulSet scaled to zero. The pod template is minimal, because the live one may hold fields that
+ * other field managers own.
  */
-function stopped(book: OrderBook, { image, platform }: BackupInput): PlannedApply {
+function stopped(book: OrderBook, { image, templatePlatform: platform }: BackupInput): PlannedApply {
   const container = { name: CONTAINER, image, securityContext: restrictedContainer };
   const serviceAccountName = backupName(book.metadata.name);
   return setOf(book, platform, 0, { serviceAccountName, securityContext: restrictedPod, containers: [container] });
@@ -112,7 +120,7 @@ function backupPodSettings({ spec: { pod = {}, backup } }: OrderBook): PodSettin
   return { ...shared, ...(nodeAffinity !== undefined && { affinity: { nodeAffinity } }), ...backup?.pod };
 }
 
-function setOf(book: OrderBook, platform: Platform | undefined, replicas: number, pod: PodSpec): PlannedApply {
+function setOf(book: OrderBook, platform: TemplatePlatform, replicas: number, pod: PodSpec): PlannedApply {
   const name = backupName(book.metadata.name);
   const labels = backupPods(book.metadata.name);
   // The IAM role is injected when a pod is created, so changing the role must replace the pod.
@@ -134,7 +142,7 @@ function setOf(book: OrderBook, platform: Platform | undefined, replicas: number
 function statefulSet(
   book: OrderBook,
   backup: NonNullable<OrderBook['spec']['backup']>,
-  { image, platform, isPaused, timeline }: BackupInput,
+  { image, templatePlatform: platform, isPaused, timeline }: BackupInput,
 ): PlannedApply {
   const { name: bookName, namespace = '' } = book.metadata;
   const name = backupName(bookName);

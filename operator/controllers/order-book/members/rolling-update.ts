@@ -3,6 +3,7 @@ import { PersistentVolumeClaim, type PlannedDelete, Pod, type StatefulSet } from
 import { isRecovering } from '../backup/recovery.ts';
 import { bookLabels, claimName } from '../names.ts';
 import type { Observed } from '../observed.ts';
+import { nextToReplace } from '../volumes/replacement.ts';
 import { isServing, podFailureOf } from './members.ts';
 
 // The operator replaces the members of a replicated OrderBook one at a time, in an order that a StatefulSet cannot
@@ -12,11 +13,12 @@ import { isServing, podFailureOf } from './members.ts';
 const REVISION_LABEL = 'controller-revision-hash';
 
 /**
- * Returns the next pod to delete, together with its PersistentVolumeClaim if the member is to be recloned. Returns
+ * Returns the next pod to delete, together with its PersistentVolumeClaim if the member needs a new volume. Returns
  * nothing if all members are up to date, or if other members must become available first. Followers are replaced first
  * and the leader last, so that leadership moves only once, to a member that already runs the new version.
  */
-export function nextReplacement({ book, statefulSet, pods, claims }: Observed, leader: string): PlannedDelete[] {
+export function nextReplacement(observed: Observed, leader: string, nowMs = 0): PlannedDelete[] {
+  const { book, statefulSet, pods, claims } = observed;
   if (statefulSet === undefined || pods.some(({ metadata }) => metadata.deletionTimestamp !== undefined)) return [];
   const { name } = book.metadata;
   const remove = (pod: Pod): PlannedDelete => ({ resource: Pod, object: pod, belongs: { through: statefulSet } });
@@ -28,7 +30,8 @@ export function nextReplacement({ book, statefulSet, pods, claims }: Observed, l
   if (stuck !== undefined) return [remove(stuck)];
   if (pods.length < (statefulSet.spec?.replicas ?? 0)) return [];
   const unavailable = pods.filter((pod) => !isServing(pod));
-  const toReclone = pods.find(({ metadata }) => metadata.annotations?.[bookRequestKeys.reclone] !== undefined);
+  const requested = pods.find(({ metadata }) => metadata.annotations?.[bookRequestKeys.reclone] !== undefined);
+  const toReclone = requested ?? nextToReplace(observed, leader, nowMs);
   if (toReclone !== undefined && pods.length > 1 && unavailable.every((pod) => pod === toReclone)) {
     const volume = claimName(name, ordinalOf(name, toReclone.metadata.name) ?? 0);
     const claim = claims.find(({ metadata }) => metadata.name === volume);

@@ -13,7 +13,7 @@ import {
 import type { Observed } from '../observed.ts';
 import { type BookPlan, plan } from '../plan.ts';
 import { quantityBytes } from '../quantity.ts';
-import { claimsToExpand } from '../storage.ts';
+import { claimsToExpand } from '../volumes/claims.ts';
 import { noBackup } from './no-backup.ts';
 
 export const images = { '1.0.0': 'book:1', '1.1.0': 'book:2', '6.6.6': 'broken' };
@@ -261,14 +261,15 @@ export class World {
     this.statefulSet = { ...live, ...wanted, metadata: { ...wanted.metadata, uid, generation } };
   }
 
-  private growClaim({ spec }: PersistentVolumeClaim): void {
+  private growClaim({ metadata, spec }: PersistentVolumeClaim): void {
     const { claim } = this;
     const size = spec?.resources?.requests?.storage ?? '';
     if (claim?.spec === undefined) throw new Error('404: no claim to grow');
-    if (!this.canGrow) throw new Error('403: the storage class does not support resize');
     const before = claim.spec.resources?.requests?.storage ?? '';
+    if (size !== before && !this.canGrow) throw new Error('403: the storage class does not support resize');
     if ((quantityBytes(size) ?? 0) < (quantityBytes(before) ?? 0)) throw new Error('422: field can not be less than');
-    this.claim = { ...claim, spec: { ...claim.spec, resources: { requests: { storage: size } } } };
+    const grown = { ...claim.spec, resources: { requests: { storage: size } } };
+    this.claim = { ...claim, metadata: { ...claim.metadata, ...metadata }, spec: grown };
   }
 
   /** Simulates garbage collection after the finalizer has been removed. */

@@ -1,7 +1,7 @@
 import type { OrderBook } from '@sluice/api';
 import { ordinalOf } from '@sluice/contract';
 import { isOwn, PersistentVolumeClaim, type PlannedDelete, type StatefulSet } from '@sluice/runtime';
-import { bookLabels } from './names.ts';
+import { bookLabels } from '../names.ts';
 
 // `spec.deletionPolicy` takes effect through an owner reference from each claim to the StatefulSet. The StatefulSet controller maintains
 // it only for claims that have a pod, so the operator handles those that a scale-in left behind.

@@ -1,0 +1,79 @@
+import { MAX_VOTERS, ordinalOf, quorumKeys } from '@sluice/contract';
+import type { Lease, PersistentVolumeClaim, Pod, StatefulSet } from '@sluice/runtime';
+import { isServing } from '../members/members.ts';
+import { claimName } from '../names.ts';
+import type { Observed } from '../observed.ts';
+import { quantityBytes } from '../quantity.ts';
+import { claimTemplateOf, describeStorage, requestedBytes, TEMPLATE_ANNOTATION } from './claims.ts';
+
+// A volume that has another class or cannot expand is replaced: its member gets an empty one and copies the others' state.
+
+/** Deletes the StatefulSet and keeps its pods, so that the plan can create it with another claim template. */
+export interface OrphanStatefulSet {
+  readonly kind: 'OrphanStatefulSet';
+  readonly statefulSet: StatefulSet;
+}
+
+/** A running member renews its Lease about every 10 seconds. A pod on a failed node stays ready for much longer. */
+const HEARTBEAT_MS = 20_000;
+
+/** Returns the claims of the members that only a new volume can bring in line with the spec. */
+export function claimsToReplace({ book, claims, expandableClasses }: Observed): PersistentVolumeClaim[] {
+  const { size, storageClassName } = book.spec.storage;
+  return claims.filter((claim) => {
+    const { storageClassName: actual = '' } = claim.spec ?? {};
+    const isStuck = requestedBytes(claim) < (quantityBytes(size) ?? 0) && !expandableClasses.has(actual);
+    const isInUse = (ordinalOf(`data-${book.metadata.name}`, claim.metadata.name) ?? 0) < book.spec.replicas;
+    return isInUse && (isStuck || (storageClassName ?? actual) !== actual);
+  });
+}
+
+/** Whether the StatefulSet would create claims with the size and class of the spec. */
+export function hasCurrentClaimTemplate({ book, statefulSet }: Observed): boolean {
+  const template = claimTemplateOf(statefulSet);
+  const { size, storageClassName } = book.spec.storage;
+  // An admission webhook may have changed the template, and would do so again.
+  if (statefulSet?.metadata.annotations?.[TEMPLATE_ANNOTATION] === describeStorage(book.spec.storage)) return true;
+  const actual = template?.spec?.storageClassName;
+  return requestedBytes(template) === quantityBytes(size) && (storageClassName ?? actual) === actual;
+}
+
+/** Returns the effect that lets the plan replace the immutable claim template, if more claims may be created from it. */
+export function claimTemplateChange(observed: Observed): OrphanStatefulSet | undefined {
+  const { book, statefulSet, claims, isClassMissing = false } = observed;
+  if (statefulSet === undefined || isClassMissing || hasCurrentClaimTemplate(observed)) return undefined;
+  const hasNoPods = statefulSet.spec?.replicas === 0 && claims.length === 0;
+  return book.spec.replicas > 1 || hasNoPods ? { kind: 'OrphanStatefulSet', statefulSet } : undefined;
+}
+
+/**
+ * Returns the member whose volume may be replaced now: followers first, and only while all other members are caught up
+ * and every other voter is running. A member that is not serving comes first, because its new claim may be what stops it.
+ */
+export function nextToReplace(observed: Observed, leader: string, nowMs: number): Pod | undefined {
+  const { book, pods } = observed;
+  if (pods.length < 3 || observed.isClassMissing === true || !hasCurrentClaimTemplate(observed)) return undefined;
+  const { name } = book.metadata;
+  const outdated = new Set(claimsToReplace(observed).map(({ metadata }) => metadata.name));
+  const rank = (pod: Pod): number => (isServing(pod) ? 1 : 0) + (pod.metadata.name === leader ? 1 : 0);
+  const [target] = pods
+    .filter(({ metadata }) => outdated.has(claimName(name, ordinalOf(name, metadata.name) ?? 0)))
+    .sort((a, b) => rank(a) - rank(b));
+  return target !== undefined && isDispensable(observed, target, nowMs) ? target : undefined;
+}
+
+function isDispensable({ pods, members, lease }: Observed, target: Pod, nowMs: number): boolean {
+  const leaseOf = (pod: Pod): Lease | undefined => members.find(({ metadata }) => metadata.name === pod.metadata.name);
+  const others = pods.filter((pod) => pod !== target);
+  const isHealthy = (pod: Pod): boolean => {
+    const { metadata, spec } = leaseOf(pod) ?? {};
+    const sinceMs = Math.max(nowMs - HEARTBEAT_MS, Date.parse(pod.metadata.creationTimestamp ?? '') || 0);
+    const follows = metadata?.annotations?.[quorumKeys.follows] === 'true';
+    return isServing(pod) && follows && Date.parse(spec?.renewTime ?? '') >= sinceMs;
+  };
+  const ids = others.map((pod) => leaseOf(pod)?.metadata.annotations?.[quorumKeys.id]);
+  const voters = lease?.metadata.annotations?.[quorumKeys.voterIds]?.split(':')[1]?.split(',') ?? [];
+  const remaining = voters.filter((id) => !id.startsWith(`${target.metadata.name}.`));
+  const hasVoters = remaining.length >= Math.min(MAX_VOTERS, pods.length) - 1;
+  return others.every(isHealthy) && hasVoters && remaining.every((id) => ids.includes(id));
+}

@@ -1,0 +1,134 @@
+import type { OrderBookSpec } from '@sluice/api';
+import { quorumKeys, reportKeys } from '@sluice/contract';
+import { controllerReference, type PersistentVolumeClaim, type Pod, rfc3339, type StatefulSet } from '@sluice/runtime';
+import { describe, expect, test } from 'vitest';
+import type { Observed } from '../observed.ts';
+import { bookWith, claimOf, createdSet, leaderLease, leaseWith, observedWith, planned } from '../testing/plans.ts';
+
+type Storage = OrderBookSpec['storage'];
+const NOW_MS = Date.UTC(2026, 0, 1);
+const GIB = 2 ** 30;
+const before = { size: '1Gi', storageClassName: 'slow' };
+
+function claim(ordinal: number, { size, storageClassName = 'slow' }: Storage): PersistentVolumeClaim {
+  return { ...claimOf(ordinal), spec: { storageClassName, resources: { requests: { storage: size } } } };
+}
+
+/** A healthy book with the leader spot-0, whose volumes were created from `before`. */
+function healthy(storage: Storage, template: Storage = storage, replicas = 3, report = {}) {
+  const statefulSet = createdSet(observedWith(bookWith({ replicas, storage: template })));
+  const names = Array.from({ length: replicas }, (_, ordinal) => `spot-${ordinal}`);
+  const pod = (name: string): Pod => ({
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name, ownerReferences: [controllerReference(statefulSet)] },
+    status: { conditions: [{ type: 'Ready', status: 'True' }] },
+  });
+  const member = (name: string) => ({
+    ...leaseWith({ [quorumKeys.id]: `${name}.a`, [quorumKeys.follows]: 'true' }, name),
+    spec: { renewTime: rfc3339(NOW_MS) },
+  });
+  const quorum = { [quorumKeys.members]: names.join(), [quorumKeys.voterIds]: `1:${names.map((name) => `${name}.a`)}` };
+  const parts = {
+    pods: names.map(pod),
+    members: names.map(member),
+    claims: names.map((_, ordinal) => claim(ordinal, before)),
+  };
+  const lease = leaderLease(1, { ...quorum, ...report });
+  return { ...observedWith(bookWith({ replicas, storage }), { statefulSet, lease }), ...parts };
+}
+
+const deleted = (observed: Observed) => planned(observed, NOW_MS).delete.map(({ object }) => object.metadata.name);
+
+describe.for<Storage>([
+  { ...before, storageClassName: 'fast' },
+  { ...before, size: '2Gi' },
+])('a change to %j that needs new volumes', (storage) => {
+  test('first recreates the StatefulSet with the same pod template, so that new claims match the spec', () => {
+    const observed = healthy(storage, before);
+    const { before: effects, apply, find } = planned(observed, NOW_MS);
+    expect([effects.map(({ kind }) => kind), apply.length, deleted(observed)]).toEqual([['OrphanStatefulSet'], 1, []]);
+    const { spec } = find('StatefulSet', 'spot') as StatefulSet;
+    expect(spec?.template).toEqual(observed.statefulSet?.spec?.template);
+    expect(spec?.volumeClaimTemplates?.[0]?.spec).toMatchObject(claim(0, storage).spec ?? {});
+  });
+
+  test('is not repeated if a webhook changes the template back', () => {
+    const observed = healthy(storage, before);
+    const { metadata } = planned(observed).find('StatefulSet', 'spot') as StatefulSet;
+    expect(
+      planned({ ...observed, statefulSet: { ...(observed.statefulSet as StatefulSet), metadata } }).before,
+    ).toEqual([]);
+  });
+
+  test('replaces the followers first and the leader last', () => {
+    const observed = healthy(storage);
+    for (const ordinal of [1, 2, 0]) {
+      expect(planned(observed, NOW_MS).condition('VolumeSized')?.reason).toBe('Replacing');
+      expect(deleted(observed)).toEqual([`data-spot-${ordinal}`, `spot-${ordinal}`]);
+      observed.claims[ordinal] = claim(ordinal, storage);
+    }
+    expect([deleted(observed), planned(observed).condition('VolumeSized')?.reason]).toEqual([[], 'AsSpecified']);
+  });
+
+  test('deletes nothing with a single member', () => {
+    const { before: effects, delete: deletes, condition } = planned(healthy(storage, before, 1), NOW_MS);
+    expect([effects, deletes]).toEqual([[], []]);
+    expect(condition('VolumeSized')?.message).toContain('set spec.replicas to 3');
+  });
+});
+
+test.for<[string, (observed: ReturnType<typeof healthy>) => unknown]>([
+  [
+    'has a new volume and no vote yet',
+    ({ members }) => Object.assign(members[2]?.metadata.annotations ?? {}, { [quorumKeys.id]: 'spot-2.b' }),
+  ],
+  ['lags', ({ members }) => Object.assign(members[2]?.metadata.annotations ?? {}, { [quorumKeys.follows]: 'false' })],
+  [
+    'has stopped renewing its Lease',
+    ({ members }) => Object.assign(members[0]?.spec ?? {}, { renewTime: rfc3339(NOW_MS - 21_000) }),
+  ],
+  ['has no pod', ({ pods }) => pods.pop()],
+])('no volume is replaced while another member %s', ([, change]) => {
+  const observed = healthy({ ...before, storageClassName: 'fast' });
+  change(observed);
+  expect(deleted(observed)).toEqual([]);
+});
+
+test('a StorageClass that does not exist changes nothing', () => {
+  const result = planned({ ...healthy({ ...before, storageClassName: 'typo' }, before), isClassMissing: true }, NOW_MS);
+  expect([result.before, result.delete, result.condition('VolumeSized')?.reason]).toEqual([
+    [],
+    [],
+    'StorageClassNotFound',
+  ]);
+});
+
+test.for([
+  ['has room', '1Gi', 79, 0.97, '1Gi', 'AsSpecified'],
+  ['is 80% full', '1Gi', 80, 0.97, '1536Mi', 'AsSpecified'],
+  ['has not reported its expansion yet', '1536Mi', 80, 0.97, '1536Mi', 'AsSpecified'],
+  ['is 80% full again', '1536Mi', 80, 1.45, '2Gi', 'AsSpecified'],
+  ['is full at the maximum', '2Gi', 95, 1.95, '2Gi', 'MaxSizeReached'],
+  ['shares a full disk', '1Gi', 95, 100, '1Gi', 'AsSpecified'],
+] as const)('with maxSize, a volume that %s is sized as expected', ([, size, percent, gib, wanted, reason]) => {
+  const report = { [quorumKeys.diskUsed]: String(percent), [reportKeys.volumeBytes]: String(gib * GIB) };
+  const observed = healthy({ ...before, maxSize: '2Gi' }, before, 1, report);
+  const claims = [claim(0, { size })];
+  const { find, condition } = planned({ ...observed, claims, expandableClasses: new Set(['slow']) }, NOW_MS);
+  expect(find<PersistentVolumeClaim>('PersistentVolumeClaim', 'data-spot-0')?.spec?.resources?.requests?.storage).toBe(
+    wanted,
+  );
+  expect(condition('VolumeSized')?.reason).toBe(reason);
+});
+
+test('a book that is reapplied over its retained volume is not downgraded', () => {
+  const first = healthy(before, before, 1);
+  const pinned = { ...first, book: bookWith({ version: '1.1.0', storage: before }) };
+  const claims = [planned(pinned).find('PersistentVolumeClaim', 'data-spot-0') as PersistentVolumeClaim];
+  const again = observedWith(bookWith({ channel: 'stable', upgrade: 'Fleet' }), {
+    claims,
+    fleet: { unproven: ['1.1.0', '6.6.6'] },
+  });
+  expect(planned(again).status?.selectedVersion).toBe('1.1.0');
+});
