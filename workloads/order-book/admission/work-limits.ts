@@ -21,7 +21,7 @@ interface Limit {
  * of them, even those on both sides if it triggers a cascade of stop orders.
  */
 export const PORTION_LIMIT: Limit = { perAccount: 1_000_000, perBook: 4_000_000 };
-/** Limit on untriggered fill-or-kill stop orders. One trade can trigger all of them, and each scans the order book. */
+/** Limit on untriggered fill-or-kill stop orders. One trade can trigger all of them, and each may have to count the order book's volume again. */
 export const FOK_STOP_LIMIT: Limit = { perAccount: 250, perBook: 1_000 };
 
 /**

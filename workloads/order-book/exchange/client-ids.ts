@@ -1,6 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { ACCOUNT, CLIENT_HIGH, CLIENT_LOW, HAS_TEXT, type OrderTable, STATE } from './order-table.ts';
 import { SlotIndex } from './slot-index.ts';
+import { SlotTexts } from './slot-texts.ts';
 
 const TWO_32 = 2 ** 32;
 const NUMBER = /^[1-9]\d{0,19}$/;
@@ -40,13 +41,13 @@ export function clientIdText(low: number, high: number): string {
   return String((BigInt(upper) << 32n) | BigInt(low >>> 0));
 }
 
-/** An index from account and client order ID to order. Numeric IDs need no heap allocation, but string IDs do. */
+/** An index from account and client order ID to order. It keeps nothing per order on the JavaScript heap. */
 export class ClientIds {
   /** The slots of orders with numeric IDs, indexed by `key`. */
   readonly numbers = new SlotIndex();
   private readonly table: OrderTable;
-  private readonly texts = new Map<string, number>();
-  private readonly textOf = new Map<number, string>();
+  private readonly texts = new SlotIndex();
+  private readonly textOf = new SlotTexts();
   // Clients choose the IDs, so a random seed prevents them from forcing hash collisions.
   private readonly seed = randomInt(2 ** 32);
 
@@ -54,14 +55,19 @@ export class ClientIds {
     this.table = table;
   }
 
-  /** Reserves capacity for the numeric IDs of `orders` orders. */
+  get textCapacity(): number {
+    return this.textOf.capacity;
+  }
+
+  /** Reserves capacity for the IDs of `orders` orders. */
   reserve(orders: number): void {
     this.numbers.reserve(orders);
+    this.texts.reserve(orders);
   }
 
   /** Returns the slot of the order of `account` with this ID, or 0 if there is none. */
   find(account: number, { low, high, text }: ClientId): number {
-    if (text !== '') return this.texts.get(textKey(account, text)) ?? 0;
+    if (text !== '') return this.findText(account, text);
     return this.findNumber(account, low, high, 0);
   }
 
@@ -74,7 +80,7 @@ export class ClientIds {
       this.numbers.add(this.keyOf(slot), slot);
     } else if (text !== '') {
       words[slot + STATE] = (words[slot + STATE] as number) | HAS_TEXT;
-      this.texts.set(textKey(words[slot + ACCOUNT] as number, text), slot);
+      this.texts.add(this.textKey(words[slot + ACCOUNT] as number, text), slot);
       this.textOf.set(slot, text);
     }
   }
@@ -86,8 +92,7 @@ export class ClientIds {
     if ((low | high) !== 0) {
       this.numbers.remove(this.keyOf(slot), slot);
     } else if (((words[slot + STATE] as number) & HAS_TEXT) !== 0) {
-      this.texts.delete(textKey(words[slot + ACCOUNT] as number, this.textOf.get(slot) ?? ''));
-      this.textOf.delete(slot);
+      this.texts.remove(this.textKey(words[slot + ACCOUNT] as number, this.textOf.get(slot)), slot);
     }
   }
 
@@ -104,7 +109,7 @@ export class ClientIds {
   /** Returns the ID of the order at `slot` as the client sent it, or '' if it has none. */
   text(slot: number): string {
     const { words } = this.table;
-    if (((words[slot + STATE] as number) & HAS_TEXT) !== 0) return this.textOf.get(slot) ?? '';
+    if (((words[slot + STATE] as number) & HAS_TEXT) !== 0) return this.textOf.get(slot);
     return clientIdText(words[slot + CLIENT_LOW] as number, words[slot + CLIENT_HIGH] as number);
   }
 
@@ -145,8 +150,23 @@ export class ClientIds {
     const { words } = this.table;
     return words[slot + CLIENT_LOW] === low && words[slot + CLIENT_HIGH] === high && words[slot + ACCOUNT] === account;
   }
-}
 
-function textKey(account: number, text: string): string {
-  return `${account} ${text}`;
+  private findText(account: number, text: string): number {
+    const { texts } = this;
+    const key = this.textKey(account, text);
+    for (let entry = texts.home(key); ; entry = texts.next(entry)) {
+      const slot = texts.table[2 * entry + 1] as number;
+      if (slot === 0) return 0;
+      const isCandidate = texts.table[2 * entry] === key && this.table.words[slot + ACCOUNT] === account;
+      if (isCandidate && this.textOf.get(slot) === text) return slot;
+    }
+  }
+
+  private textKey(account: number, text: string): number {
+    let hash = Math.imul(this.seed ^ account, 0xc2b2ae35);
+    for (let index = 0; index < text.length; index++) {
+      hash = Math.imul(hash ^ (hash >>> 15), 0x85ebca6b) ^ text.charCodeAt(index);
+    }
+    return Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
+  }
 }

@@ -191,7 +191,7 @@ const KINDS = [
   'ocoSpan',
 ] as const;
 const RECORDS = KINDS.indexOf('records');
-const LIFETIMES: readonly Lifetime[] = ['until', 'endOfDay', 'oneMinute', 'oneHour', 'oneDay'];
+export const LIFETIMES: readonly Lifetime[] = ['until', 'endOfDay', 'oneMinute', 'oneHour', 'oneDay'];
 const PHASES: readonly PhaseName[] = ['continuous', 'halted', 'call'];
 
 function kindOf(command: Command): (typeof KINDS)[number] {

@@ -1,3 +1,4 @@
+import { SlotColumn } from './slot-column.ts';
 import { isFillOrKill } from './terms.ts';
 
 /**
@@ -14,7 +15,7 @@ export function portionsOf(openLots: number, displayQuantity: number): number {
   return displayQuantity === 0 ? 0 : Math.ceil(openLots / displayQuantity);
 }
 
-/** Whether an order is a fill-or-kill stop. When it triggers, it scans the other side of the book, possibly without changing it. */
+/** Whether an order is a fill-or-kill stop. */
 export function isFokStop(terms: number, stopPrice: number): boolean {
   return stopPrice !== 0 && isFillOrKill(terms);
 }
@@ -26,11 +27,11 @@ export function isFokStop(terms: number, stopPrice: number): boolean {
  */
 export class DeferredWork {
   total = 0;
-  private readonly bySlot = new Map<number, number>();
+  private readonly bySlot = new SlotColumn();
   private readonly byAccount = new Map<number, number>();
 
   ofOrder(slot: number): number {
-    return this.bySlot.get(slot) ?? 0;
+    return this.bySlot.get(slot);
   }
 
   ofAccount(account: number): number {
@@ -42,7 +43,7 @@ export class DeferredWork {
     const growth = work - this.ofOrder(slot);
     if (growth === 0) return;
     this.total += growth;
-    setOrDelete(this.bySlot, slot, work);
+    this.bySlot.set(slot, work);
     setOrDelete(this.byAccount, account, this.ofAccount(account) + growth);
   }
 }

@@ -1,4 +1,5 @@
 import { CALL, CONTINUOUS, HALTED, type Phase } from '../matching/book.ts';
+import { LadderBudget } from '../matching/ladder-budget.ts';
 import { Reason } from '../matching/reports.ts';
 import type { Rejection } from '../rejections.ts';
 import type {
@@ -33,6 +34,9 @@ export type { Rejection } from '../rejections.ts';
  * takes several hundred bytes in a response.
  */
 export const MAX_LISTED_TRADES = 100_000;
+
+/** The memory for fast price levels in all symbols: about 16,000 isolated prices, or 500,000 adjacent ones. */
+const LADDER_BYTES = 16 << 20;
 
 /** An order's filled quantity and traded value at some point in time. */
 export type Executed = Pick<Order, 'filled' | 'traded'>;
@@ -91,6 +95,7 @@ export class Exchange {
   readonly markets = new Map<string, Market>();
   private readonly marketList: Market[] = [];
   readonly orders = new OrderRegistry(this.marketList);
+  private readonly ladderBudget = new LadderBudget(LADDER_BYTES);
   private rejected = 0;
   private results = new Uint8Array(0);
   private readonly events = new EventPublisher(this.orders);
@@ -105,6 +110,15 @@ export class Exchange {
   /** The listeners, which are notified of each command's effects in array order. */
   get listeners(): ExchangeListener[] {
     return this.events.listeners;
+  }
+
+  /** A function that is called every few milliseconds of matching or encoding, even within a command. It must not read the state. */
+  get onProgress(): () => void {
+    return this.fills.onProgress;
+  }
+
+  set onProgress(report: () => void) {
+    this.fills.onProgress = report;
   }
 
   get limits(): ExchangeLimits {
@@ -201,7 +215,7 @@ export class Exchange {
 
   /** Adds a symbol directly instead of through a command, as is needed when loading a snapshot. */
   addMarket(config: SymbolConfig): Market {
-    const market = new Market(config, this.marketList.length, this.fills.reports, this.orders.table);
+    const market = new Market(config, this.marketList.length, this.fills.reports, this.orders.table, this.ladderBudget);
     this.markets.set(config.name, market);
     this.marketList.push(market);
     return market;

@@ -8,6 +8,8 @@ import { CANCELLED, FILLED, FILLED_STATUS, PRICE, QUANTITY, REJECTED, STATE, UPD
 import { SIDE_BIT } from './terms.ts';
 import type { Trade } from './trade.ts';
 
+const PROGRESS_REPORTS = 4_096;
+
 /** Updates order records and records trades from the matching engine's reports. */
 export class Fills {
   /** The buffer that all books write reports to. It never grows: if it fills up, it is drained in mid-command. */
@@ -17,6 +19,8 @@ export class Fills {
   /** Collects the first `maxTrades` trades of the current command, if its caller needs them. */
   trades: Trade[] | undefined;
   maxTrades = 0;
+  onProgress: () => void = () => undefined;
+  private untilProgress = PROGRESS_REPORTS;
   private market: Market | undefined;
   private timeMs = 0;
   private readonly orders: OrderRegistry;
@@ -86,7 +90,11 @@ export class Fills {
       }
       if (hasListeners) events.report(market, type, slot, other);
     }
+    this.untilProgress -= reports.count;
     reports.count = 0;
+    if (this.untilProgress > 0) return;
+    this.untilProgress = PROGRESS_REPORTS;
+    this.onProgress();
   }
 
   private amend(market: Market, slot: number, price: number, open: number): void {
@@ -95,8 +103,10 @@ export class Fills {
     if (events.hasListeners) events.level(market, slot);
     orders.table.keepPlaced(slot);
     if (price !== words[slot + PRICE]) orders.table.keepTraded(slot);
+    orders.notional.count(slot, -1);
     words[slot + PRICE] = price;
     words[slot + QUANTITY] = open + (words[slot + FILLED] as number);
+    orders.notional.count(slot, 1);
     orders.countPortions(slot);
   }
 
@@ -125,9 +135,11 @@ export class Fills {
   }
 
   private fill(slot: number, price: number, quantity: number): void {
-    const { table } = this.orders;
+    const { table, notional } = this.orders;
     const { words } = table;
+    notional.count(slot, -1);
     table.fill(slot, price, quantity);
+    notional.count(slot, 1);
     if (words[slot + FILLED] === words[slot + QUANTITY]) this.orders.close(slot, FILLED_STATUS, Reason.none);
   }
 
@@ -141,7 +153,9 @@ export class Fills {
     const { words } = this.orders.table;
     this.orders.table.keepPlaced(slot);
     const quantity = (words[slot + QUANTITY] as number) - by;
+    this.orders.notional.count(slot, -1);
     words[slot + QUANTITY] = quantity;
+    this.orders.notional.count(slot, 1);
     if (words[slot + FILLED] === quantity) this.orders.close(slot, CANCELLED, Reason.selfTrade);
   }
 }

@@ -1,4 +1,5 @@
 import { Book, type Side } from '../matching/book.ts';
+import type { LadderBudget } from '../matching/ladder-budget.ts';
 import type { Reports } from '../matching/reports.ts';
 import type { SymbolConfig } from './command.ts';
 import { DecimalStep } from './decimal.ts';
@@ -26,13 +27,13 @@ export class Market {
   private readonly orders: OrderTable;
 
   /** Throws when tick or lot size is not a positive decimal number. */
-  constructor(config: SymbolConfig, number: number, reports: Reports, orders: OrderTable) {
+  constructor(config: SymbolConfig, number: number, reports: Reports, orders: OrderTable, budget: LadderBudget) {
     this.config = config;
     this.orders = orders;
     this.number = number;
     this.tick = new DecimalStep(config.tickSize);
     this.lot = new DecimalStep(config.lotSize);
-    this.book = new Book(reports, { orders: orders.hostBook() });
+    this.book = new Book(reports, { orders: orders.hostBook(), budget });
   }
 
   /** Whether order `id` is a stop order that has not been triggered. */

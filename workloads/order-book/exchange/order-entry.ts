@@ -6,12 +6,16 @@ import type { EntryResult } from './entry-result.ts';
 import type { Fills } from './fills.ts';
 import type { Market } from './market.ts';
 import type { OrderRegistry } from './order-registry.ts';
-import { ACCOUNT, FILLED, NEXT, OPEN, PRICE, QUANTITY, REJECTED, STATE, TERMS_MASK } from './order-table.ts';
+import { ACCOUNT, FILLED, OPEN, PRICE, QUANTITY, REJECTED, STATE, TERMS_MASK } from './order-table.ts';
 import type { Placement } from './placement.ts';
 import { Risk, riskRejection } from './risk.ts';
 import { ENGINE_FLAGS, MARKET_BIT, mayRest, SIDE_BIT } from './terms.ts';
 
 const FIRST_LIMITS: ExchangeLimits = { maxOrdersPerAccount: 10_000, closedOrdersKept: 100_000 };
+/** The number of orders between checks of the books' memory. */
+const COMPACT_EVERY = 8_192;
+/** The number of unused order records that the books may always keep. */
+const SPARE_RECORDS = 32_768;
 
 /**
  * Places, cancels and amends orders for clients. The methods return their result in one shared `EntryResult`, which the
@@ -22,6 +26,7 @@ export class OrderEntry {
   /** Accounts whose kill switch is on. */
   readonly blocked = new Set<string>();
   readonly risk = new Risk();
+  private placed = 0;
   private readonly result: EntryResult;
   private readonly markets: readonly Market[];
   private readonly orders: OrderRegistry;
@@ -137,6 +142,7 @@ export class OrderEntry {
   private enter(market: Market, id: number, placement: Placement, account: string): Rejection | undefined {
     const { orders, fills } = this;
     const { table } = orders;
+    if (++this.placed % COMPACT_EVERY === 0) this.compactBooks();
     if (placement.account === 0) placement.account = orders.accounts.add(account);
     const slot = orders.add(id, placement);
     this.result.slot = slot;
@@ -144,6 +150,16 @@ export class OrderEntry {
     this.send(market, slot, placement);
     fills.apply(market, placement.timeMs);
     return table.statusOf(slot) === REJECTED ? rejectionOf(table.reasonOf(slot)) : undefined;
+  }
+
+  /**
+   * A book keeps the memory of its largest size. If one symbol after another has been large, this frees it, so that
+   * memory depends on the orders that were open at the same time.
+   */
+  private compactBooks(): void {
+    const footprint = this.markets.reduce((sum, { book }) => sum + book.footprint, 0);
+    if (footprint <= this.orders.table.footprint + SPARE_RECORDS) return;
+    for (const { book } of this.markets) if (book.footprint > 1.1 * book.size + 64) book.compact();
   }
 
   /** Returns the reason to reject the order, if any. `count` is the number of orders that the command would place. */
@@ -179,7 +195,8 @@ export class OrderEntry {
     if (limits === undefined) return undefined;
     const open = quantity - (words[slot + FILLED] as number);
     const isNewPrice = price !== words[slot + PRICE];
-    const grows = quantity > (words[slot + QUANTITY] as number) || price * open > this.notional(slot);
+    const grows =
+      quantity > (words[slot + QUANTITY] as number) || price * open > Number(this.orders.notional.ofOrder(slot));
     const counted = {
       maxQuantity: grows ? limits.maxQuantity : 0,
       maxNotional: grows ? limits.maxNotional : 0,
@@ -191,26 +208,10 @@ export class OrderEntry {
     return riskRejection(counted, order, market.book.lastPrice, () => this.openNotional(account, market, slot));
   }
 
-  /**
-   * Returns the notional value (ticks × lots) of the account's open orders in the market, excluding the slot `without`.
-   * It iterates over the orders, so only accounts with such a limit pay the cost and no running total has to be
-   * maintained.
-   */
+  /** Returns the notional value (ticks × lots) of the account's open orders in the market, excluding the slot `without`. */
   private openNotional(account: number, market: Market, without: number): number {
-    const { words } = this.orders.table;
-    let sum = 0;
-    for (let slot = this.orders.accounts.first[account] as number; slot !== 0; slot = words[slot + NEXT] as number) {
-      if (slot !== without && this.orders.table.marketOf(slot) === market.number) sum += this.notional(slot);
-    }
-    return sum;
-  }
-
-  /** Returns the notional value (ticks × lots) of an order's open quantity. A stop-market order uses its stop price. */
-  private notional(slot: number): number {
-    const { words } = this.orders.table;
-    const price = words[slot + PRICE] as number;
-    const open = (words[slot + QUANTITY] as number) - (words[slot + FILLED] as number);
-    return (price === 0 ? this.orders.extraOf(slot).stopPrice : price) * open;
+    const { notional, accounts } = this.orders;
+    return notional.of(account, accounts.first[account] as number, market.number, without);
   }
 
   private maxOrders(account: number, name: string): number {

@@ -4,7 +4,9 @@ import { type ExtraTerms, NO_EXTRA } from './command.ts';
 import { DeferredWork, isFokStop, MAX_PORTIONS_PER_ORDER, portionsOf } from './deferred-work.ts';
 import { ExpiryQueue } from './expiry-queue.ts';
 import type { Market } from './market.ts';
+import { OpenNotional } from './open-notional.ts';
 import type { Order } from './order.ts';
+import { OrderExtras } from './order-extras.ts';
 import {
   ACCOUNT,
   CLIENT_HIGH,
@@ -49,9 +51,12 @@ export class OrderRegistry {
   /** The number of closed orders that have been evicted since the process started. */
   forgotten = 0;
   private readonly markets: readonly Market[];
-  /** The rarely used order terms, keyed by slot. */
-  private readonly extras = new Map<number, ExtraTerms>();
-  private readonly expiring = new ExpiryQueue();
+  private readonly extras = new OrderExtras();
+  readonly notional = new OpenNotional(this.table, this.extras);
+  private readonly expiring = new ExpiryQueue(
+    (slot) => this.extras.expiresMs.get(slot),
+    (slot) => this.idOf(slot),
+  );
   /**
    * A ring buffer of the slots of closed orders, in closing order. It holds `closedCount` entries from `firstClosed`
    * on.
@@ -178,7 +183,7 @@ export class OrderRegistry {
 
   /** Returns the terms that are stored outside the order's record. The self-trade mode is stored in the record. */
   extraOf(slot: number): ExtraTerms {
-    return this.extras.get(slot) ?? NO_EXTRA;
+    return ((this.table.words[slot + STATE] as number) & HAS_EXTRA) === 0 ? NO_EXTRA : this.extras.get(slot);
   }
 
   /** Registers the open order that `placement` describes, and returns its slot. */
@@ -201,6 +206,7 @@ export class OrderRegistry {
     accounts.hold(account);
     this.enlist(slot, account);
     if (stopPrice + displayQuantity + expiresMs + linkedTo > 0) this.addExtra(slot, placement);
+    this.notional.count(slot, 1);
     return slot;
   }
 
@@ -209,13 +215,14 @@ export class OrderRegistry {
     const { words } = this.table;
     if (((words[slot + STATE] as number) & HAS_EXTRA) === 0) return;
     const open = (words[slot + QUANTITY] as number) - (words[slot + FILLED] as number);
-    const portions = Math.min(portionsOf(open, this.extraOf(slot).displayQuantity), MAX_PORTIONS_PER_ORDER);
+    const portions = Math.min(portionsOf(open, this.extras.displayQuantity.get(slot)), MAX_PORTIONS_PER_ORDER);
     this.icebergPortions.set(slot, words[slot + ACCOUNT] as number, portions);
   }
 
   /** Marks an order that has left the book as closed. It is retained until `forget` evicts it. */
   close(slot: number, status: Exclude<StatusNumber, typeof OPEN>, reason: number): void {
     const { table } = this;
+    this.notional.count(slot, -1);
     this.delist(slot);
     table.close(slot, status, reason);
     if (((table.words[slot + STATE] as number) & HAS_EXTRA) !== 0) this.closeExtra(slot);
@@ -233,7 +240,6 @@ export class OrderRegistry {
       this.forgotten++;
       this.closedCount--;
       this.clientIds.remove(slot);
-      if (((words[slot + STATE] as number) & HAS_EXTRA) !== 0) this.extras.delete(slot);
       this.accounts.release(words[slot + ACCOUNT] as number);
       this.table.remove(slot);
     }
@@ -285,12 +291,11 @@ export class OrderRegistry {
   }
 
   private addExtra(slot: number, placement: Placement): void {
-    const { stopPrice, displayQuantity, expiresMs, lifetime, linkedTo } = placement;
+    const { stopPrice, displayQuantity, expiresMs } = placement;
     const { words } = this.table;
     words[slot + STATE] = (words[slot + STATE] as number) | HAS_EXTRA;
-    // Store a placeholder for `selfTrade`, because the actual self-trade prevention mode is in the order's record.
-    this.extras.set(slot, { stopPrice, displayQuantity, selfTrade: 'allow', expiresMs, lifetime, linkedTo });
-    if (expiresMs > 0) this.expiring.add(slot, expiresMs, this.idOf(slot));
+    this.extras.set(slot, placement);
+    if (expiresMs > 0) this.expiring.add(slot);
     if (displayQuantity > 0) this.countPortions(slot);
     if (isFokStop(placement.terms, stopPrice)) this.fokStops.set(slot, placement.account, 1);
   }

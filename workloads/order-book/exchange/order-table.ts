@@ -77,6 +77,11 @@ export class OrderTable {
     return Math.floor((this.words.length - FIRST) / ORDER_WORDS);
   }
 
+  /** The most orders that the table has held at once. */
+  get footprint(): number {
+    return (this.fresh - FIRST) / ORDER_WORDS;
+  }
+
   /** Reserves capacity for `orders` orders. */
   reserve(orders: number): void {
     this.ids.reserve(orders);

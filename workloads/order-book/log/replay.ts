@@ -80,10 +80,17 @@ export async function writeSnapshot(disk: Disk, directory: string, sequence: num
 }
 
 /** Writes a snapshot of `exchange`, which must not be applying commands. */
-export async function saveSnapshot(disk: Disk, directory: string, exchange: Exchange): Promise<SnapshotWritten> {
-  const content = encodeExchange(exchange);
-  const discardableThrough = await new SnapshotStore(disk, directory).save({ sequence: exchange.sequence, content });
-  return { bytes: content.length, discardableThrough };
+export function saveSnapshot(disk: Disk, directory: string, exchange: Exchange): Promise<SnapshotWritten> {
+  return captureSnapshot(disk, directory, exchange)();
+}
+
+/** Encodes `exchange` now, and returns a function that writes that snapshot. */
+export function captureSnapshot(disk: Disk, directory: string, exchange: Exchange): () => Promise<SnapshotWritten> {
+  const snapshot = { sequence: exchange.sequence, content: encodeExchange(exchange) };
+  return async () => ({
+    bytes: snapshot.content.length,
+    discardableThrough: await new SnapshotStore(disk, directory).save(snapshot),
+  });
 }
 
 /** Applies the commands of a frame in order, without listing their trades. */

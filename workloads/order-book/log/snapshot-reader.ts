@@ -100,7 +100,7 @@ class SnapshotReader {
   read(): Exchange {
     const { reader, format, layout, exchange } = this;
     // Reserve capacity up front, to avoid copying the tables each time they double.
-    exchange.orders.reserve(Math.ceil(reader.left / ORDER_BYTES));
+    if (format < 4) exchange.orders.reserve(Math.ceil(reader.left / ORDER_BYTES));
     exchange.sequence = reader.u53();
     exchange.epoch = reader.u53();
     exchange.limits = { maxOrdersPerAccount: reader.u32(), closedOrdersKept: reader.u32() };
@@ -253,6 +253,8 @@ class SnapshotReader {
    */
   private readOrders(markets: readonly Market[]): void {
     const count = this.reader.u32();
+    // The commands after the snapshot may add orders.
+    this.exchange.orders.reserve(Math.ceil(1.25 * count));
     this.slots = new Int32Array(count);
     this.statuses = new Uint8Array(count);
     this.reasons = new Uint8Array(count);

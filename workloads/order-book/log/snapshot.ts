@@ -36,8 +36,9 @@ export function digest(exchange: Exchange): string {
   return createHash('sha256').update(encodeExchange(exchange)).digest('hex');
 }
 
-/** Enough bytes for an order with a UUID as its client ID, so the buffer rarely grows. Unused pages cost no memory. */
-const RESERVED_PER_ORDER = 112;
+/** Enough bytes for an order with all terms and the longest client ID, so the buffer rarely grows. Unused pages cost no memory. */
+const RESERVED_PER_ORDER = 176;
+const PROGRESS_ORDERS = 4_096;
 
 class SnapshotWriter {
   private readonly writer: ByteWriter;
@@ -193,11 +194,12 @@ class SnapshotWriter {
       const slot = slots[place] as number;
       this.places[Math.floor(slot / ORDER_WORDS)] = place;
       this.writeOrder(slot);
+      if (place % PROGRESS_ORDERS === 0) this.exchange.onProgress();
     }
   }
 
   private name(slot: number): void {
-    this.named++;
+    if (++this.named % PROGRESS_ORDERS === 0) this.exchange.onProgress();
     this.writer.u32(this.places[Math.floor(slot / ORDER_WORDS)] as number);
   }
 

@@ -8,6 +8,7 @@ import { NO_EXTRA } from '../exchange/command.ts';
 import { listing, place } from '../exchange/testing/command-flow.ts';
 import { disk } from './journal/disk.ts';
 import { diskError, MemoryDisk } from './journal/testing/memory-disk.ts';
+import { replayDirectory } from './replay.ts';
 import { Sequencer } from './sequencer.ts';
 import { digest } from './snapshot.ts';
 import { Store, type StoreOptions } from './store.ts';
@@ -179,4 +180,20 @@ it('a directory that cannot be created or used is reported, and nothing is left 
   full.fault = ({ kind }) => (kind === 'write' ? { error: diskError('ENOSPC') } : undefined);
   await expect(open({ disk: full })).rejects.toMatchObject({ code: 'SLUICE_DISK_FULL' });
   expect(readdirSync(folder)).toEqual(['file']);
+});
+
+it('without memory for a second copy of the state, a snapshot is encoded from the live state', async () => {
+  const memory = new MemoryDisk();
+  const store = await open({ disk: memory, snapshotEvery: 50, memory: () => ({ limitBytes: 1, usedBytes: 1 }) });
+  const read = vi.spyOn(memory, 'read');
+  const before = await fill(store, 70);
+  await expect.poll(async () => (await memory.list()).join()).toContain('snapshot-00000000000000000050');
+  expect(read).not.toHaveBeenCalled();
+  const { exchange, snapshotSequence } = await replayDirectory({
+    disk: memory,
+    directory: join(folder, 'data'),
+    warn: vi.fn(),
+  });
+  expect([snapshotSequence, digest(exchange)]).toEqual([50, before]);
+  await store.close();
 });

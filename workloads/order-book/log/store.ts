@@ -10,7 +10,8 @@ import { FileJournal } from './journal/file-journal.ts';
 import type { Journal } from './journal/journal.ts';
 import { JournalLog } from './journal/journal-log.ts';
 import { ThreadedJournal } from './journal/threaded-journal.ts';
-import { replayDirectory, type SnapshotWritten, saveSnapshot, writeSnapshot } from './replay.ts';
+import { captureSnapshot, replayDirectory, type SnapshotWritten, saveSnapshot, writeSnapshot } from './replay.ts';
+import { hasRoomForCopy, type Memory, processMemory } from './snapshot-memory.ts';
 import { SNAPSHOT_PAUSE_MS, SNAPSHOTS_BEHIND, writeSnapshotInThread } from './snapshot-writer.ts';
 
 export interface StoreOptions {
@@ -28,6 +29,7 @@ export interface StoreOptions {
    */
   readonly snapshotPauseMs?: number;
   readonly clock?: Clock;
+  readonly memory?: () => Memory;
   /** Replaces the real disk in tests. The journal then runs in the calling thread instead of a worker thread. */
   readonly disk?: Disk;
   /** Creates the listeners. They start from the snapshot's state and also receive the replay of the journal. */
@@ -128,6 +130,7 @@ export class Store implements BookStore {
       snapshotEvery = SNAPSHOT_EVERY,
       snapshotPauseMs = SNAPSHOT_PAUSE_MS,
       clock = systemClock,
+      memory = processMemory,
       directory,
       disk,
     } = this.options;
@@ -142,10 +145,13 @@ export class Store implements BookStore {
     this.triedSequence = sequence;
     this.triedTrades = trades;
     const isUrgent = behind >= URGENT * snapshotEvery;
-    const write = (): Promise<SnapshotWritten> =>
+    const rebuild = (): Promise<SnapshotWritten> =>
       disk === undefined
         ? writeSnapshotInThread({ kind: 'journal', directory, sequence, isUrgent })
         : writeSnapshot(disk, directory, sequence);
+    const write = hasRoomForCopy(this.exchange, memory())
+      ? rebuild
+      : captureSnapshot(disk ?? realDisk, directory, this.exchange);
     this.saving = this.trySnapshot(sequence, write).finally(() => {
       this.saving = undefined;
       this.triedAtMs = clock.monotonic();

@@ -1,6 +1,8 @@
 import type { Clearing } from './auction.ts';
 import { indicative, uncross } from './auction.ts';
+import { copyOrders } from './compaction.ts';
 import { MAX_PRICE } from './ladder.ts';
+import type { LadderBudget } from './ladder-budget.ts';
 import { Matcher } from './matcher.ts';
 import { FILL_OR_KILL, IMMEDIATE_OR_CANCEL, KEEP_PRIORITY, MARKET, POST_ONLY } from './order-flags.ts';
 import {
@@ -51,6 +53,8 @@ export interface BookOptions {
    * records.
    */
   readonly orders?: OrderRecords;
+  /** Limits the memory of the price levels. Default: no limit. */
+  readonly budget?: LadderBudget | undefined;
 }
 
 /**
@@ -59,12 +63,12 @@ export interface BookOptions {
  * or randomness, so the same calls produce the same reports on every machine. It does not allocate per message.
  */
 export class Book {
-  private readonly matcher: Matcher;
+  private matcher: Matcher;
   private readonly maxResting: number;
   private currentPhase: Phase = CONTINUOUS;
 
-  constructor(reports: Reports, { maxResting = MAX_RESTING, orders = new RestingOrders() }: BookOptions = {}) {
-    this.matcher = new Matcher(reports, orders);
+  constructor(reports: Reports, { maxResting = MAX_RESTING, orders = new RestingOrders(), budget }: BookOptions = {}) {
+    this.matcher = new Matcher(reports, orders, budget);
     this.maxResting = maxResting;
   }
 
@@ -76,6 +80,19 @@ export class Book {
   /** The number of orders, including resting orders, untriggered stops and orders collected for an auction. */
   get size(): number {
     return this.matcher.orders.count;
+  }
+
+  /** The largest size since the book was created or compacted, which determines its memory. */
+  get footprint(): number {
+    return this.matcher.orders.footprint;
+  }
+
+  /** Moves the orders to new tables of the size that they need. It changes no result. */
+  compact(): void {
+    const { matcher } = this;
+    for (const queues of [matcher.queues, matcher.stops?.waiting]) queues?.ladder.release();
+    this.matcher = new Matcher(matcher.reports, matcher.orders.emptied(), matcher.budget);
+    copyOrders(matcher, this.matcher);
   }
 
   /** Highest bid in ticks, 0 when there is none. */

@@ -46,6 +46,10 @@ export class HostedOrders extends OrderRecords {
     this.give(slot);
   }
 
+  emptied(): HostedOrders {
+    return new HostedOrders(this.host, this.word);
+  }
+
   /**
    * Grows a large book to its host's full capacity in one step. Untouched memory costs nothing, whereas each resize
    * blocks all commands while it copies.

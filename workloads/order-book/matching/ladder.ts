@@ -1,4 +1,6 @@
-import { Bitmap, highestBit, lowestBit } from './bitmap.ts';
+import { ChunkedBitmap, highestBit, lowestBit } from './bitmap.ts';
+import type { LadderBudget } from './ladder-budget.ts';
+import { SparseLevels } from './sparse-levels.ts';
 
 /**
  * The highest price in ticks. It is one below 2^31 − 1, which means "no ask", so every price is a V8 small integer
@@ -29,13 +31,19 @@ const CHUNK_BITS = 11;
 const CHUNK_MASK = (1 << CHUNK_BITS) - 1;
 const PAGE_COUNT = 2 ** 23;
 const CHUNK_COUNT = PAGE_COUNT >>> CHUNK_BITS;
+/** What the budget is charged for a block with two pages, and for a chunk with its part of the bitmap. */
+const BLOCK_BYTES = 768;
+const CHUNK_BYTES = 12_288;
 
 /**
  * The price levels of one book. Both sides share one structure: the book is never crossed, so a level holds only bids
  * or only asks, and the next level below the best bid is also a bid. Access costs the same for any price in [1,
  * MAX_PRICE]. Pages and blocks are allocated only around prices in use. They are not freed when they become empty,
  * because in a wide, sparse book every other order empties one and the next order reuses it. Instead, empty ones are
- * reclaimed when the free list runs out.
+ * reclaimed when the ladder has used its allowance.
+ *
+ * When the budget is spent, new levels go to `sparse`, which is slower but takes memory only per level. A range of 32
+ * prices is never in both.
  *
  * A level is addressed by its offset in `words`; 0 means no level.
  */
@@ -45,21 +53,41 @@ export class Ladder {
   /** A float64 view of `words` for the level volumes, so that sums of quantities are exact up to 2^53. */
   volumes = new Float64Array(this.words.buffer);
   private pages = new Int32Array(16 << PAGE_STRIDE_BITS);
-  /** For each block, the offset in `pages` of the bitmap word that marks its occupied levels. */
+  /** For each block, the offset in `pages` of the bitmap word that marks its occupied levels. It is 0 for a free block and for one that holds sparse levels. */
   private bitsOf = new Int32Array(64);
   private readonly chunkOf = new Int32Array(CHUNK_COUNT);
   private directory = new Int32Array(2 << CHUNK_BITS);
   private chunks = 1;
   /** The numbers of the pages (ranges of 256 prices) that hold at least one order. */
-  private readonly used = new Bitmap(PAGE_COUNT);
+  private readonly used = new ChunkedBitmap(PAGE_COUNT, CHUNK_BITS);
   private readonly freePages = new FreeList(16);
   private readonly freeBlocks = new FreeList(64);
+  private readonly budget: LadderBudget | undefined;
+  private chargedBytes = 0;
+  /** The number of blocks that belong to pages, and its limit. */
+  private pagedBlocks = 0;
+  private allowance = 63;
+  /** The number of levels to add to `sparse` before looking for empty blocks again. */
+  private untilReclaim = 0;
+  private sparse: SparseLevels | undefined;
+  /** The first unused sparse level. Each links to the next with its head word. */
+  private freeLevel = 0;
+
+  /** Without a budget, no level is sparse. */
+  constructor(budget?: LadderBudget) {
+    this.budget = budget;
+  }
+
+  /** Returns this ladder's share to the budget. The ladder must not grow afterward. */
+  release(): void {
+    this.budget?.give(this.chargedBytes);
+  }
 
   /** Returns the level of `price`, creating it if necessary. */
   levelFor(price: number): number {
     const base = this.pageAt(price >>> PAGE_BITS) << PAGE_STRIDE_BITS;
     const block = this.pages[base + BLOCKS + ((price & PAGE_MASK) >>> BLOCK_BITS)] as number;
-    if (block === 0) return this.openBlock(price);
+    if (block === 0) return this.openLevel(price);
     return (block << BLOCK_LEVEL_BITS) | ((price & BLOCK_MASK) << LEVEL_BITS);
   }
 
@@ -67,6 +95,7 @@ export class Ladder {
   levelAt(price: number): number {
     const base = this.pageAt(price >>> PAGE_BITS) << PAGE_STRIDE_BITS;
     const block = this.pages[base + BLOCKS + ((price & PAGE_MASK) >>> BLOCK_BITS)] as number;
+    if (block === 0) return this.sparse?.find(price) ?? 0;
     return (block << BLOCK_LEVEL_BITS) | ((price & BLOCK_MASK) << LEVEL_BITS);
   }
 
@@ -74,6 +103,7 @@ export class Ladder {
   occupy(level: number): void {
     const pages = this.pages;
     const at = this.bitsOf[level >>> BLOCK_LEVEL_BITS] as number;
+    if (at === 0) return;
     const before = pages[at] as number;
     pages[at] = before | (1 << ((level >>> LEVEL_BITS) & BLOCK_MASK));
     if (before !== 0) return;
@@ -84,9 +114,13 @@ export class Ladder {
   }
 
   /** Marks `level` as empty when its last order is removed. */
-  vacate(level: number): void {
+  vacate(level: number, price: number): void {
     const pages = this.pages;
     const at = this.bitsOf[level >>> BLOCK_LEVEL_BITS] as number;
+    if (at === 0) {
+      this.closeSparse(level, price);
+      return;
+    }
     const rest = (pages[at] as number) & ~(1 << ((level >>> LEVEL_BITS) & BLOCK_MASK));
     pages[at] = rest;
     if (rest !== 0) return;
@@ -98,6 +132,17 @@ export class Ladder {
 
   /** The lowest occupied price above `price`, or NO_ASK. */
   above(price: number): number {
+    const paged = this.pagedAbove(price);
+    return this.sparse === undefined ? paged : Math.min(paged, this.sparse.above(price)) | 0;
+  }
+
+  /** The highest occupied price below `price`, or 0. */
+  below(price: number): number {
+    const paged = this.pagedBelow(price);
+    return this.sparse === undefined ? paged : Math.max(paged, this.sparse.below(price)) | 0;
+  }
+
+  private pagedAbove(price: number): number {
     const number = price >>> PAGE_BITS;
     const pages = this.pages;
     const base = this.pageAt(number) << PAGE_STRIDE_BITS;
@@ -112,8 +157,7 @@ export class Ladder {
     return this.lowestIn(found, lowestBit(pages[found + SUMMARY] as number));
   }
 
-  /** The highest occupied price below `price`, or 0. */
-  below(price: number): number {
+  private pagedBelow(price: number): number {
     const number = price >>> PAGE_BITS;
     const pages = this.pages;
     const base = this.pageAt(number) << PAGE_STRIDE_BITS;
@@ -143,11 +187,75 @@ export class Ladder {
     return (number << PAGE_BITS) | (word << BLOCK_BITS) | highestBit(this.pages[base + word] as number);
   }
 
+  /** Returns the level of a price that has no block. */
+  private openLevel(price: number): number {
+    const hasSparseNeighbor = (this.sparse?.above((price & ~BLOCK_MASK) - 1) ?? NO_ASK + 1) <= (price | BLOCK_MASK);
+    if (hasSparseNeighbor) return this.sparse?.find(price) || this.openSparse(price);
+    return this.hasRoomForBlock() && this.openChunk(price) ? this.openBlock(price) : this.openSparse(price);
+  }
+
+  private openSparse(price: number): number {
+    if (this.freeLevel === 0) {
+      const first = this.newBlock() << BLOCK_LEVEL_BITS;
+      for (let index = BLOCK_MASK; index >= 0; index--) this.giveLevel(first | (index << LEVEL_BITS));
+    }
+    const level = this.freeLevel;
+    this.freeLevel = this.words[level] as number;
+    this.words[level] = 0;
+    this.sparse ??= new SparseLevels();
+    this.sparse.add(price, level);
+    return level;
+  }
+
+  private closeSparse(level: number, price: number): void {
+    this.sparse?.remove(price);
+    this.giveLevel(level);
+  }
+
+  private giveLevel(level: number): void {
+    this.words[level] = this.freeLevel;
+    this.freeLevel = level;
+  }
+
+  private hasRoomForBlock(): boolean {
+    if (this.pagedBlocks < this.allowance) return true;
+    if (this.untilReclaim-- > 0) return false;
+    const { capacity } = this.freeBlocks;
+    for (let block = 1; block < capacity; block++) {
+      const at = this.bitsOf[block] as number;
+      if (at !== 0 && this.pages[at] === 0) this.closeBlock(block);
+    }
+    this.untilReclaim = 0;
+    // Double the allowance if less than three quarters of it are free, because reclaiming empty blocks again soon would
+    // cost more than the extra memory.
+    if (4 * this.pagedBlocks > this.allowance) {
+      if (this.charge((this.allowance + 1) * BLOCK_BYTES)) this.allowance = 2 * this.allowance + 1;
+      else this.untilReclaim = capacity;
+    }
+    return this.pagedBlocks < this.allowance;
+  }
+
+  /** Returns whether the directory has a chunk for `price`, after allocating it if the budget allows. */
+  private openChunk(price: number): boolean {
+    const index = price >>> (PAGE_BITS + CHUNK_BITS);
+    if (this.chunkOf[index] !== 0) return true;
+    if (this.chunks > 1 && !this.charge(CHUNK_BYTES)) return false;
+    if (this.chunks << CHUNK_BITS >= this.directory.length) this.directory = doubled(this.directory);
+    this.chunkOf[index] = this.chunks++;
+    return true;
+  }
+
+  private charge(bytes: number): boolean {
+    if (this.budget?.take(bytes) === false) return false;
+    this.chargedBytes += bytes;
+    return true;
+  }
+
   /** Allocates the block of `price`, and its page if necessary. Returns the level of `price`. */
   private openBlock(price: number): number {
     const number = price >>> PAGE_BITS;
-    // Allocate the block first, so that reclaiming empty blocks cannot encounter this block's new page.
     const block = this.newBlock();
+    this.pagedBlocks++;
     let page = this.pageAt(number);
     if (page === 0) page = this.openPage(number);
     const word = (price & PAGE_MASK) >>> BLOCK_BITS;
@@ -158,18 +266,10 @@ export class Ladder {
 
   private newBlock(): number {
     if (this.freeBlocks.isEmpty) {
-      const { capacity } = this.freeBlocks;
-      for (let block = 1; block < capacity; block++) {
-        if (this.pages[this.bitsOf[block] as number] === 0) this.closeBlock(block);
-      }
-      // Double the block capacity if less than three quarters of the blocks are free, because reclaiming empty blocks
-      // again soon would cost more than the extra memory.
-      if (4 * this.freeBlocks.count < 3 * capacity) {
-        this.words = doubled(this.words);
-        this.volumes = new Float64Array(this.words.buffer);
-        this.bitsOf = doubled(this.bitsOf);
-        this.freeBlocks.grow();
-      }
+      this.words = doubled(this.words);
+      this.volumes = new Float64Array(this.words.buffer);
+      this.bitsOf = doubled(this.bitsOf);
+      this.freeBlocks.grow();
     }
     return this.freeBlocks.take();
   }
@@ -177,17 +277,14 @@ export class Ladder {
   private closeBlock(block: number): void {
     const at = this.bitsOf[block] as number;
     this.pages[(at & ~BLOCK_MASK) + BLOCKS + (at & (BLOCKS_PER_PAGE - 1))] = 0;
+    this.bitsOf[block] = 0;
+    this.pagedBlocks--;
     this.freeBlocks.give(block);
   }
 
   private openPage(number: number): number {
     if (this.freePages.isEmpty) this.gatherPages();
-    let chunk = this.chunkOf[number >>> CHUNK_BITS] as number;
-    if (chunk === 0) {
-      chunk = this.chunks++;
-      if (chunk << CHUNK_BITS >= this.directory.length) this.directory = doubled(this.directory);
-      this.chunkOf[number >>> CHUNK_BITS] = chunk;
-    }
+    const chunk = this.chunkOf[number >>> CHUNK_BITS] as number;
     const page = this.freePages.take();
     this.directory[(chunk << CHUNK_BITS) | (number & CHUNK_MASK)] = page;
     this.pages[(page << PAGE_STRIDE_BITS) + NUMBER] = number;
@@ -200,7 +297,7 @@ export class Ladder {
       const base = page << PAGE_STRIDE_BITS;
       if (this.pages[base + SUMMARY] === 0) this.closePage(base);
     }
-    if (4 * this.freePages.count < 3 * capacity) {
+    if (4 * this.freePages.count < 3 * capacity && capacity < 2 * this.allowance) {
       this.pages = doubled(this.pages);
       this.freePages.grow();
     }

@@ -1,5 +1,7 @@
 import { Call } from './call.ts';
-import { MAX_PRICE, NO_ASK } from './ladder.ts';
+import { FillCheck } from './fill-check.ts';
+import { MAX_PRICE } from './ladder.ts';
+import type { LadderBudget } from './ladder-budget.ts';
 import {
   CANCEL_NEWEST,
   CANCEL_OLDEST,
@@ -55,11 +57,15 @@ export class Matcher {
   private limit = 0;
   /** The number of trades so far, which is used to detect whether a match produced a trade. */
   trades = 0;
+  readonly budget: LadderBudget | undefined;
+  private readonly fillCheck: FillCheck;
 
-  constructor(reports: Reports, orders: OrderRecords) {
+  constructor(reports: Reports, orders: OrderRecords, budget?: LadderBudget) {
     this.reports = reports;
     this.orders = orders;
-    this.queues = new Queues(orders);
+    this.queues = new Queues(orders, budget);
+    this.budget = budget;
+    this.fillCheck = new FillCheck(this.queues, orders);
     this.call = new Call(orders);
   }
 
@@ -97,6 +103,7 @@ export class Matcher {
       if ((terms & SPECIAL) !== 0 || terms >> OWNER_SHIFT === own) break;
       this.trades++;
       const open = words[maker + REMAINING] as number;
+      queues.index?.touch(maker, open > remaining);
       if (open > remaining) {
         words[maker + REMAINING] = open - remaining;
         reports.push(ReportType.trade, price, remaining, sequence, ids[maker >> 1] as number, taker);
@@ -147,12 +154,19 @@ export class Matcher {
    */
   private nextPortion(slot: number): void {
     const hidden = this.open(slot) - (this.orders.words[slot + REMAINING] as number);
+    const { words, extras } = this.orders;
+    if (hidden !== 0 && words[slot + NEXT] === 0) {
+      // The order is already at the back, and leaving would close and reopen a level that it has to itself.
+      const shown = Math.min(extras[slot + PEAK] as number, hidden);
+      extras[slot + HIDDEN] = hidden - shown;
+      this.queues.show(slot, shown);
+      return;
+    }
     this.queues.unlink(slot);
     if (hidden === 0) {
       this.orders.remove(slot);
       return;
     }
-    const { words, extras } = this.orders;
     const terms = words[slot + TERMS] as number;
     this.restIceberg(slot, terms, words[slot + PRICE] as number, hidden, extras[slot + PEAK] as number);
   }
@@ -201,7 +215,7 @@ export class Matcher {
   /** Stores a stop order until its stop price is reached. */
   wait(slot: number, stop: number): void {
     const { words } = this.orders;
-    this.stops ??= new Stops(this.orders);
+    this.stops ??= new Stops(this.orders, this.budget);
     this.stops.add(slot, words[slot + TERMS] as number, stop, words[slot + REMAINING] as number);
   }
 
@@ -279,9 +293,7 @@ export class Matcher {
 
   /** Returns the order's open quantity, including hidden quantity. */
   open(slot: number): number {
-    const { words, extras } = this.orders;
-    const shown = words[slot + REMAINING] as number;
-    return ((words[slot + TERMS] as number) & ICEBERG) === 0 ? shown : shown + (extras[slot + HIDDEN] as number);
+    return this.orders.open(slot);
   }
 
   /** Reduces the open quantity to `quantity` and keeps the order's time priority. Hidden quantity is reduced first. */
@@ -364,23 +376,8 @@ export class Matcher {
    * prevention modes cancel the taker or reduce it without a trade.
    */
   private fillable(side: Side, limit: number, quantity: number, flags: number, owner: number): boolean {
-    const { words } = this.orders;
-    const { ladder } = this.queues;
-    const own = guarded(flags, owner);
     const passesOver = (flags & SELF_TRADE) === CANCEL_OLDEST;
-    let missing = quantity;
-    let price = side === BUY ? this.queues.ask : this.queues.bid;
-    while (price !== 0 && price !== NO_ASK && (side === BUY ? price <= limit : price >= limit)) {
-      let volume = 0;
-      for (let slot = this.queues.headAt(price); slot !== 0; slot = words[slot + NEXT] as number) {
-        if ((words[slot + TERMS] as number) >> OWNER_SHIFT !== own) volume += this.open(slot);
-        else if (!passesOver) return false;
-      }
-      missing -= volume;
-      if (missing <= 0) return true;
-      price = side === BUY ? ladder.above(price) : ladder.below(price);
-    }
-    return false;
+    return this.fillCheck.isFillable(side === BUY ? SELL : BUY, limit, quantity, guarded(flags, owner), passesOver);
   }
 
   /** Links two orders as a one-cancels-the-other (OCO) pair. */

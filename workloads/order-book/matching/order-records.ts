@@ -72,6 +72,22 @@ export abstract class OrderRecords {
     return slot === 0 ? this.add(id) : slot;
   }
 
+  /** Returns empty records for the same book. The caller must add every order to them before it looks one up. */
+  abstract emptied(): OrderRecords;
+
+  /** The number of records that have been used so far. Their memory is not returned. */
+  get footprint(): number {
+    return (this.fresh - FIRST) / RECORD_WORDS;
+  }
+
+  /** Returns the order's open quantity, including hidden quantity. */
+  open(slot: number): number {
+    const shown = this.words[slot + REMAINING] as number;
+    return ((this.words[slot + TERMS] as number) & ICEBERG) === 0
+      ? shown
+      : shown + (this.extras[slot + HIDDEN] as number);
+  }
+
   /** Grows `extras` to cover every order record. */
   reserveExtras(): void {
     if (this.extras.length >= this.words.length) return;

@@ -1,4 +1,6 @@
+import type { DepthIndex } from './depth-index.ts';
 import { Ladder, NO_ASK } from './ladder.ts';
+import type { LadderBudget } from './ladder-budget.ts';
 import { LEVEL, NEXT, type OrderRecords, PREVIOUS, PRICE, REMAINING, SIDE_BIT, TERMS } from './order-records.ts';
 
 export const BUY = 0;
@@ -18,10 +20,13 @@ export class Queues {
   bid = 0;
   /** Lowest price of the high side, NO_ASK when it is empty. */
   ask: number = NO_ASK;
-  readonly ladder = new Ladder();
+  readonly ladder: Ladder;
+  /** If set, it must learn of every change to the open quantity of an order in the queues. */
+  index: DepthIndex | undefined;
   private readonly orders: OrderRecords;
 
-  constructor(orders: OrderRecords) {
+  constructor(orders: OrderRecords, budget?: LadderBudget) {
+    this.ladder = new Ladder(budget);
     this.orders = orders;
   }
 
@@ -39,6 +44,7 @@ export class Queues {
     words[slot + TERMS] = terms;
     ladder.words[level + 1] = slot;
     this.addVolume(level, remaining);
+    this.index?.touch(slot, true);
     if (tail !== 0) {
       words[tail + NEXT] = slot;
       return;
@@ -58,6 +64,7 @@ export class Queues {
     const previous = words[slot + PREVIOUS] as number;
     const next = words[slot + NEXT] as number;
     this.addVolume(level, -(words[slot + REMAINING] as number));
+    this.index?.touch(slot, false);
     if (previous !== 0) words[previous + NEXT] = next;
     else this.ladder.words[level] = next;
     if (next !== 0) words[next + PREVIOUS] = previous;
@@ -69,7 +76,7 @@ export class Queues {
 
   /** Removes a price level that has become empty. If it was the best level, the best price is updated immediately. */
   leaveLevel(level: number, side: number, price: number): void {
-    this.ladder.vacate(level);
+    this.ladder.vacate(level, price);
     if (side === BUY) {
       if (price === this.bid) this.bid = this.ladder.below(price);
     } else if (price === this.ask) {
@@ -82,6 +89,7 @@ export class Queues {
     const { words } = this.orders;
     this.addVolume(words[slot + LEVEL] as number, remaining - (words[slot + REMAINING] as number));
     words[slot + REMAINING] = remaining;
+    this.index?.touch(slot, true);
   }
 
   addVolume(level: number, lots: number): void {

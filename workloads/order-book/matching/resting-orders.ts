@@ -57,6 +57,10 @@ export class RestingOrders extends OrderRecords {
     this.give(slot);
   }
 
+  emptied(): RestingOrders {
+    return new RestingOrders();
+  }
+
   private insert(low: number, slot: number): void {
     const table = this.table;
     const mask = this.mask;

@@ -1,4 +1,5 @@
 import { NO_ASK } from './ladder.ts';
+import type { LadderBudget } from './ladder-budget.ts';
 import { NEXT, type OrderRecords, TERMS, TRIGGERED, WAITING } from './order-records.ts';
 import { BUY, Queues, SELL, type Side } from './queues.ts';
 
@@ -12,9 +13,9 @@ export class Stops {
   private first = 0;
   private last = 0;
 
-  constructor(orders: OrderRecords) {
+  constructor(orders: OrderRecords, budget?: LadderBudget) {
     this.orders = orders;
-    this.waiting = new Queues(orders);
+    this.waiting = new Queues(orders, budget);
   }
 
   /** Adds a waiting stop order. `terms` is the order's TERMS word, with its actual side. */

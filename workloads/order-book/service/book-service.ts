@@ -284,6 +284,7 @@ async function startStore(
     directory: taken,
     snapshotEvery,
     snapshotOffset,
+    memory: store.memory,
     former,
     listeners,
     beforeSnapshot,

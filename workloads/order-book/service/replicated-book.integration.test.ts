@@ -86,8 +86,16 @@ test('orders continue without loss or duplication when the leader loses its side
   expect(exchange.orders.table.count).toBe(ids.size);
 }, 60_000);
 
-test('a restarted member loads a snapshot that was written without blocking orders', { tags: LONG_TAG }, async () => {
-  const three = await start({ snapshotEvery: 20, flags: ['--trailing', '5'] });
+test('a restarted member loads a snapshot that was written without blocking orders', { tags: LONG_TAG }, () =>
+  restartFromSnapshot(0),
+);
+
+test('a restarted member loads a snapshot that was encoded from the live state for lack of memory', () =>
+  restartFromSnapshot(1));
+
+async function restartFromSnapshot(limitBytes: number): Promise<void> {
+  const memory = () => ({ limitBytes, usedBytes: 1 });
+  const three = await start({ snapshotEvery: 20, flags: ['--trailing', '5'], memory });
   const first = await three.leader();
   for (let index = 0; index < 300; index++) await place(first, `${index}`, index % 2 === 0 ? 'buy' : 'sell');
   const last = three.members.find((member) => member !== first);
@@ -99,7 +107,7 @@ test('a restarted member loads a snapshot that was written without blocking orde
   await three.replaceBook(last);
   await place(first, 'after');
   await three.agree();
-});
+}
 
 test('an unreplicated order book keeps its state when it becomes a member of a replicated one', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'sluice-replicated-'));

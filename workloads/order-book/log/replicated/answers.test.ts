@@ -171,3 +171,14 @@ test('a state that is serving clients is not replaced by a snapshot', async () =
   await expect.poll(() => log.failure).toBeDefined();
   expect(notebook.texts).toEqual(['seen']);
 });
+
+test('progress within a long command reaches the sidecar while no timer can fire', async () => {
+  await lead();
+  await log.close();
+  let nowMs = 1_000;
+  connect({ ...systemClock, monotonic: () => nowMs, setTimer: () => () => undefined });
+  await lead(2);
+  const before = server.frames;
+  for (; nowMs < 3_000; nowMs += 10) log.reportProgress();
+  await until('the sidecar has a ping for every 250 ms', () => server.frames >= before + 8);
+});

@@ -3,6 +3,7 @@ import { createConnection } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { CodedError } from '@sluice/kit/coded-error';
 import { errors } from '../../errors.ts';
+import { spend } from '../../exchange/spent-buffers.ts';
 import type { Frame } from '../journal/frame.ts';
 import { after, beginning, frameAt, type Position } from './position.ts';
 import { type Connect, messages, rebuildHello, snapshotChunk } from './protocol.ts';
@@ -13,7 +14,22 @@ export interface Copy {
   apply(frame: Frame): void;
   /** Replaces the entire state with a snapshot's content. Empty content means the initial state. */
   restore(content: AsyncIterable<Uint8Array>): Promise<void>;
-  encode(): Uint8Array;
+  /** Returns the state, whose last command is `sequence`. */
+  encode(sequence: number): Uint8Array;
+}
+
+/** Returns a Copy that discards the replicated log, because `content` is already the state after command `captured`. */
+export function capturedCopy(captured: number, content: Uint8Array): Copy {
+  return {
+    apply: ({ payload }) => spend(payload.length),
+    async restore(chunks) {
+      for await (const chunk of chunks) spend(chunk.length);
+    },
+    encode(sequence) {
+      if (sequence === captured) return content;
+      throw new Error(`the Raft sidecar requested a snapshot at command ${sequence}, but the state was at ${captured}`);
+    },
+  };
 }
 
 /** A snapshot is written to the socket in chunks of this size. */
@@ -57,7 +73,7 @@ export async function rebuild(
         position = { ...position, epoch: message.index };
         break;
       case 'end':
-        bytes = await send(socket, id, position, copy.encode());
+        bytes = await send(socket, id, position, copy.encode(position.lastSequence));
         break;
       case 'error':
         throw new CodedError(errors.logUnavailable, `${message.message} (${message.code})`);

@@ -108,6 +108,7 @@ export class ReplicatedLog implements CommandLog {
    * flight.
    */
   private pingsWithoutOutcome = 0;
+  private progressMs = 0;
   private connection: Duplex | undefined;
   /** The connection, set only after the sidecar has sent its member ID. */
   private socket: Duplex | undefined;
@@ -286,6 +287,17 @@ export class ReplicatedLog implements CommandLog {
       this.disconnected();
       await pause(clock, RECONNECT_MS, signal).catch(() => undefined);
     }
+  }
+
+  /**
+   * Tells the sidecar that the order book is applying commands, which blocks the ping timer. A leadership transfer would
+   * not help, because every member must apply the same commands.
+   */
+  reportProgress(): void {
+    const nowMs = this.options.clock.monotonic();
+    if (nowMs - this.progressMs < PING_MS) return;
+    this.progressMs = nowMs;
+    this.socket?.write(ping);
   }
 
   private ping(socket: Duplex): void {

@@ -4,11 +4,14 @@ import type { CreateListeners, Exchange } from '../../exchange/exchange.ts';
 import type { BookStore, MemberStatus, StoreEvents } from '../book-store.ts';
 import type { DataDirectory } from '../data-directory.ts';
 import type { Frame } from '../journal/frame.ts';
+import { encodeExchange } from '../snapshot.ts';
+import { hasRoomForCopy, type Memory, processMemory } from '../snapshot-memory.ts';
 import { writeSnapshotInThread } from '../snapshot-writer.ts';
 import { BookCopy } from './book-copy.ts';
 import { Fingerprints } from './fingerprint.ts';
 import { importState } from './import-state.ts';
 import type { Connect } from './protocol.ts';
+import { capturedCopy, rebuild } from './rebuild.ts';
 import { type Replica, ReplicatedLog } from './replicated-log.ts';
 import { SnapshotPace } from './snapshot-pace.ts';
 
@@ -36,6 +39,7 @@ export interface ReplicatedStoreOptions {
   readonly onStart: (store: ReplicatedStore) => void;
   /** The state from when the order book had a single member. It is imported if the replicated log is empty. */
   readonly former: Exchange | undefined;
+  readonly memory?: (() => Memory) | undefined;
   /** Connects to the sidecar. By default, it uses the Unix socket. */
   readonly connect?: Connect;
   /**
@@ -157,10 +161,15 @@ export class ReplicatedStore implements BookStore, Replica {
   }
 
   async snapshot(id: number): Promise<void> {
-    const { beforeSnapshot, socket, writeSnapshot = writeInThread } = this.options;
+    const { beforeSnapshot, socket, connect, writeSnapshot = writeInThread, memory = processMemory } = this.options;
+    const { exchange } = this;
+    // The sidecar sends the request right after the snapshot's last entry, so the live state is the right one now.
+    const live = hasRoomForCopy(exchange, memory())
+      ? undefined
+      : capturedCopy(exchange.sequence, encodeExchange(exchange));
     await beforeSnapshot();
-    const bytes = await writeSnapshot(socket, id);
-    this.options.log.info({ bytes }, 'snapshot written');
+    const bytes = await (live === undefined ? writeSnapshot(socket, id) : rebuild(socket, id, live, connect));
+    this.options.log.info({ bytes, isFromLiveState: live !== undefined }, 'snapshot written');
   }
 
   lead(): void {
@@ -203,6 +212,7 @@ export class ReplicatedStore implements BookStore, Replica {
 
   private attachListeners(): void {
     const { exchange } = this;
+    exchange.onProgress = () => this.log.reportProgress();
     exchange.listeners.push(...this.options.listeners(exchange));
   }
 }

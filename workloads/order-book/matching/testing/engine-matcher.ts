@@ -18,15 +18,17 @@ import {
   type Side,
 } from '../book.ts';
 import { HostedOrders } from '../hosted-orders.ts';
+import { LadderBudget } from '../ladder-budget.ts';
 import { REPORT_WORDS, Reason, Reports, ReportType } from '../reports.ts';
 import type { Depth, Matcher, Message, SelfTrade } from './message.ts';
 
 /** Detects infinite loops caused by injected bugs. No test comes close to this many events, levels or orders. */
 const ENDLESS = 2 ** 15;
+const COMPACT_EVERY = 47;
 
-/** How a book looks up its orders: through its own index, or through a word in the records of its host. */
-export type OrderStore = 'indexed' | 'hosted';
-export const ORDER_STORES: readonly OrderStore[] = ['indexed', 'hosted'];
+/** How a book looks up its orders: through its own index, or through a word in the records of its host. A `frugal` book is hosted, has no ladder budget, is compacted often, and keeps a depth index. */
+export type OrderStore = 'indexed' | 'hosted' | 'frugal';
+export const ORDER_STORES: readonly OrderStore[] = ['indexed', 'hosted', 'frugal'];
 
 /**
  * A host with three-word records, whose second word belongs to the book. The array is reallocated for each new record.
@@ -57,6 +59,8 @@ class TestHost {
 export class EngineMatcher implements Matcher {
   readonly book: Book;
   private readonly reports: Reports;
+  private readonly isFrugal: boolean;
+  private messages = 0;
   private readonly host: TestHost | undefined;
 
   constructor(store: OrderStore = 'indexed') {
@@ -68,12 +72,15 @@ export class EngineMatcher implements Matcher {
       this.book = new Book(this.reports);
     } else {
       this.host = new TestHost();
-      this.book = new Book(this.reports, { orders: new HostedOrders(this.host, 1) });
+      const budget = store === 'frugal' ? new LadderBudget(0) : undefined;
+      this.book = new Book(this.reports, { orders: new HostedOrders(this.host, 1), budget });
     }
+    this.isFrugal = store === 'frugal';
   }
 
   send(message: Message): string[] {
     this.reports.count = 0;
+    if (this.isFrugal && this.messages++ % COMPACT_EVERY === 0) this.forceRarePaths();
     this.apply(message);
     return Array.from({ length: this.reports.count }, (_, index) => this.line(index));
   }
@@ -123,6 +130,13 @@ export class EngineMatcher implements Matcher {
     book.eachCalled(() => orders++);
     if (orders !== book.size) fail(`found ${orders} orders, but the book's size is ${book.size}`);
     if (book.bestBid >= book.bestAsk) fail(`crossed: bid ${book.bestBid}, ask ${book.bestAsk}`);
+  }
+
+  private forceRarePaths(): void {
+    this.book.compact();
+    const { queues, fillCheck } = Reflect.get(this.book, 'matcher');
+    Object.assign(queues.ladder, { allowance: this.messages % 3 });
+    Object.assign(fillCheck, { scanned: Number.POSITIVE_INFINITY });
   }
 
   private apply(message: Message): void {

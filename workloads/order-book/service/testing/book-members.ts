@@ -25,12 +25,13 @@ export interface BookMembersOptions {
   /** Command-line flags for the Raft sidecars. */
   readonly flags?: readonly string[];
   readonly publish?: BookServiceOptions['publish'];
+  readonly memory?: BookServiceOptions['store']['memory'];
 }
 
 export function openBook(
   directory: string,
   member?: BookServiceOptions['member'],
-  { snapshotEvery = 1_000_000, publish }: BookMembersOptions = {},
+  { snapshotEvery = 1_000_000, publish, memory }: BookMembersOptions = {},
 ): Promise<BookService> {
   return startBook({
     version: 'test',
@@ -40,7 +41,7 @@ export function openBook(
       symbols: [{ name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.0001' }],
       limits: { maxOrdersPerAccount: 100_000, ordersPerSecondPerAccount: 100_000 },
     },
-    store: { directory: join(directory, 'data'), snapshotEvery },
+    store: { directory: join(directory, 'data'), snapshotEvery, ...(memory && { memory }) },
     member,
     publish,
     host: '127.0.0.1',

@@ -17,6 +17,7 @@ export class ScriptedLog {
   private connections: Socket[] = [];
   /** The proposal numbers of the batches received. */
   proposed: number[] = [];
+  frames = 0;
 
   private constructor(folder: string) {
     this.path = join(folder, 'socket');
@@ -82,6 +83,7 @@ export class ScriptedLog {
     this.connections.push(socket);
     socket.on('error', () => undefined);
     takeFrames(socket, (kind, body) => {
+      this.frames++;
       if (kind === PROPOSE) this.proposed.push(Number(body.readBigUInt64LE()));
     });
   }

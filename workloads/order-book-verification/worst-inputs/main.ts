@@ -1,0 +1,28 @@
+/** Searches for the orders that cost a default order book the most CPU time, replay time and memory. */
+import { integer } from '@sluice/kit';
+import { Command } from 'commander';
+import { CONTROL, type Input } from './inputs.ts';
+import { runTrial, search, type Trial } from './search.ts';
+import { send } from './send.ts';
+
+const { seed, trials, orders, input, url } = new Command('worst-inputs')
+  .option('--seed <number>', 'random seed of the search', integer(0, 2 ** 32 - 1), 1)
+  .option('--trials <number>', 'number of inputs to measure', integer(1, 10_000), 40)
+  .option('--orders <number>', 'number of open orders', integer(1_000, 250_000), 250_000)
+  .option('--input <json>', 'measure this input instead of searching', (text) => ({ ...CONTROL, ...JSON.parse(text) }))
+  .option('--url <url>', 'send --input to this order book, which must list S0-EUR to S255-EUR with tick and lot size 1')
+  .parse()
+  .opts<{ seed: number; trials: number; orders: number; input?: Input; url?: string }>();
+
+async function measure(candidate: Input): Promise<Trial> {
+  const trial = await runTrial(candidate, orders);
+  console.error(JSON.stringify(trial));
+  return trial;
+}
+
+async function run(): Promise<object> {
+  if (input !== undefined) return url === undefined ? runTrial(input, orders) : send(url, input, orders);
+  return { seed, control: await runTrial(CONTROL, orders, 1_000_000), worst: await search(seed, trials, measure) };
+}
+
+console.log(JSON.stringify(await run()));
