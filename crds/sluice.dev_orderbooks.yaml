@@ -43,7 +43,7 @@ spec:
               properties:
                 symbols:
                   type: array
-                  description: Instruments traded on this order book, 1 to 256. Symbols can be added but not removed.
+                  description: Instruments traded on this order book, 1 to 256. To remove a symbol, move its name to delistedSymbols.
                   minItems: 1
                   maxItems: 256
                   x-kubernetes-list-type: map
@@ -138,12 +138,24 @@ spec:
                               - rule: self.matches('[1-9]')
                                 message: must be greater than zero; omit the field for no limit
                   x-kubernetes-validations:
-                    - rule: oldSelf.all(o, self.exists(n, n.name == o.name))
-                      message: "a symbol may not be removed: the journal contains its orders and trades"
-                      reason: FieldValueForbidden
                     - rule: self.map(a, a.name.replace('-', '').replace('.', '').replace('_', '')).all(n, self.exists_one(b,
                         b.name.replace('-', '').replace('.', '').replace('_', '') == n))
                       message: 'symbol names must differ by more than "-", "." and "_": the Binance-compatible API omits these characters'
+                delistedSymbols:
+                  type: array
+                  description: Symbols that are no longer traded, at most 256. Their open orders are canceled, and their trades and closed
+                    orders stay readable. A name may be removed from this list once the order book is ready.
+                  minItems: 0
+                  maxItems: 256
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: string
+                    description: Name of a former symbol.
+                    minLength: 1
+                    maxLength: 32
+                    x-kubernetes-validations:
+                      - rule: self.matches('^[A-Z0-9]+([._-][A-Z0-9]+)*$')
+                        message: must be upper-case letters and digits, with "-", "." or "_" between them, such as "BTC-EUR"
                 version:
                   type: string
                   description: "Version of the Sluice workload to run. Must be listed in the operator’s image catalog. Default: 1.0.0."
@@ -1943,6 +1955,12 @@ spec:
                   optionalOldSelf: true
                   fieldPath: .auth
                   reason: FieldValueRequired
+                - rule: oldSelf.symbols.all(o, self.symbols.exists(n, n.name == o.name) || has(self.delistedSymbols) && o.name in
+                    self.delistedSymbols)
+                  message: "a symbol may not be removed: to delist it and cancel its orders, add its name to delistedSymbols"
+                  reason: FieldValueForbidden
+                - rule: "!has(self.delistedSymbols) || self.symbols.all(s, !(s.name in self.delistedSymbols))"
+                  message: a symbol may not be in both symbols and delistedSymbols
                 - rule: self.replicas == 1 || !has(self.journal.type) || self.journal.type != 'File'
                   message: "journal.type File requires replicas 1: for more replicas, set journal.type to Replicated or omit it"
                 - rule: has(self.channel) || !has(self.maintenance) && !has(self.upgrade)
@@ -2249,13 +2267,14 @@ spec:
                   maxLength: 32
                 timeline:
                   type: integer
-                  description: Number of the current history. It is absent for the first, and increases each time a data loss is accepted.
+                  description: Number of the current history. It is absent for the first, and increases with each accepted data loss,
+                    restore in place and demotion.
                   minimum: 2
                   maximum: 999999
                   format: int32
                 recovery:
                   type: object
-                  description: Progress and result of the restore that spec.bootstrap requested.
+                  description: Progress and result of the restore that spec.bootstrap or the last transition requested.
                   required:
                     - phase
                   properties:
@@ -2282,6 +2301,76 @@ spec:
                       type: string
                       description: Point in time that was restored.
                       format: date-time
+                transition:
+                  type: object
+                  description: Progress of a restore in place or a demotion. Both replace the data of the order book from backups.
+                  required:
+                    - type
+                    - id
+                    - phase
+                    - replaces
+                    - timeline
+                  properties:
+                    type:
+                      type: string
+                      description: What was requested.
+                      enum:
+                        - Restore
+                        - Demotion
+                    id:
+                      type: string
+                      description: Identifies the attempt.
+                      minLength: 1
+                      maxLength: 32
+                    phase:
+                      type: string
+                      description: Current step. Removing the annotation withdraws the request until the phase is DeletingVolumes. A demoted
+                        order book stays in Recovering until it is promoted.
+                      enum:
+                        - Checking
+                        - Pausing
+                        - Demoted
+                        - DeletingVolumes
+                        - Recovering
+                    replaces:
+                      type: string
+                      description: UID of the backups that hold the state before the transition.
+                      minLength: 1
+                      maxLength: 64
+                      x-kubernetes-validations:
+                        - rule: self.matches('^[A-Za-z0-9][A-Za-z0-9-]*$')
+                          message: 'must be a UID as shown in status.backup.uid: letters, digits and "-"'
+                    timeline:
+                      type: integer
+                      description: Timeline that the transition starts.
+                      minimum: 2
+                      maximum: 999999
+                      format: int32
+                    source:
+                      type: object
+                      description: The backups from which the new state comes.
+                      required:
+                        - folder
+                      properties:
+                        folder:
+                          type: string
+                          description: Directory in the backup target, as <namespace>/<name>/<uid>.
+                          minLength: 1
+                          maxLength: 192
+                        toSequence:
+                          type: string
+                          description: Sequence number of the last command to restore.
+                          minLength: 1
+                          maxLength: 20
+                        toTime:
+                          type: string
+                          description: Point in time to restore to.
+                          format: date-time
+                state:
+                  type: string
+                  description: "Summary for kubectl get: Serving, Healthy standby, or the reason of the Ready condition."
+                  minLength: 1
+                  maxLength: 1024
                 backup:
                   type: object
                   description: Range of states that the backups can restore. Present after the first snapshot.
@@ -2401,6 +2490,10 @@ spec:
           type: date
           jsonPath: .metadata.creationTimestamp
           description: Time since the resource was created.
+        - name: State
+          type: string
+          jsonPath: .status.state
+          description: Serving, Healthy standby, or why the order book is not ready.
         - name: Epoch
           type: string
           jsonPath: .status.epoch

@@ -21,12 +21,13 @@ export function addBackupCommands({ program, action }: Plugin): void {
     .addOption(watchOption())
     .action(action(listBackups));
   group
-    .command('restore <book> <new-name>')
+    .command('restore <book> [new-name]')
     .description('Create a new order book from the backups of another, by default at the latest archived command.')
+    .option('--in-place', 'return the order book itself to the given state, after backing up its current one')
     .addOption(new Option('--to-time <time>', 'RFC 3339 time to restore to').conflicts(['toSequence', 'fromBackup']))
     .addOption(new Option('--to-sequence <number>', 'last command to restore').conflicts('fromBackup'))
     .option('--from-backup <backup>', 'Backup whose snapshot to restore')
-    .option('--dry-run', 'print the manifest of the new order book instead of creating it')
+    .option('--dry-run', 'print the manifest or the annotation instead of applying it')
     .addOption(timeoutOption(600))
     .action(action(restore));
 }

@@ -29,10 +29,8 @@ const RFC_3339 = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/;
 export function planRestore(source: OrderBook, name: string, target: RecoveryTarget): RestorePlan {
   const { name: orderBookName, namespace = '' } = source.metadata;
   const { publish, service, backup, ...shared } = source.spec;
-  if (name === orderBookName) throw new UsageError(`cannot restore ${name} in place. Choose a new name`);
-  if (backup === undefined && target.backup?.status?.target === undefined)
-    throw new Error(`OrderBook ${orderBookName} has no backups, because spec.backup is not set`);
-  const point = target.backup === undefined ? pointInRange(source, target) : pointOf(target.backup, source);
+  if (name === orderBookName) throw new UsageError(`to restore ${name} in place, use --in-place instead of a new name`);
+  const point = recoveryPoint(source, target);
   const backedUp = currentCondition(source, 'BackedUp');
   const mayBeStale = backedUp?.status === 'False' && (point.toSequence ?? point.toTime) === undefined;
   const warnings = [
@@ -48,6 +46,13 @@ export function planRestore(source: OrderBook, name: string, target: RecoveryTar
     bootstrap: { recovery: { orderBookName, ...point } },
   };
   return { book: { apiVersion: source.apiVersion, kind: source.kind, metadata: { namespace, name }, spec }, warnings };
+}
+
+/** Returns the history and the state that `target` selects. Throws if it is outside the backups. */
+export function recoveryPoint(source: OrderBook, target: RecoveryTarget): RecoveryPoint {
+  if (source.spec.backup === undefined && target.backup?.status?.target === undefined)
+    throw new Error(`OrderBook ${source.metadata.name} has no backups, because spec.backup is not set`);
+  return target.backup === undefined ? pointInRange(source, target) : pointOf(target.backup, source);
 }
 
 function pointOf({ metadata: { name }, spec, status }: Backup, source: OrderBook): RecoveryPoint {

@@ -1,17 +1,20 @@
 import { Backup, OrderBook } from '@sluice/api';
 import { PersistentVolumeClaim } from '@sluice/runtime';
 import { bookSelector } from '../book/live-book.ts';
+import { UsageError } from '../plugin/errors.ts';
 import { formatData } from '../plugin/output.ts';
 import { currentCondition, readiness } from '../plugin/readiness.ts';
 import { getNamed, nameOf } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
 import { type Progress, waitFor } from '../plugin/wait.ts';
+import { restoreInPlace } from './restore-in-place.ts';
 import { planRestore } from './restore-plan.ts';
 
 export interface RestoreFlags {
   readonly toTime?: string;
   readonly toSequence?: string;
   readonly fromBackup?: string;
+  readonly inPlace?: boolean;
   readonly dryRun?: boolean;
   readonly timeout: number;
 }
@@ -24,10 +27,15 @@ export function restoreProgress(book: OrderBook): Progress<OrderBook> {
   );
 }
 
-export async function restore(session: Session, from: string, to: string, flags: RestoreFlags): Promise<void> {
+export async function restore(
+  session: Session,
+  from: string,
+  to: string | undefined,
+  flags: RestoreFlags,
+): Promise<void> {
   const { client, namespace } = session;
   const { toTime, toSequence, fromBackup } = flags;
-  const name = nameOf(OrderBook, to);
+  if ((to === undefined) !== (flags.inPlace === true)) throw new UsageError('specify either a new name or --in-place');
   const source = await client.get(OrderBook, { namespace, name: nameOf(OrderBook, from) });
   if (source === undefined) {
     throw new Error(
@@ -35,6 +43,8 @@ export async function restore(session: Session, from: string, to: string, flags:
     );
   }
   const backup = fromBackup === undefined ? undefined : await getNamed(session, Backup, fromBackup);
+  if (to === undefined) return restoreInPlace(session, source, { toTime, toSequence, backup }, flags);
+  const name = nameOf(OrderBook, to);
   const { book, warnings } = planRestore(source, name, { toTime, toSequence, backup });
   await requireUnusedName(session, name);
   for (const warning of warnings) session.warn(warning);

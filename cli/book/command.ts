@@ -7,6 +7,7 @@ import { showView } from '../plugin/view.ts';
 import { acceptGap } from './accept-gap.ts';
 import { type BandFlags, bandRequest, killSwitchRequest, phaseRequests } from './admin-requests.ts';
 import { type AdminFlags, administer } from './administer.ts';
+import { demote } from './demote.ts';
 import { hibernate, wake } from './hibernation.ts';
 import { membersView } from './members.ts';
 import { promote } from './promote.ts';
@@ -38,6 +39,10 @@ export function addBookCommands({ program, action }: Plugin): void {
   operation('reclone <book> <pod>', "Delete a follower's volume and copy the data from the other members.").action(
     action(reclone),
   );
+  operation(
+    'demote <book>',
+    'Stop accepting orders and archive the last ones, so that the standby can take over.',
+  ).action(action(demote));
   operation('promote <book>', 'Fence the primary of a standby, and start accepting orders.').action(action(promote));
   operation('hibernate <book>', 'Stop the pods and keep the volumes.').action(action(hibernate));
   operation('wake <book>', 'Start a hibernated order book.').action(action(wake));

@@ -1,18 +1,20 @@
 import { OrderBook } from '@sluice/api';
 import { standbyKeys } from '@sluice/contract';
-import { keyOf } from '@sluice/runtime';
 import { PendingError } from '../plugin/errors.ts';
 import { currentCondition, rejectStalled, waitingOn } from '../plugin/readiness.ts';
 import { getNamed } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
 import { type Progress, waitFor } from '../plugin/wait.ts';
+import { annotate, currentHistory } from './transition.ts';
 
 /** Throws if the promotion would not start now, and could then take effect unexpectedly later. */
 export function checkPromotion(book: OrderBook): void {
   const { name } = book.metadata;
-  if (book.spec.bootstrap?.recovery.standby !== true) {
+  if (book.spec.bootstrap?.recovery.standby !== true && book.status?.recovery?.phase !== 'Standby') {
     throw new Error(`OrderBook ${name} is not a standby. Check that the context selects the standby's cluster`);
   }
+  if (book.status?.transition?.type === 'Demotion' && book.status.recovery?.phase !== 'Standby')
+    throw new Error(`OrderBook ${name} is demoted, and is not a standby yet. Promote the standby in the other cluster`);
   rejectStalled(book);
   const ready = currentCondition(book, 'Ready');
   if (ready?.reason === 'StandbyFails') throw new Error(`cannot promote ${name}: ${ready.message}`);
@@ -31,11 +33,10 @@ export async function promote(
   { timeout }: { readonly timeout: number },
 ): Promise<void> {
   const book = await getNamed(session, OrderBook, reference);
-  const { name, namespace, uid = '' } = book.metadata;
+  const { name, namespace } = book.metadata;
   checkPromotion(book);
-  const request = (value: string | null): Promise<OrderBook> =>
-    session.client.mergePatch(OrderBook, keyOf(book), { metadata: { annotations: { [standbyKeys.promote]: value } } });
-  await request(uid);
+  const request = (value: string | null): Promise<void> => annotate(session, book, standbyKeys.promote, value);
+  await request(currentHistory(book));
   const { status } = await waitFor(
     session,
     { what: `ob/${name} to be promoted`, timeoutSeconds: timeout },

@@ -6,7 +6,7 @@ kind: OrderBook
 metadata:
   name: options
 spec:
-  # Instruments traded on this order book, 1 to 256. Symbols can be added but not removed.
+  # Instruments traded on this order book, 1 to 256. To remove a symbol, move its name to delistedSymbols.
   symbols:
     - name: BTC-PUT
       tickSize: "0.5"

@@ -147,7 +147,7 @@ export const conditionReasons: readonly ConditionReasons[] = [
   {
     type: 'Reconciling',
     kinds: [COUNTER, BOOK, 'Backup', FLEET],
-    note: 'Every other reason of `Ready=False` that does not set `Stalled` also appears, except `Hibernated`, `Standby` and `Expired`.',
+    note: 'Every other reason of `Ready=False` that does not set `Stalled` also appears, except `Hibernated`, `Standby`, `Demoted` and `Expired`.',
     reasons: [
       ['Progressing', 'True', 'Some pods are not ready, or run an earlier spec.', 'info'],
       ['InProgress', 'True', 'Backup: the snapshot has not been taken yet.', 'info'],
@@ -266,6 +266,15 @@ export const conditionReasons: readonly ConditionReasons[] = [
       ['MemberWaits', 'False', 'A container cannot start.', 'warning'],
       ['Unschedulable', 'False', 'No node can run a member.', 'warning'],
       ['PodRejected', 'False', 'A quota, webhook or Pod Security admission rejected a pod.', 'warning'],
+      [
+        'CheckingFence',
+        'False',
+        'The order book waits for the backup pod to check that no standby replaced it.',
+        'unavailable',
+      ],
+      ['Pausing', 'False', 'The order book rejects commands before a restore in place or a demotion.', 'info'],
+      ['Demoted', 'False', 'The backups hold the last command, and the standby may be promoted.', 'info'],
+      ['DeletingVolumes', 'False', 'The members are stopped, and their data will come from backups.', 'info'],
       ['Standby', 'False', 'The order book follows the backups of its primary.', 'info'],
       ['StandbyStale', 'False', 'The newest state of the standby is more than 5 minutes old.', 'warning'],
       ['StandbyFails', 'False', 'The standby cannot read the backups, or could not fence them.', 'warning'],
@@ -280,6 +289,21 @@ export const conditionReasons: readonly ConditionReasons[] = [
         'A user accepted the loss, and the members are starting a new timeline.',
         'warning',
       ],
+    ],
+  },
+  {
+    type: 'Transitioning',
+    kinds: [BOOK],
+    reasons: [
+      ['Checking', 'True', 'The backup pod tries the restore in memory. Orders are still accepted.', 'info'],
+      ['Pausing', 'True', 'The members stop accepting commands, and the last ones are archived.', 'info'],
+      ['Demoted', 'True', 'The order book waits for the promotion and the first backup of its standby.', 'info'],
+      ['DeletingVolumes', 'True', 'The volumes are deleted. The request can no longer be withdrawn.', 'info'],
+      ['Recovering', 'True', 'The first member restores or follows backups.', 'info'],
+      ['RequestIgnored', 'False', 'The annotation names another history than the current one.', 'info'],
+      ['InvalidRequest', 'False', 'The annotation is malformed, or the order book has no suitable backups.', 'warning'],
+      ['RestoreRefused', 'False', 'The backups cannot restore the requested state.', 'warning'],
+      ['PromotedEarly', 'False', 'The promoted standby lacks commands of this order book.', 'warning'],
     ],
   },
   {

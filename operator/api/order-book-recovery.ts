@@ -93,12 +93,15 @@ export const standbyRule: Rule = {
   message: 'spec.bootstrap.recovery.standby may not be unset before the promotion: run kubectl sluice book promote',
 };
 
-export const recoveryStatus = object('Progress and result of the restore that spec.bootstrap requested.', {
-  phase: choice(
-    'Progress of the restore. Standby lasts until the promotion. When it has failed, the Ready condition gives the cause.',
-    ['Restoring', 'Failed', 'Completed', 'Standby'],
-  ),
-  uid: optional(text('UID of the backups that were restored.', { max: 64 })),
-  sequence: optional(decimal64('Sequence number of the last restored command.')),
-  time: optional(time('Point in time that was restored.')),
-});
+export const recoveryStatus = object(
+  'Progress and result of the restore that spec.bootstrap or the last transition requested.',
+  {
+    phase: choice(
+      'Progress of the restore. Standby lasts until the promotion. When it has failed, the Ready condition gives the cause.',
+      ['Restoring', 'Failed', 'Completed', 'Standby'],
+    ),
+    uid: optional(text('UID of the backups that were restored.', { max: 64 })),
+    sequence: optional(decimal64('Sequence number of the last restored command.')),
+    time: optional(time('Point in time that was restored.')),
+  },
+);

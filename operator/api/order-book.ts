@@ -18,6 +18,7 @@ import { readinessLosses, suspectNodes } from './order-book-nodes.ts';
 import { publish } from './order-book-publish.ts';
 import { bootstrapRule, recoveryStatus, standbyRule } from './order-book-recovery.ts';
 import { accounts, symbolName, symbolRisk } from './order-book-risk.ts';
+import { transitionStatus } from './order-book-transition.ts';
 import { podFields, resources, serviceAccountSettings, serviceSettings } from './pod-settings.ts';
 import {
   choice,
@@ -25,6 +26,7 @@ import {
   flag,
   integer,
   listBy,
+  listOf,
   object,
   optional,
   quantity,
@@ -212,15 +214,11 @@ const spec = object(
     symbols: listBy(
       'name',
       symbol,
-      'Instruments traded on this order book, 1 to 256. Symbols can be added but not removed.',
+      'Instruments traded on this order book, 1 to 256. To remove a symbol, move its name to delistedSymbols.',
       {
         min: 1,
         max: 256,
         rules: [
-          {
-            rule: 'oldSelf.all(o, self.exists(n, n.name == o.name))',
-            message: 'a symbol may not be removed: the journal contains its orders and trades',
-          },
           {
             rule: `self.map(a, a${BINANCE_NAME}).all(n, self.exists_one(b, b${BINANCE_NAME} == n))`,
             message:
@@ -228,6 +226,13 @@ const spec = object(
           },
         ],
       },
+    ),
+    delistedSymbols: optional(
+      listOf(
+        symbolName('Name of a former symbol.'),
+        'Symbols that are no longer traded, at most 256. Their open orders are canceled, and their trades and closed orders stay readable. A name may be removed from this list once the order book is ready.',
+        { max: 256 },
+      ),
     ),
     version: workloadVersion(),
     replicas: integer(
@@ -258,6 +263,14 @@ const spec = object(
   {
     rules: [
       authRequired,
+      {
+        rule: 'oldSelf.symbols.all(o, self.symbols.exists(n, n.name == o.name) || has(self.delistedSymbols) && o.name in self.delistedSymbols)',
+        message: 'a symbol may not be removed: to delist it and cancel its orders, add its name to delistedSymbols',
+      },
+      {
+        rule: '!has(self.delistedSymbols) || self.symbols.all(s, !(s.name in self.delistedSymbols))',
+        message: 'a symbol may not be in both symbols and delistedSymbols',
+      },
       {
         rule: "self.replicas == 1 || !has(self.journal.type) || self.journal.type != 'File'",
         message: 'journal.type File requires replicas 1: for more replicas, set journal.type to Replicated or omit it',
@@ -348,11 +361,15 @@ const status = object('Most recently observed state of the OrderBook.', {
   volumeSize: optional(text('Size of the smallest volume, as a Kubernetes quantity.', { max: 32 })),
   timeline: optional(
     integer(
-      'Number of the current history. It is absent for the first, and increases each time a data loss is accepted.',
+      'Number of the current history. It is absent for the first, and increases with each accepted data loss, restore in place and demotion.',
       { min: 2, max: 999_999 },
     ),
   ),
   recovery: optional(recoveryStatus),
+  transition: optional(transitionStatus),
+  state: optional(
+    text('Summary for kubectl get: Serving, Healthy standby, or the reason of the Ready condition.', { max: 1024 }),
+  ),
   backup: optional(backupStatus),
   lastBackupTime: optional(time('Time of the most recent completed backup snapshot.')),
   lastVerifiedRestoreTime: optional(
@@ -414,6 +431,7 @@ export const orderBookKind: KindDefinition<OrderBook> = {
       'The state of a member differs from that of the majority, and the member is restarting to rebuild it. Present only with more than one member.',
     MembersSpread: 'No two members run on the same node. Present only with more than one member.',
     NodeSuspect: 'A member runs on a node that shows signs of failure. Present only with more than one member.',
+    Transitioning: 'A restore in place or a demotion is in progress. Present only while one is requested.',
     VolumeSized: 'The volumes have the size and the StorageClass that spec.storage requests.',
   },
   columns: [
@@ -445,6 +463,12 @@ export const orderBookKind: KindDefinition<OrderBook> = {
       description: 'Time since the most recent backup snapshot.',
     },
     ageColumn,
+    {
+      name: 'State',
+      type: 'string',
+      jsonPath: '.status.state',
+      description: 'Serving, Healthy standby, or why the order book is not ready.',
+    },
     {
       name: 'Epoch',
       type: 'string',

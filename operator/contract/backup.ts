@@ -33,6 +33,8 @@ export const backupVariables = {
    * `backupErrors.volumeInUse`.
    */
   recoveryId: 'SLUICE_RECOVER_ID',
+  /** For a restore in place: the history that the order book leaves, whose order and trade IDs it must not reuse. */
+  replaces: 'SLUICE_RECOVER_REPLACES',
   /** File that receives the `RecoveryResult` as JSON. In a pod, this is the container's termination log. */
   recoveryResult: 'SLUICE_RECOVER_RESULT',
 } as const;

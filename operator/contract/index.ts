@@ -9,3 +9,4 @@ export * from './program.ts';
 export * from './publishing.ts';
 export * from './sequence-counter.ts';
 export * from './standby.ts';
+export * from './transition.ts';

@@ -88,6 +88,8 @@ export interface AccountSettings {
 /** The configuration file of an order book, in YAML or JSON. An unknown field prevents startup. */
 export interface BookSettings {
   readonly symbols: readonly SymbolSettings[];
+  /** The names of former symbols whose open orders are canceled. */
+  readonly delistedSymbols?: readonly string[];
   readonly limits?: { readonly maxOrdersPerAccount?: number; readonly ordersPerSecondPerAccount?: number };
   readonly accounts?: readonly AccountSettings[];
   readonly auth?: AuthSettings;

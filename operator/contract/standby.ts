@@ -1,11 +1,12 @@
 import type { RecoveryResult } from './backup.ts';
+import { isHistoryFolder } from './transition.ts';
 
 // A standby order book follows the backups of a primary in another cluster until it is promoted.
 // See docs/development/decisions/0040-standby-and-fence.md.
 
 export const standbyKeys = {
   /**
-   * On the OrderBook: requests its promotion. The value must be the OrderBook's own UID, so that a copied manifest
+   * On the OrderBook: requests its promotion. The value must be the OrderBook's own UID, with its timeline as in `historyOf`, so that a copied manifest
    * promotes nothing. The operator relays the annotation to the leader Lease.
    */
   promote: 'sluice.dev/promote',
@@ -30,4 +31,51 @@ export const fenceKeys = {
   location: 'sluice.dev/fence-location',
   /** On the leader Lease, while the leader rejects commands: the location of the fenced backup history. */
   enforced: 'sluice.dev/fenced',
+  /** On a member's Lease: the directories of the backup histories that its data belongs to, comma-separated. */
+  lineage: 'sluice.dev/lineage',
+  /** On a member's Lease: a random value while the member waits for a check of their fences, and empty otherwise. */
+  checkRequest: 'sluice.dev/fence-check-request',
+  /** On the backup Lease: the last `FenceCheck` as JSON. */
+  check: 'sluice.dev/fence-check',
 } as const;
+
+/** The number of histories whose fences an order book checks: its own, and the latest that its data belonged to before. */
+export const MAX_LINEAGE = 8;
+
+/** The order book that was promoted from a history. */
+export interface Successor {
+  /** The directory of its own backups: `<namespace>/<name>/<uid>`. */
+  readonly folder: string;
+  /** The last command that it took over. */
+  readonly sequence: number;
+}
+
+export interface FenceCheck {
+  /** The directories of the histories that were checked. The current one is last. */
+  readonly folders: readonly string[];
+  /** The locations of those without a fence; see `fenceKeys.location`. */
+  readonly unfenced: readonly string[];
+  /** Whether a standby has followed any of them. */
+  readonly hasStandby: boolean;
+  /** The members' requests that were read before the check. */
+  readonly requests: readonly string[];
+  readonly successor?: Successor;
+}
+
+/** Returns undefined for an absent or malformed annotation. */
+export function parseFenceCheck(text: string | undefined): FenceCheck | undefined {
+  try {
+    const { successor, ...check } = JSON.parse(text ?? '') as FenceCheck;
+    const hasLists = [check.folders, check.unfenced, check.requests].every(Array.isArray);
+    return hasLists && check.folders.every(isHistoryFolder)
+      ? { ...check, ...(isSuccessor(successor) && { successor }) }
+      : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export function isSuccessor(value: unknown): value is Successor {
+  const { folder, sequence } = (value ?? {}) as Partial<Successor>;
+  return isHistoryFolder(folder) && Number.isSafeInteger(sequence);
+}

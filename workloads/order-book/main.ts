@@ -69,7 +69,7 @@ async function main(): Promise<void> {
   if (members !== undefined) steps.push(members.stopStep);
   if (pod !== undefined) {
     const beforeReport = (lease: Lease): void => exitOn(guard?.checkLate(lease), log);
-    const lease = startLeaderLease(service, { ...pod, beforeReport, fence: members?.fence });
+    const lease = startLeaderLease(service, { ...pod, beforeReport, fence: members?.gate.fence });
     steps.unshift({ name: 'leave the Services', run: () => leaveServices(service) });
     steps.push(lease, { name: 'cluster', run: () => pod.close() });
   }

@@ -23,6 +23,7 @@ import { matchesSpec } from './objects.ts';
 import type { Observed } from './observed.ts';
 import { published } from './publishing/publishing.ts';
 import { outdatedPublish, publishRejection } from './publishing/secret-keys.ts';
+import { advance, type Step } from './transition/advance.ts';
 
 /**
  * The facts derived from an OrderBook's observed state. Each is computed once, and the plan makes its decisions from
@@ -40,6 +41,7 @@ export interface Model extends StatefulModel {
   readonly recovery: Recovery;
   /** Undefined unless the OrderBook is a standby that has not been promoted. */
   readonly standby: StandbyState | undefined;
+  readonly transition: Step;
   readonly nodes: NodeHealth;
   readonly data: DataState;
   /** Whether the OrderBook is hibernating, or when it will be. Undefined if hibernation does not apply. */
@@ -66,6 +68,8 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
   const currentReport = complete && leaderOf(pods, report) !== undefined ? report : undefined;
   const recovery = assessRecovery(observed, report);
   const data = assessData(observed);
+  const transition = advance(observed, recovery.isRunning, nowMs);
+  const isNeeded = data.stop !== undefined || (transition.next ?? book.status?.transition) !== undefined;
   return {
     rejection: rejection ?? rejectionOf(observed, image, isOpen) ?? recovery.rejection,
     isOpen,
@@ -78,10 +82,11 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
     isReplicated: isReplicated(book, statefulSet),
     recovery,
     standby: assessStandby(observed, recovery, nowMs),
+    transition,
     nodes: assessNodes(observed, nowMs),
     data,
-    // Members that wait for a decision about lost data must keep running to act on it.
-    idleness: data.stop === undefined ? idlenessOf(book, observed.lease, nowMs) : undefined,
+    // Members that wait for a decision about lost data, or take part in a transition, must keep running.
+    idleness: isNeeded ? undefined : idlenessOf(book, observed.lease, nowMs),
     channelState: followChannel(book, observed, nowMs),
     throttled: throttledStatus(observed, report, published(book, currentReport)),
   };

@@ -1,20 +1,22 @@
 import type { ConditionInput } from '@sluice/runtime';
 import type { Model } from './assess.ts';
 import { isRecovering } from './backup/recovery.ts';
-import { fenced } from './backup/standby.ts';
+import { checkingFence, fenced } from './backup/standby.ts';
 import { hibernated } from './hibernation.ts';
 import { isServing, leaderOf, podFailureOf } from './members/members.ts';
 import type { Observed } from './observed.ts';
+import type { Step } from './transition/advance.ts';
 
 /**
  * Returns the `Ready` condition, which is true if the order book accepts orders and runs the current spec and version.
  */
-export function ready({ book, pods, lease, podRejection }: Observed, model: Model): ConditionInput {
+export function ready(observed: Observed, model: Model): ConditionInput {
+  const { book, pods, lease, podRejection } = observed;
   const type = 'Ready';
   const no = (reason: string, message: string): ConditionInput => ({ type, status: 'False', reason, message });
   const { rejection, complete, report, standby } = model;
   if (rejection !== undefined) return no(rejection.reason, rejection.message);
-  const stop = fenced(lease) ?? model.data.stop;
+  const stop = pausedBy(model.transition) ?? fenced(lease) ?? model.data.stop;
   if (stop !== undefined) return no(stop.reason, stop.message);
   const hibernation = hibernated(book, model.idleness);
   if (hibernation?.status === 'True') return no('Hibernated', hibernation.message);
@@ -26,6 +28,8 @@ export function ready({ book, pods, lease, podRejection }: Observed, model: Mode
       `SLUICE_DISK_FULL: ${name} rejects orders, because its volume data-${name} is full. Increase spec.storage.size.`,
     );
   }
+  const checking = leader && checkingFence(observed, leader.metadata.name);
+  if (checking !== undefined) return no(checking.reason, checking.message);
   const readyPods = pods.filter(isServing);
   if (readyPods.length < book.spec.replicas || !complete) {
     if (podRejection !== undefined) return no('PodRejected', podRejection);
@@ -51,4 +55,8 @@ export function ready({ book, pods, lease, podRejection }: Observed, model: Mode
     reason: 'LeaderServes',
     message: `Leader ${leader.metadata.name} is accepting orders.`,
   };
+}
+
+function pausedBy({ state }: Step): Step['state'] {
+  return ['Pausing', 'Demoted', 'DeletingVolumes'].includes(state?.reason ?? '') ? state : undefined;
 }

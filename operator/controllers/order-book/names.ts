@@ -1,5 +1,5 @@
 import type { OrderBook } from '@sluice/api';
-import { memberName } from '@sluice/contract';
+import { historyOf, memberName } from '@sluice/contract';
 import type { ObjectMeta } from '@sluice/runtime';
 import { childMetadata, podLabels } from '../children/labels.ts';
 
@@ -23,5 +23,5 @@ export function bookChild(book: OrderBook, name: string): ObjectMeta {
 
 /** The name of the directory that holds the backups of one timeline of `book`. */
 export function historyUid({ metadata: { uid = '' } }: OrderBook, timeline: number): string {
-  return timeline > 1 ? `${uid}-${timeline}` : uid;
+  return historyOf(uid, timeline);
 }

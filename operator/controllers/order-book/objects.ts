@@ -82,7 +82,7 @@ export interface ChildrenInput {
   readonly hasAdminSocket: boolean;
   readonly size: Size;
   readonly isReplicated: boolean;
-  readonly backup: Pick<BackupInput, 'live' | 'isPaused' | 'timeline' | 'requests'>;
+  readonly backup: Pick<BackupInput, 'live' | 'isPaused' | 'timeline' | 'requests' | 'annotations'>;
   /** The backups to restore from. Set only while the first member must be restored. */
   readonly recovery: RecoverySource | undefined;
   /** The annotations that the operator sets on the leader Lease for data loss, promotion and suspect nodes. */

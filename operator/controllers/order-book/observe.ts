@@ -18,6 +18,7 @@ import { listLive } from '../framework/live-list.ts';
 import { findClaimHolder, observeBackup } from './backup/observe-backup.ts';
 import { bookLabels, leaseName } from './names.ts';
 import type { Observed } from './observed.ts';
+import { withTransition } from './transition/apply.ts';
 import { claimsToExpand } from './volumes/claims.ts';
 import { withGrownSize } from './volumes/growth.ts';
 
@@ -72,7 +73,7 @@ export async function observe(
     podRejection: await podRejection(ctx, own(statefulSet), ready),
     backup: await observeBackup(ctx, book),
     source,
-    claimHolder: await findClaimHolder(ctx, book, source),
+    claimHolder: await findClaimHolder(ctx, withTransition(book), source),
     highWaterDueInMs,
   };
 }

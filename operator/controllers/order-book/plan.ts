@@ -1,4 +1,5 @@
-import type { OrderBookStatus } from '@sluice/api';
+import { isDeepStrictEqual } from 'node:util';
+import type { OrderBook, OrderBookStatus } from '@sluice/api';
 import { memberName, ordinalOf } from '@sluice/contract';
 import { controllerOf, type PlannedApply, type PlannedDelete, type Pod } from '@sluice/runtime';
 import { isolationOf, obsoletePolicy } from '../children/network-policy.ts';
@@ -20,6 +21,7 @@ import { nextReplacement } from './members/rolling-update.ts';
 import { adminSocketWanted, childrenOf } from './objects.ts';
 import type { Observed } from './observed.ts';
 import { statusOf } from './status.ts';
+import { obsoleteData, requestSnapshot, transitionAnnotations, withTransition } from './transition/apply.ts';
 import { changedClaims, templateStorage } from './volumes/claims.ts';
 import { withGrownSize } from './volumes/growth.ts';
 import { claimsToReplace, claimTemplateChange } from './volumes/replacement.ts';
@@ -27,6 +29,7 @@ import { retentionSettled, settleUnusedClaims } from './volumes/retention.ts';
 
 export type BookPlan = KindPlan<OrderBookStatus, BookEffect>;
 
+const NEXT_STEP_MS = 50;
 const WAIT_FOR_OTHERS_MS = 1_000;
 const WAIT_FOR_MEMBERS_MS = 5_000;
 const WAIT_FOR_SOURCE_MS = 10_000;
@@ -40,9 +43,9 @@ const singleMember = { members: 1, pods: 1 } as const;
  * plan, computed without it, could not be applied.
  */
 export function plan(everything: Observed, nowMs: number, rejection?: Rejection): BookPlan {
-  const own = withDataVersions(withMembersOnly(everything));
+  const own = withDataVersions(withMembersOnly({ ...everything, book: withTransition(everything.book) }));
   const observed = { ...own, book: withChannelVersion(withGrownSize(own), own, nowMs) };
-  const { book, networkPolicy, highWaterDueInMs } = observed;
+  const { book, highWaterDueInMs } = observed;
   if (book.metadata.deletionTimestamp !== undefined) return finalize(observed);
   const model = assess(observed, nowMs, rejection);
   const accepts = model.rejection === undefined && model.image !== undefined;
@@ -54,19 +57,14 @@ export function plan(everything: Observed, nowMs: number, rejection?: Rejection)
   return {
     before: orphaning === undefined ? [] : [orphaning],
     apply: accepts ? desiredChildren(observed, model, model.image, orphaning !== undefined) : [],
-    delete:
-      accepts && orphaning === undefined
-        ? [
-            ...obsoletePolicy(model.isolation, book, networkPolicy),
-            ...obsoletePolicy(model.isolation, book, observed.backup.networkPolicy),
-            ...unwantedMembers(observed, model, nowMs),
-            ...stuckBackupPod(observed.backup.statefulSet, observed.backup.pod),
-          ]
-        : [],
+    delete: accepts && orphaning === undefined ? unwanted(observed, model, nowMs) : [],
     status,
     finalizer: true,
     events: eventsOf(book, status, model),
-    after: [...after, ...(accepts ? syncBackupRecords(observed) : [])],
+    after: [
+      ...after,
+      ...(accepts ? [...syncBackupRecords(observed), ...requestSnapshot(observed, model.transition)] : []),
+    ],
     ...(waits.length > 0 && { requeueAfterMs: Math.min(MAX_WAIT_MS, ...waits) }),
   };
 }
@@ -74,11 +72,14 @@ export function plan(everything: Observed, nowMs: number, rejection?: Rejection)
 /** Returns the requeue delays in milliseconds for changes that trigger no watch event. */
 function requeueDelays(
   observed: Observed,
-  { recovery, idleness, channelState, nodes }: Model,
+  { recovery, idleness, channelState, nodes, transition }: Model,
   nowMs: number,
 ): (number | undefined)[] {
   const { book, statefulSet, backup } = observed;
   return [
+    // The plan acts on the stored step of a transition, and a status write triggers no reconcile.
+    isDeepStrictEqual(transition.next, book.status?.transition) ? undefined : NEXT_STEP_MS,
+    transition.next?.phase === 'Pausing' || isDeletingVolumes(book) ? WAIT_FOR_OTHERS_MS : undefined,
     // The renewal of a member's Lease triggers no reconcile.
     book.spec.replicas > 1 && claimsToReplace(observed).length > 0 ? WAIT_FOR_MEMBERS_MS : undefined,
     // Poll during a restore, because changes to the OrderBook that is restored from do not trigger a reconcile of this
@@ -108,6 +109,21 @@ function withDataVersions(observed: Observed): Observed {
   return { ...observed, dataVersions: [...ofClaims, book.spec.bootstrap && source?.status?.version] };
 }
 
+function unwanted(observed: Observed, model: Model, nowMs: number): PlannedDelete[] {
+  const { book, networkPolicy, backup } = observed;
+  if (isDeletingVolumes(book)) return obsoleteData(observed);
+  return [
+    ...obsoletePolicy(model.isolation, book, networkPolicy),
+    ...obsoletePolicy(model.isolation, book, backup.networkPolicy),
+    ...unwantedMembers(observed, model, nowMs),
+    ...stuckBackupPod(backup.statefulSet, backup.pod),
+  ];
+}
+
+function isDeletingVolumes({ status }: OrderBook): boolean {
+  return status?.transition?.phase === 'DeletingVolumes';
+}
+
 function unwantedMembers(observed: Observed, { isReplicated, report }: Model, nowMs: number): PlannedDelete[] {
   return isReplicated
     ? nextReplacement({ ...observed, pods: controlledPods(observed) }, report?.holder ?? '', nowMs)
@@ -122,7 +138,8 @@ function controlledPods({ statefulSet, pods }: Observed): readonly Pod[] {
 function desiredChildren(observed: Observed, model: Model, image: string, isRecreated: boolean): PlannedApply[] {
   const { report, isolation, isReplicated, recovery, standby, nodes, data, idleness } = model;
   const { book, statefulSet, lease, backup, source, claimHolder } = observed;
-  const shouldHibernate = idleness?.shouldHibernate === true;
+  const isStopped = idleness?.shouldHibernate === true || isDeletingVolumes(book);
+  const annotations = transitionAnnotations(book);
   const size = recovery.isRunning ? singleMember : sizeOf(book, statefulSet, lease);
   const leader = report === undefined || report.holder === '' ? memberName(book.metadata.name, 0) : report.holder;
   const place = recovery.isRunning ? recoveryTarget(book, source) : undefined;
@@ -134,19 +151,21 @@ function desiredChildren(observed: Observed, model: Model, image: string, isRecr
     templateStorage: templateStorage(book, statefulSet, isRecreated),
     isolation,
     hasAdminSocket: adminSocketWanted(book, image, statefulSet),
-    size: shouldHibernate ? { ...size, pods: 0 } : size,
+    size: isStopped ? { ...size, pods: 0 } : size,
     isReplicated,
     backup: {
       live: backup.statefulSet,
-      isPaused: shouldHibernate || recovery.isRunning,
+      isPaused: isStopped || recovery.isRunning,
       timeline: data.timeline,
       requests: pendingRequests(backup.resources),
+      annotations: annotations.backup,
     },
     recovery: place && { place, claimHolder },
-    leaseAnnotations: { ...data.annotations, ...standby?.annotations, ...nodes.annotations },
+    leaseAnnotations: { ...data.annotations, ...standby?.annotations, ...nodes.annotations, ...annotations.leader },
   });
   // The pods and claims have no owner until the new StatefulSet has adopted them.
   if (isRecreated) return children.slice(-1).map((child) => ({ ...child, observed: undefined }));
+  if (isDeletingVolumes(book)) return children.filter(({ object }) => object.kind === 'StatefulSet');
   return [
     ...children,
     ...(isReplicated && statefulSet !== undefined

@@ -27,7 +27,7 @@ const MEBIBYTE = 2 ** 20;
 const OUTBOX_KEEP = 64;
 
 /** Returns the order book's configuration file as JSON, which is also valid YAML. */
-export function configText({ spec: { symbols, limits, accounts, auth } }: OrderBook): string {
+export function configText({ spec: { symbols, delistedSymbols = [], limits, accounts, auth } }: OrderBook): string {
   const { maxOrdersPerAccount, ordersPerSecondPerAccount } = limits;
   const settings: BookSettings = {
     symbols: symbols.map(({ name, tickSize, lotSize, risk }) => ({
@@ -38,6 +38,7 @@ export function configText({ spec: { symbols, limits, accounts, auth } }: OrderB
     })),
     limits: { maxOrdersPerAccount, ordersPerSecondPerAccount },
     ...(accounts !== undefined && { accounts }),
+    ...(delistedSymbols.length > 0 && { delistedSymbols }),
     ...(auth?.jwt !== undefined && { auth: { jwt: auth.jwt } }),
   };
   return JSON.stringify(settings);

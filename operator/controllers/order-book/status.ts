@@ -1,5 +1,5 @@
 import type { OrderBookStatus } from '@sluice/api';
-import type { Pod } from '@sluice/runtime';
+import type { Condition, Pod } from '@sluice/runtime';
 import { selectorText } from '../children/labels.ts';
 import type { IdleState } from '../framework/idle.ts';
 import { setConditionsWithKstatus } from '../framework/kstatus.ts';
@@ -16,6 +16,8 @@ import { bookLabels } from './names.ts';
 import { withReadinessLosses } from './nodes/suspects.ts';
 import type { Observed } from './observed.ts';
 import { publishingSecure } from './publishing/secret-keys.ts';
+import { isCommitted } from './transition/advance.ts';
+import { transitioning } from './transition/apply.ts';
 import { smallestSize } from './volumes/claims.ts';
 import { volumeSized } from './volumes/condition.ts';
 
@@ -23,7 +25,7 @@ const publishingConditions = ['Published', 'PublishingSecure'];
 /** A pod that fails or cannot be scheduled is not stalled, because Kubernetes retries it. */
 const notReadyReasons = {
   stalled: ['DataLost', 'QuorumLost', 'PodRejected', 'Fenced', 'AlreadyPromoted'],
-  atRest: ['Hibernated', 'Standby'],
+  atRest: ['Hibernated', 'Standby', 'Demoted'],
 };
 
 export function statusOf(observed: Observed, model: Model, idle: IdleState, nowMs: number): OrderBookStatus {
@@ -33,9 +35,13 @@ export function statusOf(observed: Observed, model: Model, idle: IdleState, nowM
   const shouldHibernate = idleness?.shouldHibernate === true;
   // The backup pod of a standby starts after the promotion.
   const backups = standby === undefined ? backupSummary(observed, shouldHibernate) : { conditions: [], fields: {} };
+  const conditions = conditionsOf(observed, model, backups, idle, nowMs);
+  const { next: transition } = model.transition;
+  const timeline = transition !== undefined && isCommitted(transition) ? transition.timeline : data.timeline;
   return {
     observedGeneration: book.metadata.generation ?? 1,
-    conditions: conditionsOf(observed, model, backups, idle, nowMs),
+    conditions,
+    state: stateOf(conditions),
     replicas: pods.filter(isNotTerminating).length,
     readyReplicas: pods.filter(isServing).length,
     selector: selectorText(bookLabels(book.metadata.name)),
@@ -47,11 +53,18 @@ export function statusOf(observed: Observed, model: Model, idle: IdleState, nowM
     ...(nodes.suspects.length > 0 && { suspectNodes: nodes.suspects }),
     ...(idle.activity !== undefined && { activity: idle.activity }),
     ...(volumeSize !== undefined && { volumeSize }),
-    ...(data.timeline > 1 && { timeline: data.timeline }),
+    ...(timeline > 1 && { timeline }),
+    ...(transition !== undefined && { transition }),
     ...(recovery.status !== undefined && { recovery: recovery.status }),
     ...(standby !== undefined && { recovery: { phase: 'Standby', ...standby.position } }),
     ...backups.fields,
   };
+}
+
+function stateOf(conditions: readonly Condition[]): string {
+  const { status, reason = 'Unknown' } = conditions.find(({ type }) => type === 'Ready') ?? {};
+  if (status === 'True') return 'Serving';
+  return reason === 'Standby' ? 'Healthy standby' : reason;
 }
 
 function isNotTerminating({ metadata }: Pod): boolean {
@@ -64,6 +77,7 @@ function conditionsOf(observed: Observed, model: Model, backups: BackupSummary, 
   const conditions = statefulConditions(book, model, 'trade for any account', own);
   const optional = [
     diverged(members),
+    transitioning(model.transition),
     membersSpread(book, observed.pods),
     model.nodes.condition,
     model.throttled.published,
@@ -78,7 +92,7 @@ function conditionsOf(observed: Observed, model: Model, backups: BackupSummary, 
   const removable = [
     ...(publish === undefined ? publishingConditions : []),
     ...(hibernation === undefined ? ['Hibernated'] : []),
-    ...['MembersSpread', 'NodeSuspect', 'UpToDate', 'BackedUp', 'BackupVerified'],
+    ...['MembersSpread', 'NodeSuspect', 'UpToDate', 'BackedUp', 'BackupVerified', 'Transitioning'],
   ];
   const kept = book.status?.conditions?.filter(({ type }) => current.has(type) || !removable.includes(type));
   return setConditionsWithKstatus(kept, all, notReadyReasons, { generation: book.metadata.generation ?? 1, nowMs });

@@ -78,6 +78,8 @@ export const isUnencrypted = (error: unknown): boolean =>
 /** Reads and writes the objects of one history. A read resolves to undefined if the object no longer exists. */
 export class Archive {
   readonly history: string;
+  /** The directory of the history, without the trailing "/". */
+  readonly path: string;
   /** The location of the history, for use in messages. */
   readonly description: string;
   readonly keys: () => Promise<Keyring>;
@@ -91,7 +93,13 @@ export class Archive {
     this.keys = keys;
     this.fence = new Fence(target, folder);
     this.history = posix.basename(folder);
-    this.description = `${folder.slice(0, -1)} in ${target.description}`;
+    this.path = folder.slice(0, -1);
+    this.description = `${this.path} in ${target.description}`;
+  }
+
+  /** Returns another history in the same target, to be read with the same keys. */
+  other(path: string): Archive {
+    return new Archive({ target: this.target, folder: `${path}/`, keys: this.keys });
   }
 
   /** Lists the objects of this backup history. Objects in `damagedNames` are treated as unusable. */

@@ -129,6 +129,9 @@ async function main(): Promise<void> {
       ).argParser(integer(1, Number.MAX_SAFE_INTEGER)),
     )
     .addOption(option('--to-time <time>', 'time to restore to, in RFC 3339 format', backupVariables.toTime))
+    .addOption(
+      option('--replaces <uid>', 'history whose order and trade IDs must not be reused', backupVariables.replaces),
+    )
     .addOption(recoveryIdOption())
     .addOption(resultOption())
     .action(async (flags: RecoverFlags) => console.log(await runRecover(flags)));

@@ -1,15 +1,15 @@
-import { backupErrors } from '@sluice/contract';
+import { backupErrors, type RestoreCheck, transitionKeys } from '@sluice/contract';
 import type { ShutdownStep } from '@sluice/kit';
 import { pause } from '@sluice/runtime/clock';
 import type { Metrics } from '@sluice/runtime/telemetry';
 import { errors, hasCode } from '../errors.ts';
 import { Archiver, type ArchiverOptions } from './archiver.ts';
 import type { BookLeases, BookMembers } from './book-leases.ts';
+import { FenceWatch } from './fence-watch.ts';
 import { LeaderTracker } from './leader-tracker.ts';
 import {
   type Backups,
   backupAnnotations,
-  fenceAnnotations,
   healthAnnotations,
   type Problem,
   parseBackups,
@@ -17,6 +17,7 @@ import {
   problemOf,
 } from './lease-report.ts';
 import type { backupMetrics } from './metrics.ts';
+import { checkRestore, pendingCheck } from './restore-check.ts';
 
 export interface LogConnection extends AsyncIterable<Buffer> {
   destroy(): void;
@@ -34,10 +35,12 @@ export interface BackupServiceOptions extends ArchiverOptions {
   readonly metrics: Metrics<typeof backupMetrics>;
 }
 
-type Task = 'report' | 'ship' | 'snapshot' | 'tidy';
+type Task = 'fences' | 'restore check' | 'report' | 'ship' | 'snapshot' | 'tidy';
 
 /** The interval between log uploads, between Lease updates, and between checks for whether a snapshot is due. */
 const STEP_MS = 5_000;
+/** How soon a member's request for a fence check is noticed after it has been read. */
+const POLL_MS = 1_000;
 const TIDY_MS = 300_000;
 const RETRY_MS = 15_000;
 const RECONNECT_MS = 1_000;
@@ -58,6 +61,10 @@ const noMembers: BookMembers = { pods: [], pins: new Set(), fingerprints: [], se
 export class BackupService {
   private readonly options: BackupServiceOptions;
   private readonly leader: LeaderTracker;
+  private readonly fences: FenceWatch;
+  private restoreCheck: RestoreCheck | undefined;
+  /** The `RestoreCheckResult` as JSON. */
+  private restoreChecked: string | undefined;
   private archiver: Archiver | undefined;
   /** The backup state that the Lease held when this process started. */
   private inherited: Backups | undefined;
@@ -75,6 +82,7 @@ export class BackupService {
   private constructor(options: BackupServiceOptions) {
     this.options = options;
     this.leader = new LeaderTracker(options.clock);
+    this.fences = new FenceWatch(options.archive, options.clock);
     this.reportedMs = options.clock.monotonic();
     // Initialize each failure counter to 0, because Prometheus computes no rate for a new series until it changes
     // again.
@@ -136,7 +144,7 @@ export class BackupService {
           this.problems.delete(task);
         } catch (error) {
           this.failed(task, error as Error);
-          if (task === 'snapshot') waitMs = RETRY_MS;
+          waitMs = task === 'snapshot' ? RETRY_MS : Math.max(intervalMs, STEP_MS);
         }
         await pause(clock, waitMs, signal).catch(() => undefined);
       }
@@ -201,7 +209,8 @@ export class BackupService {
     const { clock, leases } = this.options;
     const health = this.health();
     const annotations = await leases.report({
-      ...fenceAnnotations(this.options.archive),
+      ...this.fences.annotations(),
+      ...(this.restoreChecked !== undefined && { [transitionKeys.checked]: this.restoreChecked }),
       ...(health !== undefined && healthAnnotations(health)),
       ...(this.archiver !== undefined && backupAnnotations(this.options.archive.history, this.archiver.backups)),
     });
@@ -209,9 +218,20 @@ export class BackupService {
     this.reportedMs = clock.monotonic();
     this.leader.observe(this.members, parseRequests(annotations));
     if (this.archiver !== undefined) this.compare(this.archiver);
+    this.restoreChecked ??= annotations[transitionKeys.checked];
+    this.restoreCheck = pendingCheck(annotations[transitionKeys.check], this.restoreChecked);
     if (this.inherited !== undefined) return;
     this.inherited = parseBackups(annotations);
     this.repeat('ship', STEP_MS, () => this.ship());
+    this.repeat('fences', POLL_MS, () => this.fences.check(this.members));
+    this.repeat('restore check', STEP_MS, () => this.checkRestore());
+  }
+
+  private async checkRestore(): Promise<void> {
+    const { restoreCheck: check } = this;
+    if (check === undefined) return;
+    this.restoreChecked = JSON.stringify(await checkRestore(this.options.archive, check));
+    this.restoreCheck = undefined;
   }
 
   /** The operator compares this report with the last command of an order book that hibernates. */
@@ -251,7 +271,7 @@ export class BackupService {
   /** Returns the health of the backups, or undefined while the archive is being opened and no problem is known. */
   private health(): Problem | 'ok' | undefined {
     const { archiver, problems } = this;
-    const failure = problems.get('ship') ?? problems.get('snapshot');
+    const failure = problems.get('ship') ?? problems.get('snapshot') ?? problems.get('fences');
     if (failure !== undefined) return failure;
     if (archiver?.isReady === false && this.options.clock.monotonic() - this.readyMs >= MAX_LAG_MS) return noMember;
     const { sequence } = this.backups;

@@ -1,6 +1,7 @@
-import { backupName, memberName, PIN_KEY, quorumKeys, reportKeys } from '@sluice/contract';
+import { backupName, fenceKeys, memberName, PIN_KEY, quorumKeys, reportKeys } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import { isConflict, type KubeClient, Lease } from '@sluice/runtime/kube';
+import type { FenceQuestions } from './fence-watch.ts';
 import type { LeaderReport } from './leader-tracker.ts';
 import { isoOf } from './range.ts';
 
@@ -16,7 +17,7 @@ export interface BookLeasesOptions {
 }
 
 /** What the members report in their Leases. */
-export interface BookMembers extends LeaderReport {
+export interface BookMembers extends LeaderReport, FenceQuestions {
   /** The members' pod names, with the leader last, so that the backup pod prefers to read the log from a follower. */
   readonly pods: readonly string[];
   readonly pins: ReadonlySet<string>;
@@ -38,7 +39,11 @@ export class BookLeases {
     const { book } = this.options;
     const leader = await this.read(`${book}-leader`);
     const { annotations = {} } = leader?.metadata ?? {};
-    const known = annotations[quorumKeys.members]?.split(',') ?? [memberName(book, 0)];
+    // Before the leader has listed the members, as in a recreated Lease, any of the desired ones may hold data.
+    const wanted = Math.min(9, Number(annotations[quorumKeys.wanted]) || 1);
+    const known =
+      annotations[quorumKeys.members]?.split(',') ??
+      Array.from({ length: wanted }, (_, ordinal) => memberName(book, ordinal));
     const { holderIdentity: holder, renewTime } = leader?.spec ?? {};
     const pods = [...known.filter((pod) => pod !== holder), ...known.filter((pod) => pod === holder)];
     const leases = await Promise.all(pods.map((pod) => this.read(pod)));
@@ -48,6 +53,8 @@ export class BookLeases {
       pods,
       pins: new Set(all(PIN_KEY)),
       fingerprints: all(quorumKeys.fingerprints),
+      lineage: all(fenceKeys.lineage).flatMap((folders) => folders.split(',')),
+      checkRequests: all(fenceKeys.checkRequest).filter((request) => /^[\w-]{1,64}$/.test(request)),
       sequence: sequence || 0,
       renewedMs: Number.isNaN(sequence) ? undefined : Date.parse(renewTime ?? '') || undefined,
     };

@@ -1,9 +1,18 @@
+import { isSuccessor, type Successor } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { errors } from '../errors.ts';
+import { parseJson } from './lease-report.ts';
 import type { Target } from './target.ts';
 
 const FENCE_NAME = 'fenced';
 const PROBE_NAME = 'fence-probe';
+const SUCCESSOR_NAME = 'successor';
+
+export interface FenceState {
+  readonly isPresent: boolean;
+  readonly hasStandby: boolean;
+  readonly successor: Successor | undefined;
+}
 
 /**
  * The object with which a promoted standby closes a backup history. Its existence is the fence, so it takes effect
@@ -28,6 +37,20 @@ export class Fence {
     if (Buffer.from(content).toString() === owner) return true;
     const message = `${owner === undefined ? 'A' : 'Another'} standby was promoted and wrote the fence ${this.folder}${FENCE_NAME} in ${this.target.description}. Use the promoted order book, and recreate this one as its standby.`;
     throw new CodedError(errors.backupFenced, message);
+  }
+
+  async inspect(): Promise<FenceState> {
+    const read = (name: string): Promise<Uint8Array | undefined> => this.target.read(this.folder + name);
+    const isPresent = (await read(FENCE_NAME)) !== undefined;
+    this.isPresent = isPresent;
+    if (!isPresent) return { isPresent, hasStandby: (await read(PROBE_NAME)) !== undefined, successor: undefined };
+    const successor = parseJson(Buffer.from((await read(SUCCESSOR_NAME)) ?? []).toString());
+    return { isPresent, hasStandby: true, successor: isSuccessor(successor) ? successor : undefined };
+  }
+
+  /** Tells the former primary which order book to follow. Only the holder of the fence may call it. */
+  nameSuccessor(successor: Successor): Promise<void> {
+    return this.target.write(this.folder + SUCCESSOR_NAME, Buffer.from(JSON.stringify(successor)));
   }
 
   /** Writes the fence for `owner`, which may already hold it. Rejects with SLUICE_BACKUP_FENCED if another was first. */

@@ -1,12 +1,5 @@
-import {
-  backupKeys,
-  fenceKeys,
-  MAX_BACKUP_REQUESTS,
-  type RestorableRange,
-  type SnapshotRecord,
-} from '@sluice/contract';
+import { backupKeys, MAX_BACKUP_REQUESTS, type RestorableRange, type SnapshotRecord } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
-import type { Archive } from './archive.ts';
 import { isoOf } from './range.ts';
 
 // Translates between the state of the backups and the annotations of the Lease `<book>-backup`.
@@ -38,11 +31,6 @@ const MAX_MESSAGE_LENGTH = 1_024;
 
 export function problemOf(error: Error): Problem {
   return { code: error instanceof CodedError ? error.code : 'SLUICE_INTERNAL', message: error.message };
-}
-
-/** Reports the fence to the members. Until this process has checked it, the report of the previous one stays. */
-export function fenceAnnotations({ fence: { isPresent }, description }: Archive): Annotations {
-  return isPresent === undefined ? {} : { [fenceKeys.isPresent]: String(isPresent), [fenceKeys.location]: description };
 }
 
 export function healthAnnotations(health: Problem | 'ok'): Annotations {
@@ -96,7 +84,7 @@ function isRecord(value: Partial<SnapshotRecord> | null): value is SnapshotRecor
   return typeof value?.name === 'string' && Array.isArray(value.requests);
 }
 
-function parseJson(text: string | undefined): unknown {
+export function parseJson(text: string | undefined): unknown {
   try {
     return text === undefined ? undefined : JSON.parse(text);
   } catch {

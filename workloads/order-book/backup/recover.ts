@@ -53,7 +53,7 @@ export async function recoverWith(
   await cleanUp().catch((error) => Promise.reject(unusable(directory, error)));
   const restored = await restoreState();
   const result = resultOf(archive, restored);
-  const { sequence } = result;
+  const { sequence } = restored.exchange;
   const content = encodeExchange(restored.exchange);
   try {
     await mkdir(temporary, { recursive: true });
@@ -74,8 +74,11 @@ export async function recoverWith(
   return result;
 }
 
-export function resultOf({ history }: Archive, { exchange, timeMs }: Restored): RecoveryResult {
-  return { uid: history, sequence: exchange.sequence, time: isoOf(timeMs) };
+export function resultOf(
+  { history }: Archive,
+  { exchange, sequence = exchange.sequence, timeMs }: Restored,
+): RecoveryResult {
+  return { uid: history, sequence, time: isoOf(timeMs) };
 }
 
 /** Returns the directories in which a member stores data: the journal's and, next to it, the replicated log's. */

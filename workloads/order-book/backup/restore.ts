@@ -18,6 +18,8 @@ import { damaged } from './seal.ts';
 
 export interface Restored {
   readonly exchange: Exchange;
+  /** The last restored command, if the sequence numbers of `exchange` were advanced beyond it. */
+  readonly sequence?: number;
   /** The point in time that the restored state corresponds to. */
   readonly timeMs: number;
   /** The restored state's position in the replicated log. It is meaningful only if no recovery target was given. */

@@ -76,6 +76,12 @@ export type Outcome =
       readonly repeated?: boolean;
     };
 
+/** A restore in place. It took the number `sequence`, and returned the state to that after command `toSequence`. */
+export interface RestoreMark {
+  readonly sequence: number;
+  readonly toSequence: number;
+}
+
 export const PHASES: Readonly<Record<PhaseName, Phase>> = { continuous: CONTINUOUS, halted: HALTED, call: CALL };
 
 /**
@@ -92,6 +98,7 @@ export class Exchange {
   sequence = 0;
   /** The epoch in which the last applied command was journaled. */
   epoch = 0;
+  lastRestore: RestoreMark | undefined;
   readonly markets = new Map<string, Market>();
   private readonly marketList: Market[] = [];
   readonly orders = new OrderRegistry(this.marketList);

@@ -74,6 +74,13 @@ export class Market {
     recent[at + 5] = timeMs;
   }
 
+  /** Continues the trade sequence after `sequence`. The retained trades must be consecutive, so they are discarded. */
+  skipTradesThrough(sequence: number): void {
+    if (sequence <= this.tradeSequence) return;
+    this.tradeSequence = sequence;
+    this.recent.fill(0);
+  }
+
   /** The retained trades of the order `id`, oldest first. Looks at no more than TRADES_KEPT trades. */
   tradesOf(id: number): Trade[] {
     const { recent } = this;

@@ -122,6 +122,7 @@ class SnapshotReader {
       if (format === 3) this.each(() => exchange.orders.accounts.assignNumber(reader.text()));
     }
     this.each(() => (format > 3 ? this.close(reader.u32()) : this.readOrder(reader.u16())));
+    if (format > 5) exchange.lastRestore = { sequence: reader.u53(), toSequence: reader.u53() };
     return exchange;
   }
 

@@ -19,7 +19,7 @@ import {
   UPDATED,
 } from '../exchange/order-table.ts';
 import { BUY, SELL, type Side } from '../matching/book.ts';
-import { ClientIdKind, FORMAT, UNKNOWN_TRADED } from './snapshot-format.ts';
+import { ClientIdKind, FORMAT, FORMAT_WITHOUT_RESTORE, UNKNOWN_TRADED } from './snapshot-format.ts';
 
 export { decodeExchange } from './snapshot-reader.ts';
 
@@ -63,7 +63,8 @@ class SnapshotWriter {
 
   write(): Uint8Array {
     const { writer, exchange } = this;
-    writer.u8(FORMAT);
+    const { lastRestore } = exchange;
+    writer.u8(lastRestore === undefined ? FORMAT_WITHOUT_RESTORE : FORMAT);
     writer.u53(exchange.sequence);
     writer.u53(exchange.epoch);
     writer.u32(exchange.limits.maxOrdersPerAccount);
@@ -86,6 +87,10 @@ class SnapshotWriter {
     // Every order must have been referenced exactly once, either in its book or in the list of closed orders.
     if (this.named !== table.count)
       throw new Error(`the snapshot references ${this.named} orders, but the order book has ${table.count}`);
+    if (lastRestore !== undefined) {
+      writer.u53(lastRestore.sequence);
+      writer.u53(lastRestore.toSequence);
+    }
     return writer.written();
   }
 

@@ -1,10 +1,11 @@
 import { paddedValue } from '@sluice/contract';
 import { type Clock, pause, until } from '@sluice/runtime/clock';
+import { isConflict } from '@sluice/runtime/kube';
 import type { Logger } from '@sluice/runtime/telemetry';
 import type { LogStatus } from '../log/replicated/protocol.ts';
 import type { ReplicatedLog } from '../log/replicated/replicated-log.ts';
 import type { ReplicatedStore } from '../log/replicated/replicated-store.ts';
-import type { FenceLatch } from './fence-latch.ts';
+import type { CommandGate } from './command-gate.ts';
 import { FsyncLatency } from './fsync-latency.ts';
 import type { MemberKeys } from './keys.ts';
 import {
@@ -22,7 +23,7 @@ export interface MemberAgentOptions {
   readonly log: Logger;
   readonly registry: MemberRegistry;
   readonly keys: MemberKeys;
-  readonly fence?: Pick<FenceLatch, 'observe'>;
+  readonly gate?: CommandGate;
   readonly version: string;
   /** The region of the pod's node, or empty if it is unknown. */
   readonly region: string;
@@ -52,6 +53,7 @@ export class MemberAgent {
   private readonly stopping = new AbortController();
   private running: Promise<void> | undefined;
   private isSurplus = false;
+  private isGateSettled = true;
   private store: ReplicatedStore | undefined;
   /** The number of consecutive failed reconciles. */
   private failures = 0;
@@ -88,7 +90,7 @@ export class MemberAgent {
     while (!signal.aborted && store.log.failure === undefined) {
       let isSettled = false;
       try {
-        isSettled = await this.reconcile(store);
+        isSettled = (await this.reconcile(store)) && this.isGateSettled;
         this.failures = 0;
       } catch (error) {
         // Occasional failures are expected, for example while the sidecar starts or when two writes conflict.
@@ -119,7 +121,7 @@ export class MemberAgent {
 
   /** Reconciles once, and resolves to whether there is nothing left to do. */
   private async reconcile(store: ReplicatedStore): Promise<boolean> {
-    const { registry, keys, fence, version, region } = this.options;
+    const { registry, keys, gate, version, region } = this.options;
     const { log: quorum, isOpen } = store;
     const status = await this.readStatus(quorum);
     if (status === undefined) return false;
@@ -138,10 +140,21 @@ export class MemberAgent {
       fsyncMs: this.fsync.medianMs,
       fingerprints: String(store.fingerprints),
       divergedAt: '',
+      gate: gate?.report(store.exchange.sequence),
     };
-    await registry.publish(own);
-    const found = await registry.read((members ?? []).map(({ member }) => member));
-    await fence?.observe(found.fence);
+    const found = await registry
+      .publish(own)
+      .then(() => registry.read((members ?? []).map(({ member }) => member)))
+      .catch((error: unknown) => {
+        if (!isConflict(error)) gate?.lineage.observeOutage();
+        throw error;
+      });
+    if (found.gate !== undefined) await gate?.observe(found.gate);
+    // A member that waits for the backup pod, or whose pause the operator has yet to see, must keep polling.
+    const isPaused = own.gate?.paused.startsWith(`${found.gate?.pause}/`) === true;
+    this.isGateSettled =
+      gate === undefined ||
+      (gate.lineage.isCleared && own.gate?.checkRequest === '' && isPaused === (found.gate?.pause !== undefined));
     if (found.isPartial === true) keys.add(found.pins, found.readers);
     else keys.use(found.pins, found.readers);
     this.composition = composition;

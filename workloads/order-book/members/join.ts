@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import { LOG_PORT, ordinalOf, PEER_PORT } from '@sluice/contract';
 import { type ShutdownStep, UsageError } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
@@ -6,7 +5,7 @@ import type { KubeClient } from '@sluice/runtime/kube';
 import type { Logger } from '@sluice/runtime/telemetry';
 import type { ReplicatedStore } from '../log/replicated/replicated-store.ts';
 import { MemberAgent } from './agent.ts';
-import { FenceLatch } from './fence-latch.ts';
+import { CommandGate } from './command-gate.ts';
 import { MemberKeys } from './keys.ts';
 import { MemberRegistry } from './registry.ts';
 
@@ -37,8 +36,8 @@ export function joinMembers({ client, clock, log, version, keysFolder, domain, r
   const hostOf = (member: string): string => `${member}.${domain}`;
   const addressOf = (member: string): string => `${hostOf(member)}:${LOG_PORT}`;
   const registry = new MemberRegistry({ ...where, client, clock, book, addressOf });
-  const fence = new FenceLatch(join(keysFolder, 'fenced'), log);
-  const agent = new MemberAgent({ clock, log, registry, keys, fence, version, region });
+  const gate = new CommandGate(keysFolder, log);
+  const agent = new MemberAgent({ clock, log, registry, keys, gate, version, region });
   const stopStep: ShutdownStep = { name: 'members', run: () => agent.stop() };
   return {
     // Stagger snapshots over five evenly spaced offsets, because there are at most five voters.
@@ -46,7 +45,7 @@ export function joinMembers({ client, clock, log, version, keysFolder, domain, r
     onStart: (store: ReplicatedStore): void => agent.start(store),
     readiness: (): string | undefined => agent.readiness(),
     peers: { keys, port: PEER_PORT, hostOf },
-    fence,
+    gate,
     stopStep,
   };
 }

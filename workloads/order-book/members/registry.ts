@@ -9,11 +9,13 @@ import {
   PIN_KEY,
   quorumKeys,
   reportKeys,
+  transitionKeys,
 } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import { type KubeClient, Lease } from '@sluice/runtime/kube';
 import { parseFingerprints } from '../log/replicated/fingerprint.ts';
-import type { FenceReport } from './fence-latch.ts';
+import type { GateReport, GateView } from './command-gate.ts';
+import { gateView } from './gate-view.ts';
 import { podOf, type RegisteredMember, type Registry } from './membership.ts';
 
 export interface RegistryOptions {
@@ -48,6 +50,7 @@ export interface MemberReport {
   readonly fingerprints: string;
   /** The log entry at which this member's state diverged from the others, or empty if it has not diverged. */
   readonly divergedAt: string;
+  readonly gate?: GateReport | undefined;
 }
 
 /** The membership information read from the Leases. */
@@ -59,7 +62,7 @@ export interface MembershipView extends Registry {
   readonly isWanted: boolean;
   /** Whether a request for a Lease failed, so that pins may be missing. */
   readonly isPartial?: boolean;
-  readonly fence?: FenceReport | undefined;
+  readonly gate?: GateView;
 }
 
 const TIMEOUT_MS = 3_000;
@@ -101,7 +104,8 @@ export class MemberRegistry {
   async read(others: readonly string[]): Promise<MembershipView> {
     const { book, lease } = this.options;
     this.known.delete(lease);
-    const { annotations = {} } = (await this.latest(lease)).metadata;
+    const leader = await this.latest(lease);
+    const { annotations = {} } = leader.metadata;
     const wanted = Math.min(9, Math.max(1, Number(annotations[quorumKeys.wanted] ?? 1)));
     const names = new Set(Array.from({ length: wanted }, (_, ordinal) => memberName(book, ordinal)));
     for (const id of others) {
@@ -118,6 +122,11 @@ export class MemberRegistry {
     const found = (await Promise.all([...names].map(readOther))).filter((one) => one !== undefined);
     const backup = annotations[quorumKeys.backup];
     const reader = backup === undefined ? undefined : await readOther(backup);
+    const members = found.map((one) => this.registered(one)).filter((one) => one !== undefined);
+    const peers = found.filter(({ metadata }) => metadata.name !== this.options.pod);
+    const runningPeers = peers.filter(({ metadata }) =>
+      members.some(({ id, follows }) => follows && podOf(id) === metadata.name),
+    );
     return {
       wanted,
       isPartial,
@@ -126,8 +135,8 @@ export class MemberRegistry {
       survivor: isLossAccepted(annotations) ? annotations[dataLossKeys.survivor] : undefined,
       switchover: annotations[bookRequestKeys.switchover],
       suspects: annotations[quorumKeys.suspects]?.split(','),
-      fence: reader && fenceIn(reader),
-      members: found.map((one) => this.registered(one)).filter((one) => one !== undefined),
+      gate: gateView({ leader, backup: reader, peers, runningPeers }),
+      members,
       pins: pinsOf(found),
       readers: pinsOf(reader === undefined ? [] : [reader]),
     };
@@ -152,6 +161,9 @@ export class MemberRegistry {
       [quorumKeys.divergedAt]: own.divergedAt,
       [reportKeys.sequence]: own.sequence,
       [reportKeys.version]: own.version,
+      [fenceKeys.lineage]: own.gate?.lineage ?? '',
+      [fenceKeys.checkRequest]: own.gate?.checkRequest ?? '',
+      [transitionKeys.paused]: own.gate?.paused ?? '',
     };
     const hasChanged = Object.entries(annotations).some(
       ([key, value]) => !VOLATILE_KEYS.includes(key) && read.metadata.annotations?.[key] !== value,
@@ -258,11 +270,6 @@ export class MemberRegistry {
 function firstMember(annotations: Readonly<Record<string, string>>): string | undefined {
   const startsOver = isLossAccepted(annotations) && annotations[dataLossKeys.survivor] === undefined;
   return startsOver ? undefined : annotations[quorumKeys.first];
-}
-
-function fenceIn({ metadata: { annotations = {} } }: Lease): FenceReport | undefined {
-  const { [fenceKeys.isPresent]: isPresent, [fenceKeys.location]: location } = annotations;
-  return isPresent && location ? { isPresent: isPresent !== 'false', location } : undefined;
 }
 
 function pinsOf(leases: readonly Lease[]): string[] {

@@ -33,6 +33,7 @@ export interface PublicationOptions {
 export interface ThreadData {
   readonly directory: string;
   readonly symbols: readonly SymbolConfig[];
+  readonly lastRestore: Exchange['lastRestore'];
   readonly memory: SharedArrayBuffer;
   readonly target: FileTarget;
 }
@@ -91,6 +92,7 @@ export class Publication {
   private readonly outbox: Outbox;
   private readonly progress = new SharedProgress();
   private symbols: readonly SymbolConfig[] = [];
+  private lastRestore: Exchange['lastRestore'];
   private worker: Worker | undefined;
   private state = errors.brokerUnavailable.code as string;
   private errorMessage: string | undefined;
@@ -212,6 +214,7 @@ export class Publication {
     const isCurrent = this.symbols.length === exchange.markets.size;
     if (this.worker !== undefined && isCurrent) return;
     this.symbols = Array.from(exchange.markets.values(), ({ config }) => config);
+    this.lastRestore = exchange.lastRestore;
     // A running thread is told to stop, and its exit handler starts the replacement.
     if (this.worker === undefined) this.startThread();
     else this.worker.postMessage(0);
@@ -219,7 +222,13 @@ export class Publication {
 
   private startThread(): void {
     const { directory, target, clock, log } = this.options;
-    const workerData: ThreadData = { directory, target, symbols: this.symbols, memory: this.progress.memory };
+    const workerData: ThreadData = {
+      directory,
+      target,
+      symbols: this.symbols,
+      lastRestore: this.lastRestore,
+      memory: this.progress.memory,
+    };
     const worker = new Worker(new URL(source, import.meta.url), { workerData });
     this.worker = worker;
     worker.on('message', (message: FromThread) => this.handleThreadMessage(message));

@@ -8,7 +8,7 @@ import { SharedProgress } from './shared-progress.ts';
 import { createTradeView } from './trade-message.ts';
 
 /** The publisher runs in its own thread so that broker clients and JSON encoding do not delay order processing. */
-const { directory, symbols, memory, target } = workerData as ThreadData;
+const { directory, symbols, lastRestore, memory, target } = workerData as ThreadData;
 const port = parentPort;
 if (port === null) throw new Error('the trade publisher must run in a worker thread');
 const post = (message: FromThread): void => port.postMessage(message);
@@ -19,7 +19,7 @@ const publisher = new Publisher({
   directory,
   reader: new OutboxReader(directory),
   source: progress,
-  view: createTradeView(symbols),
+  view: createTradeView(symbols, lastRestore),
   onAcknowledged: (number) => progress.setAcknowledged(number),
   onState: (state) => {
     if (state.state === 'waiting') post({ kind: 'waiting', code: state.error.code, errorMessage: state.error.message });

@@ -1,5 +1,6 @@
 import type { SymbolConfig } from '../exchange/command.ts';
 import { DecimalStep } from '../exchange/decimal.ts';
+import type { RestoreMark } from '../exchange/exchange.ts';
 import { AUCTION_TRADE } from '../matching/auction.ts';
 import { BUY } from '../matching/book.ts';
 import type { OutboxTrade } from './outbox-reader.ts';
@@ -21,6 +22,14 @@ export interface PublishedTrade {
   readonly makerOrderId: string;
   readonly takerOrderId: string;
   readonly time: string;
+  /** The last restore in place before the trade. A change tells a consumer that earlier trades may have been undone. */
+  readonly lastRestore?: RestoreView;
+}
+
+export type RestoreView = Readonly<Record<keyof RestoreMark, string>>;
+
+export function restoreView(mark: RestoreMark | undefined): RestoreView | undefined {
+  return mark && { sequence: String(mark.sequence), toSequence: String(mark.toSequence) };
 }
 
 /** Converts a trade from the outbox into the message for consumers. */
@@ -30,7 +39,8 @@ export type TradeView = (number: number, stored: OutboxTrade) => PublishedTrade;
  * Returns a view that formats trades in the units of their symbols. `symbols` must be in the order in which they were
  * added to the book.
  */
-export function createTradeView(symbols: readonly SymbolConfig[]): TradeView {
+export function createTradeView(symbols: readonly SymbolConfig[], restore?: RestoreMark): TradeView {
+  const lastRestore = restoreView(restore);
   const steps = symbols.map(({ name, tickSize, lotSize }) => {
     return { name, tick: new DecimalStep(tickSize), lot: new DecimalStep(lotSize) };
   });
@@ -47,6 +57,7 @@ export function createTradeView(symbols: readonly SymbolConfig[]): TradeView {
       makerOrderId: String(trade.makerId),
       takerOrderId: String(trade.takerId),
       time: new Date(trade.timeMs).toISOString(),
+      ...(lastRestore !== undefined && { lastRestore }),
     };
   };
 }

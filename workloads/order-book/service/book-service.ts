@@ -36,8 +36,9 @@ import type { BookStore } from '../log/book-store.ts';
 import { takeDirectory } from '../log/data-directory.ts';
 import { disk as realDisk } from '../log/journal/disk.ts';
 import { ReplicatedStore } from '../log/replicated/replicated-store.ts';
-import { Sequencer, type SequencerOptions } from '../log/sequencer.ts';
+import { Sequencer } from '../log/sequencer.ts';
 import { SNAPSHOT_EVERY, Store, type StoreOptions } from '../log/store.ts';
+import type { CommandGate } from '../members/command-gate.ts';
 import { addForwarding, connectToLeader, type ForwardingOptions, type LeaderRoute } from '../members/forwarding.ts';
 import { LogReader } from '../members/log-reader.ts';
 import type { BookMetrics } from '../metrics.ts';
@@ -49,7 +50,7 @@ import {
 } from '../publishing/publication.ts';
 import { createBookMetrics, observeBook } from './book-metrics.ts';
 import { observeForAccessLog } from './command-access.ts';
-import { configuration } from './configuration.ts';
+import { checkSymbols, configuration, delistingCommands } from './configuration.ts';
 import { sweepExpired } from './expiry-sweep.ts';
 import { readFormerJournal, removeFormerJournal } from './former-journal.ts';
 import type { BookConfig } from './symbols.ts';
@@ -106,8 +107,8 @@ export interface MemberOptions {
    * forwarding them.
    */
   readonly peers?: MemberPeers;
-  /** Stops the order book from accepting commands after a standby has been promoted. */
-  readonly fence?: SequencerOptions['fence'];
+  /** Stops the order book from accepting commands, for example after a standby has been promoted. */
+  readonly gate?: Pick<CommandGate, 'attach' | 'rejection'>;
 }
 
 export interface MemberPeers extends Pick<ForwardingOptions, 'keys' | 'hostOf'> {
@@ -176,9 +177,12 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
   });
   stopsWith('publisher', () => publication?.stop());
   await options.admit?.(store);
+  // Fail now, and not when this member becomes the leader and can no longer apply the configuration.
+  checkSymbols(store.exchange, config.symbols);
   const metrics = createBookMetrics(registry, config.symbols);
   const volume = new VolumeState(options.store.directory);
   const sequencer = createSequencer(options, store, metrics, volume);
+  options.member?.gate?.attach(sequencer);
   observeBook(metrics, store, sequencer);
   const volumeUsage = observeVolume(metrics.volumeUsed, options.store.directory);
   // Only a restart, which rereads the disk, recovers a journal or outbox that has failed permanently.
@@ -201,6 +205,7 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
   await store.open({
     lead: async () => {
       await sequencer.submitAll(configuration(store.exchange, config));
+      await sequencer.submitAll(delistingCommands(store.exchange, config, clock.now()));
       reserve();
       await publication?.lead(store.exchange);
     },
@@ -309,7 +314,7 @@ function createSequencer(
     exchange: store.exchange,
     log: store.log,
     maxPending,
-    fence: member?.fence,
+    fence: member?.gate,
     onCommit: (commands, bytes) => {
       metrics.commitCommands.observe(commands);
       metrics.journalBytes.inc(bytes);

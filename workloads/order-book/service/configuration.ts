@@ -3,6 +3,7 @@ import { errors } from '../errors.ts';
 import { type Command, NO_LIMITS, type RiskLimits, type SymbolConfig } from '../exchange/command.ts';
 import { DecimalStep } from '../exchange/decimal.ts';
 import type { Exchange } from '../exchange/exchange.ts';
+import { BUY, SELL } from '../matching/book.ts';
 import type { BookConfig } from './symbols.ts';
 
 /** The number of closed orders that are retained, together with their client order IDs. */
@@ -18,6 +19,32 @@ export function configuration(exchange: Exchange, config: Omit<BookConfig, 'auth
     ...limitCommands(exchange, config),
     ...riskCommands(exchange, config),
   ];
+}
+
+/** Throws SLUICE_SYMBOL_CHANGED if `configuration` would. */
+export function checkSymbols(exchange: Exchange, symbols: readonly SymbolConfig[]): void {
+  symbolCommands(exchange, symbols);
+}
+
+/** Returns a cancellation for each open order in a delisted symbol. */
+export function delistingCommands(
+  { markets, orders }: Exchange,
+  { delistedSymbols = [] }: Pick<BookConfig, 'delistedSymbols'>,
+  timeMs: number,
+): Command[] {
+  const slots: number[] = [];
+  const add = (slot: number): void => void slots.push(slot);
+  for (const book of delistedSymbols.flatMap((name) => markets.get(name)?.book ?? [])) {
+    for (const side of [BUY, SELL] as const) {
+      book.eachOrder(side, add);
+      book.eachStop(side, add);
+    }
+    book.eachCalled(add);
+  }
+  return slots.map((slot) => {
+    const { account, id } = orders.view(slot);
+    return { kind: 'cancel', timeMs, account, orderId: id };
+  });
 }
 
 function symbolCommands(exchange: Exchange, symbols: readonly SymbolConfig[]): Command[] {

@@ -18,6 +18,8 @@ export interface BookConfig {
    * enable authentication.
    */
   readonly auth: AuthConfig | undefined;
+  /** Former symbols whose open orders are canceled. */
+  readonly delistedSymbols?: readonly string[];
 }
 
 export interface AccountLimits {
@@ -59,7 +61,13 @@ export async function readSymbols(path: string): Promise<BookConfig> {
 
 /** Exported for tests. Throws an Error that names the first invalid field. */
 export function parseSymbols(text: string): BookConfig {
-  const document = fields<BookSettings>(parseExactYaml(text), 'the file', ['symbols', 'limits', 'accounts', 'auth']);
+  const document = fields<BookSettings>(parseExactYaml(text), 'the file', [
+    'symbols',
+    'limits',
+    'accounts',
+    'auth',
+    'delistedSymbols',
+  ]);
   if (!Array.isArray(document.symbols) || document.symbols.length === 0 || document.symbols.length > MAX_SYMBOLS) {
     throw new Error(`symbols must be a list of 1 to ${MAX_SYMBOLS} entries`);
   }
@@ -77,7 +85,18 @@ export function parseSymbols(text: string): BookConfig {
     accounts,
     limits: document.limits === undefined ? DEFAULT_LIMITS : limits(document.limits),
     auth: document.auth === undefined ? undefined : parseAuthConfig(document.auth),
+    ...(document.delistedSymbols !== undefined && { delistedSymbols: delisted(document.delistedSymbols, symbols) }),
   };
+}
+
+function delisted(value: unknown, symbols: readonly SymbolConfig[]): string[] {
+  const names = Array.isArray(value) ? value.map(asText) : [undefined];
+  if (!names.every((name): name is string => typeof name === 'string' && NAME.test(name)))
+    throw new Error('delistedSymbols must be a list of symbol names');
+  const listed = symbols.find(({ name }) => names.includes(name));
+  if (listed !== undefined)
+    throw new Error(`symbol ${listed.name} is in both symbols and delistedSymbols: remove it from one`);
+  return [...new Set(names)];
 }
 
 function symbol(value: unknown, where: string): SymbolConfig {

@@ -54,6 +54,8 @@ export interface BackupInput {
   readonly timeline: number;
   /** UIDs of the pending Backup resources. */
   readonly requests: readonly string[];
+  /** Further annotations for the backup Lease. */
+  readonly annotations?: Readonly<Record<string, string>>;
 }
 
 /** The backup pod and its supporting objects. After `spec.backup` is removed, the StatefulSet is scaled to zero. */
@@ -62,6 +64,7 @@ export function backupChildren(book: OrderBook, input: BackupInput): PlannedAppl
   if (book.spec.backup === undefined) return live === undefined ? [] : [stopped(book, input)];
   const name = backupName(book.metadata.name);
   const metadata = bookChild(book, name);
+  const annotations = { ...input.annotations, ...(requests.length > 0 && { [backupKeys.requests]: requests.join() }) };
   const policy = networkPolicy({
     metadata,
     name,
@@ -71,9 +74,7 @@ export function backupChildren(book: OrderBook, input: BackupInput): PlannedAppl
     clients: [],
   });
   return [
-    emptyLease(
-      requests.length === 0 ? metadata : { ...metadata, annotations: { [backupKeys.requests]: requests.join() } },
-    ),
+    emptyLease(Object.keys(annotations).length === 0 ? metadata : { ...metadata, annotations }),
     ...withRole(
       podIdentity(
         metadata,

@@ -41,6 +41,7 @@ export function recoverParts(book: OrderBook, { place, claimHolder }: RecoverySo
     toTime,
     standby = false,
   } = book.spec.bootstrap?.recovery ?? {};
+  const { transition } = book.status ?? {};
   const parts = targetParts(place, { name: orderBookName, namespace: namespace ?? book.metadata.namespace ?? '', uid });
   const settings = {
     [variables.data]: member.dataFolder,
@@ -48,6 +49,7 @@ export function recoverParts(book: OrderBook, { place, claimHolder }: RecoverySo
     [backupVariables.recoveryResult]: '/dev/termination-log',
     ...(toSequence !== undefined && { [backupVariables.toSequence]: toSequence }),
     ...(toTime !== undefined && { [backupVariables.toTime]: toTime }),
+    ...(transition?.type === 'Restore' && { [backupVariables.replaces]: transition.replaces }),
     ...(standby && {
       [bookVariables.lease]: leaseName(book.metadata.name),
       [variables.podNamespace]: book.metadata.namespace ?? '',

@@ -5,6 +5,7 @@ import type { PersistentVolumeClaim, Pod, StatefulSet } from '@sluice/runtime';
 import { isCount, isTime, parseJson } from '../../children/backup-report.ts';
 import type { Rejection } from '../../framework/acceptance.ts';
 import type { Report } from '../members/members.ts';
+import { historyUid } from '../names.ts';
 import type { Observed } from '../observed.ts';
 
 // The progress of `spec.bootstrap.recovery`. The first member starts alone, after an init container has restored its data directory.
@@ -56,7 +57,9 @@ export function assessRecovery(observed: Observed, report: Report | undefined): 
   const hasServed = report !== undefined || book.status?.sequence !== undefined;
   const hasContainer = hasRecoverContainer(statefulSet);
   const awaitsStatus = hasContainer && recorded === undefined && result !== undefined;
-  const isDone = statefulSet === undefined ? hasServed || stamped !== undefined : hasServed || !hasContainer;
+  // The StatefulSet of an order book that is restored in place exists before it gets the init container.
+  const hasLeftRestore = !hasContainer && book.status?.transition?.phase !== 'Recovering';
+  const isDone = hasServed || (statefulSet === undefined ? stamped !== undefined : hasLeftRestore);
   if (isDone && !awaitsStatus) {
     const { phase: _, ...facts } = completed;
     const stamp = JSON.stringify({ request: requestDigest(book), ...facts });
@@ -101,7 +104,7 @@ export function requestDigest({ metadata, spec }: OrderBook): string {
 
 /** Identifies the restore request of this OrderBook; see `backupVariables.recoveryId`. */
 export function recoveryId(book: OrderBook): string {
-  return `${book.metadata.uid}-${requestDigest(book)}`;
+  return `${historyUid(book, book.status?.timeline ?? 1)}-${requestDigest(book)}`;
 }
 
 function recoverContainerOf({ metadata }: OrderBook, pods: readonly Pod[]) {

@@ -1,8 +1,9 @@
 import type { OrderBook } from '@sluice/api';
-import { backupErrors, fenceKeys, type StandbyReport, standbyKeys } from '@sluice/contract';
+import { backupErrors, fenceKeys, type StandbyReport, standbyKeys, transitionKeys } from '@sluice/contract';
 import type { Lease } from '@sluice/runtime';
 import { describeProblem, parseJson } from '../../children/backup-report.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
+import { historyUid } from '../names.ts';
 import type { Observed } from '../observed.ts';
 import { type Recovery, type Restored, recoveryId, restoredIn } from './recovery.ts';
 
@@ -27,8 +28,8 @@ export interface StandbyState extends NotReady {
 /** Returns the state of a standby, or undefined if the order book is not one or has been promoted. */
 export function assessStandby({ book, lease }: Observed, recovery: Recovery, nowMs: number): StandbyState | undefined {
   if (book.spec.bootstrap?.recovery.standby !== true || recovery.status?.phase === 'Completed') return undefined;
-  const { uid = '', annotations } = book.metadata;
-  const isRequested = annotations?.[standbyKeys.promote] === uid;
+  const uid = historyUid(book, book.status?.timeline ?? 1);
+  const isRequested = book.metadata.annotations?.[standbyKeys.promote] === uid;
   const { position, problem } = readStandby(book, lease);
   const state = ({ reason, message }: NotReady): StandbyState => ({
     reason,
@@ -58,9 +59,27 @@ export function fenced(lease: Lease | undefined): NotReady | undefined {
   return { reason: 'Fenced', message: truncateMessage(message) };
 }
 
-/** Returns the Lease annotations that this file depends on. */
+/** Returns why the order book rejects commands, if its leader waits for a check of the fences. */
+export function checkingFence({ members }: Observed, leader: string): NotReady | undefined {
+  const own = members.find(({ metadata }) => metadata.name === leader);
+  if (!own?.metadata.annotations?.[fenceKeys.checkRequest]) return undefined;
+  const message =
+    'The order book rejects commands until its backup pod has checked that no standby was promoted while it was down.';
+  return { reason: 'CheckingFence', message };
+}
+
+/** Returns the Lease annotations about standbys, fences and transitions. */
 export function readFailover({ metadata: { annotations = {} } }: Lease): readonly (string | undefined)[] {
-  return [standbyKeys.report, standbyKeys.promote, fenceKeys.enforced].map((key) => annotations[key]);
+  const { enforced, check, checkRequest } = fenceKeys;
+  return [
+    standbyKeys.report,
+    standbyKeys.promote,
+    enforced,
+    check,
+    checkRequest,
+    transitionKeys.paused,
+    transitionKeys.checked,
+  ].map((key) => annotations[key]);
 }
 
 /** Validates the standby's report, and ignores one about an earlier `spec.bootstrap`. */

@@ -174,6 +174,15 @@ export const statusResponse = Type.Object(
       'The epoch of the journal. It increases each time a new writer takes over, after a restart or a leader change.',
     ),
     sequence: number('The sequence number of the last applied command.'),
+    lastRestore: Type.Optional(
+      Type.Object(
+        {
+          sequence: number('The sequence number that the last restore in place took. It identifies the restore.'),
+          toSequence: number('The command after which the restored state was taken.'),
+        },
+        closed,
+      ),
+    ),
     openOrders: Type.Integer(),
     pending: Type.Integer({ description: 'The number of commands waiting to be written to the journal.' }),
     journal: text('The state of the journal: "ok", or the code of the error that stopped it.'),

@@ -15,6 +15,7 @@ import {
 import { marketOf, ownOrder } from '../../admission/rejections.ts';
 import type { BookStore } from '../../log/book-store.ts';
 import type { PublicationStatus } from '../../publishing/publication.ts';
+import { restoreView } from '../../publishing/trade-message.ts';
 import { type AdminRoutesOptions, addAdminRoutes } from './admin-routes.ts';
 import { findOrders, type OrdersQuery, statusesOf } from './find-orders.ts';
 import { omittedFillsView } from './omitted-fills.ts';
@@ -290,6 +291,7 @@ function addMarketData(app: FastifyInstance, options: RoutesOptions): void {
     version: options.version,
     epoch: String(options.store.log.epoch),
     sequence: String(exchange.sequence),
+    lastRestore: restoreView(exchange.lastRestore),
     openOrders: exchange.orders.open,
     pending: sequencer.pending,
     journal: sequencer.failure?.code ?? 'ok',

@@ -5,13 +5,15 @@ import { ordinalOf } from '@sluice/contract';
 import { UsageError } from '@sluice/kit';
 import { selectHistory } from '../histories.ts';
 import { archiveOf, type LocationFlags, targetOf } from '../location.ts';
-import { dataPaths, earlierRecovery, recover } from '../recover.ts';
+import { dataPaths, earlierRecovery, recover, recoverWith } from '../recover.ts';
+import { restoreInPlace } from '../restore-in-place.ts';
 
 export interface RecoverFlags extends LocationFlags {
   pod: string;
   data: string;
   toSequence?: number;
   toTime?: string;
+  replaces?: string;
   recoveryId?: string;
   result?: string;
 }
@@ -34,7 +36,11 @@ export async function runRecover(flags: RecoverFlags): Promise<string> {
   const target = targetOf(flags);
   if (result === undefined) {
     const limit = { toSequence, toTimeMs: toTime === undefined ? undefined : parseTime(toTime) };
-    result = await recover(archiveOf(target, flags, await selectHistory(target, flags)), data, limit, recoveryId);
+    const archive = archiveOf(target, flags, await selectHistory(target, flags));
+    const { replaces } = flags;
+    result = await (replaces
+      ? recoverWith(() => restoreInPlace(archive, limit, archiveOf(target, flags, replaces)), archive, data, recoveryId)
+      : recover(archive, data, limit, recoveryId));
   }
   if (flags.result) await writeFile(flags.result, JSON.stringify(result));
   return `Recovered the order book up to command ${result.sequence} from ${target.description}.`;

@@ -31,7 +31,9 @@ export async function runStandby(flags: StandbyFlags, userAgent: string): Promis
   const archive = archiveOf(targetOf(flags), flags, uid);
   const { client, close } = connectInCluster({ userAgent });
   const report = reportToLease(client, podNamespace, lease);
-  const standby = new Standby({ clock: systemClock, log, archive, recoveryId, report });
+  // The recovery ID is the UID of this order book's own history, followed by a digest.
+  const ownFolder = `${podNamespace}/${lease.replace(/-leader$/, '')}/${recoveryId.replace(/-[^-]*$/, '')}`;
+  const standby = new Standby({ clock: systemClock, log, archive, recoveryId, ownFolder, report });
   const result =
     (await earlierRecovery(data, recoveryId)) ??
     (await recoverWith(() => standby.untilPromoted(), archive, data, recoveryId));

@@ -29,9 +29,11 @@ function startStandby(uid = 'a', keys?: Keyring) {
   };
   const report = reportToLease(leases.client, 'ns', 'spot-leader');
   const options = { clock: rig.clock, log: createLogger('test', 'silent'), archive: rig.archive(keys), report };
-  void new Standby({ ...options, recoveryId: `${uid}-request` }).untilPromoted().then(({ exchange }) => {
-    standby.promoted = digest(exchange);
-  });
+  void new Standby({ ...options, recoveryId: `${uid}-request`, ownFolder: `ns/spot/${uid}` })
+    .untilPromoted()
+    .then(({ exchange }) => {
+      standby.promoted = digest(exchange);
+    });
   return standby;
 }
 

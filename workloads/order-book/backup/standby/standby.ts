@@ -15,6 +15,8 @@ export interface StandbyOptions {
   readonly archive: Archive;
   /** Identifies this standby in the fence, across restarts. */
   readonly recoveryId: string;
+  /** The directory to which this order book backs up after its promotion. */
+  readonly ownFolder: string;
   readonly report: ReportStandby;
 }
 
@@ -59,7 +61,7 @@ export class Standby {
 
   /** Resolves to the final state if the standby is promoted. */
   private async step(isRequested: boolean): Promise<Restored | undefined> {
-    const { archive, log, recoveryId } = this.options;
+    const { archive, log, recoveryId, ownFolder } = this.options;
     // A promotion that has written the fence must finish, even if the request was withdrawn.
     if (!(await archive.fence.check(recoveryId))) {
       // Catch up first, so that a standby that cannot take over does not stop the primary.
@@ -68,7 +70,9 @@ export class Standby {
       await archive.fence.acquire(recoveryId);
       log.info({ backups: archive.description }, 'fenced the primary');
     }
-    return this.copy.catchUp();
+    const restored = await this.copy.catchUp();
+    await archive.fence.nameSuccessor({ folder: ownFolder, sequence: restored.exchange.sequence });
+    return restored;
   }
 
   private async follow(): Promise<void> {
@@ -78,7 +82,7 @@ export class Standby {
     this.position = position;
     const later = laterTimeline(archive.history, await archive.siblings());
     if (later !== undefined) {
-      const message = `The primary accepted a data loss and no longer backs up to ${archive.description}. Set spec.bootstrap.recovery.uid to ${later}.`;
+      const message = `The primary was restored in place or accepted a data loss, and no longer backs up to ${archive.description}. Set spec.bootstrap.recovery.uid to ${later}.`;
       throw new CodedError(errors.backupSuperseded, message);
     }
     if (clock.monotonic() - this.verifiedMs < VERIFY_TARGET_MS) return;

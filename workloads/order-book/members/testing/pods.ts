@@ -11,7 +11,7 @@ import { SLOW_BOOK_FLAGS, untilAllVote } from '../../log/replicated/testing/memb
 import { until } from '../../log/replicated/testing/until.ts';
 import { type BookService, startBook } from '../../service/book-service.ts';
 import { MemberAgent } from '../agent.ts';
-import { FenceLatch } from '../fence-latch.ts';
+import { CommandGate } from '../command-gate.ts';
 import { MemberKeys } from '../keys.ts';
 import { MemberRegistry } from '../registry.ts';
 import { Leases } from './leases.ts';
@@ -56,13 +56,13 @@ export class Member {
     const where = { client: leases.client, clock: systemClock, namespace: 'ns', book: 'spot', lease: 'spot-leader' };
     const addressOf = (pod: string): string => addresses.get(pod) ?? '';
     const registry = new MemberRegistry({ ...where, pod: this.name, addressOf });
-    const fence = new FenceLatch(join(this.directory, 'fenced'), log);
+    const gate = new CommandGate(this.directory, log);
     this.agent = new MemberAgent({
       clock: systemClock,
       log,
       registry,
       keys: this.keys,
-      fence,
+      gate,
       version: '1.0.0',
       region: '',
     });
@@ -76,7 +76,7 @@ export class Member {
       },
       store: { directory: join(this.directory, 'data') },
       member: {
-        fence,
+        gate,
         logSocket: this.server.socket,
         onStart: (store) => {
           this.store = store;

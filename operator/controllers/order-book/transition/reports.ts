@@ -1,0 +1,54 @@
+import { memberName, type RestoreCheckResult, transitionKeys } from '@sluice/contract';
+import { describeProblem, parseJson, readBackup } from '../../children/backup-report.ts';
+import { restoredIn } from '../backup/recovery.ts';
+import { readReport } from '../members/members.ts';
+import type { Observed } from '../observed.ts';
+import type { Transition } from './request.ts';
+
+// What the pods report about a transition. Every value is validated, because anyone who may update a Lease could have written it.
+
+/** Either a result, or a sentence that says what is missing. */
+export type Awaited<T> = { readonly done: T } | { readonly waiting: string; readonly isRefused?: boolean };
+
+/** Returns the last command that the backup pod's trial restore reached. */
+export function checkedSequence({ backup }: Observed, { id }: Transition): Awaited<string> {
+  const parsed = parseJson(
+    backup.lease?.metadata.annotations?.[transitionKeys.checked],
+  ) as Partial<RestoreCheckResult> | null;
+  const { restored, problem, isFinal } = parsed?.id === id ? parsed : {};
+  const sequence = restoredIn(restored)?.sequence;
+  if (sequence !== undefined) return { done: sequence };
+  if (problem === undefined) return { waiting: 'Waiting for the backup pod to try the restore.' };
+  return {
+    waiting: describeProblem({ code: String(problem?.code), message: String(problem?.message) }),
+    isRefused: isFinal === true,
+  };
+}
+
+/**
+ * Returns the last command of the order book once no member can accept another. A member that has not confirmed could
+ * still become the leader, so a majority is not enough.
+ */
+export function finalSequence({ book, statefulSet, members, lease }: Observed, { id }: Transition): Awaited<bigint> {
+  const count = Math.max(book.spec.replicas, statefulSet?.spec?.replicas ?? 0);
+  const names = Array.from({ length: count }, (_, ordinal) => memberName(book.metadata.name, ordinal));
+  const sequenceOf = (name: string): bigint | undefined => {
+    const text = members.find(({ metadata }) => metadata.name === name)?.metadata.annotations?.[transitionKeys.paused];
+    const [, reported, sequence] = /^(.+)\/(\d{1,20})$/.exec(text ?? '') ?? [];
+    return reported === id ? BigInt(sequence ?? 0) : undefined;
+  };
+  const missing = names.filter((name) => sequenceOf(name) === undefined);
+  if (missing.length > 0) return { waiting: `Waiting for ${missing.join(', ')} to stop accepting commands.` };
+  const last = names.map((name) => sequenceOf(name) ?? 0n).reduce((a, b) => (a > b ? a : b));
+  const report = readReport(lease);
+  const isPublished = report?.publication?.state === 'ok' && report.publication.waiting === '0';
+  // The outbox is deleted with the volumes.
+  if (book.spec.publish !== undefined && (!isPublished || BigInt(report.sequence) < last))
+    return { waiting: 'Waiting for the broker to acknowledge the last trades.' };
+  return { done: last };
+}
+
+export function isArchived({ backup }: Observed, { replaces }: Transition, sequence: bigint): boolean {
+  const report = readBackup(backup.lease);
+  return report?.uid === replaces && BigInt(report.range?.toSequence ?? -1) >= sequence;
+}

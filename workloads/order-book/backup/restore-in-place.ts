@@ -1,0 +1,36 @@
+import type { SymbolConfig } from '../exchange/command.ts';
+import type { Archive } from './archive.ts';
+import type { Limit } from './limit.ts';
+import { type Restored, restore } from './restore.ts';
+
+/** The last order ID and trade IDs that a history has issued. */
+interface Issued {
+  readonly sequence: number;
+  readonly markets: readonly { readonly config: SymbolConfig; readonly tradeSequence: number }[];
+}
+
+/**
+ * Restores `archive` at `limit`, and lets the order and trade IDs continue from the end of `replaced`, the history that
+ * the order book leaves. Clients have seen the IDs in between, so they must never name another order or trade.
+ */
+export async function restoreInPlace(archive: Archive, limit: Limit, replaced: Archive): Promise<Restored> {
+  const issued = await issuedBy(replaced);
+  const restored = await restore(archive, limit);
+  const { exchange } = restored;
+  for (const { config, tradeSequence } of issued.markets) {
+    (exchange.markets.get(config.name) ?? exchange.addMarket(config)).skipTradesThrough(tradeSequence);
+  }
+  // The restore takes a sequence number of its own, which identifies it.
+  exchange.lastRestore = { sequence: Math.max(issued.sequence, exchange.sequence) + 1, toSequence: exchange.sequence };
+  exchange.sequence = exchange.lastRestore.sequence;
+  return { ...restored, sequence: exchange.lastRestore.toSequence };
+}
+
+/** Keeps no reference to the state, so that only one is in memory at a time. */
+async function issuedBy(archive: Archive): Promise<Issued> {
+  const { sequence, markets } = (await restore(archive)).exchange;
+  return {
+    sequence,
+    markets: Array.from(markets.values(), ({ config, tradeSequence }) => ({ config, tradeSequence })),
+  };
+}

@@ -1,0 +1,70 @@
+import { randomUUID } from 'node:crypto';
+import { join } from 'node:path';
+import { CodedError } from '@sluice/kit';
+import type { Logger } from '@sluice/runtime/telemetry';
+import { errors } from '../errors.ts';
+import { FenceLatch, type FenceReport } from './fence-latch.ts';
+import { Lineage, type LineageView } from './lineage.ts';
+import { VolumeFile } from './volume-file.ts';
+
+/** What the Leases require of the gate. */
+export interface GateView extends LineageView {
+  readonly fence: FenceReport | undefined;
+  /** The ID of the transition for which the operator has paused the order book. */
+  readonly pause: string | undefined;
+}
+
+/** The gate's part of the member's Lease. */
+export interface GateReport {
+  readonly lineage: string;
+  readonly checkRequest: string;
+  readonly paused: string;
+}
+
+/** Decides whether this member may accept commands. Every reason to reject them survives a restart. */
+export class CommandGate {
+  readonly fence: FenceLatch;
+  readonly lineage: Lineage;
+  private readonly pause: VolumeFile;
+  private storedPause: string | undefined;
+  private sequencer: { readonly pending: number } | undefined;
+
+  constructor(folder: string, log: Logger, nonce: string = randomUUID()) {
+    this.fence = new FenceLatch(join(folder, 'fenced'), log);
+    this.lineage = new Lineage(join(folder, 'lineage'), nonce);
+    this.pause = new VolumeFile(join(folder, 'paused'));
+    this.storedPause = this.pause.text;
+  }
+
+  attach(sequencer: { readonly pending: number }): void {
+    this.sequencer = sequencer;
+  }
+
+  rejection(): CodedError | undefined {
+    const fenced = this.fence.rejection();
+    if (fenced !== undefined || (this.pause.text === undefined && this.lineage.isCleared)) return fenced;
+    const message =
+      this.pause.text === undefined
+        ? 'The command was rejected because the order book is checking that no standby has replaced it. Retry in a few seconds.'
+        : 'The command was rejected because the order book is stopping for a restore or a switchover. Retry later.';
+    return new CodedError(errors.stopping, message);
+  }
+
+  /** `sequence` is the last command that this member has applied. */
+  report(sequence: number): GateReport {
+    const isPaused =
+      this.storedPause !== undefined && this.storedPause === this.pause.text && this.sequencer?.pending === 0;
+    return {
+      lineage: this.lineage.folders.join(),
+      checkRequest: this.lineage.request,
+      paused: isPaused ? `${this.storedPause}/${sequence}` : '',
+    };
+  }
+
+  async observe(view: GateView): Promise<void> {
+    await this.fence.observe(view.fence);
+    await this.pause.set(view.pause);
+    this.storedPause = view.pause;
+    await this.lineage.observe(view);
+  }
+}

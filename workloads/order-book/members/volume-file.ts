@@ -1,0 +1,32 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { rename, rm, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { disk } from '../log/journal/disk.ts';
+
+/** An optional text on the member's volume, which survives a crash. */
+export class VolumeFile {
+  text: string | undefined;
+  private stored: string | undefined;
+  private readonly path: string;
+
+  constructor(path: string) {
+    this.path = path;
+    this.text = existsSync(path) ? readFileSync(path, 'utf8') : undefined;
+    this.stored = this.text;
+  }
+
+  /** Changes `text` at once. Rejects if the volume cannot be written, and then retries the write at the next call. */
+  async set(text: string | undefined): Promise<void> {
+    const { path } = this;
+    this.text = text;
+    if (text === this.stored) return;
+    if (text === undefined) {
+      await rm(path, { force: true });
+    } else {
+      await writeFile(`${path}.new`, text, { flush: true });
+      await rename(`${path}.new`, path);
+    }
+    await disk.syncDirectory(dirname(path));
+    this.stored = text;
+  }
+}
