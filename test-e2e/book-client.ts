@@ -3,7 +3,7 @@ import { portForward } from './cluster.ts';
 export interface BookClient {
   /** Resolves to the order ID, or to the error code if the order is rejected. */
   place(price: string): Promise<string>;
-  depth(): Promise<unknown>;
+  depth(levels?: number): Promise<unknown>;
   sequence(): Promise<number>;
 }
 
@@ -24,7 +24,8 @@ export async function withClient<T>(
         const { id, code } = (await answer.json()) as { id?: string; code: string };
         return id ?? code;
       },
-      depth: () => get('/v1/depth?symbol=BTC-EUR').then(({ bids, asks }) => ({ bids, asks })),
+      depth: (levels = 100) =>
+        get(`/v1/depth?symbol=BTC-EUR&limit=${levels}`).then(({ bids, asks }) => ({ bids, asks })),
       sequence: async () => Number((await get('/v1/status')).sequence),
     });
   } finally {

@@ -14,13 +14,23 @@ export interface Clock {
   setTimer(ms: number, fn: () => void): () => void;
 }
 
-/** The real system clock. */
+/**
+ * The real system clock. After a stall of the event loop, Node runs expired timers before it reads sockets, so a timeout
+ * would discard a response that arrived in time. This clock reads pending input before it calls a timer's function.
+ */
 export const systemClock: Clock = {
   now: () => Date.now(),
   monotonic: () => performance.now(),
   setTimer: (ms, fn) => {
-    const timer = setTimeout(fn, Math.max(0, ms));
-    return () => clearTimeout(timer);
+    let afterInput: NodeJS.Immediate | undefined;
+    const expire = (): void => {
+      afterInput = setImmediate(fn);
+    };
+    const timer = setTimeout(expire, Math.max(0, ms));
+    return () => {
+      clearTimeout(timer);
+      clearImmediate(afterInput);
+    };
   },
 };
 

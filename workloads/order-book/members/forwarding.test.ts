@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { PassThrough } from 'node:stream';
 import { createHealth, createProcessKey, createService, openPeerPort } from '@sluice/kit';
-import { type Clock, every, systemClock } from '@sluice/runtime/clock';
+import { type Clock, every, pause, systemClock } from '@sluice/runtime/clock';
 import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
 import { VirtualClock } from '@sluice/runtime/testing';
 import type { FastifyInstance } from 'fastify';
@@ -50,12 +50,13 @@ async function startMember(clock: Clock = systemClock) {
 }
 
 /** Starts another member, which responds with its pod name when `answer` resolves. */
-async function startPeer(pod: string, port: number, answer: Promise<void> = Promise.resolve()) {
+async function startPeer(pod: string, port: number, answer: Promise<void> = Promise.resolve(), isSilent = false) {
   const app = createApp();
   const asked: string[] = [];
   const tunnels: Socket[] = [];
   app.all('/*', ({ method, url }, reply) => {
     asked.push(`${method} ${url}`);
+    if (isSilent) return answer.then(() => pod);
     const body = new PassThrough();
     // Keep sending bytes, so that the forwarding member's idle timeout does not expire.
     const stop = every(systemClock, 100, () => body.write(' '));
@@ -125,6 +126,26 @@ test('retryable requests go to a new leader immediately, and other requests wait
   late.resolve();
   expect((await onlyOnce).trim()).toBe('book-1');
   expect(next.asked.toSorted()).toEqual(['GET /echo', 'POST /repeatable']);
+});
+
+test.each([
+  ['is slow', 6_000, 'book-1'],
+  ['is replaced', 2_000, 'SLUICE_OUTCOME_UNKNOWN'],
+  ['hangs', 8_000, 'SLUICE_OUTCOME_UNKNOWN'],
+])('a request that cannot be retried, when the leader %s', async (fault, ms, expected) => {
+  const clock = new VirtualClock();
+  const { route, ask, follow } = await startMember(clock);
+  const late = Promise.withResolvers<void>();
+  const leader = await startPeer('book-1', route.port, late.promise, true);
+  follow(leader.id);
+  const response = ask('POST', '/echo');
+  await until('the leader has the request', () => leader.asked.length === 1);
+  if (fault === 'is replaced') follow('book-2.a');
+  // Sockets have real timers, which must not end the request either.
+  if (fault === 'is slow') await pause(systemClock, 2_100);
+  await clock.advance(ms);
+  late.resolve();
+  expect(await response).toContain(expected);
 });
 
 test('an order that waited for a connection goes to the next leader, and never to the old one', async () => {

@@ -66,7 +66,10 @@ const HOP_BY_HOP = new Set([
 const NOT_APPLIED = /SLUICE_(NOT_LEADER|STOPPING)\b|"code":-10(01|16)\b/;
 /** Matches responses from a leader that lost the replicated log while an order was in flight. */
 const UNKNOWN = /SLUICE_OUTCOME_UNKNOWN\b|"code":-1007\b/;
-/** The idle timeout of a forwarded request. A leader that is unresponsive for this long may have been replaced. */
+/**
+ * The idle timeout of a forwarded request. A leader that is unresponsive for this long may have been replaced. A request
+ * that cannot be retried waits for up to ELECTION_MS if it was not.
+ */
 const IDLE_TIMEOUT_MS = 2_000;
 /**
  * How long to keep waiting for a replaced leader's response. A leader that transferred leadership responds within this
@@ -94,6 +97,8 @@ interface ForwardedRequest {
   readonly outcome: Promise<LeaderResponse | Delivery>;
   /** Returns whether the other member may have received the request. */
   isSent(): boolean;
+  /** Returns whether any part of the response has arrived since the last call. */
+  hasProgressed(): boolean;
   /** Stops waiting for the response. If the request has not been sent yet, it never will be. */
   abandon(): void;
 }
@@ -181,11 +186,14 @@ function closeOnLeaderChange(route: LeaderRoute, id: string, socket: Socket): So
 function whileReplaced({ clock, member }: LeaderRoute, id: string, ms: number, abandon: () => void): () => void {
   let wasReplaced = false;
   return every(clock, ms, () => {
-    const { isConnected, leader } = member();
-    const isReplaced = isConnected && leader !== '' && leader !== id;
-    if (wasReplaced && isReplaced) abandon();
-    wasReplaced = isReplaced;
+    const isStillReplaced = isReplaced(member(), id);
+    if (wasReplaced && isStillReplaced) abandon();
+    wasReplaced = isStillReplaced;
   });
+}
+
+function isReplaced({ isConnected, leader }: MemberStatus, id: string): boolean {
+  return isConnected && leader !== '' && leader !== id;
 }
 
 function addressOf(id: string, { hostOf, port = PEER_PORT }: LeaderRoute): Place {
@@ -211,15 +219,23 @@ async function forward(
 ): Promise<LeaderResponse | 'here'> {
   const { clock, member, isRepeatable } = options;
   const mayRepeat = (): boolean => request.method === 'GET' || isRepeatable(request, body);
-  const sendToLeader = (id: string): Promise<LeaderResponse | Delivery> => {
-    const { outcome, isSent, abandon } = sendToPeer(request.raw, body, agent, addressOf(id, options));
-    const stopWatching = whileReplaced(options, id, LAST_RESPONSE_MS, () => {
-      // Keep waiting if a request was sent and cannot be retried, because a late response is better than none.
-      if (!isSent() || mayRepeat()) abandon();
-    });
-    return outcome.finally(stopWatching);
-  };
   const until = clock.monotonic() + ELECTION_MS;
+  const sendToLeader = (id: string): Promise<LeaderResponse | Delivery> => {
+    const { outcome, isSent, hasProgressed, abandon } = sendToPeer(request.raw, body, agent, addressOf(id, options));
+    // If a request was sent and cannot be retried, a late response is better than none.
+    const canRetry = (): boolean => !isSent() || mayRepeat();
+    const stopWatching = whileReplaced(options, id, LAST_RESPONSE_MS, () => {
+      if (canRetry()) abandon();
+    });
+    const stopTimeout = every(clock, IDLE_TIMEOUT_MS, () => {
+      if (hasProgressed()) return;
+      if (canRetry() || isReplaced(member(), id) || clock.monotonic() >= until) abandon();
+    });
+    return outcome.finally(() => {
+      stopWatching();
+      stopTimeout();
+    });
+  };
   let mayBeDone = false;
   for (let tries = 0; !member().leads; tries++) {
     const id = leaderOf(options, tries);
@@ -283,7 +299,12 @@ function sendToPeer(
     resolve(isSent() ? 'unknown' : 'not taken');
     outgoing.destroy();
   };
-  outgoing.setTimeout(IDLE_TIMEOUT_MS, abandon);
+  let chunks = 0;
+  const hasProgressed = (): boolean => {
+    const hasRead = chunks > 0;
+    chunks = 0;
+    return hasRead;
+  };
   outgoing.on('error', abandon);
   outgoing.once('response', (response) => {
     const { statusCode: status = 502 } = response;
@@ -291,9 +312,10 @@ function sendToPeer(
       (content) => resolve(deliveryOf(status, content) ?? { status, headers: response.headers, body: content }),
       () => resolve('unknown'),
     );
+    response.on('data', () => chunks++);
   });
   outgoing.end(body);
-  return { outcome, isSent, abandon };
+  return { outcome, isSent, hasProgressed, abandon };
 }
 
 function deliveryOf(status: number, body: Buffer): Delivery | undefined {

@@ -184,19 +184,15 @@ export class HolderLink implements RemoteSource {
    * responding.
    */
   private watch(): void {
-    if (this.watching) return;
+    const [oldest] = this.frames.values();
+    if (this.watching || oldest === undefined) return;
     this.watching = true;
     const { clock, silenceMs } = this.options;
-    clock.setTimer(silenceMs / 4, () => {
-      const firedAt = clock.monotonic();
-      // After a stall of this process, timers run before sockets are read. A response may have arrived in time.
-      setImmediate(() => {
-        this.watching = false;
-        const [oldest] = this.frames.values();
-        if (oldest === undefined) return;
-        if (firedAt - oldest.sentAt > silenceMs) this.socket?.destroy();
-        this.watch();
-      });
+    clock.setTimer(oldest.sentAt + silenceMs - clock.monotonic(), () => {
+      this.watching = false;
+      const [stillOldest] = this.frames.values();
+      if (stillOldest === oldest) this.socket?.destroy();
+      else this.watch();
     });
   }
 

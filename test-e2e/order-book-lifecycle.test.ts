@@ -1,0 +1,206 @@
+import { OrderBook, type OrderBookSpec, SequenceCounter } from '@sluice/api';
+import { type KubeObject, PersistentVolumeClaim, Pod } from '@sluice/runtime';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { applyBook, leaderWith } from '../hack/chaos/book-failover/book.ts';
+import { startBucket } from '../hack/chaos/book-failover/bucket.ts';
+import { finishClientPod, startClientPod } from '../hack/chaos/harness/client-pod.ts';
+import { kubectlSluice } from '../hack/local/deploy/plugin.ts';
+import { LONG_TAG } from '../hack/test/tier.ts';
+import { withClient } from './book-client.ts';
+import { type Cluster, conditionOf, useCluster, waitFor, withNamespace } from './cluster.ts';
+import type { ClientRecord } from './recording-client.ts';
+
+// Each operation runs under load, and is judged by the record of a client that never retries.
+
+let cluster: Cluster;
+beforeAll(async () => {
+  cluster = await useCluster();
+});
+
+const options = { tags: LONG_TAG, timeout: 900_000 };
+const storage = { size: '500Mi' };
+const schedule = { schedule: '0 * * * *', retentionDays: 1, verify: true };
+const get = (namespace: string, name: string) => cluster.client.get(OrderBook, { namespace, name });
+const serving = (namespace: string, name: string, members: number) =>
+  waitFor(`${name} to serve`, () => leaderWith(members, cluster.client, { namespace, name }), 300_000);
+const reaches = (namespace: string, name: string, state: string) =>
+  waitFor(`${name} to be ${state}`, async () => (await get(namespace, name))?.status?.state === state, 300_000);
+
+async function startClient(namespace: string, paths: Record<string, string>, pauseMs = 100) {
+  const names = Object.keys(paths);
+  const pod = await startClientPod<ClientRecord>(cluster.client, cluster.kubectl, {
+    namespace,
+    name: `client-${names[0]}`,
+    image: cluster.images['node-app'],
+    program: 'test-e2e/recording-client.ts',
+    env: { URLS: names.map((name) => `http://${name}:8080${paths[name]}`).join(), PAUSE_MS: String(pauseMs) },
+    labels: Object.fromEntries(names.map((name) => [`client.sluice.dev/${name}`, 'true'])),
+    cpu: '100m',
+  });
+  const count = async () => (await pod.lines()).at(-1)?.acknowledged ?? 0;
+  return {
+    async more(): Promise<void> {
+      const before = await count();
+      await waitFor('more acknowledgements', async () => (await count()) > before + 20);
+    },
+    async finish() {
+      const { failures, results } = await finishClientPod(
+        pod,
+        ({ results, ...rest }) => results && { ...rest, results },
+      );
+      console.log(`${names}: ${results.length} acknowledged, failures ${JSON.stringify(failures)}`);
+      expect(new Set(results.map(([, id]) => id)).size).toBe(results.length);
+      return { failures, results };
+    },
+  };
+}
+
+async function restingPrices(namespace: string, name: string): Promise<Set<number>> {
+  const { bids } = (await withClient(namespace, name, ({ depth }) => depth(5_000))) as { bids: string[][] };
+  return new Set(bids.map(([price]) => Number(price)));
+}
+
+test('a restore in place gives exactly the orders up to its target, and reuses no order ID', options, () =>
+  withNamespace(cluster, async (namespace) => {
+    const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '500Mi' } } };
+    const claim = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { namespace, name: 'backups' }, spec };
+    await cluster.client.create(PersistentVolumeClaim, claim);
+    const backup = { ...schedule, target: { volume: { claimName: 'backups' } } };
+    await applyBook(cluster.client, { namespace, name: 'spot' }, { replicas: 3, storage, backup });
+    await serving(namespace, 'spot', 3);
+    const range = () => waitFor('backups', async () => (await get(namespace, 'spot'))?.status?.backup);
+    await range();
+    const client = await startClient(namespace, { spot: '/v1/orders' });
+    await client.more();
+    const target = await waitFor('archived orders', async () => {
+      const { lastSequence, firstSequence } = await range();
+      return Number(lastSequence) > Number(firstSequence) + 10 && Number(lastSequence);
+    });
+    await client.more();
+    const { uid: replaces } = await range();
+    await kubectlSluice(namespace, 'backup', 'restore', 'spot', '--in-place', '--to-sequence', String(target));
+    await client.more();
+    // A GitOps tool applies the same request again.
+    const request = `sluice.dev/restore=${JSON.stringify({ replaces, toSequence: String(target) })}`;
+    await cluster.kubectl('-n', namespace, 'annotate', 'ob', 'spot', request);
+    await client.more();
+    const { results } = await client.finish();
+    const safety = await cluster.kubectl('-n', namespace, 'get', 'backups', '--no-headers');
+    const replacedAt = Number(/before-restore-\S+ +spot +Completed +(\d+)/.exec(safety)?.[1]);
+    const kept = results.filter(([, id]) => Number(id) <= target || Number(id) > replacedAt);
+    expect(kept.length).toBeLessThan(results.length);
+    expect(await restingPrices(namespace, 'spot')).toEqual(new Set(kept.map(([price]) => price)));
+    expect((await get(namespace, 'spot'))?.status).toMatchObject({ timeline: 2, state: 'Serving' });
+    await waitFor('backups of the new timeline', async () => (await range()).uid === `${replaces}-2`);
+  }),
+);
+
+test('a switchover there and back loses no order and issues no order ID twice', options, async () => {
+  const bucket = await startBucket();
+  onTestFinished(() => bucket.stop());
+  await withNamespace(cluster, async (namespace) => {
+    await bucket.createSecret(cluster.kubectl, namespace);
+    const spec: Partial<OrderBookSpec> = { storage, backup: { ...schedule, ...bucket.place } };
+    await applyBook(cluster.client, { namespace, name: 'east' }, { ...spec, replicas: 3 });
+    await serving(namespace, 'east', 3);
+    const uid = await waitFor('the first backup', async () => (await get(namespace, 'east'))?.status?.backup?.uid);
+    const bootstrap = { recovery: { standby: true, orderBookName: 'east', uid, ...bucket.place } };
+    await applyBook(cluster.client, { namespace, name: 'west' }, { ...spec, bootstrap });
+    const client = await startClient(namespace, { east: '/v1/orders', west: '/v1/orders' });
+    for (const [from, to] of [
+      ['east', 'west'],
+      ['west', 'east'],
+    ] as const) {
+      await reaches(namespace, to, 'Healthy standby');
+      await client.more();
+      await kubectlSluice(namespace, 'book', 'demote', from);
+      await kubectlSluice(namespace, 'book', 'promote', to);
+    }
+    await serving(namespace, 'east', 3);
+    await reaches(namespace, 'west', 'Healthy standby');
+    await client.more();
+    const { results } = await client.finish();
+    expect(await restingPrices(namespace, 'east')).toEqual(new Set(results.map(([price]) => price)));
+  });
+});
+
+test('a primary that returns with a new UID after a promotion accepts no order', options, async () => {
+  const bucket = await startBucket();
+  onTestFinished(() => bucket.stop());
+  await withNamespace(cluster, async (namespace) => {
+    const { client, kubectl } = cluster;
+    await bucket.createSecret(kubectl, namespace);
+    const spec = { storage, deletionPolicy: 'Retain', backup: { ...schedule, ...bucket.place } } as const;
+    await applyBook(client, { namespace, name: 'east' }, spec);
+    const uid = await waitFor('the first backup', async () => (await get(namespace, 'east'))?.status?.backup?.uid);
+    const lease = () => kubectl('-n', namespace, 'get', 'lease', 'east-0', '-o', 'yaml');
+    await waitFor('the member to know its history', async () => (await lease()).includes(`east/${uid}`));
+    await kubectl('-n', namespace, 'delete', 'ob', 'east', '--cascade=foreground');
+    const bootstrap = { recovery: { standby: true, orderBookName: 'east', uid, ...bucket.place } };
+    await applyBook(client, { namespace, name: 'west' }, { storage, bootstrap });
+    await reaches(namespace, 'west', 'Healthy standby');
+    await kubectlSluice(namespace, 'book', 'promote', 'west');
+    const orders = await startClient(namespace, { east: '/v1/orders' });
+    await applyBook(client, { namespace, name: 'east' }, spec);
+    await reaches(namespace, 'east', 'Fenced');
+    expect(await withClient(namespace, 'east', ({ place }) => place('1'))).toBe('SLUICE_FENCED');
+    expect((await orders.finish()).results).toEqual([]);
+  });
+});
+
+test('a change of the StorageClass loses no order and fails no request', options, () =>
+  withNamespace(cluster, async (namespace) => {
+    const { client } = cluster;
+    const classes = '/apis/storage.k8s.io/v1/storageclasses';
+    const local = { provisioner: 'rancher.io/local-path', volumeBindingMode: 'WaitForFirstConsumer' };
+    await client.raw('POST', classes, { metadata: { name: namespace }, ...local });
+    onTestFinished(async () => void (await client.raw('DELETE', `${classes}/${namespace}`)));
+    await applyBook(client, { namespace, name: 'spot' }, { replicas: 3, storage });
+    await serving(namespace, 'spot', 3);
+    const orders = await startClient(namespace, { spot: '/v1/orders' });
+    const changed = { size: '600Mi', storageClassName: namespace };
+    await applyBook(client, { namespace, name: 'spot' }, { replicas: 3, storage: changed });
+    await waitFor(
+      'new volumes',
+      async () => conditionOf(await get(namespace, 'spot'), 'VolumeSized')?.status === 'True',
+      400_000,
+    );
+    await serving(namespace, 'spot', 3);
+    const { failures, results } = await orders.finish();
+    const claim = { spec: { storageClassName: namespace, resources: { requests: { storage: '600Mi' } } } };
+    expect((await client.list(PersistentVolumeClaim, { namespace })).items).toMatchObject([claim, claim, claim]);
+    expect(await restingPrices(namespace, 'spot')).toEqual(new Set(results.map(([price]) => price)));
+    expect(failures).toEqual({});
+  }),
+);
+
+test('replacing all pods of a three-member book and of a counter fails no request', options, () =>
+  withNamespace(cluster, async (namespace) => {
+    const { client } = cluster;
+    const apply = async (round: string): Promise<void> => {
+      const pod = { labels: { round } };
+      await applyBook(client, { namespace, name: 'spot' }, { replicas: 3, storage, pod });
+      const spec = { replicas: 3, auth: { allowAnonymous: true }, pod };
+      const counter = {
+        apiVersion: 'sluice.dev/v1alpha1',
+        kind: 'SequenceCounter',
+        metadata: { namespace, name: 'ids' },
+        spec,
+      };
+      await client.apply(SequenceCounter, counter as KubeObject, { fieldManager: 'e2e' });
+      await serving(namespace, 'spot', 3);
+      const ready = async () => conditionOf(await client.get(SequenceCounter, { namespace, name: 'ids' }), 'Ready');
+      await waitFor('the counter', async () => (await ready())?.status === 'True');
+      await waitFor(
+        'all pods',
+        async () => (await client.list(Pod, { namespace, labelSelector: `round=${round}` })).items.length === 6,
+      );
+    };
+    await apply('first');
+    const requests = await startClient(namespace, { spot: '/v1/orders' }, 20);
+    const numbers = await startClient(namespace, { ids: '/v1/next' }, 20);
+    await apply('second');
+    await requests.more();
+    expect([(await requests.finish()).failures, (await numbers.finish()).failures]).toEqual([{}, {}]);
+  }),
+);
