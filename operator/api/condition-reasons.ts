@@ -292,6 +292,13 @@ export const conditionReasons: readonly ConditionReasons[] = [
     ],
   },
   {
+    type: 'Degraded',
+    kinds: [COUNTER, BOOK],
+    reasons: [
+      ['PersistentError', 'True', 'A pod has had an error for at least 15 seconds. The message quotes it.', 'warning'],
+    ],
+  },
+  {
     type: 'Transitioning',
     kinds: [BOOK],
     reasons: [

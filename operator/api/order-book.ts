@@ -431,6 +431,7 @@ export const orderBookKind: KindDefinition<OrderBook> = {
       'The state of a member differs from that of the majority, and the member is restarting to rebuild it. Present only with more than one member.',
     MembersSpread: 'No two members run on the same node. Present only with more than one member.',
     NodeSuspect: 'A member runs on a node that shows signs of failure. Present only with more than one member.',
+    Degraded: 'A pod has a persistent error. Present only while it lasts.',
     Transitioning: 'A restore in place or a demotion is in progress. Present only while one is requested.',
     VolumeSized: 'The volumes have the size and the StorageClass that spec.storage requests.',
   },

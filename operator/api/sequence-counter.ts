@@ -423,6 +423,7 @@ export const sequenceCounterKind: KindDefinition<SequenceCounter> = {
     ...exposedCondition,
     ...upToDateCondition,
     LedgerPlaced: 'The ledger (the record of reserved numbers) is in the store specified by spec.store.',
+    Degraded: 'A pod has a persistent error. Present only while it lasts.',
     LedgerRegressed:
       'The ledger is missing, was replaced or restored from a backup, or is behind the high-water mark in the status. No numbers are issued until an administrator repairs it.',
   },

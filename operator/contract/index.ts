@@ -4,6 +4,7 @@ export * from './backup.ts';
 export * from './data-loss.ts';
 export * from './drain.ts';
 export * from './failure-line.ts';
+export * from './faults.ts';
 export * from './order-book.ts';
 export * from './program.ts';
 export * from './publishing.ts';

@@ -6,8 +6,10 @@ import { join } from 'node:path';
 import { connect } from 'node:tls';
 import type { Clock } from '@sluice/runtime/clock';
 import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
+import { VirtualClock } from '@sluice/runtime/testing';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { openServerCertificate, type ServerCertificate, withScheme } from './certificate.ts';
+import { trackFaults } from './fault-tracker.ts';
 import { createHealth } from './health.ts';
 import { createService } from './service.ts';
 import { type CertificateFolder, certificateFolder } from './testing/certificates.ts';
@@ -56,7 +58,13 @@ describe('the server certificate', () => {
   });
 
   /** Starts a hello-world HTTPS service and resolves to its port. */
+  let persistentFaults: () => Promise<string[]>;
+
   async function serve(): Promise<number> {
+    const log = createLogger('test', 'silent');
+    const faultClock = new VirtualClock();
+    const faults = trackFaults(log, faultClock);
+    persistentFaults = () => faultClock.advance(15_000).then(faults);
     certificate = await openServerCertificate({ ...pairs, clock, log });
     const app = createService({ name: 'test', version: '1', log, registry, health: createHealth(), certificate });
     app.get('/', () => ({ hello: 'world' }));
@@ -135,11 +143,13 @@ describe('the server certificate', () => {
     for (let looks = 0; looks < 5; looks += 1) await clock.step();
     expect(await shown(port)).toBe('first');
     expect(await metric('tls_certificate_reloads_total{result="unusable"}')).toMatch(/ 1$/);
+    expect(await persistentFaults()).toEqual([expect.stringMatching(/^SLUICE_CERTIFICATE_UNUSABLE: failed to reload/)]);
     pairs.make('mended');
     pairs.show('mended');
     await clock.step();
     await clock.step();
     expect(await shown(port)).toBe('mended');
+    expect(await persistentFaults()).toEqual([]);
     expect(Number((await metric('tls_certificate_expiry'))?.split(' ')[1])).toBeGreaterThan(Date.now() / 1000);
   });
 
@@ -152,6 +162,17 @@ describe('the server certificate', () => {
     for (let looks = 0; looks < 3; looks += 1) await clock.step();
     expect(await shown(port)).toBe('long');
     expect(await metric('tls_certificate_reloads_total{result="unusable"}')).toMatch(/ 1$/);
+  });
+
+  it('is reported as a fault after it expires, until it is renewed', async () => {
+    await serve();
+    clock.laterMs = 3 * 24 * 3_600_000;
+    await clock.step();
+    expect(await persistentFaults()).toEqual([expect.stringContaining('The certificate in use expired at')]);
+    pairs.make('long', 30);
+    pairs.show('long');
+    for (let looks = 0; looks < 3; looks += 1) await clock.step();
+    expect(await persistentFaults()).toEqual([]);
   });
 
   it('must be usable at startup', async () => {

@@ -39,6 +39,9 @@ export interface ServerCertificateOptions extends CertificateFiles {
  */
 const POLL_INTERVAL_MS = 2_000;
 const MIN_VERSION = 'TLSv1.2';
+/** The names under which `trackFaults` follows these errors. */
+const RELOAD = 'certificate reload';
+const EXPIRY = 'certificate expiry';
 
 interface Pair {
   readonly cert: string;
@@ -53,9 +56,11 @@ export async function openServerCertificate(options: ServerCertificateOptions): 
   const { clock, log } = options;
   const reloads = { used: 0, unusable: 0 };
   const followers = new Set<{ setSecureContext(settings: SecureContextOptions): void }>();
-  let settings: SecureContextOptions & { readonly cert?: string } = {};
+  let settings: SecureContextOptions = {};
   let context: SecureContext = createSecureContext();
   let inUse = '';
+  let expiresMs = Number.NaN;
+  let isExpired = false;
   let lastSeen = '';
   let lastAttempted = '';
   let cancelPoll = (): void => undefined;
@@ -65,6 +70,7 @@ export async function openServerCertificate(options: ServerCertificateOptions): 
     context = checked(next, options);
     settings = next;
     inUse = digestOf(pair);
+    expiresMs = expiryOf(pair.cert);
     for (const server of followers) server.setSecureContext(settings);
   };
 
@@ -77,33 +83,48 @@ export async function openServerCertificate(options: ServerCertificateOptions): 
     const seen = pair instanceof CodedError ? pair.message : digestOf(pair);
     const settled = seen === lastSeen;
     lastSeen = seen;
-    if (seen === inUse || seen === lastAttempted || !settled) return;
+    if (seen === inUse && lastAttempted !== inUse) {
+      lastAttempted = inUse;
+      log.info({ file: options.certFile, recovered: RELOAD }, 'the files contain the TLS certificate in use again');
+    }
+    if (seen === lastAttempted || !settled) return;
     lastAttempted = seen;
     try {
       if (pair instanceof CodedError) throw pair;
       const nowMs = clock.now();
-      if (expiryOf(pair.cert) <= nowMs && expiryOf(settings.cert ?? '') > nowMs) {
+      if (expiryOf(pair.cert) <= nowMs && expiresMs > nowMs) {
         throw unusable(
           `The certificate in ${options.certFile} has expired, while the current certificate is still valid. Provide a renewed certificate.`,
         );
       }
       use(pair);
       reloads.used += 1;
-      log.info({ file: options.certFile }, 'reloaded the TLS certificate');
+      log.info({ file: options.certFile, recovered: RELOAD }, 'reloaded the TLS certificate');
     } catch (error) {
       reloads.unusable += 1;
       log.error(
-        { err: error, file: options.certFile },
+        { err: error, file: options.certFile, failing: RELOAD },
         'failed to reload the TLS certificate; keeping the previous certificate',
       );
     }
   };
+  const checkExpiry = (): void => {
+    if (isExpired === expiresMs <= clock.now()) return;
+    isExpired = !isExpired;
+    if (!isExpired) return void log.info({ recovered: EXPIRY }, 'the TLS certificate in use is valid');
+    log.error(
+      { code: serviceErrors.certificateUnusable.code, failing: EXPIRY },
+      `The certificate in use expired at ${new Date(expiresMs).toISOString()}, so clients reject it. Provide a renewed certificate.`,
+    );
+  };
   const schedulePoll = (): void => {
+    checkExpiry();
     cancelPoll = clock.setTimer(POLL_INTERVAL_MS, () => void poll().finally(schedulePoll));
   };
 
   use(await readPair(options).catch((error: unknown) => Promise.reject(asCoded(error))));
   lastSeen = inUse;
+  lastAttempted = inUse;
   schedulePoll();
   return {
     get settings() {
@@ -113,7 +134,7 @@ export async function openServerCertificate(options: ServerCertificateOptions): 
     expose: (registry) => {
       const { expires, reloads: reloadCounter } = createMetrics(certificateMetrics, registry);
       const collect = (): void => {
-        expires.set(Math.round(expiryOf(settings.cert ?? '') / 1000));
+        expires.set(Math.round(expiresMs / 1000));
       };
       const collectReloads = (): void => {
         reloadCounter.reset();

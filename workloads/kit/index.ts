@@ -20,6 +20,8 @@ export { closeService } from './close-service.ts';
 export { CodedError, type CodedErrorOptions, defineErrors, type ErrorDefinition } from './coded-error.ts';
 export { awaitEndpointRemoval } from './endpoint-removal.ts';
 export { serviceErrors } from './errors.ts';
+export { startFaultReporter } from './fault-reporter.ts';
+export { trackFaults } from './fault-tracker.ts';
 export {
   accessLogOption,
   addAuthOptions,

@@ -7,12 +7,15 @@ import {
   installShutdown,
   listenHost,
   runProgram,
+  startFaultReporter,
+  trackFaults,
   UsageError,
 } from '@sluice/kit';
 import { systemClock } from '@sluice/runtime/clock';
 import { connectInCluster, type Lease } from '@sluice/runtime/kube';
 import { createLogger, type Logger } from '@sluice/runtime/telemetry';
 import { runAdmin } from './admin-call.ts';
+import { errors } from './errors.ts';
 import { bookCommand, type Flags } from './flags.ts';
 import { inlineMore } from './matching/tuning.ts';
 import { joinMembers } from './members/join.ts';
@@ -36,6 +39,7 @@ async function main(): Promise<void> {
   const auth = authFromOptions(flags) ?? config.auth;
   const publish = publishFromOptions(flags);
   const log = createLogger('order-book', flags.logLevel);
+  const faults = trackFaults(log, systemClock, [errors.stopping.code, errors.fenced.code, errors.memberBehind.code]);
   const directory = resolve(flags.data);
   // Exit immediately on a signal until the service is up, because there is nothing to shut down gracefully yet. The
   // handler is needed because PID 1 in a container ignores SIGTERM by default.
@@ -71,7 +75,8 @@ async function main(): Promise<void> {
     const beforeReport = (lease: Lease): void => exitOn(guard?.checkLate(lease), log);
     const lease = startLeaderLease(service, { ...pod, beforeReport, fence: members?.gate.fence });
     steps.unshift({ name: 'leave the Services', run: () => leaveServices(service) });
-    steps.push(lease, { name: 'cluster', run: () => pod.close() });
+    const faultReport = startFaultReporter({ ...pod, lease: members === undefined ? pod.lease : pod.pod, faults });
+    steps.push(faultReport, lease, { name: 'cluster', run: () => pod.close() });
   }
   installShutdown({ log, health: service.health, steps });
   if (pod === undefined) process.stdout.write(startupBanner(service, directory, config, auth?.jwt));

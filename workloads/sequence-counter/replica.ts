@@ -1,6 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import { hasHolder, paddedValue, variables } from '@sluice/contract';
-import { type CertificateFiles, installShutdown, openServerCertificate, UsageError } from '@sluice/kit';
+import {
+  type CertificateFiles,
+  installShutdown,
+  openServerCertificate,
+  startFaultReporter,
+  trackFaults,
+  UsageError,
+} from '@sluice/kit';
 import { systemClock } from '@sluice/runtime/clock';
 import { connectInCluster, connectKubeconfig } from '@sluice/runtime/kube';
 import { createLogger, type Logger } from '@sluice/runtime/telemetry';
@@ -43,6 +50,7 @@ export async function startReplica(options: ReplicaOptions): Promise<void> {
   const config = await readReplicaConfig(options.configFile);
   const { identity, namespace } = identityFromEnvironment();
   const log = createLogger('sequence-counter', options.logLevel ?? 'info');
+  const faults = trackFaults(log, systemClock);
   const certificate = tls && (await openServerCertificate({ ...tls, clock: systemClock, log }));
   const cluster =
     options.kubeconfig === undefined ? connectInCluster() : await connectKubeconfig({ path: options.kubeconfig });
@@ -119,6 +127,7 @@ export async function startReplica(options: ReplicaOptions): Promise<void> {
       },
       ...service.stopSteps(LAME_DUCK_MS),
       activityReport,
+      startFaultReporter({ ...shared, lease: identity.pod, faults }),
       {
         name: 'cluster',
         run: async () => {

@@ -106,6 +106,7 @@ const adviceByType: ReadonlyMap<string, Advice> = new Map(
       'The member rebuilds its state. Report this bug with a support bundle.',
       'kubectl sluice report $resource --logs',
     ),
+    Degraded: advice('Correct the cause that the message names. The logs have the details.', LOGS),
     Transitioning: advice('Correct or remove the annotation.', EDIT),
     NodeSuspect: advice('Repair the node, or cordon and evacuate it.', 'kubectl sluice fleet nodes'),
     VolumeSized: advice('Correct spec.storage or the StorageClass, as the message describes.', EDIT),

@@ -17,6 +17,7 @@ import {
   StatefulSet,
 } from '@sluice/runtime';
 import { isPendingRequest, readBackup } from '../children/backup-report.ts';
+import { readFaults } from '../children/degraded.ts';
 import { childrenOfKind, ourChildren, ownerByLabels } from '../children/labels.ts';
 import type { PodSecurityIds } from '../children/pod-security.ts';
 import { createFleet } from '../framework/fleet-permit.ts';
@@ -81,6 +82,7 @@ export function orderBookController({
         readDataLoss(lease),
         readFailover(lease),
         readNodeSignals(lease),
+        readFaults(lease),
       ]),
     })
     .owns(Service, ourChildren)

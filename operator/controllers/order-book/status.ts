@@ -1,5 +1,6 @@
 import type { OrderBookStatus } from '@sluice/api';
-import type { Condition, Pod } from '@sluice/runtime';
+import type { Condition, Lease, Pod } from '@sluice/runtime';
+import { degraded } from '../children/degraded.ts';
 import { selectorText } from '../children/labels.ts';
 import type { IdleState } from '../framework/idle.ts';
 import { setConditionsWithKstatus } from '../framework/kstatus.ts';
@@ -67,6 +68,10 @@ function stateOf(conditions: readonly Condition[]): string {
   return reason === 'Standby' ? 'Healthy standby' : reason;
 }
 
+function leaseOfPod({ members, lease }: Observed, { isReplicated }: Model, pod: string): Lease | undefined {
+  return isReplicated ? members.find(({ metadata }) => metadata.name === pod) : lease;
+}
+
 function isNotTerminating({ metadata }: Pod): boolean {
   return metadata.deletionTimestamp === undefined;
 }
@@ -77,6 +82,7 @@ function conditionsOf(observed: Observed, model: Model, backups: BackupSummary, 
   const conditions = statefulConditions(book, model, 'trade for any account', own);
   const optional = [
     diverged(members),
+    degraded(observed.pods.map(({ metadata: { name } }) => [name, leaseOfPod(observed, model, name)])),
     transitioning(model.transition),
     membersSpread(book, observed.pods),
     model.nodes.condition,
@@ -92,7 +98,7 @@ function conditionsOf(observed: Observed, model: Model, backups: BackupSummary, 
   const removable = [
     ...(publish === undefined ? publishingConditions : []),
     ...(hibernation === undefined ? ['Hibernated'] : []),
-    ...['MembersSpread', 'NodeSuspect', 'UpToDate', 'BackedUp', 'BackupVerified', 'Transitioning'],
+    ...['MembersSpread', 'NodeSuspect', 'UpToDate', 'BackedUp', 'BackupVerified', 'Transitioning', 'Degraded'],
   ];
   const kept = book.status?.conditions?.filter(({ type }) => current.has(type) || !removable.includes(type));
   return setConditionsWithKstatus(kept, all, notReadyReasons, { generation: book.metadata.generation ?? 1, nowMs });

@@ -1,4 +1,6 @@
 import { HOME, replicaOrdinalOf } from '@sluice/contract';
+import type { ConditionInput } from '@sluice/runtime';
+import { degraded } from '../children/degraded.ts';
 import { type Exposure, exposureBefore, exposureOf } from '../children/exposure.ts';
 import { hasPolicy, isolationOf } from '../children/network-policy.ts';
 import {
@@ -44,6 +46,7 @@ export interface Model extends StatefulModel {
   readonly replicasWithStoreAccess: number;
   /** The number of replicas that need a Lease. */
   readonly members: number;
+  readonly degraded: ConditionInput | undefined;
 }
 
 /**
@@ -81,6 +84,7 @@ export function assess(observed: Observed, nowMs: number, earlierRejection?: Rej
     storeError: reportedErrors(members).store,
     replicasWithStoreAccess: countReplicasWithAccess(placement.wanted, members),
     members: membersInUse(observed),
+    degraded: degraded(members.map((lease) => [lease.metadata.name, lease])),
   };
 }
 

@@ -18,6 +18,7 @@ import {
   ServiceAccount,
   StatefulSet,
 } from '@sluice/runtime';
+import { readFaults } from '../children/degraded.ts';
 import { ourChildren } from '../children/labels.ts';
 import type { PodSecurityIds } from '../children/pod-security.ts';
 import { watchingRoutes } from '../children/routes.ts';
@@ -104,7 +105,7 @@ function highWaterOf(lease: Lease): unknown {
     ...Object.values(wordKeys),
     ...Object.values(activityKeys),
   ].map((key) => lease.metadata.annotations?.[key]);
-  return [numbers, others];
+  return [numbers, others, readFaults(lease)];
 }
 
 async function changeLedger(ctx: ReconcileContext, counter: SequenceCounter, change: LedgerChange): Promise<void> {

@@ -32,6 +32,7 @@ export function statusOf(
     exposed(counter, model),
     ledgerRegressed(counter, model),
     upToDate(counter, channelState),
+    model.degraded,
   ];
   const conditions = statefulConditions(
     counter,
@@ -41,7 +42,7 @@ export function statusOf(
   );
   const stalled = model.regression === undefined ? [] : [model.regression.reason];
   const kept = keptConditions(counter, exposure)?.filter(
-    ({ type }) => type !== 'UpToDate' || channelState !== undefined,
+    ({ type }) => !['UpToDate', 'Degraded'].includes(type) || conditions.some((one) => one.type === type),
   );
   return {
     observedGeneration: generation,

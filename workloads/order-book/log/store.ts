@@ -190,9 +190,9 @@ export class Store implements BookStore {
       this.snapshotSequence = sequence;
       this.snapshotTrades = trades;
       await this.journal.discardThrough(discardableThrough);
-      this.options.log.info({ sequence, bytes }, 'snapshot written');
+      this.options.log.info({ sequence, bytes, recovered: 'snapshot' }, 'snapshot written');
     } catch (error) {
-      this.options.log.warn({ err: error }, 'the snapshot could not be written');
+      this.options.log.warn({ err: error, failing: 'snapshot' }, 'the snapshot could not be written');
     }
   }
 }

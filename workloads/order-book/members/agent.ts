@@ -91,11 +91,13 @@ export class MemberAgent {
       let isSettled = false;
       try {
         isSettled = (await this.reconcile(store)) && this.isGateSettled;
+        if (this.failures >= 3) log.info({ recovered: 'membership' }, 'reconciled the Raft membership');
         this.failures = 0;
       } catch (error) {
         // Occasional failures are expected, for example while the sidecar starts or when two writes conflict.
         this.failures++;
-        if (this.failures === 3) log.warn({ err: error }, 'cannot reconcile the Raft membership; retrying');
+        if (this.failures === 3)
+          log.warn({ err: error, failing: 'membership' }, 'cannot reconcile the Raft membership; retrying');
       }
       const settledMs = store.log.isLeading ? LEADER_MS : FOLLOWER_MS;
       const next = clock.monotonic() + (isSettled ? settledMs : BUSY_MS);

@@ -234,6 +234,7 @@ export class Publication {
     worker.on('message', (message: FromThread) => this.handleThreadMessage(message));
     worker.on('error', (error) => {
       this.state = errors.brokerUnavailable.code;
+      this.errorMessage = `The trade publisher failed: ${error.message}`;
       log.error({ err: error }, 'the trade publisher thread failed');
     });
     worker.on('exit', () => {

@@ -34,6 +34,7 @@ export function createEtcdStore(options: EtcdStoreOptions): ExternalLedgerStore 
   const client = new EtcdClient({ ...options, clock });
   const key = base64(`/sluice/ledgers/${name}`);
   const closed = new AbortController();
+  let wasOverdue = false;
   let nextCheckAt = Number.NEGATIVE_INFINITY;
 
   /** Puts the record if the key is still at `revision`, where 0 means that it does not exist. Resolves to the new revision. */
@@ -70,9 +71,11 @@ export function createEtcdStore(options: EtcdStoreOptions): ExternalLedgerStore 
     const isOverdue = await retainsRevision(BigInt(currentRevision) - BigInt(maxRevisions));
     if (isOverdue) {
       log?.warn(
+        { failing: 'compaction' },
         `etcd retains more than ${maxRevisions} revisions and will reject writes when they fill its storage quota. Enable auto-compaction, for example with --auto-compaction-retention=1h.`,
       );
-    }
+    } else if (wasOverdue) log?.info({ recovered: 'compaction' }, 'etcd has been compacted.');
+    wasOverdue = isOverdue;
     onCompactionCheck?.(isOverdue);
   }
 

@@ -279,7 +279,7 @@ export class ReplicatedLog implements CommandLog {
       } catch (error) {
         const why = (error as Error).message;
         if (!signal.aborted && why !== this.lastFailure)
-          log.warn({ err: error }, 'lost the connection to the Raft sidecar; reconnecting');
+          log.warn({ err: error, failing: 'sidecar' }, 'lost the connection to the Raft sidecar; reconnecting');
         this.lastFailure = why;
       }
       stopPinging();
@@ -368,6 +368,7 @@ export class ReplicatedLog implements CommandLog {
       case 'role':
         // Clear the last connection failure only when the role arrives, because the role follows any snapshot, and
         // restoring that snapshot may be what failed before.
+        if (this.lastFailure !== '') this.options.log.info({ recovered: 'sidecar' }, 'reconnected to the Raft sidecar');
         this.lastFailure = '';
         // A removed member keeps its last known leader, so that it can forward the requests that it still receives.
         this.role =
@@ -422,7 +423,7 @@ export class ReplicatedLog implements CommandLog {
     try {
       batch();
     } catch (cause) {
-      this.options.log.error({ err: cause }, 'a committed batch could not be applied');
+      this.options.log.error({ err: cause, failing: 'replica' }, 'a committed batch could not be applied');
       this.fail('A committed batch could not be applied', cause);
       throw cause;
     }

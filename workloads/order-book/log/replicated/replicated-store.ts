@@ -65,6 +65,7 @@ export class ReplicatedStore implements BookStore, Replica {
   private events: StoreEvents | undefined;
   private readonly pace: SnapshotPace;
   private isSaving = false;
+  private snapshotFailures = 0;
   /**
    * The time at which the last snapshot succeeded or failed. It is initialized to the start time, because both a
    * starting member and the other members are already busy during startup.
@@ -115,13 +116,23 @@ export class ReplicatedStore implements BookStore, Replica {
 
   snapshotIfDue(): void {
     const { sequence, tally } = this.exchange;
-    const { clock } = this.options;
+    const { clock, log } = this.options;
     if (this.isSaving || !this.pace.isDue(sequence, clock.monotonic() - this.savedAtMs, tally.trades)) return;
     this.pace.requested(sequence, tally.trades);
     this.isSaving = true;
     this.log
       .ask({ do: 'snapshot' })
-      .catch((error: unknown) => this.options.log.warn({ err: error }, 'the Raft sidecar failed to take a snapshot'))
+      .then(
+        () => {
+          if (this.snapshotFailures > 0) log.info({ recovered: 'snapshot' }, 'the Raft sidecar took a snapshot again');
+          this.snapshotFailures = 0;
+        },
+        (error: unknown) => {
+          // A single failure is expected during a membership change or a restart of the sidecar.
+          const failing = ++this.snapshotFailures > 1 ? 'snapshot' : undefined;
+          log.warn({ err: error, failing }, 'the Raft sidecar failed to take a snapshot');
+        },
+      )
       .finally(() => {
         this.isSaving = false;
         this.savedAtMs = clock.monotonic();
@@ -184,7 +195,8 @@ export class ReplicatedStore implements BookStore, Replica {
   private async initializeLeader(): Promise<void> {
     const { clock, log } = this.options;
     this.isInitializing = true;
-    for (let done = 0, last = ''; done !== this.leaderships && this.log.isLeading; ) {
+    let last = '';
+    for (let done = 0; done !== this.leaderships && this.log.isLeading; ) {
       const leadership = this.leaderships;
       try {
         const since = clock.monotonic();
@@ -198,11 +210,15 @@ export class ReplicatedStore implements BookStore, Replica {
       } catch (error) {
         const { message } = error as Error;
         if (message !== last)
-          log.warn({ err: error }, "the new leader could not apply the order book's configuration; retrying");
+          log.warn(
+            { err: error, failing: 'configuration' },
+            "the new leader could not apply the order book's configuration; retrying",
+          );
         last = message;
         await pause(clock, RETRY_MS);
       }
     }
+    if (last !== '') log.info({ recovered: 'configuration' }, 'stopped retrying the configuration');
     this.isInitializing = false;
   }
 
