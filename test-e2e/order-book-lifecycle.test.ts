@@ -5,7 +5,9 @@ import { applyBook, leaderWith } from '../hack/chaos/book-failover/book.ts';
 import { startBucket } from '../hack/chaos/book-failover/bucket.ts';
 import { finishClientPod, startClientPod } from '../hack/chaos/harness/client-pod.ts';
 import { kubectlSluice } from '../hack/local/deploy/plugin.ts';
+import { temporaryDirectory } from '../hack/test/stored-formats/testing/temporary-directory.ts';
 import { LONG_TAG } from '../hack/test/tier.ts';
+import { certificateFolder } from '../workloads/kit/testing/certificates.ts';
 import { withClient } from './book-client.ts';
 import { type Cluster, conditionOf, useCluster, waitFor, withNamespace } from './cluster.ts';
 import type { ClientRecord } from './recording-client.ts';
@@ -53,6 +55,17 @@ async function startClient(namespace: string, paths: Record<string, string>, pau
       return { failures, results };
     },
   };
+}
+
+async function applyCounter(namespace: string, fields: object): Promise<void> {
+  const spec = { auth: { allowAnonymous: true }, ...fields };
+  const counter = {
+    apiVersion: 'sluice.dev/v1alpha1',
+    kind: 'SequenceCounter',
+    metadata: { namespace, name: 'ids' },
+    spec,
+  };
+  await cluster.client.apply(SequenceCounter, counter as KubeObject, { fieldManager: 'e2e' });
 }
 
 async function restingPrices(namespace: string, name: string): Promise<Set<number>> {
@@ -180,14 +193,7 @@ test('replacing all pods of a three-member book and of a counter fails no reques
     const apply = async (round: string): Promise<void> => {
       const pod = { labels: { round } };
       await applyBook(client, { namespace, name: 'spot' }, { replicas: 3, storage, pod });
-      const spec = { replicas: 3, auth: { allowAnonymous: true }, pod };
-      const counter = {
-        apiVersion: 'sluice.dev/v1alpha1',
-        kind: 'SequenceCounter',
-        metadata: { namespace, name: 'ids' },
-        spec,
-      };
-      await client.apply(SequenceCounter, counter as KubeObject, { fieldManager: 'e2e' });
+      await applyCounter(namespace, { replicas: 3, pod });
       await serving(namespace, 'spot', 3);
       const ready = async () => conditionOf(await client.get(SequenceCounter, { namespace, name: 'ids' }), 'Ready');
       await waitFor('the counter', async () => (await ready())?.status === 'True');
@@ -202,5 +208,25 @@ test('replacing all pods of a three-member book and of a counter fails no reques
     await apply('second');
     await requests.more();
     expect([(await requests.finish()).failures, (await numbers.finish()).failures]).toEqual([{}, {}]);
+  }),
+);
+
+test('an expired certificate reaches a condition, an event and the plugin, for a book and a counter', options, () =>
+  withNamespace(cluster, async (namespace) => {
+    const { client, kubectl } = cluster;
+    const pairs = certificateFolder(await temporaryDirectory(new Map()));
+    pairs.make('expired', -1);
+    const files = ['--cert', pairs.path('expired', 'tls.crt'), '--key', pairs.path('expired', 'tls.key')];
+    await kubectl('-n', namespace, 'create', 'secret', 'tls', 'expired', ...files);
+    const tls = { secretName: 'expired' };
+    await applyBook(client, { namespace, name: 'spot' }, { storage, tls });
+    await applyCounter(namespace, { replicas: 1, tls });
+    for (const resource of ['ob/spot', 'sequencecounter/ids']) {
+      await kubectl('-n', namespace, 'wait', '--for=condition=Degraded', '--timeout=180s', resource);
+      await expect(kubectlSluice(namespace, 'status', resource)).rejects.toThrow('The certificate in use expired');
+    }
+    const events = () =>
+      kubectl('-n', namespace, 'get', 'events', '--field-selector=reason=PersistentError', '-o', 'name');
+    await waitFor('both events', async () => (await events()).trim().split('\n').length === 2);
   }),
 );

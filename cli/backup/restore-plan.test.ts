@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { backup, bookWith } from '../../operator/controllers/order-book/testing/plans.ts';
 import { publishTo } from '../../operator/controllers/order-book/testing/world.ts';
 import { planBackup } from './create.ts';
+import { planRestoreInPlace } from './restore-in-place.ts';
 import { planRestore, type RecoveryTarget } from './restore-plan.ts';
 
 const times = { firstTime: '2026-01-01T10:00:00Z', lastTime: '2026-01-01T11:00:00Z' };
@@ -76,4 +77,15 @@ test('a Backup from before a change of the prefix is restored from its own targe
   const earlier = snapshot({ phase: 'Completed', uid: 'current', sequence: '9', ...place });
   for (const book of [source(), bookWith({})])
     expect(planRestore(book, 'copy', { backup: earlier }).book.spec.bootstrap?.recovery).toMatchObject(place);
+});
+
+test('a restore in place names the history that it replaces, and needs a target', () => {
+  const earlier = snapshot({ phase: 'Completed', uid: 'earlier', sequence: '90' });
+  expect(planRestoreInPlace(source(), { backup: earlier })).toEqual({
+    replaces: 'uid-spot',
+    uid: 'earlier',
+    toSequence: '90',
+  });
+  expect(() => planRestoreInPlace(source(), {})).toThrow('--in-place needs');
+  expect(() => planRestoreInPlace(source(), { toSequence: '41' })).toThrow('range from 5 to 40');
 });

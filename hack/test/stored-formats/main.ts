@@ -15,6 +15,7 @@ import { writeGaplessTable } from './writers/gapless-table.ts';
 import { writeLeaseLedger } from './writers/lease-ledger.ts';
 import { writeRaftVolume } from './writers/raft-volume.ts';
 import { writeRecoveryRecord } from './writers/recovery-record.ts';
+import { writeRestoredInPlace } from './writers/restored-in-place.ts';
 import { writeSqliteLedger } from './writers/sqlite-ledger.ts';
 import { writeStoppedLedger } from './writers/stopped-ledger.ts';
 import { writeTradeHistory } from './writers/trade-history.ts';
@@ -31,6 +32,8 @@ async function write(fixture: Fixture, tree: SourceTree, directory: string): Pro
       return writeBackup(tree, directory, fixture.stage);
     case 'recovery-record':
       return writeRecoveryRecord(tree, directory);
+    case 'restored-in-place':
+      return writeRestoredInPlace(tree, directory);
     case 'sqlite-ledger':
       return writeSqliteLedger(tree, directory);
     case 'stopped-ledger':

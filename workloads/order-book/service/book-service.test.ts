@@ -6,6 +6,7 @@ import { createLogger } from '@sluice/runtime/telemetry';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { freePorts } from '../../../hack/test/control-plane/free-ports.ts';
 import { type BookService, type BookServiceOptions, startBook } from './book-service.ts';
+import { parseSymbols } from './symbols.ts';
 
 let folder = '';
 beforeAll(() => {
@@ -65,4 +66,33 @@ it('journals the limits of many accounts in a few group commits, within maxPendi
   expect(service.store.exchange.risk.maxOrders.size).toBe(1_000);
   await stop(service);
   expect(/_commit_commands_count (\d+)/.exec(metrics)?.[1]).toBe('11');
+});
+
+it('delisting cancels the orders of a symbol, keeps its history, and frees one of the 256 places', async () => {
+  const store = { directory: join(folder, 'delisting'), snapshotEvery: 1 };
+  const startWith = (first: number, delistedSymbols: string[]) => {
+    const symbols = Array.from({ length: 256 }, (_, n) => ({ name: `S${first + n}-EUR`, tickSize: '1', lotSize: '1' }));
+    return start('1', { config: parseSymbols(JSON.stringify({ symbols, delistedSymbols })), store });
+  };
+  const call = async ({ address }: BookService, path: string, order?: object) => {
+    const post = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(order) };
+    return (await fetch(`${address}/v1/${path}`, order && post)).json() as Promise<Record<string, unknown>>;
+  };
+  const bid = { symbol: 'S0-EUR', side: 'buy', price: '5', quantity: '2' };
+  const before = await startWith(0, []);
+  const resting = await call(before, 'orders', bid);
+  await call(before, 'orders', { ...bid, side: 'sell', quantity: '1', account: 'other' });
+  await call(before, 'orders', { ...bid, type: 'stopLimit', stopPrice: '9' });
+  await call(before, 'orders', { ...bid, symbol: 'S1-EUR' });
+  expect(before.store.exchange.orders.open).toBe(3);
+  await stop(before);
+  for (const open of [2, 3]) {
+    const after = await startWith(1, ['S0-EUR']);
+    expect(await call(after, `orders/${resting.id}`)).toMatchObject({ status: 'canceled', filled: '1' });
+    expect(JSON.stringify(await call(after, 'trades?symbol=S0-EUR'))).toContain('"price":"5"');
+    expect(await call(after, 'orders', bid)).toMatchObject({ code: 'SLUICE_UNKNOWN_SYMBOL' });
+    expect(await call(after, 'orders', { ...bid, symbol: 'S256-EUR' })).toMatchObject({ symbol: 'S256-EUR' });
+    expect(after.store.exchange.orders.open).toBe(open);
+    await stop(after);
+  }
 });

@@ -1,0 +1,100 @@
+import type { Backup, OrderBook } from '@sluice/api';
+import { backupKeys, fenceKeys, transitionKeys } from '@sluice/contract';
+import { expect, test } from 'vitest';
+import type { Observed } from '../observed.ts';
+import { backup, bookWith, claimOf, leaseWith, observedWith } from '../testing/plans.ts';
+import { advance, type Step } from './advance.ts';
+
+const NOW_MS = Date.UTC(2026, 0, 2, 3, 4, 5);
+const ID = '20260102-030405';
+const time = '2026-01-02T03:00:00Z';
+const restore = (request: object) => ({
+  [transitionKeys.restore]: JSON.stringify({ replaces: 'uid-spot', ...request }),
+});
+const checked = (result: object) => ({
+  [transitionKeys.checked]: JSON.stringify({ id: ID, isFinal: true, ...result }),
+});
+const restored = checked({ restored: { uid: 'uid-spot', sequence: 20, time } });
+const paused = (...sequences: number[]) =>
+  sequences.map((sequence, ordinal) => leaseWith({ [transitionKeys.paused]: `${ID}/${sequence}` }, `spot-${ordinal}`));
+
+/** Returns a function that observes the book, computes one step and stores its result. */
+function operate(annotations: Record<string, string>, status: OrderBook['status'] = { sequence: '40' }) {
+  const base = bookWith({ backup, replicas: 3 });
+  let book: OrderBook = { ...base, metadata: { ...base.metadata, annotations }, status };
+  return (more: Partial<Observed> = {}, report: Record<string, string> = {}, resources: Backup[] = []): Step => {
+    const observed = observedWith(book, more);
+    const lease = Object.keys(report).length === 0 ? undefined : leaseWith(report);
+    const step = advance({ ...observed, backup: { ...observed.backup, lease, resources } }, true, NOW_MS);
+    book = { ...book, status: { ...status, ...(step.next && { transition: step.next }) } };
+    return step;
+  };
+}
+
+test('a restore deletes volumes only after the trial, the pause of every member and a Backup of the last command', () => {
+  const step = operate(restore({ toTime: time }));
+  const safety = (sequence: string) => [
+    {
+      metadata: { name: `spot-before-restore-${ID}` },
+      status: { phase: 'Completed', uid: 'uid-spot', sequence },
+    } as Backup,
+  ];
+  const members = paused(41, 42, 41);
+  expect(step().next).toMatchObject({ phase: 'Checking', timeline: 2 });
+  expect(step({ members }, {}, safety('42')).next?.phase).toBe('Checking');
+  expect(step({ members: paused(41, 42) }, restored, safety('42')).state?.message).toContain('spot-2 to stop');
+  expect(step({ members }, restored, safety('41'))).toMatchObject({ next: { phase: 'Pausing' }, needsSnapshot: true });
+  expect(step({ members }, restored, safety('42')).next).toMatchObject({
+    phase: 'DeletingVolumes',
+    source: { folder: 'ns/spot/uid-spot', toSequence: '20' },
+  });
+  expect(step({ claims: [claimOf(0)] }).next?.phase).toBe('DeletingVolumes');
+  expect(step().next?.phase).toBe('Recovering');
+});
+
+test('a restore whose trial fails never pauses the members', () => {
+  const step = operate(restore({ toSequence: '99' }));
+  step();
+  expect(step({}, checked({ problem: { code: 'SLUICE_BACKUP_NONE', message: 'No such command.' } }))).toMatchObject({
+    next: { phase: 'Checking' },
+    state: { reason: 'RestoreRefused', message: expect.stringContaining('No such command.') },
+  });
+});
+
+test('a request that is applied again after its restore has no effect', () => {
+  const step = operate(restore({ toSequence: '20' }), { sequence: '50', timeline: 2 });
+  expect(step()).toEqual({ next: undefined, state: undefined });
+});
+
+test.for<[string, Record<string, string>]>([
+  ['InvalidRequest', { [transitionKeys.restore]: 'yesterday' }],
+  ['InvalidRequest', restore({})],
+  ['InvalidRequest', restore({ toSequence: '20', toTime: time })],
+  ['InvalidRequest', restore({ toSequence: '20', totime: time })],
+  ['InvalidRequest', restore({ toTime: '2026-01-02 03:00' })],
+  ['InvalidRequest', restore({ toSequence: '20', uid: '../other' })],
+  ['InvalidRequest', { ...restore({ toSequence: '20' }), [transitionKeys.demote]: 'uid-spot' }],
+  ['RequestIgnored', restore({ toSequence: '20', replaces: 'copied' })],
+  ['RequestIgnored', { [transitionKeys.demote]: 'true' }],
+])('%s: %j', ([reason, annotations]) => {
+  expect(operate(annotations)()).toMatchObject({ next: undefined, state: { reason } });
+});
+
+test.for([
+  [42, 'DeletingVolumes'],
+  [41, 'PromotedEarly'],
+] as const)('a demoted book at command 42 whose standby is promoted at %i: %s', ([sequence, reason]) => {
+  const step = operate({ [transitionKeys.demote]: 'uid-spot' });
+  const members = paused(42, 42, 42);
+  const archived = (toSequence: number) => ({
+    [backupKeys.uid]: 'uid-spot',
+    [backupKeys.range]: JSON.stringify({ fromSequence: 1, toSequence, fromTime: time, toTime: time, gaps: 0 }),
+  });
+  expect(step().next?.phase).toBe('Pausing');
+  expect(step({ members }, archived(41)).next?.phase).toBe('Pausing');
+  expect(step({ members }, archived(42)).next?.phase).toBe('Demoted');
+  const successor = { folder: 'ns/spot/uid-west', sequence };
+  const promoted = { [fenceKeys.check]: JSON.stringify({ folders: [], unfenced: [], requests: [], successor }) };
+  expect(step({ members }, promoted).next?.phase).toBe('Demoted');
+  expect(step({ members }, { ...promoted, ...restored }).state?.reason).toBe(reason);
+});
