@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { OrderBook, type OrderBookSpec, SequenceCounter } from '@sluice/api';
 import { type KubeObject, PersistentVolumeClaim, Pod } from '@sluice/runtime';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
@@ -215,9 +216,10 @@ test('an expired certificate reaches a condition, an event and the plugin, for a
   withNamespace(cluster, async (namespace) => {
     const { client, kubectl } = cluster;
     const pairs = certificateFolder(await temporaryDirectory(new Map()));
-    pairs.make('expired', -1);
-    const files = ['--cert', pairs.path('expired', 'tls.crt'), '--key', pairs.path('expired', 'tls.key')];
-    await kubectl('-n', namespace, 'create', 'secret', 'tls', 'expired', ...files);
+    pairs.make('expired');
+    const [cert, key] = [pairs.path('expired', 'tls.crt'), pairs.path('expired', 'tls.key')];
+    execFileSync('openssl', ['x509', '-in', cert, '-signkey', key, '-days', '0', '-out', cert]);
+    await kubectl('-n', namespace, 'create', 'secret', 'tls', 'expired', '--cert', cert, '--key', key);
     const tls = { secretName: 'expired' };
     await applyBook(client, { namespace, name: 'spot' }, { storage, tls });
     await applyCounter(namespace, { replicas: 1, tls });

@@ -293,5 +293,6 @@ export const orderBookRejections: readonly Rejection[] = [
     { symbols: [symbol] },
     'a symbol may not be removed',
   ),
+  create('a symbol that is also delisted', { delistedSymbols: ['BTC-EUR'] }, 'may not be in both'),
   named('a name that starts with a digit', '1-book', 'starting with a letter'),
 ];

@@ -81,8 +81,10 @@ it('delisting cancels the orders of a symbol, keeps its history, and frees one o
   const bid = { symbol: 'S0-EUR', side: 'buy', price: '5', quantity: '2' };
   const before = await startWith(0, []);
   const resting = await call(before, 'orders', bid);
-  await call(before, 'orders', { ...bid, side: 'sell', quantity: '1', account: 'other' });
-  await call(before, 'orders', { ...bid, type: 'stopLimit', stopPrice: '9' });
+  expect(
+    await call(before, 'orders', { ...bid, side: 'sell', quantity: '1' }),
+  ).toMatchObject({ status: 'filled' });
+  await call(before, 'orders', { ...bid, stopPrice: '9' });
   await call(before, 'orders', { ...bid, symbol: 'S1-EUR' });
   expect(before.store.exchange.orders.open).toBe(3);
   await stop(before);

@@ -44,3 +44,19 @@ test('a parameter type may gain an optional property, and a result a required on
   const after = library({ 'name?': 'string', 'limit?': 'number' }, { id: 'string', count: 'number' });
   expect(compareTypes(before, after)).toEqual([]);
 });
+
+test('a property of an exported parameter type must stay present for those who read it', () => {
+  const changes = compareTypes(library({ name: 'string' }, { id: 'string' }), before);
+  expect(changes).toMatchObject([{ item: 'type Settings.name', problem: 'may now be absent' }]);
+});
+
+test('a constant table must not gain a key', () => {
+  const table = (members: Record<string, Shape>) => ({
+    entryPoints: { library: { keys: { value: { members } } } },
+    definitions: {},
+  });
+  expect(compareTypes(table({ id: '"a"' }), table({ id: '"a"', ca: '"b"' }))).toMatchObject([
+    { item: 'export library keys.ca' },
+  ]);
+  expect(compareTypes(table({ id: 'string' }), table({ id: 'string', ca: 'string' }))).toEqual([]);
+});

@@ -55,7 +55,9 @@ export function compareTypes(before: PackageTypes, after: PackageTypes): Breakin
   // Compare exported values before exported types, because the values reveal whether each named type is used as an
   // input, an output or both.
   for (const [item, old, current] of pairs) {
-    if (old.value && current.value) comparison.compare(item, old.value, current.value, 'output');
+    if (old.value === undefined || current.value === undefined) continue;
+    comparison.compare(item, old.value, current.value, 'output');
+    comparison.compareConstantTable(item, old.value, current.value);
   }
   for (const [item, old, current] of pairs) comparison.compareExportedType(item, old, current);
   return [...removals, ...comparison.changes.values()];
@@ -75,19 +77,29 @@ class TypeComparison {
   }
 
   /**
-   * Compares an exported type. A type that users supply is compared only as an input: exported values that also return
-   * it have already been compared, and may keep their guarantees with a stricter type. A type that no exported value
-   * uses is compared as both an input and an output.
+   * Compares an exported type. Users can read any value that they declare with it, so it is always an output. It is also
+   * an input, unless exported values only return it.
    */
   compareExportedType(item: string, before: Export, after: Export): void {
     if (before.type === undefined || after.type === undefined) return;
     const used = isReference(before.type) ? this.usage.get(before.type.ref) : undefined;
-    const directions: Direction[] = used ? [used.has('input') ? 'input' : 'output'] : ['input', 'output'];
+    const directions: Direction[] = used?.has('input') === false ? ['output'] : ['input', 'output'];
     for (const direction of directions) this.compare(item, before.type, after.type, direction);
     if ((after.requiredGenerics ?? 0) > (before.requiredGenerics ?? 0)) {
       this.report(item, 'requires more type arguments', 'Give the new type parameter a default.');
     }
     this.compareGenerics(item, before.generics, after.generics);
+  }
+
+  /** Users derive unions from an `as const` table of literals with `keyof typeof`, which a new key widens. */
+  compareConstantTable(item: string, before: Shape, after: Shape): void {
+    const [old, current] = [resolve(before, this.oldDefinitions), resolve(after, this.newDefinitions)];
+    if (!isObject(old) || !isObject(current)) return;
+    const values = Object.values(old.members);
+    if (values.length === 0 || values.some((value) => primitiveOf(value) === undefined)) return;
+    for (const key of Object.keys(current.members).filter((name) => !Object.hasOwn(old.members, name))) {
+      this.report(`${item}.${key}`, 'widens the keys of a constant table', 'Export the new entry separately.');
+    }
   }
 
   compare(path: string, before: Shape, after: Shape, direction: Direction): void {

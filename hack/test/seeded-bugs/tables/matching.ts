@@ -66,8 +66,8 @@ export const matchingBugs: readonly SeededBug[] = [
   {
     name: 'a fill-or-kill order counts volume beyond its limit price',
     guarantee: 'matching',
-    file: `${matching}/matcher.ts`,
-    edits: [['&& (side === BUY ? price <= limit : price >= limit)) {', ') {']],
+    file: `${matching}/fill-check.ts`,
+    edits: [['&& (side === BUY ? price >= limit : price <= limit)) {', ') {']],
     caughtBy: {
       file: `${matching}/invariants.test.ts`,
       test: 'scripted sequences, by invariant number > 10: a fill-or-kill order fills completely or changes nothing, and a post-only order never takes liquidity',
@@ -121,8 +121,8 @@ export const matchingBugs: readonly SeededBug[] = [
   {
     name: 'a fill-or-kill order counts volume that self-trade prevention excludes',
     guarantee: 'matching',
-    file: `${matching}/matcher.ts`,
-    edits: [['else if (!passesOver) return false;', 'else volume += this.open(slot);']],
+    file: `${matching}/fill-check.ts`,
+    edits: [['else if (!passesOver) return false;', 'else missing -= orders.open(slot);']],
     caughtBy: {
       file: `${matching}/properties.test.ts`,
       test: 'properties of the book > agrees with the reference matcher on 10,000 messages of the full flow 21',
@@ -239,7 +239,7 @@ export const matchingBugs: readonly SeededBug[] = [
     name: 'a block of the price ladder is reclaimed while it holds orders',
     guarantee: 'matching',
     file: `${matching}/ladder.ts`,
-    edits: [['if (this.pages[this.bitsOf[block] as number] === 0) this', 'this']],
+    edits: [['if (at !== 0 && this.pages[at] === 0) this', 'if (at !== 0) this']],
     caughtBy: {
       file: `${matching}/properties.test.ts`,
       test: 'properties of the book > agrees with the reference matcher on prices across the whole range, which allocate and free pages',

@@ -30,7 +30,7 @@ export const membersBugs: readonly SeededBug[] = [
     name: 'a follower keeps waiting for an unresponsive leader after a new one is elected',
     guarantee: 'high availability',
     file: `${members}/forwarding.ts`,
-    edits: [['if (!isSent() || mayRepeat())', 'if (!isSent())']],
+    edits: [['=> !isSent() || mayRepeat();', '=> !isSent();']],
     caughtBy: {
       file: `${members}/forwarding.test.ts`,
       test: 'retryable requests go to a new leader immediately, and other requests wait for their response',

@@ -189,7 +189,7 @@ export const ordersBugs: readonly SeededBug[] = [
     name: 'an expiry sweep skips orders that expire exactly at its cutoff',
     guarantee: 'orders',
     file: `${exchange}/expiry-queue.ts`,
-    edits: [['entry.expiresMs > timeMs) return', 'entry.expiresMs >= timeMs) return']],
+    edits: [['this.expiryOf(slot) > timeMs) return', 'this.expiryOf(slot) >= timeMs) return']],
     caughtBy: {
       file: `${log}/durability.test.ts`,
       test: 'a snapshot preserves icebergs, OCOs, stops, expiry times and kill switches',

@@ -87,6 +87,7 @@ test.for([
   const step = operate({ [transitionKeys.demote]: 'uid-spot' });
   const members = paused(42, 42, 42);
   const archived = (toSequence: number) => ({
+    [backupKeys.state]: 'ok',
     [backupKeys.uid]: 'uid-spot',
     [backupKeys.range]: JSON.stringify({ fromSequence: 1, toSequence, fromTime: time, toTime: time, gaps: 0 }),
   });

@@ -8,7 +8,7 @@ test('every mutable field is found, and immutable fields are skipped', () => {
   expect(paths).toContain('spec.limits.maxOrdersPerAccount');
   expect(paths).toContain('spec.backup.target.s3.bucket');
   expect(paths).toContain('spec.replicas');
-  expect(paths).not.toContain('spec.storage.storageClassName');
+  expect(paths).toContain('spec.storage.storageClassName');
   expect(paths).not.toContain('spec.symbols[].tickSize');
   const oneWay = fieldChanges('OrderBook', maximalSpecs.OrderBook).filter((change) => change.oneWay);
   expect(oneWay.map(({ path }) => path)).toEqual(['spec.symbols', 'spec.storage.size']);

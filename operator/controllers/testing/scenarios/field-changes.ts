@@ -23,10 +23,24 @@ type Step = string | 'first item';
 export function fieldChanges(kind: KindName, examples: Json): FieldChange[] {
   const { spec, rules } = kinds[kind];
   const frozen = rules.flatMap(({ rule }) => /self\.(spec\.\w+) == oldSelf\.\1/.exec(rule)?.[1] ?? []);
-  return [...changesIn(spec, [], examples)].filter(({ path }) => !frozen.some((field) => path.startsWith(field)));
+  const outerRules = [
+    ...rules.map(({ rule }) => rule),
+    ...rulesOf(spec).map((rule) => rule.replaceAll('oldSelf', '$&.spec')),
+  ];
+  const hasOuterRule = (path: string): boolean =>
+    outerRules.some((rule) => rule.includes(`quantity(oldSelf.${path})`) || rule.includes(`oldSelf.${path}.all(`));
+  return [...changesIn(spec, [], examples, hasOuterRule)].filter(
+    ({ path }) => !frozen.some((field) => path.startsWith(field)),
+  );
 }
 
-function* changesIn(schema: SchemaNode, path: readonly Step[], examples: Json): Generator<FieldChange> {
+/** `hasOuterRule` reports whether a rule of the spec or of the whole resource lets a field only grow. */
+function* changesIn(
+  schema: SchemaNode,
+  path: readonly Step[],
+  examples: Json,
+  hasOuterRule: (path: string) => boolean,
+): Generator<FieldChange> {
   const required = schema.required ?? [];
   const frozen = frozenIn(schema);
   for (const [name, field] of Object.entries(schema.properties ?? {})) {
@@ -34,16 +48,20 @@ function* changesIn(schema: SchemaNode, path: readonly Step[], examples: Json): 
     // The `name` of a list item is its key, so it never changes.
     if (frozen.has(name) || isFrozen(field) || (path.at(-1) === 'first item' && name === 'name')) continue;
     const optional = !required.includes(name) || field.default !== undefined;
+    const fieldPath = `spec.${here.join('.').replaceAll('.first item', '[]')}`;
+    const oneWay = isOneWay(field) || hasOuterRule(fieldPath);
     const change: FieldChange = {
-      path: `spec.${here.join('.').replaceAll('.first item', '[]')}`,
-      set: (spec) => changed(spec, here, (value) => another(field, value, read(examples, here)), examples) as Json,
-      remove: optional && !isOneWay(field) ? (spec) => changed(spec, here, () => undefined) as Json : undefined,
-      oneWay: isOneWay(field),
+      path: fieldPath,
+      set: (spec) =>
+        changed(spec, here, (value) => another(field, value, read(examples, here), oneWay), examples) as Json,
+      remove: optional && !oneWay ? (spec) => changed(spec, here, () => undefined) as Json : undefined,
+      oneWay,
     };
     // An object that has an immutable field is changed field by field.
     if (frozenIn(field).size === 0) yield change;
-    if (field.properties !== undefined) yield* changesIn(field, here, examples);
-    if (field.items?.properties !== undefined) yield* changesIn(field.items, [...here, 'first item'], examples);
+    if (field.properties !== undefined) yield* changesIn(field, here, examples, hasOuterRule);
+    if (field.items?.properties !== undefined)
+      yield* changesIn(field.items, [...here, 'first item'], examples, hasOuterRule);
   }
 }
 
@@ -70,7 +88,7 @@ function isOneWay(schema: SchemaNode): boolean {
 }
 
 /** Returns a value for the field that differs from `value`. */
-function another(schema: SchemaNode, value: unknown, example: unknown): unknown {
+function another(schema: SchemaNode, value: unknown, example: unknown, oneWay: boolean): unknown {
   if (schema.type === 'integer') {
     const now = Number(value ?? schema.default ?? schema.minimum);
     return now < (schema.maximum ?? Number.MAX_SAFE_INTEGER) ? now + 1 : now - 1;
@@ -80,7 +98,7 @@ function another(schema: SchemaNode, value: unknown, example: unknown): unknown 
   if (example === undefined) return sample(schema);
   if (!Array.isArray(example)) return example;
   const few = example.slice(0, 2);
-  return isOneWay(schema) && Array.isArray(value) ? [...value, ...few] : few;
+  return oneWay && Array.isArray(value) ? [...value, ...few] : few;
 }
 
 /** Returns a value of the right type for a field that the examples omit because it excludes another field. */
