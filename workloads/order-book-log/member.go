@@ -228,13 +228,14 @@ func (m *member) watch(leading <-chan bool) {
 	}))
 	ticker := time.NewTicker(m.bookSilence / 8)
 	defer ticker.Stop()
-	lastSeen := time.Now()
+	book := liveness{timeout: m.bookSilence}
+	book.seen(time.Now(), false)
 	transferLeadership := func(why string) {
 		if m.raft.State() != raft.Leader {
 			return
 		}
 		m.log.Warn(why + "; transferring leadership to another member")
-		lastSeen = time.Now()
+		book.seen(time.Now(), false)
 		// The leadership transfer fails if no other member can take over, and is retried later.
 		m.raft.LeadershipTransfer()
 	}
@@ -245,7 +246,7 @@ func (m *member) watch(leading <-chan bool) {
 		case isLeader := <-leading:
 			m.store.leads.Store(isLeader)
 			if isLeader {
-				lastSeen = time.Now()
+				book.seen(time.Now(), false)
 				m.beginEpoch()
 			}
 		case <-changes:
@@ -257,9 +258,9 @@ func (m *member) watch(leading <-chan bool) {
 			continue
 		case <-ticker.C:
 			if s := m.current(); s != nil && s.receivedFrame.Swap(false) {
-				lastSeen = time.Now()
+				book.seen(time.Now(), s.reportedBusy.Swap(false))
 			}
-			if time.Since(lastSeen) > m.bookSilence {
+			if book.isUnresponsive(time.Now()) {
 				transferLeadership("the leader's order book process is unresponsive")
 			}
 			continue

@@ -27,6 +27,8 @@ type session struct {
 	id uint64
 	// receivedFrame is true if the book has sent a frame since the last liveness check.
 	receivedFrame atomic.Bool
+	// reportedBusy is true if the book has reported a long command since the last liveness check.
+	reportedBusy atomic.Bool
 	// needsRoleUpdate is true if a role frame, which names the leader, must be sent to the book.
 	needsRoleUpdate atomic.Bool
 	isOver          atomic.Bool
@@ -153,6 +155,9 @@ func (s *session) read() error {
 		s.receivedFrame.Store(true)
 		switch kind {
 		case fromBookPing:
+			if len(body) > 8 {
+				s.reportedBusy.Store(true)
+			}
 		case fromBookPropose:
 			err = s.propose(body)
 		case fromBookNoSnapshot:

@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { type IncomingMessage, request } from 'node:http';
+import { json } from 'node:stream/consumers';
 import { setTimeout } from 'node:timers/promises';
 import type { PlaceCommand } from '../../order-book/exchange/command.ts';
 import { BUY } from '../../order-book/matching/book.ts';
@@ -20,10 +23,12 @@ export async function send(url: string, input: Input, size: number): Promise<Rec
   const responses: Record<string, number> = {};
   async function post(order: PlaceCommand): Promise<void> {
     const headers = { 'content-type': 'application/json', 'sluice-account': order.account };
-    const response = await fetch(`${url}/v1/orders`, { method: 'POST', headers, body: bodyOf(order) });
-    const { code = String(response.status) } = (await response.json()) as { code?: string };
+    // `fetch` would take as much CPU time as the three members.
+    const outgoing = request(`${url}/v1/orders`, { method: 'POST', headers }).end(bodyOf(order));
+    const [response] = (await once(outgoing, 'response')) as [IncomingMessage];
+    const { code = String(response.statusCode) } = (await json(response)) as { code?: string };
     responses[code] = (responses[code] ?? 0) + 1;
-    if (response.status === 429) await setTimeout(200).then(() => post(order));
+    if (response.statusCode === 429) await setTimeout(200).then(() => post(order));
   }
   for (const { name, orders } of stagesOf(input, size)) {
     const shared = orders[Symbol.iterator]();

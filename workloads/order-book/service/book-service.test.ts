@@ -81,16 +81,14 @@ it('delisting cancels the orders of a symbol, keeps its history, and frees one o
   const bid = { symbol: 'S0-EUR', side: 'buy', price: '5', quantity: '2' };
   const before = await startWith(0, []);
   const resting = await call(before, 'orders', bid);
-  expect(
-    await call(before, 'orders', { ...bid, side: 'sell', quantity: '1' }),
-  ).toMatchObject({ status: 'filled' });
+  expect(await call(before, 'orders', { ...bid, side: 'sell', quantity: '1' })).toMatchObject({ status: 'filled' });
   await call(before, 'orders', { ...bid, stopPrice: '9' });
   await call(before, 'orders', { ...bid, symbol: 'S1-EUR' });
   expect(before.store.exchange.orders.open).toBe(3);
   await stop(before);
   for (const open of [2, 3]) {
     const after = await startWith(1, ['S0-EUR']);
-    expect(await call(after, `orders/${resting.id}`)).toMatchObject({ status: 'canceled', filled: '1' });
+    expect(await call(after, `orders/${resting.id}`)).toMatchObject({ status: 'cancelled', filled: '1' });
     expect(JSON.stringify(await call(after, 'trades?symbol=S0-EUR'))).toContain('"price":"5"');
     expect(await call(after, 'orders', bid)).toMatchObject({ code: 'SLUICE_UNKNOWN_SYMBOL' });
     expect(await call(after, 'orders', { ...bid, symbol: 'S256-EUR' })).toMatchObject({ symbol: 'S256-EUR' });

@@ -62,6 +62,7 @@ const cases: readonly Case[] = [
     settings,
     ': string } export declare const defaults: Settings',
     '?: string } export declare const defaults: Required<Settings>',
+    'type Settings.name: may now be absent',
   ],
   ['a new export', run, 'interface Options', 'export interface Options'],
   ['a new optional input property', run, 'name?', 'limit?: number; name?'],

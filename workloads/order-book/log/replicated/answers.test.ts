@@ -180,5 +180,5 @@ test('progress within a long command reaches the sidecar while no timer can fire
   await lead(2);
   const before = server.frames;
   for (; nowMs < 3_000; nowMs += 10) log.reportProgress();
-  await until('the sidecar has a ping for every 250 ms', () => server.frames >= before + 8);
+  await until('the sidecar has a ping for every 500 ms', () => server.frames >= before + 3);
 });

@@ -106,6 +106,8 @@ export const followHello = (after: number): Buffer => frame(9, Buffer.from([PROT
 /** Encodes a proposal. `parts` are copied, so the caller may overwrite them immediately. */
 export const proposal = (number: number, ...parts: Uint8Array[]): Buffer => frame(2, u64(number), ...parts);
 export const ping = frame(3);
+/** A ping from within a long command. */
+export const busy = frame(3, Uint8Array.of(1));
 /** Encodes a chunk of snapshot `id`. A chunk without content marks the end of the snapshot. */
 export const snapshotChunk = (id: number, content?: Uint8Array): Buffer =>
   frame(4, u64(id), content ?? Buffer.alloc(0));

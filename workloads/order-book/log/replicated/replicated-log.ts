@@ -11,6 +11,7 @@ import { Proposals } from './proposals.ts';
 import {
   type AdminRequest,
   type AdminResponse,
+  busy,
   type Connect,
   encodeAdminRequest,
   hello,
@@ -108,7 +109,7 @@ export class ReplicatedLog implements CommandLog {
    * flight.
    */
   private pingsWithoutOutcome = 0;
-  private progressMs = 0;
+  private pingedMs = 0;
   private connection: Duplex | undefined;
   /** The connection, set only after the sidecar has sent its member ID. */
   private socket: Duplex | undefined;
@@ -273,6 +274,7 @@ export class ReplicatedLog implements CommandLog {
       this.connection = socket;
       socket.on('error', () => undefined);
       socket.write(hello(this.index));
+      this.pingedMs = clock.monotonic();
       const stopPinging = every(clock, PING_MS, () => this.ping(socket));
       try {
         await this.follow(socket);
@@ -290,17 +292,18 @@ export class ReplicatedLog implements CommandLog {
   }
 
   /**
-   * Tells the sidecar that the order book is applying commands, which blocks the ping timer. A leadership transfer would
-   * not help, because every member must apply the same commands.
+   * Tells the sidecar that the order book is applying commands, if they have blocked the ping timer. A leadership
+   * transfer would not help, because every member must apply the same commands.
    */
   reportProgress(): void {
     const nowMs = this.options.clock.monotonic();
-    if (nowMs - this.progressMs < PING_MS) return;
-    this.progressMs = nowMs;
-    this.socket?.write(ping);
+    if (nowMs - this.pingedMs < 2 * PING_MS) return;
+    this.pingedMs = nowMs;
+    this.socket?.write(busy);
   }
 
   private ping(socket: Duplex): void {
+    this.pingedMs = this.options.clock.monotonic();
     socket.write(ping);
     this.pingsWithoutOutcome = this.proposals.inFlight === 0 ? 0 : this.pingsWithoutOutcome + 1;
     if (this.pingsWithoutOutcome > MAX_PINGS_WITHOUT_OUTCOME)
