@@ -28,6 +28,20 @@ test('a long command reports its progress', () => {
   expect(exchange.onProgress).toHaveBeenCalledTimes(12);
 });
 
+test('fill-or-kill orders report progress while they scan the book and while they index it', () => {
+  const exchange = new Exchange();
+  exchange.limits = { maxOrdersPerAccount: 10_000, closedOrdersKept: 10 };
+  for (const command of listing) exchange.apply(command, 1);
+  for (let price = 1; price <= 9_000; price++) exchange.apply(place({ side: 1, price }), 1, 0);
+  const reportsProgress = (): boolean => {
+    const onProgress = vi.fn();
+    exchange.onProgress = onProgress;
+    exchange.apply(place({ account: 'b', timeInForce: 'FOK', price: 9_000, quantity: 1e6 }), 1, 0);
+    return onProgress.mock.calls.length > 1;
+  };
+  expect(Array.from({ length: 5 }, reportsProgress)).toEqual([true, true, true, true, false]);
+});
+
 test('the running open notional equals the sum over the open orders after any commands', () => {
   const property = fc.property(flow, (commands) => {
     const exchange = new Exchange();

@@ -121,11 +121,11 @@ export class Exchange {
 
   /** A function that is called every few milliseconds of matching or encoding, even within a command. It must not read the state. */
   get onProgress(): () => void {
-    return this.fills.onProgress;
+    return this.fills.reports.onProgress;
   }
 
   set onProgress(report: () => void) {
-    this.fills.onProgress = report;
+    this.fills.reports.onProgress = report;
   }
 
   get limits(): ExchangeLimits {

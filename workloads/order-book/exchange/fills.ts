@@ -8,8 +8,6 @@ import { CANCELLED, FILLED, FILLED_STATUS, PRICE, QUANTITY, REJECTED, STATE, UPD
 import { SIDE_BIT } from './terms.ts';
 import type { Trade } from './trade.ts';
 
-const PROGRESS_REPORTS = 4_096;
-
 /** Updates order records and records trades from the matching engine's reports. */
 export class Fills {
   /** The buffer that all books write reports to. It never grows: if it fills up, it is drained in mid-command. */
@@ -19,8 +17,6 @@ export class Fills {
   /** Collects the first `maxTrades` trades of the current command, if its caller needs them. */
   trades: Trade[] | undefined;
   maxTrades = 0;
-  onProgress: () => void = () => undefined;
-  private untilProgress = PROGRESS_REPORTS;
   private market: Market | undefined;
   private timeMs = 0;
   private readonly orders: OrderRegistry;
@@ -90,11 +86,8 @@ export class Fills {
       }
       if (hasListeners) events.report(market, type, slot, other);
     }
-    this.untilProgress -= reports.count;
+    reports.countWork(reports.count);
     reports.count = 0;
-    if (this.untilProgress > 0) return;
-    this.untilProgress = PROGRESS_REPORTS;
-    this.onProgress();
   }
 
   private amend(market: Market, slot: number, price: number, open: number): void {

@@ -17,6 +17,7 @@ export function copyOrders(from: Matcher, to: Matcher): void {
       orders.extras.set(extras.subarray(slot, slot + 8), copied);
     }
     if ((terms & LINKED) !== 0) linked.push(slot);
+    to.reports.countWork(1);
     return copied;
   };
   const at = (slot: number, word: number): number => words[slot + word] as number;

@@ -1,5 +1,6 @@
 import { NO_ASK } from './ladder.ts';
 import { type OrderRecords, OWNER_SHIFT, PRICE, SIDE_BIT, TERMS } from './order-records.ts';
+import type { Reports } from './reports.ts';
 import { VolumeTrees } from './volume-trees.ts';
 
 /** Word offsets within an order's entry: what the trees count for it, and what has happened to it since. */
@@ -18,13 +19,15 @@ const NODES_PER_ORDER = 2.5;
  */
 export class DepthIndex {
   private readonly orders: OrderRecords;
+  private readonly reports: Reports;
   /** Trees 0 and 1 hold the two sides, and tree `2 × owner + side` that owner's part. The best price has the lowest key. */
   private readonly trees: VolumeTrees;
   /** Four words for each order record, which has eight. */
   private entries = new Int32Array(0);
   private readonly changed: number[] = [];
 
-  constructor(orders: OrderRecords) {
+  constructor(orders: OrderRecords, reports: Reports) {
+    this.reports = reports;
     this.orders = orders;
     this.trees = new VolumeTrees(Math.ceil(NODES_PER_ORDER * orders.count));
   }
@@ -73,6 +76,7 @@ export class DepthIndex {
       entries[at + KEY] = key;
       entries[at + TREE] = tree;
       entries[at + CHANGE] = 0;
+      this.reports.countWork(1);
     }
     this.changed.length = 0;
   }

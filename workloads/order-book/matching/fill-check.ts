@@ -2,6 +2,7 @@ import { DepthIndex } from './depth-index.ts';
 import { NO_ASK } from './ladder.ts';
 import { NEXT, type OrderRecords, OWNER_SHIFT, TERMS } from './order-records.ts';
 import { BUY, type Queues, SELL, type Side } from './queues.ts';
+import type { Reports } from './reports.ts';
 
 /** A scan of this many orders costs about as much as a query of the index. */
 const SHORT_SCAN = 32;
@@ -15,10 +16,12 @@ const SCANS_PER_BUILD = 2;
 export class FillCheck {
   private readonly queues: Queues;
   private readonly orders: OrderRecords;
+  private readonly reports: Reports;
   /** The orders that long scans have visited since the index was last discarded. */
   private scanned = 0;
 
-  constructor(queues: Queues, orders: OrderRecords) {
+  constructor(queues: Queues, orders: OrderRecords, reports: Reports) {
+    this.reports = reports;
     this.queues = queues;
     this.orders = orders;
   }
@@ -36,7 +39,7 @@ export class FillCheck {
   }
 
   private buildIndex(): void {
-    const index = new DepthIndex(this.orders);
+    const index = new DepthIndex(this.orders, this.reports);
     for (const side of [BUY, SELL] as const) this.queues.each(side, (slot) => index.touch(slot, true));
     this.queues.index = index;
     this.scanned = 0;
@@ -51,6 +54,7 @@ export class FillCheck {
     while (missing > 0 && price !== 0 && price !== NO_ASK && (side === BUY ? price >= limit : price <= limit)) {
       for (let slot = queues.headAt(price); slot !== 0; slot = words[slot + NEXT] as number) {
         if (++visited > SHORT_SCAN) this.scanned++;
+        this.reports.countWork(1);
         if ((words[slot + TERMS] as number) >> OWNER_SHIFT !== own) missing -= orders.open(slot);
         else if (!passesOver) return false;
       }

@@ -65,7 +65,7 @@ export class Matcher {
     this.orders = orders;
     this.queues = new Queues(orders, budget);
     this.budget = budget;
-    this.fillCheck = new FillCheck(this.queues, orders);
+    this.fillCheck = new FillCheck(this.queues, orders, reports);
     this.call = new Call(orders);
   }
 

@@ -46,6 +46,7 @@ export const Reason = {
 
 /** Words per record: type | side << 8 | reason << 16, price, quantity, sequence, id (float64), counterparty id (float64). */
 export const REPORT_WORDS = 8;
+const PROGRESS_STEPS = 4_096;
 
 /**
  * A preallocated buffer of reports. The engine fills it, and its owner empties it by setting `count` to 0. If it fills
@@ -58,6 +59,9 @@ export class Reports {
   doubles: Float64Array;
   /** Number of records in the buffer. */
   count = 0;
+  /** Called at intervals during a long message. It must not use the book. */
+  onProgress: () => void = () => undefined;
+  private untilProgress = PROGRESS_STEPS;
   private readonly overflow: (reports: Reports) => void;
 
   /** `capacity` is the number of records that fit before `overflow` is called. The default `overflow` doubles it. */
@@ -65,6 +69,14 @@ export class Reports {
     this.words = new Int32Array(capacity * REPORT_WORDS);
     this.doubles = new Float64Array(this.words.buffer);
     this.overflow = overflow;
+  }
+
+  /** Counts `steps` of work, each about as long as one report or the visit of one order. */
+  countWork(steps: number): void {
+    this.untilProgress -= steps;
+    if (this.untilProgress > 0) return;
+    this.untilProgress = PROGRESS_STEPS;
+    this.onProgress();
   }
 
   grow(): void {
