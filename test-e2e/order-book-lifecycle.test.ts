@@ -5,6 +5,8 @@ import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { applyBook, leaderWith } from '../hack/chaos/book-failover/book.ts';
 import { startBucket } from '../hack/chaos/book-failover/bucket.ts';
 import { finishClientPod, startClientPod } from '../hack/chaos/harness/client-pod.ts';
+import { attempt } from '../hack/local/cluster/command.ts';
+import { CONTEXT, clusterEnv } from '../hack/local/cluster/env.ts';
 import { kubectlSluice } from '../hack/local/deploy/plugin.ts';
 import { temporaryDirectory } from '../hack/test/stored-formats/testing/temporary-directory.ts';
 import { LONG_TAG } from '../hack/test/tier.ts';
@@ -225,7 +227,14 @@ test('an expired certificate reaches a condition, an event and the plugin, for a
     await applyCounter(namespace, { replicas: 1, tls });
     for (const resource of ['ob/spot', 'sequencecounter/ids']) {
       await kubectl('-n', namespace, 'wait', '--for=condition=Degraded', '--timeout=180s', resource);
-      await expect(kubectlSluice(namespace, 'status', resource)).rejects.toThrow('The certificate in use expired');
+      const { env } = await clusterEnv();
+      const status = await attempt('./kubectl-sluice', ['status', resource, '--context', CONTEXT, '-n', namespace], {
+        env,
+      });
+      expect(status).toMatchObject({
+        code: 1,
+        stdout: expect.stringMatching(/PersistentError.*certificate\s+in\s+use/s),
+      });
     }
     const events = () =>
       kubectl('-n', namespace, 'get', 'events', '--field-selector=reason=PersistentError', '-o', 'name');
