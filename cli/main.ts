@@ -2,11 +2,11 @@
 import { EXIT_USAGE } from '@sluice/contract';
 import { systemClock } from '@sluice/runtime';
 import { Command, CommanderError, Option } from 'commander';
-import { createScreen, type Step } from '../hack/local/screen/screen.ts';
 import { type AppOutcome, deployApps } from './deploy/deploy-apps.ts';
 import { DEFAULT_NAMESPACE } from './deploy/destination.ts';
 import { type StrategyName, strategies } from './deploy/release.ts';
 import { formatManifest } from './manifests/manifest-files.ts';
+import { createScreen, type Step } from './screen/screen.ts';
 
 /** The shell's conventional exit code for a process terminated by SIGINT. */
 const EXIT_INTERRUPTED = 130;

@@ -1,8 +1,8 @@
 import { systemClock } from '@sluice/runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { createScreen, during } from '../cli/screen/screen.ts';
 import { endConformance, runConformanceTests } from '../hack/local/gateway/conformance.ts';
 import { installGateway, throughGateway } from '../hack/local/gateway/install.ts';
-import { createScreen, during } from '../hack/local/screen/screen.ts';
 import { LONG_TAG } from '../hack/test/tier.ts';
 import type { Cluster } from './cluster.ts';
 import { complete, reasonIs, scene, spec, useShop } from './shop.ts';

@@ -1,12 +1,12 @@
 import { systemClock } from '@sluice/runtime';
 import type { TestProject } from 'vitest/node';
+import { createScreen, during } from '../cli/screen/screen.ts';
 import { buildImages } from '../hack/build/images/build.ts';
 import { installAddon } from '../hack/local/cluster/addons/install.ts';
 import { loadImages, up } from '../hack/local/cluster/env.ts';
 import { kubectlFor } from '../hack/local/deploy/kubectl.ts';
 import { installOperator, type OperatorRefs, operatorImages } from '../hack/local/deploy/operator.ts';
 import { prometheusImage } from '../hack/local/deploy/prometheus.ts';
-import { createScreen, during } from '../hack/local/screen/screen.ts';
 import { tier } from '../hack/test/tier.ts';
 
 const SAMPLES = ['go-app', 'node-app', 'nats', 'trade-history'] as const;

@@ -8,13 +8,13 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { AppDeployment } from '@sluice/api';
 import { Deployment, eventually, type KubeClient, type KubeObject, type Resource } from '@sluice/runtime';
+import { during } from '../../cli/screen/screen.ts';
 import {
   CampaignEnvironment,
   type CampaignEnvironmentParts,
   countOf,
 } from '../../hack/chaos/harness/campaign-environment.ts';
 import { openPort, openPortName } from '../../hack/local/deploy/expose.ts';
-import { during } from '../../hack/local/screen/screen.ts';
 import { type HeldConnections, holdConnections } from '../../workloads/node-app/load/hold-connections.ts';
 import { startArgoRollouts } from './argo.ts';
 import { servers, serversImage } from './image.ts';

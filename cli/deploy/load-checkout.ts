@@ -17,7 +17,7 @@ export interface Checkout {
 
 /** Returns undefined in the installed command, which is a bundle. The path is computed so that bundlers skip it. */
 export async function loadCheckout(): Promise<Checkout | undefined> {
-  const path = join(import.meta.dirname, 'checkout.ts');
+  const path = join(import.meta.dirname, '../../hack/local/checkout/checkout.ts');
   if (!existsSync(path)) return undefined;
   return ((await import(pathToFileURL(path).href)) as { checkout: Checkout }).checkout;
 }

@@ -1,5 +1,5 @@
 import { systemClock } from '@sluice/runtime/clock';
-import { createScreen, during } from '../../local/screen/screen.ts';
+import { createScreen, during } from '../../../cli/screen/screen.ts';
 
 /** Runs one named part of a build and shows its progress. */
 export type RunTask = <T>(name: string, work: () => Promise<T>) => Promise<T>;

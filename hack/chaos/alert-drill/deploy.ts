@@ -1,8 +1,8 @@
 import { eventually, PersistentVolumeClaim } from '@sluice/runtime';
+import type { Step } from '../../../cli/screen/screen.ts';
 import { LAST_SERVING } from '../../build/generate/alerts/outages.ts';
 import { writeOverlay } from '../../local/deploy/overlay.ts';
 import { querySeries } from '../../local/deploy/prometheus-api.ts';
-import type { Step } from '../../local/screen/screen.ts';
 import { startClientPod } from '../harness/client-pod.ts';
 import { type DrillEnvironment, patience } from './drill-environment.ts';
 import { hasLabels } from './receiver.ts';

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pause, systemClock } from '@sluice/runtime';
-import { during, type Step } from '../../local/screen/screen.ts';
+import { during, type Step } from '../../../cli/screen/screen.ts';
 import { deployWorkloads } from './deploy.ts';
 import { type DrillEnvironment, TRANSCRIPTS } from './drill-environment.ts';
 import { checkExpressions, shippedExpressions } from './expressions.ts';

@@ -1,7 +1,7 @@
+import type { Step } from '../../../cli/screen/screen.ts';
 import { ruleSelectors } from '../../build/generate/alerts/selectors.ts';
 import { dashboardQueries } from '../../build/generate/dashboards/index.ts';
 import { querySeries } from '../../local/deploy/prometheus-api.ts';
-import type { Step } from '../../local/screen/screen.ts';
 import { SCRAPE_SECONDS } from './monitoring.ts';
 
 /** Grafana's `$__rate_interval` is at least four scrape intervals. */

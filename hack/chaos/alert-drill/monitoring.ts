@@ -1,10 +1,10 @@
 import { readFile } from 'node:fs/promises';
 import { parse, stringify } from 'yaml';
+import type { Step } from '../../../cli/screen/screen.ts';
 import { installAlertmanager } from '../../local/deploy/alertmanager.ts';
 import type { Kubectl } from '../../local/deploy/kubectl.ts';
 import type { OverlayChanges } from '../../local/deploy/overlay.ts';
 import { installPrometheus } from '../../local/deploy/prometheus.ts';
-import type { Step } from '../../local/screen/screen.ts';
 import { onControlPlane } from '../harness/client-pod.ts';
 import { withWebhook } from './receiver.ts';
 

@@ -1,8 +1,8 @@
 import { eventually, Pod, pause, systemClock } from '@sluice/runtime';
+import type { Step } from '../../../cli/screen/screen.ts';
 import { OPERATOR_NAMESPACE } from '../../local/deploy/operator.ts';
 import { type Labels, querySeries } from '../../local/deploy/prometheus-api.ts';
 import { rolledOut } from '../../local/deploy/rollout.ts';
-import type { Step } from '../../local/screen/screen.ts';
 import { type DrillEnvironment, patience } from './drill-environment.ts';
 import { SCRAPE_SECONDS } from './monitoring.ts';
 import { hasLabels } from './receiver.ts';

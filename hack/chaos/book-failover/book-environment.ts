@@ -1,8 +1,8 @@
 import { OrderBook, type OrderBookMember, type OrderBookSpec } from '@sluice/api';
 import { eventually, type KubeClient, Pod } from '@sluice/runtime';
+import { during } from '../../../cli/screen/screen.ts';
 import { buildImages } from '../../build/images/build.ts';
 import { loadImages } from '../../local/cluster/env.ts';
-import { during } from '../../local/screen/screen.ts';
 import { CampaignEnvironment, type CampaignEnvironmentParts } from '../harness/campaign-environment.ts';
 import { linesDuring, longestOutage, waitForResponses } from '../harness/outage.ts';
 import { applyBook, leadershipTermOf, leaderWith } from './book.ts';

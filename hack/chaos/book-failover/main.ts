@@ -4,8 +4,8 @@
  * exits with 1 if an order was lost, duplicated or missing from a read.
  */
 import { parseArgs } from 'node:util';
+import { during } from '../../../cli/screen/screen.ts';
 import { deleteCrashLoopingPods } from '../../local/deploy/containers.ts';
-import { during } from '../../local/screen/screen.ts';
 import { countOf } from '../harness/campaign-environment.ts';
 import { gap } from '../harness/outage.ts';
 import { BookEnvironment, type ClientObservation, setExitCode } from './book-environment.ts';

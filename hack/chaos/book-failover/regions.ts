@@ -5,8 +5,8 @@
  */
 import { parseArgs } from 'node:util';
 import { eventually } from '@sluice/runtime';
+import { during } from '../../../cli/screen/screen.ts';
 import { withoutNode } from '../../local/deploy/containers.ts';
-import { during } from '../../local/screen/screen.ts';
 import { countOf } from '../harness/campaign-environment.ts';
 import { BookEnvironment, setExitCode } from './book-environment.ts';
 

@@ -4,10 +4,10 @@
  * a read.
  */
 import { parseArgs } from 'node:util';
+import { during } from '../../../cli/screen/screen.ts';
 import { buildImages, defaultVersion } from '../../build/images/build.ts';
 import { loadImages } from '../../local/cluster/env.ts';
 import { installOperator, operatorImages } from '../../local/deploy/operator.ts';
-import { during } from '../../local/screen/screen.ts';
 import { countOf } from '../harness/campaign-environment.ts';
 import { gap } from '../harness/outage.ts';
 import { BookEnvironment, type ClientObservation, setExitCode } from './book-environment.ts';

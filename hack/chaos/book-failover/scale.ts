@@ -4,7 +4,7 @@
  * at the end, and exits with 1 if an order was lost, duplicated or missing from a read.
  */
 import { parseArgs } from 'node:util';
-import { during } from '../../local/screen/screen.ts';
+import { during } from '../../../cli/screen/screen.ts';
 import { countOf } from '../harness/campaign-environment.ts';
 import { BookEnvironment, setExitCode } from './book-environment.ts';
 

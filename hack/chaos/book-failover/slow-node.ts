@@ -5,9 +5,9 @@
 import { parseArgs } from 'node:util';
 import { OrderBook } from '@sluice/api';
 import { eventually, pause, systemClock } from '@sluice/runtime';
+import { during } from '../../../cli/screen/screen.ts';
 import { throttleDisk } from '../../local/deploy/containers.ts';
 import { kubectlSluice } from '../../local/deploy/plugin.ts';
-import { during } from '../../local/screen/screen.ts';
 import { countOf } from '../harness/campaign-environment.ts';
 import { BookEnvironment, setExitCode } from './book-environment.ts';
 

@@ -5,9 +5,9 @@
 import { parseArgs } from 'node:util';
 import { SequenceCounter } from '@sluice/api';
 import { eventually, Node, Pod, pause, systemClock } from '@sluice/runtime';
+import { during } from '../../../cli/screen/screen.ts';
 import { buildImages } from '../../build/images/build.ts';
 import { loadImages } from '../../local/cluster/env.ts';
-import { during } from '../../local/screen/screen.ts';
 import { applyBook, leadershipTermOf, leaderWith } from '../book-failover/book.ts';
 import { CampaignEnvironment, countOf } from '../harness/campaign-environment.ts';
 

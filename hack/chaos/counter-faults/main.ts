@@ -5,7 +5,7 @@
  */
 import { parseArgs } from 'node:util';
 import { systemClock } from '@sluice/runtime';
-import { createScreen, during } from '../../local/screen/screen.ts';
+import { createScreen, during } from '../../../cli/screen/screen.ts';
 import { countOf, oneOf } from '../harness/campaign-environment.ts';
 import { runApiOutage, runUpgrades } from './availability.ts';
 import { type FaultCampaign, runFaults } from './faults.ts';

@@ -6,10 +6,10 @@
 import { parseArgs } from 'node:util';
 import { ledgerName } from '@sluice/contract';
 import { Lease } from '@sluice/runtime';
+import { during } from '../../../cli/screen/screen.ts';
 import { buildImages } from '../../build/images/build.ts';
 import { loadImages } from '../../local/cluster/env.ts';
 import { deleteCrashLoopingPods, freezeContainer, killContainer } from '../../local/deploy/containers.ts';
-import { during } from '../../local/screen/screen.ts';
 import { CounterEnvironment, isReady, NAME } from '../counter-stores/counter-environment.ts';
 import { countOf } from '../harness/campaign-environment.ts';
 import { gap, linesDuring, longestOutage, waitForResponses } from '../harness/outage.ts';

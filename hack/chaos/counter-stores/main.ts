@@ -6,10 +6,10 @@
 import { parseArgs } from 'node:util';
 import { SequenceCounter, STORE_KEY } from '@sluice/api';
 import { Pod } from '@sluice/runtime';
+import { during } from '../../../cli/screen/screen.ts';
 import { type CounterLoadFigures, runCounterLoad } from '../../../workloads/sequence-counter/load/run-counter-load.ts';
 import { hostAddress } from '../../local/cluster/env.ts';
 import { openPort } from '../../local/deploy/expose.ts';
-import { during } from '../../local/screen/screen.ts';
 import { startEtcd } from '../../test/servers/etcd.ts';
 import { startPostgres } from '../../test/servers/postgres.ts';
 import { startRedis } from '../../test/servers/redis.ts';

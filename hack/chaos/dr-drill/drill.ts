@@ -1,7 +1,7 @@
 import { eventually, systemClock } from '@sluice/runtime';
+import { during, type Screen } from '../../../cli/screen/screen.ts';
 import { onEngine } from '../../local/deploy/containers.ts';
 import { kubectlSluice } from '../../local/deploy/plugin.ts';
-import { during, type Screen } from '../../local/screen/screen.ts';
 import type { Bucket } from '../book-failover/bucket.ts';
 import { bidsOf } from '../foreign-cluster/bids.ts';
 import { QUANTITY } from '../foreign-cluster/ledger.ts';

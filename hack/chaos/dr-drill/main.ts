@@ -2,7 +2,7 @@
  * `make dr-drill`: loses a second kind cluster under load, promotes its standby in the local cluster, and lets the old
  * site return. Prints one JSON line. See docs/operations/disaster-recovery.md.
  */
-import { during } from '../../local/screen/screen.ts';
+import { during } from '../../../cli/screen/screen.ts';
 import { startBucket } from '../book-failover/bucket.ts';
 import { CampaignEnvironment } from '../harness/campaign-environment.ts';
 import { runDrill } from './drill.ts';

@@ -2,6 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connectKubeconfig } from '@sluice/runtime';
+import type { Step } from '../../../cli/screen/screen.ts';
 import { run } from '../../local/cluster/command.ts';
 import { clusterEnv } from '../../local/cluster/env.ts';
 import { singleNodeConfig } from '../../local/cluster/kind-config.ts';
@@ -9,7 +10,6 @@ import { layout } from '../../local/cluster/layout.ts';
 import { readState } from '../../local/cluster/state.ts';
 import { type Kubectl, kubectlFor } from '../../local/deploy/kubectl.ts';
 import { installOperator, operatorImages } from '../../local/deploy/operator.ts';
-import type { Step } from '../../local/screen/screen.ts';
 import { NAMESPACE, Site } from './site.ts';
 
 const NAME = 'sluice-primary';

@@ -1,9 +1,9 @@
 import { FleetUpgrade, type FleetUpgradeSpec, type FleetUpgradeStatus, OrderBook, SequenceCounter } from '@sluice/api';
 import { eventually, type KubeObject, Pod, type Resource } from '@sluice/runtime';
+import { during, type Step } from '../../../cli/screen/screen.ts';
 import { buildImages, defaultVersion } from '../../build/images/build.ts';
 import { loadImages } from '../../local/cluster/env.ts';
 import { installOperator, operatorImages } from '../../local/deploy/operator.ts';
-import { during, type Step } from '../../local/screen/screen.ts';
 import { finishOrderFlow, type OrderFlow, startOrderFlow } from '../book-failover/order-flow.ts';
 import { finishNumberFlow, type NumberFlow, startNumberFlow } from '../counter-outages/number-flow.ts';
 import { CampaignEnvironment } from '../harness/campaign-environment.ts';

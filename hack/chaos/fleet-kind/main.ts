@@ -2,7 +2,7 @@
  * `make fleet-kind`: upgrades three order books and three counters on the kind cluster under load, first to a working
  * version, then to a broken one, and then to its fix. Prints one line of JSON, and exits with 1 if a check failed.
  */
-import { during } from '../../local/screen/screen.ts';
+import { during } from '../../../cli/screen/screen.ts';
 import { FleetEnvironment, versions } from './fleet-environment.ts';
 
 const environment = await FleetEnvironment.prepare();

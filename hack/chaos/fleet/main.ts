@@ -4,7 +4,7 @@
  */
 import { parseArgs } from 'node:util';
 import { systemClock } from '@sluice/runtime';
-import { createScreen, during } from '../../local/screen/screen.ts';
+import { createScreen, during } from '../../../cli/screen/screen.ts';
 import { countOf } from '../harness/campaign-environment.ts';
 import { noViolations, type Violations } from './ledger.ts';
 import { type Outcome, simulate } from './simulation.ts';

@@ -2,9 +2,9 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AppDeployment } from '@sluice/api';
 import { eventually } from '@sluice/runtime';
+import type { Step } from '../../../cli/screen/screen.ts';
 import { holdConnections } from '../../../workloads/node-app/load/hold-connections.ts';
 import { run } from '../../local/cluster/command.ts';
-import type { Step } from '../../local/screen/screen.ts';
 import { type ForeignCluster, NAMESPACE, patience } from './cluster.ts';
 import type { Release } from './install.ts';
 

@@ -1,6 +1,6 @@
 import { OrderBook } from '@sluice/api';
 import { eventually, HopelessError } from '@sluice/runtime';
-import type { Step } from '../../local/screen/screen.ts';
+import type { Step } from '../../../cli/screen/screen.ts';
 import { applyBook, leaderWith } from '../book-failover/book.ts';
 import { bidsOf } from './bids.ts';
 import { type ForeignCluster, NAMESPACE, patience } from './cluster.ts';

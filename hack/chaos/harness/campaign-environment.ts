@@ -1,9 +1,9 @@
 import { connectKubeconfig, type KubeClient, systemClock } from '@sluice/runtime';
+import { createScreen, during, type Screen } from '../../../cli/screen/screen.ts';
 import { installAddon } from '../../local/cluster/addons/install.ts';
 import { CONTEXT, up } from '../../local/cluster/env.ts';
 import { type Kubectl, kubectlFor } from '../../local/deploy/kubectl.ts';
 import { installOperator, operatorImages } from '../../local/deploy/operator.ts';
-import { createScreen, during, type Screen } from '../../local/screen/screen.ts';
 
 /** The constructor arguments of a `CampaignEnvironment`. */
 export interface CampaignEnvironmentParts {

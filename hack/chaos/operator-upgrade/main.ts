@@ -3,6 +3,7 @@
  * the workloads. Prints one JSON line. See docs/development/compatibility.md.
  */
 import { connectKubeconfig, systemClock } from '@sluice/runtime';
+import { createScreen, during } from '../../../cli/screen/screen.ts';
 import { helmPath } from '../../build/chart/helm.ts';
 import { buildImages } from '../../build/images/build.ts';
 import { installAddon } from '../../local/cluster/addons/install.ts';
@@ -10,7 +11,6 @@ import { CONTEXT, loadImages, up } from '../../local/cluster/env.ts';
 import { kubectlFor } from '../../local/deploy/kubectl.ts';
 import { operatorImages } from '../../local/deploy/operator.ts';
 import { uninstallOperator } from '../../local/deploy/uninstall.ts';
-import { createScreen, during } from '../../local/screen/screen.ts';
 import { installPreviousRelease, migrateToChart, PREVIOUS_RELEASE, upgradeCatalog } from './installation.ts';
 import { type RequestCounts, startLoad } from './load.ts';
 import { restartedPods } from './restarts.ts';

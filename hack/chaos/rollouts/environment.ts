@@ -1,8 +1,8 @@
 import { AppDeployment } from '@sluice/api';
 import { eventually, type KubeObject, Pod } from '@sluice/runtime';
+import { during } from '../../../cli/screen/screen.ts';
 import { buildImages } from '../../build/images/build.ts';
 import { loadImages } from '../../local/cluster/env.ts';
-import { during } from '../../local/screen/screen.ts';
 import { CampaignEnvironment, type CampaignEnvironmentParts } from '../harness/campaign-environment.ts';
 
 /** The apps that are rolled out. */

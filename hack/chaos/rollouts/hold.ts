@@ -7,12 +7,12 @@
 import { parseArgs } from 'node:util';
 import type { ConnectionOutcomes } from '@sluice/api';
 import { eventually } from '@sluice/runtime';
+import { during } from '../../../cli/screen/screen.ts';
 import { type HeldConnections, holdConnections } from '../../../workloads/node-app/load/hold-connections.ts';
 import { exposeAt, openPort, podsOf } from '../../local/deploy/expose.ts';
 import { killOperator } from '../../local/deploy/operator.ts';
 import { gateway, installGateway, throughGateway } from '../../local/gateway/install.ts';
 import { ask } from '../../local/gateway/request.ts';
-import { during } from '../../local/screen/screen.ts';
 import { countOf } from '../harness/campaign-environment.ts';
 import { APPS, type App, progressOf, RolloutEnvironment } from './environment.ts';
 

@@ -7,13 +7,13 @@ import {
   type KubeObject,
   type Resource,
 } from '@sluice/runtime';
+import { during, type Screen, type Step } from '../../../cli/screen/screen.ts';
 import { buildImages } from '../../build/images/build.ts';
 import { CONTEXT, loadImages } from '../cluster/env.ts';
 import type { Kubectl } from '../deploy/kubectl.ts';
 import { installOperator, operatorImages } from '../deploy/operator.ts';
 import { writeOverlay } from '../deploy/overlay.ts';
 import { rolledOut } from '../deploy/rollout.ts';
-import { during, type Screen, type Step } from '../screen/screen.ts';
 import { DEMO_NAMESPACE } from './endpoints.ts';
 import { apps, deployFirst, versions } from './rollouts.ts';
 

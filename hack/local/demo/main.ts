@@ -1,9 +1,9 @@
 /** `make demo` and `make demo-clean`. The demo exits with 0 only if every figure meets its expectation. */
 import { systemClock } from '@sluice/runtime';
+import { createScreen, during, type Screen, timingTable } from '../../../cli/screen/screen.ts';
 import { up } from '../cluster/env.ts';
 import { kubectlFor } from '../deploy/kubectl.ts';
 import { mustBuildPrometheus } from '../deploy/prometheus.ts';
-import { createScreen, during, type Screen, timingTable } from '../screen/screen.ts';
 import { bringUp } from './bring-up.ts';
 import { addresses, cleanDemo, monitoringAddresses } from './ending.ts';
 import { DEMO_NAMESPACE } from './endpoints.ts';

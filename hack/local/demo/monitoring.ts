@@ -1,11 +1,11 @@
 import { eventually, type KubeClient, Pod } from '@sluice/runtime';
+import { during, type Screen } from '../../../cli/screen/screen.ts';
 import { hasRegistry } from '../cluster/env.ts';
 import { installAlertmanager } from '../deploy/alertmanager.ts';
 import { GRAFANA_URL, installGrafana } from '../deploy/grafana.ts';
 import type { Kubectl } from '../deploy/kubectl.ts';
 import { installPrometheus } from '../deploy/prometheus.ts';
 import { activeTargets, loadedRules, type Target } from '../deploy/prometheus-api.ts';
-import { during, type Screen } from '../screen/screen.ts';
 import { type Figure, informational } from './figures.ts';
 import { OUTAGE_PATIENCE } from './request.ts';
 

@@ -1,5 +1,5 @@
+import type { Step } from '../../../cli/screen/screen.ts';
 import { runOrderLoad } from '../../../workloads/order-book-verification/load/run-order-load.ts';
-import type { Step } from '../screen/screen.ts';
 import { urls } from './endpoints.ts';
 import { exactly, type Figure, informational } from './figures.ts';
 import { requestWithRetries } from './request.ts';

@@ -1,12 +1,12 @@
 import { AppDeployment } from '@sluice/api';
 import { eventually, type KubeClient } from '@sluice/runtime';
 import { type AppOutcome, deployApps } from '../../../cli/deploy/deploy-apps.ts';
+import type { Step } from '../../../cli/screen/screen.ts';
 import {
   type HeldConnections,
   type HoldLedger,
   holdConnections,
 } from '../../../workloads/node-app/load/hold-connections.ts';
-import type { Step } from '../screen/screen.ts';
 import { DEMO_NAMESPACE, urls } from './endpoints.ts';
 import { exactly, type Figure, informational } from './figures.ts';
 import type { NodeWatch } from './nodes.ts';

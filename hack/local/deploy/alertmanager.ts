@@ -1,3 +1,4 @@
+import type { Step } from '../../../cli/screen/screen.ts';
 import { run } from '../cluster/command.ts';
 import { baseImage, clusterEnv, hasRegistry, loadImages } from '../cluster/env.ts';
 import { ALERTMANAGER_PROGRAM, ALERTMANAGER_VERSION } from '../cluster/from-source/alertmanager.ts';
@@ -5,7 +6,6 @@ import { ensureBinaries } from '../cluster/from-source/binaries.ts';
 import { imageId } from '../cluster/from-source/engine.ts';
 import { layout } from '../cluster/layout.ts';
 import { publishedImages } from '../cluster/published-images.ts';
-import type { Step } from '../screen/screen.ts';
 import type { Kubectl } from './kubectl.ts';
 import { type OverlayChanges, writeOverlay } from './overlay.ts';
 import { MONITORING_NAMESPACE } from './prometheus.ts';

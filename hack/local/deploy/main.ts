@@ -5,8 +5,8 @@
  */
 import { parseArgs } from 'node:util';
 import { systemClock } from '@sluice/runtime';
+import { createScreen, during } from '../../../cli/screen/screen.ts';
 import { CONTEXT, up } from '../cluster/env.ts';
-import { createScreen, during } from '../screen/screen.ts';
 import { kubectlFor } from './kubectl.ts';
 import { installOperator, operatorImages } from './operator.ts';
 import { uninstallOperator } from './uninstall.ts';

@@ -1,8 +1,8 @@
 import { type KubeClient, Pod } from '@sluice/runtime';
+import type { Step } from '../../../cli/screen/screen.ts';
 import { buildImages } from '../../build/images/build.ts';
 import { catalogImages, catalogYaml, imageCatalog, type LaterVersions } from '../../build/images/catalog.ts';
 import { loadImages } from '../cluster/env.ts';
-import type { Step } from '../screen/screen.ts';
 import { killContainer } from './containers.ts';
 import type { Kubectl } from './kubectl.ts';
 import { writeOverlay } from './overlay.ts';

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { systemClock } from '@sluice/runtime';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { parse } from 'yaml';
+import { createScreen, during } from '../../../cli/screen/screen.ts';
 import { goPrograms } from '../cluster/from-source/go-programs.ts';
 import { programImage } from '../cluster/from-source/program-image.ts';
 import { layout } from '../cluster/layout.ts';
 import { publishedImages } from '../cluster/published-images.ts';
-import { createScreen, during } from '../screen/screen.ts';
 import { installPrometheus } from './prometheus.ts';
 
 const available = {

@@ -1,11 +1,11 @@
 import { resolve } from 'node:path';
+import type { Step } from '../../../cli/screen/screen.ts';
 import { clusterEnv, hasRegistry } from '../cluster/env.ts';
 import { contentDigest } from '../cluster/files.ts';
 import { imageId } from '../cluster/from-source/engine.ts';
 import { goPrograms } from '../cluster/from-source/go-programs.ts';
 import { loadProgramImage, programImage } from '../cluster/from-source/program-image.ts';
 import { publishedImages } from '../cluster/published-images.ts';
-import type { Step } from '../screen/screen.ts';
 import type { Kubectl } from './kubectl.ts';
 import { type OverlayChanges, writeOverlay } from './overlay.ts';
 import { rolledOut } from './rollout.ts';

@@ -1,5 +1,5 @@
 import { eventually } from '@sluice/runtime';
-import type { Step } from '../screen/screen.ts';
+import type { Step } from '../../../cli/screen/screen.ts';
 import type { Kubectl } from './kubectl.ts';
 
 const DEADLINE_MS = 180_000;

@@ -1,4 +1,4 @@
-import type { Step } from '../screen/screen.ts';
+import type { Step } from '../../../cli/screen/screen.ts';
 import type { Kubectl } from './kubectl.ts';
 
 /**

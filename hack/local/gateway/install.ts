@@ -1,4 +1,5 @@
 import { dirname, join } from 'node:path';
+import type { Step } from '../../../cli/screen/screen.ts';
 import { hasRegistry, loadImages } from '../cluster/env.ts';
 import { downloadFromConda } from '../cluster/from-source/conda.ts';
 import { moduleSources } from '../cluster/from-source/go-programs.ts';
@@ -6,7 +7,6 @@ import { buildProgramImage } from '../cluster/from-source/program-image.ts';
 import type { Kubectl } from '../deploy/kubectl.ts';
 import { writeOverlay } from '../deploy/overlay.ts';
 import { rolledOut } from '../deploy/rollout.ts';
-import type { Step } from '../screen/screen.ts';
 
 const VERSION = '3.7.1';
 

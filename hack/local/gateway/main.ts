@@ -1,8 +1,8 @@
 /** `make gateway`: installs a Gateway in the kind cluster for trying out `spec.expose`. */
 import { systemClock } from '@sluice/runtime';
+import { createScreen, during } from '../../../cli/screen/screen.ts';
 import { up } from '../cluster/env.ts';
 import { kubectlFor } from '../deploy/kubectl.ts';
-import { createScreen, during } from '../screen/screen.ts';
 import { gateway, installGateway } from './install.ts';
 
 const screen = createScreen(systemClock, process.stderr);

@@ -4,12 +4,12 @@
  */
 import { existsSync, realpathSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { buildImages } from '../../hack/build/images/build.ts';
-import { imageNames, isImageName } from '../../hack/build/images/sources.ts';
-import { CONTEXT, clusterEnv, loadImages } from '../../hack/local/cluster/env.ts';
-import type { Checkout } from './load-checkout.ts';
+import type { Checkout } from '../../../cli/deploy/load-checkout.ts';
+import { buildImages } from '../../build/images/build.ts';
+import { imageNames, isImageName } from '../../build/images/sources.ts';
+import { CONTEXT, clusterEnv, loadImages } from '../cluster/env.ts';
 
-const workloads = realpathSync(resolve(import.meta.dirname, '../../workloads'));
+const workloads = realpathSync(resolve(import.meta.dirname, '../../../workloads'));
 const sampleNames = imageNames.filter((name) => existsSync(join(workloads, name, 'app.yaml'))).sort();
 
 export const checkout: Checkout = {
