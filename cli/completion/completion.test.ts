@@ -8,7 +8,7 @@ test.for([
   ['st', 'status :4'],
   ['_', ':4'],
   ['-n status rollout re', 'resume retry restart :4'],
-  ['fleet -A --t', '--trouble :4'],
+  ['fleet -A --unh', '--unhealthy :4'],
   ['rollout undo shop --k', '--kubeconfig :4'],
   ['status --help', '--help :4'],
   ['fleet -o ', 'json yaml :4'],

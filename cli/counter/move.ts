@@ -17,14 +17,14 @@ export interface Destination {
   readonly to: keyof typeof storeTypes;
   readonly secret?: string;
   readonly table?: string;
-  readonly rehearse?: boolean;
+  readonly checkOnly?: boolean;
 }
 
 /** Returns the merge patch for `spec.store`. Throws if the replicas cannot migrate the ledger now. */
-export function planMove(counter: SequenceCounter, { to, secret, table, rehearse }: Destination): object {
+export function planMove(counter: SequenceCounter, { to, secret, table, checkOnly: rehearse }: Destination): object {
   const { metadata, spec, status } = counter;
   if (to === 'lease' && (secret !== undefined || rehearse)) {
-    throw new UsageError('--secret and --rehearse apply only to external stores');
+    throw new UsageError('--secret and --check-only apply only to external stores');
   }
   if (to !== 'lease' && secret === undefined) throw new UsageError(`--to ${to} requires --secret`);
   if (to !== 'postgres' && table !== undefined) throw new UsageError('--table applies only to --to postgres');
@@ -33,7 +33,7 @@ export function planMove(counter: SequenceCounter, { to, secret, table, rehearse
   if (spec.replicas === 0) throw refusal('it has no replicas to perform the migration. Scale it up first');
   rejectStalled(counter);
   if (rehearse && (status?.store ?? HOME) !== HOME) {
-    throw refusal(`--rehearse works only from the Lease, and the ledger is in ${status?.store}`);
+    throw refusal(`--check-only works only from the Lease, and the ledger is in ${status?.store}`);
   }
   const external = to !== 'lease' && { [to]: { secretName: secret, table } };
   return { type: storeTypes[to], rehearse: rehearse ?? null, postgres: null, redis: null, etcd: null, ...external };
@@ -50,7 +50,7 @@ export function moveProgress(counter: SequenceCounter, readyForMs: number): Prog
   if (placed === undefined || placed.status === 'True') {
     return { done: `The ledger is stored in ${counter.status?.store}. Update spec.store in your manifest.` };
   }
-  if (placed.reason === 'Rehearsed') return { done: 'All replicas can use the store. To migrate, omit --rehearse.' };
+  if (placed.reason === 'Rehearsed') return { done: 'All replicas can use the store. To migrate, omit --check-only.' };
   if (placed.reason !== 'StoreUnusable' || readyForMs < STALE_ERROR_MS) return waitingOn(placed);
   throw new Error(`${placed.message}\nThe replicas keep trying. Fix the store or its Secret, or move the ledger back.`);
 }

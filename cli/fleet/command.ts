@@ -1,3 +1,4 @@
+import { Option } from 'commander';
 import { EXIT_FAILURE } from '../plugin/errors.ts';
 import { allNamespacesOption, outputOption, type ViewFlags, watchOption } from '../plugin/flags.ts';
 import type { Plugin } from '../plugin/plugin.ts';
@@ -14,7 +15,8 @@ export function addFleetCommand({ program, action }: Plugin): void {
     .command('fleet')
     .description('List Sluice resources with their versions and problems.')
     .addOption(allNamespacesOption())
-    .option('--trouble', 'list only resources with problems')
+    .option('--unhealthy', 'list only resources with problems')
+    .addOption(new Option('--trouble', 'deprecated: use --unhealthy').implies({ unhealthy: true }).hideHelp())
     .addOption(watchOption())
     .addOption(outputOption())
     .addHelpText('after', '\nExits with 1 if any resource has a problem, and with 0 otherwise.')
@@ -23,8 +25,8 @@ export function addFleetCommand({ program, action }: Plugin): void {
   addNodeCommands(fleet, action);
 }
 
-function showFleet(session: Session, flags: ViewFlags & { readonly trouble?: boolean }): Promise<number> {
-  const { allNamespaces, trouble = false } = flags;
+function showFleet(session: Session, flags: ViewFlags & { readonly unhealthy?: boolean }): Promise<number> {
+  const { allNamespaces, unhealthy = false } = flags;
   const scope = { namespace: allNamespaces ? '' : session.namespace, readsCertificates: true };
   let reported = '';
   return showView(session, flags, async () => {
@@ -33,8 +35,8 @@ function showFleet(session: Session, flags: ViewFlags & { readonly trouble?: boo
     if (skipped !== '' && skipped !== reported) session.progress(`Not checked: ${skipped}`);
     reported = skipped;
     return {
-      data: { items: (trouble ? items.filter(hasProblem) : items).map(verdictOf), notChecked },
-      text: fleetTable(items, trouble),
+      data: { items: (unhealthy ? items.filter(hasProblem) : items).map(verdictOf), notChecked },
+      text: fleetTable(items, unhealthy),
       exitCode: items.some(hasProblem) ? EXIT_FAILURE : 0,
     };
   });

@@ -19,7 +19,7 @@ const SHORTEST_PERIOD_MS = ACTIVITY_EXPIRY_MS + ACTIVITY_INTERVAL_MS;
 interface IdleFlags extends ViewFlags {
   /** In seconds. */
   readonly for: number;
-  readonly trouble?: boolean;
+  readonly unhealthy?: boolean;
 }
 
 /** Adds `fleet idle`. Commander gives the flags of `fleet` to that command, even if they follow `idle`. */
@@ -44,7 +44,7 @@ function parsePeriod(text: string): number {
 }
 
 function showIdle(session: Session, flags: IdleFlags): Promise<number> {
-  if (flags.trouble === true) throw new UsageError('--trouble cannot be used with "fleet idle"');
+  if (flags.unhealthy === true) throw new UsageError('--unhealthy cannot be used with "fleet idle"');
   const { client, clock } = session;
   const namespace = flags.allNamespaces ? '' : session.namespace;
   const forMs = flags.for * 1_000;

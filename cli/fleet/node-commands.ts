@@ -8,14 +8,14 @@ import { showView } from '../plugin/view.ts';
 import { type EvacuateFlags, evacuate } from './evacuate.ts';
 import { isSuspect, nodeReports, nodeTable } from './node-report.ts';
 
-type FleetFlags = ViewFlags & { readonly trouble?: boolean };
+type FleetFlags = ViewFlags & { readonly unhealthy?: boolean };
 
 /** Adds `fleet nodes` and `fleet evacuate`, which inherit the flags of `fleet`. */
 export function addNodeCommands(fleet: Command, action: Plugin['action']): void {
   fleet
     .command('nodes')
     .description('List the nodes of order book members, with the evidence against suspect ones.')
-    .addHelpText('after', '\nAccepts -A, -o, -w and --trouble, with which it exits with 1 if a node is suspect.')
+    .addHelpText('after', '\nAccepts -A, -o, -w and --unhealthy, with which it exits with 1 if a node is suspect.')
     .action(action((session, _: unknown, command: Command) => showNodes(session, command.optsWithGlobals())));
   fleet
     .command('evacuate <node>')
@@ -29,8 +29,8 @@ export function addNodeCommands(fleet: Command, action: Plugin['action']): void 
     .action(
       action((session, node: string, _: unknown, command: Command) => {
         const flags = command.optsWithGlobals<EvacuateFlags & FleetFlags>();
-        if (flags.trouble || flags.watch || flags.output)
-          throw new UsageError('--trouble, --watch and --output cannot be used with "fleet evacuate"');
+        if (flags.unhealthy || flags.watch || flags.output)
+          throw new UsageError('--unhealthy, --watch and --output cannot be used with "fleet evacuate"');
         return evacuate(session, node.replace(/^(no|nodes?)\//, ''), flags);
       }),
     );
@@ -40,8 +40,8 @@ function showNodes(session: Session, flags: FleetFlags): Promise<number> {
   const namespace = flags.allNamespaces ? '' : session.namespace;
   return showView(session, flags, async () => {
     const all = nodeReports((await session.client.list(OrderBook, { namespace })).items);
-    const items = flags.trouble ? all.filter(isSuspect) : all;
-    const exitCode = flags.trouble && items.length > 0 ? EXIT_FAILURE : 0;
+    const items = flags.unhealthy ? all.filter(isSuspect) : all;
+    const exitCode = flags.unhealthy && items.length > 0 ? EXIT_FAILURE : 0;
     return { data: { items }, text: nodeTable(all, items, session.clock.now()), exitCode };
   });
 }

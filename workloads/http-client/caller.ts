@@ -9,6 +9,8 @@ export interface CallerOptions {
   /** Bearer token, or a function that returns one for each request. */
   readonly token?: string | (() => string | Promise<string>);
   /** How long a call keeps retrying, in ms. Default 30,000, which is longer than any failover takes. */
+  readonly retryTimeoutMs?: number;
+  /** @deprecated Use `retryTimeoutMs`. */
   readonly patienceMs?: number;
   /** Timeout of a single request in ms. Default 5,000. */
   readonly timeoutMs?: number;
@@ -16,7 +18,7 @@ export interface CallerOptions {
   readonly fetch?: Fetch;
 }
 
-/** The service rejected the request, or did not respond within `patienceMs`. */
+/** The service rejected the request, or did not respond within `retryTimeoutMs`. */
 export class ServiceError extends Error {
   override readonly name = 'ServiceError';
   /** Machine-readable `SLUICE_…` code; `SLUICE_UNREACHABLE` if there was no response. */
@@ -82,7 +84,7 @@ export class Caller {
    * whose response was lost. It is called when a later attempt is rejected.
    */
   async call<T>(request: Call, done?: () => Promise<T | undefined>): Promise<T> {
-    const until = performance.now() + (this.options.patienceMs ?? 30_000);
+    const until = performance.now() + (this.options.retryTimeoutMs ?? this.options.patienceMs ?? 30_000);
     /** The error of the last attempt that the service may have executed. */
     let ambiguousError: ServiceError | undefined;
     for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(MAX_PAUSE_MS, pauseMs * 2)) {

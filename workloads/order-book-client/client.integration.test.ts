@@ -99,7 +99,7 @@ test('fails over to another address when one rejects the order, and eventually g
   });
   const client = new OrderBookClient({ addresses: [follower, url] });
   expect((await client.place(order)).status).toBe('open');
-  const impatient = { patienceMs: 200, timeoutMs: 60_000 };
+  const impatient = { retryTimeoutMs: 200, timeoutMs: 60_000 };
   await expect(new OrderBookClient({ addresses: follower, ...impatient }).place(order)).rejects.toMatchObject({
     code: 'SLUICE_NOT_LEADER',
     status: 503,
@@ -126,7 +126,7 @@ test('concurrent calls that fail all move to the next address', async () => {
 test('a call that gives up does not report a definite rejection if the order may have been placed', async () => {
   const codes = ['SLUICE_OUTCOME_UNKNOWN'];
   const fetch = async () => Response.json({ code: codes.pop() ?? 'SLUICE_NOT_LEADER' }, { status: 503 });
-  const client = new OrderBookClient({ addresses: 'http://spot', patienceMs: 200, fetch });
+  const client = new OrderBookClient({ addresses: 'http://spot', retryTimeoutMs: 200, fetch });
   await expect(client.place(order)).rejects.toMatchObject({ code: 'SLUICE_OUTCOME_UNKNOWN' });
 });
 

@@ -32,8 +32,10 @@ func main() {
 	flag.StringVar(&s.keys.pins, "pins", "", "`file` with the public key pins (SHA-256) of all members, one per line")
 	// The default heartbeat timeout tolerates a 300 ms pause without an election: heartbeats are up to a tenth of the
 	// timeout apart, and CPU contention lengthens both the pause and that interval.
-	flag.DurationVar(&s.silence, "silence", 700*time.Millisecond, "heartbeat `timeout` after which followers elect a new leader")
-	flag.DurationVar(&s.bookSilence, "book-silence", 1500*time.Millisecond, "`timeout` after which a leader transfers leadership if its order book process is unresponsive")
+	flag.DurationVar(&s.silence, "heartbeat-timeout", 700*time.Millisecond, "heartbeat `timeout` after which followers elect a new leader")
+	flag.DurationVar(&s.silence, "silence", s.silence, "deprecated alias of --heartbeat-timeout")
+	flag.DurationVar(&s.bookSilence, "book-timeout", 1500*time.Millisecond, "`timeout` after which a leader transfers leadership if its order book process is unresponsive")
+	flag.DurationVar(&s.bookSilence, "book-silence", s.bookSilence, "deprecated alias of --book-timeout")
 	flag.IntVar(&segmentMiB, "segment-mib", 64, "size of a log segment file, in `MiB`")
 	flag.Uint64Var(&s.trailing, "trailing", 8192, "`number` of log entries to retain after a snapshot, for lagging followers")
 	flag.StringVar(&message, "message", "/dev/termination-log", "`file` to which a fatal error is written as the container's termination message")
@@ -59,7 +61,7 @@ func validateFlags(s settings) string {
 	case len(s.book) > maxNameBytes || len(s.name) > maxNameBytes-9:
 		return fmt.Sprintf("--book must be at most %d bytes, and --name at most %d bytes", maxNameBytes, maxNameBytes-9)
 	case s.silence < 50*time.Millisecond || s.bookSilence < 50*time.Millisecond:
-		return "--silence and --book-silence must be at least 50ms"
+		return "--heartbeat-timeout and --book-timeout must be at least 50ms"
 	case s.segmentBytes < 1<<20 || s.segmentBytes > 1<<30:
 		return "--segment-mib must be between 1 and 1024"
 	case (s.keys.certificate == "") != (s.keys.key == "") || (s.keys.key == "") != (s.keys.pins == ""):

@@ -8,16 +8,29 @@ export const counterMetrics = defineMetrics({
     help: 'Total count of numbers issued to the clients of this replica, by counter.',
     labels: ['counter'],
   },
-  reservedNumbers: {
+  // The dashboards query the deprecated names, which replicas of every release export.
+  reservedNumbersDeprecated: {
     type: 'gauge',
     name: 'sluice_counter_in_hand',
+    help: 'Deprecated: use sluice_counter_reserved_numbers.',
+    labels: ['counter'],
+  },
+  highWaterDeprecated: {
+    type: 'gauge',
+    name: 'sluice_counter_high_mark',
+    help: 'Deprecated: use sluice_counter_high_water_mark.',
+    labels: ['counter'],
+  },
+  reservedNumbers: {
+    type: 'gauge',
+    name: 'sluice_counter_reserved_numbers',
     help: 'Count of numbers that this replica has reserved but not yet issued, by counter.',
     labels: ['counter'],
   },
   highWater: {
     type: 'gauge',
-    name: 'sluice_counter_high_mark',
-    help: 'High-water mark: the first unreserved number in the ledger as last seen by this replica, by counter. Values above 2^53 are rounded.',
+    name: 'sluice_counter_high_water_mark',
+    help: 'The first unreserved number in the ledger as last seen by this replica, by counter. It is one step above status.counters[].highWater. Values above 2^53 are rounded.',
     labels: ['counter'],
   },
   holds: {

@@ -19,7 +19,7 @@ import { verifyOrders } from './verify-orders.ts';
 
 const { BOOK = '', END = '', RESTING = '0', RATE = '' } = process.env;
 const { hostname, port } = new URL(BOOK);
-const patience = { patienceMs: 120_000 };
+const patience = { retryTimeoutMs: 120_000 };
 const client = new OrderBookClient({ addresses: BOOK, ...patience });
 /** One in this many orders is read back immediately after it is acknowledged. */
 const READ_EVERY = 10;

@@ -106,6 +106,7 @@ export class Publication {
     const { registry } = options;
     this.metrics = createMetrics(publisherMetrics, registry);
     this.metrics.forgotten.inc(0);
+    this.metrics.lostTrades.inc(0);
     // `up` is registered first, so its collect hook updates all gauges before they are scraped.
     Object.assign(this.metrics.up, { collect: () => this.observe() });
     this.outbox = createOutbox(options, (number) => this.progress.setWritten(number));
@@ -264,6 +265,7 @@ export class Publication {
         break;
       case 'forgotten':
         this.metrics.forgotten.inc(message.trades);
+        this.metrics.lostTrades.inc(message.trades);
         log.warn({ trades: message.trades }, 'the broker lost trades that it had acknowledged; publishing them again');
     }
   }

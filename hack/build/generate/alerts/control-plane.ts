@@ -18,7 +18,11 @@ const operatorLogs: Step = {
   text: 'Read the logs of the operator',
   command: 'kubectl sluice logs operator --since 15m',
 };
-const fleet: Step = { id: 'fleet', text: 'List the affected resources', command: 'kubectl sluice fleet -A --trouble' };
+const fleet: Step = {
+  id: 'fleet',
+  text: 'List the affected resources',
+  command: 'kubectl sluice fleet -A --unhealthy',
+};
 
 export const controlPlaneAlerts: readonly Alert[] = [
   {
