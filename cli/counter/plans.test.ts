@@ -75,7 +75,7 @@ test.each<[Destination, object, string]>([
   [{ to: 'etcd', secret: 'db', table: 'ids' }, {}, '--table applies only'],
   [{ to: 'lease' }, { spec: { ordering: 'Gapless' } }, 'Gapless'],
   [{ to: 'lease' }, { spec: { replicas: 0 } }, 'no replicas'],
-  [{ to: 'etcd', secret: 'db', rehearse: true }, { status: { store: 'Redis/db' } }, 'only from the Lease'],
+  [{ to: 'etcd', secret: 'db', checkOnly: true }, { status: { store: 'Redis/db' } }, 'only from the Lease'],
 ])('move refuses %j %j', (destination, state, message) => {
   expect(() => planMove(live(state).counter, destination)).toThrow(message);
 });

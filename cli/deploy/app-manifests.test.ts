@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { checkout } from '../../hack/local/checkout/checkout.ts';
 import { appYaml, directoryWith } from '../testing/app-directory.ts';
 import { readManifests } from './app-manifests.ts';
-import { checkout } from './checkout.ts';
 
 const { samples } = checkout;
 const Dockerfile = 'FROM scratch\n';

@@ -445,6 +445,6 @@ groups:
           priority: P2
         annotations:
           summary: A node is unreachable.
-          description: "Node {{ $labels.node }}: The kubelet has stopped reporting. Order book and counter pods on the node are not replaced until it returns or is marked out of service. Run: kubectl sluice fleet -A --trouble"
+          description: "Node {{ $labels.node }}: The kubelet has stopped reporting. Order book and counter pods on the node are not replaced until it returns or is marked out of service. Run: kubectl sluice fleet -A --unhealthy"
           runbook_url: docs/operations/runbooks.md#sluicenodeunreachable
           dashboard_url: /d/sluice-fleet{{ with $labels.cluster }}?var-cluster={{ urlquery . }}{{ end }}

@@ -730,5 +730,5 @@ export const testsMayAlso: Readonly<Record<string, readonly string[]>> = {
   // The chart's catalog and flags are read by the real operator.
   'hack/build/chart': ['operator'],
   // The commands are tested together with the controllers and workloads that handle them.
-  cli: ['operator/controllers', kit, 'workloads/order-book'],
+  cli: ['operator/controllers', kit, 'workloads/order-book', 'hack/local/cluster', 'hack/local/checkout'],
 };

@@ -75,8 +75,10 @@ function withSubcommands(command: Command): Command[] {
 
 /** The inputs of a command and of its subcommands, under each name and alias. */
 export function describeCommand(command: Command, parent = ''): [string, CommandInputs][] {
-  // A command that lists the flags of its parents in its help also accepts them.
-  const options = [...command.createHelp().visibleGlobalOptions(command), ...command.options];
+  // A command that lists the flags of its parents in its help also accepts them, and the deprecated ones that are hidden.
+  const visible = command.createHelp().visibleGlobalOptions(command);
+  const hidden = visible.length === 0 ? [] : (command.parent?.options.filter((option) => option.hidden) ?? []);
+  const options = [...visible, ...hidden, ...command.options];
   const inputs = sortedRecord([
     ...command.registeredArguments.map((one, index) => [`argument ${index + 1}`, describeArgument(one)] as const),
     ...options.map((option) => [option.long ?? option.flags, describeOption(option)] as const),
