@@ -62,7 +62,7 @@ export async function move(
 ): Promise<void> {
   const counter = await getNamed(session, SequenceCounter, reference);
   await session.client.mergePatch(SequenceCounter, keyOf(counter), { spec: { store: planMove(counter, flags) } });
-  const wait = { what: flags.rehearse ? 'the rehearsal' : 'the migration', timeoutSeconds: flags.timeout };
+  const wait = { what: flags.checkOnly ? 'the rehearsal' : 'the migration', timeoutSeconds: flags.timeout };
   let readySinceMs: number | undefined;
   const result = await waitFor(session, wait, async () => {
     const current = await getNamed(session, SequenceCounter, reference);

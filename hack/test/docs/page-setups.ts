@@ -59,7 +59,9 @@ export const pageSetups: Readonly<Record<string, PageSetup>> = {
   'operations/dashboards.md': {
     notRun: { 'kubectl sluice dashboard': 'Runs until it is interrupted. cli/dashboard tests it in a browser.' },
   },
-  'operations/disaster-recovery.md': { notRun: { 'kubectl sluice book promote': NEEDS_PODS } },
+  'operations/disaster-recovery.md': {
+    notRun: { 'kubectl sluice book promote': NEEDS_PODS, 'kubectl sluice book demote': NEEDS_PODS },
+  },
   'operations/failing-nodes.md': {
     notRun: { 'kubectl cordon': NEEDS_KIND, 'kubectl sluice fleet evacuate': NEEDS_KIND },
   },
@@ -195,6 +197,7 @@ export const pageSetups: Readonly<Record<string, PageSetup>> = {
   'order-book/recovery.md': {
     notRun: {
       'kubectl sluice backup restore': NEEDS_PODS,
+      'metadata:': NEEDS_PODS,
       'npx sluice-orderbook backups list': 'Needs a bucket in AWS.',
     },
   },
