@@ -33,7 +33,7 @@ describe('kubectl explain', () => {
     ['orderbook', 'OrderBook runs a price-time priority matching engine as a managed database'],
     [
       'orderbook.spec',
-      'symbols <[]Object> -required- Instruments traded on this order book, 1 to 256. Symbols can be added but not removed.',
+      'symbols <[]Object> -required- Instruments traded on this order book, 1 to 256. To remove a symbol, move its name to delistedSymbols.',
     ],
     [
       'orderbook.spec',
@@ -63,7 +63,7 @@ describe('kubectl get', () => {
   test.for([
     ['appd', ['NAME', 'VERSION', 'READY', 'UPDATED', 'DRAINING', 'OPEN-CONNECTIONS', 'AGE']],
     ['seqc', ['NAME', 'ORDERING', 'READY', 'HOLDER', 'HIGH-WATER', 'AGE']],
-    ['ob', ['NAME', 'VERSION', 'READY', 'LEADER', 'MEMBERS', 'SEQUENCE', 'LAG', 'BACKUP', 'AGE']],
+    ['ob', ['NAME', 'VERSION', 'READY', 'LEADER', 'MEMBERS', 'SEQUENCE', 'LAG', 'BACKUP', 'AGE', 'STATE']],
   ] as const)('%s shows the columns %j', async ([shortName, columns]) => {
     await kubectl('apply', '-k', join(root, 'config/samples'));
     const [head] = (await kubectl('get', shortName)).split('\n');

@@ -24,7 +24,9 @@ export class DepthIndex {
   private readonly trees: VolumeTrees;
   /** Four words for each order record, which has eight. */
   private entries = new Int32Array(0);
-  private readonly changed: number[] = [];
+  /** The slots of the changed orders. An ordinary array would release its memory each time that it is emptied. */
+  private changed = new Int32Array(0);
+  private changes = 0;
 
   constructor(orders: OrderRecords, reports: Reports) {
     this.reports = reports;
@@ -34,14 +36,14 @@ export class DepthIndex {
 
   /** Whether earlier orders have left so many empty nodes that the index should be discarded. */
   get isBloated(): boolean {
-    return this.trees.nodes + 2 * this.changed.length > NODES_PER_ORDER * this.orders.count + 4_096;
+    return this.trees.nodes + 2 * this.changes > NODES_PER_ORDER * this.orders.count + 4_096;
   }
 
   /** Records that the order at `slot` has entered the book, has another open quantity, or has left it. */
   touch(slot: number, rests: boolean): void {
     const at = (slot >> 3) << 2;
     if (at >= this.entries.length) this.grow();
-    if (this.entries[at + CHANGE] === 0) this.changed.push(slot);
+    if (this.entries[at + CHANGE] === 0) this.changed[this.changes++] = slot;
     this.entries[at + CHANGE] = rests ? RESTS : LEFT_BOOK;
   }
 
@@ -62,7 +64,8 @@ export class DepthIndex {
   /** Counts the changed orders again. */
   update(): void {
     const { entries, orders } = this;
-    for (const slot of this.changed) {
+    for (let index = 0; index < this.changes; index++) {
+      const slot = this.changed[index] as number;
       const at = (slot >> 3) << 2;
       const terms = orders.words[slot + TERMS] as number;
       const tree = 2 * (terms >> OWNER_SHIFT) + (terms & SIDE_BIT);
@@ -78,7 +81,7 @@ export class DepthIndex {
       entries[at + CHANGE] = 0;
       this.reports.countWork(1);
     }
-    this.changed.length = 0;
+    this.changes = 0;
   }
 
   private count(tree: number, key: number, lots: number): void {
@@ -91,6 +94,9 @@ export class DepthIndex {
     const grown = new Int32Array(this.orders.words.length >> 1);
     grown.set(this.entries);
     this.entries = grown;
+    const changed = new Int32Array(grown.length >> 2);
+    changed.set(this.changed);
+    this.changed = changed;
   }
 }
 
