@@ -14,6 +14,7 @@ const folders: Record<KindName, string> = {
 /** The shared functions in operator/controllers that build conditions, and the types that each builds. */
 const shared = {
   accepted: ['Accepted'],
+  degraded: ['Degraded'],
   exposureOf: ['Exposed'],
   observedIdleState: ['Idle'],
   kstatusTypeOf: ['Reconciling', 'Stalled'],
