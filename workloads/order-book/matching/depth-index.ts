@@ -73,7 +73,8 @@ export class DepthIndex {
       const lots = entries[at + CHANGE] === RESTS ? orders.open(slot) : 0;
       const counted = entries[at + LOTS] as number;
       const isSame = entries[at + TREE] === tree && entries[at + KEY] === key;
-      if (!isSame) this.count(entries[at + TREE] as number, entries[at + KEY] as number, -counted);
+      // Negating 0 would give -0, which V8 allocates on the heap.
+      if (!isSame && counted !== 0) this.count(entries[at + TREE] as number, entries[at + KEY] as number, -counted);
       this.count(tree, key, isSame ? lots - counted : lots);
       entries[at + LOTS] = lots;
       entries[at + KEY] = key;
