@@ -1,6 +1,6 @@
 import type { OrderBook } from '@sluice/api';
-import { type RestoreRequest, transitionKeys } from '@sluice/contract';
-import { annotate, currentHistory, requestTransition } from '../book/transition.ts';
+import { currentHistory, preRestoreBackupName, type RestoreRequest, transitionKeys } from '@sluice/contract';
+import { annotate, requestTransition } from '../book/transition.ts';
 import { UsageError } from '../plugin/errors.ts';
 import { currentCondition } from '../plugin/readiness.ts';
 import type { Session } from '../plugin/session.ts';
@@ -42,5 +42,5 @@ export async function restoreInPlace(
   session.print(
     `OrderBook ${name} is ready, restored to sequence ${status?.recovery?.sequence} (${status?.recovery?.time}).`,
   );
-  session.print(`Backup ${name}-before-restore-${attempt} holds its earlier state.`);
+  session.print(`Backup ${preRestoreBackupName(name, attempt)} holds its earlier state.`);
 }

@@ -1,9 +1,9 @@
 import { OrderBook } from '@sluice/api';
-import { transitionKeys } from '@sluice/contract';
+import { currentHistory, transitionKeys } from '@sluice/contract';
 import { currentCondition } from '../plugin/readiness.ts';
 import { getNamed } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
-import { currentHistory, requestTransition } from './transition.ts';
+import { requestTransition } from './transition.ts';
 
 export async function demote(
   session: Session,

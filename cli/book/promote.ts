@@ -1,11 +1,11 @@
 import { OrderBook } from '@sluice/api';
-import { standbyKeys } from '@sluice/contract';
+import { currentHistory, standbyKeys } from '@sluice/contract';
 import { PendingError } from '../plugin/errors.ts';
 import { currentCondition, rejectStalled, waitingOn } from '../plugin/readiness.ts';
 import { getNamed } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
 import { type Progress, waitFor } from '../plugin/wait.ts';
-import { annotate, currentHistory } from './transition.ts';
+import { annotate } from './transition.ts';
 
 /** Throws if the promotion would not start now, and could then take effect unexpectedly later. */
 export function checkPromotion(book: OrderBook): void {

@@ -1,15 +1,10 @@
 import { OrderBook } from '@sluice/api';
-import { historyOf } from '@sluice/contract';
 import { keyOf } from '@sluice/runtime';
 import { PendingError } from '../plugin/errors.ts';
 import { currentCondition } from '../plugin/readiness.ts';
 import { getNamed } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
 import { type Progress, waitFor } from '../plugin/wait.ts';
-
-export function currentHistory({ metadata, status }: OrderBook): string {
-  return historyOf(metadata.uid ?? '', status?.timeline);
-}
 
 export async function annotate({ client }: Session, book: OrderBook, key: string, value: string | null): Promise<void> {
   await client.mergePatch(OrderBook, keyOf(book), { metadata: { annotations: { [key]: value } } });

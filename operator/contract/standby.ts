@@ -44,7 +44,7 @@ export const MAX_LINEAGE = 8;
 
 /** The order book that was promoted from a history. */
 export interface Successor {
-  /** The directory of its own backups: `<namespace>/<name>/<uid>`. */
+  /** The backup directory of the promoted order book: `<namespace>/<name>/<uid>`. */
   readonly folder: string;
   /** The last command that it took over. */
   readonly sequence: number;

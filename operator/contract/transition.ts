@@ -53,6 +53,19 @@ export function historyOf(uid: string, timeline = 1): string {
   return timeline > 1 ? `${uid}-${timeline}` : uid;
 }
 
+/** Returns the UID of the backup history that an OrderBook writes now. */
+export function currentHistory(book: {
+  readonly metadata: { readonly uid?: string };
+  readonly status?: { readonly timeline?: number };
+}): string {
+  return historyOf(book.metadata.uid ?? '', book.status?.timeline);
+}
+
+/** Returns the name of the Backup that holds the state before the restore in place with this transition ID. */
+export function preRestoreBackupName(book: string, id: string): string {
+  return `${book}-before-restore-${id}`;
+}
+
 /** Whether `text` is the directory of a backup history: `<namespace>/<name>/<uid>`. */
 export function isHistoryFolder(text: unknown): text is string {
   return typeof text === 'string' && /^[a-z0-9-]{1,63}\/[a-z0-9-]{1,63}\/[\w-]{1,64}$/.test(text);

@@ -20,7 +20,7 @@ export async function restoreInPlace(archive: Archive, limit: Limit, replaced: A
   for (const { config, tradeSequence } of issued.markets) {
     (exchange.markets.get(config.name) ?? exchange.addMarket(config)).skipTradesThrough(tradeSequence);
   }
-  // The restore takes a sequence number of its own, which identifies it.
+  // The restore is assigned the next sequence number, which identifies it.
   exchange.lastRestore = { sequence: Math.max(issued.sequence, exchange.sequence) + 1, toSequence: exchange.sequence };
   exchange.sequence = exchange.lastRestore.sequence;
   return { ...restored, sequence: exchange.lastRestore.toSequence };

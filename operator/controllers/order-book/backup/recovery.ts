@@ -1,11 +1,10 @@
 import { createHash } from 'node:crypto';
 import type { BackupPlace, OrderBook, OrderBookStatus } from '@sluice/api';
-import { memberName } from '@sluice/contract';
+import { currentHistory, memberName } from '@sluice/contract';
 import type { PersistentVolumeClaim, Pod, StatefulSet } from '@sluice/runtime';
 import { isCount, isTime, parseJson } from '../../children/backup-report.ts';
 import type { Rejection } from '../../framework/acceptance.ts';
 import type { Report } from '../members/members.ts';
-import { historyUid } from '../names.ts';
 import type { Observed } from '../observed.ts';
 
 // The progress of `spec.bootstrap.recovery`. The first member starts alone, after an init container has restored its data directory.
@@ -104,7 +103,7 @@ export function requestDigest({ metadata, spec }: OrderBook): string {
 
 /** Identifies the restore request of this OrderBook; see `backupVariables.recoveryId`. */
 export function recoveryId(book: OrderBook): string {
-  return `${historyUid(book, book.status?.timeline ?? 1)}-${requestDigest(book)}`;
+  return `${currentHistory(book)}-${requestDigest(book)}`;
 }
 
 function recoverContainerOf({ metadata }: OrderBook, pods: readonly Pod[]) {

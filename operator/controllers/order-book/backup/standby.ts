@@ -1,9 +1,15 @@
 import type { OrderBook } from '@sluice/api';
-import { backupErrors, fenceKeys, type StandbyReport, standbyKeys, transitionKeys } from '@sluice/contract';
+import {
+  backupErrors,
+  currentHistory,
+  fenceKeys,
+  type StandbyReport,
+  standbyKeys,
+  transitionKeys,
+} from '@sluice/contract';
 import type { Lease } from '@sluice/runtime';
 import { describeProblem, parseJson } from '../../children/backup-report.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
-import { historyUid } from '../names.ts';
 import type { Observed } from '../observed.ts';
 import { type Recovery, type Restored, recoveryId, restoredIn } from './recovery.ts';
 
@@ -28,7 +34,7 @@ export interface StandbyState extends NotReady {
 /** Returns the state of a standby, or undefined if the order book is not one or has been promoted. */
 export function assessStandby({ book, lease }: Observed, recovery: Recovery, nowMs: number): StandbyState | undefined {
   if (book.spec.bootstrap?.recovery.standby !== true || recovery.status?.phase === 'Completed') return undefined;
-  const uid = historyUid(book, book.status?.timeline ?? 1);
+  const uid = currentHistory(book);
   const isRequested = book.metadata.annotations?.[standbyKeys.promote] === uid;
   const { position, problem } = readStandby(book, lease);
   const state = ({ reason, message }: NotReady): StandbyState => ({

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
-import { fenceKeys, MAX_TIMELINE, parseFenceCheck } from '@sluice/contract';
+import { currentHistory, fenceKeys, MAX_TIMELINE, parseFenceCheck, preRestoreBackupName } from '@sluice/contract';
 import { rfc3339 } from '@sluice/runtime';
 import type { Rejection } from '../../framework/acceptance.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { Observed } from '../observed.ts';
 import { checkedSequence, finalSequence, isArchived } from './reports.ts';
-import { currentHistory, type Request, readRequest, type Transition } from './request.ts';
+import { type Request, readRequest, type Transition } from './request.ts';
 
 // The steps of a transition. The plan acts on the stored status, so each step is recorded before anything depends on it.
 // See docs/development/decisions/0042-replace-data-in-place.md.
@@ -27,11 +27,6 @@ const at = (next: Transition, message: string): Step => ({
 /** Whether the request can no longer be withdrawn. */
 export function isCommitted(transition: Transition | undefined): boolean {
   return transition?.phase === 'DeletingVolumes' || transition?.phase === 'Recovering';
-}
-
-/** The name of the Backup that holds the state before a restore. */
-export function snapshotName(book: string, { id }: Transition): string {
-  return `${book}-before-restore-${id}`;
 }
 
 /** Computes the next step, without side effects. `isRecovering` is true until the restored first member serves. */
@@ -73,7 +68,7 @@ function advanceRestore(observed: Observed, current: Transition, toSequence: str
   const pausing: Transition = { ...current, phase: 'Pausing' };
   const last = finalSequence(observed, current);
   if ('waiting' in last) return at(pausing, last.waiting);
-  const name = snapshotName(observed.book.metadata.name, current);
+  const name = preRestoreBackupName(observed.book.metadata.name, current.id);
   const {
     phase,
     uid,

@@ -1,11 +1,11 @@
 import { Backup, type OrderBook } from '@sluice/api';
-import { type RestoreCheck, transitionKeys } from '@sluice/contract';
+import { preRestoreBackupName, type RestoreCheck, transitionKeys } from '@sluice/contract';
 import { type ConditionInput, Lease, PersistentVolumeClaim, type PlannedDelete } from '@sluice/runtime';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { SyncBackupRecords } from '../backup/backup-records.ts';
 import { bookChild, bookLabels } from '../names.ts';
 import type { Observed } from '../observed.ts';
-import { isCommitted, type Step, snapshotName } from './advance.ts';
+import { isCommitted, type Step } from './advance.ts';
 
 // What the stored `status.transition` means for the rest of the plan.
 
@@ -46,7 +46,7 @@ export function transitionAnnotations({ status }: OrderBook): Record<'leader' | 
 /** Requests the Backup of the state before a restore. */
 export function requestSnapshot({ book, backup }: Observed, { next, needsSnapshot }: Step): SyncBackupRecords[] {
   if (next === undefined || needsSnapshot !== true) return [];
-  const name = snapshotName(book.metadata.name, next);
+  const name = preRestoreBackupName(book.metadata.name, next.id);
   if (backup.resources.some(({ metadata }) => metadata.name === name)) return [];
   const spec = { orderBookName: book.metadata.name };
   const object: Backup = { apiVersion: book.apiVersion, kind: Backup.kind, metadata: bookChild(book, name), spec };

@@ -1,5 +1,5 @@
 import type { OrderBook, OrderBookStatus } from '@sluice/api';
-import { historyOf, isHistoryFolder, type RestoreRequest, transitionKeys } from '@sluice/contract';
+import { currentHistory, historyOf, isHistoryFolder, type RestoreRequest, transitionKeys } from '@sluice/contract';
 import { isTime, parseJson } from '../../children/backup-report.ts';
 import type { Rejection } from '../../framework/acceptance.ts';
 
@@ -7,10 +7,6 @@ export type Transition = NonNullable<OrderBookStatus['transition']>;
 export type Request = Pick<Transition, 'type' | 'source'>;
 
 const FIELDS = ['replaces', 'uid', 'toSequence', 'toTime'];
-
-export function currentHistory({ metadata, status }: OrderBook): string {
-  return historyOf(metadata.uid ?? '', status?.timeline);
-}
 
 /** Returns the transition that the annotations request, why they are refused, or undefined if they request none. */
 export function readRequest(book: OrderBook): Request | Rejection | undefined {
