@@ -13,11 +13,6 @@ export interface ShutdownOptions {
    * Steps to run in order, such as stop accepting, drain, hand over and close. A failed step does not skip later ones.
    */
   readonly steps: readonly ShutdownStep[];
-  /**
-   * Delay in ms between failing readiness and the first step, so that load balancers notice. Use 0 without a load
-   * balancer.
-   */
-  readonly lameDuckMs?: number;
   /** Timeout in ms for the whole shutdown. Default 25 s, within the default Kubernetes grace period of 30 s. */
   readonly deadlineMs?: number;
 }
@@ -29,13 +24,12 @@ export interface Shutdown {
 
 /** Creates the graceful shutdown sequence. `installShutdown` connects it to signals; tests call `stop`. */
 export function createShutdown(options: ShutdownOptions): Shutdown {
-  const { log, health, steps, lameDuckMs = 0, deadlineMs = 25_000 } = options;
+  const { log, health, steps, deadlineMs = 25_000 } = options;
   let stopping: Promise<number> | undefined;
 
   async function run(reason: string): Promise<number> {
     log.info({ reason }, 'stopping');
     health.drain();
-    if (lameDuckMs > 0) await new Promise((resolve) => setTimeout(resolve, lameDuckMs));
     let code = 0;
     for (const { name, run: step } of steps) {
       try {

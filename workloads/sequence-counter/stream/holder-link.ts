@@ -184,8 +184,9 @@ export class HolderLink implements RemoteSource {
    * responding.
    */
   private watch(): void {
+    if (this.watching) return;
     const [oldest] = this.frames.values();
-    if (this.watching || oldest === undefined) return;
+    if (oldest === undefined) return;
     this.watching = true;
     const { clock, silenceMs } = this.options;
     clock.setTimer(oldest.sentAt + silenceMs - clock.monotonic(), () => {
