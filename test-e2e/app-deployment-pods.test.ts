@@ -26,6 +26,10 @@ const ignoresOnce = `
   const hasRestarted = fs.existsSync('/dev/shm/started');
   fs.writeFileSync('/dev/shm/started', '');
   process.on('SIGTERM', () => hasRestarted && process.exit(0));`;
+const failsOnce = `
+  const fs = require('node:fs');
+  process.exitCode = fs.existsSync('/dev/shm/probed') ? 0 : 1;
+  fs.writeFileSync('/dev/shm/probed', '');`;
 
 function container(name: string, code: string, more: object = {}): object {
   return { name, image, command: ['node', '-e', code], ...more };
@@ -99,7 +103,9 @@ describe.concurrent('pods of an app', () => {
 
   test('a startup probe that fails restarts the app long before the drain would be over', async () => {
     await withApp(async ({ kubectl, apply, onlyPod }) => {
-      const startupProbe = { tcpSocket: { port: 8081 }, periodSeconds: 1, failureThreshold: 1 };
+      // The probe fails only once. A second restart would overwrite `lastState`, possibly before the test reads it.
+      const command = ['node', '-e', failsOnce];
+      const startupProbe = { exec: { command }, periodSeconds: 1, timeoutSeconds: 60, failureThreshold: 1 };
       await apply(spec([container('app', server + ignoresOnce, { startupProbe })]));
       const restarted = await waitFor('a restart', async () => {
         const status = (await onlyPod().catch(() => undefined))?.status?.containerStatuses?.[0];
