@@ -5,16 +5,16 @@ counter-model: $(READY) ## Check 102,000 fault schedules in virtual time
 	@$(LONG_TESTS) --only model
 
 counter-faults: $(READY) ## Kill, pause and partition replicas under load [NUMBERS=1e7 FAULTS=30 ORDERING=Strict STORE=Lease]
-	@$(NODE) hack/chaos/counter-faults/main.ts --numbers $(or $(NUMBERS),1e7) --faults $(or $(FAULTS),30) --ordering $(or $(ORDERING),Strict) --store $(or $(STORE),Lease)
+	@$(NODE) workloads/sequence-counter/testing/faults/main.ts --numbers $(or $(NUMBERS),1e7) --faults $(or $(FAULTS),30) --ordering $(or $(ORDERING),Strict) --store $(or $(STORE),Lease)
 
 counter-move: $(READY) ## Migrate the ledger through all stores under load, with a crash at every step
-	@$(NODE) hack/chaos/counter-faults/main.ts --campaign moves
+	@$(NODE) workloads/sequence-counter/testing/faults/main.ts --campaign moves
 
 counter-upgrade: $(READY) ## Measure the effect of rolling upgrades and holder failures on clients [TIMES=10]
-	@$(NODE) hack/chaos/counter-faults/main.ts --campaign upgrades --times $(or $(TIMES),10)
+	@$(NODE) workloads/sequence-counter/testing/faults/main.ts --campaign upgrades --times $(or $(TIMES),10)
 
 counter-no-api: $(READY) ## Serve Unique numbers during an API server outage [MINUTES=10]
-	@$(NODE) hack/chaos/counter-faults/main.ts --campaign no-api --minutes $(or $(MINUTES),10)
+	@$(NODE) workloads/sequence-counter/testing/faults/main.ts --campaign no-api --minutes $(or $(MINUTES),10)
 
 counter-stores: $(READY) ## Change spec.store on the kind cluster under load while pods are killed [MOVES=8]
 	@$(NODE) hack/chaos/counter-stores/main.ts --moves $(or $(MOVES),8)
@@ -23,4 +23,4 @@ counter-outages: $(READY) ## Upgrade a counter and kill its holder repeatedly on
 	@$(NODE) hack/chaos/counter-outages/main.ts --outages $(or $(OUTAGES),30) --only '$(ONLY)'
 
 check-histories: $(READY) ## Check the numbers that clients recorded for duplicates, order and gaps [FILE=x.jsonl REQUIRE=unique STEP=1]
-	@$(NODE) hack/chaos/histories/main.ts "$(FILE)" --require $(or $(REQUIRE),unique) --step $(or $(STEP),1)
+	@$(NODE) workloads/sequence-counter/testing/histories/main.ts "$(FILE)" --require $(or $(REQUIRE),unique) --step $(or $(STEP),1)

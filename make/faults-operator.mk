@@ -2,7 +2,7 @@
 .PHONY: campaign watch-faults freezes leadership hostile port-abuse leak-check rollouts hold rollout-times conformance foreign-cluster operator-upgrade busy-nodes alert-drill fleet fleet-kind
 
 campaign: $(READY) ## Inject faults into the controllers on a simulated API server [RUNS=10000 SEED=n KIND=OrderBook]
-	@$(NODE) hack/chaos/controllers/main.ts
+	@$(NODE) operator/controllers/testing/campaign-runner/main.ts
 
 watch-faults: $(READY) ## Break watches on a real API server, then compare each cache with a list [FAULTS=1000]
 	@FAULTS=$(or $(FAULTS),1000) $(VITEST) --project integration operator/runtime/faults/watch-faults
@@ -47,7 +47,7 @@ alert-drill: $(READY) ## Inject faults on the kind cluster, and follow each from
 	@$(NODE) hack/chaos/alert-drill/main.ts $(if $(ONLY),--only $(ONLY))
 
 fleet: $(READY) ## Upgrade random fleets with pins, windows, failures and restarts on a simulated API server [RESOURCES=1000 SEEDS=50 FIRST=1]
-	@$(NODE) hack/chaos/fleet/main.ts --resources $(or $(RESOURCES),1000) --seeds $(or $(SEEDS),50) --first $(or $(FIRST),1)
+	@$(NODE) operator/controllers/fleet-upgrade/testing/main.ts --resources $(or $(RESOURCES),1000) --seeds $(or $(SEEDS),50) --first $(or $(FIRST),1)
 
 fleet-kind: $(READY) ## Upgrade six order books and counters under load with a FleetUpgrade, and halt a broken version
 	@$(NODE) hack/chaos/fleet-kind/main.ts

@@ -32,10 +32,10 @@ book-regions: $(READY) ## Fail the leader's region in a nine-member order book u
 	@$(NODE) hack/chaos/book-failover/regions.ts --losses $(or $(LOSSES),3)
 
 backup-drill: $(READY) ## Check restores from a real S3 server against a client's ledger, under load and faults [CYCLES=30 SEED=1]
-	@$(NODE) hack/chaos/backup-drill/main.ts --cycles $(or $(CYCLES),30) --seed $(or $(SEED),1)
+	@$(NODE) workloads/order-book/backup/testing/drill/main.ts --cycles $(or $(CYCLES),30) --seed $(or $(SEED),1)
 
 backup-aging: $(READY) ## Check that memory, requests and lag stay flat as backups age in virtual time [DAYS=30]
-	@$(NODE) --expose-gc --max-old-space-size=256 hack/chaos/backup-aging/main.ts --days $(or $(DAYS),30)
+	@$(NODE) --expose-gc --max-old-space-size=256 workloads/order-book/backup/testing/aging/main.ts --days $(or $(DAYS),30)
 
 node-drill: $(READY) ## Watch healthy nodes under load, then throttle the leader's disk and evacuate its node [MINUTES=15]
 	@$(NODE) hack/chaos/book-failover/slow-node.ts --minutes $(or $(MINUTES),15)
@@ -44,4 +44,4 @@ dr-drill: $(READY) ## Lose a second kind cluster under load, promote its standby
 	@$(NODE) hack/chaos/dr-drill/main.ts
 
 history-drill: $(READY) ## Check the trade history against a client's ledger while its parts are killed [TRADES=200000 SEED=1]
-	@$(NODE) hack/chaos/history-drill/main.ts --trades $(or $(TRADES),200000) --seed $(or $(SEED),1)
+	@$(NODE) workloads/trade-history/testing/drill/main.ts --trades $(or $(TRADES),200000) --seed $(or $(SEED),1)

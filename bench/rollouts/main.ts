@@ -9,12 +9,9 @@ import { parseArgs } from 'node:util';
 import { AppDeployment } from '@sluice/api';
 import { Deployment, eventually, type KubeClient, type KubeObject, type Resource } from '@sluice/runtime';
 import { during } from '../../cli/screen/screen.ts';
-import {
-  CampaignEnvironment,
-  type CampaignEnvironmentParts,
-  countOf,
-} from '../../hack/chaos/harness/campaign-environment.ts';
+import { CampaignEnvironment, type CampaignEnvironmentParts } from '../../hack/chaos/harness/campaign-environment.ts';
 import { openPort, openPortName } from '../../hack/local/deploy/expose.ts';
+import { countOf } from '../../hack/test/flags.ts';
 import { type HeldConnections, holdConnections } from '../../workloads/node-app/load/hold-connections.ts';
 import { startArgoRollouts } from './argo.ts';
 import { servers, serversImage } from './image.ts';

@@ -3,8 +3,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { countOf } from '../../hack/chaos/harness/campaign-environment.ts';
 import { ensureInstalled } from '../../hack/local/cluster/from-source/debian.ts';
+import { countOf } from '../../hack/test/flags.ts';
 import { startPinned } from '../order-book/pinned-book.ts';
 
 const { values } = parseArgs({ options: { requests: { type: 'string', default: '100000' } } });

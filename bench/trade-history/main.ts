@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { seededRandom } from '@sluice/runtime/testing';
-import { startEnvironment, untilIngested } from '../../hack/chaos/history-drill/environment.ts';
-import { Trader } from '../../hack/chaos/history-drill/trader.ts';
 import { median } from '../../hack/test/statistics/statistics.ts';
+import { startEnvironment, untilIngested } from '../../workloads/trade-history/testing/drill/environment.ts';
+import { Trader } from '../../workloads/trade-history/testing/drill/trader.ts';
 import type { HttpFigures } from '../order-book/http-load.ts';
 import { conditionsLine, ratiosText } from '../order-book/page.ts';
 

@@ -12,7 +12,7 @@ const SLOW_FILES = [
   'test-e2e/gateway.test',
   'test-e2e/app-deployment.test',
   'test-e2e/order-book-backup',
-  'hack/chaos/counter-faults/campaigns',
+  'workloads/sequence-counter/testing/faults/campaigns',
   'workloads/order-book/members/members',
   'operator/controllers/testing/foreign-objects',
   'hack/build/packages/packages',

@@ -3,7 +3,7 @@
  * line. See docs/development/alert-drill.md.
  */
 import { parseArgs } from 'node:util';
-import { oneOf } from '../harness/campaign-environment.ts';
+import { oneOf } from '../../test/flags.ts';
 import { parts, runDrill } from './drill.ts';
 import { DrillEnvironment, TRANSCRIPTS } from './drill-environment.ts';
 import type { Verdict } from './verdict.ts';

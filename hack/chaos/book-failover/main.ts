@@ -6,8 +6,8 @@
 import { parseArgs } from 'node:util';
 import { during } from '../../../cli/screen/screen.ts';
 import { deleteCrashLoopingPods } from '../../local/deploy/containers.ts';
-import { countOf } from '../harness/campaign-environment.ts';
-import { gap } from '../harness/outage.ts';
+import { countOf } from '../../test/flags.ts';
+import { gap } from '../../test/statistics/statistics.ts';
 import { BookEnvironment, type ClientObservation, setExitCode } from './book-environment.ts';
 import { type Fault, faults, kinds } from './faults.ts';
 import { DEFAULT_RATE } from './order-flow.ts';

@@ -7,7 +7,7 @@ import { parseArgs } from 'node:util';
 import { eventually } from '@sluice/runtime';
 import { during } from '../../../cli/screen/screen.ts';
 import { withoutNode } from '../../local/deploy/containers.ts';
-import { countOf } from '../harness/campaign-environment.ts';
+import { countOf } from '../../test/flags.ts';
 import { BookEnvironment, setExitCode } from './book-environment.ts';
 
 const MOVE_MS = 300_000;

@@ -8,8 +8,8 @@ import { during } from '../../../cli/screen/screen.ts';
 import { buildImages, defaultVersion } from '../../build/images/build.ts';
 import { loadImages } from '../../local/cluster/env.ts';
 import { installOperator, operatorImages } from '../../local/deploy/operator.ts';
-import { countOf } from '../harness/campaign-environment.ts';
-import { gap } from '../harness/outage.ts';
+import { countOf } from '../../test/flags.ts';
+import { gap } from '../../test/statistics/statistics.ts';
 import { BookEnvironment, type ClientObservation, setExitCode } from './book-environment.ts';
 
 /** The next patch version, for a second image built from the same sources. */

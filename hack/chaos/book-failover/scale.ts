@@ -5,7 +5,7 @@
  */
 import { parseArgs } from 'node:util';
 import { during } from '../../../cli/screen/screen.ts';
-import { countOf } from '../harness/campaign-environment.ts';
+import { countOf } from '../../test/flags.ts';
 import { BookEnvironment, setExitCode } from './book-environment.ts';
 
 const { values } = parseArgs({ options: { orders: { type: 'string', default: '100000' } } });

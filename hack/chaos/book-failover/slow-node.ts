@@ -8,7 +8,7 @@ import { eventually, pause, systemClock } from '@sluice/runtime';
 import { during } from '../../../cli/screen/screen.ts';
 import { throttleDisk } from '../../local/deploy/containers.ts';
 import { kubectlSluice } from '../../local/deploy/plugin.ts';
-import { countOf } from '../harness/campaign-environment.ts';
+import { countOf } from '../../test/flags.ts';
 import { BookEnvironment, setExitCode } from './book-environment.ts';
 
 const WRITE_IOPS = 5;

@@ -8,8 +8,9 @@ import { eventually, Node, Pod, pause, systemClock } from '@sluice/runtime';
 import { during } from '../../../cli/screen/screen.ts';
 import { buildImages } from '../../build/images/build.ts';
 import { loadImages } from '../../local/cluster/env.ts';
+import { countOf } from '../../test/flags.ts';
 import { applyBook, leadershipTermOf, leaderWith } from '../book-failover/book.ts';
-import { CampaignEnvironment, countOf } from '../harness/campaign-environment.ts';
+import { CampaignEnvironment } from '../harness/campaign-environment.ts';
 
 const PODS_PER_NODE = 2;
 const patience = { limitMs: 300_000, everyMs: 1_000 };

@@ -10,9 +10,10 @@ import { during } from '../../../cli/screen/screen.ts';
 import { buildImages } from '../../build/images/build.ts';
 import { loadImages } from '../../local/cluster/env.ts';
 import { deleteCrashLoopingPods, freezeContainer, killContainer } from '../../local/deploy/containers.ts';
+import { countOf } from '../../test/flags.ts';
+import { gap } from '../../test/statistics/statistics.ts';
 import { CounterEnvironment, isReady, NAME } from '../counter-stores/counter-environment.ts';
-import { countOf } from '../harness/campaign-environment.ts';
-import { gap, linesDuring, longestOutage, waitForResponses } from '../harness/outage.ts';
+import { linesDuring, longestOutage, waitForResponses } from '../harness/outage.ts';
 import { finishNumberFlow, type NumberFlow, startNumberFlow } from './number-flow.ts';
 
 const pods = [0, 1, 2].map((ordinal) => `${NAME}-${ordinal}`);

@@ -10,10 +10,10 @@ import { during } from '../../../cli/screen/screen.ts';
 import { type CounterLoadFigures, runCounterLoad } from '../../../workloads/sequence-counter/load/run-counter-load.ts';
 import { hostAddress } from '../../local/cluster/env.ts';
 import { openPort } from '../../local/deploy/expose.ts';
+import { countOf } from '../../test/flags.ts';
 import { startEtcd } from '../../test/servers/etcd.ts';
 import { startPostgres } from '../../test/servers/postgres.ts';
 import { startRedis } from '../../test/servers/redis.ts';
-import { countOf } from '../harness/campaign-environment.ts';
 import { CounterEnvironment, isReady, NAME, statusOf } from './counter-environment.ts';
 
 const { values } = parseArgs({ options: { moves: { type: 'string', default: '8' } } });

@@ -1,6 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '@sluice/runtime';
-import { quantiles } from '../../test/statistics/statistics.ts';
 import type { ClientPod } from './client-pod.ts';
 
 /** The statistics that a continuously running load client prints twice per second. */
@@ -43,16 +42,4 @@ export async function linesDuring<Line extends FlowLine>(
 
 export function longestOutage(lines: readonly FlowLine[]): number {
   return Math.max(...lines.map(({ silenceMs }) => silenceMs));
-}
-
-/** Returns the median and the 99th percentile of the field `time`. */
-export function gap<Time extends string>(
-  seen: readonly Readonly<Record<Time, number>>[],
-  time: Time,
-): { readonly p50: number; readonly p99: number } {
-  const [p50, p99] = quantiles(
-    seen.map((one) => one[time]),
-    [0.5, 0.99],
-  );
-  return { p50, p99 };
 }

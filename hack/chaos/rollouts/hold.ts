@@ -13,7 +13,7 @@ import { exposeAt, openPort, podsOf } from '../../local/deploy/expose.ts';
 import { killOperator } from '../../local/deploy/operator.ts';
 import { gateway, installGateway, throughGateway } from '../../local/gateway/install.ts';
 import { ask } from '../../local/gateway/request.ts';
-import { countOf } from '../harness/campaign-environment.ts';
+import { countOf } from '../../test/flags.ts';
 import { APPS, type App, progressOf, RolloutEnvironment } from './environment.ts';
 
 /** Node ports that the kind cluster maps to 127.0.0.1. */

@@ -9,7 +9,7 @@ import { ROLLOUT_ACTION_ANNOTATION, rolloutActions } from '@sluice/contract';
 import { eventually } from '@sluice/runtime';
 import { during } from '../../../cli/screen/screen.ts';
 import { installGateway, throughGateway } from '../../local/gateway/install.ts';
-import { countOf } from '../harness/campaign-environment.ts';
+import { countOf } from '../../test/flags.ts';
 import { APPS, type App, progressOf, RolloutEnvironment } from './environment.ts';
 import { finishRequestFlow, type RequestLine, startRequestFlow } from './request-flow.ts';
 

@@ -11,8 +11,8 @@ import { eventually, Pod } from '@sluice/runtime';
 import { during } from '../../../cli/screen/screen.ts';
 import { holdConnections } from '../../../workloads/node-app/load/hold-connections.ts';
 import { exposeAt } from '../../local/deploy/expose.ts';
+import { countOf } from '../../test/flags.ts';
 import { spread } from '../../test/statistics/statistics.ts';
-import { countOf } from '../harness/campaign-environment.ts';
 import { APPS, type App, progressOf, RolloutEnvironment } from './environment.ts';
 
 /** Node ports that the kind cluster maps to 127.0.0.1. */

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { ReplicaEnvironment } from '../../chaos/counter-faults/replica-environment.ts';
+import { ReplicaEnvironment } from '../../../workloads/sequence-counter/testing/faults/replica-environment.ts';
 import { LONG_TAG } from '../tier.ts';
 import { checkDocument, python } from './check-document.ts';
 

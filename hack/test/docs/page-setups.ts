@@ -164,7 +164,10 @@ export const pageSetups: Readonly<Record<string, PageSetup>> = {
   },
   'sequence-counter/failure-modes.md': { notRun: { 'kubectl sluice counter advance': NEEDS_PODS } },
   'sequence-counter/history-checker.md': {
-    notRun: { 'cat seen.jsonl': 'Shows the input.', 'make -s check-histories': 'Tested in hack/chaos/histories.' },
+    notRun: {
+      'cat seen.jsonl': 'Shows the input.',
+      'make -s check-histories': 'Tested in workloads/sequence-counter/testing/histories.',
+    },
   },
   'sequence-counter/ordering.md': { notRun: { 'curl -X POST http://invoices': NEEDS_PODS } },
   'sequence-counter/standalone.md': {

@@ -25,7 +25,8 @@ const imports: readonly [file: string, imported: string, rule: string | undefine
   // A cycle is reported only once.
   ['operator/runtime/watch/state.ts', './lines.ts', undefined],
   ['workloads/new-program/main.ts', './flags.ts', 'has an entry'],
-  ['hack/build/images/build.ts', '../../../bench/runtime/main.ts', 'imports of hack/build/images'],
+  ['hack/build/images/build.ts', '../../../bench/runtime/main.ts', 'imports of hack'],
+  ['workloads/kit/config.ts', '../../hack/build/images/build.ts', 'imports of workloads/kit'],
 ];
 const imported = [
   'operator/controllers/children/pod.ts',

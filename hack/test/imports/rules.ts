@@ -10,7 +10,8 @@ const ours = '^(operator|workloads|cli|hack|bench|test-e2e)/';
 const packages: readonly string[] = repository.workspaces;
 
 /** This package tests the internals of the order book, so it is treated like test code. It is not part of any image. */
-const verification = '^workloads/order-book-verification/';
+const VERIFICATION = 'workloads/order-book-verification';
+const verification = `^${VERIFICATION}/`;
 
 const under = (path: string): string => `^${path.replaceAll('.', '\\.')}(?=/|$)`;
 
@@ -35,12 +36,13 @@ export function importable(path: string, imports: readonly string[]): string[] {
 
 function codeRule(path: string): Rule {
   const { why, imports } = folders[path] ?? { why: '', imports: [] };
+  const tools = path === VERIFICATION ? testTools : [];
   return {
     name: `imports of ${path}`,
     severity: 'error',
     comment: why,
     from: { path: under(path), pathNot: [tests, ...entriesBelow(path).map(under)] },
-    to: { path: ours, pathNot: [path, ...importable(path, imports)].map(under) },
+    to: { path: ours, pathNot: [path, ...importable(path, imports), ...tools].map(under) },
   };
 }
 

@@ -191,7 +191,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     {
       name: 'campaign',
       about: 'fault campaign against the three controllers, on a simulated API server',
-      command: [node, 'hack/chaos/controllers/main.ts'],
+      command: [node, 'operator/controllers/testing/campaign-runner/main.ts'],
       counts: 'one',
       limitMinutes: 20,
       longOnly: true,
@@ -199,7 +199,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     {
       name: 'fleet',
       about: 'FleetUpgrades of random fleets, on a simulated API server',
-      command: [node, 'hack/chaos/fleet/main.ts'],
+      command: [node, 'operator/controllers/fleet-upgrade/testing/main.ts'],
       counts: 'one',
       limitMinutes: 30,
       longOnly: true,
@@ -224,7 +224,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
       name: 'history',
       about: '200,000 trades through the trade history, while its parts are killed',
       needs: 'servers',
-      command: [node, 'hack/chaos/history-drill/main.ts'],
+      command: [node, 'workloads/trade-history/testing/drill/main.ts'],
       counts: 'one',
       limitMinutes: 30,
       longOnly: true,

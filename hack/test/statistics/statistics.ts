@@ -31,3 +31,15 @@ export function spread(values: ArrayLike<number>): Spread {
 export function median(values: ArrayLike<number>): number {
   return spread(values).median;
 }
+
+/** Returns the median and the 99th percentile of the field `time`. */
+export function gap<Time extends string>(
+  seen: readonly Readonly<Record<Time, number>>[],
+  time: Time,
+): { readonly p50: number; readonly p99: number } {
+  const [p50, p99] = quantiles(
+    seen.map((one) => one[time]),
+    [0.5, 0.99],
+  );
+  return { p50, p99 };
+}

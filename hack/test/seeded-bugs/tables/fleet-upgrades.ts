@@ -3,7 +3,7 @@ import type { SeededBug } from '../seeded-bug.ts';
 const fleet = 'operator/controllers/fleet-upgrade';
 const framework = 'operator/controllers/framework';
 const simulation = {
-  file: 'hack/chaos/fleet/simulation.test.ts',
+  file: 'operator/controllers/fleet-upgrade/testing/simulation.test.ts',
   test: 'random fleets are upgraded without breaking a rule, through halts, pauses and operator restarts',
 };
 

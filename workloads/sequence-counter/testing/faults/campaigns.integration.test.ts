@@ -1,0 +1,28 @@
+import { expect, test } from 'vitest';
+import { LONG_TAG } from '../../../../hack/test/tier.ts';
+import { runUpgrades } from './availability.ts';
+import { runFaults } from './faults.ts';
+import { runMoves } from './moves.ts';
+
+// In the short tier, workloads/sequence-counter/replica*.integration.test.ts cover kills, pauses, outages and moves.
+// The make targets run these campaigns at full size. Their histories stay in .cache/histories.
+
+const limit = { timeout: 600_000 };
+const quiet = (): void => undefined;
+
+test('a Strict counter preserves ordering under each kind of fault', { ...limit, tags: LONG_TAG }, async () => {
+  const figures = await runFaults({ ordering: 'Strict', store: 'Lease', numbers: 1_000_000 }, quiet);
+  expect(figures).toMatchObject({ faults: 21, duplicates: 0, inversions: 0 });
+});
+
+test('a ledger migrates to PostgreSQL and back when the migrating replica is killed at any step', {
+  ...limit,
+  tags: LONG_TAG,
+}, async () => {
+  const figures = await runMoves(['Postgres'], quiet);
+  expect(figures).toMatchObject({ moves: 8, crashes: 10, duplicates: 0, inversions: 0, lostMarks: 0, failed: 0 });
+});
+
+test('no request fails in a rolling upgrade', { ...limit, tags: LONG_TAG }, async () => {
+  expect(await runUpgrades(1, quiet)).toMatchObject({ duplicates: 0, inversions: 0, upgrades: { failed: 0 } });
+});

@@ -1,0 +1,47 @@
+/**
+ * `make counter-faults`, `counter-move`, `counter-upgrade` and `counter-no-api`: fault injection campaigns against
+ * three counter replicas that run as processes with a real API server. Each campaign prints one line of JSON when it
+ * finishes, saves its history in .cache/histories, and exits with 1 if a guarantee is violated.
+ */
+import { parseArgs } from 'node:util';
+import { systemClock } from '@sluice/runtime';
+import { createScreen, during } from '../../../../cli/screen/screen.ts';
+import { countOf, oneOf } from '../../../../hack/test/flags.ts';
+import { runApiOutage, runUpgrades } from './availability.ts';
+import { type FaultCampaign, runFaults } from './faults.ts';
+import { runMoves } from './moves.ts';
+import { externalStores } from './store.ts';
+
+const { values } = parseArgs({
+  options: {
+    campaign: { type: 'string', default: 'faults' },
+    numbers: { type: 'string', default: '1e7' },
+    faults: { type: 'string', default: '30' },
+    ordering: { type: 'string', default: 'Strict' },
+    store: { type: 'string', default: 'Lease' },
+    times: { type: 'string', default: '10' },
+    minutes: { type: 'string', default: '10' },
+  },
+});
+
+function faultCampaign(): FaultCampaign {
+  const ordering = oneOf('ordering', ['Strict', 'Confirmed', 'Unique', 'Gapless'], values.ordering);
+  const stores = ordering === 'Gapless' ? (['Postgres'] as const) : (['Lease', ...externalStores] as const);
+  return {
+    ordering,
+    store: oneOf('store', stores, values.store),
+    numbers: countOf('numbers', values.numbers, 1e9),
+    faults: countOf('faults', values.faults, 3_000),
+  };
+}
+
+const name = oneOf('campaign', ['faults', 'moves', 'upgrades', 'no-api'], values.campaign);
+const campaigns: Record<typeof name, (report: (progress: string) => void) => Promise<{ holds: boolean }>> = {
+  faults: (report) => runFaults(faultCampaign(), report),
+  moves: (report) => runMoves(externalStores, report),
+  upgrades: (report) => runUpgrades(countOf('times', values.times, 500), report),
+  'no-api': (report) => runApiOutage(60 * countOf('minutes', values.minutes, 60), report),
+};
+const figures = await during(createScreen(systemClock, process.stderr), name, ({ update }) => campaigns[name](update));
+console.log(JSON.stringify(figures));
+process.exitCode = figures.holds ? 0 : 1;
