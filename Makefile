@@ -5,6 +5,8 @@ NODE := node_modules/.bin/node
 VITEST := $(NODE) node_modules/vitest/vitest.mjs run
 SHORT_TESTS := SLUICE_TEST_TIER=short $(NODE) hack/test/runner/main.ts
 LONG_TESTS := SLUICE_TEST_TIER=long $(NODE) hack/test/runner/main.ts
+# Make passes the variables of its command line to a drill in the environment.
+DRILL := $(NODE) test-e2e/run-drill.ts
 READY := node_modules/.package-lock.json
 
 $(READY): package-lock.json

@@ -10,6 +10,8 @@ const execArgv = ['--no-memory-protection-keys'];
 
 /** These tests kill operators and nodes, so no other test may run concurrently. */
 const disruptive = ['demo', 'leadership', 'operator'].map((name) => `test-e2e/${name}.test.ts`);
+/** The fixtures and checkers of the cluster tests. Their own tests need no cluster. */
+const clusterTestCode = 'test-e2e/{fixtures,drills/*}';
 
 const shared = {
   execArgv,
@@ -70,7 +72,7 @@ export default defineConfig({
           setupFiles: ['hack/test/forbid-processes.ts', seedProperties],
           // The extra workers use the time in which the others wait for a socket or a disk.
           maxWorkers: availableParallelism() + 2,
-          include: ['{operator,workloads,cli,hack,bench}/**/*.test.ts'],
+          include: ['{operator,workloads,cli,hack,bench}/**/*.test.ts', `${clusterTestCode}/**/*.test.ts`],
           exclude: ['**/node_modules/**', '**/*.integration.test.ts'],
           testTimeout: 60_000,
           hookTimeout: 60_000,
@@ -84,7 +86,7 @@ export default defineConfig({
           setupFiles: [seedProperties],
           // Keeps the state files of standalone counters out of the home directory.
           env: { XDG_STATE_HOME: join(import.meta.dirname, '.cache/state') },
-          include: ['{operator,workloads,cli,hack}/**/*.integration.test.ts'],
+          include: ['{operator,workloads,cli,hack,test-e2e}/**/*.integration.test.ts'],
           exclude: ['**/node_modules/**'],
           globalSetup: [
             'hack/test/control-plane/vitest-global-setup.ts',
@@ -101,7 +103,7 @@ export default defineConfig({
         test: {
           ...onCluster,
           name: 'e2e',
-          include: ['test-e2e/**/*.test.ts'],
+          include: ['test-e2e/*.test.ts'],
           exclude: ['**/node_modules/**', ...disruptive],
           // Each test has its own namespace, so tests can run concurrently. More workers would saturate two cores. The
           // long tier has fewer, because more of its files run several tests at once.
@@ -117,6 +119,17 @@ export default defineConfig({
           include: disruptive,
           fileParallelism: false,
           sequence: { groupOrder: 2 },
+        },
+      },
+      {
+        test: {
+          ...onCluster,
+          name: 'drills',
+          include: ['test-e2e/drills/*.test.ts'],
+          // The user chooses the number of rounds, and every wait has its own timeout.
+          testTimeout: 0,
+          fileParallelism: false,
+          sequence: { groupOrder: 3 },
         },
       },
     ],

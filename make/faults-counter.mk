@@ -17,10 +17,10 @@ counter-no-api: $(READY) ## Serve Unique numbers during an API server outage [MI
 	@$(NODE) workloads/sequence-counter/testing/faults/main.ts --campaign no-api --minutes $(or $(MINUTES),10)
 
 counter-stores: $(READY) ## Change spec.store on the kind cluster under load while pods are killed [MOVES=8]
-	@$(NODE) hack/chaos/counter-stores/main.ts --moves $(or $(MOVES),8)
+	@$(DRILL) $@
 
 counter-outages: $(READY) ## Upgrade a counter and kill its holder repeatedly on the kind cluster [OUTAGES=30]
-	@$(NODE) hack/chaos/counter-outages/main.ts --outages $(or $(OUTAGES),30) --only '$(ONLY)'
+	@$(DRILL) $@
 
 check-histories: $(READY) ## Check the numbers that clients recorded for duplicates, order and gaps [FILE=x.jsonl REQUIRE=unique STEP=1]
 	@$(NODE) workloads/sequence-counter/testing/histories/main.ts "$(FILE)" --require $(or $(REQUIRE),unique) --step $(or $(STEP),1)

@@ -14,40 +14,40 @@ leadership: $(READY) ## Measure operator leader handovers and failovers on the k
 	@REPEATS=$(or $(REPEATS),50) $(VITEST) --project e2e-faults test-e2e/leadership.test.ts
 
 hostile: $(READY) ## Test the operator with malformed objects and every port with misbehaving clients [FOREIGN=1000 CONNECTIONS=10000 SECONDS=5]
-	@$(NODE) hack/chaos/hostile/main.ts --foreign $(or $(FOREIGN),1000) --connections $(or $(CONNECTIONS),10000) --seconds $(or $(SECONDS),5)
+	@$(NODE) hack/test/hostile/main.ts --foreign $(or $(FOREIGN),1000) --connections $(or $(CONNECTIONS),10000) --seconds $(or $(SECONDS),5)
 
 port-abuse: $(READY) ## Test every port of every program with misbehaving clients [CONNECTIONS=10000 SECONDS=5 ONLY=order-book,go-app]
-	@$(NODE) hack/chaos/port-abuse/main.ts --connections $(or $(CONNECTIONS),10000) --seconds $(or $(SECONDS),5) $(if $(ONLY),--only $(ONLY))
+	@$(NODE) hack/test/port-abuse/main.ts --connections $(or $(CONNECTIONS),10000) --seconds $(or $(SECONDS),5) $(if $(ONLY),--only $(ONLY))
 
 leak-check: $(READY) ## Check the order book, counter and operator for memory leaks [ONLY="book-nats counter"]
-	@$(NODE) hack/chaos/leak-check/main.ts $(if $(ONLY),--only $(ONLY))
+	@$(NODE) hack/test/leak-check/main.ts $(if $(ONLY),--only $(ONLY))
 
 rollouts: $(READY) ## Roll out two apps with every strategy under full load [ROLLOUTS=20 REQUESTS=1000000]
-	@$(NODE) hack/chaos/rollouts/main.ts --rollouts $(or $(ROLLOUTS),20) --requests $(or $(REQUESTS),1000000)
+	@$(NODE) test-e2e/drills/rollouts/main.ts --rollouts $(or $(ROLLOUTS),20) --requests $(or $(REQUESTS),1000000)
 
 hold: $(READY) ## Keep streams open across a scale-in, an eviction, an operator crash and a rollout [CONNECTIONS=2200 THROUGH=gateway]
-	@$(NODE) hack/chaos/rollouts/hold.ts --connections $(or $(CONNECTIONS),2200) --through $(or $(THROUGH),service)
+	@$(NODE) test-e2e/drills/rollouts/hold.ts --connections $(or $(CONNECTIONS),2200) --through $(or $(THROUGH),service)
 
 rollout-times: $(READY) ## Measure how long idle pods drain and how long a failing version gets traffic [ROUNDS=20]
-	@$(NODE) hack/chaos/rollouts/times.ts --rounds $(or $(ROUNDS),20)
+	@$(NODE) test-e2e/drills/rollouts/times.ts --rounds $(or $(ROUNDS),20)
 
 conformance: $(READY) ## Run the Gateway API conformance suite before, during and after a canary
 	@SLUICE_TEST_TIER=long $(VITEST) --project e2e test-e2e/gateway-conformance.test.ts
 
 foreign-cluster: $(READY) ## Install a release with Helm on a second, IPv6-only kind cluster with restrictive settings, and use it [KEEP=1]
-	@$(NODE) hack/chaos/foreign-cluster/main.ts $(if $(KEEP),--keep)
+	@$(NODE) test-e2e/drills/foreign-cluster/main.ts $(if $(KEEP),--keep)
 
 operator-upgrade: $(READY) ## Upgrade release 4a0d689 to the Helm chart under load; replaces the operator of the kind cluster
-	@$(NODE) hack/chaos/operator-upgrade/main.ts
+	@$(NODE) test-e2e/drills/operator-upgrade/main.ts
 
 busy-nodes: $(READY) ## Count leader changes of a counter and an order book while CPU-bound pods fill every node [MINUTES=5]
-	@$(NODE) hack/chaos/busy-nodes/main.ts --minutes $(or $(MINUTES),5)
+	@$(DRILL) $@
 
 alert-drill: $(READY) ## Inject faults on the kind cluster, and follow each from its alert to its remedy [ONLY=app-crash,upgrades]
-	@$(NODE) hack/chaos/alert-drill/main.ts $(if $(ONLY),--only $(ONLY))
+	@$(NODE) test-e2e/drills/alert-drill/main.ts $(if $(ONLY),--only $(ONLY))
 
 fleet: $(READY) ## Upgrade random fleets with pins, windows, failures and restarts on a simulated API server [RESOURCES=1000 SEEDS=50 FIRST=1]
 	@$(NODE) operator/controllers/fleet-upgrade/testing/main.ts --resources $(or $(RESOURCES),1000) --seeds $(or $(SEEDS),50) --first $(or $(FIRST),1)
 
 fleet-kind: $(READY) ## Upgrade six order books and counters under load with a FleetUpgrade, and halt a broken version
-	@$(NODE) hack/chaos/fleet-kind/main.ts
+	@$(NODE) test-e2e/drills/fleet-kind/main.ts

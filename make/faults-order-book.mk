@@ -20,16 +20,16 @@ book-logsim: $(READY) ## Run three members on a simulated replicated log with fa
 	@$(NODE) workloads/order-book-verification/members/main.ts --runs $(or $(RUNS),200) --seed $(or $(SEED),1)
 
 book-failover: $(READY) ## Kill the leader of three members repeatedly on the kind cluster; Ctrl-C stops early and prints the result [FAILURES=20 RATE=160]
-	@$(NODE) hack/chaos/book-failover/main.ts --failures $(or $(FAILURES),20) $(if $(RATE),--rate $(RATE))
+	@$(DRILL) $@
 
 book-upgrade: $(READY) ## Replace all members repeatedly under load [ROLLS=5]
-	@$(NODE) hack/chaos/book-failover/rolls.ts --rolls $(or $(ROLLS),5)
+	@$(DRILL) $@
 
 book-scale: $(READY) ## Scale from one member to three, five, three, one and three under load [ORDERS=100000]
-	@$(NODE) hack/chaos/book-failover/scale.ts --orders $(or $(ORDERS),100000)
+	@$(DRILL) $@
 
 book-regions: $(READY) ## Fail the leader's region in a nine-member order book under load [LOSSES=3]
-	@$(NODE) hack/chaos/book-failover/regions.ts --losses $(or $(LOSSES),3)
+	@$(DRILL) $@
 
 backup-drill: $(READY) ## Check restores from a real S3 server against a client's ledger, under load and faults [CYCLES=30 SEED=1]
 	@$(NODE) workloads/order-book/backup/testing/drill/main.ts --cycles $(or $(CYCLES),30) --seed $(or $(SEED),1)
@@ -38,10 +38,10 @@ backup-aging: $(READY) ## Check that memory, requests and lag stay flat as backu
 	@$(NODE) --expose-gc --max-old-space-size=256 workloads/order-book/backup/testing/aging/main.ts --days $(or $(DAYS),30)
 
 node-drill: $(READY) ## Watch healthy nodes under load, then throttle the leader's disk and evacuate its node [MINUTES=15]
-	@$(NODE) hack/chaos/book-failover/slow-node.ts --minutes $(or $(MINUTES),15)
+	@$(DRILL) $@
 
 dr-drill: $(READY) ## Lose a second kind cluster under load, promote its standby, and measure the RPO and RTO
-	@$(NODE) hack/chaos/dr-drill/main.ts
+	@$(NODE) test-e2e/drills/dr-drill/main.ts
 
 history-drill: $(READY) ## Check the trade history against a client's ledger while its parts are killed [TRADES=200000 SEED=1]
 	@$(NODE) workloads/trade-history/testing/drill/main.ts --trades $(or $(TRADES),200000) --seed $(or $(SEED),1)

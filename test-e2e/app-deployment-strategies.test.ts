@@ -4,8 +4,8 @@ import { promisify } from 'node:util';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { clusterEnv } from '../hack/local/cluster/env.ts';
 import { LONG_TAG } from '../hack/test/tier.ts';
-import { type Cluster, conditionOf, waitForKubectl } from './cluster.ts';
-import { complete, patient, readyOf, reasonIs, scene, spec, useShop } from './shop.ts';
+import { type Cluster, conditionOf, waitForKubectl } from './fixtures/cluster.ts';
+import { complete, patient, readyOf, reasonIs, scene, spec, useShop } from './fixtures/shop.ts';
 
 // Tests canary and blue-green rollouts, controlled with `kubectl sluice` and observed by an in-cluster client.
 

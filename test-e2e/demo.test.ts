@@ -9,7 +9,7 @@ import { DEMO_NAMESPACE } from '../hack/local/demo/endpoints.ts';
 import { kubectlFor } from '../hack/local/deploy/kubectl.ts';
 import { querySeries } from '../hack/local/deploy/prometheus-api.ts';
 import { LONG_TAG } from '../hack/test/tier.ts';
-import { type Cluster, killContainer, useCluster, waitFor } from './cluster.ts';
+import { type Cluster, killContainer, useCluster, waitFor } from './fixtures/cluster.ts';
 
 const root = resolve(import.meta.dirname, '..');
 let cluster: Cluster;

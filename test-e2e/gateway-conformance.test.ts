@@ -4,8 +4,8 @@ import { createScreen, during } from '../cli/screen/screen.ts';
 import { endConformance, runConformanceTests } from '../hack/local/gateway/conformance.ts';
 import { installGateway, throughGateway } from '../hack/local/gateway/install.ts';
 import { LONG_TAG } from '../hack/test/tier.ts';
-import type { Cluster } from './cluster.ts';
-import { complete, reasonIs, scene, spec, useShop } from './shop.ts';
+import type { Cluster } from './fixtures/cluster.ts';
+import { complete, reasonIs, scene, spec, useShop } from './fixtures/shop.ts';
 
 let cluster: Cluster;
 

@@ -7,8 +7,8 @@ import { createScreen, during } from '../cli/screen/screen.ts';
 import { gateway, installGateway, throughGateway } from '../hack/local/gateway/install.ts';
 import { ask } from '../hack/local/gateway/request.ts';
 import { LONG_TAG } from '../hack/test/tier.ts';
-import { type Cluster, conditionOf, waitFor } from './cluster.ts';
-import { complete, patient, readyOf, reasonIs, scene, spec, useShop } from './shop.ts';
+import { type Cluster, conditionOf, waitFor } from './fixtures/cluster.ts';
+import { complete, patient, readyOf, reasonIs, scene, spec, useShop } from './fixtures/shop.ts';
 
 // Tests `spec.expose` with clients outside the cluster that connect through a real Gateway.
 

@@ -2,7 +2,7 @@ import { Lease, Pod } from '@sluice/runtime';
 import { beforeAll, expect, test } from 'vitest';
 import { quantiles } from '../hack/test/statistics/statistics.ts';
 import { byTier } from '../hack/test/tier.ts';
-import { type Cluster, killContainer, useCluster, waitFor } from './cluster.ts';
+import { type Cluster, killContainer, useCluster, waitFor } from './fixtures/cluster.ts';
 
 // Measures how long the operator has no leader after the leader's pod is deleted or its process is killed. Timings are
 // printed, not asserted, because the machine may be busy. Use REPEATS=50 for figures to publish.

@@ -1,8 +1,8 @@
 import { OrderBook, SequenceCounter } from '@sluice/api';
 import { type KubeObject, NetworkPolicy, Pod } from '@sluice/runtime';
 import { beforeAll, expect, test } from 'vitest';
-import { type Cluster, conditionOf, useCluster, waitFor, withNamespace } from './cluster.ts';
-import { connectionResults } from './connections.ts';
+import { type Cluster, conditionOf, useCluster, waitFor, withNamespace } from './fixtures/cluster.ts';
+import { connectionResults } from './fixtures/connections.ts';
 
 let cluster: Cluster;
 

@@ -10,7 +10,7 @@ import {
   waitFor,
   waitForKubectl,
   withNamespace,
-} from './cluster.ts';
+} from './fixtures/cluster.ts';
 
 const operatorNamespace = 'sluice-system';
 const operatorAccount = `system:serviceaccount:${operatorNamespace}:sluice-operator`;

@@ -1,10 +1,10 @@
 import { Backup, OrderBook, type OrderBookSpec } from '@sluice/api';
 import { beforeAll, expect, test } from 'vitest';
-import { applyBook, leaderWith } from '../hack/chaos/book-failover/book.ts';
-import { startBucket } from '../hack/chaos/book-failover/bucket.ts';
 import { LONG_TAG } from '../hack/test/tier.ts';
-import { withClient } from './book-client.ts';
-import { type Cluster, conditionOf, useCluster, waitFor, withNamespace } from './cluster.ts';
+import { applyBook, leaderWith } from './fixtures/book.ts';
+import { withClient } from './fixtures/book-client.ts';
+import { startBucket } from './fixtures/bucket.ts';
+import { type Cluster, conditionOf, useCluster, waitFor, withNamespace } from './fixtures/cluster.ts';
 
 // Tests that an OrderBook that lost all its volumes can be restored from an S3 bucket as a three-member OrderBook.
 

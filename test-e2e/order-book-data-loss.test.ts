@@ -1,10 +1,10 @@
 import { OrderBook, type OrderBookSpec } from '@sluice/api';
 import { PersistentVolumeClaim, Pod } from '@sluice/runtime';
 import { beforeAll, expect, test } from 'vitest';
-import { applyBook, leaderWith } from '../hack/chaos/book-failover/book.ts';
 import { LONG_TAG } from '../hack/test/tier.ts';
-import { withClient } from './book-client.ts';
-import { type Cluster, conditionOf, useCluster, waitFor, withNamespace } from './cluster.ts';
+import { applyBook, leaderWith } from './fixtures/book.ts';
+import { withClient } from './fixtures/book-client.ts';
+import { type Cluster, conditionOf, useCluster, waitFor, withNamespace } from './fixtures/cluster.ts';
 
 // Tests OrderBooks that lose volumes, and the recovery steps that their status conditions recommend.
 

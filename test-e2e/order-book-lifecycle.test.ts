@@ -2,18 +2,18 @@ import { execFileSync } from 'node:child_process';
 import { OrderBook, type OrderBookSpec, SequenceCounter } from '@sluice/api';
 import { type KubeObject, PersistentVolumeClaim, Pod } from '@sluice/runtime';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { applyBook, leaderWith } from '../hack/chaos/book-failover/book.ts';
-import { startBucket } from '../hack/chaos/book-failover/bucket.ts';
-import { finishClientPod, startClientPod } from '../hack/chaos/harness/client-pod.ts';
 import { attempt } from '../hack/local/cluster/command.ts';
 import { CONTEXT, clusterEnv } from '../hack/local/cluster/env.ts';
 import { kubectlSluice } from '../hack/local/deploy/plugin.ts';
 import { temporaryDirectory } from '../hack/test/stored-formats/testing/temporary-directory.ts';
 import { LONG_TAG } from '../hack/test/tier.ts';
 import { certificateFolder } from '../workloads/kit/testing/certificates.ts';
-import { withClient } from './book-client.ts';
-import { type Cluster, conditionOf, useCluster, waitFor, withNamespace } from './cluster.ts';
-import type { ClientRecord } from './recording-client.ts';
+import { applyBook, leaderWith } from './fixtures/book.ts';
+import { withClient } from './fixtures/book-client.ts';
+import { startBucket } from './fixtures/bucket.ts';
+import { finishClientPod, startClientPod } from './fixtures/client-pod.ts';
+import type { ClientRecord } from './fixtures/clients/recording.ts';
+import { type Cluster, conditionOf, useCluster, waitFor, withNamespace } from './fixtures/cluster.ts';
 
 // Each operation runs under load, and is judged by the record of a client that never retries.
 
@@ -37,7 +37,7 @@ async function startClient(namespace: string, paths: Record<string, string>, pau
     namespace,
     name: `client-${names[0]}`,
     image: cluster.images['node-app'],
-    program: 'test-e2e/recording-client.ts',
+    program: 'test-e2e/fixtures/clients/recording.ts',
     env: { URLS: names.map((name) => `http://${name}:8080${paths[name]}`).join(), PAUSE_MS: String(pauseMs) },
     labels: Object.fromEntries(names.map((name) => [`client.sluice.dev/${name}`, 'true'])),
     cpu: '100m',

@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from 'vitest';
-import { applyBook, leaderWith } from '../hack/chaos/book-failover/book.ts';
-import { type OrderFlow, type OrderLine, startOrderFlow } from '../hack/chaos/book-failover/order-flow.ts';
-import { type Cluster, killContainer, useCluster, waitFor, waitForKubectl, withNamespace } from './cluster.ts';
+import { applyBook, leaderWith } from './fixtures/book.ts';
+import { type Cluster, killContainer, useCluster, waitFor, waitForKubectl, withNamespace } from './fixtures/cluster.ts';
+import { type OrderFlow, type OrderLine, startOrderFlow } from './fixtures/order-flow.ts';
 
 // Scales an OrderBook from one member to three and back, and kills its leader, while an in-cluster client places
 // orders.

@@ -1,11 +1,11 @@
 import { OrderBook } from '@sluice/api';
 import { expect, onTestFinished, test } from 'vitest';
-import { applyBook, leaderWith } from '../hack/chaos/book-failover/book.ts';
-import { startBucket } from '../hack/chaos/book-failover/bucket.ts';
 import { kubectlSluice } from '../hack/local/deploy/plugin.ts';
 import { LONG_TAG } from '../hack/test/tier.ts';
-import { withClient } from './book-client.ts';
-import { conditionOf, useCluster, waitFor, withNamespace } from './cluster.ts';
+import { applyBook, leaderWith } from './fixtures/book.ts';
+import { withClient } from './fixtures/book-client.ts';
+import { startBucket } from './fixtures/bucket.ts';
+import { conditionOf, useCluster, waitFor, withNamespace } from './fixtures/cluster.ts';
 
 // The short form of `make dr-drill`, with both sites in one namespace.
 

@@ -17,7 +17,7 @@ import {
   useCluster,
   waitFor,
   withNamespace,
-} from './cluster.ts';
+} from './fixtures/cluster.ts';
 
 let cluster: Cluster;
 

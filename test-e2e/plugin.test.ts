@@ -5,14 +5,14 @@ import { join, resolve } from 'node:path';
 import { OrderBook } from '@sluice/api';
 import { PersistentVolumeClaim, Pod } from '@sluice/runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { applyBook, leadershipTermOf, leaderWith } from '../hack/chaos/book-failover/book.ts';
 import { attempt } from '../hack/local/cluster/command.ts';
 import { CONTEXT, clusterEnv } from '../hack/local/cluster/env.ts';
 import { LONG_TAG } from '../hack/test/tier.ts';
 import { certificateFolder } from '../workloads/kit/testing/certificates.ts';
 import { entraAuth, entraToken } from '../workloads/kit/testing/entra-issuer.ts';
-import { withClient } from './book-client.ts';
-import { type Cluster, useCluster, waitFor, withNamespace } from './cluster.ts';
+import { applyBook, leadershipTermOf, leaderWith } from './fixtures/book.ts';
+import { withClient } from './fixtures/book-client.ts';
+import { type Cluster, useCluster, waitFor, withNamespace } from './fixtures/cluster.ts';
 
 // Tests the commands of `kubectl sluice` that depend on a kubelet: exec, logs, volumes and init containers.
 

@@ -23,7 +23,7 @@ import {
   runCounterLoad,
 } from '../workloads/sequence-counter/load/run-counter-load.ts';
 import { runLoadWithFaults } from '../workloads/sequence-counter/testing/disturbed-load.ts';
-import { type Cluster, conditionOf, killContainer, useCluster, waitFor, withNamespace } from './cluster.ts';
+import { type Cluster, conditionOf, killContainer, useCluster, waitFor, withNamespace } from './fixtures/cluster.ts';
 
 // These tests request numbers from a SequenceCounter through the cluster's data plane while pods are killed, and verify
 // the numbers on the client side.

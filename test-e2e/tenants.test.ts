@@ -7,8 +7,15 @@ import { installTenantArguments } from '../hack/build/chart/tenant.ts';
 import { run } from '../hack/local/cluster/command.ts';
 import { CONTEXT, clusterEnv } from '../hack/local/cluster/env.ts';
 import { LONG_TAG } from '../hack/test/tier.ts';
-import { type Cluster, conditionOf, describeNamespace, useCluster, waitFor, waitForKubectl } from './cluster.ts';
-import { connectionResults } from './connections.ts';
+import {
+  type Cluster,
+  conditionOf,
+  describeNamespace,
+  useCluster,
+  waitFor,
+  waitForKubectl,
+} from './fixtures/cluster.ts';
+import { connectionResults } from './fixtures/connections.ts';
 
 describe('two tenants', { tags: LONG_TAG }, () => {
   const suffix = randomBytes(3).toString('hex');

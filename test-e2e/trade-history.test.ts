@@ -7,7 +7,7 @@ import { CONTEXT } from '../hack/local/cluster/environment.ts';
 import { parseSnippets, root } from '../hack/test/docs/blocks.ts';
 import { startPostgres } from '../hack/test/servers/postgres.ts';
 import { startRedis } from '../hack/test/servers/redis.ts';
-import { portForward, useCluster, withNamespace } from './cluster.ts';
+import { portForward, useCluster, withNamespace } from './fixtures/cluster.ts';
 
 const page = readFileSync(join(root, 'docs/trade-history/tutorial.md'), 'utf8');
 const commandsOf = (heading: string): string =>

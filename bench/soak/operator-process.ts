@@ -5,8 +5,8 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { readDockerfile } from '../../hack/build/images/dockerfile.ts';
 import { imageSources } from '../../hack/build/images/sources.ts';
-import { writeBundle } from '../../hack/chaos/leak-check/bundles.ts';
-import { writePodCredentials } from '../../hack/chaos/leak-check/pod-credentials.ts';
+import { writeBundle } from '../../hack/test/leak-check/bundles.ts';
+import { writePodCredentials } from '../../hack/test/leak-check/pod-credentials.ts';
 import type { Holdings } from './probe.ts';
 
 const root = resolve(import.meta.dirname, '../..');

@@ -21,7 +21,7 @@ const SLOW_FILES = [
   'workloads/sequence-counter/replica-gapless',
   'workloads/order-book/publishing/members',
   'hack/test/logs/logs',
-  'hack/chaos/port-abuse/port-abuse',
+  'hack/test/port-abuse/port-abuse',
   'hack/test/api-documents/',
   'operator/runtime/testing/conformance/real-server',
   'operator/main.integration',

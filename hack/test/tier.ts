@@ -10,8 +10,15 @@ export const TIER_VARIABLE = 'SLUICE_TEST_TIER';
 /** The Vitest tag of tests that the short tier leaves out. */
 export const LONG_TAG = 'long';
 
+const DRILL_TAGS = ['order-book', 'sequence-counter'] as const;
+/** The kind of resource that a drill disrupts. `--tags-filter` selects drills by these tags. */
+export type DrillTag = (typeof DRILL_TAGS)[number];
+
 /** The `tags` option of every Vitest project. */
-export const TAGS = [{ name: LONG_TAG, description: 'Runs in `make test-long` only.' }];
+export const TAGS = [
+  { name: LONG_TAG, description: 'Runs in `make test-long` only.' },
+  ...DRILL_TAGS.map((name) => ({ name })),
+];
 
 /** An unset or empty value selects the short tier. Throws on any value that is not a tier. */
 export function parseTier(value: string | undefined): Tier {

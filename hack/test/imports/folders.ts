@@ -285,7 +285,6 @@ export const folders: Readonly<Record<string, Folder>> = {
   ),
 
   hack: folder('Build and test tools may import the product, which must not import them.', ...product),
-  bench: folder('Benchmarks may import the product and the tools.', ...product, 'hack'),
   'test-e2e': folder(
     'End-to-end tests observe the cluster from outside and do not import controllers.',
     contract,
@@ -294,6 +293,12 @@ export const folders: Readonly<Record<string, Folder>> = {
     'workloads',
     'hack',
     'cli',
+  ),
+  bench: folder(
+    'Benchmarks may import the product, the tools and the cluster fixtures.',
+    ...product,
+    'hack',
+    'test-e2e',
   ),
 };
 

@@ -26,6 +26,7 @@ const imports: readonly [file: string, imported: string, rule: string | undefine
   ['operator/runtime/watch/state.ts', './lines.ts', undefined],
   ['workloads/new-program/main.ts', './flags.ts', 'has an entry'],
   ['hack/build/images/build.ts', '../../../bench/runtime/main.ts', 'imports of hack'],
+  ['test-e2e/drills/scale.test.ts', './failover.test.ts', 'drills are independent'],
   ['workloads/kit/config.ts', '../../hack/build/images/build.ts', 'imports of workloads/kit'],
 ];
 const imported = [
@@ -37,6 +38,7 @@ const imported = [
   'workloads/kit/index.ts',
   'workloads/new-program/flags.ts',
   'bench/runtime/main.ts',
+  'test-e2e/drills/failover.test.ts',
 ];
 
 interface Cruise {
@@ -62,7 +64,18 @@ beforeAll(async () => {
 
   const program = join(root, 'node_modules/dependency-cruiser/bin/dependency-cruiser.mjs');
   const config = join(root, 'dependency-cruiser.config.ts');
-  const args = [program, '--config', config, '--output-type', 'json', 'operator', 'workloads', 'hack', 'bench'];
+  const args = [
+    program,
+    '--config',
+    config,
+    '--output-type',
+    'json',
+    'operator',
+    'workloads',
+    'hack',
+    'bench',
+    'test-e2e',
+  ];
   const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: checkout, maxBuffer: 2 ** 26 });
   const { violations } = (JSON.parse(stdout) as Cruise).summary;
   broken = new Map(imports.map(([file]) => [file, []]));

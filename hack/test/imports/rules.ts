@@ -109,6 +109,13 @@ export const rules: readonly Rule[] = [
     to: {},
   },
   {
+    name: 'drills are independent',
+    severity: 'error',
+    comment: 'A drill must not import another drill. Move the shared code to test-e2e/fixtures.',
+    from: { path: '^test-e2e/drills/([^/.]+)' },
+    to: { path: '^test-e2e/drills/', pathNot: '^test-e2e/drills/$1/' },
+  },
+  {
     name: 'no cycles',
     severity: 'error',
     comment: 'Imports must not form a cycle. Merge the files, or move the shared code into a separate file.',

@@ -7,10 +7,10 @@ import { eventually, HopelessError } from '@sluice/runtime/clock';
 import { connectKubeconfig, Lease, Namespace } from '@sluice/runtime/kube';
 import { goBinary, writeContents } from '../../build/images/contents.ts';
 import { imageSources } from '../../build/images/sources.ts';
-import { ROOT, writeBundle } from '../../chaos/leak-check/bundles.ts';
-import { writePodCredentials } from '../../chaos/leak-check/pod-credentials.ts';
 import { freePorts } from '../control-plane/free-ports.ts';
 import { killedWithParent } from '../control-plane/server-process.ts';
+import { ROOT, writeBundle } from '../leak-check/bundles.ts';
+import { writePodCredentials } from '../leak-check/pod-credentials.ts';
 import { programPath } from '../programs.ts';
 import { logProgram } from '../servers/replicated-log.ts';
 

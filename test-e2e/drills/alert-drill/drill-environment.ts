@@ -1,0 +1,131 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { delimiter, join, resolve } from 'node:path';
+import { AppDeployment, OrderBook, SequenceCounter } from '@sluice/api';
+import { type Condition, eventually, type KubeObject, type Patience, systemClock } from '@sluice/runtime';
+import { during } from '../../../cli/screen/screen.ts';
+import { buildImages } from '../../../hack/build/images/build.ts';
+import { attempt, type CommandResult } from '../../../hack/local/cluster/command.ts';
+import { clusterEnv, hostAddress, loadImages } from '../../../hack/local/cluster/env.ts';
+import { emptyFolder } from '../../../hack/local/cluster/files.ts';
+import { uninstallMonitoring } from '../../../hack/local/deploy/prometheus.ts';
+import { certificateFolder } from '../../../workloads/kit/testing/certificates.ts';
+import { CampaignEnvironment, type CampaignEnvironmentParts } from '../../fixtures/campaign-environment.ts';
+import { installMonitoring } from './monitoring.ts';
+import { startReceiver, type WebhookReceiver } from './receiver.ts';
+import { EAST, namespaces, WEST, type Workload } from './workloads.ts';
+
+export type Variables = Readonly<Record<string, string>>;
+export const patience: Patience = { limitMs: 300_000, everyMs: 3_000 };
+
+const root = resolve(import.meta.dirname, '../../..');
+/** The folder with the commands and output of each fault. */
+export const TRANSCRIPTS = join(root, '.cache/test-reports/alert-drill');
+
+const sampleImages = ['go-app', 'node-app', 'nats'] as const;
+const resources = { AppDeployment, OrderBook, SequenceCounter };
+
+interface Fixtures {
+  readonly images: Readonly<Record<(typeof sampleImages)[number], string>>;
+  readonly receiver: WebhookReceiver;
+  /** A temporary folder. */
+  readonly folder: string;
+  /** Undoes changes to the cluster when the drill ends or is interrupted. */
+  readonly cleanUp: AsyncDisposableStack;
+}
+
+/** The kind cluster with the operator, two namespaces, and a monitoring stack that notifies this process. */
+export class DrillEnvironment extends CampaignEnvironment {
+  readonly fixtures: Fixtures;
+
+  private constructor(parts: CampaignEnvironmentParts, fixtures: Fixtures) {
+    super(parts);
+    this.fixtures = fixtures;
+  }
+
+  static async prepare(cleanUp: AsyncDisposableStack): Promise<DrillEnvironment> {
+    const parts = await CampaignEnvironment.parts(EAST);
+    const { screen, kubectl } = parts;
+    cleanUp.defer(() => during(screen, 'cleanup', () => removeDrill(parts)));
+    // An earlier run may have left workloads, or series that would count as this run's.
+    await during(screen, 'reset', async () => {
+      await Promise.all([uninstallMonitoring(kubectl), kubectl('delete', 'namespace', WEST, '--ignore-not-found')]);
+      await kubectl('create', 'namespace', WEST);
+      await emptyFolder(TRANSCRIPTS);
+    });
+    const images = await during(screen, 'sample images', async (step) => {
+      const built = await buildImages(sampleImages, { report: (line) => step.update(line) });
+      await loadImages(Object.values(built));
+      return built;
+    });
+    const receiver = cleanUp.use(await startReceiver(systemClock, await hostAddress()));
+    await during(screen, 'monitoring', (step) => installMonitoring(kubectl, receiver.url, step));
+    const folder = await mkdtemp(join(tmpdir(), 'sluice-alert-drill-'));
+    cleanUp.defer(() => rm(folder, { recursive: true }));
+    // Runbook commands name no context, so they get a kubeconfig that can reach no other cluster.
+    await writeFile(join(folder, 'kubeconfig'), await kubectl('config', 'view', '--minify', '--flatten'));
+    return new DrillEnvironment(parts, { images, receiver, folder, cleanUp });
+  }
+
+  /** Runs a command line with the kubectl plugin of this checkout, and appends it to the transcript `name`. */
+  async shell(name: string, command: string, variables: Variables): Promise<CommandResult> {
+    const { env } = await clusterEnv();
+    const { folder } = this.fixtures;
+    return attempt('sh', ['-uc', command], {
+      env: {
+        ...env,
+        ...variables,
+        PATH: `${root}${delimiter}${env.PATH}`,
+        KUBECONFIG: join(folder, 'kubeconfig'),
+        // The plugin runs from its sources, which would otherwise be compiled for every command.
+        NODE_COMPILE_CACHE: join(folder, 'compile-cache'),
+      },
+      cwd: folder,
+      log: join(TRANSCRIPTS, `${name}.log`),
+    });
+  }
+
+  /** Writes the manifest of a workload and returns its path. `changes` replace top-level fields of the spec. */
+  async manifest({ kind, namespace, name, spec }: Workload, changes: object = {}): Promise<string> {
+    const { folder, images } = this.fixtures;
+    const path = join(folder, `${namespace}-${name}.json`);
+    const full = { ...(kind === 'AppDeployment' && { image: images['go-app'] }), ...spec, ...changes };
+    await writeFile(
+      path,
+      JSON.stringify({ apiVersion: 'sluice.dev/v1alpha1', kind, metadata: { namespace, name }, spec: full }),
+    );
+    return path;
+  }
+
+  async apply(workload: Workload, changes: object = {}): Promise<void> {
+    await this.kubectl('apply', '-f', await this.manifest(workload, changes));
+  }
+
+  /** Creates a self-signed certificate that is valid for `days`, and returns the paths of its files. */
+  certificate(days: number): { readonly CERT: string; readonly KEY: string } {
+    const pairs = certificateFolder(this.fixtures.folder);
+    const name = `valid-for-${days}-days`;
+    pairs.make(name, days);
+    return { CERT: pairs.path(name, 'tls.crt'), KEY: pairs.path(name, 'tls.key') };
+  }
+
+  /** Waits until the workload is ready with its latest spec. */
+  async waitUntilReady({ kind, namespace, name }: Workload): Promise<void> {
+    await eventually(`${kind} ${namespace}/${name} is ready`, patience, async () => {
+      const found: (KubeObject & { status?: { conditions?: readonly Condition[] } }) | undefined =
+        await this.client.get<KubeObject>(resources[kind], { namespace, name });
+      const ready = found?.status?.conditions?.find(({ type }) => type === 'Ready');
+      if (ready?.status === 'False') throw new Error(ready.message);
+      return ready?.status === 'True' && ready.observedGeneration === found?.metadata.generation;
+    });
+  }
+}
+
+async function removeDrill({ kubectl }: CampaignEnvironmentParts): Promise<void> {
+  const removeNamespace = async (namespace: string): Promise<void> => {
+    // The namespace controller is slow to delete pods, so the resources go first.
+    await kubectl('delete', 'appd,seqc,ob', '--all', '-n', namespace, '--timeout=180s');
+    await kubectl('delete', 'namespace', namespace, '--ignore-not-found', '--timeout=180s');
+  };
+  await Promise.all([uninstallMonitoring(kubectl), ...namespaces.map(removeNamespace)]);
+}

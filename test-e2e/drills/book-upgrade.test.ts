@@ -1,0 +1,53 @@
+import { Pod } from '@sluice/runtime';
+import { expect } from 'vitest';
+import { during } from '../../cli/screen/screen.ts';
+import { buildImages, defaultVersion } from '../../hack/build/images/build.ts';
+import { loadImages } from '../../hack/local/cluster/env.ts';
+import { installOperator } from '../../hack/local/deploy/operator.ts';
+import { gap } from '../../hack/test/statistics/statistics.ts';
+import { drill } from '../fixtures/drill.ts';
+import { noAnomalies, startLoadedBook } from '../fixtures/loaded-book.ts';
+import { countVariable } from '../fixtures/variables.ts';
+
+const rolls = countVariable('ROLLS', 5, 1_000);
+/** The next patch version, for a second image built from the same sources. */
+const LATER = defaultVersion.replace(/\d+$/, (patch) => String(Number(patch) + 1));
+const limits = { maxOrdersPerAccount: 100_000, maxOpenOrders: 250_000, maxPending: 10_000 };
+
+drill('rolling updates of a book lose no order', ['order-book'], async (context) => {
+  const { client, kubectl, namespace, images, screen } = context;
+  const book = await startLoadedBook(context);
+  await during(screen, 'a second version', async (step) => {
+    const { 'order-book': image } = await buildImages(['order-book'], { version: LATER, report: step.update });
+    await loadImages([image]);
+    await installOperator(kubectl, { ...images, laterBooks: { [LATER]: image } }, step);
+  });
+  const newestPod = async () => {
+    const { items } = await client.list(Pod, { namespace });
+    const members = items.map(({ metadata }) => metadata).filter(({ name }) => book.pods.includes(name));
+    return members.toSorted((a, b) => `${a.creationTimestamp}`.localeCompare(`${b.creationTimestamp}`)).at(-1)?.name;
+  };
+
+  const seen = await context.rounds('rolling updates', rolls, async (index, step) => {
+    const leader = await book.settled();
+    const roll = await book.watch(async () => {
+      // Changing a limit replaces every pod. Every second update also upgrades or downgrades the version.
+      const version = index % 4 < 2 ? LATER : defaultVersion;
+      await book.change({ version, limits: { ...limits, ordersPerSecondPerAccount: 100_001 + index } });
+      await book.settled();
+    });
+    step.update(`unavailable for ${roll.silenceMs} ms; slowest DNS lookup ${roll.controlMs} ms`);
+    return { ...roll, isLeaderLast: (await newestPod()) === leader };
+  });
+
+  const totals = await book.verify();
+  context.report({
+    rolls: seen.length,
+    handOvers: seen.filter(({ hasNewLeader }) => hasNewLeader).length,
+    leaderLast: seen.filter(({ isLeaderLast }) => isLeaderLast).length,
+    ...totals,
+    gapMs: gap(seen, 'silenceMs'),
+    controlMs: gap(seen, 'controlMs'),
+  });
+  expect(totals).toMatchObject(noAnomalies);
+});

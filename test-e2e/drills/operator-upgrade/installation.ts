@@ -1,0 +1,59 @@
+import type { ImageCatalog } from '@sluice/api';
+import { eventually } from '@sluice/runtime';
+import { parse } from 'yaml';
+import { chartDirectory, helmPath } from '../../../hack/build/chart/helm.ts';
+import { imageCatalog } from '../../../hack/build/images/catalog.ts';
+import { run } from '../../../hack/local/cluster/command.ts';
+import { CONTEXT, clusterEnv } from '../../../hack/local/cluster/env.ts';
+import type { Kubectl } from '../../../hack/local/deploy/kubectl.ts';
+import {
+  catalogInUse,
+  OPERATOR_NAMESPACE,
+  type OperatorRefs,
+  removeOldCatalogs,
+} from '../../../hack/local/deploy/operator.ts';
+import { splitRef } from '../../../hack/local/deploy/overlay.ts';
+import { withCommit } from '../../../hack/test/stored-formats/source-tree.ts';
+
+export const PREVIOUS_RELEASE = '4a0d689';
+
+/** Builds and installs the previous release with its own `make deploy` program. Requires the Git history. */
+export async function installPreviousRelease(): Promise<void> {
+  await withCommit({ commit: PREVIOUS_RELEASE }, ({ root }) =>
+    run(process.execPath, ['hack/deploy/main.ts'], { cwd: root }),
+  );
+}
+
+/** Follows "Migrate from kustomize to Helm" in docs/operations/upgrades.md, and waits until the old pods are gone. */
+export async function migrateToChart(kubectl: Kubectl, images: OperatorRefs): Promise<void> {
+  const get = (...args: string[]): Promise<string> => kubectl('-n', OPERATOR_NAMESPACE, 'get', ...args);
+  const text = await get('configmap', await catalogInUse(kubectl), '-o=jsonpath={.data.catalog\\.yaml}');
+  const { orderBook, sequenceCounter } = parse(text) as ImageCatalog;
+  await applyChart(['install', '--take-ownership', '--force-conflicts'], {
+    image: { registry: 'sluice', tag: splitRef(images.operator).newTag },
+    catalog: { drain: images.drain, orderBook, sequenceCounter },
+  });
+  await run('kubectl', ['--context', CONTEXT, '-n', OPERATOR_NAMESPACE, 'apply', '--server-side', '-f', '-'], {
+    env: (await clusterEnv()).env,
+    input: JSON.stringify({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'sluice-operator' } }),
+  });
+  await removeOldCatalogs(kubectl);
+  await eventually('only the new operator runs', { limitMs: 120_000, everyMs: 1_000 }, async () => {
+    const running = await get('pods', '-o=jsonpath={.items[*].spec.containers[*].image}');
+    return running.split(' ').every((image) => image === images.operator);
+  });
+}
+
+/** Maps the version that the workloads run to `images`, which replaces the pods of counters and order books. */
+export function upgradeCatalog(images: OperatorRefs): Promise<void> {
+  const catalog = { ...imageCatalog(images), allowImageChanges: true };
+  return applyChart(['upgrade', '--reset-then-reuse-values'], { catalog });
+}
+
+async function applyChart(command: readonly string[], values: object): Promise<void> {
+  const target = ['sluice', chartDirectory, '--kube-context', CONTEXT, '--namespace', OPERATOR_NAMESPACE];
+  await run(await helmPath(), [...command, ...target, '--values', '-', '--wait', '--timeout', '5m'], {
+    env: (await clusterEnv()).env,
+    input: JSON.stringify(values),
+  });
+}

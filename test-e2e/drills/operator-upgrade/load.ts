@@ -1,0 +1,76 @@
+import type { KubeClient } from '@sluice/runtime';
+import { exposeAt } from '../../../hack/local/deploy/expose.ts';
+import type { Kubectl } from '../../../hack/local/deploy/kubectl.ts';
+import { holdConnections } from '../../../workloads/node-app/load/hold-connections.ts';
+import type { ClientPod } from '../../fixtures/client-pod.ts';
+import { finishNumberFlow, startNumberFlow } from '../../fixtures/number-flow.ts';
+import { finishOrderFlow, startOrderFlow } from '../../fixtures/order-flow.ts';
+import { waitForResponses } from '../../fixtures/outage.ts';
+import { finishRequestFlow, startRequestFlow } from '../../fixtures/request-flow.ts';
+import { NAMESPACE as namespace } from './workloads.ts';
+
+const STREAMS_PORT = 30085;
+const ORDERS_PER_SECOND = 50;
+
+/** Cumulative counts over all clients. A request counts as failed even if its retry succeeded. */
+export interface RequestCounts {
+  readonly requests: number;
+  readonly failed: number;
+}
+
+/** The violations that the clients found in their own records. */
+export interface Violations {
+  readonly lost: number;
+  readonly duplicates: number;
+  readonly severed: number;
+}
+
+export interface Load {
+  /** Waits until `orders` more orders are acknowledged, and returns the counts at that time. */
+  countsAfter(orders: number): Promise<RequestCounts>;
+  finish(): Promise<Violations>;
+}
+
+/** Starts a client pod for each kind, and opens streams to the app. `image` must have Node.js 24. */
+export async function startLoad(client: KubeClient, kubectl: Kubectl, image: string): Promise<Load> {
+  await exposeAt(client, namespace, 'shop', STREAMS_PORT);
+  const [book, counter, app] = await Promise.all([
+    startOrderFlow(client, kubectl, { namespace, image, book: 'spot', rate: ORDERS_PER_SECOND }),
+    startNumberFlow(client, kubectl, { namespace, image, counter: 'invoices' }),
+    startRequestFlow(client, kubectl, { namespace, image, urls: ['http://shop:8080'], isLight: true }),
+  ]);
+  const streams = await holdConnections({
+    baseUrl: `http://127.0.0.1:${STREAMS_PORT}`,
+    webSockets: 20,
+    eventStreams: 20,
+  });
+  return {
+    async countsAfter(more) {
+      await waitForResponses(book, more);
+      const [orders, numbers, requests] = await Promise.all([lastLine(book), lastLine(counter), lastLine(app)]);
+      return {
+        requests: orders.answers + numbers.answers + requests.requests,
+        failed: orders.rejected + orders.connectionErrors + numbers.failed + requests.failed,
+      };
+    },
+    async finish() {
+      const [orders, numbers, requests, held] = await Promise.all([
+        finishOrderFlow(book),
+        finishNumberFlow(counter),
+        finishRequestFlow(app),
+        streams.release(),
+      ]);
+      return {
+        lost: orders.lost,
+        duplicates: orders.doubled + numbers.duplicates,
+        severed: requests.severed + held.broken.length,
+      };
+    },
+  };
+}
+
+async function lastLine<Line>(pod: ClientPod<Line>): Promise<Line> {
+  const line = (await pod.lines()).at(-1);
+  if (line === undefined) throw new Error('a client pod has no output');
+  return line;
+}

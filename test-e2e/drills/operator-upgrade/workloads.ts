@@ -1,0 +1,93 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { AppDeployment } from '@sluice/api';
+import { eventually, type KubeClient, Pod } from '@sluice/runtime';
+import { run } from '../../../hack/local/cluster/command.ts';
+import { CONTEXT, clusterEnv } from '../../../hack/local/cluster/env.ts';
+import type { Kubectl } from '../../../hack/local/deploy/kubectl.ts';
+import type { OperatorRefs } from '../../../hack/local/deploy/operator.ts';
+import { leaderWith } from '../../fixtures/book.ts';
+
+export const NAMESPACE = 'sluice-upgrade';
+const RESOURCES = ['appd/shop', 'seqc/invoices', 'ob/spot', 'ob/single'];
+const patience = { limitMs: 420_000, everyMs: 2_000 };
+
+/** The resources of workloads.yaml on the kind cluster. */
+export class Workloads {
+  private readonly client: KubeClient;
+  private readonly kubectl: Kubectl;
+
+  constructor(client: KubeClient, kubectl: Kubectl) {
+    this.client = client;
+    this.kubectl = (...args) => kubectl('-n', NAMESPACE, ...args);
+  }
+
+  async create(appImage: string): Promise<void> {
+    await this.kubectl('create', 'namespace', NAMESPACE);
+    const manifests = await readFile(join(import.meta.dirname, 'workloads.yaml'), 'utf8');
+    await apply(manifests.replace('image: IMAGE', `image: ${appImage}`));
+    await this.waitUntilReady();
+  }
+
+  /** Returns the pods of the resources, without the client pods. */
+  async pods(): Promise<Pod[]> {
+    const { items } = await this.client.list(Pod, { namespace: NAMESPACE });
+    return items.filter(({ metadata }) => metadata.ownerReferences !== undefined);
+  }
+
+  /** Waits until the operator that runs now has written the status of every resource, and reports them as ready. */
+  async waitForReconcile(): Promise<void> {
+    const reset = ['--subresource=status', '--type=merge', '--patch={"status":{"observedGeneration":0}}'];
+    await this.kubectl('patch', ...RESOURCES, ...reset);
+    // A change to the status alone does not trigger a reconcile.
+    await this.kubectl('annotate', ...RESOURCES, 'example.com/reconcile=true');
+    await this.wait('jsonpath={.status.observedGeneration}=1', ...RESOURCES);
+    await this.waitUntilReady();
+  }
+
+  /** Waits until the counter, the order books and the backup pod are ready on `images`. */
+  async waitForImages(images: OperatorRefs): Promise<void> {
+    const current = [images['order-book'], images['sequence-counter']];
+    await eventually('all pods run the new images', patience, async () => {
+      const pods = (await this.pods()).filter(({ metadata }) => !metadata.name.startsWith('shop-'));
+      return pods.every(({ spec }) => spec?.containers.every(({ image = '' }) => current.includes(image)));
+    });
+    await this.waitUntilReady();
+  }
+
+  /** Rolls out a new version of the app. The old pods may still be draining when this resolves. */
+  async rollOutApp(): Promise<void> {
+    await this.client.mergePatch(AppDeployment, { namespace: NAMESPACE, name: 'shop' }, { spec: { version: '2.0.0' } });
+    await this.wait('jsonpath={.status.version}=2.0.0', 'appd/shop');
+  }
+
+  /** Takes a backup in the target that the previous release started. */
+  async backUp(): Promise<void> {
+    const backup = { metadata: { name: 'upgraded' }, spec: { orderBookName: 'spot' } };
+    await apply(JSON.stringify({ apiVersion: 'sluice.dev/v1alpha1', kind: 'Backup', ...backup }));
+    await this.wait('condition=Ready', 'backups.sluice.dev/upgraded');
+  }
+
+  async delete(): Promise<void> {
+    // Kubernetes resumes the deletion only after half of the longest grace period, which includes the app's drain deadline.
+    await this.kubectl('delete', 'namespace', NAMESPACE, '--ignore-not-found', '--timeout=15m');
+  }
+
+  private async waitUntilReady(): Promise<void> {
+    await this.wait('condition=Ready', ...RESOURCES);
+    await this.wait('jsonpath={.status.readyReplicas}=3', 'seqc/invoices');
+    await this.wait('condition=BackedUp', 'ob/spot');
+    await eventually('three members', patience, () =>
+      leaderWith(3, this.client, { namespace: NAMESPACE, name: 'spot' }),
+    );
+  }
+
+  private async wait(condition: string, ...objects: string[]): Promise<void> {
+    await this.kubectl('wait', `--for=${condition}`, ...objects, `--timeout=${patience.limitMs}ms`);
+  }
+}
+
+async function apply(manifests: string): Promise<void> {
+  const { env } = await clusterEnv();
+  await run('kubectl', ['--context', CONTEXT, '-n', NAMESPACE, 'apply', '-f', '-'], { env, input: manifests });
+}
