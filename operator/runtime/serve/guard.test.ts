@@ -305,7 +305,8 @@ test('a request with too many headers gets 431 and its error code', async () => 
 
 test('slow headers and bodies get 408, unused connections close without a response, and other clients are served meanwhile', async () => {
   // Node measures these limits in real time, and they also apply to the good client if this process is paused.
-  await serve((_request, response) => response.end('served'), { headersMs: 2_000, requestMs: 2_500 });
+  const limits = { headersMs: 2_000, requestMs: 2_500 };
+  await serve((request, response) => request.resume().on('end', () => response.end('served')), limits);
   const slow = await Promise.all(
     ['', 'GET / HTTP/1.1\r\nhost:', 'POST / HTTP/1.1\r\nhost: x\r\ncontent-length: 10\r\n\r\nabc'].map(
       async (bytes) => {
@@ -320,7 +321,7 @@ test('slow headers and bodies get 408, unused connections close without a respon
   await until(() => expect(good.text()).toContain('served'));
   await until(() => expect(slow.map(({ closed }) => closed())).toEqual([true, true, true]));
   expect(slow[0]?.text()).toBe('');
-  expect(slow[1]?.text()).toContain('SLUICE_REQUEST_TIMEOUT');
+  for (const { text } of slow.slice(1)) expect(text()).toMatch(/^HTTP\/1.1 408 .*SLUICE_REQUEST_TIMEOUT/s);
 });
 
 test('a connection is closed after its maximum number of requests', async () => {

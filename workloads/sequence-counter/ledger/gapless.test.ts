@@ -57,12 +57,11 @@ describe('gapless numbers', () => {
         simulation.failOver(lostMs);
         await simulation.clock.advance(4_000);
         expect([lostMs, seed, countDuplicates(simulation.answers)]).toEqual([lostMs, seed, 0]);
-        if (simulation.rejected.has('SLUICE_LEDGER_REGRESSED')) {
-          const stoppedAt = simulation.answers.length;
-          await simulation.clock.advance(3_000);
-          expect(simulation.answers).toHaveLength(stoppedAt);
-          simulation.advanceLedger();
-        }
+        expect([lostMs, seed, simulation.rejected.has('SLUICE_LEDGER_REGRESSED')]).toEqual([lostMs, seed, true]);
+        const stoppedAt = simulation.answers.length;
+        await simulation.clock.advance(3_000);
+        expect(simulation.answers).toHaveLength(stoppedAt);
+        simulation.advanceLedger();
         await simulation.clock.advance(3_000);
         await simulation.finish();
         expect(simulation.open).toBe(0);
