@@ -32,9 +32,9 @@ export const greetings = runtime
 if (import.meta.main) {
   const [log, registry] = [createLogger('greetings'), createRegistry()];
   const cluster = await runtime.connectKubeconfig({}, { registry });
-  const who = { identity: hostname(), reportingController: 'example.org/greetings' };
+  const identity = { identity: hostname(), reportingController: 'example.org/greetings' };
   const metricsPort = Number(process.env.METRICS_PORT ?? 9090);
-  const parts = { cluster, controllers: [greetings], log, registry, metricsPort };
-  await runtime.runManager({ ...parts, ...who }, runtime.terminationSignal());
+  const options = { cluster, controllers: [greetings], log, registry, metricsPort };
+  await runtime.runManager({ ...options, ...identity }, runtime.terminationSignal());
   cluster.close();
 }

@@ -11,10 +11,10 @@ function setUp(book: GuestBook) {
   const model = new ApiServerModel({ clock, random, resources: [Guest] });
   const cluster = createModelCluster(model, { userAgent: 'operator' });
   const stop = new AbortController();
-  const parts = { cluster, controllers: [guests(book)], clock, random };
-  const who = { identity: 'test', reportingController: 'example.org/guests' };
+  const options = { cluster, controllers: [guests(book)], clock, random };
+  const identity = { identity: 'test', reportingController: 'example.org/guests' };
   const log = createLogger('test', 'silent');
-  const ended = runManager({ ...parts, ...who, log, registry: new Registry() }, stop.signal);
+  const ended = runManager({ ...options, ...identity, log, registry: new Registry() }, stop.signal);
   const { client } = createModelCluster(model, { userAgent: 'user' });
   const end = async (): Promise<void> => {
     stop.abort();

@@ -36,7 +36,7 @@ const settings: runtime.PlanSettings = {
 };
 
 export function guests(book: GuestBook): runtime.Controller {
-  async function welcome(guest: Guest, ctx: runtime.ReconcileContext): Promise<runtime.Result> {
+  async function reconcileGuest(guest: Guest, ctx: runtime.ReconcileContext): Promise<runtime.Result> {
     const { uid = '', namespace = '' } = guest.metadata;
     await book.enter(uid, guest.spec.name, ctx.signal);
     const phrases = ctx.cache.get(runtime.ConfigMap, { namespace, name: PHRASES });
@@ -57,7 +57,7 @@ export function guests(book: GuestBook): runtime.Controller {
     return runtime.done();
   }
 
-  async function goodbye(guest: Guest, ctx: runtime.ReconcileContext): Promise<runtime.Result> {
+  async function cleanUpGuest(guest: Guest, ctx: runtime.ReconcileContext): Promise<runtime.Result> {
     await book.erase(guest.metadata.uid ?? '', ctx.signal);
     return runtime.done();
   }
@@ -73,8 +73,8 @@ export function guests(book: GuestBook): runtime.Controller {
       runtime.withFinalizer({
         resource: Guest,
         finalizer: settings.finalizer,
-        reconcile: welcome,
-        cleanUp: goodbye,
+        reconcile: reconcileGuest,
+        cleanUp: cleanUpGuest,
       }),
     );
 }
