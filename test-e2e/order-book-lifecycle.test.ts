@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { OrderBook, type OrderBookSpec, SequenceCounter } from '@sluice/api';
-import { type KubeObject, PersistentVolumeClaim, Pod } from '@sluice/runtime';
+import { PersistentVolumeClaim, Pod } from '@sluice/runtime';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { attempt } from '../hack/local/cluster/command.ts';
 import { CONTEXT, clusterEnv } from '../hack/local/cluster/env.ts';
@@ -14,6 +14,7 @@ import { startBucket } from './fixtures/bucket.ts';
 import { finishClientPod, startClientPod } from './fixtures/client-pod.ts';
 import type { ClientRecord } from './fixtures/clients/recording.ts';
 import { type Cluster, conditionOf, useCluster, waitFor, withNamespace } from './fixtures/cluster.ts';
+import { applyCounter } from './fixtures/counter.ts';
 
 // Each operation runs under load, and is judged by the record of a client that never retries.
 
@@ -58,17 +59,6 @@ async function startClient(namespace: string, paths: Record<string, string>, pau
       return { failures, results };
     },
   };
-}
-
-async function applyCounter(namespace: string, fields: object): Promise<void> {
-  const spec = { auth: { allowAnonymous: true }, ...fields };
-  const counter = {
-    apiVersion: 'sluice.dev/v1alpha1',
-    kind: 'SequenceCounter',
-    metadata: { namespace, name: 'ids' },
-    spec,
-  };
-  await cluster.client.apply(SequenceCounter, counter as KubeObject, { fieldManager: 'e2e' });
 }
 
 async function restingPrices(namespace: string, name: string): Promise<Set<number>> {
@@ -196,7 +186,7 @@ test('replacing all pods of a three-member book and of a counter fails no reques
     const apply = async (round: string): Promise<void> => {
       const pod = { labels: { round } };
       await applyBook(client, { namespace, name: 'spot' }, { replicas: 3, storage, pod });
-      await applyCounter(namespace, { replicas: 3, pod });
+      await applyCounter(client, { namespace, name: 'ids' }, { replicas: 3, pod });
       await serving(namespace, 'spot', 3);
       const ready = async () => conditionOf(await client.get(SequenceCounter, { namespace, name: 'ids' }), 'Ready');
       await waitFor('the counter', async () => (await ready())?.status === 'True');
@@ -224,7 +214,7 @@ test('an expired certificate reaches a condition, an event and the plugin, for a
     await kubectl('-n', namespace, 'create', 'secret', 'tls', 'expired', '--cert', cert, '--key', key);
     const tls = { secretName: 'expired' };
     await applyBook(client, { namespace, name: 'spot' }, { storage, tls });
-    await applyCounter(namespace, { replicas: 1, tls });
+    await applyCounter(client, { namespace, name: 'ids' }, { replicas: 1, tls });
     for (const resource of ['ob/spot', 'sequencecounter/ids']) {
       await kubectl('-n', namespace, 'wait', '--for=condition=Degraded', '--timeout=180s', resource);
       const { env } = await clusterEnv();

@@ -3,6 +3,7 @@ import { Node, Pod, pause, systemClock } from '@sluice/runtime';
 import { expect } from 'vitest';
 import { during } from '../../cli/screen/screen.ts';
 import { applyBook, leadershipTermOf, leaderWith } from '../fixtures/book.ts';
+import { restricted } from '../fixtures/client-pod.ts';
 import { waitFor } from '../fixtures/cluster.ts';
 import { counterOf } from '../fixtures/counter.ts';
 import { drill } from '../fixtures/drill.ts';
@@ -17,14 +18,9 @@ function busyPodSpec(nodeName: string, image: string) {
     image,
     command: ['node', '-e', 'for (;;);'],
     resources: { requests: { cpu: '100m' } },
-    securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
+    securityContext: restricted.container,
   };
-  const securityContext = {
-    runAsNonRoot: true,
-    runAsUser: 65_532,
-    seccompProfile: { type: 'RuntimeDefault' as const },
-  };
-  return { nodeName, securityContext, terminationGracePeriodSeconds: 1, containers: [container] };
+  return { nodeName, securityContext: restricted.pod, terminationGracePeriodSeconds: 1, containers: [container] };
 }
 
 drill('CPU-bound pods on every node cause no leader change', ['order-book', 'sequence-counter'], async (context) => {
