@@ -4,6 +4,13 @@ import { CodedError } from './coded-error.ts';
 import { serviceErrors } from './errors.ts';
 import { notJsonError } from './problem.ts';
 
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** The body as the client sent it. Set by the content type parser, and undefined for a request without a body. */
+    rawBody: Buffer | undefined;
+  }
+}
+
 /**
  * Parses JSON bodies like fastify, but rejects two things that fastify silently accepts: duplicate keys (the last would
  * win) and invalid UTF-8 (the text would be altered). RFC 8259 leaves both to the parser, so two parsers can disagree.
@@ -11,6 +18,7 @@ import { notJsonError } from './problem.ts';
  * request. A compressed body is rejected with 415.
  */
 export function parseJsonBodies(app: FastifyInstance): void {
+  app.decorateRequest('rawBody', undefined);
   app.addHook('preParsing', (request, _reply, payload, done) => done(encodingRejection(request), payload));
   // By default, fastify accepts text bodies, and rejects other content types before checking whether there is a body.
   app.removeContentTypeParser('text/plain');
@@ -40,6 +48,7 @@ function parseJson(app: FastifyInstance, numbers: ReadonlySet<string>): void {
       done(new CodedError(serviceErrors.invalidRequest, 'The body must be UTF-8.'), undefined);
       return;
     }
+    request.rawBody = bytes;
     const text = bytes.toString();
     parse(request, text, (error, body) => {
       const message = error === null ? duplicateKeyMessage(text, body) : parseFailureMessage(text);

@@ -148,3 +148,8 @@ export const errors = defineErrors({
 export function hasCode(error: unknown, ...definitions: readonly { readonly code: string }[]): error is CodedError {
   return error instanceof CodedError && definitions.some(({ code }) => code === error.code);
 }
+
+/** Whether `error` rejects a request because this member is not the leader. Such a request has had no effect. */
+export function isNotLeader(error: unknown): boolean {
+  return hasCode(error, errors.notLeader);
+}

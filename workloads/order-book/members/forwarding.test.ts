@@ -1,13 +1,14 @@
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { PassThrough } from 'node:stream';
-import { createHealth, createProcessKey, createService, openPeerPort } from '@sluice/kit';
+import { CodedError, createHealth, createProcessKey, createService, openPeerPort } from '@sluice/kit';
 import { type Clock, every, pause, systemClock } from '@sluice/runtime/clock';
 import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
 import { VirtualClock } from '@sluice/runtime/testing';
 import type { FastifyInstance } from 'fastify';
 import { expect, onTestFinished, test } from 'vitest';
 import { freePorts } from '../../../hack/test/control-plane/free-ports.ts';
+import { errors } from '../errors.ts';
 import type { MemberStatus } from '../log/book-store.ts';
 import { until } from '../log/replicated/testing/until.ts';
 import { addForwarding, connectToLeader } from './forwarding.ts';
@@ -39,6 +40,7 @@ async function startMember(clock: Clock = systemClock) {
   });
   app.post('/echo', async ({ body }) => body);
   app.get('/echo', async () => ({ read: true }));
+  app.get('/deposed', { preHandler: () => Promise.reject(new CodedError(errors.notLeader)) }, async () => '');
   app.post('/repeatable', async () => '');
   const address = await app.listen({ port: 0, host: '127.0.0.1' });
   const follow = (leader: string): void => {
@@ -90,6 +92,13 @@ test('a member that becomes the leader handles the requests that it received dur
     [200, ''],
     [200, '{"read":true}'],
   ]);
+});
+
+test('a read that this member rejects while it is elected again is sent to its own peer port', async () => {
+  const { route, ask, lead } = await startMember();
+  await startPeer('book-0', route.port);
+  lead();
+  expect((await ask('GET', '/deposed')).trim()).toBe('book-0');
 });
 
 test('a body without Content-Length is rejected as soon as it exceeds the limit', async () => {

@@ -14,7 +14,7 @@ import {
 } from '@sluice/kit';
 import { type Clock, every, pause } from '@sluice/runtime/clock';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { errors } from '../errors.ts';
+import { errors, isNotLeader } from '../errors.ts';
 import type { MemberStatus } from '../log/book-store.ts';
 import { podOf } from './membership.ts';
 
@@ -117,22 +117,26 @@ export function addForwarding(app: FastifyInstance, options: ForwardingOptions):
     stopConnecting();
     agent.destroy();
   });
+  const mayForward = (request: FastifyRequest): boolean =>
+    // Never forward a request twice. Two members that each consider the other the leader would loop forever.
+    !isFromPeer(request.raw) &&
+    // Access to the admin socket is granted by local file permissions, which do not authorize anything on another
+    // member.
+    !isOverAdminSocket(request.raw) &&
+    !request.is404 &&
+    isForLeader(request);
   /** Request bodies that were read for forwarding, but are handled locally because this member became the leader. */
   const bodies = new WeakMap<FastifyRequest, Buffer>();
   app.addHook('onRequest', async (request, reply) => {
-    // Never forward a request twice. Two members that each consider the other the leader would loop forever.
-    if (isFromPeer(request.raw) || request.is404 || member().leads || !isForLeader(request)) return undefined;
-    // Access to the admin socket is granted by local file permissions, which do not authorize anything on another
-    // member.
-    if (isOverAdminSocket(request.raw)) return undefined;
+    if (member().leads || !mayForward(request)) return undefined;
     if (isEnding()) agent.maxSockets = READY_CONNECTIONS;
     const body = await readBody(request.raw, MAX_BODY_BYTES).catch((error: unknown) => {
       // Close the connection instead of waiting for the rest of the body.
       reply.header('connection', 'close');
       throw error;
     });
-    const outcome = await forward(request, body, options, agent);
-    if (outcome !== 'here') return relayResponse(reply, outcome);
+    const response = await forward(request, body, options, agent, () => member().leads);
+    if (response !== undefined) return relayResponse(reply, response);
     bodies.set(request, body);
     return undefined;
   });
@@ -140,6 +144,16 @@ export function addForwarding(app: FastifyInstance, options: ForwardingOptions):
     const body = bodies.get(request);
     if (body === undefined) done(null, payload);
     else done(null, Object.assign(Readable.from([body]), { receivedEncodedLength: body.length }));
+  });
+  // A member can lose the leadership while it handles a request, which then has had no effect. The request cannot be
+  // parsed twice, so it is forwarded even if this member is elected again. Other errors reach the API's error handler.
+  const forwardRejected = (error: unknown, request: FastifyRequest, reply: FastifyReply): Promise<unknown> => {
+    if (!isNotLeader(error) || !mayForward(request) || error instanceof NoLeaderError) throw error;
+    const body = request.rawBody ?? Buffer.alloc(0);
+    return forward(request, body, options, agent).then((response) => response && relayResponse(reply, response));
+  };
+  app.addHook('onRoute', (route) => {
+    route.errorHandler = forwardRejected;
   });
 }
 
@@ -166,7 +180,7 @@ export async function connectToLeader(route: LeaderRoute, address: string): Prom
       const socket = await openTunnel(keys, addressOf(id, route), address).catch(() => undefined);
       if (socket !== undefined) return closeOnLeaderChange(route, id, socket);
     }
-    if (clock.monotonic() > until) failWithoutLeader();
+    if (clock.monotonic() > until) throw new NoLeaderError();
     await pause(clock, RETRY_MS);
   }
 }
@@ -210,13 +224,14 @@ function leaderOf(route: LeaderRoute, tries: number): string | undefined {
   return id === '' ? undefined : id;
 }
 
-/** Resolves to the leader's response, or to 'here' if this member has become the leader. */
+/** Resolves to the leader's response, or to undefined as soon as `canHandleHere` returns true between two attempts. */
 async function forward(
   request: FastifyRequest,
   body: Buffer,
   options: ForwardingOptions,
   agent: PeerAgent,
-): Promise<LeaderResponse | 'here'> {
+  canHandleHere = (): boolean => false,
+): Promise<LeaderResponse | undefined> {
   const { clock, member, isRepeatable } = options;
   const mayRepeat = (): boolean => request.method === 'GET' || isRepeatable(request, body);
   const until = clock.monotonic() + ELECTION_MS;
@@ -237,7 +252,7 @@ async function forward(
     });
   };
   let mayBeDone = false;
-  for (let tries = 0; !member().leads; tries++) {
+  for (let tries = 0; !canHandleHere(); tries++) {
     const id = leaderOf(options, tries);
     const outcome = id === undefined ? 'not taken' : await sendToLeader(id);
     if (typeof outcome === 'object') return outcome;
@@ -245,14 +260,17 @@ async function forward(
     mayBeDone ||= outcome === 'unknown' && request.method !== 'GET';
     const isLate = clock.monotonic() > until;
     if (mayBeDone && (isLate || !mayRepeat())) throw new CodedError(errors.outcomeUnknown);
-    if (isLate) failWithoutLeader();
+    if (isLate) throw new NoLeaderError();
     await pause(clock, id === undefined ? POLL_MS : RETRY_MS);
   }
-  return 'here';
+  return undefined;
 }
 
-function failWithoutLeader(): never {
-  throw new CodedError(errors.notLeader, 'The request was rejected because the order book has no leader. Retry later.');
+/** The rejection of a request that has waited ELECTION_MS for a leader. */
+class NoLeaderError extends CodedError {
+  constructor() {
+    super(errors.notLeader, 'The request was rejected because the order book has no leader. Retry later.');
+  }
 }
 
 /**

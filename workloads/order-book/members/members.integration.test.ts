@@ -1,5 +1,6 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import type { ClientRequest } from 'node:http';
+import { once } from 'node:events';
+import { type ClientRequest, request as send } from 'node:http';
 import { fenceKeys, quorumKeys } from '@sluice/contract';
 import { afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { logProgram } from '../../../hack/test/servers/replicated-log.ts';
@@ -73,6 +74,36 @@ test('members discover each other, each accepts orders even during a leader chan
   // A removed member whose pod has not been deleted yet still accepts orders.
   const after = await Promise.all(members.map((member) => place(member, `after-${member.name}`)));
   expect(after.every((id) => /^\d+$/.test(id ?? ''))).toBe(true);
+}, 120_000);
+
+test('a leader that transfers its leadership forwards the requests that it has already begun to handle', async () => {
+  await startThree();
+  const leader = leaderOf();
+  const order = 'symbol=BTCEUR&side=BUY&type=LIMIT&timeInForce=GTC&price=100&quantity=0.001';
+  const form = 'application/x-www-form-urlencoded';
+  const headers = { 'sluice-account': 'alice', 'content-type': form };
+  await fetch(`${leader.book.address}/api/v3/order`, {
+    method: 'POST',
+    headers,
+    body: `${order}&newClientOrderId=old`,
+  });
+  const requests = [
+    ['/v1/orders', 'application/json', '{"symbol":"BTC-EUR","side":"buy","price":"100.00","quantity":"0.001"}'],
+    ['/api/v3/order', form, order],
+    ['/api/v3/order/cancelReplace', form, `${order}&cancelReplaceMode=STOP_ON_FAILURE&cancelOrigClientOrderId=old`],
+  ];
+  // The leader accepts the headers of each request, and receives the body only after the transfer.
+  const begun = requests.map(([path, type, body]) => {
+    const options = { method: 'POST', headers: { ...headers, 'content-type': type, expect: '100-continue' } };
+    return { request: send(`${leader.book.address}${path}`, options), body };
+  });
+  await Promise.all(begun.map(({ request }) => once(request, 'continue')));
+  await leader.book.store.handOver?.();
+  await until('the leadership has moved', () => leader.book.store.member?.leads === false);
+
+  const responses = await Promise.all(begun.map(({ request, body }) => once(request.end(body), 'response')));
+  expect(responses.map(([response]) => response.resume().statusCode)).toEqual([201, 200, 200]);
+  expect(leaderOf().book.store.exchange.orders.openOf('alice')).toHaveLength(3);
 }, 120_000);
 
 test('a member that loses the response from the leader retries only idempotent requests', {

@@ -3,6 +3,7 @@ import { codedErrorOf } from '@sluice/kit';
 import type { FastifyInstance } from 'fastify';
 import { type PlaceBody, parseTerms } from '../../admission/order-request.ts';
 import { rejectionError } from '../../admission/rejections.ts';
+import { isNotLeader } from '../../errors.ts';
 import { NO_EXTRA, type Terms } from '../../exchange/command.ts';
 import type { Order } from '../../exchange/order.ts';
 import { accountOf } from '../streams/account.ts';
@@ -62,7 +63,7 @@ export function addCancelReplace(app: FastifyInstance, options: BinanceOrdersOpt
       // leave the client without an open order.
       if (old?.status === 'open' && reused?.status !== 'open')
         throw failed(NOT_ATTEMPTED, await runOperation(rejectDuplicate));
-      const cancel = await runOperation(async () => {
+      const cancel = await runFirstOperation(async () => {
         const { id } = findOrder(exchange, symbols, account, target, -2011);
         return cancelledView(exchange, (await gateway.cancel(account, id)).order);
       });
@@ -89,7 +90,7 @@ async function amend(
   detail: string,
 ): Promise<object> {
   const { account, id, market, filled } = old;
-  const placed = await runOperation(async () => {
+  const placed = await runFirstOperation(async () => {
     const terms = parseTerms(body, market, 0);
     if (!canAmend(old, terms)) throw new BinanceError(-2010, NOT_AMENDABLE);
     // The request specifies the open quantity, but the quantity of an amendment includes the filled part.
@@ -142,10 +143,19 @@ function modeOf(parameters: Parameters): boolean {
   return mode === 'ALLOW_FAILURE';
 }
 
-async function runOperation(run: () => Promise<object>): Promise<OperationResult> {
+/** Like `runOperation`, but throws SLUICE_NOT_LEADER: the request has had no effect yet, so it can be forwarded. */
+function runFirstOperation(run: () => Promise<object>): Promise<OperationResult> {
+  return runOperation(run, isNotLeader);
+}
+
+async function runOperation(
+  run: () => Promise<object>,
+  failsRequest?: (error: unknown) => boolean,
+): Promise<OperationResult> {
   try {
     return { result: 'SUCCESS', response: await run() };
   } catch (error) {
+    if (failsRequest?.(error)) throw error;
     const { body } = binanceRejectionOf(error instanceof BinanceError ? error : codedErrorOf(error));
     // The command may have been executed, so report an unknown outcome for the whole request instead of a failure.
     if (body.code === OUTCOME_UNKNOWN) throw error;

@@ -214,7 +214,8 @@ function webSocketRoute(summary: string, connections: Connections) {
 
 /** Accepts URL-encoded form bodies, which Binance clients use to send parameters. */
 function acceptFormBodies(app: FastifyInstance): void {
-  app.addContentTypeParser(FORM_TYPE, { parseAs: 'string' }, (_request, body, done) =>
-    done(null, parseForm(String(body))),
-  );
+  app.addContentTypeParser<Buffer>(FORM_TYPE, { parseAs: 'buffer' }, (request, bytes, done) => {
+    request.rawBody = bytes;
+    done(null, parseForm(String(bytes)));
+  });
 }
