@@ -23,31 +23,31 @@ leak-check: $(READY) ## Check the order book, counter and operator for memory le
 	@$(NODE) hack/test/leak-check/main.ts $(if $(ONLY),--only $(ONLY))
 
 rollouts: $(READY) ## Roll out two apps with every strategy under full load [ROLLOUTS=20 REQUESTS=1000000]
-	@$(NODE) test-e2e/drills/rollouts/main.ts --rollouts $(or $(ROLLOUTS),20) --requests $(or $(REQUESTS),1000000)
+	@$(DRILL) $@
 
 hold: $(READY) ## Keep streams open across a scale-in, an eviction, an operator crash and a rollout [CONNECTIONS=2200 THROUGH=gateway]
-	@$(NODE) test-e2e/drills/rollouts/hold.ts --connections $(or $(CONNECTIONS),2200) --through $(or $(THROUGH),service)
+	@$(DRILL) $@
 
 rollout-times: $(READY) ## Measure how long idle pods drain and how long a failing version gets traffic [ROUNDS=20]
-	@$(NODE) test-e2e/drills/rollouts/times.ts --rounds $(or $(ROUNDS),20)
+	@$(DRILL) $@
 
 conformance: $(READY) ## Run the Gateway API conformance suite before, during and after a canary
 	@SLUICE_TEST_TIER=long $(VITEST) --project e2e test-e2e/gateway-conformance.test.ts
 
 foreign-cluster: $(READY) ## Install a release with Helm on a second, IPv6-only kind cluster with restrictive settings, and use it [KEEP=1]
-	@$(NODE) test-e2e/drills/foreign-cluster/main.ts $(if $(KEEP),--keep)
+	@$(DRILL) $@
 
 operator-upgrade: $(READY) ## Upgrade release 4a0d689 to the Helm chart under load; replaces the operator of the kind cluster
-	@$(NODE) test-e2e/drills/operator-upgrade/main.ts
+	@$(DRILL) $@
 
 busy-nodes: $(READY) ## Count leader changes of a counter and an order book while CPU-bound pods fill every node [MINUTES=5]
 	@$(DRILL) $@
 
 alert-drill: $(READY) ## Inject faults on the kind cluster, and follow each from its alert to its remedy [ONLY=app-crash,upgrades]
-	@$(NODE) test-e2e/drills/alert-drill/main.ts $(if $(ONLY),--only $(ONLY))
+	@$(DRILL) $@
 
 fleet: $(READY) ## Upgrade random fleets with pins, windows, failures and restarts on a simulated API server [RESOURCES=1000 SEEDS=50 FIRST=1]
 	@$(NODE) operator/controllers/fleet-upgrade/testing/main.ts --resources $(or $(RESOURCES),1000) --seeds $(or $(SEEDS),50) --first $(or $(FIRST),1)
 
 fleet-kind: $(READY) ## Upgrade six order books and counters under load with a FleetUpgrade, and halt a broken version
-	@$(NODE) test-e2e/drills/fleet-kind/main.ts
+	@$(DRILL) $@

@@ -41,7 +41,7 @@ node-drill: $(READY) ## Watch healthy nodes under load, then throttle the leader
 	@$(DRILL) $@
 
 dr-drill: $(READY) ## Lose a second kind cluster under load, promote its standby, and measure the RPO and RTO
-	@$(NODE) test-e2e/drills/dr-drill/main.ts
+	@$(DRILL) $@
 
 history-drill: $(READY) ## Check the trade history against a client's ledger while its parts are killed [TRADES=200000 SEED=1]
 	@$(NODE) workloads/trade-history/testing/drill/main.ts --trades $(or $(TRADES),200000) --seed $(or $(SEED),1)

@@ -1,6 +1,7 @@
 /**
  * Runs the drill that the argument names, for its make target. Vitest writes to standard error, so that standard output
- * has only the drill's JSON line. The first Ctrl-C lets the drill finish its round and its checks, and the second aborts it.
+ * has only the drill's JSON line. After the first Ctrl-C, a drill that has begun its rounds finishes the current one and
+ * runs its checks, and any other drill cleans up. The second Ctrl-C aborts it.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -26,7 +27,9 @@ process.on('SIGTERM', abort).on('SIGHUP', abort);
 process.once('SIGINT', () => {
   process.on('SIGINT', abort);
   writeFileSync(stopFile, '');
-  console.error('The drill starts no further round, and then runs its checks. Press Ctrl-C again to abort it.');
+  console.error(
+    'Stopping the drill after its current round, or after it has cleaned up. Press Ctrl-C again to abort it.',
+  );
 });
 const [code] = await once(vitest, 'exit');
 if (existsSync(resultFile)) process.stdout.write(readFileSync(resultFile));

@@ -3,11 +3,11 @@ import type { TestProject } from 'vitest/node';
 import { createScreen, during } from '../cli/screen/screen.ts';
 import { buildImages } from '../hack/build/images/build.ts';
 import { installAddon } from '../hack/local/cluster/addons/install.ts';
-import { loadImages, up } from '../hack/local/cluster/env.ts';
-import { kubectlFor } from '../hack/local/deploy/kubectl.ts';
-import { installOperator, type OperatorRefs, operatorImages } from '../hack/local/deploy/operator.ts';
+import { loadImages } from '../hack/local/cluster/env.ts';
+import type { OperatorRefs } from '../hack/local/deploy/operator.ts';
 import { prometheusImage } from '../hack/local/deploy/prometheus.ts';
 import { tier } from '../hack/test/tier.ts';
+import { prepareCluster } from './fixtures/prepare-cluster.ts';
 
 const SAMPLES = ['go-app', 'node-app', 'nats', 'trade-history'] as const;
 
@@ -27,18 +27,16 @@ declare module 'vitest' {
 export async function setup({ vitest }: TestProject): Promise<void> {
   if (vitest.getProvidedContext().images !== undefined) return;
   const screen = createScreen(systemClock, process.stderr);
-  await during(screen, 'cluster', (step) => up((line) => step.update(line)));
-  await during(screen, 'network policies', (step) => installAddon('network-policies', (line) => step.update(line)));
+  const operator = await prepareCluster(screen);
   // Only the long tier tests autoscaling.
   if (tier === 'long')
     await during(screen, 'metrics-server', (step) => installAddon('metrics-server', (line) => step.update(line)));
-  const images = await during(screen, 'images', async (step) => {
-    const samples = await buildImages(SAMPLES, { report: (line) => step.update(line) });
-    await loadImages(Object.values(samples));
-    return { ...samples, ...(await operatorImages(step, { load: true })) };
+  const samples = await during(screen, 'sample images', async (step) => {
+    const built = await buildImages(SAMPLES, { report: (line) => step.update(line) });
+    await loadImages(Object.values(built));
+    return built;
   });
   // The demo must find Prometheus ready to start, because a test checks what it has scraped during the demo.
   await during(screen, 'Prometheus image', prometheusImage);
-  await during(screen, 'operator', (step) => installOperator(kubectlFor(), images, step));
-  vitest.provide('images', images);
+  vitest.provide('images', { ...samples, ...operator });
 }

@@ -7,11 +7,22 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { AppDeployment } from '@sluice/api';
-import { Deployment, eventually, type KubeClient, type KubeObject, type Resource } from '@sluice/runtime';
-import { during } from '../../cli/screen/screen.ts';
+import {
+  connectKubeconfig,
+  Deployment,
+  eventually,
+  type KubeClient,
+  type KubeObject,
+  type Resource,
+  systemClock,
+} from '@sluice/runtime';
+import { createScreen, during } from '../../cli/screen/screen.ts';
+import { CONTEXT } from '../../hack/local/cluster/env.ts';
 import { openPort, openPortName } from '../../hack/local/deploy/expose.ts';
+import { kubectlFor } from '../../hack/local/deploy/kubectl.ts';
 import { countOf } from '../../hack/test/flags.ts';
-import { CampaignEnvironment, type CampaignEnvironmentParts } from '../../test-e2e/fixtures/campaign-environment.ts';
+import { noisyNeighborWarnings } from '../../test-e2e/fixtures/noisy-neighbors.ts';
+import { prepareCluster } from '../../test-e2e/fixtures/prepare-cluster.ts';
 import { type HeldConnections, holdConnections } from '../../workloads/node-app/load/hold-connections.ts';
 import { startArgoRollouts } from './argo.ts';
 import { servers, serversImage } from './image.ts';
@@ -160,65 +171,60 @@ const methods: readonly RolloutMethod[] = [
   appDeployment,
 ];
 
-class Bench extends CampaignEnvironment {
-  private constructor(parts: CampaignEnvironmentParts) {
-    super(parts);
-  }
+const namespace = 'bench-rollouts';
+const screen = createScreen(systemClock, process.stderr);
+const kubectl = kubectlFor();
+await prepareCluster(screen);
+for (const line of await noisyNeighborWarnings(kubectl)) screen.line(line);
+const { client, close } = await connectKubeconfig({ context: CONTEXT });
 
-  static async prepare(): Promise<Bench> {
-    return new Bench(await CampaignEnvironment.parts('bench-rollouts'));
-  }
-
-  /**
-   * Rolls out one language's server with all compared rollout methods concurrently, and counts the client streams that
-   * each method severed.
-   */
-  async roll(language: Language, image: string): Promise<number[]> {
-    const { client, namespace } = this;
-    const rollTo = async (version: string): Promise<void> => {
-      for (const method of methods) {
-        await method.apply(client, namespace, (more) => container(image, language, version, more), version);
-      }
-      for (const method of methods) {
-        await eventually(
-          `${language} ${version} is rolled out by ${method.name}`,
-          { limitMs: LIMIT_MS, everyMs: 500 },
-          () => method.serves(client, namespace, version),
-        );
-      }
-    };
-    await rollTo(`${language}-1`);
-    // Wait for the endpoints to propagate to every node.
-    await pause(5_000);
-    const held: HeldConnections[] = [];
-    for (const { port } of methods)
-      held.push(await holdConnections({ baseUrl: `http://127.0.0.1:${port}`, eventStreams: streams }));
-    await rollTo(`${language}-2`);
-    await pause(WATCH_MS);
-    const cut = held.map((one) => one.ledger().broken.length);
-    await Promise.all(held.map((one) => one.release()));
-    return cut;
-  }
-
-  end(): Promise<void> {
-    return this.clear('appd,deployment,rollout');
-  }
+/**
+ * Rolls out one language's server with all compared rollout methods concurrently, and counts the client streams that
+ * each method severed.
+ */
+async function roll(language: Language, image: string): Promise<number[]> {
+  const rollTo = async (version: string): Promise<void> => {
+    for (const method of methods) {
+      await method.apply(client, namespace, (more) => container(image, language, version, more), version);
+    }
+    for (const method of methods) {
+      await eventually(
+        `${language} ${version} is rolled out by ${method.name}`,
+        { limitMs: LIMIT_MS, everyMs: 500 },
+        () => method.serves(client, namespace, version),
+      );
+    }
+  };
+  await rollTo(`${language}-1`);
+  // Wait for the endpoints to propagate to every node.
+  await pause(5_000);
+  const held: HeldConnections[] = [];
+  for (const { port } of methods)
+    held.push(await holdConnections({ baseUrl: `http://127.0.0.1:${port}`, eventStreams: streams }));
+  await rollTo(`${language}-2`);
+  await pause(WATCH_MS);
+  const cut = held.map((one) => one.ledger().broken.length);
+  await Promise.all(held.map((one) => one.release()));
+  return cut;
 }
 
-const bench = await Bench.prepare();
-const image = await during(bench.screen, 'servers', () => serversImage());
-const stopArgo = await during(bench.screen, 'Argo Rollouts', () => startArgoRollouts(bench.kubectl));
+await kubectl('delete', 'namespace', namespace, '--ignore-not-found');
+await kubectl('create', 'namespace', namespace);
+const image = await during(screen, 'servers', () => serversImage());
+const stopArgo = await during(screen, 'Argo Rollouts', () => startArgoRollouts(kubectl));
 for (const { name, port: nodePort } of methods) {
-  await openPort(bench.client, { namespace: bench.namespace, selector: { way: name }, targetPort: 8080, nodePort });
+  await openPort(client, { namespace, selector: { way: name }, targetPort: 8080, nodePort });
 }
 const severed: Record<string, Record<string, number>> = {};
 for (const language of (Object.keys(servers) as Language[]).filter((one) => one.includes(values.only))) {
-  await during(bench.screen, language, async (step) => {
-    const cut = await bench.roll(language, image);
+  await during(screen, language, async (step) => {
+    const cut = await roll(language, image);
     severed[language] = Object.fromEntries(methods.map(({ name }, index) => [name, cut[index] ?? Number.NaN]));
     step.done(JSON.stringify(severed[language]));
   });
 }
-await bench.end();
+await kubectl('-n', namespace, 'delete', 'appd,deployment,rollout', '--all', '--timeout=180s');
+await kubectl('delete', 'namespace', namespace, '--wait=false');
+close();
 await stopArgo();
 console.log(JSON.stringify({ streams, severed }));

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { openSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { eventually, HopelessError } from '@sluice/runtime';
 import { readDockerfile } from '../../hack/build/images/dockerfile.ts';
 import { imageSources } from '../../hack/build/images/sources.ts';
 import { writeBundle } from '../../hack/test/leak-check/bundles.ts';
@@ -78,14 +79,12 @@ export async function startOperator(
 }
 
 /** Waits for the log line that reports synced caches and returns the port in it. */
-async function portOf(child: ChildProcess, logFile: string): Promise<number> {
-  for (const until = performance.now() + 60_000; performance.now() < until; ) {
+function portOf(child: ChildProcess, logFile: string): Promise<number> {
+  return eventually('the operator is ready', { limitMs: 60_000, everyMs: 100 }, async () => {
     const text = await readFile(logFile, 'utf8');
     const port = /"port":(\d+)/.exec(text)?.[1];
     if (port !== undefined) return Number(port);
-    if (child.exitCode !== null)
-      throw new Error(`the operator exited with code ${child.exitCode}: ${text.slice(-500)}`);
-    await new Promise((settle) => setTimeout(settle, 100));
-  }
-  throw new Error('the operator was not ready within 60 s');
+    if (child.exitCode === null) return undefined;
+    throw new HopelessError(`the operator exited with code ${child.exitCode}: ${text.slice(-500)}`);
+  });
 }

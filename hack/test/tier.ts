@@ -10,8 +10,8 @@ export const TIER_VARIABLE = 'SLUICE_TEST_TIER';
 /** The Vitest tag of tests that the short tier leaves out. */
 export const LONG_TAG = 'long';
 
-const DRILL_TAGS = ['order-book', 'sequence-counter'] as const;
-/** The kind of resource that a drill disrupts. `--tags-filter` selects drills by these tags. */
+const DRILL_TAGS = ['app-deployment', 'operator', 'order-book', 'sequence-counter'] as const;
+/** What a drill disrupts: a kind of resource, or the operator. `--tags-filter` selects drills by these tags. */
 export type DrillTag = (typeof DRILL_TAGS)[number];
 
 /** The `tags` option of every Vitest project. */

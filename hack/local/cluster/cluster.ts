@@ -5,6 +5,7 @@ import { attempt, run } from './command.ts';
 import { CLUSTER_NAME, type ClusterEnv, CONTEXT } from './environment.ts';
 import { ClusterError } from './errors.ts';
 import { writeWhole } from './files.ts';
+import { createKindCluster, deleteKindCluster, waitForSystemPods } from './kind.ts';
 import { hostPorts, kindConfig, nodeNames } from './kind-config.ts';
 import type { Layout } from './layout.ts';
 import { checkPortsFree } from './ports.ts';
@@ -53,7 +54,6 @@ export function nextAction({ nodes, finished, outdated, ready }: Observed, wante
 }
 
 const READY_LIMIT_MS = 150_000;
-const SYSTEM_PODS_LIMIT = '150s';
 
 /** The step that creates or repairs the cluster. It is up to date while all nodes are ready. */
 export function clusterStep(paths: Layout, access: ClusterEnv, nodeImage: string, after: readonly string[]): Step {
@@ -89,11 +89,11 @@ async function bringUp(
     action = (await until(clock, { limitMs: READY_LIMIT_MS, everyMs: 500 }, settled)) ? 'none' : 'replace';
   }
   if (action === 'replace') {
-    await deleteCluster(access, context);
+    await deleteKindCluster(CLUSTER_NAME, { env, log, signal });
     action = 'create';
   }
   if (action === 'create') await create(paths, access, nodeImage, context);
-  await waitForSystemPods(access, context);
+  await waitForSystemPods(CLUSTER_NAME, { env, log, signal });
 }
 
 async function create(
@@ -103,10 +103,9 @@ async function create(
   { log, signal }: StepContext,
 ): Promise<void> {
   checkPortsFree(hostPorts);
-  const config = configFile(paths);
-  await writeWhole(config, kindConfig());
-  const flags = ['--name', CLUSTER_NAME, '--image', nodeImage, '--config', config, '--wait', '180s'];
-  await run('kind', ['create', 'cluster', ...flags], { env: access.env, log, signal });
+  const config = kindConfig();
+  await writeWhole(configFile(paths), config);
+  await createKindCluster({ name: CLUSTER_NAME, nodeImage, config }, { env: access.env, log, signal });
   // Starting pods must not starve the API server. Some container engines cannot set CPU weights, which is harmless.
   const [controlPlane = ''] = nodeNames(CLUSTER_NAME);
   await attempt('docker', ['update', '--cpu-shares', String(CONTROL_PLANE_CPU_SHARES), controlPlane], {
@@ -118,11 +117,6 @@ async function create(
   await writeWhole(finishedFile(paths), nodes.map(({ id }) => id).join('\n'));
 }
 
-export async function deleteCluster({ env }: ClusterEnv, { log, signal }: Partial<StepContext>): Promise<void> {
-  const options = { env, ...(log && { log }), ...(signal && { signal }) };
-  await run('kind', ['delete', 'cluster', '--name', CLUSTER_NAME], options);
-}
-
 /**
  * Starts the control plane and then the workers in order, so that each node is likely to get its previous IP address.
  */
@@ -132,17 +126,6 @@ async function startNodes({ env }: ClusterEnv, { log, signal }: StepContext): Pr
     if (code === 0) continue;
     checkPortsFree(hostPorts);
     throw new ClusterError('SLUICE_CLUSTER_BROKEN', `cannot start the kind node ${name}: ${stderr.trim().slice(-300)}`);
-  }
-}
-
-async function waitForSystemPods({ env }: ClusterEnv, { log, signal }: StepContext): Promise<void> {
-  for (const namespace of ['kube-system', 'local-path-storage']) {
-    const what = ['deployment', '--all', '--for=condition=Available', `--namespace=${namespace}`];
-    await run('kubectl', ['--context', CONTEXT, 'wait', ...what, `--timeout=${SYSTEM_PODS_LIMIT}`], {
-      env,
-      log,
-      signal,
-    });
   }
 }
 

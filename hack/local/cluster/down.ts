@@ -1,8 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { systemClock } from '../../../operator/runtime/clock.ts';
-import { deleteCluster } from './cluster.ts';
-import { environmentFor } from './environment.ts';
+import { CLUSTER_NAME, environmentFor } from './environment.ts';
 import { isEngineResponding, stopEngine } from './from-source/engine.ts';
+import { deleteKindCluster } from './kind.ts';
 import { layout } from './layout.ts';
 import { takeLock } from './lock.ts';
 import { readState } from './state.ts';
@@ -30,7 +30,7 @@ export async function down({ engine }: { readonly engine: boolean }): Promise<vo
     }
     const access = environmentFor(state.path, paths, process.env);
     if (await isEngineResponding(access.env)) {
-      await deleteCluster(access, {});
+      await deleteKindCluster(CLUSTER_NAME, { env: access.env });
       report('deleted the kind cluster; cached binaries and images are kept');
     } else {
       report(

@@ -42,6 +42,15 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     'run',
     ...projects.flatMap((project) => ['--project', project]),
   ];
+  const drill = (name: string, about: string, file = name): Stage => ({
+    name,
+    about,
+    needs: 'cluster',
+    command: [...vitest('drills'), `test-e2e/drills/${file}.test.ts`],
+    counts: 'vitest',
+    limitMinutes: 60,
+    longOnly: true,
+  });
   const goTest: Stage['command'] = ['go', 'test', '-vet=all', '-json', './...'];
   return [
     {
@@ -254,59 +263,15 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
       counts: 'vitest',
       limitMinutes: 60,
     },
-    {
-      name: 'alert-drill',
-      about: 'faults on the kind cluster, each followed from its alert to its remedy',
-      needs: 'cluster',
-      command: [node, 'test-e2e/drills/alert-drill/main.ts'],
-      counts: 'one',
-      limitMinutes: 60,
-      longOnly: true,
-    },
-    {
-      name: 'fleet-kind',
-      about: 'FleetUpgrades of order books and counters, under load on the kind cluster',
-      needs: 'cluster',
-      command: [node, 'test-e2e/drills/fleet-kind/main.ts'],
-      counts: 'one',
-      limitMinutes: 60,
-      longOnly: true,
-    },
-    {
-      name: 'node-drill',
-      about: 'healthy nodes and a slow disk, under load on the kind cluster',
-      needs: 'cluster',
-      command: [...vitest('drills'), 'node-drill'],
-      counts: 'vitest',
-      limitMinutes: 60,
-      longOnly: true,
-    },
-    {
-      name: 'dr-drill',
-      about: 'the loss of a second kind cluster, and the promotion of its standby',
-      needs: 'cluster',
-      command: [node, 'test-e2e/drills/dr-drill/main.ts'],
-      counts: 'one',
-      limitMinutes: 60,
-      longOnly: true,
-    },
-    {
-      name: 'upgrade',
-      about: 'an upgrade from the previous release to the chart, under load on the kind cluster',
-      needs: 'cluster',
-      command: [node, 'test-e2e/drills/operator-upgrade/main.ts'],
-      counts: 'one',
-      limitMinutes: 60,
-      longOnly: true,
-    },
-    {
-      name: 'foreign',
-      about: 'a release on a second, IPv6-only kind cluster with restrictive settings',
-      needs: 'cluster',
-      command: [node, 'test-e2e/drills/foreign-cluster/main.ts'],
-      counts: 'one',
-      limitMinutes: 60,
-      longOnly: true,
-    },
+    drill('alert-drill', 'faults on the kind cluster, each followed from its alert to its remedy'),
+    drill('fleet-kind', 'FleetUpgrades of order books and counters, under load on the kind cluster'),
+    drill('node-drill', 'healthy nodes and a slow disk, under load on the kind cluster'),
+    drill('dr-drill', 'the loss of a second kind cluster, and the promotion of its standby'),
+    drill(
+      'upgrade',
+      'an upgrade from the previous release to the chart, under load on the kind cluster',
+      'operator-upgrade',
+    ),
+    drill('foreign', 'a release on a second, IPv6-only kind cluster with restrictive settings', 'foreign-cluster'),
   ];
 }

@@ -2,18 +2,25 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { AppDeployment, OrderBook, SequenceCounter } from '@sluice/api';
-import { type Condition, eventually, type KubeObject, type Patience, systemClock } from '@sluice/runtime';
-import { during } from '../../../cli/screen/screen.ts';
-import { buildImages } from '../../../hack/build/images/build.ts';
+import {
+  type Condition,
+  eventually,
+  type KubeClient,
+  type KubeObject,
+  type Patience,
+  systemClock,
+} from '@sluice/runtime';
+import { during, type Screen } from '../../../cli/screen/screen.ts';
 import { attempt, type CommandResult } from '../../../hack/local/cluster/command.ts';
-import { clusterEnv, hostAddress, loadImages } from '../../../hack/local/cluster/env.ts';
+import { clusterEnv, hostAddress } from '../../../hack/local/cluster/env.ts';
 import { emptyFolder } from '../../../hack/local/cluster/files.ts';
+import type { Kubectl } from '../../../hack/local/deploy/kubectl.ts';
 import { uninstallMonitoring } from '../../../hack/local/deploy/prometheus.ts';
 import { certificateFolder } from '../../../workloads/kit/testing/certificates.ts';
-import { CampaignEnvironment, type CampaignEnvironmentParts } from '../../fixtures/campaign-environment.ts';
+import type { Drill } from '../../fixtures/drill.ts';
 import { installMonitoring } from './monitoring.ts';
 import { startReceiver, type WebhookReceiver } from './receiver.ts';
-import { EAST, namespaces, WEST, type Workload } from './workloads.ts';
+import { namespaces, type Workload } from './workloads.ts';
 
 export type Variables = Readonly<Record<string, string>>;
 export const patience: Patience = { limitMs: 300_000, everyMs: 3_000 };
@@ -22,11 +29,10 @@ const root = resolve(import.meta.dirname, '../../..');
 /** The folder with the commands and output of each fault. */
 export const TRANSCRIPTS = join(root, '.cache/test-reports/alert-drill');
 
-const sampleImages = ['go-app', 'node-app', 'nats'] as const;
 const resources = { AppDeployment, OrderBook, SequenceCounter };
 
 interface Fixtures {
-  readonly images: Readonly<Record<(typeof sampleImages)[number], string>>;
+  readonly images: Drill['images'];
   readonly receiver: WebhookReceiver;
   /** A temporary folder. */
   readonly folder: string;
@@ -35,28 +41,27 @@ interface Fixtures {
 }
 
 /** The kind cluster with the operator, two namespaces, and a monitoring stack that notifies this process. */
-export class DrillEnvironment extends CampaignEnvironment {
+export class DrillEnvironment {
+  readonly screen: Screen;
+  readonly client: KubeClient;
+  readonly kubectl: Kubectl;
   readonly fixtures: Fixtures;
 
-  private constructor(parts: CampaignEnvironmentParts, fixtures: Fixtures) {
-    super(parts);
+  private constructor({ screen, client, kubectl }: Drill, fixtures: Fixtures) {
+    this.screen = screen;
+    this.client = client;
+    this.kubectl = kubectl;
     this.fixtures = fixtures;
   }
 
-  static async prepare(cleanUp: AsyncDisposableStack): Promise<DrillEnvironment> {
-    const parts = await CampaignEnvironment.parts(EAST);
-    const { screen, kubectl } = parts;
-    cleanUp.defer(() => during(screen, 'cleanup', () => removeDrill(parts)));
+  static async prepare(drill: Drill): Promise<DrillEnvironment> {
+    const { screen, kubectl, images, cleanUp } = drill;
+    cleanUp.defer(() => during(screen, 'cleanup', () => removeDrill(kubectl)));
     // An earlier run may have left workloads, or series that would count as this run's.
     await during(screen, 'reset', async () => {
-      await Promise.all([uninstallMonitoring(kubectl), kubectl('delete', 'namespace', WEST, '--ignore-not-found')]);
-      await kubectl('create', 'namespace', WEST);
+      await removeDrill(kubectl);
+      for (const namespace of namespaces) await kubectl('create', 'namespace', namespace);
       await emptyFolder(TRANSCRIPTS);
-    });
-    const images = await during(screen, 'sample images', async (step) => {
-      const built = await buildImages(sampleImages, { report: (line) => step.update(line) });
-      await loadImages(Object.values(built));
-      return built;
     });
     const receiver = cleanUp.use(await startReceiver(systemClock, await hostAddress()));
     await during(screen, 'monitoring', (step) => installMonitoring(kubectl, receiver.url, step));
@@ -64,7 +69,7 @@ export class DrillEnvironment extends CampaignEnvironment {
     cleanUp.defer(() => rm(folder, { recursive: true }));
     // Runbook commands name no context, so they get a kubeconfig that can reach no other cluster.
     await writeFile(join(folder, 'kubeconfig'), await kubectl('config', 'view', '--minify', '--flatten'));
-    return new DrillEnvironment(parts, { images, receiver, folder, cleanUp });
+    return new DrillEnvironment(drill, { images, receiver, folder, cleanUp });
   }
 
   /** Runs a command line with the kubectl plugin of this checkout, and appends it to the transcript `name`. */
@@ -121,7 +126,7 @@ export class DrillEnvironment extends CampaignEnvironment {
   }
 }
 
-async function removeDrill({ kubectl }: CampaignEnvironmentParts): Promise<void> {
+async function removeDrill(kubectl: Kubectl): Promise<void> {
   const removeNamespace = async (namespace: string): Promise<void> => {
     // The namespace controller is slow to delete pods, so the resources go first.
     await kubectl('delete', 'appd,seqc,ob', '--all', '-n', namespace, '--timeout=180s');

@@ -1,9 +1,9 @@
-import { join } from 'node:path';
-import { type Cluster, connectKubeconfig, eventually, type KubeClient, Node, Service } from '@sluice/runtime';
+import { eventually, type KubeClient, Node, Service } from '@sluice/runtime';
 import { attempt, run } from '../../../hack/local/cluster/command.ts';
-import { clusterEnv } from '../../../hack/local/cluster/env.ts';
 import { layout } from '../../../hack/local/cluster/layout.ts';
 import { readState } from '../../../hack/local/cluster/state.ts';
+import type { Drill } from '../../fixtures/drill.ts';
+import { createSecondCluster, type SecondCluster } from '../../fixtures/second-cluster.ts';
 import { CLUSTER_NAME, controlPlaneNode, foreignKindConfig, REGISTRY_SETTINGS } from './kind-config.ts';
 
 /** The namespace of the workloads. */
@@ -11,49 +11,29 @@ export const NAMESPACE = 'trading';
 /** How long to wait for a pod to be pulled, scheduled and ready. */
 export const patience = { limitMs: 300_000, everyMs: 1_000 } as const;
 
-/** The second kind cluster. It has its own kubeconfig file, so the user's current context does not change. */
+/** A second kind cluster that has only IPv6, and pulls its images from a private registry. */
 export class ForeignCluster {
   readonly env: NodeJS.ProcessEnv;
-  private readonly connection: Cluster;
+  readonly client: KubeClient;
 
-  private constructor(env: NodeJS.ProcessEnv, connection: Cluster) {
+  private constructor({ env, client }: SecondCluster) {
     this.env = env;
-    this.connection = connection;
+    this.client = client;
   }
 
-  /** Creates the cluster from the node image of the local cluster, and replaces one that an earlier run left behind. */
-  static async create(folder: string, registryHost: string): Promise<ForeignCluster> {
-    const state = await readState(layout());
-    if (state === undefined) throw new Error('the node image does not exist: run `make kind-up`');
-    const path = join(folder, 'kubeconfig');
-    const env = { ...(await clusterEnv()).env, KUBECONFIG: path };
-    const hasNetworkDaemon = state.path.images === 'pulled';
-    await deleteCluster(folder);
-    const flags = ['--name', CLUSTER_NAME, '--image', state.nodeImage, '--config', '-'];
-    await run('kind', ['create', 'cluster', ...flags], { env, input: foreignKindConfig(hasNetworkDaemon) });
-    const cluster = new ForeignCluster(env, await connectKubeconfig({ path }));
-    const nodes = await eventually('every node has a pod CIDR', patience, () => cluster.nodes());
-    for (const node of nodes) {
-      const plainHttp = `[host."http://${registryHost}"]\n`;
-      await cluster.writeOnNode(node.name, `${REGISTRY_SETTINGS}/${registryHost}/hosts.toml`, plainHttp);
-      if (!hasNetworkDaemon) await cluster.routePods(node, nodes);
-    }
-    for (const namespace of ['kube-system', 'local-path-storage']) {
-      await cluster.kubectl(
-        '-n',
-        namespace,
-        'wait',
-        'deployment',
-        '--all',
-        '--for=condition=Available',
-        '--timeout=5m',
-      );
-    }
-    return cluster;
-  }
-
-  get client(): KubeClient {
-    return this.connection.client;
+  static async create(drill: Drill, registryHost: string, isKept: boolean): Promise<ForeignCluster> {
+    const hasNetworkDaemon = (await readState(layout()))?.path.images === 'pulled';
+    const prepareNodes = async (created: SecondCluster): Promise<void> => {
+      const cluster = new ForeignCluster(created);
+      const nodes = await eventually('every node has a pod CIDR', patience, () => cluster.nodes());
+      for (const node of nodes) {
+        const plainHttp = `[host."http://${registryHost}"]\n`;
+        await cluster.writeOnNode(node.name, `${REGISTRY_SETTINGS}/${registryHost}/hosts.toml`, plainHttp);
+        if (!hasNetworkDaemon) await cluster.routePods(node, nodes);
+      }
+    };
+    const config = foreignKindConfig(hasNetworkDaemon);
+    return new ForeignCluster(await createSecondCluster(drill, { name: CLUSTER_NAME, config, prepareNodes, isKept }));
   }
 
   /** Runs kubectl in the namespace of the workloads, unless `args` name another. */
@@ -80,10 +60,6 @@ export class ForeignCluster {
       lists.map((list) => attempt('kubectl', ['get', '-A', ...list], { env: this.env })),
     );
     return results.map(({ stdout }) => stdout).join('\n');
-  }
-
-  close(): void {
-    this.connection.close();
   }
 
   /** Rejects while a node has no pod CIDR or IPv6 address. */
@@ -118,9 +94,4 @@ interface NodeNetwork {
   readonly name: string;
   readonly address: string;
   readonly podCIDR: string;
-}
-
-export async function deleteCluster(folder: string): Promise<void> {
-  const flags = ['--name', CLUSTER_NAME, '--kubeconfig', join(folder, 'kubeconfig')];
-  await run('kind', ['delete', 'cluster', ...flags], { env: (await clusterEnv()).env });
 }

@@ -2,6 +2,7 @@ import { SequenceCounter } from '@sluice/api';
 import { eventually } from '@sluice/runtime';
 import type { Step } from '../../../cli/screen/screen.ts';
 import { runCounterLoad } from '../../../workloads/sequence-counter/load/run-counter-load.ts';
+import { applyCounter } from '../../fixtures/counter.ts';
 import { type ForeignCluster, NAMESPACE, patience } from './cluster.ts';
 import { poolSettings } from './restrictions.ts';
 
@@ -13,14 +14,11 @@ export async function takeNumbers(cluster: ForeignCluster, step: Step): Promise<
   step.update('starting three replicas');
   const spec = {
     replicas: 3,
-    auth: { allowAnonymous: true },
     pod: poolSettings,
     service: { type: 'NodePort' },
     networkPolicy: { mode: 'Disabled' },
-  };
-  await cluster.apply(
-    JSON.stringify({ apiVersion: 'sluice.dev/v1alpha1', kind: 'SequenceCounter', metadata: key, spec }),
-  );
+  } as const;
+  await applyCounter(cluster.client, key, spec);
   const holder = await eventually('three ready replicas and a holder', patience, async () => {
     const status = (await cluster.client.get(SequenceCounter, key))?.status;
     return status?.readyReplicas === 3 && status.holder?.split('/')[0];

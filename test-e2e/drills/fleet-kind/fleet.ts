@@ -4,7 +4,7 @@ import { during, type Step } from '../../../cli/screen/screen.ts';
 import { buildImages, defaultVersion } from '../../../hack/build/images/build.ts';
 import { loadImages } from '../../../hack/local/cluster/env.ts';
 import { installOperator, operatorImages } from '../../../hack/local/deploy/operator.ts';
-import { CampaignEnvironment } from '../../fixtures/campaign-environment.ts';
+import type { Drill } from '../../fixtures/drill.ts';
 import { finishNumberFlow, type NumberFlow, startNumberFlow } from '../../fixtures/number-flow.ts';
 import { finishOrderFlow, type OrderFlow, startOrderFlow } from '../../fixtures/order-flow.ts';
 
@@ -30,35 +30,44 @@ export interface Totals {
 }
 
 /** Order books and counters that a FleetUpgrade manages, each with a client, and a catalog with three later versions. */
-export class FleetEnvironment extends CampaignEnvironment {
+export class Fleet {
+  private readonly drill: Drill;
   readonly size = Object.keys({ ...BOOKS, ...COUNTERS }).length;
   private readonly images = new Map<string, readonly string[]>();
   private orderFlows: readonly OrderFlow[] = [];
   private numberFlows: readonly NumberFlow[] = [];
 
-  static async prepare(): Promise<FleetEnvironment> {
-    const environment = new FleetEnvironment(await CampaignEnvironment.parts('fleet-kind'));
-    const { screen } = environment;
-    await during(screen, 'order books and counters', () => environment.createResources());
-    await during(screen, 'catalog with later versions', (step) => environment.extendCatalog(step));
-    await during(screen, 'clients', (step) => environment.startClients(step));
-    return environment;
+  private constructor(drill: Drill) {
+    this.drill = drill;
+  }
+
+  static async start(drill: Drill): Promise<Fleet> {
+    const fleet = new Fleet(drill);
+    const { screen, cleanUp } = drill;
+    cleanUp.defer(() => fleet.deleteUpgrade());
+    await during(screen, 'order books and counters', () => fleet.createResources());
+    await during(screen, 'catalog with later versions', (step) => fleet.extendCatalog(step));
+    await during(screen, 'clients', () => fleet.startClients());
+    return fleet;
   }
 
   /** Replaces the FleetUpgrade, and waits until it completes or halts. */
-  async upgrade(spec: Partial<FleetUpgradeSpec>, step: Step): Promise<FleetUpgradeStatus> {
+  async upgrade(spec: Partial<FleetUpgradeSpec>): Promise<FleetUpgradeStatus> {
+    const { client, namespace, screen } = this.drill;
     await this.deleteUpgrade();
-    await this.client.create(FleetUpgrade, {
+    await client.create(FleetUpgrade, {
       apiVersion: 'sluice.dev/v1alpha1',
       kind: 'FleetUpgrade',
       metadata: { name: UPGRADE.name },
-      spec: { namespaces: [this.namespace], soakSeconds: 10, maxConcurrent: 2, ...spec },
+      spec: { namespaces: [namespace], soakSeconds: 10, maxConcurrent: 2, ...spec },
     } as FleetUpgrade);
-    return eventually('the FleetUpgrade completes or halts', patience, async () => {
-      const status = (await this.client.get(FleetUpgrade, UPGRADE))?.status;
-      step.update(status?.conditions?.find(({ type }) => type === 'Ready')?.message ?? '');
-      return (status?.completionTime ?? status?.failure) === undefined ? undefined : status;
-    });
+    return during(screen, `upgrade to ${spec.version}`, (step) =>
+      eventually('the FleetUpgrade completes or halts', patience, async () => {
+        const status = (await client.get(FleetUpgrade, UPGRADE))?.status;
+        step.update(status?.conditions?.find(({ type }) => type === 'Ready')?.message ?? '');
+        return (status?.completionTime ?? status?.failure) === undefined ? undefined : status;
+      }),
+    );
   }
 
   /** Counts the resources whose pods all have the image of `version`. */
@@ -71,8 +80,9 @@ export class FleetEnvironment extends CampaignEnvironment {
     return (await this.podsOn(version)).filter((pods) => pods.some(Boolean)).length;
   }
 
-  async end(): Promise<Totals> {
-    const { client, namespace } = this;
+  /** Stops the clients, which check their records. */
+  async verify(): Promise<Totals> {
+    const { client, namespace } = this.drill;
     const books = await Promise.all(this.orderFlows.map(finishOrderFlow));
     const counters = await Promise.all(this.numberFlows.map(finishNumberFlow));
     const lists = await Promise.all([
@@ -80,8 +90,6 @@ export class FleetEnvironment extends CampaignEnvironment {
       client.list(SequenceCounter, { namespace }),
     ]);
     const generations = lists.flatMap(({ items }) => items.map(({ metadata }) => metadata.generation ?? 1));
-    await this.deleteUpgrade();
-    await this.clear('orderbooks,sequencecounters');
     return {
       orders: sum(books.map(({ acknowledged }) => acknowledged)),
       numbers: sum(counters.map(({ numbers }) => numbers)),
@@ -95,13 +103,21 @@ export class FleetEnvironment extends CampaignEnvironment {
     const shared = { channel: 'stable', upgrade: 'Fleet', auth: { allowAnonymous: true }, deletionPolicy: 'Delete' };
     const symbols = [{ name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.0001' }];
     const create = (resource: Resource, name: string, spec: object): Promise<KubeObject> => {
-      const metadata = { namespace: this.namespace, name };
+      const metadata = { namespace: this.drill.namespace, name };
       const object = { apiVersion: 'sluice.dev/v1alpha1', kind: resource.kind, metadata, spec: { ...shared, ...spec } };
-      return this.client.create(resource, object);
+      return this.drill.client.create(resource, object);
     };
     for (const [name, replicas] of Object.entries(BOOKS)) await create(OrderBook, name, { replicas, symbols });
     for (const [name, replicas] of Object.entries(COUNTERS)) await create(SequenceCounter, name, { replicas });
-    await this.kubectl('-n', this.namespace, 'wait', '--for=condition=Ready', 'ob,seqc', '--all', '--timeout=10m');
+    await this.drill.kubectl(
+      '-n',
+      this.drill.namespace,
+      'wait',
+      '--for=condition=Ready',
+      'ob,seqc',
+      '--all',
+      '--timeout=10m',
+    );
   }
 
   private async extendCatalog(step: Step): Promise<void> {
@@ -116,12 +132,12 @@ export class FleetEnvironment extends CampaignEnvironment {
     for (const [version, refs] of later) this.images.set(version, [refs['order-book'], refs['sequence-counter']]);
     const laterBooks = Object.fromEntries(later.map(([version, refs]) => [version, refs['order-book']]));
     const laterCounters = Object.fromEntries(later.map(([version, refs]) => [version, refs['sequence-counter']]));
-    await installOperator(this.kubectl, { ...usual, laterBooks, laterCounters }, step);
+    await installOperator(this.drill.kubectl, { ...usual, laterBooks, laterCounters }, step);
   }
 
-  private async startClients(step: Step): Promise<void> {
-    const { client, kubectl, namespace } = this;
-    const { 'order-book': image } = await operatorImages(step, { load: false });
+  private async startClients(): Promise<void> {
+    const { client, kubectl, namespace, images } = this.drill;
+    const image = images['order-book'];
     const options = (name: string) => ({ namespace, image, pod: { name: `client-of-${name}`, cpu: CLIENT_CPU } });
     this.orderFlows = await Promise.all(
       Object.keys(BOOKS).map((book) =>
@@ -135,7 +151,7 @@ export class FleetEnvironment extends CampaignEnvironment {
 
   /** Returns, for each resource, whether each of its pods has the image of `version`. */
   private async podsOn(version: string): Promise<boolean[][]> {
-    const { items } = await this.client.list(Pod, { namespace: this.namespace });
+    const { items } = await this.drill.client.list(Pod, { namespace: this.drill.namespace });
     return [BOOKS, COUNTERS].flatMap((resources, kind) =>
       Object.keys(resources).map((name) =>
         items
@@ -146,7 +162,7 @@ export class FleetEnvironment extends CampaignEnvironment {
   }
 
   private async deleteUpgrade(): Promise<void> {
-    await this.kubectl('delete', 'fleetupgrade', UPGRADE.name, '--ignore-not-found');
+    await this.drill.kubectl('delete', 'fleetupgrade', UPGRADE.name, '--ignore-not-found');
   }
 }
 

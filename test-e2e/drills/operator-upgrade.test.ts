@@ -1,0 +1,68 @@
+import { expect } from 'vitest';
+import { during } from '../../cli/screen/screen.ts';
+import { helmPath } from '../../hack/build/chart/helm.ts';
+import { installOperator, operatorImages } from '../../hack/local/deploy/operator.ts';
+import { uninstallOperator } from '../../hack/local/deploy/uninstall.ts';
+import { drill } from '../fixtures/drill.ts';
+import {
+  installPreviousRelease,
+  migrateToChart,
+  PREVIOUS_RELEASE,
+  upgradeCatalog,
+} from './operator-upgrade/installation.ts';
+import { type RequestCounts, startLoad } from './operator-upgrade/load.ts';
+import { restartedPods } from './operator-upgrade/restarts.ts';
+import { Workloads } from './operator-upgrade/workloads.ts';
+
+const WARM_UP_ORDERS = 500;
+/** The load continues for this many orders after each phase, so that delayed effects are counted. */
+const SETTLING_ORDERS = 1_500;
+
+function between(start: RequestCounts, end: RequestCounts): RequestCounts {
+  return { requests: end.requests - start.requests, failed: end.failed - start.failed };
+}
+
+drill('an upgrade of the operator restarts no pod and fails no request', ['operator'], async (context) => {
+  const { screen, client, kubectl, images } = context;
+  const workloads = new Workloads(client, kubectl);
+  const uninstall = (): Promise<void> =>
+    during(screen, 'uninstall', async (step) => {
+      await workloads.delete();
+      // This also removes the chart, which has the same object names. Helm's records are deleted with the namespace.
+      await uninstallOperator(kubectl, step);
+    });
+  await uninstall();
+  await during(screen, 'Helm', (step) => helmPath((line) => step.update(line)));
+  await during(screen, `release ${PREVIOUS_RELEASE}`, installPreviousRelease);
+  await during(screen, 'workloads', () => workloads.create(images['go-app']));
+  const load = await during(screen, 'clients', () => startLoad(client, kubectl, images['node-app']));
+  const atStart = await during(screen, 'warm-up', () => load.countsAfter(WARM_UP_ORDERS));
+
+  const pods = await workloads.pods();
+  const afterOperator = await during(screen, 'operator upgrade', async () => {
+    await migrateToChart(kubectl, images);
+    await workloads.waitForReconcile();
+    return load.countsAfter(SETTLING_ORDERS);
+  });
+  const restarted = restartedPods(pods, await workloads.pods());
+
+  const atEnd = await during(screen, 'workload upgrade', async () => {
+    await upgradeCatalog(images);
+    await workloads.waitForImages(images);
+    await workloads.rollOutApp();
+    await workloads.backUp();
+    return load.countsAfter(SETTLING_ORDERS);
+  });
+  const violations = await during(screen, 'verification', () => load.finish());
+
+  const operator = { pods: pods.length, restarts: restarted.length, ...between(atStart, afterOperator) };
+  context.report({ operator, workloads: between(afterOperator, atEnd), ...violations });
+  expect(restarted).toEqual([]);
+  expect({ failed: operator.failed, ...violations }).toEqual({ failed: 0, lost: 0, duplicates: 0, severed: 0 });
+
+  // A failed run leaves everything in place for inspection.
+  await uninstall();
+  await during(screen, 'operator', async (step) =>
+    installOperator(kubectl, await operatorImages(step, { load: false }), step),
+  );
+});
