@@ -18,7 +18,7 @@ bench-engine: $(READY) ## Compare the matching engine with C++, Rust and npm eng
 	@ROUNDS=$(or $(ROUNDS),5) WRITE=1 $(NODE) bench/order-book/main.ts
 
 bench-journal: $(READY) ## Measure journal throughput, latency and recovery time [ROUNDS=3]
-	@ROUNDS=$(or $(ROUNDS),3) WRITE=1 $(NODE) bench/order-book/journal.ts
+	@ROUNDS=$(or $(ROUNDS),3) WRITE=1 $(NODE) bench/order-book/journal/journal.ts
 
 bench-log: $(READY) ## Compare the replicated log with JetStream in throughput and failover time [ROUNDS=3]
 	@ROUNDS=$(or $(ROUNDS),3) WRITE=1 $(NODE) bench/order-book/log/main.ts
@@ -27,10 +27,10 @@ bench-members: $(READY) ## Compare three members with one member and with the ba
 	@ROUNDS=$(or $(ROUNDS),3) WRITE=1 $(NODE) bench/order-book/members.ts
 
 bench-rest: $(READY) ## Compare durable REST orders with an empty fastify route and node:http [ROUNDS=3]
-	@ROUNDS=$(or $(ROUNDS),3) WRITE=1 $(NODE) bench/order-book/rest.ts
+	@ROUNDS=$(or $(ROUNDS),3) WRITE=1 $(NODE) bench/order-book/rest/rest.ts
 
 bench-binary: $(READY) ## Measure durable orders over the binary protocol [ROUNDS=3]
-	@ROUNDS=$(or $(ROUNDS),3) WRITE=1 $(NODE) bench/order-book/binary.ts
+	@ROUNDS=$(or $(ROUNDS),3) WRITE=1 $(NODE) bench/order-book/binary/binary.ts
 
 bench-readers: $(READY) ## Measure the cost and delay of 1 and 100 WebSocket readers [ROUNDS=3]
 	@ROUNDS=$(or $(ROUNDS),3) WRITE=1 $(NODE) bench/order-book/fan-out.ts

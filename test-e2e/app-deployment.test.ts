@@ -9,7 +9,7 @@ import {
   type HeldConnections,
   type HoldOptions,
   holdConnections,
-} from '../workloads/node-app/load/hold-connections.ts';
+} from '../workloads/node-app/testing/load/hold-connections.ts';
 import { type Cluster, conditionOf, useCluster, waitFor, withNamespace } from './fixtures/cluster.ts';
 
 // Compares the connections that a real client holds through a real data plane with the counts reported in status.

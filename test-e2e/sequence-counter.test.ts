@@ -17,12 +17,12 @@ import { hostAddress } from '../hack/local/cluster/env.ts';
 import { openPort, openPortName } from '../hack/local/deploy/expose.ts';
 import { startPostgres } from '../hack/test/servers/postgres.ts';
 import { LONG_TAG } from '../hack/test/tier.ts';
+import { runLoadWithFaults } from '../workloads/sequence-counter/testing/disturbed-load.ts';
 import {
   type CounterLoadFigures,
   type CounterLoadOptions,
   runCounterLoad,
-} from '../workloads/sequence-counter/load/run-counter-load.ts';
-import { runLoadWithFaults } from '../workloads/sequence-counter/testing/disturbed-load.ts';
+} from '../workloads/sequence-counter/testing/load/run-counter-load.ts';
 import { type Cluster, conditionOf, killContainer, useCluster, waitFor, withNamespace } from './fixtures/cluster.ts';
 
 // These tests request numbers from a SequenceCounter through the cluster's data plane while pods are killed, and verify

@@ -8,7 +8,7 @@ import { beforeAll, expect, test } from 'vitest';
 import { certificateFolder } from '../workloads/kit/testing/certificates.ts';
 import { connectOrders } from '../workloads/order-book/api/binary/client.ts';
 import { runOrderLoad } from '../workloads/order-book-verification/load/run-order-load.ts';
-import { runCounterLoad } from '../workloads/sequence-counter/load/run-counter-load.ts';
+import { runCounterLoad } from '../workloads/sequence-counter/testing/load/run-counter-load.ts';
 import { type Cluster, conditionOf, portForward, useCluster, waitFor, withNamespace } from './fixtures/cluster.ts';
 
 let cluster: Cluster;

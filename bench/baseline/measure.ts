@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import type { HttpFigures, HttpLoad } from '../order-book/http-load.ts';
 import { type PinnedServer, runBeside, startPinned, startPinnedBook } from '../order-book/pinned-book.ts';
+import type { HttpFigures, HttpLoad } from '../order-book/rest/http-load.ts';
 import type { Figures, Round } from './compare.ts';
 
 const WARM_UP_SECONDS = 5;

@@ -3,7 +3,11 @@ import { expect, test } from 'vitest';
 import { bundled } from './bundled.ts';
 
 test('a benchmark program runs as a bundle with the environment of the order book Dockerfile', async () => {
-  const { command, env } = await bundled(join(import.meta.dirname, 'journal-disk.ts'), ['an argument'], ['--a-flag']);
+  const { command, env } = await bundled(
+    join(import.meta.dirname, 'journal/journal-disk.ts'),
+    ['an argument'],
+    ['--a-flag'],
+  );
   expect(command).toEqual([
     process.execPath,
     '--a-flag',

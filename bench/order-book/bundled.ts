@@ -41,7 +41,7 @@ async function write(entry: string): Promise<string> {
   const name = basename(entry, '.ts');
   const folder = join(root, '.cache/bench-order-book/bundles', name);
   // The journal benchmark runs journal-writer.ts as a worker thread, so it is bundled with the order book's threads.
-  const threads = [...(image.threads ?? []), 'bench/order-book/journal-writer.ts'];
+  const threads = [...(image.threads ?? []), 'bench/order-book/journal/journal-writer.ts'];
   await writeContents(folder, await imageContents(root, name, { ...image, beside: [], entry, threads }, folder));
   return join(folder, `${name}.js`);
 }

@@ -1,9 +1,9 @@
 import { median } from '../../hack/test/statistics/statistics.ts';
 import type { FanOutFigures, FanOutReaders } from './fan-out-readers.ts';
-import { type HttpFigures, WARM_UP_SECONDS } from './http-load.ts';
 import { conditionsLine, writeSection } from './page.ts';
 import { runBeside, startPinnedBook } from './pinned-book.ts';
-import type { RestLoad } from './rest-load.ts';
+import { type HttpFigures, WARM_UP_SECONDS } from './rest/http-load.ts';
+import type { RestLoad } from './rest/rest-load.ts';
 
 // Measures the cost of feed subscribers: sends durable orders at a constant rate while 0, 1 and 100 WebSocket clients
 // subscribe to every change.
@@ -29,7 +29,7 @@ async function measure(count: number, seed: number): Promise<Trial> {
   const following: FanOutReaders = { port, count, seconds, warmUpSeconds: WARM_UP_SECONDS };
   const before = book.cpuSeconds();
   const [orders, readers] = await Promise.all([
-    runBeside<HttpFigures>('rest-load.ts', load),
+    runBeside<HttpFigures>('rest/rest-load.ts', load),
     count === 0 ? undefined : runBeside<FanOutFigures>('fan-out-readers.ts', following),
   ]);
   const bookCpu = (book.cpuSeconds() - before) / (seconds + WARM_UP_SECONDS);

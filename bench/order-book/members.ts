@@ -5,7 +5,7 @@ import { RECORD_BYTES } from '../../workloads/order-book/exchange/record.ts';
 import { startMembers } from '../../workloads/order-book/log/replicated/testing/member.ts';
 import { until } from '../../workloads/order-book/log/replicated/testing/until.ts';
 import { BookProcess, type BookProcessOptions } from '../../workloads/order-book/testing/book-process.ts';
-import type { BinaryFigures, BinaryLoad } from './binary-load.ts';
+import type { BinaryFigures, BinaryLoad } from './binary/binary-load.ts';
 import { bundled } from './bundled.ts';
 import { leaderChanges, silencesAt } from './leader-changes.ts';
 import { closedLoop, type FlowFigures, openLoop, withLog } from './log/flows.ts';
@@ -101,7 +101,7 @@ let loads = 0;
 async function runLoad({ port }: Server, rate: number, seconds: number): Promise<BinaryFigures> {
   const load: BinaryLoad = { port, connections: 4, seconds, rate, depth: 3_000, seed: ++loads };
   // The client is bundled because it has no dedicated CPU here: the CPU time it uses is taken from the members.
-  const client = await bundled(join(import.meta.dirname, 'binary-load.ts'), [JSON.stringify(load)]);
+  const client = await bundled(join(import.meta.dirname, 'binary/binary-load.ts'), [JSON.stringify(load)]);
   return JSON.parse(await firstLine(pinned(1, client))) as BinaryFigures;
 }
 

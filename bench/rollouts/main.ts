@@ -23,7 +23,7 @@ import { kubectlFor } from '../../hack/local/deploy/kubectl.ts';
 import { countOf } from '../../hack/test/flags.ts';
 import { noisyNeighborWarnings } from '../../test-e2e/fixtures/noisy-neighbors.ts';
 import { prepareCluster } from '../../test-e2e/fixtures/prepare-cluster.ts';
-import { type HeldConnections, holdConnections } from '../../workloads/node-app/load/hold-connections.ts';
+import { type HeldConnections, holdConnections } from '../../workloads/node-app/testing/load/hold-connections.ts';
 import { startArgoRollouts } from './argo.ts';
 import { servers, serversImage } from './image.ts';
 

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { SequenceCounterClient } from '../../workloads/sequence-counter-client/client.ts';
-import { WARM_UP_SECONDS } from '../order-book/http-load.ts';
+import { WARM_UP_SECONDS } from '../order-book/rest/http-load.ts';
 import type { CounterLoad } from './load.ts';
 
 /** Number of concurrent callers waiting for a number. */

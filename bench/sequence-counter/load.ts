@@ -1,4 +1,4 @@
-import { type HttpLoad, runHttpLoad } from '../order-book/http-load.ts';
+import { type HttpLoad, runHttpLoad } from '../order-book/rest/http-load.ts';
 
 export interface CounterLoad extends HttpLoad {
   /** Bearer token, or an empty string for none. */

@@ -3,9 +3,9 @@ import { run } from '../../hack/local/cluster/command.ts';
 import { startPostgres } from '../../hack/test/servers/postgres.ts';
 import { startRedis } from '../../hack/test/servers/redis.ts';
 import { median } from '../../hack/test/statistics/statistics.ts';
-import { type HttpFigures, WARM_UP_SECONDS } from '../order-book/http-load.ts';
 import { conditionsLine, ratiosText, writeSection } from '../order-book/page.ts';
 import { runBeside, startPinned } from '../order-book/pinned-book.ts';
+import { type HttpFigures, WARM_UP_SECONDS } from '../order-book/rest/http-load.ts';
 import type { CounterLoad } from './load.ts';
 import { rawPostgres, rawRedis } from './raw.ts';
 

@@ -7,8 +7,8 @@ import { seededRandom } from '@sluice/runtime/testing';
 import { median } from '../../hack/test/statistics/statistics.ts';
 import { startEnvironment, untilIngested } from '../../workloads/trade-history/testing/drill/environment.ts';
 import { Trader } from '../../workloads/trade-history/testing/drill/trader.ts';
-import type { HttpFigures } from '../order-book/http-load.ts';
 import { conditionsLine, ratiosText } from '../order-book/page.ts';
+import type { HttpFigures } from '../order-book/rest/http-load.ts';
 
 const rounds = Number(process.env.ROUNDS || 3);
 const SECONDS = 15;

@@ -1,5 +1,5 @@
 // Reads the history at a fixed rate. It is a separate process, so that the order book cannot delay its clock.
-import { type HttpLoad, runHttpLoad } from '../order-book/http-load.ts';
+import { type HttpLoad, runHttpLoad } from '../order-book/rest/http-load.ts';
 
 const PATHS = ['fills', 'orders', 'positions', 'candles?symbol=BTC-EUR&interval=1m', 'ticker?symbol=BTC-EUR'];
 

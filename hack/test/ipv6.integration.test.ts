@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { Lease } from '@sluice/runtime/kube';
 import { describe, expect, inject, onTestFinished, test } from 'vitest';
 import { startMembers } from '../../workloads/order-book/log/replicated/testing/member.ts';
-import { runCounterLoad } from '../../workloads/sequence-counter/load/run-counter-load.ts';
+import { runCounterLoad } from '../../workloads/sequence-counter/testing/load/run-counter-load.ts';
 import { createReplicaSet } from '../../workloads/sequence-counter/testing/replicas.ts';
 import { freePorts } from './control-plane/free-ports.ts';
 import { programPath } from './programs.ts';

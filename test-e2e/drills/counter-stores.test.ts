@@ -5,7 +5,7 @@ import { openPort } from '../../hack/local/deploy/expose.ts';
 import { startEtcd } from '../../hack/test/servers/etcd.ts';
 import { startPostgres } from '../../hack/test/servers/postgres.ts';
 import { startRedis } from '../../hack/test/servers/redis.ts';
-import { runCounterLoad } from '../../workloads/sequence-counter/load/run-counter-load.ts';
+import { runCounterLoad } from '../../workloads/sequence-counter/testing/load/run-counter-load.ts';
 import { conditionOf } from '../fixtures/cluster.ts';
 import { counterOf, isReady } from '../fixtures/counter.ts';
 import { drill } from '../fixtures/drill.ts';

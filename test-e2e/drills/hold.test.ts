@@ -4,7 +4,7 @@ import { exposeAt, openPort, podsOf } from '../../hack/local/deploy/expose.ts';
 import { killOperator } from '../../hack/local/deploy/operator.ts';
 import { gateway, installGateway, throughGateway } from '../../hack/local/gateway/install.ts';
 import { ask } from '../../hack/local/gateway/request.ts';
-import { type HeldConnections, holdConnections } from '../../workloads/node-app/load/hold-connections.ts';
+import { type HeldConnections, holdConnections } from '../../workloads/node-app/testing/load/hold-connections.ts';
 import { waitFor } from '../fixtures/cluster.ts';
 import { type Drill, drill } from '../fixtures/drill.ts';
 import { progressIs, type SampleApp, sampleApps } from '../fixtures/sample-apps.ts';

@@ -7,7 +7,7 @@ import { during } from '../../cli/screen/screen.ts';
 import { exposeAt } from '../../hack/local/deploy/expose.ts';
 import { installPrometheus } from '../../hack/local/deploy/prometheus.ts';
 import { spread } from '../../hack/test/statistics/statistics.ts';
-import { holdConnections } from '../../workloads/node-app/load/hold-connections.ts';
+import { holdConnections } from '../../workloads/node-app/testing/load/hold-connections.ts';
 import { waitFor } from '../fixtures/cluster.ts';
 import { type Drill, drill } from '../fixtures/drill.ts';
 import { progressIs, type SampleApp, sampleApps } from '../fixtures/sample-apps.ts';

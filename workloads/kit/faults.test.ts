@@ -7,7 +7,7 @@ import { CodedError } from './coded-error.ts';
 import { serviceErrors } from './errors.ts';
 import { startFaultReporter } from './fault-reporter.ts';
 import { trackFaults } from './fault-tracker.ts';
-import { createProblemLog } from './problem-log.ts';
+import { createProblemLog } from './http/problem-log.ts';
 
 function tracked(expectedCodes: string[] = []) {
   const clock = new VirtualClock();

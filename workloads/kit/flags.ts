@@ -2,9 +2,9 @@ import { readFileSync } from 'node:fs';
 import { METRICS_PORT, SERVICE_PORT, variables } from '@sluice/contract';
 import { logLevels } from '@sluice/runtime/telemetry';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { type AuthConfig, parseAuthConfig } from './auth-config.ts';
-import type { CertificateFiles } from './certificate.ts';
+import { type AuthConfig, parseAuthConfig } from './auth/auth-config.ts';
 import { UsageError } from './program.ts';
+import type { CertificateFiles } from './tls/certificate.ts';
 
 /** Creates a command that throws on usage errors, so that `runProgram` prints one line and exits with code 2. */
 export function createCommand(name: string, description: string, version: string): Command {

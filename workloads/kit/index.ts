@@ -1,22 +1,11 @@
-export { type AccessFields, AccessLog } from './access-log.ts';
-export { type AdminServer, createAdminServer } from './admin.ts';
-export { adminSocketOption, isOverAdminSocket, openAdminSocket } from './admin-socket.ts';
 export {
   type Caller,
   createTokenVerifier,
   MAX_TOKEN_LENGTH,
   type TokenVerifier,
   type TokenVerifierOptions,
-} from './auth.ts';
-export { type AuthConfig, parseAuthConfig } from './auth-config.ts';
-export {
-  type CertificateFiles,
-  openServerCertificate,
-  type ServerCertificate,
-  withScheme,
-} from './certificate.ts';
-export { type ClientCertificate, clientCertificateProblem, clientTlsOptions } from './client-tls.ts';
-export { closeService } from './close-service.ts';
+} from './auth/auth.ts';
+export { type AuthConfig, parseAuthConfig } from './auth/auth-config.ts';
 export { CodedError, type CodedErrorOptions, defineErrors, type ErrorDefinition } from './coded-error.ts';
 export { awaitEndpointRemoval } from './endpoint-removal.ts';
 export { serviceErrors } from './errors.ts';
@@ -36,12 +25,30 @@ export {
   trueOrFalse,
 } from './flags.ts';
 export { createHealth, type Health, type HealthCheck } from './health.ts';
-export { reportIgnored } from './ignored.ts';
-export { keepNumbersAsText } from './json-body.ts';
-export { checkPorts, hostAndPort, listen, listenHost } from './listen-address.ts';
+export { type AccessFields, AccessLog } from './http/access-log.ts';
+export { type AdminServer, createAdminServer } from './http/admin.ts';
+export { adminSocketOption, isOverAdminSocket, openAdminSocket } from './http/admin-socket.ts';
+export { closeService } from './http/close-service.ts';
+export { reportIgnored } from './http/ignored.ts';
+export { keepNumbersAsText } from './http/json-body.ts';
+export { checkPorts, hostAndPort, listen, listenHost } from './http/listen-address.ts';
+export { rejectForeignPage } from './http/origin.ts';
+export { codedErrorOf, notFoundError, PROBLEM_MEDIA_TYPE, type Problem, problemMediaType } from './http/problem.ts';
+export { createProblemLog } from './http/problem-log.ts';
+export { createRateLimit, type RateLimit } from './http/rate-limit.ts';
+export { createService, isWebSocket, type ServiceLimits, type ServiceOptions } from './http/service.ts';
 export { authMetrics, certificateMetrics, serviceMetrics } from './metrics.ts';
-export { rejectForeignPage } from './origin.ts';
 export { parseYaml, unambiguousNumber } from './parse-yaml.ts';
+export { printable, runProgram, UsageError } from './program.ts';
+export { createShutdown, installShutdown, type Shutdown, type ShutdownStep } from './shutdown.ts';
+export { readTextFile } from './text-file.ts';
+export {
+  type CertificateFiles,
+  openServerCertificate,
+  type ServerCertificate,
+  withScheme,
+} from './tls/certificate.ts';
+export { type ClientCertificate, clientCertificateProblem, clientTlsOptions } from './tls/client-tls.ts';
 export {
   isFromPeer,
   openLog,
@@ -51,12 +58,5 @@ export {
   type PeerKeys,
   type PeerPort,
   type Place,
-} from './peer-port.ts';
-export { codedErrorOf, notFoundError, PROBLEM_MEDIA_TYPE, type Problem, problemMediaType } from './problem.ts';
-export { createProblemLog } from './problem-log.ts';
-export { createProcessKey, type ProcessKey, pinOf, pinOfPeer } from './process-key.ts';
-export { printable, runProgram, UsageError } from './program.ts';
-export { createRateLimit, type RateLimit } from './rate-limit.ts';
-export { createService, isWebSocket, type ServiceLimits, type ServiceOptions } from './service.ts';
-export { createShutdown, installShutdown, type Shutdown, type ShutdownStep } from './shutdown.ts';
-export { readTextFile } from './text-file.ts';
+} from './tls/peer-port.ts';
+export { createProcessKey, type ProcessKey, pinOf, pinOfPeer } from './tls/process-key.ts';

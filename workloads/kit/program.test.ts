@@ -2,11 +2,11 @@ import { createServer } from 'node:net';
 import { createRegistry } from '@sluice/runtime/telemetry';
 import { Option } from 'commander';
 import { describe, expect, it } from 'vitest';
-import { createAdminServer } from './admin.ts';
 import { CodedError } from './coded-error.ts';
 import { serviceErrors } from './errors.ts';
 import { addAuthOptions, authFromOptions, createCommand, integer, logLevelOption, portOption } from './flags.ts';
 import { createHealth } from './health.ts';
+import { createAdminServer } from './http/admin.ts';
 import { exitOf, UsageError } from './program.ts';
 
 function parse(...args: string[]): unknown {

@@ -1,7 +1,7 @@
 import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
 import { describe, expect, it } from 'vitest';
-import { createAdminServer } from './admin.ts';
 import { createHealth } from './health.ts';
+import { createAdminServer } from './http/admin.ts';
 import { createShutdown } from './shutdown.ts';
 
 const log = createLogger('test', 'silent');

@@ -11,8 +11,8 @@ import { freePorts } from '../../hack/test/control-plane/free-ports.ts';
 import { programPath } from '../../hack/test/programs.ts';
 import { byTier } from '../../hack/test/tier.ts';
 import { certificateFolder } from '../kit/testing/certificates.ts';
-import { runCounterLoad } from './load/run-counter-load.ts';
 import { runLoadWithFaults } from './testing/disturbed-load.ts';
+import { runCounterLoad } from './testing/load/run-counter-load.ts';
 
 const main = programPath('sequence-counter');
 

@@ -6,7 +6,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, inject, i
 import { startPostgres } from '../../hack/test/servers/postgres.ts';
 import type { BrokerServer } from '../../hack/test/servers/server.ts';
 import { LONG_TAG } from '../../hack/test/tier.ts';
-import { runCounterLoad } from './load/run-counter-load.ts';
+import { runCounterLoad } from './testing/load/run-counter-load.ts';
 import { createReplicaSet, type ReplicaSet } from './testing/replicas.ts';
 
 // These tests use only PostgreSQL. The other stores meet the same contract (outside-stores.integration.test.ts), and

@@ -6,8 +6,8 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, inject, i
 import { LONG_TAG } from '../../hack/test/tier.ts';
 import type { FaultProxy } from '../../operator/runtime/testing/fault-proxy.ts';
 import type { Ordering } from './core/allocator.ts';
-import { runCounterLoad } from './load/run-counter-load.ts';
 import { startApiServerProxy } from './testing/api-server-proxy.ts';
+import { runCounterLoad } from './testing/load/run-counter-load.ts';
 import { createReplicaSet, loadWhile, type Replica, type ReplicaSet } from './testing/replicas.ts';
 
 const direct = inject('kubeconfig');

@@ -4,7 +4,7 @@ import { paddedValue } from '@sluice/contract';
 import { Lease } from '@sluice/runtime/kube';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, inject, it, vi } from 'vitest';
 import { byTier } from '../../hack/test/tier.ts';
-import { runCounterLoad } from './load/run-counter-load.ts';
+import { runCounterLoad } from './testing/load/run-counter-load.ts';
 import { createReplicaSet, loadWhile, type ReplicaSet, type StartOptions } from './testing/replicas.ts';
 
 const kubeconfig = inject('kubeconfig');

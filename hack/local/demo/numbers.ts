@@ -1,5 +1,5 @@
 import type { Step } from '../../../cli/screen/screen.ts';
-import { runCounterLoad } from '../../../workloads/sequence-counter/load/run-counter-load.ts';
+import { runCounterLoad } from '../../../workloads/sequence-counter/testing/load/run-counter-load.ts';
 import { AUDIENCE, urls } from './endpoints.ts';
 import { exactly, type Figure, informational } from './figures.ts';
 import { requestWithRetries } from './request.ts';

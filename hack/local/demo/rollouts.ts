@@ -6,7 +6,7 @@ import {
   type HeldConnections,
   type HoldLedger,
   holdConnections,
-} from '../../../workloads/node-app/load/hold-connections.ts';
+} from '../../../workloads/node-app/testing/load/hold-connections.ts';
 import { DEMO_NAMESPACE, urls } from './endpoints.ts';
 import { exactly, type Figure, informational } from './figures.ts';
 import type { NodeWatch } from './nodes.ts';

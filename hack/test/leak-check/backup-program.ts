@@ -7,11 +7,11 @@ import { createProcessKey, openLog } from '@sluice/kit';
 import { type Clock, systemClock } from '@sluice/runtime/clock';
 import { createLogger, createMetrics, createRegistry } from '@sluice/runtime/telemetry';
 import { Archive } from '../../../workloads/order-book/backup/archive.ts';
-import { BackupService } from '../../../workloads/order-book/backup/backup-service.ts';
-import { BookLeases } from '../../../workloads/order-book/backup/book-leases.ts';
 import { FolderTarget } from '../../../workloads/order-book/backup/folder-target.ts';
 import { backupMetrics } from '../../../workloads/order-book/backup/metrics.ts';
 import { encryptionKey } from '../../../workloads/order-book/backup/seal.ts';
+import { BackupService } from '../../../workloads/order-book/backup/service/backup-service.ts';
+import { BookLeases } from '../../../workloads/order-book/backup/service/book-leases.ts';
 import { Leases } from '../../../workloads/order-book/members/testing/leases.ts';
 import { respondTo } from './requests.ts';
 

@@ -20,7 +20,7 @@ import { type Scenario, type ScenarioContext, startProgram } from './scenario.ts
 const SMALL_CACHES: readonly Override[] = [
   { file: 'workloads/order-book/service/configuration.ts', constant: 'CLOSED_ORDERS_KEPT', value: 100 },
   { file: 'workloads/order-book/exchange/market.ts', constant: 'TRADES_KEPT', value: 100 },
-  { file: 'workloads/kit/token-cache.ts', constant: 'MAX_CACHED_TOKENS', value: 10 },
+  { file: 'workloads/kit/auth/token-cache.ts', constant: 'MAX_CACHED_TOKENS', value: 10 },
 ];
 const ROUNDS_PER_BACKUP = 25;
 const WAIT_LIMITS = { limitMs: 120_000, everyMs: 100 };

@@ -1,4 +1,4 @@
-import { runCounterLoad } from '../../../workloads/sequence-counter/load/run-counter-load.ts';
+import { runCounterLoad } from '../../../workloads/sequence-counter/testing/load/run-counter-load.ts';
 import { createReplicaSet } from '../../../workloads/sequence-counter/testing/replicas.ts';
 import { writeBundle } from './bundles.ts';
 import { writePodCredentials } from './pod-credentials.ts';

@@ -4,7 +4,7 @@ import { AppDeployment } from '@sluice/api';
 import { eventually } from '@sluice/runtime';
 import type { Step } from '../../../cli/screen/screen.ts';
 import { run } from '../../../hack/local/cluster/command.ts';
-import { holdConnections } from '../../../workloads/node-app/load/hold-connections.ts';
+import { holdConnections } from '../../../workloads/node-app/testing/load/hold-connections.ts';
 import { type ForeignCluster, NAMESPACE, patience } from './cluster.ts';
 import type { Release } from './install.ts';
 

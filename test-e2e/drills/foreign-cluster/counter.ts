@@ -1,7 +1,7 @@
 import { SequenceCounter } from '@sluice/api';
 import { eventually } from '@sluice/runtime';
 import type { Step } from '../../../cli/screen/screen.ts';
-import { runCounterLoad } from '../../../workloads/sequence-counter/load/run-counter-load.ts';
+import { runCounterLoad } from '../../../workloads/sequence-counter/testing/load/run-counter-load.ts';
 import { applyCounter } from '../../fixtures/counter.ts';
 import { type ForeignCluster, NAMESPACE, patience } from './cluster.ts';
 import { poolSettings } from './restrictions.ts';

@@ -1,7 +1,7 @@
 import type { KubeClient } from '@sluice/runtime';
 import { exposeAt } from '../../../hack/local/deploy/expose.ts';
 import type { Kubectl } from '../../../hack/local/deploy/kubectl.ts';
-import { holdConnections } from '../../../workloads/node-app/load/hold-connections.ts';
+import { holdConnections } from '../../../workloads/node-app/testing/load/hold-connections.ts';
 import type { ClientPod } from '../../fixtures/client-pod.ts';
 import { finishNumberFlow, startNumberFlow } from '../../fixtures/number-flow.ts';
 import { finishOrderFlow, startOrderFlow } from '../../fixtures/order-flow.ts';

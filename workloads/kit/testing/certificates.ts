@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import type { CertificateFiles } from '../certificate.ts';
+import type { CertificateFiles } from '../tls/certificate.ts';
 
 /** A directory with a certificate for 127.0.0.1 and its key, which are updated like a Secret mounted in a pod. */
 export interface CertificateFolder extends CertificateFiles {

@@ -1,6 +1,6 @@
 import { systemClock } from '@sluice/runtime/clock';
 import { pino } from 'pino';
-import { type AccessFields, AccessLog } from '../access-log.ts';
+import { type AccessFields, AccessLog } from '../http/access-log.ts';
 
 /** Returns an access log that appends its parsed lines to `lines`. The logger's level is `silent`, which it must ignore. */
 export function recordAccess(): { readonly accessLog: AccessLog; readonly lines: AccessFields[] } {

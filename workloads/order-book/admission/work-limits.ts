@@ -1,4 +1,3 @@
-import type { ClientId } from '../exchange/client-ids.ts';
 import {
   type DeferredWork,
   isFokStop,
@@ -7,8 +6,9 @@ import {
   setOrDelete,
 } from '../exchange/deferred-work.ts';
 import type { Exchange } from '../exchange/exchange.ts';
-import { FILLED, OPEN, QUANTITY, STATE, TERMS_MASK } from '../exchange/order-table.ts';
 import type { Placement } from '../exchange/placement.ts';
+import type { ClientId } from '../exchange/storage/client-ids.ts';
+import { FILLED, OPEN, QUANTITY, STATE, TERMS_MASK } from '../exchange/storage/order-table.ts';
 import type { RejectionName } from '../rejections.ts';
 
 interface Limit {

@@ -14,7 +14,7 @@ import {
   snapshotName,
   watermarkName,
 } from './contents.ts';
-import { Fence } from './fence.ts';
+import { Fence } from './fencing/fence.ts';
 import { damaged, type EncryptionKey, type Keyring, seal, unseal } from './seal.ts';
 import type { Target } from './target.ts';
 

@@ -7,12 +7,12 @@ import type { Exchange } from '../exchange/exchange.ts';
 import { encodeExchange } from '../log/snapshot.ts';
 import type { Archive, Progress } from './archive.ts';
 import { type Contents, type Point, snapshotName } from './contents.ts';
-import { type ArchiveEnd, DivergenceError, Follower, type LogSink } from './follower.ts';
-import { Housekeeper, isComplete } from './housekeeper.ts';
-import type { Backups } from './lease-report.ts';
 import { isoOf, rangeOf } from './range.ts';
 import { divergedError, type Resumption, resume } from './resume.ts';
-import { Shipper } from './shipper.ts';
+import { type ArchiveEnd, DivergenceError, Follower, type LogSink } from './service/follower.ts';
+import { Housekeeper, isComplete } from './service/housekeeper.ts';
+import type { Backups } from './service/lease-report.ts';
+import { Shipper } from './service/shipper.ts';
 import { digestOf, verifyLog, verifySnapshot } from './verify.ts';
 
 export interface ArchiverOptions {

@@ -16,8 +16,6 @@ import { connectInCluster } from '@sluice/runtime/kube';
 import { createLogger, createMetrics, createRegistry } from '@sluice/runtime/telemetry';
 import type { Command, Option } from 'commander';
 import { Cron } from 'croner';
-import { BackupService } from './backup-service.ts';
-import { BookLeases } from './book-leases.ts';
 import { runBackupProgram } from './cli/failure.ts';
 import { addLocation, option } from './cli/options.ts';
 import { type RecoverFlags, runRecover } from './cli/recover-command.ts';
@@ -26,6 +24,8 @@ import { historyJson, snapshotTable } from './cli/tables.ts';
 import { requireHistories } from './histories.ts';
 import { archiveOf, type LocationFlags, targetOf } from './location.ts';
 import { backupMetrics } from './metrics.ts';
+import { BackupService } from './service/backup-service.ts';
+import { BookLeases } from './service/book-leases.ts';
 
 const version = process.env.APP_VERSION ?? '1.0.0';
 const userAgent = `sluice-orderbook-backup/${version}`;

@@ -1,9 +1,9 @@
 import { isHistoryFolder, type RestoreCheck, type RestoreCheckResult } from '@sluice/contract';
 import { errors, hasCode } from '../errors.ts';
 import type { Archive } from './archive.ts';
-import { parseJson, problemOf } from './lease-report.ts';
 import { resultOf } from './recover.ts';
 import { restore } from './restore.ts';
+import { parseJson, problemOf } from './service/lease-report.ts';
 
 /** Returns the operator's request in the backup Lease, unless it is invalid or has a final result. */
 export function pendingCheck(request: string | undefined, result: string | undefined): RestoreCheck | undefined {

@@ -3,10 +3,10 @@ import type { Logger } from '@sluice/runtime/telemetry';
 import { errors, hasCode } from '../errors.ts';
 import { type Archive, isUnencrypted, type Watermark } from './archive.ts';
 import { type Contents, DIVERGED_NAME, snapshotName } from './contents.ts';
-import type { ArchiveEnd } from './follower.ts';
-import type { Backups } from './lease-report.ts';
 import { type Restored, restore } from './restore.ts';
 import type { EncryptionKey } from './seal.ts';
+import type { ArchiveEnd } from './service/follower.ts';
+import type { Backups } from './service/lease-report.ts';
 
 /** What an archiver needs to continue a history. */
 export interface Resumption {

@@ -1,4 +1,4 @@
-import { SlotColumn } from './slot-column.ts';
+import { SlotColumn } from './storage/slot-column.ts';
 import { isFillOrKill } from './terms.ts';
 
 /**

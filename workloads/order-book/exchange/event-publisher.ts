@@ -2,8 +2,8 @@ import { CALL } from '../matching/book.ts';
 import { ReportType } from '../matching/reports.ts';
 import type { ExchangeListener, OrderChange } from './listener.ts';
 import type { Market } from './market.ts';
-import type { OrderRegistry } from './order-registry.ts';
-import { OPEN, PRICE, STATE } from './order-table.ts';
+import type { OrderRegistry } from './storage/order-registry.ts';
+import { OPEN, PRICE, STATE } from './storage/order-table.ts';
 import { SIDE_BIT } from './terms.ts';
 import type { Trade } from './trade.ts';
 

@@ -13,18 +13,18 @@ import type {
 } from './command.ts';
 import { clearResult, createResult, type EntryResult } from './entry-result.ts';
 import { EventPublisher } from './event-publisher.ts';
-import { Fills } from './fills.ts';
 import type { ExchangeListener } from './listener.ts';
 import { Market } from './market.ts';
 import type { Order } from './order.ts';
 import { OrderEntry } from './order-entry.ts';
-import { OrderRegistry } from './order-registry.ts';
-import { FILLED } from './order-table.ts';
 import { createPlacement, fillFromCommand, type Placement } from './placement.ts';
-import { BLOCK, Prefetcher } from './prefetcher.ts';
 import { RECORD_BYTES, RESULT_BYTES } from './record.ts';
 import { RecordEntry } from './record-entry.ts';
-import type { Risk } from './risk.ts';
+import type { Risk } from './risk/risk.ts';
+import { Fills } from './storage/fills.ts';
+import { OrderRegistry } from './storage/order-registry.ts';
+import { FILLED } from './storage/order-table.ts';
+import { BLOCK, Prefetcher } from './storage/prefetcher.ts';
 import type { Trade } from './trade.ts';
 
 export type { Rejection } from '../rejections.ts';

@@ -3,7 +3,7 @@ import type { LadderBudget } from '../matching/ladder-budget.ts';
 import type { Reports } from '../matching/reports.ts';
 import type { SymbolConfig } from './command.ts';
 import { DecimalStep } from './decimal.ts';
-import type { OrderTable } from './order-table.ts';
+import type { OrderTable } from './storage/order-table.ts';
 import type { Trade } from './trade.ts';
 
 /** The number of recent trades that are retained per symbol for queries. */

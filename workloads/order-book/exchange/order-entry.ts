@@ -3,12 +3,12 @@ import { Reason } from '../matching/reports.ts';
 import { type Rejection, rejectionOf } from '../rejections.ts';
 import type { ExchangeLimits, ExtraTerms } from './command.ts';
 import type { EntryResult } from './entry-result.ts';
-import type { Fills } from './fills.ts';
 import type { Market } from './market.ts';
-import type { OrderRegistry } from './order-registry.ts';
-import { ACCOUNT, FILLED, OPEN, PRICE, QUANTITY, REJECTED, STATE, TERMS_MASK } from './order-table.ts';
 import type { Placement } from './placement.ts';
-import { Risk, riskRejection } from './risk.ts';
+import { Risk, riskRejection } from './risk/risk.ts';
+import type { Fills } from './storage/fills.ts';
+import type { OrderRegistry } from './storage/order-registry.ts';
+import { ACCOUNT, FILLED, OPEN, PRICE, QUANTITY, REJECTED, STATE, TERMS_MASK } from './storage/order-table.ts';
 import { ENGINE_FLAGS, MARKET_BIT, mayRest, SIDE_BIT } from './terms.ts';
 
 const FIRST_LIMITS: ExchangeLimits = { maxOrdersPerAccount: 10_000, closedOrdersKept: 100_000 };

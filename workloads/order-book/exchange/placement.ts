@@ -1,8 +1,8 @@
 import { MAX_QUANTITY } from '../matching/book.ts';
 import { MAX_PRICE } from '../matching/ladder.ts';
 import type { RejectionName } from '../rejections.ts';
-import { type ClientId, parseClientId } from './client-ids.ts';
 import { type ExtraTerms, type Lifetime, NO_EXTRA, type PlaceCommand } from './command.ts';
+import { type ClientId, parseClientId } from './storage/client-ids.ts';
 import { MARKET_BIT, POST_ONLY_BIT, plainTermsByte, SELF_TRADE_SHIFT, SELF_TRADES, timeInForceOf } from './terms.ts';
 
 /**

@@ -3,10 +3,10 @@ import { MAX_PRICE } from '../matching/ladder.ts';
 import { REJECTIONS, type Rejection } from '../rejections.ts';
 import { clearResult, type EntryResult } from './entry-result.ts';
 import type { OrderEntry } from './order-entry.ts';
-import type { OrderRegistry } from './order-registry.ts';
-import { FILLED, PRICE, QUANTITY } from './order-table.ts';
 import { createPlacement, fillFromRecord, type Placement, termsRejection } from './placement.ts';
 import { NO_ORDER, RESULT_BYTES, RecordKind } from './record.ts';
+import type { OrderRegistry } from './storage/order-registry.ts';
+import { FILLED, PRICE, QUANTITY } from './storage/order-table.ts';
 import { isPostOnlyStop } from './terms.ts';
 
 const TWO_32 = 2 ** 32;

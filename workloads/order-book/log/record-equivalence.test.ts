@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { cases } from '../../../hack/test/tier.ts';
-import { clientIdText } from '../exchange/client-ids.ts';
 import { type Command, NO_EXTRA } from '../exchange/command.ts';
 import { Exchange } from '../exchange/exchange.ts';
 import { RecordKind } from '../exchange/record.ts';
+import { clientIdText } from '../exchange/storage/client-ids.ts';
 import { listing } from '../exchange/testing/command-flow.ts';
 import { type RecordFields, recordBytes } from '../exchange/testing/record-bytes.ts';
 import { digest } from './snapshot.ts';

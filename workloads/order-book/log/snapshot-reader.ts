@@ -1,8 +1,9 @@
 import { ByteReader } from '../exchange/bytes.ts';
-import { parseClientId } from '../exchange/client-ids.ts';
 import { type ExtraTerms, NO_EXTRA, readExtra, readExtraWithLifetime, readRisk } from '../exchange/command.ts';
 import { Exchange } from '../exchange/exchange.ts';
 import type { Market } from '../exchange/market.ts';
+import { createPlacement, fillExtra } from '../exchange/placement.ts';
+import { parseClientId } from '../exchange/storage/client-ids.ts';
 import {
   ACCOUNT,
   CREATED,
@@ -15,8 +16,7 @@ import {
   type StatusNumber,
   TERMS_MASK,
   UPDATED,
-} from '../exchange/order-table.ts';
-import { createPlacement, fillExtra } from '../exchange/placement.ts';
+} from '../exchange/storage/order-table.ts';
 import { ENGINE_FLAGS, MARKET_BIT, SIDE_BIT } from '../exchange/terms.ts';
 import { laterVersion } from '../later-version.ts';
 import { BUY, CALL, CONTINUOUS, HALTED, marketPrice, SELL, type Side } from '../matching/book.ts';

@@ -17,7 +17,7 @@ import {
   STATE,
   TERMS_MASK,
   UPDATED,
-} from '../exchange/order-table.ts';
+} from '../exchange/storage/order-table.ts';
 import { BUY, SELL, type Side } from '../matching/book.ts';
 import { ClientIdKind, FORMAT, FORMAT_WITHOUT_RESTORE, UNKNOWN_TRADED } from './snapshot-format.ts';
 

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { findInversions } from '../load/checkers.ts';
 import { faultPlans } from '../testing/fault-plans.ts';
 import { findViolation } from '../testing/find-violation.ts';
+import { findInversions } from '../testing/load/checkers.ts';
 import { schedules } from '../testing/schedules.ts';
 import { type Fault, simulate } from '../testing/simulation.ts';
 import * as core from './allocator.ts';

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { byTier } from '../../../hack/test/tier.ts';
-import { countDuplicates, countMissing, findInversions } from '../load/checkers.ts';
 import { GaplessSimulation } from '../testing/gapless-simulation.ts';
+import { countDuplicates, countMissing, findInversions } from '../testing/load/checkers.ts';
 import { schedules } from '../testing/schedules.ts';
 
 /**

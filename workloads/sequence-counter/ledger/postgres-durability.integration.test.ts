@@ -4,7 +4,7 @@ import type { BrokerServer } from '../../../hack/test/servers/server.ts';
 import { assign } from '../core/assignment.ts';
 import { emptyRecord } from '../core/record.ts';
 import type { LedgerSnapshot } from '../core/regression-check.ts';
-import { runCounterLoad } from '../load/run-counter-load.ts';
+import { runCounterLoad } from '../testing/load/run-counter-load.ts';
 import { configure, rowsOf, urlOf } from '../testing/postgres.ts';
 import { createMachine } from '../testing/standalone.ts';
 import { LedgerConflict } from './ledger.ts';

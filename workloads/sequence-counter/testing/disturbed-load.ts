@@ -1,4 +1,4 @@
-import { type CounterLoadFigures, type CounterLoadOptions, runCounterLoad } from '../load/run-counter-load.ts';
+import { type CounterLoadFigures, type CounterLoadOptions, runCounterLoad } from './load/run-counter-load.ts';
 
 /**
  * Runs a load and injects the faults one after the other. Each fault gets an equal share of the requests. A fault

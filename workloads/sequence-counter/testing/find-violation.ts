@@ -1,5 +1,5 @@
 import type { Ordering } from '../core/allocator.ts';
-import { countDuplicates, findInversions } from '../load/checkers.ts';
+import { countDuplicates, findInversions } from './load/checkers.ts';
 import type { SimulatedResponse } from './simulation.ts';
 
 /** Returns a description of the first guarantee that the history violates, or undefined if it is valid. */

@@ -5,7 +5,7 @@ import { emptyRecord, type LedgerRecord } from '../core/record.ts';
 import { LedgerRefused } from '../core/regression-check.ts';
 import { GaplessNumbers } from '../ledger/gapless.ts';
 import type { Decision, NumberRegister } from '../ledger/register.ts';
-import type { Observation } from '../load/checkers.ts';
+import type { Observation } from './load/checkers.ts';
 
 const counter = { name: 'default', start: 1n, step: 1n };
 

@@ -17,8 +17,8 @@ import {
 import { eventually } from '@sluice/runtime/clock';
 import { type Cluster, connectKubeconfig, Lease, Namespace } from '@sluice/runtime/kube';
 import { programPath } from '../../../hack/test/programs.ts';
-import type { CounterLoadFigures, CounterLoadOptions } from '../load/run-counter-load.ts';
 import { runLoadWithFaults } from './disturbed-load.ts';
+import type { CounterLoadFigures, CounterLoadOptions } from './load/run-counter-load.ts';
 
 type Ordering = CounterSettings['ordering'];
 

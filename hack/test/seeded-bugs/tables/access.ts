@@ -99,27 +99,27 @@ export const accessBugs: readonly SeededBug[] = [
   {
     name: 'a scope claim in list form is ignored',
     guarantee: 'access and secrets',
-    file: `${kit}/auth.ts`,
+    file: `${kit}/auth/auth.ts`,
     edits: [['[scope, scp].flat().filter(', '[scope, scp].filter(']],
     caughtBy: {
-      file: `${kit}/auth.test.ts`,
+      file: `${kit}/auth/auth.test.ts`,
       test: 'a verifier with inline keys > reads the scopes from scope as a list',
     },
   },
   {
     name: 'a token without a key ID is checked against only the first matching key',
     guarantee: 'access and secrets',
-    file: `${kit}/auth.ts`,
+    file: `${kit}/auth/auth.ts`,
     edits: [['const MAX_KEYS_TRIED = 16;', 'const MAX_KEYS_TRIED = 1;']],
     caughtBy: {
-      file: `${kit}/auth.test.ts`,
+      file: `${kit}/auth/auth.test.ts`,
       test: 'a verifier with inline keys > tries a limited number of matching keys for a token without a key ID',
     },
   },
   {
     name: 'a token signed with a newly rotated key gets a permanent error',
     guarantee: 'access and secrets',
-    file: `${kit}/keys.ts`,
+    file: `${kit}/auth/keys.ts`,
     edits: [
       [
         'if (waitMs > 0) throw unavailable(',
@@ -127,30 +127,30 @@ export const accessBugs: readonly SeededBug[] = [
       ],
     ],
     caughtBy: {
-      file: `${kit}/auth.test.ts`,
+      file: `${kit}/auth/auth.test.ts`,
       test: 'a verifier with keys by URL > rate-limits fetches for unknown keys; a token that may be valid gets 503, never 401',
     },
   },
   {
     name: 'a private key that does not match the certificate is loaded',
     guarantee: 'access and secrets',
-    file: `${kit}/certificate.ts`,
+    file: `${kit}/tls/certificate.ts`,
     edits: [
       ['if (!certificate.checkPrivateKey(', 'if (false && !certificate.checkPrivateKey('],
       ['return createSecureContext(settings);', 'return createSecureContext({});'],
     ],
     caughtBy: {
-      file: `${kit}/certificate.integration.test.ts`,
+      file: `${kit}/tls/certificate.integration.test.ts`,
       test: 'the server certificate > must be usable at startup',
     },
   },
   {
     name: 'a renewed certificate is not used until a restart',
     guarantee: 'access and secrets',
-    file: `${kit}/certificate.ts`,
+    file: `${kit}/tls/certificate.ts`,
     edits: [['for (const server of followers) server.setSecureContext(settings);', '']],
     caughtBy: {
-      file: `${kit}/certificate.integration.test.ts`,
+      file: `${kit}/tls/certificate.integration.test.ts`,
       test: 'the server certificate > is reloaded from its files without a restart, and open connections are kept',
     },
   },
@@ -187,20 +187,20 @@ export const accessBugs: readonly SeededBug[] = [
   {
     name: 'anonymous callers can use the admin routes',
     guarantee: 'access and secrets',
-    file: `${kit}/service.ts`,
+    file: `${kit}/http/service.ts`,
     edits: [['scope === undefined ? undefined : adminRejection()', 'scope === undefined ? undefined : undefined']],
     caughtBy: {
-      file: `${kit}/service.test.ts`,
+      file: `${kit}/http/service.test.ts`,
       test: 'a service > requires the scope of a route, and rejects every caller if authentication is disabled',
     },
   },
   {
     name: 'every local user can open the admin socket',
     guarantee: 'access and secrets',
-    file: `${kit}/admin-socket.ts`,
+    file: `${kit}/http/admin-socket.ts`,
     edits: [['chmodSync(temporaryPath, 0o600);', 'chmodSync(temporaryPath, 0o666);']],
     caughtBy: {
-      file: `${kit}/admin-socket.integration.test.ts`,
+      file: `${kit}/http/admin-socket.integration.test.ts`,
       test: 'the admin socket > is accessible only to its user, and serves routes that have a scope',
     },
   },
@@ -217,20 +217,20 @@ export const accessBugs: readonly SeededBug[] = [
   {
     name: 'a token without an iat claim survives revocation by issue time',
     guarantee: 'access and secrets',
-    file: 'workloads/kit/auth.ts',
+    file: 'workloads/kit/auth/auth.ts',
     edits: [["jti = '', iat = 0", "jti = '', iat = Infinity"]],
     caughtBy: {
-      file: 'workloads/kit/auth.test.ts',
+      file: 'workloads/kit/auth/auth.test.ts',
       test: 'a verifier with inline keys > rejects tokens that were revoked, by id or by age, and no others',
     },
   },
   {
     name: 'a Microsoft Entra token cannot be revoked by its ID',
     guarantee: 'access and secrets',
-    file: `${kit}/auth.ts`,
+    file: `${kit}/auth/auth.ts`,
     edits: [['id === jti || id === uti', 'id === jti']],
     caughtBy: {
-      file: `${kit}/auth.test.ts`,
+      file: `${kit}/auth/auth.test.ts`,
       test: 'a verifier with inline keys > revokes a Microsoft Entra token by its uti claim',
     },
   },
@@ -247,10 +247,10 @@ export const accessBugs: readonly SeededBug[] = [
   {
     name: 'signing keys are taken from the discovery document of another issuer',
     guarantee: 'access and secrets',
-    file: 'workloads/kit/issuer.ts',
+    file: 'workloads/kit/auth/issuer.ts',
     edits: [['found?.issuer !== issuer', 'found === null']],
     caughtBy: {
-      file: 'workloads/kit/issuer.test.ts',
+      file: 'workloads/kit/auth/issuer.test.ts',
       test: 'no keys are accepted from an issuer that names another one',
     },
   },

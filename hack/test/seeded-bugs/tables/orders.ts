@@ -68,24 +68,24 @@ export const ordersBugs: readonly SeededBug[] = [
   {
     name: 'the traded value of an order uses its limit price instead of its trade prices',
     guarantee: 'orders',
-    file: `${exchange}/order-table.ts`,
+    file: `${exchange}/storage/order-table.ts`,
     edits: [['if (!isOwnPrice) {', 'if (price < 0 && !isOwnPrice) {']],
     caughtBy: {
-      file: `${exchange}/traded.test.ts`,
+      file: `${exchange}/risk/traded.test.ts`,
       test: 'buying 0.4 at 90 with a limit of 100 gives both orders a traded value of 36',
     },
   },
   {
     name: 'the traded value of an order is computed in floating point',
     guarantee: 'orders',
-    file: `${exchange}/traded-values.ts`,
+    file: `${exchange}/risk/traded-values.ts`,
     edits: [
       [
         'const low = (words[at] as number) + price * (lots & (TWO_16 - 1)) + (upper & (TWO_16 - 1)) * TWO_16;',
         'const low = ((words[at] as number) + price * lots) % TWO_32;',
       ],
     ],
-    caughtBy: { file: `${exchange}/traded.test.ts`, test: 'sums beyond 2^53 are exact' },
+    caughtBy: { file: `${exchange}/risk/traded.test.ts`, test: 'sums beyond 2^53 are exact' },
   },
   {
     name: 'the Binance-compatible API formats amounts without eight decimals',
@@ -100,26 +100,26 @@ export const ordersBugs: readonly SeededBug[] = [
   {
     name: 'an amount that is sent as a JSON number is parsed as a double',
     guarantee: 'orders',
-    file: `${kit}/json-body.ts`,
+    file: `${kit}/http/json-body.ts`,
     edits: [['hasNumber(body, numbers) ? withNumbersAsText(text, numbers) : body', 'body']],
     caughtBy: {
-      file: `${kit}/json-body.test.ts`,
+      file: `${kit}/http/json-body.test.ts`,
       test: 'numbers in the specified fields keep their digits: {"size":100.00000000000000001}',
     },
   },
   {
     name: 'an empty body with a Content-Type is rejected as malformed',
     guarantee: 'orders',
-    file: `${kit}/json-body.ts`,
+    file: `${kit}/http/json-body.ts`,
     edits: [['if (bytes.length === 0) {', 'if (bytes.length < 0) {']],
-    caughtBy: { file: `${kit}/json-body.test.ts`, test: 'a POST may have a content type and no body' },
+    caughtBy: { file: `${kit}/http/json-body.test.ts`, test: 'a POST may have a content type and no body' },
   },
   {
     name: 'a compressed body is parsed as text',
     guarantee: 'orders',
-    file: `${kit}/json-body.ts`,
+    file: `${kit}/http/json-body.ts`,
     edits: [['done(encodingRejection(request), payload)', 'done(null, payload)']],
-    caughtBy: { file: `${kit}/json-body.test.ts`, test: 'a body with content-encoding gzip gets 415' },
+    caughtBy: { file: `${kit}/http/json-body.test.ts`, test: 'a body with content-encoding gzip gets 415' },
   },
   {
     name: 'a full order book rejects orders that never rest',
@@ -154,10 +154,10 @@ export const ordersBugs: readonly SeededBug[] = [
   {
     name: 'the OpenAPI document gives two operations the same name',
     guarantee: 'orders',
-    file: `${kit}/openapi.ts`,
+    file: `${kit}/http/openapi.ts`,
     edits: [[".replace('*', '{path}')", '']],
     caughtBy: {
-      file: `${kit}/openapi.test.ts`,
+      file: `${kit}/http/openapi.test.ts`,
       test: 'declares path parameters, unique operation IDs and required inputs',
     },
   },
@@ -188,7 +188,7 @@ export const ordersBugs: readonly SeededBug[] = [
   {
     name: 'an expiry sweep skips orders that expire exactly at its cutoff',
     guarantee: 'orders',
-    file: `${exchange}/expiry-queue.ts`,
+    file: `${exchange}/storage/expiry-queue.ts`,
     edits: [['this.expiryOf(slot) > timeMs) return', 'this.expiryOf(slot) >= timeMs) return']],
     caughtBy: {
       file: `${log}/durability.test.ts`,
@@ -208,7 +208,7 @@ export const ordersBugs: readonly SeededBug[] = [
   {
     name: 'the client order ID of an evicted order is not released',
     guarantee: 'orders',
-    file: `${exchange}/order-registry.ts`,
+    file: `${exchange}/storage/order-registry.ts`,
     edits: [['this.closedCount--; this.clientIds.remove(slot);', 'this.closedCount--;']],
     caughtBy: {
       file: `${log}/record-orders.test.ts`,
@@ -218,14 +218,14 @@ export const ordersBugs: readonly SeededBug[] = [
   {
     name: 'an order slot that was looked up at the start of a batch is not revalidated',
     guarantee: 'orders',
-    file: `${exchange}/client-ids.ts`,
+    file: `${exchange}/storage/client-ids.ts`,
     edits: [['hint !== 0 && this.isAt(hint, account, low, high)', 'hint !== 0']],
     caughtBy: { file: `${log}/record-orders.test.ts`, test: 'the slot of an evicted order is reused' },
   },
   {
     name: 'an order without a client order ID is found under ID 0',
     guarantee: 'orders',
-    file: `${exchange}/client-ids.ts`,
+    file: `${exchange}/storage/client-ids.ts`,
     edits: [['if ((low | high) === 0) return 0;', '']],
     caughtBy: {
       file: `${log}/record-orders.test.ts`,
@@ -235,7 +235,7 @@ export const ordersBugs: readonly SeededBug[] = [
   {
     name: 'an order that outlives the ring buffer of recent IDs is lost',
     guarantee: 'orders',
-    file: `${exchange}/recent-ids.ts`,
+    file: `${exchange}/storage/recent-ids.ts`,
     edits: [['this.others.add(idBefore | 0, before);', '']],
     caughtBy: {
       file: `${log}/record-orders.test.ts`,
@@ -245,7 +245,7 @@ export const ordersBugs: readonly SeededBug[] = [
   {
     name: 'a command can affect the orders of other accounts',
     guarantee: 'orders',
-    file: `${exchange}/order-registry.ts`,
+    file: `${exchange}/storage/order-registry.ts`,
     edits: [['slot !== 0 && this.table.words[slot + ACCOUNT] === account ? slot : 0', 'slot']],
     caughtBy: { file: `${log}/record-orders.test.ts`, test: 'each record gets the result of its own order' },
   },
@@ -262,26 +262,26 @@ export const ordersBugs: readonly SeededBug[] = [
     file: `${log}/snapshot.ts`,
     edits: [['writeRisk(writer, own);', 'writeRisk(writer, { ...own, maxQuantity: 0 });']],
     caughtBy: {
-      file: `${exchange}/risk.test.ts`,
+      file: `${exchange}/risk/risk.test.ts`,
       test: 'an exchange with limits > applies default limits unless an account has its own, and keeps them in a snapshot',
     },
   },
   {
     name: 'open orders do not count toward the notional limit',
     guarantee: 'orders',
-    file: `${exchange}/risk.ts`,
+    file: `${exchange}/risk/risk.ts`,
     edits: [['openNotional() + worth', 'worth']],
     caughtBy: {
-      file: `${exchange}/risk.test.ts`,
+      file: `${exchange}/risk/risk.test.ts`,
       test: 'one order > open orders count toward the open notional limit',
     },
   },
   {
     name: 'the price deviation limit rejects passive orders far from the market',
     guarantee: 'orders',
-    file: `${exchange}/risk.ts`,
+    file: `${exchange}/risk/risk.ts`,
     edits: [['through * 10_000', 'Math.abs(through) * 10_000']],
-    caughtBy: { file: `${exchange}/risk.test.ts`, test: 'one order > a buy far below the last price' },
+    caughtBy: { file: `${exchange}/risk/risk.test.ts`, test: 'one order > a buy far below the last price' },
   },
   {
     name: 'an amendment bypasses the risk limits',
@@ -289,7 +289,7 @@ export const ordersBugs: readonly SeededBug[] = [
     file: `${exchange}/order-entry.ts`,
     edits: [['this.risk.isOff ? undefined : this.replaceRisk(market, slot, price, quantity)', 'undefined']],
     caughtBy: {
-      file: `${exchange}/risk.test.ts`,
+      file: `${exchange}/risk/risk.test.ts`,
       test: 'an exchange with limits > allows reducing an order but not enlarging it after the limits are lowered',
     },
   },
@@ -299,7 +299,7 @@ export const ordersBugs: readonly SeededBug[] = [
     file: `${exchange}/order-entry.ts`,
     edits: [['counted = { maxQuantity: grows ? limits.maxQuantity : 0', 'counted = { maxQuantity: limits.maxQuantity']],
     caughtBy: {
-      file: `${exchange}/risk.test.ts`,
+      file: `${exchange}/risk/risk.test.ts`,
       test: 'an exchange with limits > allows reducing an order but not enlarging it after the limits are lowered',
     },
   },
@@ -465,7 +465,7 @@ export const ordersBugs: readonly SeededBug[] = [
   {
     name: 'the list of trades in a response is unbounded',
     guarantee: 'orders',
-    file: `${exchange}/fills.ts`,
+    file: `${exchange}/storage/fills.ts`,
     edits: [[' && this.trades.length < this.maxTrades', '']],
     caughtBy: {
       file: `${exchange}/large-commands.test.ts`,

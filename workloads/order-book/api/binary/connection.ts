@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import type { Clock } from '@sluice/runtime/clock';
-import { spend } from '../../exchange/spent-buffers.ts';
+import { spend } from '../../exchange/storage/spent-buffers.ts';
 import { codeNumber, type ErrorName, endOf } from './codes.ts';
 import { FRAME_BYTES } from './command-frame.ts';
 import { type Credentials, readHello } from './hello.ts';

@@ -4,9 +4,9 @@ import { type Clock, pause } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { errors } from '../../errors.ts';
 import type { Archive } from '../archive.ts';
-import { type Problem, problemOf } from '../lease-report.ts';
 import { resultOf } from '../recover.ts';
 import { ContinuousRestore, type Restored } from '../restore.ts';
+import { type Problem, problemOf } from '../service/lease-report.ts';
 import type { ReportStandby } from './standby-lease.ts';
 
 export interface StandbyOptions {

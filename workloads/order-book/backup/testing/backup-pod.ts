@@ -4,10 +4,10 @@ import { type Clock, systemClock } from '@sluice/runtime/clock';
 import { createLogger, createMetrics, createRegistry } from '@sluice/runtime/telemetry';
 import { hostOf, type Pods } from '../../members/testing/pods.ts';
 import { LeaderLease } from '../../service/leader-lease.ts';
-import { BackupService } from '../backup-service.ts';
-import { BookLeases } from '../book-leases.ts';
 import { archiveOf, type LocationFlags } from '../location.ts';
 import { backupMetrics } from '../metrics.ts';
+import { BackupService } from '../service/backup-service.ts';
+import { BookLeases } from '../service/book-leases.ts';
 import type { Target } from '../target.ts';
 
 /**

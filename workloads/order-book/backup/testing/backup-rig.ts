@@ -4,11 +4,11 @@ import { VirtualClock } from '@sluice/runtime/testing';
 import { listing, place } from '../../exchange/testing/command-flow.ts';
 import { digest } from '../../log/snapshot.ts';
 import { Archive } from '../archive.ts';
-import { BackupService } from '../backup-service.ts';
 import { backupMetrics } from '../metrics.ts';
 import { type RestoreOptions, restore } from '../restore.ts';
 import type { Keyring } from '../seal.ts';
 import { keyFromPassphrase } from '../secrets.ts';
+import { BackupService } from '../service/backup-service.ts';
 import { MemoryTarget } from './memory-target.ts';
 import { SimulatedBook } from './simulated-book.ts';
 

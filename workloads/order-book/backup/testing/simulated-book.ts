@@ -6,7 +6,7 @@ import { encodeHeader } from '../../log/journal/frame.ts';
 import { frame, u64 } from '../../log/replicated/protocol.ts';
 import { encodePosition } from '../../log/replicated/snapshot-content.ts';
 import { encodeExchange } from '../../log/snapshot.ts';
-import type { BackupServiceOptions, LogConnection } from '../backup-service.ts';
+import type { BackupServiceOptions, LogConnection } from '../service/backup-service.ts';
 
 const EPOCH = 1;
 const [WELCOME, ENTRY, EPOCH_BEGINS, RESTORE, CHUNK] = [1, 2, 4, 5, 6];

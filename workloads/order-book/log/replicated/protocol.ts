@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import { spend } from '../../exchange/spent-buffers.ts';
+import { spend } from '../../exchange/storage/spent-buffers.ts';
 
 /**
  * The version of the protocol between the order book and its Raft sidecar (see workloads/order-book-log). A frame

@@ -3,7 +3,7 @@ import { createConnection } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { CodedError } from '@sluice/kit/coded-error';
 import { errors } from '../../errors.ts';
-import { spend } from '../../exchange/spent-buffers.ts';
+import { spend } from '../../exchange/storage/spent-buffers.ts';
 import type { Frame } from '../journal/frame.ts';
 import { after, beginning, frameAt, type Position } from './position.ts';
 import { type Connect, messages, rebuildHello, snapshotChunk } from './protocol.ts';

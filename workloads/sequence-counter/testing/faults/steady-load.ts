@@ -3,7 +3,7 @@ import { type IncomingMessage, request } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '@sluice/runtime';
-import type { Observation } from '../../load/checkers.ts';
+import type { Observation } from '../load/checkers.ts';
 
 export const CALLS_PER_SECOND = 100;
 const TIMEOUT_MS = 10_000;

@@ -7,7 +7,7 @@ import {
   findInversions,
   findSessionInversions,
   type Observation,
-} from '../../load/checkers.ts';
+} from '../load/checkers.ts';
 
 // A history records the responses that clients received from a service that issues numbers, one response per line. See
 // docs/sequence-counter/history-checker.md.

@@ -1,5 +1,5 @@
 import { getHeapStatistics } from 'node:v8';
-import type { Observation } from '../../load/checkers.ts';
+import type { Observation } from '../load/checkers.ts';
 
 const MAX_OBSERVATIONS = 10_000_000;
 /** The heap that an observation takes while it is checked. */

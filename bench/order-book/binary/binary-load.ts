@@ -1,0 +1,187 @@
+import { seededRandom } from '@sluice/runtime/testing';
+import { type BinaryClient, connectBinary } from '../../../workloads/order-book/api/binary/client.ts';
+import { FRAME_BYTES, writeFrame } from '../../../workloads/order-book/api/binary/command-frame.ts';
+import { REPEATED, RESPONSE_BYTES } from '../../../workloads/order-book/api/binary/response-frame.ts';
+import { sendWhenDue } from '../open-loop.ts';
+
+/**
+ * Results of one load run. Times are in milliseconds. In an open loop, latency is measured from a command's scheduled
+ * time.
+ */
+export interface BinaryFigures {
+  readonly perSecond: number;
+  readonly p50: number;
+  readonly p99: number;
+  readonly p999: number;
+  /** Number of responses, including those during the warm-up. */
+  readonly total: number;
+  /** Number of responses that report success: the order was placed, traded, canceled or modified. */
+  readonly done: number;
+  /** Number of commands rejected by the order book's rules, such as canceling an order that is already filled. */
+  readonly rejected: number;
+  /**
+   * Fraction of one core used by the load generator. Near 1, the generator is the bottleneck rather than the server.
+   */
+  readonly loadCpu: number;
+}
+
+export interface BinaryLoad {
+  readonly port: number;
+  readonly connections: number;
+  readonly seconds: number;
+  /** Commands per second in an open loop. 0 selects a closed loop with `depth` commands in flight per connection. */
+  readonly rate: number;
+  readonly depth: number;
+  /**
+   * Random seed of the generated commands. It also determines the account names, so each run against the same order
+   * book needs a different seed.
+   */
+  readonly seed: number;
+}
+
+const WARM_UP_SECONDS = 2;
+/** Maximum number of commands in flight per connection. Must be a power of two. */
+const RING = 1 << 20;
+/** Width of a latency histogram bucket: 10 µs. */
+const STEP_MS = 0.01;
+const STEPS = 200_000;
+/** Cancellations and modifications target one of this many most recent orders. */
+const RECENT = 1_000;
+
+const counts = new Uint32Array(STEPS + 1);
+const tally = { answered: 0, total: 0, done: 0, rejected: 0 };
+let isMeasuring = false;
+
+/**
+ * Generates the commands of one account: half are orders around a fixed price, and the rest cancel or modify earlier
+ * orders.
+ */
+class Sender {
+  private readonly random: () => number;
+  private readonly due = new Float64Array(RING);
+  private client: BinaryClient | undefined;
+  private sent = 0;
+  private answered = 0;
+  private orders = 0;
+
+  constructor(seed: number) {
+    this.random = seededRandom(seed);
+  }
+
+  async connect(port: number, account: string, onAnswered: (sender: Sender, count: number) => void): Promise<void> {
+    const onResults = (view: DataView, count: number): void => {
+      this.count(view, count);
+      onAnswered(this, count);
+    };
+    this.client = await connectBinary({ port, credentials: { kind: 'account', text: account }, onResults });
+    this.client.ended.then((why) => {
+      console.error(`${account}: ${why.code} ${why.message}`);
+      process.exit(1);
+    });
+  }
+
+  /** Sends `count` commands. `dueMs` returns the scheduled time of each. */
+  send(count: number, dueMs: (index: number) => number): void {
+    const frames = new Uint8Array(count * FRAME_BYTES);
+    const view = new DataView(frames.buffer);
+    for (let index = 0; index < count; index++) {
+      this.due[this.sent++ & (RING - 1)] = dueMs(index);
+      this.write(view, index * FRAME_BYTES);
+    }
+    this.client?.write(frames);
+  }
+
+  private write(view: DataView, at: number): void {
+    const { random } = this;
+    const request = this.sent & 0xffff_ffff;
+    const kind = random();
+    if (kind < 0.5 || this.orders < RECENT) {
+      const side = random() < 0.5 ? 0 : 1;
+      // Multiply instead of using `** 3`, which compiles to a call to `pow`.
+      const share = random();
+      const away = Math.floor(share * share * share * 200) - 2;
+      const price = 5_000_000 + (side === 0 ? -away : away);
+      const quantity = 1 + Math.floor(random() * 10_000);
+      writeFrame(view, at, {
+        kind: 'place',
+        request: request >>> 0,
+        symbol: 0,
+        side,
+        price,
+        quantity,
+        clientOrderId: ++this.orders,
+      });
+      return;
+    }
+    const clientOrderId = this.orders - Math.floor(random() * RECENT);
+    if (kind < 0.91) writeFrame(view, at, { kind: 'cancel', request: request >>> 0, clientOrderId });
+    else
+      writeFrame(view, at, {
+        kind: 'replace',
+        request: request >>> 0,
+        clientOrderId,
+        quantity: 1 + Math.floor(random() * 10_000),
+      });
+  }
+
+  private count(view: DataView, count: number): void {
+    const now = performance.now();
+    tally.total += count;
+    for (let index = 0; index < count; index++) {
+      const due = this.due[this.answered++ & (RING - 1)] as number;
+      if (!isMeasuring) continue;
+      // A duplicate order is cheaper to process than a new one and would skew the results.
+      if (view.getUint8(index * RESPONSE_BYTES + REPEATED) === 1)
+        throw new Error('An earlier load has placed this order.');
+      const isDone = view.getUint16(index * RESPONSE_BYTES + 2, true) === 0;
+      tally.answered++;
+      if (isDone) tally.done++;
+      else tally.rejected++;
+      const step = Math.min(STEPS, Math.floor((now - due) / STEP_MS));
+      counts[step] = (counts[step] as number) + 1;
+    }
+  }
+}
+
+function quantile(share: number): number {
+  let left = share * tally.answered;
+  for (const [step, count] of counts.entries()) {
+    left -= count;
+    if (left <= 0) return step * STEP_MS;
+  }
+  return STEPS * STEP_MS;
+}
+
+const load = JSON.parse(process.argv[2] ?? '') as BinaryLoad;
+const senders = Array.from({ length: load.connections }, (_, index) => new Sender(load.seed * 1_000 + index));
+const again = (sender: Sender, count: number): void => {
+  const now = performance.now();
+  sender.send(count, () => now);
+};
+for (const [index, sender] of senders.entries()) {
+  await sender.connect(load.port, `load-${load.seed}-${index}`, load.rate === 0 ? again : () => undefined);
+}
+
+let turn = 0;
+if (load.rate === 0) for (const sender of senders) again(sender, load.depth);
+else sendWhenDue(load.rate, (count, dueMs) => senders[turn++ % senders.length]?.send(count, dueMs));
+await new Promise((resolve) => setTimeout(resolve, WARM_UP_SECONDS * 1_000));
+isMeasuring = true;
+const started = performance.now();
+const cpuBefore = process.cpuUsage();
+await new Promise((resolve) => setTimeout(resolve, load.seconds * 1_000));
+isMeasuring = false;
+const elapsed = (performance.now() - started) / 1_000;
+const { user, system } = process.cpuUsage(cpuBefore);
+const figures: BinaryFigures = {
+  perSecond: Math.round(tally.answered / elapsed),
+  p50: quantile(0.5),
+  p99: quantile(0.99),
+  p999: quantile(0.999),
+  total: tally.total,
+  done: tally.done,
+  rejected: tally.rejected,
+  loadCpu: (user + system) / 1e6 / elapsed,
+};
+console.log(JSON.stringify(figures));
+process.exit(0);

@@ -1,0 +1,33 @@
+import type { KnipConfig } from 'knip';
+
+/** Programs, worker threads and the clients of test pods are started by their path, so no file imports them. */
+const startedByPath = (...more: string[]): { entry: string[] } => ({ entry: ['**/main.ts', '**/*.test.ts', ...more] });
+
+const config: KnipConfig = {
+  workspaces: {
+    '.': startedByPath(
+      'bench/**/*.{ts,cjs}',
+      'hack/build/generate/dashboards/testing/grafana-schema.ts',
+      'hack/test/{leak-check/*-program,leak-check/probe,port-abuse/operator-port,runner/check,seeded-bugs/same-examples}.ts',
+      'test-e2e/{run-drill,fixtures/clients/*,drills/alert-drill/traffic}.ts',
+    ),
+    cli: startedByPath('kubectl-sluice.ts'),
+    operator: startedByPath(),
+    'operator/runtime': { entry: ['**/*.test.ts', 'dot-i/testing/run-sample.ts', 'faults/testing/busy-operator.ts'] },
+    'workloads/*': startedByPath(),
+    'workloads/order-book': startedByPath(
+      '**/*-thread.ts',
+      'backup/backup-program.ts',
+      'matching/testing/{heap-growth,surface-load}.ts',
+    ),
+  },
+  // This page has its own package.json, which is installed only for the screenshots of the dashboards.
+  ignore: ['hack/local/dashboards/page/**'],
+  ignoreBinaries: ['ab', 'g\\+\\+', 'kubectl', 'openssl', 'unshare'],
+  // The test runner starts it by its path.
+  ignoreDependencies: ['gitlab-ci-local'],
+  // A deprecated name is a second export of the same value.
+  exclude: ['duplicates'],
+};
+
+export default config;

@@ -1,0 +1,97 @@
+import type { AuthSettings } from '@sluice/contract';
+import type { JSONWebKeySet } from 'jose';
+import { isCaBundle } from '../tls/client-tls.ts';
+
+/**
+ * Matches the default issuer of ServiceAccount tokens, used unless the API server is configured with a public issuer
+ * URL.
+ */
+export const THIS_CLUSTER = /^https:\/\/kubernetes\.default\.svc(\.cluster\.local)?$/;
+
+/** Matches the same issuer in any cluster domain. kubeadm appends the domain to the name of the Service. */
+export const THIS_CLUSTER_IN_ANY_DOMAIN = /^https:\/\/kubernetes\.default\.svc(\.[a-z0-9-]+)*$/;
+
+export type Revoked = NonNullable<AuthSettings['jwt']['revoked']>;
+
+/**
+ * The `spec.auth` of a Sluice resource, which accepts tokens from one issuer for one audience. Without `jwks` or
+ * `jwksURL`, the keys are located through OpenID Connect discovery.
+ */
+export interface AuthConfig {
+  readonly jwt: { readonly issuer: string; readonly audience: string; readonly revoked?: Revoked } & (
+    | { readonly jwksURL?: string; readonly ca?: string }
+    | { readonly jwks: JSONWebKeySet }
+  );
+}
+
+/** Parses `spec.auth` as it arrives in a program's configuration. Throws an Error whose message names the field. */
+export function parseAuthConfig(value: unknown): AuthConfig {
+  const jwt = object(object(value, 'auth').jwt, 'auth.jwt');
+  const issuer = text(jwt.issuer, 'auth.jwt.issuer');
+  const audience = text(jwt.audience, 'auth.jwt.audience');
+  const common = { issuer, audience, ...(jwt.revoked !== undefined && { revoked: parseRevoked(jwt.revoked) }) };
+  if (jwt.jwks !== undefined) {
+    if (jwt.ca !== undefined)
+      throw new Error('auth.jwt.ca cannot be used with auth.jwt.jwks: inline keys are not fetched');
+    return { jwt: { ...common, jwks: parseJwks(jwt.jwks) } };
+  }
+  if (jwt.jwksURL !== undefined) {
+    const jwksURL = checkJwksUrl(text(jwt.jwksURL, 'auth.jwt.jwksURL'));
+    return { jwt: { ...common, jwksURL, ...parseCa(jwt.ca, jwksURL) } };
+  }
+  checkJwksUrl(issuer, 'without jwksURL or jwks, auth.jwt.issuer');
+  if (jwt.ca !== undefined && THIS_CLUSTER.test(issuer)) {
+    throw new Error(
+      `auth.jwt.ca cannot be used with the issuer ${issuer}, which is verified with the CA of the cluster`,
+    );
+  }
+  return { jwt: { ...common, ...parseCa(jwt.ca, issuer) } };
+}
+
+/** Validates `auth.jwt.ca`. `url` is the URL of the server that the CA certificates must verify. */
+function parseCa(value: unknown, url: string): { readonly ca?: string } {
+  if (value === undefined) return {};
+  const ca = text(value, 'auth.jwt.ca');
+  if (!isCaBundle(ca))
+    throw new Error('auth.jwt.ca must be one or more PEM-encoded certificates, without a private key');
+  if (new URL(url).protocol !== 'https:') throw new Error(`auth.jwt.ca requires an https URL, not "${url}"`);
+  return { ca };
+}
+
+/**
+ * Returns `url` if it uses HTTPS, or HTTP to an in-cluster Service or a loopback address. Throws otherwise, because
+ * keys fetched in plaintext could be replaced in transit.
+ */
+export function checkJwksUrl(url: string, name = 'auth.jwt.jwksURL'): string {
+  const { protocol, hostname } = URL.canParse(url) ? new URL(url) : { protocol: '', hostname: '' };
+  const isClusterLocal =
+    /(\.svc|\.svc\.cluster\.local)$/.test(hostname) || ['127.0.0.1', 'localhost', '[::1]'].includes(hostname);
+  if (protocol === 'https:' || (protocol === 'http:' && isClusterLocal)) return url;
+  throw new Error(`${name} must be an https URL, or http to a *.svc host of this cluster, not "${url}"`);
+}
+
+function parseRevoked(value: unknown): Revoked {
+  const { ids = [], issuedBefore } = object(value, 'auth.jwt.revoked');
+  if (!Array.isArray(ids)) throw new Error('auth.jwt.revoked.ids must be a list');
+  const byId = { ids: ids.map((id) => text(id, 'each of auth.jwt.revoked.ids')) };
+  if (issuedBefore === undefined) return byId;
+  if (typeof issuedBefore === 'string' && !Number.isNaN(Date.parse(issuedBefore))) return { ...byId, issuedBefore };
+  throw new Error('auth.jwt.revoked.issuedBefore must be an RFC 3339 timestamp, such as 2026-12-24T18:00:00Z');
+}
+
+function parseJwks(value: unknown): JSONWebKeySet {
+  const parsed: unknown = typeof value === 'string' ? JSON.parse(value) : value;
+  const { keys } = object(parsed, 'auth.jwt.jwks');
+  if (!Array.isArray(keys) || keys.length === 0) throw new Error('auth.jwt.jwks must have a non-empty list "keys"');
+  return { keys };
+}
+
+function object(value: unknown, name: string): Record<string, unknown> {
+  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Record<string, unknown>;
+  throw new Error(`${name} must be an object`);
+}
+
+function text(value: unknown, name: string): string {
+  if (typeof value === 'string' && value !== '') return value;
+  throw new Error(`${name} must be a non-empty string`);
+}

@@ -1,0 +1,127 @@
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { backupKeys, quorumKeys } from '@sluice/contract';
+import { createProcessKey, openLog } from '@sluice/kit';
+import { systemClock } from '@sluice/runtime/clock';
+import { createLogger, createMetrics, createRegistry } from '@sluice/runtime/telemetry';
+import { afterEach, beforeAll, expect, test } from 'vitest';
+import { logProgram } from '../../../../hack/test/servers/replicated-log.ts';
+import { LONG_TAG } from '../../../../hack/test/tier.ts';
+import { until } from '../../log/replicated/testing/until.ts';
+import { digest } from '../../log/snapshot.ts';
+import { Store } from '../../log/store.ts';
+import { hostOf, leaderAmong, type Pods, place, startPods } from '../../members/testing/pods.ts';
+import { Archive } from '../archive.ts';
+import { FolderTarget } from '../folder-target.ts';
+import { backupMetrics } from '../metrics.ts';
+import { recover } from '../recover.ts';
+import { restore } from '../restore.ts';
+import { encryptionKey } from '../seal.ts';
+import { BackupService } from './backup-service.ts';
+import { BookLeases } from './book-leases.ts';
+
+// These tests run the backup service against real order book members, with their replicated logs and TLS.
+
+const log = createLogger('backup', process.env.SLUICE_TEST_LOG ?? 'silent');
+const folder = mkdtempSync(join(tmpdir(), 'sluice-backup-'));
+let pods: Pods | undefined;
+let service: BackupService | undefined;
+beforeAll(async () => void (await logProgram()), 300_000);
+afterEach(async () => {
+  await service?.stopStep.run();
+  await service?.ended();
+  await Promise.all(pods?.members.map((member) => member.stop()) ?? []);
+  [pods, service] = [undefined, undefined];
+  rmSync(folder, { recursive: true, force: true });
+});
+
+function startService({ leases, peerPort }: Pods, archive: Archive): BackupService {
+  const key = createProcessKey('spot-backup-0');
+  const where = { client: leases.client, clock: systemClock, namespace: 'ns', book: 'spot', pod: 'spot-backup-0' };
+  return BackupService.start({
+    // Run timers ten times as fast, to shorten the intervals of the backup service's loops.
+    clock: { ...systemClock, setTimer: (ms, fn) => systemClock.setTimer(ms / 10, fn) },
+    log,
+    archive,
+    retentionMs: 86_400_000,
+    verifies: true,
+    leases: new BookLeases({ ...where, pin: key.pin }),
+    connect: (pod, entry, pins) =>
+      openLog({ ...key, isPeer: (pin) => pins.has(pin) }, { host: hostOf(pod), port: peerPort }, entry),
+    dueAfter: () => Number.POSITIVE_INFINITY,
+    metrics: createMetrics(backupMetrics, createRegistry()),
+  });
+}
+
+test('a book that is backed up across a leader change is recovered unchanged', async () => {
+  pods = await startPods(3);
+  const { leases, members } = pods;
+  leases.make('spot-backup');
+  leases.annotate('spot-leader', quorumKeys.backup, 'spot-backup');
+  leases.annotate('spot-leader', quorumKeys.members, members.map(({ name }) => name).join());
+  const key = encryptionKey(Buffer.alloc(32, 7));
+  const archive = new Archive({
+    target: new FolderTarget(folder),
+    folder: 'ns/spot/1/',
+    keys: async () => ({ current: key, all: [key] }),
+  });
+  const first = members[0];
+  if (first === undefined) throw new Error('no member');
+  for (let index = 0; index < 20; index++) await place(first, `before-${index}`);
+  service = startService(pods, archive);
+  const told = (key: string): string | undefined => leases.annotation('spot-backup', key);
+  await until('the first backup is restored', () => told(backupKeys.restoredAt));
+  expect(told(backupKeys.state)).toBe('ok');
+
+  const leader = leaderAmong(members);
+  await leader.server.kill();
+  const others = members.filter((member) => member !== leader);
+  for (let index = 0; index < 20; index++) await place(others[index % 2] ?? first, `during-${index}`);
+  await leader.server.start();
+  // A new process continues where the old one stopped.
+  await service.stopStep.run();
+  for (let index = 0; index < 20; index++) await place(others[0] ?? first, `after-${index}`);
+  service = startService(pods, archive);
+  const { exchange } = leaderAmong(members).book.store;
+  const { sequence } = exchange;
+  const expected = digest(exchange);
+  await until('all is in the backups', async () => {
+    return (await archive.contents()).end >= sequence;
+  });
+  expect((await archive.contents()).snapshots).toHaveLength(1);
+
+  const directory = join(folder, 'recovered');
+  expect(await recover(archive, directory, {})).toMatchObject({ uid: '1', sequence });
+  const recovered = await Store.start({ directory, log });
+  expect(digest(recovered.exchange)).toBe(expected);
+  await recovered.close();
+  expect(await recover(archive, `${directory}-earlier`, { toSequence: sequence - 10 })).toMatchObject({
+    sequence: sequence - 10,
+  });
+}, 120_000);
+
+test('members that started over are not appended to the old history', {
+  tags: LONG_TAG,
+  timeout: 120_000,
+}, async () => {
+  mkdirSync(folder, { recursive: true });
+  const keys = async () => ({ current: undefined, all: [] });
+  const archive = new Archive({ target: new FolderTarget(folder), folder: 'ns/spot/1/', keys });
+  const startBook = async (orders: number): Promise<Pods> => {
+    await service?.stopStep.run();
+    await pods?.members[0]?.stop();
+    pods = await startPods(1);
+    pods.leases.make('spot-backup');
+    pods.leases.annotate('spot-leader', quorumKeys.backup, 'spot-backup');
+    for (let index = 0; index < orders; index++) await place(leaderAmong(pods.members), `order-${index}`);
+    service = startService(pods, archive);
+    return pods;
+  };
+  const original = await startBook(5);
+  const expected = digest(leaderAmong(original.members).book.store.exchange);
+  await until('the first snapshot', () => original.leases.annotation('spot-backup', backupKeys.restoredAt));
+  const { leases } = await startBook(20);
+  await until('the stop', () => leases.annotation('spot-backup', backupKeys.state) === 'SLUICE_BACKUP_DIVERGED');
+  expect(digest((await restore(archive)).exchange)).toBe(expected);
+});

@@ -1,0 +1,316 @@
+import { backupErrors, type RestoreCheck, transitionKeys } from '@sluice/contract';
+import type { ShutdownStep } from '@sluice/kit';
+import { pause } from '@sluice/runtime/clock';
+import type { Metrics } from '@sluice/runtime/telemetry';
+import { errors, hasCode } from '../../errors.ts';
+import { Archiver, type ArchiverOptions } from '../archiver.ts';
+import { FenceWatch } from '../fencing/fence-watch.ts';
+import type { backupMetrics } from '../metrics.ts';
+import { checkRestore, pendingCheck } from '../restore-check.ts';
+import type { BookLeases, BookMembers } from './book-leases.ts';
+import { LeaderTracker } from './leader-tracker.ts';
+import {
+  type Backups,
+  backupAnnotations,
+  healthAnnotations,
+  type Problem,
+  parseBackups,
+  parseRequests,
+  problemOf,
+} from './lease-report.ts';
+
+export interface LogConnection extends AsyncIterable<Buffer> {
+  destroy(): void;
+}
+
+export interface BackupServiceOptions extends ArchiverOptions {
+  readonly leases: Pick<BookLeases, 'members' | 'report'>;
+  /**
+   * Connects to a member and reads its replicated log after index `entry`. The member's TLS key must match one of
+   * `pins`.
+   */
+  readonly connect: (pod: string, entry: number, pins: ReadonlySet<string>) => Promise<LogConnection>;
+  /** Returns the time of the first scheduled snapshot after `timeMs`. */
+  readonly dueAfter: (timeMs: number) => number;
+  readonly metrics: Metrics<typeof backupMetrics>;
+}
+
+type Task = 'fences' | 'restore check' | 'report' | 'ship' | 'snapshot' | 'tidy';
+
+/** The interval between log uploads, between Lease updates, and between checks for whether a snapshot is due. */
+const STEP_MS = 5_000;
+/** How soon a member's request for a fence check is noticed after it has been read. */
+const POLL_MS = 1_000;
+const TIDY_MS = 300_000;
+const RETRY_MS = 15_000;
+const RECONNECT_MS = 1_000;
+/** The backups are reported as unhealthy when a command has waited this long to be archived. */
+const MAX_LAG_MS = 40_000;
+/**
+ * A margin that is subtracted from the time of the leader's report, because commands with an earlier timestamp may not
+ * have been committed yet.
+ */
+const IN_FLIGHT_MS = 1_000;
+const noMembers: BookMembers = { pods: [], pins: new Set(), fingerprints: [], sequence: 0, renewedMs: undefined };
+
+/**
+ * Runs the backups of one order book as independent loops that read the replicated log, upload it, take snapshots,
+ * merge and prune old objects, and report status in a Lease. Every failure is retried. The reporting loop never
+ * accesses the backup target, so it keeps working when the others hang.
+ */
+export class BackupService {
+  private readonly options: BackupServiceOptions;
+  private readonly leader: LeaderTracker;
+  private readonly fences: FenceWatch;
+  private restoreCheck: RestoreCheck | undefined;
+  /** The `RestoreCheckResult` as JSON. */
+  private restoreChecked: string | undefined;
+  private archiver: Archiver | undefined;
+  /** The backup state that the Lease held when this process started. */
+  private inherited: Backups | undefined;
+  private members = noMembers;
+  private connection: LogConnection | undefined;
+  private readonly problems = new Map<Task, Problem>();
+  private reportedMs: number;
+  /** The log index that the connection to a member has reached, and when it last advanced or was opened. */
+  private followed = { entry: 0, atMs: 0 };
+  /** When the archiver was last ready to take a snapshot. */
+  private readyMs = 0;
+  private readonly stopping = new AbortController();
+  private readonly loops: Promise<void>[] = [];
+
+  private constructor(options: BackupServiceOptions) {
+    this.options = options;
+    this.leader = new LeaderTracker(options.clock);
+    this.fences = new FenceWatch(options.archive, options.clock);
+    this.reportedMs = options.clock.monotonic();
+    // Initialize each failure counter to 0, because Prometheus computes no rate for a new series until it changes
+    // again.
+    for (const code of Object.values(backupErrors)) options.metrics.failures.inc({ code }, 0);
+    Object.assign(options.metrics.sequence, { collect: () => this.measure() });
+  }
+
+  /**
+   * Starts the service in the background and returns immediately. An unavailable backup target or a missing Secret is
+   * reported through the Lease.
+   */
+  static start(options: BackupServiceOptions): BackupService {
+    const service = new BackupService(options);
+    service.repeat('report', STEP_MS, () => service.report());
+    return service;
+  }
+
+  /**
+   * The reason why the backup Lease is out of date, which fails the readiness probe, or undefined if it is current.
+   * Other problems leave the pod ready, because a StatefulSet does not replace an unready pod when its configuration is
+   * corrected.
+   */
+  get readinessProblem(): string | undefined {
+    if (this.options.clock.monotonic() - this.reportedMs < MAX_LAG_MS) return undefined;
+    return this.problems.get('report')?.message ?? 'The backup Lease is out of date.';
+  }
+
+  /**
+   * The shutdown step, which uploads the commands received so far and reports them. It does not wait for snapshots and
+   * merges, because they are safe to interrupt.
+   */
+  readonly stopStep: ShutdownStep = {
+    name: 'backups',
+    run: async () => {
+      this.stopping.abort();
+      this.connection?.destroy();
+      this.archiver?.close();
+      // Do not fail the shutdown because the history is diverged or fenced. A retry would not succeed either.
+      await this.archiver
+        ?.flush()
+        .catch((error) => hasCode(error, errors.backupDiverged, errors.backupFenced) || Promise.reject(error));
+      await this.reportLast();
+    },
+  };
+
+  /** Resolves when every loop has ended after `stopStep`. */
+  async ended(): Promise<void> {
+    await Promise.all(this.loops);
+  }
+
+  private repeat(task: Task, intervalMs: number, step: () => Promise<void>): void {
+    const { clock } = this.options;
+    const { signal } = this.stopping;
+    const loop = async (): Promise<void> => {
+      while (!signal.aborted) {
+        let waitMs = intervalMs;
+        try {
+          await step();
+          this.problems.delete(task);
+        } catch (error) {
+          this.failed(task, error as Error);
+          waitMs = task === 'snapshot' ? RETRY_MS : Math.max(intervalMs, STEP_MS);
+        }
+        await pause(clock, waitMs, signal).catch(() => undefined);
+      }
+    };
+    this.loops.push(loop());
+  }
+
+  private async ship(): Promise<void> {
+    if (this.archiver !== undefined) return this.archiver.flush();
+    const onFailure = (error: Error): void => this.count(error, true);
+    const archiver = await Archiver.open({ ...this.options, onFailure }, this.inherited);
+    if (this.stopping.signal.aborted) return;
+    this.archiver = archiver;
+    this.readyMs = this.options.clock.monotonic();
+    this.loops.push(this.follow(archiver));
+    this.repeat('snapshot', STEP_MS, () => this.snapshotIfDue(archiver));
+    this.repeat('tidy', TIDY_MS, () => archiver.tidy());
+  }
+
+  private async follow(archiver: Archiver): Promise<void> {
+    const { clock, connect, log } = this.options;
+    const { signal } = this.stopping;
+    while (!signal.aborted) {
+      for (const pod of this.members.pods) {
+        if (signal.aborted) return;
+        const { entry } = archiver;
+        try {
+          this.connection = await connect(pod, entry, this.members.pins);
+          this.followed = { entry, atMs: clock.monotonic() };
+          // Skip this connection if the local copy of the order book was rebuilt while connecting, which changes the
+          // entry to start from.
+          if (!signal.aborted && entry === archiver.entry) await archiver.follow(this.connection);
+        } catch (error) {
+          if (!signal.aborted) log.debug({ err: error, pod }, 'cannot follow the log of this member');
+        }
+        this.connection?.destroy();
+      }
+      if (this.problems.get('ship')?.code === errors.backupDiverged.code) return;
+      await pause(clock, RECONNECT_MS, signal).catch(() => undefined);
+    }
+  }
+
+  private async snapshotIfDue(archiver: Archiver): Promise<void> {
+    const { clock, dueAfter } = this.options;
+    const hasNewKey = await archiver.hasNewKey();
+    if (!archiver.isReady) return;
+    const { snapshots, takenMs = 0 } = archiver.backups;
+    const requests = this.leader
+      .fulfillable(archiver.exchange.sequence)
+      .filter((uid) => !snapshots.some((record) => record.requests.includes(uid)));
+    const isNeeded = archiver.needsSnapshot || archiver.isVerifying || hasNewKey || requests.length > 0;
+    if (!isNeeded && clock.now() < dueAfter(takenMs)) return;
+    try {
+      await archiver.backUp(requests);
+    } finally {
+      // Reconnect if the local copy of the order book is being rebuilt, because it needs the log from the beginning.
+      if (!archiver.isReady) this.connection?.destroy();
+    }
+  }
+
+  private async report(): Promise<void> {
+    const { clock, leases } = this.options;
+    const health = this.health();
+    const annotations = await leases.report({
+      ...this.fences.annotations(),
+      ...(this.restoreChecked !== undefined && { [transitionKeys.checked]: this.restoreChecked }),
+      ...(health !== undefined && healthAnnotations(health)),
+      ...(this.archiver !== undefined && backupAnnotations(this.options.archive.history, this.archiver.backups)),
+    });
+    this.members = await leases.members();
+    this.reportedMs = clock.monotonic();
+    this.leader.observe(this.members, parseRequests(annotations));
+    if (this.archiver !== undefined) this.compare(this.archiver);
+    this.restoreChecked ??= annotations[transitionKeys.checked];
+    this.restoreCheck = pendingCheck(annotations[transitionKeys.check], this.restoreChecked);
+    if (this.inherited !== undefined) return;
+    this.inherited = parseBackups(annotations);
+    this.repeat('ship', STEP_MS, () => this.ship());
+    this.repeat('fences', POLL_MS, () => this.fences.check(this.members));
+    this.repeat('restore check', STEP_MS, () => this.checkRestore());
+  }
+
+  private async checkRestore(): Promise<void> {
+    const { restoreCheck: check } = this;
+    if (check === undefined) return;
+    this.restoreChecked = JSON.stringify(await checkRestore(this.options.archive, check));
+    this.restoreCheck = undefined;
+  }
+
+  /** The operator compares this report with the last command of an order book that hibernates. */
+  private async reportLast(): Promise<void> {
+    const { archive, leases, log } = this.options;
+    if (this.archiver === undefined) return;
+    // Wait for the reporting loop, whose last write would conflict with this one.
+    await this.loops[0];
+    await leases
+      .report(backupAnnotations(archive.history, this.archiver.backups))
+      .catch((error) => log.warn({ err: error }, 'cannot report the last archived command'));
+  }
+
+  /**
+   * Checks the backups and the local copy of the order book against the sequence number and state hashes that the
+   * members report.
+   */
+  private compare(archiver: Archiver): void {
+    const { sequence, renewedMs, fingerprints } = this.members;
+    const { sequence: archived } = archiver.backups;
+    if (this.leader.isRolledBack(archived)) {
+      archiver.diverge(`the leader is at command ${sequence}, but the backups reach command ${archived}`);
+    }
+    if (renewedMs !== undefined) archiver.observe({ sequence, timeMs: renewedMs - IN_FLIGHT_MS });
+    const nowMs = this.options.clock.monotonic();
+    if (archiver.isReady) this.readyMs = nowMs;
+    if (archiver.entry !== this.followed.entry) this.followed = { entry: archiver.entry, atMs: nowMs };
+    const isStuck = nowMs - this.followed.atMs >= MAX_LAG_MS && this.health() === noMember;
+    // Close the connection so that `follow` tries the next member.
+    if (archiver.compareWith(fingerprints) || isStuck) this.connection?.destroy();
+  }
+
+  private get backups(): Backups {
+    return this.archiver?.backups ?? this.inherited ?? { sequence: 0, snapshots: [] };
+  }
+
+  /** Returns the health of the backups, or undefined while the archive is being opened and no problem is known. */
+  private health(): Problem | 'ok' | undefined {
+    const { archiver, problems } = this;
+    const failure = problems.get('ship') ?? problems.get('snapshot') ?? problems.get('fences');
+    if (failure !== undefined) return failure;
+    if (archiver?.isReady === false && this.options.clock.monotonic() - this.readyMs >= MAX_LAG_MS) return noMember;
+    const { sequence } = this.backups;
+    const lag = this.leader.lag(sequence);
+    if (lag.ms < MAX_LAG_MS) return archiver && 'ok';
+    if (archiver !== undefined && archiver.exchange.sequence < lag.sequence) return noMember;
+    const message = `Commands after ${sequence} have been waiting for more than ${MAX_LAG_MS / 1_000} s to be written to ${this.options.archive.description}. Check that the backup target responds.`;
+    return { code: errors.backupUnavailable.code, message };
+  }
+
+  private failed(task: Task, error: Error): void {
+    if (this.stopping.signal.aborted) return;
+    this.count(error, this.problems.get(task)?.message !== error.message);
+    this.problems.set(task, problemOf(error));
+  }
+
+  private count(error: Error, isNew: boolean): void {
+    this.options.metrics.failures.inc({ code: problemOf(error).code });
+    if (isNew) this.options.log.error({ err: error }, 'a backup operation failed');
+  }
+
+  private measure(): void {
+    const { metrics } = this.options;
+    const { sequence, takenMs = 0, verifiedMs = 0, restoreMs = 0, range } = this.backups;
+    const newest = Math.max(this.leader.sequence, this.archiver?.exchange.sequence ?? 0);
+    this.leader.noteSequence(newest);
+    metrics.sequence.set(sequence);
+    metrics.lag.set(Math.max(0, newest - sequence));
+    metrics.lagSeconds.set(this.leader.lag(sequence).ms / 1_000);
+    metrics.gaps.set(range?.gaps ?? 0);
+    metrics.objects.set(this.archiver?.objects ?? 0);
+    metrics.taken.set(takenMs / 1_000);
+    metrics.verified.set(verifiedMs / 1_000);
+    metrics.restoreSeconds.set(restoreMs / 1_000);
+  }
+}
+
+const noMember: Problem = {
+  code: errors.backupNoMember.code,
+  message:
+    'The backup pod cannot read the latest commands from any member. Check that the members are ready and reachable.',
+};

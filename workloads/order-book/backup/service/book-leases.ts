@@ -1,0 +1,98 @@
+import { backupName, fenceKeys, memberName, PIN_KEY, quorumKeys, reportKeys } from '@sluice/contract';
+import type { Clock } from '@sluice/runtime/clock';
+import { isConflict, type KubeClient, Lease } from '@sluice/runtime/kube';
+import type { FenceQuestions } from '../fencing/fence-watch.ts';
+import { isoOf } from '../range.ts';
+import type { LeaderReport } from './leader-tracker.ts';
+
+export interface BookLeasesOptions {
+  readonly client: Pick<KubeClient, 'get' | 'replace'>;
+  readonly clock: Clock;
+  readonly namespace: string;
+  readonly book: string;
+  /** Name of this pod. */
+  readonly pod: string;
+  /** The pin (hash) of this process's TLS key, which the members use to authorize its connections. */
+  readonly pin: string;
+}
+
+/** What the members report in their Leases. */
+export interface BookMembers extends LeaderReport, FenceQuestions {
+  /** The members' pod names, with the leader last, so that the backup pod prefers to read the log from a follower. */
+  readonly pods: readonly string[];
+  readonly pins: ReadonlySet<string>;
+  /** The state hashes that the members report, each in the format of `Fingerprints.toString`. */
+  readonly fingerprints: readonly string[];
+}
+
+const TIMEOUT_MS = 3_000;
+
+/** The Leases through which the backup pod, the members and the operator communicate. Methods reject if the API server is unavailable. */
+export class BookLeases {
+  private readonly options: BookLeasesOptions;
+
+  constructor(options: BookLeasesOptions) {
+    this.options = options;
+  }
+
+  async members(): Promise<BookMembers> {
+    const { book } = this.options;
+    const leader = await this.read(`${book}-leader`);
+    const { annotations = {} } = leader?.metadata ?? {};
+    // Before the leader has listed the members, as in a recreated Lease, any of the desired ones may hold data.
+    const wanted = Math.min(9, Number(annotations[quorumKeys.wanted]) || 1);
+    const known =
+      annotations[quorumKeys.members]?.split(',') ??
+      Array.from({ length: wanted }, (_, ordinal) => memberName(book, ordinal));
+    const { holderIdentity: holder, renewTime } = leader?.spec ?? {};
+    const pods = [...known.filter((pod) => pod !== holder), ...known.filter((pod) => pod === holder)];
+    const leases = await Promise.all(pods.map((pod) => this.read(pod)));
+    const all = (key: string): string[] => leases.flatMap((lease) => lease?.metadata.annotations?.[key] ?? []);
+    const sequence = Number(annotations[reportKeys.sequence]);
+    return {
+      pods,
+      pins: new Set(all(PIN_KEY)),
+      fingerprints: all(quorumKeys.fingerprints),
+      lineage: all(fenceKeys.lineage).flatMap((folders) => folders.split(',')),
+      checkRequests: all(fenceKeys.checkRequest).filter((request) => /^[\w-]{1,64}$/.test(request)),
+      sequence: sequence || 0,
+      renewedMs: Number.isNaN(sequence) ? undefined : Date.parse(renewTime ?? '') || undefined,
+    };
+  }
+
+  /**
+   * Writes this process's key pin and `changes` to the annotations of the backup Lease. An undefined value removes the
+   * annotation. Resolves to the previous annotations.
+   */
+  async report(changes: Readonly<Record<string, string | undefined>>): Promise<Readonly<Record<string, string>>> {
+    const { client, clock, book, pod, pin } = this.options;
+    const lease = await this.read(backupName(book));
+    if (lease === undefined) throw new Error(`The operator has not created the Lease ${backupName(book)} yet.`);
+    const { annotations: before = {} } = lease.metadata;
+    const own = Object.entries({ ...changes, [PIN_KEY]: pin });
+    if (own.every(([key, value]) => before[key] === value)) return before;
+    const annotations = { ...before };
+    for (const [key, value] of own) {
+      if (value === undefined) delete annotations[key];
+      else annotations[key] = value;
+    }
+    // metav1.MicroTime requires six fractional digits.
+    const spec = { ...lease.spec, holderIdentity: pod, renewTime: isoOf(clock.now()).replace('Z', '000Z') };
+    try {
+      await client.replace(
+        Lease,
+        { ...lease, metadata: { ...lease.metadata, annotations }, spec },
+        { timeoutMs: TIMEOUT_MS },
+      );
+    } catch (error) {
+      // Ignore a conflict with the operator's update of the Lease, because the next report follows within seconds.
+      if (!isConflict(error)) throw error;
+    }
+    return before;
+  }
+
+  private read(name: string): Promise<Lease | undefined> {
+    const { client, namespace } = this.options;
+    return client.get(Lease, { namespace, name }, { timeoutMs: TIMEOUT_MS });
+  }
+}
