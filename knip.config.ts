@@ -8,7 +8,7 @@ const config: KnipConfig = {
     '.': startedByPath(
       'bench/**/*.{ts,cjs}',
       'hack/build/generate/dashboards/testing/grafana-schema.ts',
-      'hack/test/{leak-check/*-program,leak-check/probe,port-abuse/operator-port,runner/check,seeded-bugs/same-examples}.ts',
+      'hack/test/{leak-check/*-program,leak-check/probe,misbehaving-clients/operator-port,runner/check,runner/file-time-reporter,seeded-bugs/same-examples}.ts',
       'test-e2e/{run-drill,fixtures/clients/*,drills/alert-drill/traffic}.ts',
     ),
     cli: startedByPath('kubectl-sluice.ts'),

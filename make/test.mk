@@ -7,8 +7,8 @@ check: $(READY) ## Run the static checks and the unit tests nearest to your chan
 watch: $(READY) ## Rerun the affected unit tests whenever a file changes
 	@$(NODE) node_modules/vitest/vitest.mjs watch --project unit --changed main
 
-lint: $(READY) ## Check lint rules, formatting, imports and types
-	@$(SHORT_TESTS) --only lint,imports,types
+lint: $(READY) ## Check lint rules, formatting, imports, types and unused code
+	@$(SHORT_TESTS) --only lint,imports,types,unused
 
 unit: $(READY) ## Run the unit and property tests; needs only Node.js
 	@$(SHORT_TESTS) --only unit

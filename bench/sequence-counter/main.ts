@@ -160,13 +160,13 @@ Throughput ratios. In the rows with turns, the servers alternate for one second 
 | Comparison | Result | Target |
 |---|--:|--:|
 | Sluice with a token, relative to Redis without one | ${ratio('sluice-token', 'redis')} | 1.2 |
-| the same in ${TURNS} turns | ${tokenToRedis} | 1.2 |
+| Sluice with a token, relative to Redis without one, in ${TURNS} turns | ${tokenToRedis} | 1.2 |
 | \`Gapless\` relative to one \`UPDATE\` per number, both over HTTP | ${ratio('sluice-gapless', 'update')} | 10 |
-| the same in ${TURNS} turns | ${gapless} | 10 |
-| the same in turns, with 256 connections | ${gaplessOfMany} | 10 |
-| control, in those ${TURNS} turns with ${connections} connections: Sluice serving reserved numbers (HTTP cost only), relative to one \`UPDATE\` per number | ${fromMemory} | |
+| \`Gapless\` relative to one \`UPDATE\` per number, in ${TURNS} turns | ${gapless} | 10 |
+| \`Gapless\` relative to one \`UPDATE\` per number, in turns with 256 connections | ${gaplessOfMany} | 10 |
+| Control: reserved numbers (HTTP cost only) relative to one \`UPDATE\` per number, in ${TURNS} turns with ${connections} connections | ${fromMemory} | |
 | \`Gapless\` with the TypeScript client, relative to one \`UPDATE\` per number without HTTP | ${ratio('sluice-gapless-client', 'raw-update')} | 10 |
-| TypeScript client, million numbers per second | ${(perSecond('sluice-client') / 1e6).toFixed(2)} | 2, or 3 times the client of TiKV's PD |
+| TypeScript client, million numbers per second | ${(perSecond('sluice-client') / 1e6).toFixed(2)} | 2, or 3 times the client of TiKV's timestamp service, the Placement Driver (PD) |
 ${PEER ? `| TypeScript client, relative to ${PEER_NAME}, which reaches ${perSecond('peer')} | ${ratio('sluice-client', 'peer')} | 3 |\n` : ''}`;
 console.log(section);
 if (process.env.WRITE === '1') await writeSection('counter', section);

@@ -23,7 +23,7 @@ export function planBackup(book: OrderBook, requestedName: string | undefined, n
 }
 
 /** Keeps waiting while the backup target fails, because the backup pod retries and the request stays valid. */
-export function backupProgress(backup: Backup): Progress<Backup> {
+function backupProgress(backup: Backup): Progress<Backup> {
   const ready = currentCondition(backup, 'Ready');
   if (ready?.status === 'True') return { done: backup };
   if (ready === undefined || ['InProgress', 'BackupFails'].includes(ready.reason)) return waitingOn(ready);

@@ -8,7 +8,7 @@ import type { Session } from '../plugin/session.ts';
 import { showView, type View } from '../plugin/view.ts';
 
 /** Shows the restorable range of each order book, followed by the snapshots from oldest to newest. */
-export function backupsView(books: readonly OrderBook[], backups: readonly Backup[], withNamespace: boolean): View {
+function backupsView(books: readonly OrderBook[], backups: readonly Backup[], withNamespace: boolean): View {
   const table = <T extends KubeObject>(header: string[], objects: readonly T[], row: (object: T) => Cell[]): string => {
     const first = withNamespace ? 0 : 1;
     const rows = objects.map((object) =>

@@ -19,7 +19,7 @@ export interface RestoreFlags {
   readonly timeout: number;
 }
 
-export function restoreProgress(book: OrderBook): Progress<OrderBook> {
+function restoreProgress(book: OrderBook): Progress<OrderBook> {
   if (book.status?.recovery?.phase !== 'Failed') return readiness(book);
   const cause = currentCondition(book, 'Ready')?.message;
   throw new Error(

@@ -27,7 +27,7 @@ interface AdminResponse {
 }
 
 /** Throws unless the leader accepts the available credential: a token, or else access to its admin socket. */
-export function checkAccess({ metadata: { name }, spec }: OrderBook, leader: Pod, hasToken: boolean): void {
+function checkAccess({ metadata: { name }, spec }: OrderBook, leader: Pod, hasToken: boolean): void {
   const container = leader.spec?.containers.find((one) => one.name === BOOK_CONTAINER);
   if (container?.env?.some((one) => one.name === variables.adminSocket)) {
     if (hasToken) throw new UsageError(`OrderBook ${name} does not use tokens. Omit --token-file`);

@@ -16,7 +16,7 @@ interface Crash {
 }
 
 /** Returns the last exit of the first container of the pod that has failed and is not ready. */
-export function crashOf({ metadata, status }: Pod): Crash | undefined {
+function crashOf({ metadata, status }: Pod): Crash | undefined {
   const statuses = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
   for (const { name, ready, state, lastState } of statuses) {
     const exit = state?.terminated ?? lastState?.terminated;

@@ -14,14 +14,14 @@ interface Identity {
   readonly name: string;
 }
 
-export interface IdleItem extends Identity, Reservation {
+interface IdleItem extends Identity, Reservation {
   readonly idleSince: string;
   /** Undefined if no activity has been observed. */
   readonly lastActivityTime: string | undefined;
   readonly hibernated: boolean;
 }
 
-export interface UnknownItem extends Identity {
+interface UnknownItem extends Identity {
   readonly reason: string;
   readonly message: string;
 }

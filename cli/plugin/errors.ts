@@ -3,7 +3,7 @@ import { EXIT_USAGE } from '@sluice/contract';
 /** The command failed, or the resource that it inspected has a problem. */
 export const EXIT_FAILURE = 1;
 /** The command stopped waiting. The operation continues in the cluster. */
-export const EXIT_TIMEOUT = 3;
+const EXIT_TIMEOUT = 3;
 
 /** Reports invalid arguments. Nothing was changed. */
 export class UsageError extends Error {

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
 import type { ClusterFlags } from './flags.ts';
 
-export interface KubectlOptions {
+interface KubectlOptions {
   /** Standard input. Use it for values that must not appear in the process list. */
   readonly input?: string;
   /** Terminates kubectl and rejects the call. */

@@ -15,7 +15,7 @@ export interface PodContext {
   readonly folder: string;
 }
 
-export interface LocalPod {
+interface LocalPod {
   readonly url: string;
   /** The environment of a command that runs in the pod. */
   readonly env?: NodeJS.ProcessEnv;

@@ -29,24 +29,24 @@ test('every field has a description', () => {
 });
 
 describe('every field has limits', () => {
-  test('strings', () => {
+  test('every string has a maximum length', () => {
     const free = ({ type, enum: values, format, maxLength }: SchemaNode) =>
       type === 'string' && values === undefined && format === undefined && maxLength === undefined;
     expect(where(allFields, free)).toEqual([]);
   });
 
-  test('numbers', () => {
+  test('every integer has a safe minimum and maximum', () => {
     const free = ({ type, minimum, maximum }: SchemaNode) =>
       type === 'integer' &&
       (minimum === undefined || maximum === undefined || Math.abs(maximum) > Number.MAX_SAFE_INTEGER);
     expect(where(allFields, free)).toEqual([]);
   });
 
-  test('lists', () => {
+  test('every list has a maximum length', () => {
     expect(where(allFields, ({ type, maxItems }) => type === 'array' && maxItems === undefined)).toEqual([]);
   });
 
-  test('maps', () => {
+  test('every map has a maximum size', () => {
     const free = ({ additionalProperties, maxProperties }: SchemaNode) =>
       additionalProperties !== undefined && maxProperties === undefined;
     expect(where(allFields, free)).toEqual([]);

@@ -58,7 +58,7 @@ export function label(description: string, max = 63) {
   });
 }
 
-export function hostName(description: string) {
+function hostName(description: string) {
   return textLike(description, {
     max: 253,
     expression: DNS_NAME,

@@ -16,7 +16,7 @@ export function isHibernated(resource: SluiceResource): boolean {
   );
 }
 
-export function isStandby(resource: SluiceResource): boolean {
+function isStandby(resource: SluiceResource): boolean {
   return resource.kind === 'OrderBook' && resource.status?.recovery?.phase === 'Standby';
 }
 

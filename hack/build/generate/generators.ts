@@ -10,7 +10,6 @@ import { metricsGenerator } from './metrics-page.ts';
 import { pluginGenerator } from './plugin-page.ts';
 import { referenceGenerator } from './reference.ts';
 import { sampleGenerator } from './samples.ts';
-import { seededBugsGenerator } from './seeded-bugs-page.ts';
 
 export const generators: readonly Generator[] = [
   crdGenerator,
@@ -21,7 +20,7 @@ export const generators: readonly Generator[] = [
   errorsGenerator,
   metricsGenerator,
   pluginGenerator,
-  seededBugsGenerator,
+
   dashboardGenerator,
   alertGenerator,
   drainContractGenerator,

@@ -4,7 +4,7 @@ import { stringify } from 'yaml';
 export const hostPorts: readonly number[] = Array.from({ length: 11 }, (_, index) => 30080 + index);
 
 /** The regions that the worker nodes simulate. Each has one zone. */
-export const regions = ['eu', 'us', 'ap'] as const;
+const regions = ['eu', 'us', 'ap'] as const;
 
 /**
  * The Service CIDR. This is kind's default, set explicitly because an iptables rule on the nodes depends on it

@@ -5,7 +5,7 @@ import { ClusterError } from './errors.ts';
 import { processStart } from './process.ts';
 
 /** The process that holds the lock. The start time distinguishes it from a later process that reuses the PID. */
-export interface Owner {
+interface Owner {
   readonly pid: number;
   /** The value of `processStart` for the process. */
   readonly start: string;

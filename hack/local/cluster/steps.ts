@@ -36,7 +36,7 @@ export interface Step {
 }
 
 /** The record that is saved for a completed step. */
-export interface Stamp {
+interface Stamp {
   readonly digest: string;
   readonly seconds: number;
 }
@@ -141,7 +141,7 @@ function stampPath(stamps: string, name: string): string {
   return join(stamps, `${name}.json`);
 }
 
-export function readStamp(stamps: string, name: string): Stamp | undefined {
+function readStamp(stamps: string, name: string): Stamp | undefined {
   try {
     return JSON.parse(readFileSync(stampPath(stamps, name), 'utf8')) as Stamp;
   } catch {

@@ -65,7 +65,7 @@ type WithConditions = KubeObject & {
  * Waits until the Ready condition is True for the latest generation. Rejects with the condition's message after
  * `deadlineMs` (three minutes by default).
  */
-export async function ready<T extends WithConditions>(
+async function ready<T extends WithConditions>(
   client: KubeClient,
   resource: Resource<T>,
   name: string,

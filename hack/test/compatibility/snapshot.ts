@@ -22,7 +22,7 @@ export function writeSnapshot(folder: string, surface: Surface): void {
 }
 
 /** Formats JSON for readable diffs: a nested value stays on one line if it fits. */
-export function formatJson(value: unknown, indent = ''): string {
+function formatJson(value: unknown, indent = ''): string {
   const compact = JSON.stringify(value);
   if (typeof value !== 'object' || value === null) return compact;
   if (indent !== '' && indent.length + compact.length <= LINE_WIDTH) return compact;

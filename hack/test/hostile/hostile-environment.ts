@@ -15,7 +15,7 @@ import { operatorAccount } from '../../../operator/controllers/testing/access/op
 import { install } from '../../../operator/controllers/testing/access/policies.ts';
 import { freePorts } from '../control-plane/free-ports.ts';
 import { type ControlPlane, startControlPlane } from '../control-plane/index.ts';
-import { type Program, startProgram } from '../port-abuse/program.ts';
+import { type Program, startProgram } from '../misbehaving-clients/program.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 const START_MS = 60_000;

@@ -4,8 +4,8 @@
  * end. Exits with 1 if a case fails.
  */
 import { parseArgs } from 'node:util';
-import { type AbuseResult, summaryOf } from '../port-abuse/abuse.ts';
-import { abusePrograms, programs } from '../port-abuse/programs.ts';
+import { type AbuseResult, summaryOf } from '../misbehaving-clients/abuse.ts';
+import { abusePrograms, programs } from '../misbehaving-clients/programs.ts';
 import { runServerCases } from './run.ts';
 import { serverCases } from './server-cases.ts';
 

@@ -140,7 +140,7 @@ export const rules: readonly Rule[] = [
     name: 'declares its packages',
     severity: 'error',
     comment: 'Declare the dependency in the package.json of the importing package, not only in the root package.json.',
-    from: { path: '^(operator|workloads|cli)/', pathNot: [tests, '/load/'] },
+    from: { path: '^(operator|workloads|cli)/', pathNot: tests },
     to: { dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'], dependencyTypesNot: ['type-only'] },
   },
 ];

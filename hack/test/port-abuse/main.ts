@@ -4,8 +4,8 @@
  * --max-mb or reaches the container's limit.
  */
 import { parseArgs } from 'node:util';
-import { type AbuseResult, summaryOf } from './abuse.ts';
-import { abusePrograms, programs } from './programs.ts';
+import { type AbuseResult, summaryOf } from '../misbehaving-clients/abuse.ts';
+import { abusePrograms, programs } from '../misbehaving-clients/programs.ts';
 
 const { values } = parseArgs({
   options: {

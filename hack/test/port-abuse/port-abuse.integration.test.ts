@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { type AbuseResult, abuseProgram } from '../misbehaving-clients/abuse.ts';
+import { programs } from '../misbehaving-clients/programs.ts';
 import { byTier } from '../tier.ts';
-import { type AbuseResult, abuseProgram } from './abuse.ts';
-import { programs } from './programs.ts';
 
 // This is a reduced run. `make port-abuse` opens 10,000 connections and also tests go-app.
 const options = { connections: 600, ms: 500 };

@@ -35,6 +35,36 @@ export function stages(node: string, tier: Tier): readonly Stage[] {
   return tier === 'long' ? all : all.filter(({ longOnly }) => longOnly !== true);
 }
 
+type StageOptions = Partial<Omit<Stage, 'name' | 'about' | 'command'>>;
+
+/** Returns a function that declares stages with the given defaults. */
+function stageWith(defaults: StageOptions) {
+  return (name: string, about: string, command: Stage['command'], options?: StageOptions): Stage => ({
+    name,
+    about,
+    command,
+    counts: 'one',
+    limitMinutes: 60,
+    ...defaults,
+    ...options,
+  });
+}
+
+const check = stageWith({ quick: true, limitMinutes: 10 });
+const suite = stageWith({ counts: 'vitest' });
+const campaign = stageWith({ longOnly: true, limitMinutes: 30 });
+const bin = (name: string, ...args: readonly string[]): Stage['command'] => [`node_modules/.bin/${name}`, ...args];
+
+function goTests(name: string, about: string, cwd: string): Stage {
+  const options = { needs: 'go', counts: 'go', cwd, looksAt: [`${cwd}/`] } as const;
+  return check(name, about, ['go', 'test', '-vet=all', '-json', './...'], options);
+}
+
+function gitlabSchema(name: string, about: string, file: string): Stage {
+  const flags = ['--list', '--state-dir', '.cache/gitlab-ci-local', '--file', file];
+  return check(name, about, bin('gitlab-ci-local', ...flags), { looksAt: [file] });
+}
+
 function allStages(node: string, tier: Tier): readonly Stage[] {
   const vitest = (...projects: readonly string[]): Stage['command'] => [
     node,
@@ -42,227 +72,79 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     'run',
     ...projects.flatMap((project) => ['--project', project]),
   ];
-  const drill = (name: string, about: string, file = name): Stage => ({
-    name,
-    about,
-    needs: 'cluster',
-    command: [...vitest('drills'), `test-e2e/drills/${file}.test.ts`],
-    counts: 'vitest',
-    limitMinutes: 60,
-    longOnly: true,
-  });
-  const goTest: Stage['command'] = ['go', 'test', '-vet=all', '-json', './...'];
+  const drill = (name: string, about: string, file = name): Stage =>
+    suite(name, about, [...vitest('drills'), `test-e2e/drills/${file}.test.ts`], { needs: 'cluster', longOnly: true });
+  const workflows = ['test', 'nightly', 'release'].map((name) => `.github/workflows/${name}.yml`);
+  const actionlint = [...workflows, 'docs/pipelines/github.yml'].map((path) => `../../../${path}`);
+  const depcruise = ['--config', 'dependency-cruiser.config.ts', '--output-type', 'err-long', ...sources];
+  const counterModels = ['core/allocator.model', 'ledger/gapless', 'ledger/movable-ledger'];
+  const verification = 'workloads/order-book-verification';
   return [
-    {
-      name: 'lint',
-      about: 'Biome: lint and format',
-      command: ['node_modules/.bin/biome', 'check', '.'],
-      counts: 'one',
-      limitMinutes: 10,
-      quick: true,
-    },
-    {
-      name: 'types',
-      about: 'TypeScript type check',
-      command: ['node_modules/.bin/tsc', '-p', '.'],
-      counts: 'one',
-      limitMinutes: 10,
-      quick: true,
-    },
-    {
-      name: 'imports',
-      about: 'import rules and import cycles (hack/test/imports/folders.ts)',
-      command: [
-        'node_modules/.bin/depcruise',
-        '--config',
-        'dependency-cruiser.config.ts',
-        '--output-type',
-        'err-long',
-        ...sources,
-      ],
-      counts: 'one',
-      limitMinutes: 10,
-      quick: true,
-    },
-    {
-      name: 'generated',
-      about: 'CRDs, references, samples and dashboards match their source',
-      command: [node, 'hack/build/generate/main.ts', '--check'],
-      counts: 'one',
-      limitMinutes: 10,
-      quick: true,
-    },
-    {
-      name: 'api',
-      about: 'the public API is compatible with hack/test/compatibility/snapshot',
-      command: [node, 'hack/test/compatibility/main.ts'],
-      counts: 'one',
-      limitMinutes: 10,
-      quick: true,
-    },
-    {
-      name: 'go-drain',
-      about: 'drain agent',
+    check('lint', 'Biome: lint and format', bin('biome', 'check', '.')),
+    check('types', 'TypeScript type check', bin('tsc', '-p', '.')),
+    check('imports', 'import rules and import cycles (hack/test/imports/folders.ts)', bin('depcruise', ...depcruise)),
+    check('unused', 'knip: unused files, exports and dependencies', bin('knip', '--no-progress')),
+    check('generated', 'generated files match their source', [node, 'hack/build/generate/main.ts', '--check']),
+    check('api', 'the public API is compatible with its snapshot', [node, 'hack/test/compatibility/main.ts']),
+    goTests('go-drain', 'drain agent', 'workloads/drain'),
+    goTests('go-log', 'Raft sidecar of the order book', 'workloads/order-book-log'),
+    goTests('go-app', 'Go sample app', 'workloads/go-app'),
+    check('github', 'actionlint: GitHub Actions workflows', ['go', 'tool', 'actionlint', ...actionlint], {
       needs: 'go',
-      command: goTest,
-      counts: 'go',
-      cwd: 'workloads/drain',
-      looksAt: ['workloads/drain/'],
-      limitMinutes: 10,
-      quick: true,
-    },
-    {
-      name: 'go-log',
-      about: 'Raft sidecar of the order book',
-      needs: 'go',
-      command: goTest,
-      counts: 'go',
-      cwd: 'workloads/order-book-log',
-      looksAt: ['workloads/order-book-log/'],
-      limitMinutes: 10,
-      quick: true,
-    },
-    {
-      name: 'go-app',
-      about: 'Go sample app',
-      needs: 'go',
-      command: goTest,
-      counts: 'go',
-      cwd: 'workloads/go-app',
-      looksAt: ['workloads/go-app/'],
-      limitMinutes: 10,
-      quick: true,
-    },
-    {
-      name: 'github',
-      about: 'actionlint: GitHub Actions workflows',
-      needs: 'go',
-      command: [
-        'go',
-        'tool',
-        'actionlint',
-        ...[
-          '.github/workflows/test.yml',
-          '.github/workflows/nightly.yml',
-          '.github/workflows/release.yml',
-          'docs/pipelines/github.yml',
-        ].map((path) => `../../../${path}`),
-      ],
-      counts: 'one',
       cwd: 'hack/go/actionlint',
       looksAt: ['.github/', 'hack/go/actionlint/', 'docs/pipelines/'],
-      limitMinutes: 10,
-      quick: true,
-    },
-    {
-      name: 'gitlab',
-      about: 'schema validation of the GitLab CI pipeline',
-      command: ['node_modules/.bin/gitlab-ci-local', '--list', '--state-dir', '.cache/gitlab-ci-local'],
-      looksAt: ['.gitlab-ci.yml'],
-      counts: 'one',
-      limitMinutes: 10,
-      quick: true,
-    },
-    {
-      name: 'gitlab-docs',
-      about: 'schema validation of the example GitLab CI pipeline in the docs',
-      command: [
-        'node_modules/.bin/gitlab-ci-local',
-        ...['--list', '--state-dir', '.cache/gitlab-ci-local', '--file', 'docs/pipelines/gitlab-ci.yml'],
-      ],
-      looksAt: ['docs/pipelines/'],
-      counts: 'one',
-      limitMinutes: 10,
-      quick: true,
-    },
-    {
-      name: 'unit',
-      about: 'unit and property tests, without child processes',
-      command: vitest('unit'),
-      counts: 'vitest',
-      limitMinutes: 25,
-    },
-    {
-      name: 'model',
-      about: '102,000 fault schedules against the four ordering modes of the counter and its ledger migration',
-      command: [
+    }),
+    gitlabSchema('gitlab', 'schema of the GitLab CI pipeline', '.gitlab-ci.yml'),
+    gitlabSchema('gitlab-docs', 'schema of the example GitLab CI pipeline', 'docs/pipelines/gitlab-ci.yml'),
+    suite('unit', 'unit and property tests, without child processes', vitest('unit'), { limitMinutes: 25 }),
+    campaign(
+      'model',
+      '102,000 fault schedules against the four ordering modes of the counter and its ledger migration',
+      [
         'env',
         'SLUICE_SCHEDULES=20000',
         ...vitest('unit'),
-        ...['core/allocator.model', 'ledger/gapless', 'ledger/movable-ledger'].map(
-          (name) => `sequence-counter/${name}.test.ts`,
-        ),
+        ...counterModels.map((name) => `sequence-counter/${name}.test.ts`),
       ],
-      counts: 'vitest',
-      limitMinutes: 20,
-      longOnly: true,
-    },
-    {
-      name: 'campaign',
-      about: 'fault campaign against the three controllers, on a simulated API server',
-      command: [node, 'operator/controllers/testing/campaign-runner/main.ts'],
-      counts: 'one',
-      limitMinutes: 20,
-      longOnly: true,
-    },
-    {
-      name: 'fleet',
-      about: 'FleetUpgrades of random fleets, on a simulated API server',
-      command: [node, 'operator/controllers/fleet-upgrade/testing/main.ts'],
-      counts: 'one',
-      limitMinutes: 30,
-      longOnly: true,
-    },
-    {
-      name: 'book-logsim',
-      about: 'fault campaign against three order book members, on a simulated replicated log',
-      command: [node, 'workloads/order-book-verification/members/main.ts', '--runs', '200', '--seed', '1'],
-      counts: 'one',
-      limitMinutes: 20,
-      longOnly: true,
-    },
-    {
-      name: 'fuzz',
-      about: 'coverage-guided fuzzing of the REST and binary parsers of the order book',
-      command: [node, 'workloads/order-book-verification/fuzz/main.ts', '--minutes', '10'],
-      counts: 'one',
-      limitMinutes: 20,
-      longOnly: true,
-    },
-    {
-      name: 'history',
-      about: '200,000 trades through the trade history, while its parts are killed',
+      { counts: 'vitest' },
+    ),
+    campaign('campaign', 'fault campaign against the three controllers, on a simulated API server', [
+      node,
+      'operator/controllers/testing/campaign-runner/main.ts',
+    ]),
+    campaign('fleet', 'FleetUpgrades of random fleets, on a simulated API server', [
+      node,
+      'operator/controllers/fleet-upgrade/testing/main.ts',
+    ]),
+    campaign('book-logsim', 'fault campaign against three order book members, on a simulated replicated log', [
+      node,
+      `${verification}/members/main.ts`,
+      '--runs=200',
+      '--seed=1',
+    ]),
+    campaign('fuzz', 'coverage-guided fuzzing of the REST and binary parsers of the order book', [
+      node,
+      `${verification}/fuzz/main.ts`,
+      '--minutes=10',
+    ]),
+    campaign(
+      'history',
+      '200,000 trades through the trade history, while its parts are killed',
+      [node, 'workloads/trade-history/testing/drill/main.ts'],
+      { needs: 'servers' },
+    ),
+    suite('integration', 'real processes and servers on loopback (built on first use)', vitest('integration'), {
       needs: 'servers',
-      command: [node, 'workloads/trade-history/testing/drill/main.ts'],
-      counts: 'one',
-      limitMinutes: 30,
-      longOnly: true,
-    },
-    {
-      name: 'integration',
-      about: 'real processes and servers on loopback (built on first use)',
-      needs: 'servers',
-      command: vitest('integration'),
-      counts: 'vitest',
-      limitMinutes: 60,
-    },
-    {
-      name: 'seeded-bugs',
-      about: `${tier === 'long' ? 'every seeded bug' : 'one seeded bug per guarantee'} makes its test fail`,
-      needs: 'servers',
-      command: [node, 'hack/test/seeded-bugs/main.ts', ...(tier === 'long' ? [] : ['--sample'])],
-      whenGreen: ['--tests-pass'],
-      counts: 'one',
-      limitMinutes: 60,
-    },
-    {
-      name: 'e2e',
-      about: 'end-to-end tests on a kind cluster (created on first use)',
+    }),
+    suite(
+      'seeded-bugs',
+      `${tier === 'long' ? 'every seeded bug' : 'one seeded bug per guarantee'} makes its test fail`,
+      [node, 'hack/test/seeded-bugs/main.ts', ...(tier === 'long' ? [] : ['--sample'])],
+      { needs: 'servers', whenGreen: ['--tests-pass'], counts: 'one' },
+    ),
+    suite('e2e', 'end-to-end tests on a kind cluster (created on first use)', vitest('e2e', 'e2e-faults'), {
       needs: 'cluster',
-      command: vitest('e2e', 'e2e-faults'),
-      counts: 'vitest',
-      limitMinutes: 60,
-    },
+    }),
     drill('alert-drill', 'faults on the kind cluster, each followed from its alert to its remedy'),
     drill('fleet-kind', 'FleetUpgrades of order books and counters, under load on the kind cluster'),
     drill('node-drill', 'healthy nodes and a slow disk, under load on the kind cluster'),

@@ -1,7 +1,7 @@
 import { LONG_TAG, type Tier } from '../tier.ts';
 
 /** One test in the JSON report of Vitest. */
-export interface ReportedTest {
+interface ReportedTest {
   readonly fullName: string;
   readonly status: string;
   readonly tags?: readonly string[];
@@ -9,7 +9,7 @@ export interface ReportedTest {
 }
 
 /** One test file in the JSON report of Vitest. */
-export interface ReportedFile {
+interface ReportedFile {
   /** Absolute path of the test file. */
   readonly name: string;
   readonly status?: string;

@@ -8,7 +8,7 @@ test('a quantile is one of the values, by nearest rank', () => {
   expect(quantiles([], [0.5])).toEqual([Number.NaN]);
 });
 
-test('spread', () => {
+test('spread returns the median, minimum and maximum', () => {
   expect(spread([9, 1, 4])).toEqual({ median: 4, min: 1, max: 9 });
   expect(spread([1, 2, 3, 10])).toEqual({ median: 2.5, min: 1, max: 10 });
   expect(median([])).toBeNaN();

@@ -56,7 +56,7 @@ export interface Model {
 }
 
 /** The parts of the accepted spec that apply to objects other than pods. */
-export interface SpecInForce {
+interface SpecInForce {
   /** The hash of the revision that the current spec describes. Undefined if an earlier spec is still in effect. */
   readonly hash: string | undefined;
   readonly shared: Shared | undefined;

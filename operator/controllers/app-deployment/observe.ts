@@ -160,7 +160,7 @@ type Revisions = Pick<Observed, 'pods' | 'replicaSets'>;
  * annotation from a user who may write to them. Terminating and terminated pods are included regardless of their owner,
  * because nothing else would count and release them.
  */
-export function partOf({ metadata }: AppDeployment, nowMs: number, { pods, replicaSets }: Revisions): Revisions {
+function partOf({ metadata }: AppDeployment, nowMs: number, { pods, replicaSets }: Revisions): Revisions {
   const isOurs = (replicaSet: ReplicaSet): boolean => {
     const owner = controllerOf(replicaSet);
     return owner === undefined ? metadata.deletionTimestamp === undefined : owner.uid === metadata.uid;

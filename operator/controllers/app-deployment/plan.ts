@@ -14,7 +14,7 @@ import { isHidden, podState, revisionOfPod } from './pods.ts';
 import { portsKnownMs, wantedChildren } from './resources/desired.ts';
 import { deletion, ownPods, surplusChildren } from './resources/obsolete.ts';
 import { nextAvailableMs, nextDeadlineStart, type Progress, progressOf, stallAtMs } from './rollout/progress.ts';
-import { heldSizes, nextSizes } from './rollout/replica-counts.ts';
+import { nextSizes, sizesWhileSuspended } from './rollout/replica-counts.ts';
 import { updatedRollout } from './rollout/rollout-status.ts';
 import { statusOf } from './status.ts';
 import { exclusiveRevision } from './traffic/cutover.ts';
@@ -145,7 +145,7 @@ function sizesOf(
   // Scaling must not shift pods to a revision that was aborted or has not passed its steps.
   const { aborted, steps = 0, stepsDone = 0 } = stepState.statusFields;
   const isUnapproved = aborted !== undefined || stepsDone < steps;
-  return heldSizes(existing, last?.revision, limits, isUnapproved ? app.status?.stableRevision : undefined);
+  return sizesWhileSuspended(existing, last?.revision, limits, isUnapproved ? app.status?.stableRevision : undefined);
 }
 
 function exists(observed: Observed, { object: { kind, metadata } }: PlannedApply): boolean {

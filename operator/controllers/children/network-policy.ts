@@ -14,7 +14,7 @@ import {
  * StatefulSet annotation that marks a resource as created or configured under an operator that manages NetworkPolicies.
  * A StatefulSet without it has been unrestricted, and an operator upgrade must not block its clients.
  */
-export const ISOLATION_ANNOTATION = 'sluice.dev/network-policy';
+const ISOLATION_ANNOTATION = 'sluice.dev/network-policy';
 
 /**
  * The NetworkPolicy mode. `Undecided` means that an older operator created the workload without a NetworkPolicy. Its
@@ -54,8 +54,8 @@ export interface Isolated {
 }
 
 /** Returns the label that marks a pod as a client of the resource `name`. `SCRAPER_LABEL` marks metrics scrapers. */
-export const clientLabel = (name: string): string => `client.sluice.dev/${name}`;
-export const SCRAPER_LABEL = 'metrics.sluice.dev/scraper';
+const clientLabel = (name: string): string => `client.sluice.dev/${name}`;
+const SCRAPER_LABEL = 'metrics.sluice.dev/scraper';
 
 /**
  * Builds a NetworkPolicy that denies all ingress except from the listed sources. Egress is not restricted, because the

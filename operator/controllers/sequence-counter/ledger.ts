@@ -14,7 +14,7 @@ export { ADVANCE_KEY, ADVANCE_REASON_KEY } from './names.ts';
 /**
  * Annotation on the ledger Lease that records the user's advance request for which its high-water marks were raised.
  */
-export const ADVANCED_KEY = 'sluice.dev/advanced';
+const ADVANCED_KEY = 'sluice.dev/advanced';
 
 /** The largest value that fits into the 20 digits of a high-water mark. */
 const LARGEST_TEXT = 10n ** 20n - 1n;

@@ -11,7 +11,7 @@ import type { Result } from './result.ts';
 export type Predicate<T> = (object: T, previous: T | undefined) => boolean;
 
 /** Index functions by name, for `cache.byIndex`. Controllers that share a cache must use distinct names. */
-export type Indexes<T extends KubeObject> = Readonly<Record<string, IndexFunction<T>>>;
+type Indexes<T extends KubeObject> = Readonly<Record<string, IndexFunction<T>>>;
 
 /** Options for watching a resource other than the primary. */
 export interface WatchOptions<T> {

@@ -10,7 +10,7 @@ import { electionMetrics } from './metrics.ts';
 import { Term } from './term.ts';
 
 /** Leader election timing in milliseconds. The defaults match client-go. */
-export interface LeaseDurations {
+interface LeaseDurations {
   /** How long other candidates wait before they take over an unrenewed Lease. The Lease stores it in whole seconds. */
   readonly leaseMs: number;
   /**

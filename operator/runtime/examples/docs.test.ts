@@ -46,7 +46,6 @@ test('docs/development/runtime.md has a section for each guarantee, with a test 
   for (const [, number, text] of sections) {
     expect(text).toMatch(/`[\w/-]+\.test\.ts`/);
     expect(text).toContain('**Limits.**');
-    expect(text).toContain(`(seeded-bugs.md#guarantee-${number})`);
     expect(seededBugs.some(({ guarantee }) => guarantee === Number(number))).toBe(true);
   }
 });

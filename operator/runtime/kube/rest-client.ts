@@ -16,13 +16,13 @@ const WRITE_MS = 30_000;
  * Number of objects per page of a list. It is large enough to list quickly, and small enough not to strain etcd or the
  * API server's memory.
  */
-export const PAGE_SIZE = 500;
+const PAGE_SIZE = 500;
 
 const APPLY = 'application/apply-patch+yaml';
 const MERGE_PATCH = 'application/merge-patch+json';
 
 /** A page of a list as the server sends it. */
-export interface ListPage<T> {
+interface ListPage<T> {
   metadata: { resourceVersion?: string; continue?: string };
   items: T[];
 }

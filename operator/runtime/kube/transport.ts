@@ -9,7 +9,7 @@ import { type SenderOptions, SendVetoed, send } from './send.ts';
 import { createSlots, type Slots } from './slots.ts';
 
 /** A request whose response is streamed. */
-export type StreamRequest = Omit<TransportRequest, 'body' | 'method' | 'urgent'>;
+type StreamRequest = Omit<TransportRequest, 'body' | 'method' | 'urgent'>;
 
 /** Sends JSON requests to the API server, with timeouts and retries. */
 export interface Transport {

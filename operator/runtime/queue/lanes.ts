@@ -8,7 +8,7 @@ import { Lane, type Linked } from './lane.ts';
  * changes get at least half of the dequeues.
  */
 export const AGED_MS = 20_000;
-export const VERY_AGED_MS = 40_000;
+const VERY_AGED_MS = 40_000;
 const AGED_TURNS = 4;
 const VERY_AGED_TURNS = 2;
 

@@ -8,7 +8,7 @@ import { createMetrics, defineMetrics, type Metrics } from '../telemetry/metrics
 export type Listener = 'service' | 'admin' | 'socket' | 'binary' | 'peers';
 
 /** All values of the `reason` label of `sluice_serve_closed_total`. */
-export const CLOSE_REASONS = [
+const CLOSE_REASONS = [
   'evicted',
   'connections',
   'connections_of_address',

@@ -20,7 +20,7 @@ export type WatchEvent<T> =
   | { readonly type: 'garbage'; readonly detail: string };
 
 /** The reason for a full list. It is used as a metric label, so the set of values is closed. */
-export type ListReason = 'start' | 'expired' | 'garbage' | 'regress' | 'server_error' | 'list_failed';
+type ListReason = 'start' | 'expired' | 'garbage' | 'regress' | 'server_error' | 'list_failed';
 
 /** The reflector's state. `failures` counts consecutive attempts without progress, and determines the backoff. */
 export type State<T> =

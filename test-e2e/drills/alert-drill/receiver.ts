@@ -7,7 +7,7 @@ import { parse, stringify } from 'yaml';
 import type { Labels } from '../../../hack/local/deploy/prometheus-api.ts';
 
 /** A firing alert that Alertmanager delivered. */
-export interface Notification {
+interface Notification {
   /** The name of the receiver that the route selected. */
   readonly receiver: string;
   readonly labels: Labels;

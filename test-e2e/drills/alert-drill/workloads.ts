@@ -12,7 +12,7 @@ export interface Workload {
 }
 
 export const EAST = 'drill-east';
-export const WEST = 'drill-west';
+const WEST = 'drill-west';
 export const namespaces = [EAST, WEST] as const;
 
 export const BACKUP_CLAIM = 'backups';

@@ -3,7 +3,7 @@ import { stringify } from 'yaml';
 export const CLUSTER_NAME = 'sluice-foreign';
 export const controlPlaneNode = `${CLUSTER_NAME}-control-plane`;
 /** The nodes of the tainted pool. The control plane node runs all other pods. */
-export const poolNodes: readonly string[] = ['', '2', '3'].map((suffix) => `${CLUSTER_NAME}-worker${suffix}`);
+const poolNodes: readonly string[] = ['', '2', '3'].map((suffix) => `${CLUSTER_NAME}-worker${suffix}`);
 /** The directory on each node in which containerd looks up the settings of a registry. */
 export const REGISTRY_SETTINGS = '/etc/containerd/certs.d';
 

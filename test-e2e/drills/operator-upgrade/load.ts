@@ -19,7 +19,7 @@ export interface RequestCounts {
 }
 
 /** The violations that the clients found in their own records. */
-export interface Violations {
+interface Violations {
   readonly lost: number;
   readonly duplicates: number;
   readonly severed: number;

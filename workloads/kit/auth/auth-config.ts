@@ -6,7 +6,7 @@ import { isCaBundle } from '../tls/client-tls.ts';
  * Matches the default issuer of ServiceAccount tokens, used unless the API server is configured with a public issuer
  * URL.
  */
-export const THIS_CLUSTER = /^https:\/\/kubernetes\.default\.svc(\.cluster\.local)?$/;
+const THIS_CLUSTER = /^https:\/\/kubernetes\.default\.svc(\.cluster\.local)?$/;
 
 /** Matches the same issuer in any cluster domain. kubeadm appends the domain to the name of the Service. */
 export const THIS_CLUSTER_IN_ANY_DOMAIN = /^https:\/\/kubernetes\.default\.svc(\.[a-z0-9-]+)*$/;

@@ -20,7 +20,7 @@ export interface KeySource {
   close(): void;
 }
 
-export interface RefreshedKeys {
+interface RefreshedKeys {
   readonly set: JWTVerifyGetKey;
   /**
    * Whether the key set was fetched after `refresh` was called. If so, a key that is not in the set does not belong to

@@ -32,7 +32,7 @@ export interface EpisodeContext extends Scale {
 export type Episode = (context: EpisodeContext) => Promise<() => Promise<unknown>>;
 
 /** The middle price of the test scenarios. Resting buy orders are below it, and resting sell orders above it. */
-export const MIDDLE = 100_000_000;
+const MIDDLE = 100_000_000;
 const PHASE = `/v1/symbols/${SYMBOL.name}/phase`;
 const CONCURRENT_REQUESTS = 32;
 
@@ -45,7 +45,7 @@ const opposite = (side: Side): Side => (side === BUY ? SELL : BUY);
  */
 const behind = (side: Side, ticks: number): number => MIDDLE + (side === BUY ? -ticks : ticks);
 
-export function order(side: Side, price: number, quantity: number, more: Partial<FramePlace> = {}): Order {
+function order(side: Side, price: number, quantity: number, more: Partial<FramePlace> = {}): Order {
   return { kind: 'place', symbol: 0, side, price, quantity, ...more };
 }
 

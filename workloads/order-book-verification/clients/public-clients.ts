@@ -48,7 +48,7 @@ export interface CcxtExchange {
   setMarkets(markets: object): unknown;
   close(): Promise<unknown>;
 }
-export interface CcxtOrder {
+interface CcxtOrder {
   readonly id: string;
   readonly status: string;
   readonly filled: number;
@@ -100,7 +100,7 @@ export interface BinanceConnector {
     options: object,
   ): Promise<{ readonly data: { readonly newOrderResponse: ConnectorOrder } }>;
 }
-export interface ConnectorOrder {
+interface ConnectorOrder {
   readonly orderId: number;
   readonly status: string;
   readonly cummulativeQuoteQty: string;

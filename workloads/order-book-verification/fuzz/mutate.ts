@@ -1,7 +1,7 @@
 import type { Random } from '@sluice/runtime/clock';
 
 /** Maximum input length in bytes. Longer inputs are truncated, because they take time and find nothing new. */
-export const MAX_INPUT = 2_048;
+const MAX_INPUT = 2_048;
 
 export interface MutationSource {
   /** Inputs to splice from. */

@@ -5,7 +5,7 @@ export type FlowStep =
   | { readonly action: 'replace'; readonly ref: number; readonly price: string; readonly quantity: string };
 
 /** Body of `POST /v1/orders`, without its client order id. */
-export interface FlowOrder {
+interface FlowOrder {
   readonly symbol: string;
   readonly side: 'buy' | 'sell';
   readonly timeInForce: 'GTC' | 'IOC';

@@ -35,7 +35,7 @@ export interface AcknowledgedOrder {
 }
 
 /** A trade as reported in a response. */
-export interface Fill {
+interface Fill {
   readonly sequence: string;
   readonly price: string;
   readonly quantity: string;

@@ -6,7 +6,7 @@ import { BUY, MAX_QUANTITY, SELL } from '../../order-book/matching/book.ts';
 import { MAX_PRICE } from '../../order-book/matching/ladder.ts';
 
 /** The dimensions of the search, with the values that each can take. */
-export const DIMENSIONS = {
+const DIMENSIONS = {
   /** The number of symbols that the resting orders are spread over. */
   symbols: [1, 4, 256],
   /** How many other symbols are filled and emptied first. */

@@ -18,12 +18,12 @@ declare module 'fastify' {
  * The response header with the sequence number of the last command that the serving member has applied. The response
  * reflects no later command.
  */
-export const SEQUENCE_HEADER = 'sluice-sequence';
+const SEQUENCE_HEADER = 'sluice-sequence';
 /**
  * The request header with a minimum sequence number. Any member can serve such a request after it has applied that
  * command.
  */
-export const MIN_SEQUENCE_HEADER = 'sluice-min-sequence';
+const MIN_SEQUENCE_HEADER = 'sluice-min-sequence';
 
 /** How long a request waits for this member to catch up. A healthy member lags by only milliseconds. */
 const WAIT_MS = 2_000;

@@ -224,7 +224,7 @@ export function writeCommand(writer: ByteWriter, command: Command): void {
       writer.text(command.clientOrderId);
       writer.text(command.symbol);
       writeTerms(writer, command);
-      if (command.extra !== undefined) writeExtra(writer, command.extra);
+      if (command.extra !== undefined) writeExtraTerms(writer, command.extra);
       if (command.extra !== undefined && kind === 'placeSpan') writeLifetime(writer, command.extra);
       return;
     case 'expire':
@@ -264,7 +264,7 @@ export function writeCommand(writer: ByteWriter, command: Command): void {
       for (const { clientOrderId, ...terms } of [command.stop, command.limit]) {
         writer.text(clientOrderId);
         writeTerms(writer, terms);
-        writeExtra(writer, terms.extra);
+        writeExtraTerms(writer, terms.extra);
         if (kind === 'ocoSpan') writeLifetime(writer, terms.extra);
       }
       return;
@@ -313,7 +313,7 @@ export function readCommand(reader: ByteReader): Command {
     case 'place':
       return readPlace(reader);
     case 'placeExtra':
-      return { ...readPlace(reader), extra: readExtra(reader) };
+      return { ...readPlace(reader), extra: readExtraTerms(reader) };
     case 'placeSpan':
       return { ...readPlace(reader), extra: readExtraWithLifetime(reader) };
     case 'expire':
@@ -332,7 +332,7 @@ export function readCommand(reader: ByteReader): Command {
       return { kind, account: reader.text(), maxOrders: reader.u32() };
     case 'oco': {
       const names = { timeMs: reader.u53(), account: reader.text(), symbol: reader.text() };
-      return { kind, ...names, stop: readLeg(reader, readExtra), limit: readLeg(reader, readExtra) };
+      return { kind, ...names, stop: readLeg(reader, readExtraTerms), limit: readLeg(reader, readExtraTerms) };
     }
     case 'ocoSpan': {
       const names = { timeMs: reader.u53(), account: reader.text(), symbol: reader.text() };
@@ -390,20 +390,20 @@ export function readRisk(reader: ByteReader): RiskLimits {
 export type Terms = Pick<PlaceCommand, 'side' | 'type' | 'timeInForce' | 'postOnly' | 'price' | 'quantity' | 'extra'>;
 
 /** One byte for side, type, time in force and post-only, then price and quantity. */
-export function writeTerms(writer: ByteWriter, terms: Terms): void {
+function writeTerms(writer: ByteWriter, terms: Terms): void {
   writer.u8(plainTermsByte(terms));
   writer.u32(terms.price);
   writer.u32(terms.quantity);
 }
 
-export function readTerms(reader: ByteReader): Omit<Terms, 'extra'> {
+function readTerms(reader: ByteReader): Omit<Terms, 'extra'> {
   const terms = termsOf(reader.u8());
   if (terms === undefined) throw laterVersion('an order with an unknown type or time in force');
   const { side, type, timeInForce, postOnly } = terms;
   return { side, type, timeInForce, postOnly, price: reader.u32(), quantity: reader.u32() };
 }
 
-export function writeExtra(writer: ByteWriter, extra: ExtraTerms): void {
+export function writeExtraTerms(writer: ByteWriter, extra: ExtraTerms): void {
   writer.u32(extra.stopPrice);
   writer.u32(extra.displayQuantity);
   writer.u8(SELF_TRADES.indexOf(extra.selfTrade));
@@ -411,7 +411,7 @@ export function writeExtra(writer: ByteWriter, extra: ExtraTerms): void {
   writer.u53(extra.linkedTo);
 }
 
-export function readExtra(reader: ByteReader): ExtraTerms {
+export function readExtraTerms(reader: ByteReader): ExtraTerms {
   return {
     stopPrice: reader.u32(),
     displayQuantity: reader.u32(),
@@ -423,14 +423,14 @@ export function readExtra(reader: ByteReader): ExtraTerms {
 }
 
 /**
- * Writes how the order's expiry was specified (its `lifetime`) as one byte, which follows the output of `writeExtra`.
+ * Writes how the order's expiry was specified (its `lifetime`) as one byte, which follows the output of `writeExtraTerms`.
  */
 export function writeLifetime(writer: ByteWriter, { lifetime }: ExtraTerms): void {
   writer.u8(LIFETIMES.indexOf(lifetime));
 }
 
 export function readExtraWithLifetime(reader: ByteReader): ExtraTerms {
-  const extra = readExtra(reader);
+  const extra = readExtraTerms(reader);
   const lifetime = LIFETIMES[reader.u8()];
   if (lifetime === undefined) throw laterVersion('an order with an unknown kind of expiry');
   return { ...extra, lifetime };

@@ -82,7 +82,7 @@ export interface RestoreMark {
   readonly toSequence: number;
 }
 
-export const PHASES: Readonly<Record<PhaseName, Phase>> = { continuous: CONTINUOUS, halted: HALTED, call: CALL };
+const PHASES: Readonly<Record<PhaseName, Phase>> = { continuous: CONTINUOUS, halted: HALTED, call: CALL };
 
 /**
  * Creates the listeners of an exchange. It is called after the snapshot is loaded and before the journal is replayed.

@@ -1,5 +1,5 @@
 import { ByteReader } from '../exchange/bytes.ts';
-import { type ExtraTerms, NO_EXTRA, readExtra, readExtraWithLifetime, readRisk } from '../exchange/command.ts';
+import { type ExtraTerms, NO_EXTRA, readExtraTerms, readExtraWithLifetime, readRisk } from '../exchange/command.ts';
 import { Exchange } from '../exchange/exchange.ts';
 import type { Market } from '../exchange/market.ts';
 import { createPlacement, fillExtra } from '../exchange/placement.ts';
@@ -303,7 +303,7 @@ class SnapshotReader {
     placement.terms = reader.u8();
     placement.price = reader.u32();
     placement.quantity = reader.u32();
-    fillExtra(placement, this.readExtra());
+    fillExtra(placement, this.readExtraTerms());
     const placedPrice = reader.u32();
     const placedQuantity = reader.u32();
     const slot = orders.add(id, placement);
@@ -335,9 +335,9 @@ class SnapshotReader {
     table.setTraded(slot, lots === filled ? value : undefined);
   }
 
-  private readExtra(): ExtraTerms | undefined {
+  private readExtraTerms(): ExtraTerms | undefined {
     if (this.format === 1 || this.reader.u8() === 0) return undefined;
-    return this.format > 4 ? readExtraWithLifetime(this.reader) : readExtra(this.reader);
+    return this.format > 4 ? readExtraWithLifetime(this.reader) : readExtraTerms(this.reader);
   }
 
   private readNames(): void {

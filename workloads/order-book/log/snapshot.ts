@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { ByteWriter } from '../exchange/bytes.ts';
-import { writeExtra, writeLifetime, writeRisk } from '../exchange/command.ts';
+import { writeExtraTerms, writeLifetime, writeRisk } from '../exchange/command.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import { type Market, TRADES_KEPT } from '../exchange/market.ts';
 import {
@@ -223,7 +223,7 @@ class SnapshotWriter {
     writer.u32(words[slot + QUANTITY] as number);
     writer.u8((state & HAS_EXTRA) === 0 ? 0 : 1);
     if ((state & HAS_EXTRA) !== 0) {
-      writeExtra(writer, orders.extraOf(slot));
+      writeExtraTerms(writer, orders.extraOf(slot));
       writeLifetime(writer, orders.extraOf(slot));
     }
     writer.u32(table.placedPrice(slot));

@@ -31,8 +31,6 @@ export { BUY, type OrderTerms, SELL, type Side };
 export const MAX_QUANTITY = 2_147_483_647;
 /** The default maximum number of orders in one book. It keeps a level's volume exact (2^21 × 2^31 < 2^53). */
 export const MAX_RESTING = 2 ** 21;
-/** The highest owner number. Owner 0 means no owner, and such orders can trade with each other. */
-export const MAX_OWNER = 2 ** 25 - 1;
 
 export const CONTINUOUS = 0;
 /** The phase in which new orders and replacements are rejected, but cancellations are accepted. */
@@ -125,7 +123,7 @@ export class Book {
   /**
    * Places a limit order. A market order is a limit order at `marketPrice` with MARKET and IMMEDIATE_OR_CANCEL. Reports
    * `accepted`, any trades, and `cancelled` for the unfilled remainder of an immediate order. Otherwise, reports
-   * `rejected` and changes nothing.
+   * `rejected` and changes nothing. `owner` is below 2^25. Owner 0 means no owner, and such orders can trade with each other.
    */
   place(id: number, side: Side, price: number, quantity: number, flags: number, owner = 0): void {
     const { matcher } = this;

@@ -1,7 +1,7 @@
 import { BUY, type Side } from './queues.ts';
 
 /** A price with the lots that are bid and offered at exactly that price. */
-export interface CallLevel {
+interface CallLevel {
   readonly price: number;
   readonly bid: number;
   readonly offered: number;

@@ -14,10 +14,8 @@ import {
 } from './order-flags.ts';
 import {
   CALLED,
-  FLAGS,
   HIDDEN,
   ICEBERG,
-  LIMIT,
   LINKED,
   NEXT,
   type OrderRecords,
@@ -29,6 +27,8 @@ import {
   REMAINING,
   SIDE_BIT,
   SPECIAL,
+  STOP_FLAGS,
+  STOP_LIMIT,
   TERMS,
   TRIGGERED,
   WAITING,
@@ -222,7 +222,7 @@ export class Matcher {
   private reportTriggered(slot: number): void {
     const { words, ids, extras } = this.orders;
     const head = ReportType.triggered | (((words[slot + TERMS] as number) & SIDE_BIT) << 8);
-    const price = extras[slot + LIMIT] as number;
+    const price = extras[slot + STOP_LIMIT] as number;
     this.reports.push(head, price, words[slot + REMAINING] as number, this.sequence, ids[slot >> 1] as number, 0);
   }
 
@@ -236,8 +236,8 @@ export class Matcher {
     const terms = words[slot + TERMS] as number;
     const side = (terms & SIDE_BIT) as Side;
     const quantity = words[slot + REMAINING] as number;
-    const flags = extras[slot + FLAGS] as number;
-    const limit = this.inBand(side, extras[slot + LIMIT] as number, flags);
+    const flags = extras[slot + STOP_FLAGS] as number;
+    const limit = this.inBand(side, extras[slot + STOP_LIMIT] as number, flags);
     const rejection = this.entryRejection(side, limit, quantity, flags, terms >> OWNER_SHIFT);
     const before = this.trades;
     const remaining =
@@ -246,7 +246,7 @@ export class Matcher {
     if (remaining !== 0 && (rejection !== Reason.none || isImmediate)) {
       const reason = rejection === Reason.none ? Reason.immediateRemainder : rejection;
       const head = ReportType.cancelled | (side << 8) | (reason << 16);
-      this.reports.push(head, extras[slot + LIMIT] as number, remaining, this.sequence, id, 0);
+      this.reports.push(head, extras[slot + STOP_LIMIT] as number, remaining, this.sequence, id, 0);
     }
     const stays = remaining !== 0 && rejection === Reason.none && !isImmediate;
     if ((terms & LINKED) !== 0 && (!stays || this.trades !== before)) this.cancelPartner(slot);
@@ -257,8 +257,8 @@ export class Matcher {
   /** Gives the order at `slot` a new price, quantity and flags, and then matches it again through `enter`. */
   reenter(slot: number, price: number, quantity: number, flags: number): void {
     const { words, extras } = this.orders;
-    extras[slot + LIMIT] = price;
-    extras[slot + FLAGS] = flags;
+    extras[slot + STOP_LIMIT] = price;
+    extras[slot + STOP_FLAGS] = flags;
     words[slot + REMAINING] = quantity;
     this.enter(slot);
   }
@@ -286,8 +286,8 @@ export class Matcher {
     orders.words[slot + REMAINING] = quantity;
     orders.words[slot + TERMS] = side | (owner << OWNER_SHIFT) | (peak === 0 ? 0 : ICEBERG);
     orders.extras[slot + PEAK] = peak;
-    orders.extras[slot + LIMIT] = price;
-    orders.extras[slot + FLAGS] = flags;
+    orders.extras[slot + STOP_LIMIT] = price;
+    orders.extras[slot + STOP_FLAGS] = flags;
     return slot;
   }
 
@@ -332,7 +332,7 @@ export class Matcher {
     const { words, ids, extras } = this.orders;
     const terms = words[slot + TERMS] as number;
     const head = ReportType.cancelled | ((terms & SIDE_BIT) << 8) | (reason << 16);
-    const price = ((terms & (WAITING | TRIGGERED)) === 0 ? words[slot + PRICE] : extras[slot + LIMIT]) as number;
+    const price = ((terms & (WAITING | TRIGGERED)) === 0 ? words[slot + PRICE] : extras[slot + STOP_LIMIT]) as number;
     this.reports.push(head, price, this.open(slot), this.sequence, ids[slot >> 1] as number, 0);
   }
 

@@ -26,9 +26,9 @@ export const OWNER_SHIFT = 6;
 export const HIDDEN = 0;
 export const PEAK = 1;
 export const PARTNER = 2;
-/** LIMIT and FLAGS hold the price and flags with which a stop order enters the book when it is triggered. */
-export const LIMIT = 3;
-export const FLAGS = 4;
+/** STOP_LIMIT and STOP_FLAGS hold the price and flags with which a stop order enters the book when it is triggered. */
+export const STOP_LIMIT = 3;
+export const STOP_FLAGS = 4;
 
 // malloc starts a large buffer 16 bytes after a page boundary. Starting at word 12 therefore keeps each record within
 // one cache line.

@@ -111,7 +111,7 @@ export interface MemberOptions {
   readonly gate?: Pick<CommandGate, 'attach' | 'rejection'>;
 }
 
-export interface MemberPeers extends Pick<ForwardingOptions, 'keys' | 'hostOf'> {
+interface MemberPeers extends Pick<ForwardingOptions, 'keys' | 'hostOf'> {
   readonly port: number;
 }
 

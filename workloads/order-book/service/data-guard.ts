@@ -27,7 +27,7 @@ const REREAD_MS = 2_000;
 const CATCH_UP_MS = 50;
 
 /** The sequence number that the data must reach, according to the annotations of the leader Lease. */
-export function requiredSequence(annotations: Readonly<Record<string, string>>): number {
+function requiredSequence(annotations: Readonly<Record<string, string>>): number {
   if (isLossAccepted(annotations)) return 0;
   const text = annotations[reportKeys.sequence] ?? annotations[dataLossKeys.expectedSequence] ?? '';
   return /^\d{1,20}$/.test(text) ? Number(text) : 0;

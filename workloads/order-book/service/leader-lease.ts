@@ -22,7 +22,7 @@ const POLL_MS = 250;
 const DURATION_SECONDS = 6;
 
 /** The state that a member reports through the leader Lease. */
-export interface MemberState {
+interface MemberState {
   readonly sequence: number;
   readonly epoch: number;
   readonly publication: PublicationReport | undefined;

@@ -30,7 +30,7 @@ export interface AccountLimits {
 }
 
 /** The limits of one account. An absent field defaults to the limit for all accounts. */
-export interface OwnLimits {
+interface OwnLimits {
   readonly maxOrders?: number;
   readonly ordersPerSecond?: number;
 }

@@ -6,7 +6,7 @@ import { BookModel } from './model.ts';
 import { type Frame, render, summary } from './render.ts';
 
 /** The stream that the view is written to, such as `process.stdout`. */
-export interface Output {
+interface Output {
   readonly isTTY?: boolean;
   readonly columns?: number;
   readonly rows?: number;

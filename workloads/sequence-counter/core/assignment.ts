@@ -85,7 +85,7 @@ export interface NumberEntry {
 }
 
 /** A request to mark a number as used or void. */
-export interface Settlement {
+interface Settlement {
   readonly subject: string;
   readonly counter: string;
   readonly number: bigint;

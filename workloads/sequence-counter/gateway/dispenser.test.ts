@@ -44,7 +44,7 @@ describe('the dispenser', () => {
     expect((await dispenser().next('default', 5)).ranges).toEqual([{ first: 0n, count: 5 }]);
   });
 
-  it('returns the numbers of a batch once it is confirmed, and takes new ones if it is void', async () => {
+  it('returns the numbers of a batch once it is confirmed, and reserves new numbers if the confirmation fails', async () => {
     const taken = (first: bigint, batch: number): TakeResult => {
       return { kind: 'taken', ranges: [{ first, count: 1 }], epoch: 1n, low: false, batch };
     };

@@ -6,7 +6,7 @@ import type { Grant } from '../core/value.ts';
 import { counterErrors, rejections } from '../errors.ts';
 
 /** The local source of numbers: the driver of the allocator. */
-export interface LocalSource {
+interface LocalSource {
   take(counter: string, count: number): TakeResult;
   /** Reports the total count of numbers that queued requests need. */
   want(counter: string, total: number): void;

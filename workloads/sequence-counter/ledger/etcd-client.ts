@@ -5,7 +5,7 @@ import type { Logger } from '@sluice/runtime/telemetry';
 import { ENDPOINT_SYNTAX, type EtcdCredentials, type EtcdEndpoints, parseEtcdEndpoints } from './etcd-endpoints.ts';
 
 /** The trusted authorities, and the client certificate with its key, in PEM format. */
-export interface EtcdCertificates {
+interface EtcdCertificates {
   readonly ca?: string;
   readonly cert?: string;
   readonly key?: string;

@@ -2,9 +2,9 @@ import { CodedError } from '@sluice/kit';
 import { counterErrors } from '../errors.ts';
 
 /** What the client checks of the server certificate: nothing, its certificate authority, or also its host name. */
-export type Verification = 'none' | 'ca' | 'full';
+type Verification = 'none' | 'ca' | 'full';
 
-export type Transport = 'tls' | 'plaintext';
+type Transport = 'tls' | 'plaintext';
 
 /** The connection settings that a PostgreSQL URL specifies. */
 export interface PostgresSettings {

@@ -41,7 +41,7 @@ export interface Peers {
   join(parts: PeerParts): PeerLink;
 }
 
-export interface PeerParts {
+interface PeerParts {
   readonly allocator: Allocator;
   readonly driver: Driver;
   /** Called when waiting requests can be retried. */

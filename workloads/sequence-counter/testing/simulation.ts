@@ -8,7 +8,7 @@ import { valuesOf } from '../core/value.ts';
 import { createTimeline, type Timeline } from './timeline.ts';
 
 /** The code under test. The mutation test passes a modified copy. */
-export interface Core {
+interface Core {
   readonly Allocator: typeof Allocator;
 }
 

@@ -8,7 +8,7 @@ import { alertGroups } from './index.ts';
 
 export const RUNBOOKS_PAGE = 'docs/operations/runbooks.md';
 
-export interface AlertingRule {
+interface AlertingRule {
   readonly alert: string;
   readonly expr: string;
   readonly for?: string;

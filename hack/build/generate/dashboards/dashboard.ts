@@ -2,7 +2,7 @@ import type { Query } from './promql.ts';
 import type { TargetLabel } from './sources.ts';
 
 /** Grafana unit identifiers. */
-export type Unit = 'short' | 's' | 'bytes' | 'Bps' | 'ops' | 'percentunit';
+type Unit = 'short' | 's' | 'bytes' | 'Bps' | 'ops' | 'percentunit';
 
 /**
  * How a value is shown: in a unit, as a whole number, as a count that is red unless it is 0, or as a word. A `flag` is
@@ -13,7 +13,7 @@ export type Format = Unit | 'count' | 'problems' | 'flag' | 'readiness';
 /** What must exist for a panel to have data: an order book with `spec.publish`, or something that is failing. */
 export type Need = 'publishing' | 'incident';
 
-export interface Series {
+interface Series {
   readonly query: Query;
   /** Grafana's legend template, such as `{{pod}}`. In a table, the column heading, or '' to show only the labels. */
   readonly legend: string;

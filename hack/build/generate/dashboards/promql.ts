@@ -18,7 +18,7 @@ export interface Scope {
 /** A function that renders a PromQL query for a scope. */
 export type Query = (scope: Scope) => string;
 
-export interface Selection<D extends MetricDefinition> {
+interface Selection<D extends MetricDefinition> {
   /** Labels to keep; one series per combination of their values. */
   readonly by?: readonly (D['labels'][number] | TargetLabel)[];
   /** Additional matchers with their operator, such as `{ code: '=~"5.."' }`. */

@@ -10,7 +10,7 @@ import type { StepContext } from '../steps.ts';
 import { mirrorIn } from './apt-sources.ts';
 
 /** `bookworm` is Debian 12. `trixie` has a newer container engine whose binaries still run on Debian 12. */
-export type Suite = 'bookworm' | 'trixie';
+type Suite = 'bookworm' | 'trixie';
 
 /** A package from one suite. `version` is the required version prefix, which is the version that was tested. */
 export interface DebianPackage {

@@ -2,7 +2,7 @@ import { type BreakingChange, compareEntries, missingFrom } from './breaking-cha
 import { compareSchemas, type Schema } from './schema.ts';
 
 /** One served version of a CustomResourceDefinition. */
-export interface CrdVersion {
+interface CrdVersion {
   /** What clients address the resource by: scope, names and subresources, as in `short name appd`. */
   readonly traits: readonly string[];
   readonly schema: Schema;

@@ -139,7 +139,7 @@ export const stages = {
 
 export type Stage = keyof typeof stages;
 
-export const stageNames = Object.keys(stages) as Stage[];
+const stageNames = Object.keys(stages) as Stage[];
 
 export function stagesThrough(last: Stage): Stage[] {
   return stageNames.slice(0, stageNames.indexOf(last) + 1);

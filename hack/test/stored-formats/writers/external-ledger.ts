@@ -8,7 +8,7 @@ import { createLease } from './lease-ledger.ts';
 import { COUNTER, reserveNumbers, signal } from './ledger-inputs.ts';
 
 /** The name of the external store in the `successor` field of a closed record. */
-export const DESTINATION = 'external';
+const DESTINATION = 'external';
 
 /**
  * Writes two ledgers that moved from a Lease to an external store. `moved` is open there (record version 1), and its

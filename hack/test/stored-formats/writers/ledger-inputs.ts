@@ -7,9 +7,9 @@ import type { SourceTree } from '../source-tree.ts';
 export const COUNTER = 'workloads/sequence-counter';
 export const TABLE = 'sluice_ledger';
 
-export const tickets = { name: 'tickets', start: 1n, step: 1n } as const;
+const tickets = { name: 'tickets', start: 1n, step: 1n } as const;
 /** A counter that starts above 2^53, where a JSON number would lose precision. */
-export const invoices = { name: 'invoices', start: 9_007_199_254_740_993n, step: 10n } as const;
+const invoices = { name: 'invoices', start: 9_007_199_254_740_993n, step: 10n } as const;
 export const counters = [tickets, invoices] as const;
 
 export const { signal } = new AbortController();

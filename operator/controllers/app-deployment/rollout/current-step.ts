@@ -56,7 +56,7 @@ const noStep: StepState = {
   wakeAtMs: undefined,
 };
 /** The interval at which analysis metrics are evaluated. */
-export const MEASURE_MS = 5_000;
+const MEASURE_MS = 5_000;
 
 /**
  * Computes the rollout's current step, without side effects. It advances automatically by at most one step, so that each

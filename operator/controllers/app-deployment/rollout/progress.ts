@@ -118,7 +118,7 @@ export function rolloutFailure(observed: Observed, current: Revision, pace: Expe
 }
 
 /** Returns why a revision's pods cannot be created, such as a quota, a LimitRange or an admission webhook. */
-export function rejectionOf({ replicaSet, version, requested, live }: Revision): string | undefined {
+function rejectionOf({ replicaSet, version, requested, live }: Revision): string | undefined {
   const message = replicaSet === undefined || live >= requested ? undefined : failureOf(replicaSet);
   return message === undefined ? undefined : `Pods of version ${version} cannot be created: ${message}`;
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { heldSizes, nextSizes, type RevisionSize } from './replica-counts.ts';
+import { nextSizes, type RevisionSize, sizesWhileSuspended } from './replica-counts.ts';
 
 const revision = (name: string, sizes: Partial<RevisionSize>): RevisionSize => {
   const requested = sizes.requested ?? 0;
@@ -39,7 +39,7 @@ test('at most mayDrain ready pods start draining, whether or not the rollout is 
   fc.assert(
     fc.property(situation, ({ current, others, limits: some }) => {
       const all = [current, ...others];
-      for (const sizes of [nextSizes(current, others, some), heldSizes(all, 'a', some)]) {
+      for (const sizes of [nextSizes(current, others, some), sizesWhileSuspended(all, 'a', some)]) {
         expect(readyTaken(all, sizes)).toBeLessThanOrEqual(Math.max(0, some.mayDrain));
       }
     }),
@@ -88,23 +88,27 @@ test('a pod that is not yet available replaces no old pod', () => {
 test('while suspended, missing pods are added to the serving revision, or else to the accepted one', () => {
   const bad = revision('bad', { requested: 3, ready: 0 });
   const good = revision('good', { requested: 2 });
-  expect([...heldSizes([bad, good], 'bad', { ...limits, desired: 6 }).entries()]).toEqual([
+  expect([...sizesWhileSuspended([bad, good], 'bad', { ...limits, desired: 6 }).entries()]).toEqual([
     ['bad', 3],
     ['good', 4],
   ]);
   const none = [revision('a', { requested: 0 }), revision('b', { requested: 0 }), revision('c', { requested: 0 })];
-  expect(heldSizes(none, 'b', limits).get('b')).toBe(3);
+  expect(sizesWhileSuspended(none, 'b', limits).get('b')).toBe(3);
 });
 
 test('while suspended, pods that cannot start are compensated for within maxSurge', () => {
   const stuck = revision('bad', { requested: 1, ready: 0 });
-  const sizes = heldSizes([revision('good', { requested: 3 }), stuck], 'bad', { ...limits, desired: 5, maxSurge: 2 });
+  const sizes = sizesWhileSuspended([revision('good', { requested: 3 }), stuck], 'bad', {
+    ...limits,
+    desired: 5,
+    maxSurge: 2,
+  });
   expect([sizes.get('good'), sizes.get('bad')]).toEqual([5, 1]);
-  expect(heldSizes([revision('good', { requested: 3 }), stuck], 'bad', limits).get('good')).toBe(3);
+  expect(sizesWhileSuspended([revision('good', { requested: 3 }), stuck], 'bad', limits).get('good')).toBe(3);
 });
 
 test('while suspended, unready pods are removed first', () => {
-  const sizes = heldSizes(
+  const sizes = sizesWhileSuspended(
     [revision('good', { requested: 3 }), revision('bad', { requested: 3, ready: 0 })],
     'good',
     limits,

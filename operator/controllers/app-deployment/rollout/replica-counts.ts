@@ -135,7 +135,7 @@ export function nextSizes(
  * smallest revision, unready pods first. If `protectedRevision` is set, that revision gets all missing pods instead,
  * and loses its ready pods last.
  */
-export function heldSizes(
+export function sizesWhileSuspended(
   revisions: readonly RevisionSize[],
   accepted: string | undefined,
   limits: RolloutLimits,

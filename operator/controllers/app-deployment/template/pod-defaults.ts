@@ -13,7 +13,7 @@ export const APP_GRACE_SECONDS = 30;
  * an app that fails such a probe will not finish its work. Without this limit, the restart would wait for the whole
  * drain (kubernetes/kubernetes#64715).
  */
-export const PROBE_GRACE_SECONDS = 10;
+const PROBE_GRACE_SECONDS = 10;
 
 /** The values that the operator gives to the fields that a pod template omits. */
 export interface PodDefaults {

@@ -20,7 +20,7 @@ import { wrongTypeMessage } from './validate-shape.ts';
 
 type Spec = AppDeployment['spec'];
 export type PodSpec = NonNullable<Pod['spec']>;
-export type Container = PodSpec['containers'][number];
+type Container = PodSpec['containers'][number];
 
 /** A Kubernetes pod template: metadata without a name, and a pod spec. */
 export interface PodTemplate {
@@ -29,7 +29,7 @@ export interface PodTemplate {
 }
 
 /** Conditions that new pods must meet before they receive traffic. */
-export interface TrafficGates {
+interface TrafficGates {
   /** How long the app must have been running before its pod may become ready. */
   readonly readinessDelaySeconds?: number;
   /** Whether the pods wait for the operator to set their readiness gate. */
@@ -61,7 +61,7 @@ const sharedResources = ['cpu', 'memory', 'ephemeral-storage'];
 const DRAIN_VOLUME_SIZE = '16Mi';
 
 /** Returns the ports whose connections the drain waits for: all except the metrics port, unless it is the only one. */
-export function drainedPorts({ ports }: Pick<Spec, 'ports'>): number[] {
+function drainedPorts({ ports }: Pick<Spec, 'ports'>): number[] {
   const app = ports.filter(({ name }) => name !== METRICS_PORT_NAME);
   return (app.length > 0 ? app : ports).map(({ containerPort }) => containerPort);
 }
@@ -203,7 +203,7 @@ function withDrainAgent(
 }
 
 /** Returns the pod's grace period: the drain deadline plus the app's own shutdown time. */
-export function graceSeconds({ drain, template }: Pick<Spec, 'drain' | 'template'>): number {
+function graceSeconds({ drain, template }: Pick<Spec, 'drain' | 'template'>): number {
   const app = template?.spec?.terminationGracePeriodSeconds ?? APP_GRACE_SECONDS;
   return drain.deadlineSeconds + Math.max(MIN_APP_GRACE_SECONDS, app);
 }

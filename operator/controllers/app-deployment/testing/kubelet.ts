@@ -1,5 +1,5 @@
 import { type KubeClient, Node, Pod, rfc3339 } from '@sluice/runtime';
-import { APP_CONTAINER } from '../names.ts';
+import { endedStatus, finishedReport, runningStatus } from '../../testing/cluster/pod-lifecycle.ts';
 
 /** Callbacks with which a test controls pods. Their results may change at any time. */
 export interface KubeletBehavior {
@@ -40,15 +40,7 @@ export async function simulateKubelet(
 
 /** Returns the termination message of an agent that successfully drained `drained` connections. */
 export function drainReport(drained: number): string {
-  return JSON.stringify({
-    sluiceDrain: 1,
-    phase: 'finished',
-    drained,
-    closedByApp: 0,
-    open: 0,
-    idle: 0,
-    oldestSeconds: 0,
-  });
+  return JSON.stringify(finishedReport(drained));
 }
 
 async function heartbeat(client: KubeClient, name: string): Promise<void> {
@@ -71,8 +63,7 @@ async function step(
     if (deletionGracePeriodSeconds === 0) return;
     const message = ends(pod);
     if (message === undefined) return;
-    const terminated = { exitCode: 0, message, finishedAt: rfc3339(Date.now()) };
-    await patchStatus(client, pod, { phase: 'Succeeded', ...statusWith('False', { terminated }) });
+    await patchStatus(client, pod, endedStatus(pod, Date.now(), message));
     await client.delete(Pod, key, { preconditions: { uid }, gracePeriodSeconds: 0 });
     return;
   }
@@ -81,20 +72,8 @@ async function step(
     const binding = { apiVersion: 'v1', kind: 'Binding', metadata: { name, namespace }, target };
     await client.raw('POST', `/api/v1/namespaces/${namespace}/pods/${name}/binding`, binding);
   } else if (pod.status?.phase !== 'Running' && starts(pod)) {
-    await patchStatus(client, pod, {
-      phase: 'Running',
-      ...statusWith('True', { running: { startedAt: rfc3339(Date.now()) } }),
-    });
+    await patchStatus(client, pod, runningStatus(pod, Date.now()));
   }
-}
-
-function statusWith(ready: 'True' | 'False', state: object) {
-  return {
-    conditions: [{ type: 'Ready', status: ready, lastTransitionTime: rfc3339(Date.now()) }],
-    containerStatuses: [
-      { name: APP_CONTAINER, ready: ready === 'True', restartCount: 0, image: 'i', imageID: 'i', state },
-    ],
-  };
 }
 
 async function patchStatus(client: KubeClient, { metadata }: Pod, status: object): Promise<void> {

@@ -14,11 +14,12 @@ import { hostConflictsOf } from '../../children/exposure.ts';
 import type { HTTPRoute } from '../../children/http-route.ts';
 import { isReady } from '../../children/pod-ready.ts';
 import type { Rejection } from '../../framework/acceptance.ts';
+import { endedStatus, finishedReport, runningStatus, scalePods } from '../../testing/cluster/pod-lifecycle.ts';
 import type { DrainReport } from '../drain/drain-report.ts';
 import { APP_CONTAINER, podSelector, SERVING_CONDITION } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { type AppPlan, plan } from '../plan.ts';
-import { appStatus, isHidden, isPrepared, podState, revisionOfPod } from '../pods.ts';
+import { isHidden, isPrepared, podState, revisionOfPod } from '../pods.ts';
 import { digestsOf } from '../revisions/revision-hash.ts';
 import type { Measurement } from '../rollout/analysis.ts';
 import { sampleApp } from './samples.ts';
@@ -288,10 +289,9 @@ export class SimulatedCluster {
     for (const replicaSet of this.replicaSets.values()) {
       const revision = replicaSet.metadata.labels?.[REVISION_LABEL] ?? '';
       const own = this.live().filter((pod) => revisionOfPod(pod) === revision);
-      const wanted = replicaSet.spec?.replicas ?? 0;
-      for (let missing = wanted - own.length; missing > 0; missing -= 1) this.create(replicaSet);
-      const leastReady = own.sort((a, b) => Number(isReady(a)) - Number(isReady(b)));
-      for (const pod of leastReady.slice(0, Math.max(0, own.length - wanted))) this.beginDeletion(pod.metadata.name);
+      const { missing, surplus } = scalePods(own, replicaSet.spec?.replicas ?? 0);
+      for (let count = 0; count < missing; count++) this.create(replicaSet);
+      for (const pod of surplus) this.beginDeletion(pod.metadata.name);
     }
     const kept = new Set([...this.replicaSets.values()].map(({ metadata }) => metadata.labels?.[REVISION_LABEL]));
     for (const pod of this.live()) if (!kept.has(revisionOfPod(pod))) this.beginDeletion(pod.metadata.name);
@@ -313,21 +313,12 @@ export class SimulatedCluster {
     const { broken, connections } = this.behavior(pod.metadata.labels?.['app.kubernetes.io/version'] ?? '');
     if (pod.metadata.deletionTimestamp === undefined) {
       if (!broken && !isPrepared(pod)) {
-        pod.status = running(this.nowMs, appStatus(pod)?.restartCount ?? 0, isHidden(pod));
+        pod.status = runningStatus(pod, this.nowMs, isHidden(pod));
       }
       return;
     }
-    const report = {
-      sluiceDrain: 1,
-      phase: 'finished',
-      drained: connections,
-      closedByApp: 0,
-      open: 0,
-      idle: 0,
-      oldestSeconds: 0,
-    };
-    const wasRunning = isReady(pod);
-    pod.status = ended(this.nowMs, wasRunning ? JSON.stringify(report) : undefined);
+    const wasRunning = pod.status?.phase === 'Running';
+    pod.status = endedStatus(pod, this.nowMs, wasRunning ? JSON.stringify(finishedReport(connections)) : undefined);
     this.ended.set(name, {
       drained: wasRunning ? connections : 0,
       closedByApp: 0,
@@ -337,28 +328,4 @@ export class SimulatedCluster {
       podsWithoutReport: 0,
     });
   }
-}
-
-function running(nowMs: number, restartCount: number, hidden: boolean): NonNullable<Pod['status']> {
-  return {
-    phase: 'Running',
-    conditions: ['ContainersReady', ...(hidden ? [] : ['Ready'])].map((type) => {
-      return { type, status: 'True', lastTransitionTime: rfc3339(nowMs) };
-    }),
-    containerStatuses: [
-      { name: APP_CONTAINER, ready: true, restartCount, image: '', imageID: '', state: { running: {} } },
-    ],
-  };
-}
-
-function ended(nowMs: number, message: string | undefined): NonNullable<Pod['status']> {
-  const terminated = { exitCode: 0, finishedAt: rfc3339(nowMs), ...(message === undefined ? {} : { message }) };
-  // The kubelet reports a container that never started as terminated when its pod is deleted.
-  const state = {
-    terminated: message === undefined ? { exitCode: 137, reason: 'ContainerStatusUnknown' } : terminated,
-  };
-  return {
-    phase: 'Failed',
-    containerStatuses: [{ name: APP_CONTAINER, ready: false, restartCount: 0, image: '', imageID: '', state }],
-  };
 }

@@ -95,7 +95,7 @@ export function recoveryTarget({ spec }: OrderBook, source: OrderBook | undefine
  * Returns a digest of the restore request in `spec.bootstrap.recovery`. The backup target and encryption keys are left
  * out, because they do not change what is restored.
  */
-export function requestDigest({ metadata, spec }: OrderBook): string {
+function requestDigest({ metadata, spec }: OrderBook): string {
   const { orderBookName, namespace = metadata.namespace, uid, toSequence, toTime } = spec.bootstrap?.recovery ?? {};
   const request = JSON.stringify([orderBookName, namespace, uid, toSequence, toTime]);
   return createHash('sha256').update(request).digest('hex').slice(0, 16);

@@ -17,7 +17,7 @@ export interface Report {
   readonly isVolumeFull?: true;
 }
 
-export interface Publication {
+interface Publication {
   /** `ok`, or the code of the error that prevents publishing trades to the broker. */
   readonly state: string;
   /** The number of trades that the broker has not acknowledged, as a decimal string. */

@@ -21,7 +21,7 @@ export interface Member {
   readonly readinessLosses: readonly string[];
 }
 
-export interface Observation extends Pick<SuspectNode, 'reason' | 'evidence'> {
+interface Observation extends Pick<SuspectNode, 'reason' | 'evidence'> {
   readonly atMs: number;
 }
 

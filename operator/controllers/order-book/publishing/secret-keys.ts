@@ -35,7 +35,7 @@ export function outdatedPublish(book: OrderBook): Rejection | undefined {
 }
 
 /** Reports whether the live StatefulSet already has the broker and the Secrets that the spec names. */
-export function publishesAlready(book: OrderBook, statefulSet: StatefulSet | undefined): boolean {
+function publishesAlready(book: OrderBook, statefulSet: StatefulSet | undefined): boolean {
   const pod = statefulSet?.spec?.template.spec;
   const { volumes } = secretsVolume(book);
   return pod !== undefined && brokerIn(environment(book), volumes) === brokerIn(envOf(pod), pod.volumes);

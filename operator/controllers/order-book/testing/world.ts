@@ -10,6 +10,7 @@ import {
   rfc3339,
   type StatefulSet,
 } from '@sluice/runtime';
+import { runningStatus } from '../../testing/cluster/pod-lifecycle.ts';
 import type { Observed } from '../observed.ts';
 import { type BookPlan, plan } from '../plan.ts';
 import { quantityBytes } from '../quantity.ts';
@@ -180,8 +181,7 @@ export class World {
     if (pod.status?.phase !== 'Running') {
       this.epoch++;
       this.activeAtMs = this.nowMs;
-      const conditions = [{ type: 'Ready', status: 'True' }];
-      this.pod = { ...pod, status: { phase: 'Running', conditions } };
+      this.pod = { ...pod, status: runningStatus(pod, this.nowMs) };
     }
     this.report(image === 'book:1' ? '1.0.0' : '1.1.0');
   }

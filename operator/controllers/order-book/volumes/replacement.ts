@@ -29,7 +29,7 @@ export function claimsToReplace({ book, claims, expandableClasses }: Observed): 
 }
 
 /** Whether the StatefulSet would create claims with the size and class of the spec. */
-export function hasCurrentClaimTemplate({ book, statefulSet }: Observed): boolean {
+function hasCurrentClaimTemplate({ book, statefulSet }: Observed): boolean {
   const template = claimTemplateOf(statefulSet);
   const { size, storageClassName } = book.spec.storage;
   // An admission webhook may have changed the template, and would do so again.

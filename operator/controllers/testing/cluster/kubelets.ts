@@ -1,7 +1,7 @@
-import { keyOf, Node, Pod, rfc3339 } from '@sluice/runtime';
-import { type DrainReport, noConnections } from '../../app-deployment/drain/drain-report.ts';
-import { APP_CONTAINER } from '../../app-deployment/names.ts';
+import { keyOf, Node, Pod } from '@sluice/runtime';
+import type { DrainReport } from '../../app-deployment/drain/drain-report.ts';
 import { about, type Part, type PartInput } from './part.ts';
+import { endedStatus, finishedReport, runningStatus } from './pod-lifecycle.ts';
 import { hasEnded, nodeAnswers } from './pod-state.ts';
 
 /** The state that a kubelet keeps for a pod. */
@@ -54,13 +54,7 @@ export function kubelets({ stage, client, wakeAt }: PartInput): Kubelets {
       return;
     }
     if (now() < known.readyAt || pod.status?.phase === 'Running') return;
-    const lastTransitionTime = rfc3339(stage.clock.now());
-    const status = {
-      phase: 'Running',
-      podIP: '10.0.0.1',
-      conditions: [{ type: 'Ready', status: 'True', lastTransitionTime }],
-      containerStatuses: containersOf(pod, true, { running: { startedAt: lastTransitionTime } }),
-    };
+    const status = { ...runningStatus(pod, stage.clock.now()), podIP: '10.0.0.1' };
     await client.mergePatch(Pod, keyOf(pod), { status }, { subresource: 'status' });
   }
 
@@ -73,14 +67,8 @@ export function kubelets({ stage, client, wakeAt }: PartInput): Kubelets {
     if (now() < known.endAt) return;
     if (!hasEnded(pod.status?.phase)) {
       if (started && isDrained(pod) && graceMs === 0 && known.connections > 0) severed.push(pod.metadata.name);
-      const message = started && isDrained(pod) ? JSON.stringify(finished(known.connections)) : undefined;
-      const ended = { exitCode: 0, finishedAt: rfc3339(stage.clock.now()), ...(message !== undefined && { message }) };
-      const state = started ? { terminated: ended } : { waiting: { reason: 'PodInitializing' } };
-      const status = {
-        phase: started ? 'Succeeded' : 'Failed',
-        conditions: [{ type: 'Ready', status: 'False', lastTransitionTime: rfc3339(stage.clock.now()) }],
-        containerStatuses: containersOf(pod, false, state),
-      };
+      const message = started && isDrained(pod) ? JSON.stringify(finishedReport(known.connections)) : undefined;
+      const status = endedStatus(pod, stage.clock.now(), message);
       await client.mergePatch(Pod, keyOf(pod), { status }, { subresource: 'status' });
     }
     if (pod.metadata.deletionGracePeriodSeconds === 0) return;
@@ -94,7 +82,7 @@ export function kubelets({ stage, client, wakeAt }: PartInput): Kubelets {
       if (known === undefined || pod.metadata.deletionTimestamp === undefined) return undefined;
       const { connections } = known;
       const open = known.endAt !== undefined && now() >= known.endAt - 2_000 ? 0 : connections;
-      return { ...finished(connections - open), phase: 'holding', open };
+      return { ...finishedReport(connections - open), phase: 'holding', open };
     },
     async sync() {
       for (const pod of stage.objects(Pod)) {
@@ -112,20 +100,4 @@ export function kubelets({ stage, client, wakeAt }: PartInput): Kubelets {
 /** Reports whether the pod has a preStop hook, which stands for the drain agent. */
 function isDrained(pod: Pod): boolean {
   return pod.spec?.containers.some(({ lifecycle }) => lifecycle?.preStop !== undefined) === true;
-}
-
-function finished(drained: number): DrainReport & { readonly sluiceDrain: 1 } {
-  const { closedByApp } = noConnections;
-  return { sluiceDrain: 1, phase: 'finished', drained, closedByApp, open: 0, idle: 0, oldestSeconds: 0 };
-}
-
-function containersOf(pod: Pod, ready: boolean, state: object) {
-  return (pod.spec?.containers ?? [{ name: APP_CONTAINER }]).map(({ name }) => ({
-    name,
-    ready,
-    restartCount: 0,
-    image: '',
-    imageID: '',
-    state,
-  }));
 }

@@ -1,5 +1,6 @@
 import { controllerOf, controllerReference, keyOf, Pod, ReplicaSet } from '@sluice/runtime';
 import type { Part, PartInput } from './part.ts';
+import { scalePods } from './pod-lifecycle.ts';
 import { isActive, isReady } from './pod-state.ts';
 
 /** Simulates the ReplicaSet controller. It maintains the desired number of pods and deletes unready pods first. */
@@ -7,10 +8,9 @@ export function replicaSets({ stage, client }: PartInput): Part {
   async function control(replicaSet: ReplicaSet): Promise<void> {
     const { metadata, spec } = replicaSet;
     const pods = stage.objects(Pod).filter((pod) => controllerOf(pod)?.uid === metadata.uid && isActive(pod));
-    const wanted = spec?.replicas ?? 0;
-    for (let missing = wanted - pods.length; missing > 0; missing--) await create(replicaSet);
-    const leastReady = [...pods].sort((a, b) => Number(isReady(a)) - Number(isReady(b)));
-    for (const pod of leastReady.slice(0, Math.max(0, pods.length - wanted))) {
+    const { missing, surplus } = scalePods(pods, spec?.replicas ?? 0);
+    for (let count = 0; count < missing; count++) await create(replicaSet);
+    for (const pod of surplus) {
       await client.delete(Pod, keyOf(pod), { preconditions: { uid: pod.metadata.uid ?? '' } });
     }
     const now = stage.objects(Pod).filter((pod) => controllerOf(pod)?.uid === metadata.uid && isActive(pod));

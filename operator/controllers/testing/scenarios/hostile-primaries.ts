@@ -3,7 +3,7 @@ import { type KindName, kinds } from '@sluice/api';
 import { controllerOf, type KubeObject, Pod, Service } from '@sluice/runtime';
 import { pick, type Scenario, type Simulator, type Stage, type UserAction, type Write } from '@sluice/runtime/testing';
 import { goodSpecs, type Poison, poisons } from './poisons.ts';
-import { conditionOf, resourceOf, type Subject, subjectKey } from './subject.ts';
+import { conditionOf, type ResourceUnderTest, resourceOf, subjectKey } from './subject.ts';
 
 // Adds malformed and conflicting resources of all three kinds to a scenario. Each must affect only its own reconciliation.
 
@@ -140,7 +140,7 @@ function forbiddenOnHostile({ isOperator, before, after }: Write): string | unde
 }
 
 /** Each remaining hostile resource must have a condition that explains why its children are not created. */
-function unanswered(object: Subject): string | undefined {
+function unanswered(object: ResourceUnderTest): string | undefined {
   const { kind, metadata } = object;
   if (metadata.deletionTimestamp !== undefined) return `${kind} ${metadata.name} was deleted but still exists`;
   const { status, reason, observedGeneration } = conditionOf(object, 'Accepted') ?? {};

@@ -19,11 +19,11 @@ export const subjectKey = { namespace: 'shop', name: 'subject' };
 export const nodeNames = ['node-1', 'node-2', 'node-3'] as const;
 
 export type Spec = Readonly<Record<string, unknown>>;
-export type Subject = KubeObject & { spec: Spec; status?: { readonly conditions?: readonly Condition[] } };
+export type ResourceUnderTest = KubeObject & { spec: Spec; status?: { readonly conditions?: readonly Condition[] } };
 
-export function resourceOf(kind: KindName): Resource<Subject> {
+export function resourceOf(kind: KindName): Resource<ResourceUnderTest> {
   // Every Sluice kind has a spec and status conditions.
-  return kinds[kind].resource as unknown as Resource<Subject>;
+  return kinds[kind].resource as unknown as Resource<ResourceUnderTest>;
 }
 
 export async function prepareCluster(client: KubeClient): Promise<void> {
@@ -111,6 +111,6 @@ function acceptance(stage: Stage, kind: KindName): string | undefined {
   return isSeen ? undefined : 'the latest generation was not observed';
 }
 
-export function conditionOf(subject: Subject, type: string): Condition | undefined {
+export function conditionOf(subject: ResourceUnderTest, type: string): Condition | undefined {
   return subject.status?.conditions?.find((condition) => condition.type === type);
 }

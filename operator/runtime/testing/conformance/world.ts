@@ -38,7 +38,7 @@ export interface Watching {
   stop(): Promise<void>;
 }
 
-export type WatchQuery = Readonly<Record<string, string | number | boolean | undefined>>;
+type WatchQuery = Readonly<Record<string, string | number | boolean | undefined>>;
 
 /** A dedicated namespace on the server under test, with helpers for the test cases. */
 export interface CaseContext {

@@ -19,7 +19,7 @@ export const unknownFields: FieldSchema = { type: 'struct', fields: {} };
  * The merge schema for values that a CRD leaves unspecified. It is like `unknownFields`, except that object keys count
  * as map keys, not as named fields.
  */
-export const openFields: FieldSchema = {
+const openFields: FieldSchema = {
   type: 'struct',
   fields: {},
   get elements() {

@@ -26,12 +26,6 @@ export interface Write extends Author {
   readonly after: StoredObject | undefined;
 }
 
-/** A kind at the requested API version, and the collection of its objects. */
-export interface Served {
-  readonly kind: Kind;
-  readonly collection: Collection;
-}
-
 export interface StoreOptions {
   readonly clock: Clock;
   readonly random: Random;

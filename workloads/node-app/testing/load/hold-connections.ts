@@ -26,10 +26,10 @@ export interface HoldOptions {
   readonly openingAtOnce?: number;
 }
 
-export type HeldKind = 'webSocket' | 'eventStream' | 'slowRequest' | 'grpcStream';
+type HeldKind = 'webSocket' | 'eventStream' | 'slowRequest' | 'grpcStream';
 
 /** A connection that ended prematurely. */
-export interface Broken {
+interface Broken {
   readonly kind: HeldKind;
   /**
    * `closed`: the peer closed it cleanly. `reset`: it was aborted. `rejected`: it never opened. `silent`: the peer

@@ -10,7 +10,7 @@ import { END, RESPONSE_BYTES, RESULT, type Result, readEnd, readResult } from '.
  * The reason why a connection ended. `code` is the `SLUICE_…` code from the end frame, or undefined if there was no end
  * frame.
  */
-export class ConnectionEnded extends Error {
+class ConnectionEnded extends Error {
   override readonly name = 'ConnectionEnded';
   readonly code: string | undefined;
 

@@ -114,8 +114,8 @@ export interface FramePlace {
 
 /** Identifies an order by its order ID or by its client order ID. */
 type FrameTarget = { readonly orderId: number } | { readonly clientOrderId: number };
-export type FrameCancel = { readonly kind: 'cancel'; readonly request: number } & FrameTarget;
-export type FrameReplace = {
+type FrameCancel = { readonly kind: 'cancel'; readonly request: number } & FrameTarget;
+type FrameReplace = {
   readonly kind: 'replace';
   readonly request: number;
   /** New price. If 0 or absent, the price is unchanged. */

@@ -33,7 +33,7 @@ export interface Logon {
 }
 
 /** The socket interface that a connection needs. */
-export type ClientSocket = Duplex & {
+type ClientSocket = Duplex & {
   setNoDelay(noDelay: boolean): unknown;
   setKeepAlive(enable: boolean, initialDelayMs: number): unknown;
 };

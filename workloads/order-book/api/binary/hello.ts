@@ -5,19 +5,19 @@ import { codeNumber } from './codes.ts';
  * The only protocol version. A client sends its version in the hello. A server that does not support it responds with
  * an error and closes the connection.
  */
-export const PROTOCOL_VERSION = 1;
-export const MAGIC = 'SLOB';
+const PROTOCOL_VERSION = 1;
+const MAGIC = 'SLOB';
 /** Size of the hello header: magic, u8 version, u8 kind of credentials, u16 length of the credentials. */
 export const HELLO_BYTES = 8;
 /**
  * Size of the welcome header: magic, u8 version, u8 zero, u16 number of symbols, u32 window, u32 commands per second.
  */
-export const WELCOME_BYTES = 16;
+const WELCOME_BYTES = 16;
 /**
  * Size of a symbol in the welcome: u16 number, u8 accepts orders, u8 zero, then the zero-padded name, tick size and lot
  * size.
  */
-export const SYMBOL_BYTES = 76;
+const SYMBOL_BYTES = 76;
 const NAME_BYTES = 32;
 const STEP_BYTES = 20;
 /** Maximum length of the credentials in bytes, which equals the REST API's limit for a token. */
@@ -43,7 +43,7 @@ export interface Welcome {
   readonly symbols: readonly WelcomeSymbol[];
 }
 
-export interface WelcomeSymbol {
+interface WelcomeSymbol {
   /** The number that identifies the symbol in command frames. */
   readonly number: number;
   readonly name: string;

@@ -44,7 +44,7 @@ export interface BinaryListenerOptions extends Omit<IntakeOptions, 'onBatch'> {
   readonly leader?: LeaderAccess | undefined;
 }
 
-export interface LeaderAccess {
+interface LeaderAccess {
   readonly isHere: () => boolean;
   /** Opens a connection to the leader on behalf of the client at `address`. */
   readonly connect: (address: string) => Promise<Socket>;

@@ -23,8 +23,8 @@ export const REPEATED = 37;
 export const RESULT = 1;
 export const END = 2;
 
-export type ResultStatus = 'none' | 'open' | 'filled' | 'cancelled' | 'rejected';
-export const RESULT_STATUSES: readonly ResultStatus[] = ['none', 'open', 'filled', 'cancelled', 'rejected'];
+type ResultStatus = 'none' | 'open' | 'filled' | 'cancelled' | 'rejected';
+const RESULT_STATUSES: readonly ResultStatus[] = ['none', 'open', 'filled', 'cancelled', 'rejected'];
 
 /** The result of a command. */
 export interface Result {

@@ -17,7 +17,7 @@ import { accountErrors, journalErrors, symbolErrors } from './route-errors.ts';
 import { bandView, tradeView } from './views.ts';
 
 /** The token scope that allows administrative commands, such as halting a symbol or blocking an account. */
-export const ADMIN_SCOPE = 'order-book.admin';
+const ADMIN_SCOPE = 'order-book.admin';
 
 export interface AdminRoutesOptions {
   readonly clock: Clock;

@@ -3,7 +3,7 @@ import type { History } from '../histories.ts';
 import { isoOf } from '../range.ts';
 
 /** The snapshots of one history, and the last command that can be restored from each. */
-export function snapshotRows(contents: Contents): { takenAt: string; sequence: number; toSequence: number }[] {
+function snapshotRows(contents: Contents): { takenAt: string; sequence: number; toSequence: number }[] {
   let reach = -1;
   return contents.snapshots.map((snapshot) => {
     if (snapshot.sequence > reach) reach = reachOf(contents, snapshot);

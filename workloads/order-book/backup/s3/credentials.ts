@@ -9,7 +9,7 @@ import { readSecret } from '../secrets.ts';
 // Each source of S3 credentials is selected explicitly. The AWS SDK's default provider chain is never used, because it
 // ends at the EC2 instance metadata service and would give the author of an OrderBook the IAM role of the node.
 
-export interface Credentials {
+interface Credentials {
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
   readonly sessionToken?: string;

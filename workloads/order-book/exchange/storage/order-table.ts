@@ -29,10 +29,8 @@ const REASON = PREVIOUS;
 
 /** STATE holds, from the lowest bit: the terms byte as in a command record, the status, flags and the symbol number. */
 export const TERMS_MASK = 255;
-export const SIDE_BIT = 1;
-export const TYPE_BIT = 2;
 export const STATUS_SHIFT = 8;
-export const STATUS_MASK = 3 << STATUS_SHIFT;
+const STATUS_MASK = 3 << STATUS_SHIFT;
 /** The flag that is set if the order has extra terms (ExtraTerms) that are not stored in the STATE word. */
 export const HAS_EXTRA = 1 << 10;
 /** Set if the client order ID is a non-numeric string. */

@@ -5,7 +5,7 @@ import { spend } from '../../exchange/storage/spent-buffers.ts';
  * The version of the protocol between the order book and its Raft sidecar (see workloads/order-book-log). A frame
  * consists of the length of the remainder (u32), the kind (u8) and the body. Integers are little-endian.
  */
-export const PROTOCOL_VERSION = 1;
+const PROTOCOL_VERSION = 1;
 
 /** Connects to the Raft sidecar that listens on the socket at `path`. */
 export type Connect = (path: string) => Duplex;

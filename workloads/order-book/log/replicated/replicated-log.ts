@@ -63,7 +63,7 @@ export interface ReplicatedLogOptions {
 }
 
 /** The maximum payload size: the Raft sidecar's batch size limit, minus room for the frame header. */
-export const MAX_BATCH_BYTES = (4 << 20) - 64;
+const MAX_BATCH_BYTES = (4 << 20) - 64;
 const PING_MS = 250;
 /**
  * The maximum number of batches in flight. A follower acknowledges one while the next are in transit, and a deeper

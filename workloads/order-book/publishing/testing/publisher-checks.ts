@@ -9,7 +9,7 @@ import { messageOf } from './made-up-trades.ts';
 import { type BookOptions, BookRig, type PublisherProgram, waitFor } from './rig.ts';
 
 /** A real broker and the publisher implementation to test against it. */
-export interface BrokerFixture {
+interface BrokerFixture {
   readonly program: PublisherProgram;
   readonly broker: BrokerServer;
   /** The subject of a stream that no other test uses. */

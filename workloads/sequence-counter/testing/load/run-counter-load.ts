@@ -31,7 +31,7 @@ export interface CounterLoadOptions {
   readonly onProgress?: (figures: CounterLoadProgress) => void;
 }
 
-export interface CounterLoadProgress {
+interface CounterLoadProgress {
   readonly answers: number;
   /**
    * Requests retried after a connection failure, a 401 or a 5xx response. Without a key, any numbers that they took are

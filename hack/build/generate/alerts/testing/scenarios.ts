@@ -23,7 +23,7 @@ import {
   status,
 } from './series.ts';
 
-export interface Scenario {
+interface Scenario {
   readonly series: readonly Series[];
   /** Every alert that fires at any time. */
   readonly fires: readonly string[];

@@ -3,7 +3,7 @@ import type { Command, ExtraTerms } from '../../../exchange/command.ts';
 import { commands, listing } from '../../../exchange/testing/command-flow.ts';
 import { FeedSimulation, type Kind } from './feed-simulation.ts';
 
-export type Step =
+type Step =
   | { readonly kind: 'commit'; readonly size: number }
   | { readonly kind: 'connect'; readonly as: Kind }
   | { readonly kind: 'snapshot' | 'leave'; readonly client: number }

@@ -25,14 +25,7 @@ export interface DrillResult {
   seed: number;
 }
 
-export const FAULTS = [
-  'killedPod',
-  'hungStore',
-  'deletedObject',
-  'damagedObject',
-  'keyRotation',
-  'recreatedBook',
-] as const;
+const FAULTS = ['killedPod', 'hungStore', 'deletedObject', 'damagedObject', 'keyRotation', 'recreatedBook'] as const;
 const RANDOM_RESTORES = 4;
 const LOSS_CODES: readonly string[] = [backupErrors.gap, backupErrors.damaged];
 

@@ -126,7 +126,7 @@ async function operator(): Promise<Program> {
   const [port = 0] = await freePorts(1);
   return startImage({
     name: 'operator-admin',
-    source: { ...imageSources.operator, entry: 'hack/test/port-abuse/operator-port.ts' },
+    source: { ...imageSources.operator, entry: 'hack/test/misbehaving-clients/operator-port.ts' },
     limitMB: limits.operator,
     flags: [`${port}`],
     targets: [http('admin', port, '/metrics')],
