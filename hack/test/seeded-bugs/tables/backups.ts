@@ -39,7 +39,7 @@ export const backupsBugs: readonly SeededBug[] = [
   ),
   bug(
     'a restarted backup pod skips commands that were never backed up',
-    'shipper.ts',
+    'service/shipper.ts',
     [
       [
         'this.pending.push({ first, progress,',
@@ -63,7 +63,7 @@ export const backupsBugs: readonly SeededBug[] = [
   ),
   bug(
     'a segment that the backup target refused is dropped',
-    'shipper.ts',
+    'service/shipper.ts',
     [
       [
         'await this.archive.writeSegment(segment.first, segment, segment.key);\n      this.pending.shift();',
@@ -106,30 +106,30 @@ export const backupsBugs: readonly SeededBug[] = [
   ),
   bug(
     'a key rotation does not trigger a snapshot',
-    'backup-service.ts',
+    'service/backup-service.ts',
     [['|| hasNewKey ||', '||']],
-    'backup-service.test.ts',
+    'service/backup-service.test.ts',
     'keys > after the key is replaced while running, the new key alone restores the book',
   ),
   bug(
     'injected unencrypted objects are accepted as history from before encryption',
     'resume.ts',
     [['reported?.keyId === undefined &&', '']],
-    'backup-service.test.ts',
+    'service/backup-service.test.ts',
     'keys > unencrypted objects cannot replace encrypted ones, even across a restart of the pod',
   ),
   bug(
     'a hung backup target is reported as healthy',
-    'backup-service.ts',
+    'service/backup-service.ts',
     [['lag.ms < MAX_LAG_MS', 'lag.ms >= 0']],
-    'backup-service.test.ts',
+    'service/backup-service.test.ts',
     'health > a target that never responds is reported with the true lag within 60 seconds',
   ),
   bug(
     'a merge deletes its parts without reading the result back',
-    'housekeeper.ts',
+    'service/housekeeper.ts',
     [["if (typeof stored !== 'object' || !content.equals(stored.content)) return false;", '']],
-    'backup-service.test.ts',
+    'service/backup-service.test.ts',
     'housekeeping > the parts of a merged segment are kept if it cannot be read back',
   ),
 ];

@@ -23,7 +23,7 @@ export function runningStatus(pod: Pod, nowMs: number, isGated = false): PodStat
   return {
     phase: 'Running',
     conditions: types.map((type) => ({ type, status: 'True', lastTransitionTime: time })),
-    containerStatuses: containersOf(pod, true, { running: { startedAt: time } }),
+    containerStatuses: containersOf(pod, true, { running: {} }),
   };
 }
 
@@ -54,6 +54,6 @@ function containersOf(
 ): NonNullable<PodStatus['containerStatuses']> {
   return (spec?.containers ?? []).map(({ name }) => {
     const restartCount = status?.containerStatuses?.find((one) => one.name === name)?.restartCount ?? 0;
-    return { name, ready, restartCount, image: 'image', imageID: 'image', state };
+    return { name, ready, restartCount, image: '', imageID: '', state };
   });
 }
