@@ -33,10 +33,11 @@ function apply(app: SampleApp, version: string, replicas: number): Promise<void>
 }
 
 async function connect({ client, namespace }: Drill, { name, host, nodePort }: SampleApp): Promise<HeldConnections> {
-  if (route === undefined) await exposeAt(client, namespace, name, nodePort);
-  else await waitFor(`${name} responds at its host name`, async () => (await ask(host)).status === 200);
+  // Open this port first, so that it is routed by the time the HTTP port responds.
   const hasGrpc = name === 'node-app';
   if (hasGrpc) await openPort(client, { namespace, selector: podsOf(name), targetPort: 'grpc', nodePort: GRPC_PORT });
+  if (route === undefined) await exposeAt(client, namespace, name, nodePort);
+  else await waitFor(`${name} responds at its host name`, async () => (await ask(host)).status === 200);
   return holdConnections({
     baseUrl: `http://127.0.0.1:${route ? gateway.port : nodePort}`,
     ...(route && { host }),
@@ -63,6 +64,10 @@ drill(
       await app.reaches('the rollout of version 1', progressIs('RolloutComplete'));
       return connect(context, app);
     });
+    expect(
+      held.flatMap((one) => one.ledger().broken),
+      'every connection opens',
+    ).toEqual([]);
     const opened = held.map((one) => one.ledger().opened);
 
     await forEachApp('scaled down', async (app) => {
@@ -88,12 +93,17 @@ drill(
       const { status } = await app.reaches('the rollout of version 2', progressIs('RolloutComplete'));
       return status?.lastRollout?.connections;
     });
-    const severed = ledgers.flatMap(({ broken }) => broken).length;
+    const broken = ledgers.flatMap((ledger) => ledger.broken);
     const reportEqualsLedger = reports.every((report, index) => {
       const { drained = 0, ...others } = report ?? {};
       return drained === opened[index] && Object.values(others).every((count) => count === 0);
     });
-    context.report({ held: opened.reduce((sum, count) => sum + count), severed, reportEqualsLedger, reports });
-    expect({ severed, reportEqualsLedger }).toEqual({ severed: 0, reportEqualsLedger: true });
+    context.report({
+      held: opened.reduce((sum, count) => sum + count),
+      severed: broken.length,
+      reportEqualsLedger,
+      reports,
+    });
+    expect({ broken, reportEqualsLedger }).toEqual({ broken: [], reportEqualsLedger: true });
   },
 );
