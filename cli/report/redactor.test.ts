@@ -48,3 +48,18 @@ test('values of any format are removed from objects, and from the messages and l
     '{"msg":"REDACTED at tls://broker:4222"}',
   );
 });
+
+test.for([
+  ['-token=hunter2'],
+  ['--API_Token=hunter2'],
+  ['-Ddb.password=hunter2'],
+  ['/token:hunter2'],
+  ['token=hunter2'],
+  ['--set=db.password=hunter2'],
+  ['-token', 'hunter2'],
+  ['-c', 'exec app --token "hunter2"; echo done'],
+  ['-c', "TOKEN='hunter2' app"],
+])('the value of the arguments %j is removed from a log that has it alone', (args) => {
+  const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'shop' }, spec: { containers: [{ args }] } };
+  expect(new Redactor([pod]).text('starting app with hunter2, done')).toBe('starting app with REDACTED, done');
+});

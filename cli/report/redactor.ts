@@ -1,5 +1,6 @@
 import type { KubeObject } from '@sluice/runtime';
 import { isObject } from '../manifests/manifest-files.ts';
+import { argumentValues } from './argument-values.ts';
 import { isSensitiveName, REDACTED, redactText } from './redact-text.ts';
 
 /**
@@ -55,18 +56,25 @@ export class Redactor {
   }
 
   #remove(node: unknown, name: string): unknown {
+    if (Array.isArray(node) && (name === 'args' || name === 'command')) {
+      for (const { value, label } of argumentValues(node.map(String))) this.#search(value, isSensitiveName(label));
+    }
     if (Array.isArray(node)) return node.map((item) => this.#remove(item, name));
     if (isObject(node)) return mapValues(node, (value, field) => this.#remove(value, field));
     const flag = (name === 'args' || name === 'command' ? /^--[a-z-]+(?:=|$)/.exec(String(node))?.[0] : '') ?? '';
     const value = String(node).slice(flag.length);
     const isSensitive = isSensitiveName(`${name} ${flag}`);
     // Sluice's own variables hold addresses and paths from the spec, which its error messages name.
-    const isSearched = isSensitive || !name.startsWith('SLUICE_');
-    for (const line of isSearched ? value.split('\n') : []) {
+    if (isSensitive || !name.startsWith('SLUICE_')) this.#search(value, isSensitive);
+    return value === '' ? flag : `${flag}${REDACTED}`;
+  }
+
+  /** Adds a value to those that are removed from messages and logs, unless it is too short. */
+  #search(value: string, isSensitive: boolean): void {
+    for (const line of value.split('\n')) {
       if (line.trim().length < (isSensitive ? MIN_SENSITIVE_LENGTH : MIN_SEARCHED_LENGTH)) continue;
       this.#removed.add(line).add(JSON.stringify(line).slice(1, -1));
     }
-    return value === '' ? flag : `${flag}${REDACTED}`;
   }
 }
 
