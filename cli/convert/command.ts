@@ -26,7 +26,7 @@ export function addConvertCommand({ program, localAction }: Plugin): void {
     .option('--container <name>', 'container whose image becomes spec.image (default: the main container)')
     .addHelpText(
       'after',
-      `\nChanges nothing in the cluster. Exits with 0 after a conversion, even with warnings, with 1 if the input cannot be read,\nand with ${EXIT_UNSUPPORTED} if a setting is not supported.`,
+      `\nChanges nothing in the cluster. Exits with 0 after a conversion, even with warnings, with 1 if the input cannot be read,\nand with ${EXIT_UNSUPPORTED} if a Deployment has a setting that is not supported. The other Deployments are still printed.`,
     );
   command.action(
     localAction(async (invocation, argument: string | undefined, flags: Flags) => {
@@ -36,10 +36,14 @@ export function addConvertCommand({ program, localAction }: Plugin): void {
       if (flags.filename !== undefined && invocation.flags.context !== undefined) {
         command.error('error: --context cannot be used with --filename, which does not read from a cluster');
       }
-      const { yaml, report } = await convert(invocation, argument?.replace(/^deploy(ments?)?(\.apps)?\//, ''), flags);
+      const { yaml, refused, report } = await convert(
+        invocation,
+        argument?.replace(/^deploy(ments?)?(\.apps)?\//, ''),
+        flags,
+      );
       invocation.writeDocument(yaml ?? '');
       invocation.progress(report);
-      return yaml === undefined ? EXIT_UNSUPPORTED : 0;
+      return refused.length > 0 ? EXIT_UNSUPPORTED : 0;
     }),
   );
 }

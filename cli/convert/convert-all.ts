@@ -13,8 +13,10 @@ export interface ConvertRequest extends ConvertOptions {
 
 export interface ConvertResult {
   readonly conversions: readonly Conversion[];
-  /** The AppDeployments as YAML. Undefined if any Deployment has an error, so that no partial result is applied. */
+  /** The AppDeployments as YAML. A Deployment with an error is left out. Undefined if none was converted. */
   readonly yaml: string | undefined;
+  /** The names of the Deployments that have an error. */
+  readonly refused: readonly string[];
   /** The differences and the remaining steps of the migration. */
   readonly report: string;
 }
@@ -23,15 +25,20 @@ export interface ConvertResult {
 export function convertAll(manifests: readonly Manifest[], request: ConvertRequest = {}): ConvertResult {
   const inputs = inputsOf(latestOf(inNamespace(manifests, request.namespace)));
   const conversions = requested(inputs.deployments, request).map((one) => convertDeployment(one, inputs, request));
-  const errors = conversions.flatMap(({ findings }) => findings).filter(({ severity }) => severity === 'error').length;
+  const converted = conversions.filter(({ findings }) => findings.every(({ severity }) => severity !== 'error'));
+  const refused = conversions.filter((one) => !converted.includes(one)).map(({ deployment }) => deployment);
   const lines = conversions.flatMap((one) => [
     `Deployment ${one.deployment} -> AppDeployment ${one.object.metadata.name}`,
     ...findingLines(one.findings),
-    ...(errors === 0 ? migrationSteps(one) : []),
+    ...(converted.includes(one) ? migrationSteps(one) : []),
   ]);
-  if (errors > 0) lines.push(`Nothing was converted because of ${errors} ${errors === 1 ? 'error' : 'errors'}.`);
-  const yaml = errors > 0 ? undefined : conversions.map(({ object }) => formatManifest(object)).join('');
-  return { conversions, yaml, report: lines.join('\n') };
+  if (refused.length > 0) {
+    lines.push(
+      `Converted ${converted.length} of ${conversions.length} Deployments. Not converted because of errors: ${refused.join(', ')}.`,
+    );
+  }
+  const yaml = converted.length === 0 ? undefined : converted.map(({ object }) => formatManifest(object)).join('');
+  return { conversions, yaml, refused, report: lines.join('\n') };
 }
 
 function inNamespace(manifests: readonly Manifest[], namespace: string | undefined): readonly Manifest[] {

@@ -72,17 +72,17 @@ test('a Deployment and its Service become an AppDeployment with the defaults of 
   expect(report).toContain('kubectl -n team annotate service shop sluice.dev/adopt-by=AppDeployment/shop');
 });
 
-test('all unsupported settings are reported at once, and nothing is printed', () => {
+test('all unsupported settings are reported at once, and the other Deployments are converted', () => {
   const changes = {
     spec: { strategy: { type: 'Recreate' }, replicas: 2000 },
     pod: { hostNetwork: true, shareProcessNamespace: true, os: { name: 'windows' } },
     container: { ports: [{ name: 'http', containerPort: 8080, hostPort: 80 }] },
   };
   const fine = deployment({ metadata: { name: 'other' }, podMetadata: { labels: {} } });
-  const { errors, yaml, report } = convert([deployment(changes), service(), fine]);
+  const { errors, yaml, refused, report } = convert([deployment(changes), service(), fine]);
   expect(errors).toEqual(['InvalidValue', 'HostNetwork', 'SharedProcessNamespace', 'Windows', 'Strategy', 'HostPort']);
   expect(report).toContain('spec.replicas must be from 0 to 1000, but is 2000');
-  expect(yaml).toBeUndefined();
+  expect([yaml?.match(/^ {2}name: .*/gm), refused]).toEqual([['  name: other'], ['shop']]);
 });
 
 test.each<[string, Changes]>([
@@ -247,4 +247,27 @@ describe('charts', () => {
     );
     expect(warnings).toEqual(['PortNotConverted']);
   });
+});
+
+test('a Deployment whose only Service is for metrics keeps its name, and has no drained port', () => {
+  const { app, report } = convert([deployment(), service({}, { name: 'shop-metrics' })]);
+  expect([app.metadata.name, app.spec.ports]).toEqual(['shop', []]);
+  expect(report).toContain('Service shop-metrics is not adopted');
+});
+
+test.for([
+  [{ appProtocol: 'kubernetes.io/h2c' }, 'Request'],
+  [{ appProtocol: 'grpc' }, 'Request'],
+  [{ name: 'grpc-api' }, 'Request'],
+  [{ name: 'grpc-web' }, undefined],
+  [{ name: 'http' }, undefined],
+] as const)('the Service port %j gets the drain mode %s', ([port, mode]) => {
+  const { app } = convert([deployment(), service({ ports: [{ port: 80, targetPort: 'http', ...port }] })]);
+  expect(app.spec.drain?.mode).toBe(mode);
+});
+
+test('empty and zero fields are read as the API server defaults them', () => {
+  const published = service({ ports: [{ port: 8080, targetPort: 0, protocol: '' }] });
+  const { app, errors, warnings } = convert([deployment({ spec: { strategy: { type: '' } } }), published]);
+  expect([app.spec.ports, errors, warnings]).toEqual([[{ name: 'http', containerPort: 8080 }], [], []]);
 });

@@ -4,7 +4,7 @@ import { type Finding, note, warning } from './findings.ts';
 import type { Inputs, Workload } from './inputs.ts';
 import { podFindings } from './pod-findings.ts';
 import { appContainerOf, convertTemplate, versionOf } from './pod-template.ts';
-import { convertPorts } from './ports.ts';
+import { convertPorts, multiplexedPort } from './ports.ts';
 import { relatedFindings, relatedObjects } from './related-objects.ts';
 import { convertRollout } from './rollout-settings.ts';
 import { schemaFindings } from './schema-findings.ts';
@@ -36,11 +36,13 @@ export function convertDeployment(deployment: Workload, inputs: Inputs, options:
   const { ports, findings: ofPorts } = convertPorts(pod, app, related.service);
   const { template, findings: ofTemplate } = convertTemplate(deployment, app, ports);
   const { settings, findings: ofRollout } = convertRollout(deployment);
+  const multiplexed = multiplexedPort(ports, related.service);
   const spec = {
     version: versionOf(deployment, app),
     image: app.image,
     ports,
     ...settings,
+    ...(multiplexed && { drain: { mode: 'Request' } }),
     // A pod that two budgets select cannot be evicted.
     ...(related.budgets.length > 0 && { disruption: { enabled: false } }),
     template,
@@ -55,11 +57,17 @@ export function convertDeployment(deployment: Workload, inputs: Inputs, options:
       ...podFindings({ metadata: podMetadata, pod, app, isDrained: ports.length > 0 }),
       ...ofRollout,
       ...ofPorts,
+      ...(multiplexed ? [requestModeFinding(multiplexed.name)] : []),
       ...ofTemplate,
       ...relatedFindings(name, related),
       ...metadataFindings(deployment, options.name === undefined && name !== deployment.metadata.name),
     ],
   };
+}
+
+function requestModeFinding(port: string): Finding {
+  const message = `spec.drain.mode is Request, because the clients of port ${port} use one HTTP/2 connection until the server closes it. The app must shut down gracefully on SIGTERM.`;
+  return note('RequestMode', message);
 }
 
 function metadataFindings(deployment: Workload, hasServiceName: boolean): Finding[] {

@@ -10,7 +10,7 @@ type ContainerPort = NonNullable<Container['ports']>[number];
 /** The drain does not wait for connections to the port with this name, which scrapers keep open. */
 const METRICS_PORT = 'metrics';
 
-const isTcp = ({ protocol = 'TCP' }: { readonly protocol?: string }): boolean => protocol === 'TCP';
+const isTcp = ({ protocol }: { readonly protocol?: string }): boolean => (protocol || 'TCP') === 'TCP';
 
 /** Whether a container port is one of `ports`, which the operator adds to the app container. */
 export function isPublished(port: ContainerPort, ports: readonly AppPort[]): boolean {
@@ -25,7 +25,10 @@ export function convertPorts(
   const declared = [app, ...pod.containers, ...(pod.initContainers ?? [])].flatMap((one) => one.ports ?? []);
   const ports: AppPort[] = [];
   const findings: Finding[] = [];
-  for (const { name, port, protocol = 'TCP', targetPort = port, appProtocol } of service?.spec?.ports ?? []) {
+  for (const servicePort of service?.spec?.ports ?? []) {
+    const { name, port, appProtocol } = servicePort;
+    // The API server defaults a field that is empty or zero, as well as one that is absent.
+    const [protocol, targetPort] = [servicePort.protocol || 'TCP', servicePort.targetPort || port];
     const title = `Port ${port}/${protocol} of Service ${service?.metadata.name}`;
     const target = declared.filter(isTcp).find((one) => one.name === targetPort || one.containerPort === targetPort);
     const containerPort = typeof targetPort === 'number' ? targetPort : target?.containerPort;
@@ -57,6 +60,19 @@ export function convertPorts(
   return { ports, findings: [...findings, ...lostSettings(app, ports), ...summary(app, ports, service)] };
 }
 
+/**
+ * Returns the first port that serves gRPC or HTTP/2 without TLS, according to its `appProtocol` or to the convention of
+ * service meshes for its name.
+ */
+export function multiplexedPort(ports: readonly AppPort[], service: Service | undefined): AppPort | undefined {
+  return ports.find(({ name, appProtocol, containerPort, servicePort = containerPort }) => {
+    const published = service?.spec?.ports?.find(({ port }) => port === servicePort);
+    return [appProtocol, name, published?.name].some((text = '') =>
+      /(^|[-/])(grpc(?!-web)|h2c|http2)($|-)/i.test(text),
+    );
+  });
+}
+
 /** Service port names may be longer than container port names, and may consist of digits. */
 function isPortName(name: string): boolean {
   return name.length <= 15 && /[a-z]/.test(name) && !name.includes('--') && !name.startsWith('sluice-');
@@ -80,7 +96,7 @@ function summary(app: Container, ports: readonly AppPort[], service: Service | u
   const numbers = unpublished.map(({ containerPort }) => containerPort).join(', ');
   if (service === undefined) {
     const message =
-      'No Service selects the pods, so spec.ports is empty: the AppDeployment has no Service and drains no connections.';
+      'No Service for clients selects the pods, so spec.ports is empty: the AppDeployment has no Service and drains no connections.';
     if (numbers === '') return [note('NoService', message)];
     return [warning('NoService', `${message} If clients connect to port ${numbers}, add the Service to the input.`)];
   }

@@ -30,9 +30,12 @@ export function relatedObjects(deployment: Workload, inputs: Inputs): Related {
   const isNear = ({ metadata }: KubeObject): boolean =>
     namespace === undefined || (metadata.namespace ?? namespace) === namespace;
   const services = inputs.services.filter(isNear);
-  const [service, ...otherServices] = services
+  const selecting = services
     .filter((one) => serviceSelects(one, deployment))
     .toSorted((a, b) => rank(a, name) - rank(b, name) || a.metadata.name.localeCompare(b.metadata.name, 'en'));
+  // A Service for scrapers has no clients to drain, and must not give its name to the AppDeployment.
+  const service = selecting.find(({ metadata }) => metadata.name === name || !metadata.name.endsWith('metrics'));
+  const otherServices = selecting.filter((one) => one !== service);
   return {
     service,
     otherServices,
@@ -46,10 +49,9 @@ export function relatedObjects(deployment: Workload, inputs: Inputs): Related {
   };
 }
 
-/** Prefers the Service with the Deployment's name, and then one that clients use over one for discovery or scraping. */
+/** Prefers the Service with the Deployment's name, and then one that clients use over one for discovery. */
 function rank({ metadata, spec }: Service, name: string): number {
   if (metadata.name === name) return 0;
-  if (metadata.name.endsWith('metrics')) return 3;
   return spec?.clusterIP === 'None' ? 2 : 1;
 }
 
@@ -107,13 +109,11 @@ function serviceFindings(name: string, { service, sharing }: Related): Finding[]
   }
   const settings = serviceSettings(service);
   if (settings.length > 0) {
-    const message = `The AppDeployment has no fields for these settings of ${title}: ${settings.join(', ')}. The adopted Service keeps them. In a new cluster, create the Service first and adopt it.`;
+    const message = `These settings of ${title} are not converted: ${settings.join(', ')}. The adopted Service keeps them. For a new cluster, set the type and annotations in spec.service, or create the Service first and adopt it.`;
     findings.push(warning('ServiceSettings', message));
   }
-  const labels = ['name', 'instance', 'managed-by'].map((key) => `app.kubernetes.io/${key}`);
-  const replaced = labels.filter((key) => service.metadata.labels?.[key] !== undefined);
-  if (replaced.length > 0) {
-    const message = `The operator replaces these labels of ${title}: ${replaced.join(', ')}. Update any ServiceMonitor that selects it by them.`;
+  if (service.metadata.labels?.['app.kubernetes.io/managed-by'] !== undefined) {
+    const message = `The operator sets the label app.kubernetes.io/managed-by of ${title} to sluice, and keeps all others. Update any ServiceMonitor that selects by that label.`;
     findings.push(warning('ServiceLabels', message));
   }
   return findings;

@@ -63,7 +63,7 @@ function rolloutFindings(spec: Workload['spec']): Finding[] {
   const findings = Object.keys(spec)
     .filter((field) => !knownFields.includes(field))
     .map((field) => warning('UnknownField', `spec.${field} is not converted. Check its spelling and indentation.`));
-  const { type = 'RollingUpdate' } = spec.strategy ?? {};
+  const type = spec.strategy?.type || 'RollingUpdate';
   if (type !== 'RollingUpdate') {
     const message = `The strategy ${type} is not supported, because new pods start while old pods drain. If both may run at the same time, use RollingUpdate. Otherwise, keep the Deployment.`;
     findings.push(error('Strategy', message));
