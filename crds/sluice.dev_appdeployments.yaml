@@ -327,6 +327,14 @@ spec:
                           maximum: 86400
                           format: int32
                           default: 0
+                        previewService:
+                          type: string
+                          description: Name of an additional Service that selects the newest revision, also before it is promoted.
+                          minLength: 1
+                          maxLength: 63
+                          x-kubernetes-validations:
+                            - rule: self.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
+                              message: must be lower-case letters, digits and "-", starting with a letter, such as "shop-preview"
                   x-kubernetes-validations:
                     - rule: has(self.canary) == (self.type == 'Canary')
                       message: canary is required when type is Canary and is not allowed otherwise
@@ -366,11 +374,18 @@ spec:
                       type: integer
                       description: "Maximum duration of a drain, measured from the deletion of the pod, 1 to 86400 seconds. At the deadline
                         the application receives SIGTERM, and connections that are still open are reported as
-                        severedByDeadline. Default: 300."
+                        severedByDeadline, unless the application closes them before it exits. Default: 300."
                       minimum: 1
                       maximum: 86400
                       format: int32
                       default: 300
+                    abortDeadlineSeconds:
+                      type: integer
+                      description: Maximum duration of a drain for the pods of an aborted revision, 1 to 86400 seconds. It applies if it is
+                        shorter than deadlineSeconds. If unset, 30.
+                      minimum: 1
+                      maximum: 86400
+                      format: int32
                     maxDraining:
                       type: integer
                       description: "Maximum number of pods that drain at the same time, 1 to 1000. A rollout waits while this many pods are
@@ -502,6 +517,13 @@ spec:
                       description: "Whether to roll back to the stable revision when new pods crash repeatedly or do not become ready within
                         progressDeadlineSeconds. Default: true."
                       default: true
+                    restartThreshold:
+                      type: integer
+                      description: Number of restarts after which a container in CrashLoopBackOff fails the rollout, 0 to 100. If unset, 3 for
+                        init containers and 0 for other containers.
+                      minimum: 0
+                      maximum: 100
+                      format: int32
                     onFailedAnalysis:
                       type: string
                       description: "Action to take when an analysis metric fails. Rollback aborts the rollout and returns to the stable
@@ -510,6 +532,18 @@ spec:
                         - Rollback
                         - Pause
                       default: Rollback
+                rollbackWindow:
+                  type: object
+                  description: Lets a return to a recent revision skip the Canary and BlueGreen steps.
+                  required:
+                    - revisions
+                  properties:
+                    revisions:
+                      type: integer
+                      description: Number of completed revisions before the stable one that are rolled out without steps, 1 to 9.
+                      minimum: 1
+                      maximum: 9
+                      format: int32
                 minReadySeconds:
                   type: integer
                   description: "How long a pod of a new revision must run before it receives traffic and replaces an old pod, 0 to 3600
@@ -575,6 +609,29 @@ spec:
                       x-kubernetes-validations:
                         - rule: "type(self) == string ? self.matches('^(100|[1-9]?[0-9])%$') : type(self) == int && self >= 0 && self <= 1000"
                           message: must be a count from 0 to 1000 or a percentage from "0%" to "100%"
+                service:
+                  type: object
+                  description: Settings of the client Service, which has the name of this resource.
+                  properties:
+                    type:
+                      type: string
+                      description: Type of the Service. If unset, ClusterIP.
+                      enum:
+                        - ClusterIP
+                        - NodePort
+                        - LoadBalancer
+                    annotations:
+                      type: object
+                      description: Additional annotations of the Service. At most 32.
+                      maxProperties: 32
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                      x-kubernetes-validations:
+                        - rule: self.all(key, key.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                          message: keys must be names of at most 63 characters with an optional DNS prefix, such as "example.com/team"
+                        - rule: self.all(key, !key.matches('^(([^/]*\\.)?sluice\\.dev/.*)$'))
+                          message: may not set annotations under sluice.dev, which the operator manages
                 expose:
                   type: object
                   description: Exposes the Service outside the cluster through an HTTPRoute or an Ingress. Set exactly one of gatewayName
@@ -1130,6 +1187,10 @@ spec:
                       minimum: 0
                       maximum: 9007199254740991
                       format: int64
+                    withoutPods:
+                      type: boolean
+                      description: True if the application had no replicas during the rollout. The revision does not become stable, and its
+                        rollout starts again when the application is scaled up.
                     steps:
                       type: integer
                       description: Total number of steps in the rollout. Unset if the strategy has no steps.

@@ -1,11 +1,12 @@
 import { execFile } from 'node:child_process';
 import { resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { PodDisruptionBudget } from '@sluice/runtime';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { clusterEnv } from '../hack/local/cluster/env.ts';
 import { LONG_TAG } from '../hack/test/tier.ts';
-import { type Cluster, conditionOf, waitForKubectl } from './fixtures/cluster.ts';
-import { complete, patient, readyOf, reasonIs, scene, spec, useShop } from './fixtures/shop.ts';
+import { type Cluster, conditionOf, waitFor, waitForKubectl } from './fixtures/cluster.ts';
+import { complete, patient, podsOf, readyOf, reasonIs, scene, spec, useShop } from './fixtures/shop.ts';
 
 // Tests canary and blue-green rollouts, controlled with `kubectl sluice` and observed by an in-cluster client.
 
@@ -36,6 +37,46 @@ const canary = (weight: number, more: object = {}) => ({
 });
 
 describe.concurrent('a rollout in steps', () => {
+  test('a blue-green rollout has a preview Service, restarts at its gate, and protects the pods with traffic', {
+    tags: LONG_TAG,
+  }, async () => {
+    await scene(async ({ namespace, apply, reaches, load, seesMore }) => {
+      const blueGreen = { autoPromote: false, scaleDownDelaySeconds: 900, previewService: 'shop-preview' };
+      const settings = { ...patient, replicas: 2, strategy: { type: 'BlueGreen', blueGreen } };
+      const podNames = async (...versions: string[]): Promise<string[]> =>
+        (await Promise.all(versions.map((version) => podsOf(namespace, version))))
+          .flat()
+          .map(({ metadata }) => metadata.name);
+      await apply(spec('1', {}, settings));
+      await reaches('version 1', complete('1'));
+      await load();
+      await apply(spec('2', {}, settings));
+      await reaches('the gate', reasonIs('Progressing', 'StepInProgress'));
+      await waitForKubectl('the preview', async () => (await versionsBehind(namespace, 'shop-preview')) === '2');
+
+      const before = await podNames('1', '2');
+      await rollout(namespace, 'restart', 'shop');
+      await waitFor('new pods', async () => (await podNames('1', '2')).every((name) => !before.includes(name)));
+      await waitFor('four pods', async () => (await podNames('1', '2')).length === 4);
+      await reaches(
+        'the gate again',
+        (app) => reasonIs('Progressing', 'StepInProgress')(app) && readyOf(app, '1') === 2,
+      );
+      expect(await versionsBehind(namespace, 'shop')).toBe('1');
+
+      await rollout(namespace, 'promote', 'shop');
+      await waitFor('the budget of the new pods', async () => {
+        const { metadata, status } = (await cluster.client.get(PodDisruptionBudget, { namespace, name: 'shop' })) ?? {};
+        const isCurrent = metadata?.generation === 2 && status?.observedGeneration === 2;
+        return isCurrent && status.currentHealthy === 2;
+      });
+      const evictions = (await podNames('2')).map((name) => cluster.client.evict({ namespace, name }));
+      const outcomes = await Promise.allSettled(evictions);
+      expect(outcomes.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
+      expect(await seesMore(20)).toMatchObject({ failed: 0 });
+    });
+  });
+
   test('a canary waits for promotion and can be aborted and retried without a failed request', async () => {
     await scene(async ({ namespace, apply, reaches, load, seesMore }) => {
       // The client keeps its streams to the first terminating pod open until the end of the test.

@@ -3,8 +3,10 @@ import { AppDeployment, type ConnectionOutcomes } from '@sluice/api';
 import { type KubeObject, Pod, PodDisruptionBudget, ReplicaSet, Service } from '@sluice/runtime';
 import { beforeAll, expect, test } from 'vitest';
 import { deployApps } from '../cli/deploy/deploy-apps.ts';
-import { exposeAt, exposedLabel } from '../hack/local/deploy/expose.ts';
+import { rolloutState } from '../cli/rollout/rollout-line.ts';
+import { exposeAt, exposedLabel, openPort, podsOf } from '../hack/local/deploy/expose.ts';
 import { LONG_TAG } from '../hack/test/tier.ts';
+import { startGrpcCalls } from '../workloads/node-app/testing/load/grpc-calls.ts';
 import {
   type HeldConnections,
   type HoldOptions,
@@ -241,6 +243,52 @@ test('in Request mode, requests that finish after SIGTERM count as closedByApp',
     } = (await rollout).status?.lastRollout?.connections ?? none;
     expect(closedByApp).toBeGreaterThan(0);
     expect(others).toEqual({ severedByDeadline: 0, severedByNode: 0, podsWithoutReport: 0 });
+  });
+});
+
+// A deadline of 900 s is beyond the test's patience, so the client must leave for another reason.
+test.for([
+  { mode: 'Request', deadlineSeconds: 900 },
+  { mode: 'Auto', deadlineSeconds: 10 },
+])('a gRPC client leaves an old and an aborted pod without a failed call: %j', { tags: LONG_TAG }, async (drain) => {
+  await withApps(async (namespace) => {
+    const ports = [{ name: 'grpc', containerPort: 9000 }];
+    const apply = (version: string, more: object = {}) => {
+      const template = { spec: { containers: [{ name: 'app', env: [{ name: 'APP_VERSION', value: version }] }] } };
+      return applyOne(namespace, 'rpc', {
+        image: cluster.images['node-app'],
+        version,
+        ports,
+        template,
+        drain,
+        ...more,
+      });
+    };
+    await apply('1');
+    await rolledOut(namespace, 'rpc');
+    await openPort(cluster.client, { namespace, selector: podsOf('rpc'), targetPort: 'grpc', nodePort: spare.first });
+    await using client = startGrpcCalls(`127.0.0.1:${spare.first}`);
+    const moves = async (version: string, cause: string): Promise<void> => {
+      await tookOver(namespace, 'rpc', version);
+      const started = performance.now();
+      await waitFor(`the client to reach version ${version}`, async () => client.version === version);
+      console.log(`${drain.mode}: the client left ${cause} pod after ${Math.round(performance.now() - started)} ms`);
+    };
+    await waitFor('a response', async () => client.version === '1');
+
+    const strategy = { type: 'Canary', canary: { steps: [{ weight: 100, pauseSeconds: 0, autoPromote: false }] } };
+    await apply('2', { strategy, drain: { ...drain, deadlineSeconds: 900, abortDeadlineSeconds: 10 } });
+    await moves('2', 'the old');
+    await cluster.kubectl('-n', namespace, 'annotate', 'appd/rpc', 'sluice.dev/rollout=abort');
+    await moves('1', 'the aborted');
+    await waitFor('the rollback', async () => (await read(namespace, 'rpc')).status?.lastRollout?.completionTime);
+    await apply('3');
+    await moves('3', 'the old');
+
+    const app = await rolledOut(namespace, 'rpc');
+    expect(client.failures).toEqual([]);
+    expect(app.status?.lastRollout?.connections).toMatchObject({ closedByApp: 1, severedByDeadline: 0 });
+    expect(rolloutState(app, undefined, Date.now()).kind).toBe('succeeded');
   });
 });
 

@@ -9,6 +9,8 @@ export interface OutputStream {
 
 /** The output of a command. Each method except `writeDocument` escapes control characters and appends a line feed. */
 export interface Terminal {
+  /** Whether standard output is a terminal, on which `redraw` replaces text. */
+  readonly canRedraw: boolean;
   /** Prints a result to standard output. */
   print(text: string): void;
   /** Like `print`, but on a terminal it replaces the text of the preceding `redraw`. */
@@ -27,6 +29,7 @@ export function createTerminal(stdout: OutputStream, stderr: OutputStream): Term
     stream.write(`${printable(text)}\n`);
   };
   return {
+    canRedraw: stdout.isTTY === true,
     print: (text) => write(stdout, text),
     progress: (text) => write(stderr, text),
     warn: (text) => write(stderr, `Warning: ${text}`),

@@ -1,5 +1,6 @@
 import type { AppDeployment } from '@sluice/api';
 import { describe, expect, test } from 'vitest';
+import { holding } from '../../operator/controllers/app-deployment/testing/samples.ts';
 import { condition, running, settle } from '../../operator/controllers/app-deployment/testing/settled.ts';
 import type { SimulatedCluster } from '../../operator/controllers/app-deployment/testing/simulated-cluster.ts';
 import {
@@ -14,6 +15,7 @@ import {
 } from '../../operator/controllers/app-deployment/testing/strategies.ts';
 import { type CommandName, planCommand, runCommand, writeCommand } from '../testing/simulated-commands.ts';
 import { rolloutState } from './rollout-line.ts';
+import { rolloutLog } from './rollout-tree.ts';
 
 function succeed(cluster: SimulatedCluster, name: CommandName, revision?: string): void {
   expect(runCommand(cluster, name, revision)).toBeUndefined();
@@ -26,6 +28,55 @@ function atGate(spec: Partial<AppDeployment['spec']> = {}): SimulatedCluster {
   rollOut(cluster, 'v2');
   return cluster;
 }
+
+/** Runs `rollout restart`, checks that at most one pod is missing at any time, and counts the replaced pods. */
+function restartedPods(cluster: SimulatedCluster): number {
+  const [before, ready] = [cluster.live().map(({ metadata }) => metadata.name), cluster.ready()];
+  expect(runCommand(cluster, 'restart')).toBeUndefined();
+  settle(cluster, () => expect(cluster.ready()).toBeGreaterThanOrEqual(ready - 1));
+  return before.filter((name) => !cluster.pods.has(name)).length;
+}
+
+test.for([
+  ['canary', canary(manual(50)), 4, { v1: 2, v2: 2 }],
+  ['blue-green', blueGreen(false), 8, { v1: 4 }],
+] as const)(
+  'restart at a %s gate replaces the pods of both versions, and opens no gate',
+  ([, strategy, pods, versions]) => {
+    const cluster = atGate({ strategy });
+    expect(restartedPods(cluster)).toBe(pods);
+    expect(serving(cluster)).toEqual(versions);
+    expect(condition(cluster, 'Progressing')?.message).toContain('waiting for manual promotion');
+  },
+);
+
+test('at zero replicas, status, restart and undo succeed', () => {
+  const cluster = running({ strategy: canary(manual(50)) });
+  cluster.edit({ replicas: 0 });
+  rollOut(cluster, 'v2');
+  expect(rolloutState(cluster.app, undefined, cluster.nowMs).kind).toBe('succeeded');
+  succeed(cluster, 'restart');
+  succeed(cluster, 'undo');
+  expect(cluster.app.status?.version).toBe('v1');
+});
+
+test('in a pipe, a five-minute drain prints its changes and one line every 30 seconds', () => {
+  const cluster = running({ replicas: 1 });
+  release(cluster, 'v2');
+  const changedLines = rolloutLog();
+  const printed: string[] = [];
+  for (let second = 0; second < 300; second++) {
+    cluster.reconcile();
+    cluster.replicaSetController();
+    for (const { metadata } of cluster.live()) cluster.kubelet(metadata.name);
+    for (const { metadata } of cluster.draining())
+      cluster.drainReports.set(metadata.name, holding(1 + (second % 7), second));
+    printed.push(...changedLines(cluster.app, cluster.nowMs));
+    cluster.tick(1);
+  }
+  expect(printed.filter((line) => line.includes('deadline in')).length).toBeGreaterThan(8);
+  expect(printed.length).toBeLessThan(30);
+});
 
 const expose = { host: 'shop.example.com', path: '/', gatewayName: 'public' };
 const backends = ({ route }: SimulatedCluster) => route?.spec?.rules?.at(-1)?.backendRefs.map(({ name }) => name);
@@ -50,10 +101,11 @@ describe('an aborted version', () => {
     expect(runCommand(cluster, 'undo')).toContain('no earlier revision');
   });
 
-  test('is not rolled out by restart', () => {
+  test('is not rolled out by restart, which replaces the stable pods', () => {
     const cluster = atGate();
     succeed(cluster, 'abort');
-    expect(runCommand(cluster, 'restart')).toContain('aborted version v2');
+    expect(restartedPods(cluster)).toBe(4);
+    expect([serving(cluster), condition(cluster, 'Progressing')?.reason]).toEqual([{ v1: 4 }, 'RolloutAborted']);
   });
 
   test('gets no pods when a rejected spec is scaled up from zero', () => {
@@ -177,7 +229,6 @@ describe.each([
     writeCommand(cluster, planCommand(cluster, 'restart'));
     rollOut(cluster, 'v2');
     expect(condition(cluster, 'Progressing')?.reason).toBe('StepInProgress');
-    expect(runCommand(cluster, 'restart')).toContain('has not passed all rollout steps');
   });
 });
 

@@ -1,5 +1,10 @@
 import type { AppDeployment } from '@sluice/api';
-import { RESTARTED_ANNOTATION, ROLLOUT_ACTION_ANNOTATION, rolloutActions } from '@sluice/contract';
+import {
+  RESTART_AT_ANNOTATION,
+  RESTARTED_ANNOTATION,
+  ROLLOUT_ACTION_ANNOTATION,
+  rolloutActions,
+} from '@sluice/contract';
 import { DeployError } from '../errors.ts';
 
 // Decides what each rollout command writes, without side effects. A command that would have no effect, or an effect
@@ -70,20 +75,20 @@ export function planPause(app: AppDeployment, paused: boolean): CommandPlan {
 }
 
 /**
- * Plans `rollout restart`. A restart creates a revision from the current spec, so it is refused while the spec
- * describes a version that is aborted or not yet promoted.
+ * Plans `rollout restart`, which normally creates a revision from the current spec. While the spec describes a version
+ * that is aborted or not yet promoted, that would not restart the stable pods, so the pods are replaced in place.
  */
 export function planRestart(app: AppDeployment, nowMs: number): CommandPlan {
   requireActive(app);
-  const { name, resourceVersion } = app.metadata;
-  const { to, aborted, steps = 0, stepsDone = 0 } = app.status?.lastRollout ?? {};
-  if (aborted !== undefined) {
-    throw new DeployError(
-      `a restart would roll out the aborted version ${to} again. Run "kubectl sluice rollout undo ${name}" first`,
-    );
-  }
-  if (stepsDone < steps) {
-    throw new DeployError(`version ${to} of ${name} has not passed all rollout steps. Promote or undo it first`);
+  const { resourceVersion } = app.metadata;
+  const { aborted, steps = 0, stepsDone = 0 } = app.status?.lastRollout ?? {};
+  if (aborted !== undefined || stepsDone < steps) {
+    return {
+      write: { patch: { metadata: { annotations: { [RESTART_AT_ANNOTATION]: new Date(nowMs).toISOString() } } } },
+      message: 'restarting the pods of every running version, one at a time. The rollout keeps its state',
+      warnings: [],
+      failureIn: rejectionMessage,
+    };
   }
   const annotations = { [RESTARTED_ANNOTATION]: new Date(nowMs).toISOString() };
   return {

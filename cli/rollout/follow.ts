@@ -5,20 +5,23 @@ import { PendingError } from '../plugin/errors.ts';
 import { getNamed } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
 import { rolloutState } from './rollout-line.ts';
-import { rolloutTree } from './rollout-tree.ts';
+import { rolloutLog, rolloutTree } from './rollout-tree.ts';
 
 const POLL_MS = 500;
 
-/** Prints the rollout tree whenever it changes, until the rollout completes. Rejects if it fails or times out. */
+/** Shows the rollout tree and its changes until the rollout completes. Rejects if it fails or times out. */
 export async function followRollout(session: Session, name: string, timeoutSeconds: number): Promise<void> {
-  const { clock, redraw, signal } = session;
+  const { clock, canRedraw, redraw, print, signal } = session;
   const untilMs = clock.monotonic() + timeoutSeconds * 1_000;
+  const changedLines = rolloutLog();
   let shown = '';
   for (;;) {
     const app = await getNamed(session, AppDeployment, name);
-    const tree = rolloutTree(app, clock.now()).join('\n');
-    if (tree !== shown) redraw(tree);
-    shown = tree;
+    if (canRedraw) {
+      const tree = rolloutTree(app, clock.now()).join('\n');
+      if (tree !== shown) redraw(tree);
+      shown = tree;
+    } else for (const line of changedLines(app, clock.now())) print(line);
     const state = rolloutState(app, undefined, clock.now());
     if (state.kind === 'failed') throw new DeployError(state.line);
     if (state.kind === 'succeeded') return;

@@ -38,6 +38,9 @@ export function podProblem({ metadata, status }: AppDeployment): string | undefi
   return reason === 'RollingOut' || reason === 'WaitingForPods' ? /\. (.+)/s.exec(message)?.[1] : undefined;
 }
 
+const DEADLINE_ADVICE =
+  '. Raise spec.drain.deadlineSeconds, or close long-lived connections in the application with drain mode Request or Hook';
+
 function completedState({ spec, status }: AppDeployment, since: string | undefined): RolloutState {
   const rollout = status?.lastRollout;
   const pods = `${status?.readyReplicas ?? 0} of ${spec.replicas} pods at ${spec.version}`;
@@ -48,7 +51,7 @@ function completedState({ spec, status }: AppDeployment, since: string | undefin
   if (severed > 0)
     return {
       kind: 'failed',
-      line: `${counts} (${severedByDeadline} by the deadline, ${severedByNode} by a node failure or eviction)`,
+      line: `${counts} (${severedByDeadline} by the deadline, ${severedByNode} by a node failure or eviction)${severedByDeadline > 0 ? DEADLINE_ADVICE : ''}`,
     };
   if (unknown > 0 || podsWithoutReport > 0) {
     return {

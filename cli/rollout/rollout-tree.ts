@@ -1,4 +1,5 @@
 import type { AppDeployment, AppDeploymentStatus } from '@sluice/api';
+import { rolloutState } from './rollout-line.ts';
 
 type Revision = NonNullable<AppDeploymentStatus['revisions']>[number];
 type Draining = NonNullable<Revision['draining']>[number];
@@ -19,6 +20,27 @@ export function rolloutTree({ metadata, spec, status }: AppDeployment, nowMs: nu
       return [own, ...below];
     }),
   ];
+}
+
+const HEARTBEAT_MS = 30_000;
+
+/**
+ * Returns a function that renders a rollout for a pipe: first the whole tree, and then only the lines that are new.
+ * Connection counts and deadlines change constantly, so they appear only in one summary line every 30 seconds.
+ */
+export function rolloutLog(): (app: AppDeployment, nowMs: number) => string[] {
+  const keyOf = (line: string): string =>
+    line.replace(/^[├└│─ ]+/, '').replace(/( {2}draining): .*|\d+ connections? (?:is|are)/, '$1');
+  let shown: ReadonlySet<string> = new Set();
+  let printedMs = 0;
+  return (app, nowMs) => {
+    const tree = rolloutTree(app, nowMs);
+    const lines = tree.filter((line) => !shown.has(keyOf(line)));
+    if (lines.length === 0 && nowMs - printedMs >= HEARTBEAT_MS) lines.push(rolloutState(app, undefined, nowMs).line);
+    if (lines.length > 0) printedMs = nowMs;
+    shown = new Set(tree.map(keyOf));
+    return lines;
+  };
 }
 
 function revisionText(

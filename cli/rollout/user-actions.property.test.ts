@@ -1,4 +1,5 @@
 import type { AppDeployment } from '@sluice/api';
+import { RESTART_AT_ANNOTATION } from '@sluice/contract';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { cases } from '../../hack/test/tier.ts';
@@ -61,7 +62,7 @@ const anyAction = fc.oneof(
   },
   { arbitrary: anyStrategy.map((strategy): Action => ({ kind: 'strategy', strategy })), weight: 1 },
   { arbitrary: fc.constant<Action>({ kind: 'removeFirstStep' }), weight: 1 },
-  { arbitrary: fc.integer({ min: 1, max: 3 }).map((replicas): Action => ({ kind: 'scale', replicas })), weight: 1 },
+  { arbitrary: fc.nat(3).map((replicas): Action => ({ kind: 'scale', replicas })), weight: 3 },
   { arbitrary: fc.constantFrom(608, 3600).map((seconds): Action => ({ kind: 'wait', seconds })), weight: 3 },
   { arbitrary: fc.nat(5).map((index): Action => ({ kind: 'losePod', index })), weight: 1 },
 );
@@ -75,9 +76,12 @@ function gatesOf({ strategy }: AppDeployment['spec']): { name: number | string; 
   return strategy.canary?.steps.map(({ weight, autoPromote }) => ({ name: weight, isManual: !autoPromote })) ?? [];
 }
 
+const restartAt = ({ metadata }: AppDeployment) => metadata.annotations?.[RESTART_AT_ANNOTATION];
+
 function hadEffect(name: CommandName, before: AppDeployment, after: AppDeployment): boolean {
   const [was, is] = [before.status?.lastRollout, after.status?.lastRollout];
   if (name === 'pause' || name === 'resume') return after.spec.paused === (name === 'pause');
+  if (name === 'restart' && restartAt(after) !== restartAt(before)) return true;
   if (name === 'undo' || name === 'restart') return revisionOf(after.spec) !== revisionOf(before.spec);
   if (name === 'abort') return was?.aborted === undefined && is?.aborted !== undefined;
   if (name === 'retry') return was?.aborted !== undefined && is?.aborted === undefined;
@@ -128,6 +132,10 @@ function checkStatus(cluster: SimulatedCluster, model: Model): void {
     expect([reason, aborted?.reason], 'waiting is not a stall').not.toContain('ProgressDeadlineExceeded');
   const hasOpenGate = gatesOf(spec).some(({ name, isManual }) => isManual && !model.promoted.includes(name));
   if (!spec.paused && (!hasOpenGate || spec.version === model.stable.version)) model.isApproved = true;
+  if (spec.replicas === 0) {
+    expect(status?.stableRevision, 'no revision becomes stable without pods').toBe(model.stable.hash);
+    return;
+  }
   if (status?.version !== undefined) expect(status.version, 'status.version serves').not.toBe('bad');
   if (reason !== 'RolloutComplete') return;
   expect(model.isApproved, 'no gate is skipped').toBe(true);
@@ -144,7 +152,8 @@ function checkPods(cluster: SimulatedCluster, model: Model): void {
     revisions.filter((hash) => model.aborted.has(hash)),
     'no aborted version returns',
   ).toEqual([]);
-  if (!model.isApproved) expect(revisions, 'the stable revision serves behind a gate').toContain(model.stable.hash);
+  if (!model.isApproved && cluster.app.spec.replicas > 0)
+    expect(revisions, 'the stable revision serves behind a gate').toContain(model.stable.hash);
 }
 
 test('any sequence of user actions does what the user meant', () => {

@@ -10,6 +10,7 @@ import {
   nameRules,
   VERSION,
 } from './kind.ts';
+import { serviceSettings } from './pod-settings.ts';
 import {
   choice,
   countOrPercent,
@@ -180,6 +181,13 @@ const strategy = object(
           'How long old pods keep running after new connections have switched to the new pods, 0 to 86400 seconds. Aborting the rollout during this period does not need to start any pods.',
           { min: 0, max: 86_400, default: 0 },
         ),
+        previewService: optional(
+          textLike('Name of an additional Service that selects the newest revision, also before it is promoted.', {
+            max: 63,
+            expression: '^[a-z]([-a-z0-9]*[a-z0-9])?$',
+            message: 'must be lower-case letters, digits and "-", starting with a letter, such as "shop-preview"',
+          }),
+        ),
       }),
     ),
   },
@@ -215,12 +223,18 @@ const drain = object(
       },
     ),
     deadlineSeconds: integer(
-      'Maximum duration of a drain, measured from the deletion of the pod, 1 to 86400 seconds. At the deadline the application receives SIGTERM, and connections that are still open are reported as severedByDeadline.',
+      'Maximum duration of a drain, measured from the deletion of the pod, 1 to 86400 seconds. At the deadline the application receives SIGTERM, and connections that are still open are reported as severedByDeadline, unless the application closes them before it exits.',
       {
         min: 1,
         max: 86_400,
         default: 300,
       },
+    ),
+    abortDeadlineSeconds: optional(
+      integer(
+        'Maximum duration of a drain for the pods of an aborted revision, 1 to 86400 seconds. It applies if it is shorter than deadlineSeconds. If unset, 30.',
+        { min: 1, max: 86_400 },
+      ),
     ),
     maxDraining: integer(
       'Maximum number of pods that drain at the same time, 1 to 1000. A rollout waits while this many pods are draining.',
@@ -376,6 +390,12 @@ const specFields = {
             default: true,
           },
         ),
+        restartThreshold: optional(
+          integer(
+            'Number of restarts after which a container in CrashLoopBackOff fails the rollout, 0 to 100. If unset, 3 for init containers and 0 for other containers.',
+            { min: 0, max: 100 },
+          ),
+        ),
         onFailedAnalysis: choice(
           'Action to take when an analysis metric fails. Rollback aborts the rollout and returns to the stable revision. Pause holds the rollout at its current step.',
           ['Rollback', 'Pause'],
@@ -383,6 +403,14 @@ const specFields = {
         ),
       },
     ),
+  ),
+  rollbackWindow: optional(
+    object('Lets a return to a recent revision skip the Canary and BlueGreen steps.', {
+      revisions: integer(
+        'Number of completed revisions before the stable one that are rolled out without steps, 1 to 9.',
+        { min: 1, max: 9 },
+      ),
+    }),
   ),
   minReadySeconds: integer(
     'How long a pod of a new revision must run before it receives traffic and replaces an old pod, 0 to 3600 seconds.',
@@ -432,6 +460,7 @@ const specFields = {
     },
     { default: {} },
   ),
+  service: optional(serviceSettings()),
   expose: optional(expose()),
   paused: flag('Pauses the rollout at its current state. Failed pods are still replaced.', { default: false }),
   revisionHistoryLimit: integer('Number of old revisions (ReplicaSets) to retain for rollback, 0 to 100.', {
@@ -583,6 +612,11 @@ const status = object('Most recently observed state of the AppDeployment.', {
         time('Time at which the last old pod was removed. Unset while the rollout is in progress.'),
       ),
       durationSeconds: optional(count('Duration of the rollout from start to completion, in seconds.')),
+      withoutPods: optional(
+        flag(
+          'True if the application had no replicas during the rollout. The revision does not become stable, and its rollout starts again when the application is scaled up.',
+        ),
+      ),
       steps: optional(count('Total number of steps in the rollout. Unset if the strategy has no steps.')),
       stepsDone: optional(count('Number of completed rollout steps.')),
       stepHashes: optional(

@@ -34,3 +34,9 @@ export const revisionSpecFields = ['version', 'image', 'ports', 'template'] as c
  * this annotation skips all canary and blue-green steps.
  */
 export const RESTARTED_ANNOTATION = 'kubectl.kubernetes.io/restartedAt';
+
+/**
+ * AppDeployment annotation with an RFC 3339 time. The operator replaces the pods of every revision that were created
+ * before that time, without starting or advancing a rollout.
+ */
+export const RESTART_AT_ANNOTATION = 'sluice.dev/restart-at';

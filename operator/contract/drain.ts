@@ -26,11 +26,27 @@ export const drainAgent = {
    */
   livePort: 29090,
   /**
+   * The environment variable that gives `install` the pod's UID. `POST /deadline/<seconds>/<UID>` on the live port then
+   * shortens the drain.
+   */
+  podUidVariable: 'SLUICE_POD_UID',
+  /**
    * The value of the `sluiceDrain` field, which distinguishes the drain agent's report from an app's own termination
    * message.
    */
   format: 1,
-  fields: ['sluiceDrain', 'phase', 'drained', 'closedByApp', 'open', 'idle', 'oldestSeconds', 'startedAt', 'seconds'],
+  fields: [
+    'sluiceDrain',
+    'phase',
+    'drained',
+    'closedByApp',
+    'open',
+    'idle',
+    'oldestSeconds',
+    'startedAt',
+    'seconds',
+    'deadlineSeconds',
+  ],
   /**
    * The phases in a report:
    * - `holding`: the preStop hook was still delaying the app's shutdown when the report was written.

@@ -15,6 +15,7 @@ import (
 // from operator/contract/drain.ts.
 type contract struct {
 	Program, Install, Wait string
+	PodUIDVariable         string
 	Flags                  map[string]string
 	Modes, Fields          []string
 	Format, ExitUsage      int
@@ -31,11 +32,15 @@ func TestMatchesTheOperatorContract(t *testing.T) {
 		t.Fatal(err)
 	}
 	folder := t.TempDir()
+	t.Setenv(c.PodUIDVariable, "1-2")
 	if err := run([]string{c.Install, folder}, io.Discard); err != nil {
 		t.Error(err)
 	}
 	if _, err := os.Stat(filepath.Join(folder, c.Program)); err != nil {
 		t.Error(err)
+	}
+	if uid, err := os.ReadFile(filepath.Join(folder, podUIDFile)); string(uid) != "1-2" {
+		t.Errorf("the installed UID is %q: %v", uid, err)
 	}
 	// Check that the agent defines every flag in the contract. A usage error about the empty value is acceptable.
 	for _, flag := range c.Flags {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"crypto/subtle"
 	"fmt"
 	"net"
 	"slices"
@@ -9,14 +10,17 @@ import (
 	"time"
 )
 
-// live serves the current report as an HTTP/1.0 response on every TCP connection, and then closes the connection. It is
-// read-only, so it does not parse requests. It avoids the net/http server because the agent counts toward the memory
-// limit of the app that it drains.
+// live serves the current report as an HTTP/1.0 response on every TCP connection, and then closes the connection. The
+// only request with an effect is the one that shortens the drain. It avoids the net/http server because the agent counts
+// toward the memory limit of the app that it drains.
 type live struct {
-	listener net.Listener
-	current  atomic.Pointer[[]byte]
-	mutex    sync.Mutex
-	readers  []net.Conn // the oldest first
+	podUID string
+	// shortened is the lowest deadline that has been requested, in seconds, or zero.
+	shortened atomic.Int64
+	listener  net.Listener
+	current   atomic.Pointer[[]byte]
+	mutex     sync.Mutex
+	readers   []net.Conn // the oldest first
 }
 
 const (
@@ -26,12 +30,12 @@ const (
 	liveReaders = 32
 )
 
-func serveLive(address string) (*live, error) {
+func serveLive(address, podUID string) (*live, error) {
 	listener, err := net.Listen("tcp", address)
 	if err != nil {
 		return nil, err
 	}
-	l := &live{listener: listener}
+	l := &live{listener: listener, podUID: podUID}
 	go l.serve()
 	return l, nil
 }
@@ -72,12 +76,41 @@ func (l *live) respond(peer net.Conn) {
 	defer l.leave(peer)
 	_ = peer.SetDeadline(time.Now().Add(liveTimeout))
 	// Closing with the request unread would reset the connection and lose the response.
-	if _, err := peer.Read(make([]byte, 4096)); err != nil {
+	request := make([]byte, 4096)
+	length, err := peer.Read(request)
+	if err != nil {
 		return
 	}
+	l.shorten(string(request[:length]))
 	body := l.current.Load()
 	if body == nil {
 		return
 	}
 	fmt.Fprintf(peer, "HTTP/1.0 200 OK\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s", len(*body), *body)
+}
+
+// shorten handles the request `POST /deadline/<seconds>/<pod UID>`, and ignores all others. The UID shows that the
+// client may read the pod from the API server, which a client that can merely reach this port may not.
+func (l *live) shorten(request string) {
+	var seconds int64
+	var uid string
+	if _, err := fmt.Sscanf(request, "POST /deadline/%d/%s ", &seconds, &uid); err != nil || seconds < 1 {
+		return
+	}
+	if subtle.ConstantTimeCompare([]byte(uid), []byte(l.podUID)) != 1 {
+		return
+	}
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	if before := l.shortened.Load(); before == 0 || seconds < before {
+		l.shortened.Store(seconds)
+	}
+}
+
+// deadline returns the `configured` deadline, unless a shorter one has been requested.
+func (l *live) deadline(configured time.Duration) time.Duration {
+	if seconds := l.shortened.Load(); seconds > 0 && float64(seconds) < configured.Seconds() {
+		return time.Duration(seconds) * time.Second
+	}
+	return configured
 }

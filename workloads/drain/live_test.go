@@ -10,7 +10,7 @@ import (
 )
 
 func TestIdleConnectionsDoNotLockOutReaders(t *testing.T) {
-	l, err := serveLive("127.0.0.1:0")
+	l, err := serveLive("127.0.0.1:0", "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -47,7 +47,7 @@ func TestIdleConnectionsDoNotLockOutReaders(t *testing.T) {
 
 // The operator passes an address without a host, and polls the pod's IP address, which may be IPv6.
 func TestLiveCountsAreServedOverIPv6(t *testing.T) {
-	l, err := serveLive(":0")
+	l, err := serveLive(":0", "")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -106,6 +106,7 @@ func parseWait(arguments []string) (waitOptions, error) {
 	}
 	return waitOptions{
 		ports: ports, rules: limits, messagePath: message, liveAddress: live, hook: hook, preStop: own, log: os.Stdout,
+		podUID:  installedPodUID(),
 		observe: func() error { return startObserver(append(ports.arguments(), "--message", message)...) },
 	}, nil
 }

@@ -41,7 +41,7 @@ type observeOptions struct {
 func observeShutdown(o observeOptions) error {
 	log := reportFile{path: o.messagePath}
 	state, found, err := log.read()
-	if err != nil || !found || state.Phase != phaseHanded {
+	if err != nil || !found || !state.Phase.leavesConnections() {
 		return err
 	}
 	sockets := openSampler()

@@ -18,6 +18,8 @@ type report struct {
 	StartedAt time.Time `json:"startedAt"`
 	// Seconds is the time from StartedAt to this report.
 	Seconds float64 `json:"seconds"`
+	// DeadlineSeconds is the time from StartedAt to the deadline, which the operator may have shortened.
+	DeadlineSeconds float64 `json:"deadlineSeconds"`
 	// Drained counts the connections that closed while the preStop hook delayed the app's termination.
 	Drained int `json:"drained"`
 	// ClosedByApp counts the connections that closed after SIGTERM while the app was still running.

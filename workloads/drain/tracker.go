@@ -50,6 +50,9 @@ const (
 	phaseBlinded  phase = "blinded"  // the sockets could not be counted
 )
 
+// leavesConnections reports whether the drain has ended with open connections, which the app may close after SIGTERM.
+func (p phase) leavesConnections() bool { return p == phaseHanded || p == phaseExpired }
+
 type tracked struct {
 	firstSeen  time.Duration
 	lastActive time.Duration

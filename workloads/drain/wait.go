@@ -12,6 +12,8 @@ type waitOptions struct {
 	rules       rules
 	messagePath string
 	liveAddress string
+	// podUID authorizes requests that shorten the drain. If it is empty, they are ignored.
+	podUID string
 	// hook is the app's URL to notify of the drain, or "" for none.
 	hook string
 	// preStop is the container's own preStop hook, which runs after the drain.
@@ -76,7 +78,11 @@ func wait(o waitOptions) error {
 			isNotified = true
 			go notifyApp(ctx, o.hook, o.log)
 		}
+		if page != nil {
+			track.rules.deadline = page.deadline(o.rules.deadline)
+		}
 		state.Phase = track.observe(now, conns)
+		state.DeadlineSeconds = track.rules.deadline.Seconds()
 		state.Seconds, state.Drained = now.Seconds(), track.closed
 		state.ClosedByApp = track.closedByApp
 		state.Open, state.Idle, state.OldestSeconds = track.clients(), track.idle(now), track.oldest(now).Seconds()
@@ -93,7 +99,7 @@ func startLive(o waitOptions) *live {
 	if o.liveAddress == "" {
 		return nil
 	}
-	page, err := serveLive(o.liveAddress)
+	page, err := serveLive(o.liveAddress, o.podUID)
 	if err != nil {
 		logf(o.log, "warn", "cannot serve live connection counts: %v", err)
 		return nil
@@ -125,7 +131,7 @@ func publish(o waitOptions, page *live, log *reportFile, state report) {
 // that tracks them.
 func leave(o waitOptions, state report) error {
 	logLine{Level: "info", Msg: "drain ended", report: &state}.write(o.log)
-	if state.Phase == phaseHanded && o.observe != nil {
+	if state.Phase.leavesConnections() && o.observe != nil {
 		if err := o.observe(); err != nil {
 			logf(o.log, "warn", "cannot track connections during the app's graceful shutdown: %v", err)
 		}

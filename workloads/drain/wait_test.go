@@ -209,8 +209,42 @@ func TestLiveCountsAreServedWhileDraining(t *testing.T) {
 	}
 }
 
+func TestOnlyARequestWithThePodsUIDShortensTheDrain(t *testing.T) {
+	address := listen(t, "127.0.0.1:0")
+	free := address.Addr().String()
+	address.Close()
+	listener := listen(t, "127.0.0.1:0")
+	connectFrom(t, fromMesh, "127.0.0.1", listener)
+	message := messageFile(t, "")
+	ended := make(chan error, 1)
+	go func() {
+		ended <- wait(waitOptions{
+			ports: []uint16{portOf(listener.Addr())}, rules: short(modeConnection, time.Hour),
+			messagePath: message, liveAddress: free, podUID: "1-2", log: io.Discard,
+		})
+	}()
+	for _, path := range []string{"1/wrong", "1/", "0/1-2", "-1/1-2", "9223372036854775807/1-2", "2/1-2"} {
+		eventually(t, "the agent responds to "+path, func() bool {
+			response, err := http.Post("http://"+free+"/deadline/"+path, "", nil)
+			return err == nil && response.Body.Close() == nil
+		})
+	}
+	if err := <-ended; err != nil {
+		t.Fatal(err)
+	}
+	if r := readReport(t, message); r.Phase != phaseExpired || r.Open != 1 || r.DeadlineSeconds != 2 {
+		t.Errorf("the report is %+v", r)
+	}
+}
+
 // In this test, the app is a separate process that holds its connections, closes one on request, and then dies.
 func TestTheAppsShutdownIsObservedUntilItDies(t *testing.T) {
+	for _, ended := range []phase{phaseHanded, phaseExpired} {
+		t.Run(string(ended), func(t *testing.T) { observeShutdownAfter(t, ended) })
+	}
+}
+
+func observeShutdownAfter(t *testing.T, ended phase) {
 	app := exec.Command("python3", "-c", `
 import socket, sys
 s = socket.socket(); s.bind(("127.0.0.1", 0)); s.listen()
@@ -235,7 +269,7 @@ sys.stdin.readline()`)
 	}
 	lines.next(t)
 
-	state, _ := report{SluiceDrain: reportFormat, Phase: phaseHanded, StartedAt: time.Now(), Drained: 4, Open: 3}.encode()
+	state, _ := report{SluiceDrain: reportFormat, Phase: ended, StartedAt: time.Now(), Drained: 4, Open: 3}.encode()
 	message := messageFile(t, string(state))
 	agent := exec.Command(os.Args[0], "observe", "--port", port, "--message", message, "--process", itoa(app.Process.Pid))
 	agent.Env = append(os.Environ(), "DRAIN_TEST_AS_AGENT=1")

@@ -8,6 +8,7 @@ import { revisionName } from './names.ts';
 import type { Observed } from './observe.ts';
 import { podState } from './pods.ts';
 import { appPorts, type Shared } from './resources/shared-settings.ts';
+import { isInRollbackWindow } from './revisions/history.ts';
 import { isRestartOf } from './revisions/restart.ts';
 import { revisionFor } from './revisions/revision-hash.ts';
 import { acceptedRevision, type Revision, revisionsOf, stableRevision } from './revisions/revisions.ts';
@@ -18,7 +19,7 @@ import { rolloutFailure } from './rollout/progress.ts';
 import { type RolloutLimits, resolveLimits } from './rollout/replica-counts.ts';
 import { currentRollout } from './rollout/rollout-status.ts';
 import { isSplit, SPREAD_SECONDS, stepsOf } from './rollout/steps.ts';
-import { analysisRejection, weightRejection } from './rollout/validate-strategy.ts';
+import { analysisRejection, previewRejection, weightRejection } from './rollout/validate-strategy.ts';
 import { templateRejection } from './template/pod-template.ts';
 import { type Selection, selectionOf } from './traffic/selectors.ts';
 import type { AppPort } from './traffic/service-ports.ts';
@@ -79,7 +80,7 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
   const isDeleting = app.metadata.deletionTimestamp !== undefined;
   const rejected = isDeleting ? undefined : (rejection ?? rejectionOf(observed, hash, size));
   const isPaused = rejected !== undefined || app.spec.paused;
-  const rollout = isPaused ? app.status?.lastRollout : currentRollout(app, hash, all, nowMs);
+  const rollout = isPaused ? app.status?.lastRollout : currentRollout(app, hash, all, size.desired, nowMs);
   const stable = stableRevision(others, app, hash);
   const stepState = currentStepState(observed, { current, others, stable, rollout, size, isPaused, nowMs });
   const isAborted = stepState.statusFields.aborted !== undefined;
@@ -137,7 +138,9 @@ function currentStepState(
   const { app, measured, route } = observed;
   const { spec } = app;
   const { current, size, nowMs } = now;
-  const steps = isRestartOf(observed, now.stable) ? [] : stepsOf(spec, size.desired, size.maxSurge);
+  const skipsSteps =
+    size.desired === 0 || isRestartOf(observed, now.stable) || isInRollbackWindow(app, current.revision);
+  const steps = skipsSteps ? [] : stepsOf(spec, size.desired, size.maxSurge);
   const inSteps = spec.strategy.type !== 'Rolling';
   return stepStateOf({
     ...now,
@@ -166,7 +169,10 @@ function rejectionOf({ app }: Observed, hash: string, size: RolloutLimits): Reje
   }
   // An autoscaler that scales down to one pod between rollouts must not invalidate the spec.
   const isAutoscaledAtRest = app.spec.autoscaling !== undefined && hash === (app.status?.stableRevision ?? hash);
-  const invalid = analysisRejection(app.spec) ?? (isAutoscaledAtRest ? undefined : weightRejection(app.spec, size));
+  const invalid =
+    analysisRejection(app.spec) ??
+    previewRejection(app) ??
+    (isAutoscaledAtRest ? undefined : weightRejection(app.spec, size));
   return invalid === undefined ? undefined : { reason: 'InvalidStrategy', message: invalid };
 }
 

@@ -26,7 +26,8 @@ import { planSettings } from '../framework/failure-reporting.ts';
 import { isOrphaning } from '../framework/orphaning.ts';
 import { type Kind, reconcileKind } from '../framework/reconcile-kind.ts';
 import { releaseOversized } from '../framework/release-oversized.ts';
-import { type PollDrain, pollDrain } from './drain/live-counts.ts';
+import type { ShortenDrains } from './drain/aborted-drains.ts';
+import { type PollDrain, pollDrain, shortenDrain } from './drain/live-counts.ts';
 import { appOfPod, POD_FINALIZER, podSelector, SERVING_CONDITION } from './names.ts';
 import { cachedPods, listRevisions, type Observed, observe } from './observe.ts';
 import { activityObserver } from './observe-activity.ts';
@@ -78,6 +79,7 @@ export function appDeploymentController({
     }),
     plan,
     perform: (ctx, app, effect) => {
+      if (effect.kind === 'ShortenDrains') return shortenDrains(effect);
       if (effect.kind === 'LabelPods') return labelPods(ctx, app, effect);
       return effect.kind === 'ReleasePods' ? releaseCounted(ctx, app, effect) : admitClients(ctx, effect);
     },
@@ -108,6 +110,10 @@ async function admitClients({ client, signal, nowMs }: ReconcileContext, { pods 
     const object = { apiVersion, kind, metadata: { name, namespace, uid }, status: { conditions: [condition] } };
     await client.apply(Pod, object, { fieldManager: planSettings.fieldManager, subresource: 'status', signal });
   }
+}
+
+async function shortenDrains({ pods, seconds }: ShortenDrains): Promise<void> {
+  await Promise.all(pods.map((pod) => shortenDrain(pod, seconds)));
 }
 
 /** Labels the observed pods. The UID in the patch keeps it from applying to a newer pod with the same name. */

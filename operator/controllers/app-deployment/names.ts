@@ -18,6 +18,8 @@ export const DIGESTS_ANNOTATION = 'sluice.dev/meaning';
 export const POD_FINALIZER = 'sluice.dev/drain-report';
 /** Readiness gate for pods that must start without traffic. The operator sets the condition when they may serve. */
 export const SERVING_CONDITION = 'sluice.dev/serving';
+/** Label of the Service that `spec.strategy.blueGreen.previewService` names. */
+export const PREVIEW_LABEL = 'sluice.dev/preview';
 /** Pod annotation with the number of seconds after which the pod's drain agent ends the drain. */
 export const DEADLINE_ANNOTATION = 'sluice.dev/drain-deadline-seconds';
 

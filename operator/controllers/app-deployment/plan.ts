@@ -6,6 +6,7 @@ import { isOrphaning } from '../framework/orphaning.ts';
 import type { KindPlan } from '../framework/reconcile-kind.ts';
 import { idleStateOf } from './activity.ts';
 import { assess, type Model } from './assess.ts';
+import { type ShortenDrains, shortenedDrains } from './drain/aborted-drains.ts';
 import { drainLimited } from './drain/mesh-proxy.ts';
 import type { Retirement } from './drain/terminating-pods.ts';
 import { ignoredActionEvents, ignoredSigtermEvents, rolloutEvents } from './events.ts';
@@ -13,6 +14,7 @@ import type { Observed } from './observe.ts';
 import { isHidden, podState, revisionOfPod } from './pods.ts';
 import { portsKnownMs, wantedChildren } from './resources/desired.ts';
 import { deletion, ownPods, surplusChildren } from './resources/obsolete.ts';
+import { podsToRestart, restartAtMs } from './rollout/pod-restart.ts';
 import { nextAvailableMs, nextDeadlineStart, type Progress, progressOf, stallAtMs } from './rollout/progress.ts';
 import { nextSizes, sizesWhileSuspended } from './rollout/replica-counts.ts';
 import { updatedRollout } from './rollout/rollout-status.ts';
@@ -40,7 +42,7 @@ export interface LabelPods {
   readonly pods: readonly Pod[];
 }
 
-export type AppEffect = ReleasePods | AdmitClients | LabelPods;
+export type AppEffect = ReleasePods | AdmitClients | LabelPods | ShortenDrains;
 export type AppPlan = KindPlan<AppDeploymentStatus, AppEffect>;
 
 /**
@@ -103,7 +105,10 @@ export function plan(observed: Observed, nowMs: number, rejection?: Rejection): 
     before: [],
     // After a rejection, update only existing objects, so that the same error does not block the status update.
     apply: rejection === undefined ? writes : writes.filter((one) => exists(observed, one)),
-    delete: [...ownPods(observed, retirement.delete), ...surplusChildren(observed, model)],
+    delete: [
+      ...ownPods(observed, [...retirement.delete, ...podsToRestart(observed, model, sizes, nowMs)]),
+      ...surplusChildren(observed, model),
+    ],
     status,
     finalizer: true,
     events: [
@@ -111,7 +116,12 @@ export function plan(observed: Observed, nowMs: number, rejection?: Rejection): 
       ...ignoredActionEvents(app, status),
       ...ignoredSigtermEvents(retirement),
     ],
-    after: [...released(retirement), ...admitted(observed, model, nowMs), ...labeled(model)],
+    after: [
+      ...released(retirement),
+      ...admitted(observed, model, nowMs),
+      ...labeled(model),
+      ...shortenedDrains(observed, model),
+    ],
     ...nextRequeue(observed, model, progress, nowMs, idle.recheckMs),
   };
 }
@@ -130,7 +140,7 @@ function labeled({ selection: { podsToLabel } }: Model): LabelPods[] {
 /** Returns the number of pods that each revision should have now. */
 function sizesOf(
   { app }: Observed,
-  { isHeld, all, last, current, limits, stepState, routedUntilMs, selection }: Model,
+  { isHeld, all, last, current, limits, stepState, routedUntilMs, selection, rollout }: Model,
   nowMs: number,
 ): Map<string, number> {
   if (selection.isSwitching) return new Map(all.map(({ revision, requested }) => [revision, requested]));
@@ -144,7 +154,7 @@ function sizesOf(
   const existing = all.filter(({ replicaSet }) => replicaSet !== undefined);
   // Scaling must not shift pods to a revision that was aborted or has not passed its steps.
   const { aborted, steps = 0, stepsDone = 0 } = stepState.statusFields;
-  const isUnapproved = aborted !== undefined || stepsDone < steps;
+  const isUnapproved = aborted !== undefined || stepsDone < steps || rollout?.withoutPods === true;
   return sizesWhileSuspended(existing, last?.revision, limits, isUnapproved ? app.status?.stableRevision : undefined);
 }
 
@@ -174,6 +184,7 @@ function nextRequeue(
   const exposureRetryMs = exposureRequeueMs(exposure);
   if (exposureRetryMs !== undefined) moments.push(nowMs + exposureRetryMs);
   if (retirement.wakeAtMs !== undefined) moments.push(retirement.wakeAtMs);
+  if (restartAtMs(observed.app) > nowMs) moments.push(restartAtMs(observed.app));
   const availableMs = nextAvailableMs(observed, nowMs);
   if (availableMs !== undefined) moments.push(availableMs);
   const ports = observed.services.flatMap(({ spec }) => spec?.ports ?? []);

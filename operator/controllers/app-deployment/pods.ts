@@ -112,8 +112,8 @@ export function drainStartMs(pod: Pod): number | undefined {
 
 /**
  * Returns when the pod's agent ends the drain, in milliseconds since the epoch, using the deadline that was set when
- * the pod was created. Undefined for a live pod. A running drain cannot be shortened: in Kubernetes 1.34, the kubelet
- * does not interrupt a preStop hook on a second DELETE (kubernetes/kubernetes#113606).
+ * the pod was created. Undefined for a live pod. A second DELETE does not shorten a drain: in Kubernetes 1.34, the
+ * kubelet does not interrupt a preStop hook (kubernetes/kubernetes#113606).
  */
 export function drainDeadlineMs(pod: Pod): number | undefined {
   const startMs = drainStartMs(pod);

@@ -14,6 +14,7 @@ import { requestOf } from './rollout/actions.ts';
 import type { Rollout } from './rollout/current-step.ts';
 import type { Progress } from './rollout/progress.ts';
 import type { RolloutLimits } from './rollout/replica-counts.ts';
+import { narrowed } from './traffic/cutover.ts';
 import type { Selection } from './traffic/selectors.ts';
 import { shareOf } from './traffic/traffic-split.ts';
 
@@ -54,7 +55,7 @@ export function statusOf(input: StatusInput): AppDeploymentStatus {
     .map((revision) => revisionStatus(input, revision, readyReplicas))
     .filter((revision) => revision !== undefined);
   const known = revisions.flatMap(({ draining = [] }) => draining.map(({ openConnections = 0 }) => openConnections));
-  const isComplete = rollout?.completionTime !== undefined && rollout.aborted === undefined;
+  const isComplete = rollout?.completionTime !== undefined && rollout.aborted === undefined && !rollout.withoutPods;
   const stable = isComplete ? currentRevision : stableHash(app.status, current.revision);
   const aborted = rollout?.aborted === undefined ? undefined : currentRevision;
   const completed = completedRevisions(app.status, all, { stable, aborted });
@@ -70,7 +71,7 @@ export function statusOf(input: StatusInput): AppDeploymentStatus {
     readyReplicas,
     updatedReplicas: current.live,
     availableReplicas: sum(all, ({ available }) => available),
-    selector: selectorText(input.selection.selector),
+    selector: selectorText(narrowed(input.selection.selector, input.exclusiveRevision)),
     ...(version === undefined ? {} : { version }),
     ...(currentRevision === undefined ? {} : { currentRevision }),
     ...(stable === undefined ? {} : { stableRevision: stable }),
@@ -87,10 +88,16 @@ export function statusOf(input: StatusInput): AppDeploymentStatus {
 
 /**
  * Returns `status.version`, which pipelines wait for. It is set when a version serves alone with all its pods and has
- * passed its steps. After the rollout, it stays set while single pods are replaced.
+ * passed its steps. After the rollout, it stays set while single pods are replaced. At zero replicas, it is the version that a
+ * scale-up would roll out.
  */
-function servingVersion({ app, current, others, rollout, limits, awaitsAdoption }: StatusInput): string | undefined {
+function servingVersion(input: StatusInput): string | undefined {
+  const { app, current, others, rollout, limits, awaitsAdoption, currentRevision } = input;
   const [only, ...more] = [current, ...others].filter(({ live }) => live > 0);
+  if (only === undefined && limits.desired === 0 && !awaitsAdoption) {
+    const next = rollout?.aborted === undefined ? currentRevision : app.status?.stableRevision;
+    return [current, ...others].find(({ revision }) => revision === next)?.version;
+  }
   if (only === undefined || more.length > 0 || awaitsAdoption) return undefined;
   const { completionTime, aborted, steps = 0, stepsDone = 0 } = rollout ?? {};
   if (completionTime !== undefined && app.status?.version === only.version) return only.version;
@@ -176,13 +183,17 @@ function progressing(input: StatusInput): Omit<ConditionInput, 'type'> {
   const { desired } = limits;
   const { version } = app.spec;
   switch (progress.kind) {
-    case 'complete':
-      return { status: 'True', reason: 'RolloutComplete', message: `All pods run version ${version}.` };
+    case 'complete': {
+      const message = input.rollout?.withoutPods
+        ? `Version ${version} has no replicas. It is rolled out when the application is scaled up.`
+        : `All pods run version ${version}.`;
+      return { status: 'True', reason: 'RolloutComplete', message };
+    }
     case 'draining':
       return {
         status: 'True',
         reason: 'Draining',
-        message: drainingText(retirement.pending, app.metadata.deletionTimestamp !== undefined),
+        message: drainingText(retirement.pending, app.metadata.deletionTimestamp !== undefined) + busyText(retirement),
       };
     case 'rolling': {
       const text = readyText(progress, progress.wanted, `pods of version ${version}`);
@@ -230,6 +241,17 @@ function readyText({ ready, available }: Pick<Revision, 'ready' | 'available'>, 
 function drainingText(pending: number, isDeleted: boolean): string {
   const pods = `${pending} ${pending === 1 ? 'pod is' : 'pods are'} draining.`;
   return isDeleted ? pods : `All replicas are ready; ${pods}`;
+}
+
+/** A connection that still transfers data after this long is probably reused by its client. */
+const BUSY_SECONDS = 30;
+
+/** Returns the sentences that explain a drain which busy connections prolong, or '' if there are none. */
+function busyText({ entries }: Retirement): string {
+  const old = [...entries.values()].flat().filter(({ oldestSeconds = 0 }) => oldestSeconds >= BUSY_SECONDS);
+  const busy = sum(old, ({ openConnections = 0, idleConnections = 0 }) => openConnections - idleConnections);
+  if (busy <= 0) return '';
+  return ` ${busy} ${busy === 1 ? 'connection is' : 'connections are'} still busy. A gRPC, HTTP/2 or keep-alive client uses its connection until the server closes it. If the application does that on SIGTERM, set spec.drain.mode to Request.`;
 }
 
 /** Adds a period to `text` and appends the first known problem that keeps a pod from serving, if any. */

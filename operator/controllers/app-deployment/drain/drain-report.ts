@@ -14,6 +14,8 @@ export interface DrainReport {
   readonly open: number;
   readonly idle: number;
   readonly oldestSeconds: number;
+  /** The drain's deadline, counted from its start. An agent that does not report it cannot shorten its drain. */
+  readonly deadlineSeconds?: number;
   /** When the report was written, in milliseconds since the epoch. After a drain, this is when the app got SIGTERM. */
   readonly writtenMs?: number;
 }
@@ -31,13 +33,14 @@ export function parseDrainReport(text: string): DrainReport | undefined {
   if (typeof value !== 'object' || value === null) return undefined;
   const fields: Partial<Record<(typeof drainAgent.fields)[number], unknown>> = { ...value };
   if (fields.sluiceDrain !== drainAgent.format || !phases.has(fields.phase)) return undefined;
-  const { drained, closedByApp, open, idle, oldestSeconds, startedAt, seconds } = fields;
+  const { drained, closedByApp, open, idle, oldestSeconds, startedAt, seconds, deadlineSeconds } = fields;
   if (!isCount(drained) || !isCount(closedByApp) || !isCount(open) || !isCount(idle)) return undefined;
   if (typeof oldestSeconds !== 'number' || !isCount(Math.floor(oldestSeconds))) return undefined;
   const writtenMs = Date.parse(String(startedAt)) + Number(seconds) * 1000;
   return {
     phase: fields.phase as DrainReport['phase'],
     ...{ drained, closedByApp, open, idle, oldestSeconds },
+    ...(isCount(deadlineSeconds) && deadlineSeconds > 0 && { deadlineSeconds }),
     ...(Number.isFinite(writtenMs) ? { writtenMs } : {}),
   };
 }

@@ -10,12 +10,20 @@ const TIMEOUT_MS = 500;
 const MAX_RESPONSE_BYTES = 4096;
 
 /** Queries the drain agent at the pod's IP. A NetworkPolicy or service mesh may block this; the drain is unaffected. */
-export const pollDrain: PollDrain = async (pod) => {
+export const pollDrain: PollDrain = (pod) => requestReport(pod, 'GET', '/');
+
+/** Asks a pod's drain agent to end its drain `seconds` after it began. The next poll shows whether it has agreed. */
+export async function shortenDrain(pod: Pod, seconds: number): Promise<void> {
+  await requestReport(pod, 'POST', `/deadline/${seconds}/${pod.metadata.uid}`);
+}
+
+async function requestReport(pod: Pod, method: string, path: string): Promise<DrainReport | undefined> {
   const address = pod.status?.podIP;
   if (address === undefined) return undefined;
   const host = address.includes(':') ? `[${address}]` : address;
   try {
-    const response = await fetch(`http://${host}:${drainAgent.livePort}/`, {
+    const response = await fetch(`http://${host}:${drainAgent.livePort}${path}`, {
+      method,
       signal: AbortSignal.timeout(TIMEOUT_MS),
       redirect: 'error',
     });
@@ -28,4 +36,4 @@ export const pollDrain: PollDrain = async (pod) => {
   } catch {
     return undefined;
   }
-};
+}

@@ -1,6 +1,14 @@
 import type { AppDeploymentStatus, ConnectionOutcomes } from '@sluice/api';
 import { type PlannedDelete, Pod, rfc3339 } from '@sluice/runtime';
-import { drainDeadlineMs, holdsReport, OVERDUE_MS, type PodState, podState, revisionOfPod } from '../pods.ts';
+import {
+  drainDeadlineMs,
+  drainStartMs,
+  holdsReport,
+  OVERDUE_MS,
+  type PodState,
+  podState,
+  revisionOfPod,
+} from '../pods.ts';
 import { addOutcomes, type DrainReport, ignoredSigtermSeconds, noConnections, outcomesOf } from './drain-report.ts';
 
 type RevisionStatus = NonNullable<AppDeploymentStatus['revisions']>[number];
@@ -129,7 +137,7 @@ function endedEntry(pod: Pod, known: DrainEntry | undefined): DrainEntry {
 
 function drainingEntry(pod: Pod, known: DrainEntry | undefined, { live }: RetireInput): DrainEntry {
   const report = live.get(pod.metadata.name);
-  const deadlineMs = drainDeadlineMs(pod);
+  const deadlineMs = drainEndMs(pod, report);
   const openConnections = report?.open ?? known?.openConnections;
   const idleConnections = report?.idle ?? known?.idleConnections;
   const oldestSeconds = report === undefined ? known?.oldestSeconds : Math.floor(report.oldestSeconds);
@@ -140,6 +148,14 @@ function drainingEntry(pod: Pod, known: DrainEntry | undefined, { live }: Retire
     ...(oldestSeconds === undefined ? {} : { oldestSeconds }),
     ...(deadlineMs === undefined ? {} : { deadlineTime: rfc3339(deadlineMs) }),
   };
+}
+
+/** Returns the latest end of a drain, which a short grace period or an abort moves before the pod's own deadline. */
+function drainEndMs(pod: Pod, report: DrainReport | undefined): number | undefined {
+  const deadlineMs = drainDeadlineMs(pod);
+  if (deadlineMs === undefined) return undefined;
+  const reportedMs = (drainStartMs(pod) ?? 0) + (report?.deadlineSeconds ?? Number.POSITIVE_INFINITY) * 1000;
+  return Math.min(deadlineMs, reportedMs, Date.parse(pod.metadata.deletionTimestamp ?? ''));
 }
 
 function firstEntries(leaving: readonly Leaving[]): Map<string, DrainEntry[]> {

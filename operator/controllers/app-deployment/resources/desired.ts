@@ -1,5 +1,4 @@
 import type { AppDeployment } from '@sluice/api';
-import { REVISION_LABEL } from '@sluice/contract';
 import type { PlannedApply, Service } from '@sluice/runtime';
 import { desiredRoutes } from '../../children/routes.ts';
 import { planSettings } from '../../framework/failure-reporting.ts';
@@ -8,7 +7,7 @@ import { revisionName } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { hasPodsWithPorts, isOrphan, isServed, type Revision } from '../revisions/revisions.ts';
 import { drainImageOf, podTemplate } from '../template/pod-template.ts';
-import { exclusiveRevision } from '../traffic/cutover.ts';
+import { exclusiveRevision, narrowed } from '../traffic/cutover.ts';
 import { selectorOfRevision } from '../traffic/selectors.ts';
 import { adoptedPorts, servicePorts } from '../traffic/service-ports.ts';
 import { mainPort, routeRules, type Sessions } from '../traffic/traffic-split.ts';
@@ -17,6 +16,7 @@ import {
   currentReplicaSet,
   disruptionBudget,
   metadata,
+  previewService,
   resizedReplicaSet,
   revisionService,
   stableService,
@@ -44,6 +44,7 @@ export function wantedChildren(
     ...(isWritten ? [] : write(current.requested)),
     ...sharedObjects(observed, model, exclusiveRevision(observed, model, sizes), nowMs),
     ...revisionServices(observed, model),
+    ...previewServices(observed, model),
     ...routeObjects(observed, model),
     // Scale the ReplicaSets last. For a new spec, wait until the next reconcile, so that no rollout starts if the API
     // server rejects the spec's Services.
@@ -86,8 +87,9 @@ function sharedObjects(
   exclusive: string | undefined,
   nowMs: number,
 ): PlannedApply[] {
-  const { inForce, all, limits, awaitsAdoption, selection } = model;
+  const { inForce, all, limits, awaitsAdoption, selection, stepState } = model;
   const { shared, ports: wantedPorts, revision } = inForce;
+  const selector = narrowed(selection.selector, exclusive);
   const list: PlannedApply[] = [];
   if (wantedPorts.length > 0 || (shared !== undefined && hasPodsWithPorts(all))) {
     const others = all.filter((one) => one.revision !== revision && (one.running > 0 || one.requested > 0));
@@ -101,17 +103,23 @@ function sharedObjects(
       nowMs >= portsKnownMs(app),
     );
     const isAdopted = existing !== undefined && isAnnotatedForAdoption(app, existing);
-    const selector = { ...selection.selector, ...(exclusive !== undefined && { [REVISION_LABEL]: exclusive }) };
     const mayAdopt = !awaitsAdoption;
     if (mayAdopt)
       list.push({
-        ...stableService(app, selector, isAdopted ? adoptedPorts(ports, before) : ports),
+        ...stableService(app, selector, isAdopted ? adoptedPorts(ports, before) : ports, {
+          settings: shared?.service,
+          adopted: isAdopted ? existing : undefined,
+        }),
         observed: existing,
       });
   }
   if (shared === undefined) return list;
   const { disruption, autoscaling } = shared;
-  if (disruption.enabled) list.push(disruptionBudget(app, disruption, limits.desired, selection.selector));
+  // While a Gateway splits the traffic, both revisions need all of their pods, which together exceed `spec.replicas`.
+  const { step, statusFields } = stepState;
+  const isSplitting = step?.weight !== undefined && statusFields.stepTime !== undefined;
+  const extra = isSplitting ? step.pods + step.kept - limits.desired : 0;
+  if (disruption.enabled) list.push(disruptionBudget(app, disruption, { desired: limits.desired, extra }, selector));
   if (autoscaling !== undefined) list.push(autoscaler(app, autoscaling));
   return list;
 }
@@ -150,6 +158,19 @@ function revisionServices(observed: Observed, { inForce, all, last, stepState }:
     );
     return [{ ...planned, observed: services.find(({ metadata }) => metadata.name === planned.object.metadata.name) }];
   });
+}
+
+/** Builds the Service that `blueGreen.previewService` names. It is left unchanged while the rollout is suspended. */
+function previewServices(observed: Observed, { isHeld, current, stepState }: Model): PlannedApply[] {
+  const { app, services } = observed;
+  const name = app.spec.strategy.blueGreen?.previewService;
+  if (name === undefined || isHeld) return [];
+  const { rollbackTarget, step } = stepState;
+  const ports = rollbackTarget?.ports ?? appPorts(app.spec.ports);
+  if (ports.length === 0) return [];
+  const selector = selectorOfRevision(observed, rollbackTarget ?? current);
+  const planned = previewService(app, name, selector, ports, step?.isHidden === true);
+  return [{ ...planned, observed: services.find(({ metadata }) => metadata.name === name) }];
 }
 
 /** Returns the ReplicaSets to scale. Callers apply scale-downs first, so that a crash never causes excess surge. */

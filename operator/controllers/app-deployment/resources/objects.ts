@@ -1,4 +1,4 @@
-import type { AppDeployment } from '@sluice/api';
+import type { AppDeployment, ServiceSettings } from '@sluice/api';
 import { REVISION_LABEL, REVISION_SPEC_ANNOTATION, revisionSpecFields } from '@sluice/contract';
 import {
   canonicalJson,
@@ -10,8 +10,8 @@ import {
   ReplicaSet,
   Service,
 } from '@sluice/runtime';
-import { childMetadata } from '../../children/labels.ts';
-import { DIGESTS_ANNOTATION, podSelector, revisionName } from '../names.ts';
+import { childMetadata, withUserMetadata } from '../../children/labels.ts';
+import { appLabels, DIGESTS_ANNOTATION, PREVIEW_LABEL, podSelector, revisionName } from '../names.ts';
 import { digestsText, type SpecDigests } from '../revisions/revision-hash.ts';
 import { resolveCount } from '../rollout/replica-counts.ts';
 import type { PodTemplate } from '../template/pod-template.ts';
@@ -114,8 +114,8 @@ function service(
   selector: Record<string, string>,
   ports: readonly ServicePort[],
   isPreview = false,
-): PlannedApply {
-  const object: KubeObject & Pick<Service, 'spec'> = {
+): PlannedApply & { readonly object: Service } {
+  const object: Service = {
     apiVersion: 'v1',
     kind: 'Service',
     metadata: metadata(app, name, labels),
@@ -125,10 +125,37 @@ function service(
   return { resource: Service, object };
 }
 
-/** Builds the app's stable Service, which clients connect to. */
-export function stableService(app: AppDeployment, selector: Selector, ports: readonly ServicePort[]): PlannedApply {
-  const { name } = app.metadata;
-  return service(app, name, {}, selector, ports);
+/**
+ * Builds the app's stable Service, which clients connect to. An `adopted` Service keeps its name and instance labels,
+ * by which a ServiceMonitor may select it.
+ */
+export function stableService(
+  app: AppDeployment,
+  selector: Selector,
+  ports: readonly ServicePort[],
+  { settings = {}, adopted }: { readonly settings: ServiceSettings | undefined; readonly adopted: Service | undefined },
+): PlannedApply {
+  const { object } = service(app, app.metadata.name, {}, selector, ports);
+  const identity = Object.keys(appLabels(app.metadata.name));
+  const kept = Object.entries(adopted?.metadata.labels ?? {}).filter(([key]) => identity.includes(key));
+  const labels = { ...object.metadata.labels, ...Object.fromEntries(kept) };
+  const stable: Service = {
+    ...object,
+    metadata: withUserMetadata({ ...object.metadata, labels }, settings),
+    spec: { ...object.spec, ...(settings.type !== undefined && { type: settings.type }) },
+  };
+  return { resource: Service, object: stable };
+}
+
+/** Builds the blue-green preview Service. With `isGated`, it also routes to pods that wait for their promotion. */
+export function previewService(
+  app: AppDeployment,
+  name: string,
+  selector: Selector,
+  ports: readonly AppPort[],
+  isGated: boolean,
+): PlannedApply {
+  return service(app, name, { [PREVIEW_LABEL]: 'true' }, selector, settledPorts(ports), isGated);
 }
 
 /**
@@ -150,16 +177,17 @@ export function revisionService(
 /**
  * Builds the PodDisruptionBudget with `minAvailable`. Kubernetes would evaluate `maxUnavailable` against the sum of all
  * ReplicaSets, so new pods that fail to start would block the eviction of old ones. Unready pods may always be evicted,
- * because they serve no traffic and would otherwise block a node drain forever.
+ * because they serve no traffic and would otherwise block a node drain forever. `extra` is the number of pods that
+ * must serve in addition to `desired`.
  */
 export function disruptionBudget(
   app: AppDeployment,
   { maxUnavailable }: Shared['disruption'],
-  desired: number,
+  { desired, extra }: { readonly desired: number; readonly extra: number },
   selector: Selector,
 ): PlannedApply {
   const { name } = app.metadata;
-  const minAvailable = Math.max(0, desired - resolveCount(maxUnavailable, desired, Math.ceil));
+  const minAvailable = Math.max(0, desired + extra - resolveCount(maxUnavailable, desired, Math.ceil));
   const object: KubeObject & Pick<PodDisruptionBudget, 'spec'> = {
     apiVersion: 'policy/v1',
     kind: 'PodDisruptionBudget',

@@ -9,7 +9,7 @@ import {
 } from '@sluice/runtime';
 import { obsoleteRoutes } from '../../children/routes.ts';
 import type { Model } from '../assess.ts';
-import { revisionName } from '../names.ts';
+import { PREVIEW_LABEL, revisionName } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { hasPodsWithPorts, isOrphan, isServed, type Revision } from '../revisions/revisions.ts';
 
@@ -32,6 +32,8 @@ export function surplusChildren(
   const isWorker = shared?.ports.length === 0 && !hasPodsWithPorts(all);
   const idleServices = services.filter(({ metadata: { labels, name } }) => {
     if (name === app.metadata.name) return isWorker;
+    if (labels?.[PREVIEW_LABEL] !== undefined)
+      return !isHeld && (isWorker || name !== app.spec.strategy.blueGreen?.previewService);
     const revision = labels?.[REVISION_LABEL];
     return revision !== undefined && name === revisionName(app.metadata.name, revision) && !served.has(revision);
   });

@@ -8,7 +8,7 @@ type Spec = AppDeployment['spec'];
 /**
  * The spec fields for the objects that all revisions share: the Service, the PodDisruptionBudget and the autoscaler.
  */
-export type Shared = Pick<Spec, 'ports' | 'disruption' | 'autoscaling'>;
+export type Shared = Pick<Spec, 'ports' | 'disruption' | 'autoscaling' | 'service'>;
 
 /**
  * ReplicaSet annotation that holds the `Shared` fields of the revision's spec. It is stored in the same write that
@@ -17,12 +17,12 @@ export type Shared = Pick<Spec, 'ports' | 'disruption' | 'autoscaling'>;
  */
 export const SHARED_ANNOTATION = 'sluice.dev/shared';
 
-export function sharedText({ ports, disruption, autoscaling }: Spec): string {
-  return canonicalJson({ ports, disruption, ...(autoscaling === undefined ? {} : { autoscaling }) });
+export function sharedText({ ports, disruption, autoscaling, service }: Spec): string {
+  return canonicalJson({ ports, disruption, ...(autoscaling && { autoscaling }), ...(service && { service }) });
 }
 
 /**
- * Returns a ReplicaSet's `SHARED_ANNOTATION`: the spec's ports, disruption and autoscaling settings, as JSON, from when
+ * Returns a ReplicaSet's `SHARED_ANNOTATION`: the spec's ports, disruption, autoscaling and Service settings, as JSON, from when
  * the ReplicaSet was last written.
  */
 export function sharedTextOf(replicaSet: ReplicaSet | undefined): string | undefined {
@@ -46,13 +46,13 @@ export function sharedBy(replicaSet: ReplicaSet | undefined): Shared | undefined
 
 function isShared(value: unknown): value is Shared {
   if (!isRecord(value) || !isRecord(value.disruption) || !Array.isArray(value.ports)) return false;
-  const { ports, disruption, autoscaling } = value;
+  const { ports, disruption, autoscaling, service = {} } = value;
   const named = ports.every((port) => isRecord(port) && typeof port.name === 'string' && isPort(port.containerPort));
   const numbered = ports.every((port) => port.servicePort === undefined || isPort(port.servicePort));
   const hasValidProtocols = ports.every((port) => ['undefined', 'string'].includes(typeof port.appProtocol));
   const budget = ['number', 'string'].includes(typeof disruption.maxUnavailable);
   const scaled = autoscaling === undefined || (isRecord(autoscaling) && isScale(autoscaling));
-  return named && numbered && hasValidProtocols && budget && scaled;
+  return named && numbered && hasValidProtocols && budget && scaled && isRecord(service);
 }
 
 function isRecord(value: unknown): value is Record<string, unknown> {

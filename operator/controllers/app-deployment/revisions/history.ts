@@ -1,4 +1,4 @@
-import type { AppDeploymentStatus } from '@sluice/api';
+import type { AppDeployment, AppDeploymentStatus } from '@sluice/api';
 import type { Revision } from './revisions.ts';
 
 /** The maximum length of `status.completedRevisions`. */
@@ -12,6 +12,12 @@ export function completedRevisions(
 ): string[] {
   const earlier = (status?.completedRevisions ?? inferredHistory(status, revisions)).filter((hash) => hash !== aborted);
   return [...new Set(stable === undefined ? earlier : [stable, ...earlier])].slice(0, MAX_COMPLETED);
+}
+
+/** Whether `revision` completed recently enough to be rolled out again without steps. */
+export function isInRollbackWindow({ spec, status }: AppDeployment, revision: string): boolean {
+  const [, ...earlier] = status?.completedRevisions ?? [];
+  return earlier.slice(0, spec.rollbackWindow?.revisions ?? 0).includes(revision);
 }
 
 /**

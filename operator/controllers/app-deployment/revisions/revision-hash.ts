@@ -79,7 +79,7 @@ function digest(content: unknown): string {
  */
 export function stableHash(status: AppDeployment['status'], specRevision: string): string | undefined {
   const { lastRollout, currentRevision, stableRevision, conditions = [] } = status ?? {};
-  if (lastRollout === undefined || lastRollout.aborted !== undefined) return stableRevision;
+  if (lastRollout === undefined || lastRollout.aborted !== undefined || lastRollout.withoutPods) return stableRevision;
   const isDraining = conditions.some(({ type, reason }) => type === 'Progressing' && reason === 'Draining');
   if (isDraining && specRevision !== currentRevision && specRevision !== stableRevision) return currentRevision;
   return stableRevision ?? (lastRollout.completionTime === undefined ? undefined : currentRevision);

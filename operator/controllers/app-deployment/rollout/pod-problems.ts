@@ -23,9 +23,19 @@ function crashText({ name, restartCount }: ContainerStatus): string {
   return `container ${name} has restarted ${restartCount} times.`;
 }
 
-/** Whether any container of the pod is in CrashLoopBackOff. */
-export function isCrashLooping({ status }: Pod): boolean {
-  return waitingOf(statusesOf(status)).some(({ reason }) => reason === 'CrashLoopBackOff');
+/** An init container often fails until a dependency is ready, and no client has reached its pod yet. */
+const INIT_RESTARTS = 3;
+
+/** Whether a container of the pod is in CrashLoopBackOff after at least `restartThreshold` restarts. */
+export function isCrashLooping({ status }: Pod, restartThreshold: number | undefined): boolean {
+  const anyLoops = (statuses: readonly ContainerStatus[] | undefined, restarts: number): boolean =>
+    (statuses ?? []).some(
+      ({ state, restartCount }) => state?.waiting?.reason === 'CrashLoopBackOff' && restartCount >= restarts,
+    );
+  return (
+    anyLoops(status?.initContainerStatuses, restartThreshold ?? INIT_RESTARTS) ||
+    anyLoops(status?.containerStatuses, restartThreshold ?? 0)
+  );
 }
 
 /** Like `podProblemOf`, but also reports normally transient states. Use it for a pod that has had enough time to start. */

@@ -111,7 +111,10 @@ function stalledWhy(
 /** Returns why a rollout has failed: a crash loop or an exceeded progress deadline. Undefined if it has not. */
 export function rolloutFailure(observed: Observed, current: Revision, pace: ExpectedPods): Abort | undefined {
   const own = observed.pods.filter((pod) => revisionOfPod(pod) === current.revision);
-  const crashing = own.find((pod) => podState(pod, pace.nowMs, observed.lostNodes) === 'live' && isCrashLooping(pod));
+  const threshold = observed.app.spec.rollback?.restartThreshold;
+  const crashing = own.find(
+    (pod) => podState(pod, pace.nowMs, observed.lostNodes) === 'live' && isCrashLooping(pod, threshold),
+  );
   if (crashing !== undefined) return { reason: 'PodsCrash', message: truncateMessage(`${podProblemOf(crashing)}`) };
   const message = stalledWhy(observed, current, pace);
   return message === undefined ? undefined : { reason: 'ProgressDeadlineExceeded', message };

@@ -3,27 +3,33 @@ import { rolloutActions } from '@sluice/contract';
 import { rfc3339 } from '@sluice/runtime';
 import { addOutcomes, noConnections } from '../drain/drain-report.ts';
 import type { Retirement } from '../drain/terminating-pods.ts';
+import { stableHash } from '../revisions/revision-hash.ts';
 import { type Revision, servedVersion } from '../revisions/revisions.ts';
 import { pendingAction } from './actions.ts';
 import type { Rollout, StepState } from './current-step.ts';
 
-/** Returns the latest rollout, or a new one if the spec describes another revision or an aborted rollout is retried. */
+/**
+ * Returns the latest rollout, or a new one if the spec describes another revision, an aborted rollout is retried, or a
+ * revision that was rolled out at zero replicas gets its first pods.
+ */
 export function currentRollout(
   app: AppDeployment,
   hash: string,
   revisions: readonly Revision[],
+  desired: number,
   nowMs: number,
 ): Rollout | undefined {
   const { lastRollout, currentRevision } = app.status ?? {};
-  const isRetried = lastRollout?.aborted !== undefined && pendingAction(app, hash) === rolloutActions.retry;
-  if (currentRevision === hash && !isRetried) return lastRollout;
+  const startsAgain =
+    lastRollout?.aborted === undefined
+      ? lastRollout?.withoutPods === true && desired > 0
+      : pendingAction(app, hash) === rolloutActions.retry;
   const from = servedVersion(revisions);
-  return {
-    ...(from === undefined ? {} : { from }),
-    to: app.spec.version,
-    startTime: rfc3339(nowMs),
-    connections: noConnections,
-  };
+  const started = { ...(from !== undefined && { from }), to: app.spec.version, startTime: rfc3339(nowMs) };
+  const rollout = currentRevision === hash && !startsAgain ? lastRollout : { ...started, connections: noConnections };
+  if (rollout === undefined || rollout.completionTime !== undefined || rollout.aborted !== undefined) return rollout;
+  const isUnproven = desired === 0 && hash !== stableHash(app.status, hash);
+  return isUnproven ? { ...rollout, withoutPods: true } : rollout;
 }
 
 /** Updates a rollout's status with its progress and the connections counted since the observed status. */

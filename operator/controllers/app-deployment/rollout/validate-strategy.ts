@@ -28,3 +28,9 @@ export function weightRejection(spec: Spec, { desired, maxSurge }: RolloutLimits
   if (step === undefined || isSplit(spec) || desired !== 1 || maxSurge > 0) return undefined;
   return `A canary step with weight ${step.weight} needs two pods, but one replica with maxSurge 0 allows only one. Increase spec.replicas or spec.strategy.rolling.maxSurge.`;
 }
+
+/** Returns why the preview Service cannot have the specified name, or undefined if it can. */
+export function previewRejection({ metadata: { name }, spec }: AppDeployment): string | undefined {
+  if (spec.strategy.blueGreen?.previewService !== name) return undefined;
+  return `spec.strategy.blueGreen.previewService names the application's own Service. Use another name, such as ${name}-preview.`;
+}

@@ -1,4 +1,5 @@
 import type { AppDeployment } from '@sluice/api';
+import { REVISION_LABEL } from '@sluice/contract';
 import { managedByLabel, OUR_PREFIX } from '../../children/labels.ts';
 import { appLabels, podSelector } from '../names.ts';
 
@@ -7,6 +8,7 @@ type Labels = Readonly<Record<string, string>>;
 
 const NAME_LABEL = 'app.kubernetes.io/name';
 const INSTANCE_LABEL = 'app.kubernetes.io/instance';
+const TEMPLATE_HASH_LABEL = 'pod-template-hash';
 /** The values of `app.kubernetes.io/name` by which Services and NetworkPolicies select Sluice's own pods. */
 const reservedNames = ['app-deployment', 'sequence-counter', 'order-book', 'order-book-backup'];
 
@@ -16,7 +18,10 @@ export function podLabelsOf(name: string, { template, version }: Spec, selector:
   // With the default name and another instance, the pods would look like those of another AppDeployment.
   const identity = (own[INSTANCE_LABEL] ?? name) === name ? appLabels(name) : {};
   const defaults = { ...managedByLabel, 'app.kubernetes.io/version': version, ...identity };
-  return { ...defaults, ...own, ...podSelector(name), ...selector };
+  // `matchLabelKeys` and the downward API refer to this label, which a Deployment sets to tell its revisions apart.
+  const usesHash = JSON.stringify(template?.spec ?? {}).includes(TEMPLATE_HASH_LABEL);
+  const hash = usesHash && { [TEMPLATE_HASH_LABEL]: selector[REVISION_LABEL] ?? '' };
+  return { ...defaults, ...own, ...hash, ...podSelector(name), ...selector };
 }
 
 /** Rejects labels and annotations that are reserved for the operator, or that identify the pods of another resource. */

@@ -35,6 +35,7 @@ test('a bare image becomes a drained, restricted pod', () => {
           image: 'sluice/drain:1',
           imagePullPolicy: 'IfNotPresent',
           args: ['install', '/sluice-drain'],
+          env: [{ name: 'SLUICE_POD_UID', valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.uid' } } }],
           volumeMounts: [{ name: 'sluice-drain', mountPath: '/sluice-drain' }],
           securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
         },

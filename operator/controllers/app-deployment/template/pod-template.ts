@@ -219,6 +219,9 @@ function installer(image: string, { containers: [app], securityContext: pod = {}
     image,
     imagePullPolicy: 'IfNotPresent',
     args: [drainAgent.install, DRAIN_FOLDER],
+    env: [
+      { name: drainAgent.podUidVariable, valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.uid' } } },
+    ],
     volumeMounts: [{ name: DRAIN_VOLUME, mountPath: DRAIN_FOLDER }],
     ...(resources === undefined ? {} : { resources }),
     // Pod Security admission must accept this container even if the app's containers set these fields individually.

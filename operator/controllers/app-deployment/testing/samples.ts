@@ -1,4 +1,5 @@
 import type { AppDeployment } from '@sluice/api';
+import type { DrainReport } from '../drain/drain-report.ts';
 
 type Spec = AppDeployment['spec'];
 
@@ -23,4 +24,9 @@ export function sampleApp(spec: Partial<Spec> = {}): AppDeployment {
       ...spec,
     },
   };
+}
+
+/** Returns the live report of a drain that has waited `seconds` for `open` busy connections. */
+export function holding(open: number, seconds: number): DrainReport {
+  return { phase: 'holding', drained: 0, closedByApp: 0, open, idle: 0, oldestSeconds: seconds, deadlineSeconds: 300 };
 }

@@ -1,6 +1,7 @@
 import type { AppDeployment, ConnectionOutcomes } from '@sluice/api';
 import { REVISION_LABEL, ROLLOUT_ACTION_ANNOTATION } from '@sluice/contract';
 import {
+  controllerReference,
   HorizontalPodAutoscaler,
   type Ingress,
   type KubeObject,
@@ -57,6 +58,8 @@ export class SimulatedCluster {
   readonly lostNodes = new Set<string>();
   /** Results of the analysis metrics in the spec. */
   measured = new Map<string, Measurement>();
+  /** The reports that the agents of draining pods serve, by pod name. */
+  readonly drainReports = new Map<string, DrainReport>();
   /** The outcomes that terminated pods reported, by pod name. The totals in the status must match them. */
   readonly ended = new Map<string, ConnectionOutcomes>();
   behavior: (version: string) => Behavior;
@@ -126,7 +129,7 @@ export class SimulatedCluster {
       ingress: this.ingress,
       hasGateways: this.hasGateways,
       hostConflicts: hostConflictsOf(this.app, this.neighbors),
-      live: new Map<string, DrainReport>(),
+      live: this.drainReports,
       lostNodes: this.lostNodes,
       drainImage: 'sluice/drain:1',
       measured: this.measured,
@@ -164,6 +167,7 @@ export class SimulatedCluster {
       ...planned.delete.map((one) => () => this.delete(one.object, one.gracePeriodSeconds)),
       () => this.write(planned),
       ...planned.after.flatMap(({ kind, pods }) => {
+        if (kind === 'ShortenDrains') return [];
         const perform = { ReleasePods: this.release, AdmitClients: this.admit, LabelPods: this.label }[kind];
         return pods.map((pod) => () => perform.call(this, pod));
       }),
@@ -301,7 +305,14 @@ export class SimulatedCluster {
     this.serial += 1;
     const name = `${replicaSet.metadata.name}-${this.serial}`;
     const template = structuredClone(replicaSet.spec?.template);
-    const metadata = { ...template?.metadata, name, uid: `uid-${this.serial}`, resourceVersion: String(this.serial) };
+    const metadata = {
+      ...template?.metadata,
+      name,
+      creationTimestamp: rfc3339(this.nowMs),
+      ownerReferences: [controllerReference(replicaSet)],
+      uid: `uid-${this.serial}`,
+      resourceVersion: String(this.serial),
+    };
     const pod = { apiVersion: 'v1', kind: 'Pod', metadata, spec: template?.spec, status: { phase: 'Pending' } };
     this.pods.set(name, pod as unknown as Pod);
   }

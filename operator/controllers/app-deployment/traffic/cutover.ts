@@ -30,3 +30,14 @@ export function exclusiveRevision(
       : active.ready >= Math.max(1, limits.desired) && others.some(staysReady);
   return isExclusive ? active.revision : undefined;
 }
+
+/**
+ * Restricts a pod selector to the `exclusive` revision, if there is one. The Service, the PodDisruptionBudget and the
+ * scale subresource all use it, so that a pod without traffic never counts as serving.
+ */
+export function narrowed(
+  selector: Readonly<Record<string, string>>,
+  exclusive: string | undefined,
+): Record<string, string> {
+  return { ...selector, ...(exclusive !== undefined && { [REVISION_LABEL]: exclusive }) };
+}

@@ -1,0 +1,26 @@
+import type { Pod } from '@sluice/runtime';
+import type { Model } from '../assess.ts';
+import type { Observed } from '../observe.ts';
+import { revisionOfPod } from '../pods.ts';
+
+/** Tells the drain agents of `pods` to end their drains `seconds` after they began. */
+export interface ShortenDrains {
+  readonly kind: 'ShortenDrains';
+  readonly pods: readonly Pod[];
+  readonly seconds: number;
+}
+
+const ABORT_DEADLINE_SECONDS = 30;
+
+/**
+ * Returns the effect that moves clients off an aborted revision. Kubernetes cannot shorten a running preStop hook, so
+ * the agents are told directly.
+ */
+export function shortenedDrains({ app, pods, live }: Observed, { hash, stepState }: Model): ShortenDrains[] {
+  if (stepState.rollbackTarget === undefined) return [];
+  const { abortDeadlineSeconds: seconds = ABORT_DEADLINE_SECONDS } = app.spec.drain;
+  const late = pods.filter(
+    (pod) => revisionOfPod(pod) === hash && (live.get(pod.metadata.name)?.deadlineSeconds ?? 0) > seconds,
+  );
+  return late.length === 0 ? [] : [{ kind: 'ShortenDrains', pods: late, seconds }];
+}

@@ -1,0 +1,52 @@
+import { rfc3339 } from '@sluice/runtime';
+import { expect, test } from 'vitest';
+import { holding } from '../testing/samples.ts';
+import { condition, running } from '../testing/settled.ts';
+import type { SimulatedCluster } from '../testing/simulated-cluster.ts';
+import { canary, manual, release, rollOut } from '../testing/strategies.ts';
+
+/** Advances the rollout while no draining pod terminates. Each has one connection that has been busy for `seconds`. */
+function holdDrains(cluster: SimulatedCluster, seconds = 0): void {
+  for (let round = 0; round < 6; round++) {
+    cluster.reconcile();
+    cluster.replicaSetController();
+    for (const { metadata } of cluster.live()) cluster.kubelet(metadata.name);
+    for (const { metadata } of cluster.draining()) cluster.drainReports.set(metadata.name, holding(1, seconds));
+  }
+}
+
+const deadlines = ({ app }: SimulatedCluster) =>
+  app.status?.revisions?.flatMap(({ draining = [] }) => draining.map(({ deadlineTime }) => deadlineTime));
+
+test('the status names busy connections and the remedy, once they prolong a drain', () => {
+  const cluster = running({ replicas: 1 });
+  release(cluster, 'v2');
+  holdDrains(cluster, 29);
+  expect(condition(cluster, 'Progressing')?.message).toBe('All replicas are ready; 1 pod is draining.');
+  holdDrains(cluster, 30);
+  expect(condition(cluster, 'Progressing')?.message).toMatch(/1 connection is still busy.*mode to Request/);
+});
+
+test('only the drains of an aborted revision are shortened, until their agents confirm it', () => {
+  const cluster = running({ replicas: 2, strategy: canary(manual(50)) });
+  release(cluster, 'v2');
+  holdDrains(cluster);
+  expect([cluster.draining().length, cluster.reconcile().after]).toEqual([1, []]);
+  cluster.requestAction('abort');
+  holdDrains(cluster);
+  const aborted = cluster.draining().at(-1) ?? expect.unreachable();
+  expect(aborted.metadata.labels?.['app.kubernetes.io/version']).toBe('v2');
+  expect(cluster.reconcile().after).toEqual([{ kind: 'ShortenDrains', pods: [aborted], seconds: 30 }]);
+  cluster.drainReports.set(aborted.metadata.name, { ...holding(1, 0), deadlineSeconds: 30 });
+  expect(cluster.reconcile().after).toEqual([]);
+  expect(deadlines(cluster)).toEqual([30_000, 300_000].map((ms) => rfc3339(cluster.nowMs + ms)));
+});
+
+test('the deadline of a pod that was deleted with a short grace period is the end of that period', () => {
+  const cluster = running({ replicas: 1 });
+  rollOut(cluster, 'v2');
+  const deletionTimestamp = rfc3339(cluster.nowMs + 20_000);
+  Object.assign(cluster.live()[0]?.metadata ?? {}, { deletionTimestamp, deletionGracePeriodSeconds: 20 });
+  cluster.reconcile();
+  expect(deadlines(cluster)).toEqual([deletionTimestamp]);
+});
