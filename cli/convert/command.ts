@@ -1,21 +1,30 @@
 /** The `kubectl sluice convert` subcommand. */
+
+import { AppDeployment } from '@sluice/api';
+import { Option } from 'commander';
 import type { Plugin } from '../plugin/plugin.ts';
-import type { Invocation } from '../plugin/session.ts';
+import { getNamed } from '../plugin/references.ts';
+import type { Invocation, Session } from '../plugin/session.ts';
+import { listRevisions } from '../rollout/execute.ts';
 import type { ConvertOptions } from './convert.ts';
 import { type ConvertResult, convertAll } from './convert-all.ts';
 import { readFiles, readNamespace } from './sources.ts';
+import { convertToDeployment } from './to-deployment.ts';
 
 /** Exit code for a Deployment with settings that an AppDeployment does not support. */
 const EXIT_UNSUPPORTED = 4;
 
 interface Flags extends ConvertOptions {
   readonly filename?: readonly string[];
+  readonly to: string;
 }
 
 export function addConvertCommand({ program, localAction }: Plugin): void {
   const command = program
     .command('convert')
-    .description('Print the AppDeployment that replaces a Deployment and its Service, and report the differences.')
+    .description(
+      'Print the AppDeployment that replaces a Deployment and its Service, or the reverse, and report the differences.',
+    )
     .argument('[deployment]', 'name of the Deployment; with --filename, the default is every Deployment in the input')
     .option(
       '-f, --filename <path>',
@@ -24,23 +33,35 @@ export function addConvertCommand({ program, localAction }: Plugin): void {
     )
     .option('--name <name>', 'name of the AppDeployment (default: the name of the Service)')
     .option('--container <name>', 'container whose image becomes spec.image (default: the main container)')
+    .addOption(
+      new Option(
+        '--to <kind>',
+        'kind to convert to; with "deployment", the argument names an AppDeployment in the cluster',
+      )
+        .choices(['appdeployment', 'deployment'])
+        .default('appdeployment'),
+    )
     .addHelpText(
       'after',
       `\nChanges nothing in the cluster. Exits with 0 after a conversion, even with warnings, with 1 if the input cannot be read,\nand with ${EXIT_UNSUPPORTED} if a Deployment has a setting that is not supported. The other Deployments are still printed.`,
     );
   command.action(
-    localAction(async (invocation, argument: string | undefined, flags: Flags) => {
+    localAction(async (invocation, argument: string | undefined, { to, ...flags }: Flags) => {
+      const isReverse = to === 'deployment';
+      if (isReverse && (argument === undefined || (flags.filename ?? flags.name ?? flags.container) !== undefined)) {
+        command.error(
+          'error: --to deployment needs the name of an AppDeployment, and takes no --filename, --name or --container',
+        );
+      }
       if (argument === undefined && flags.filename === undefined) {
         command.error('error: specify the name of a Deployment or --filename');
       }
       if (flags.filename !== undefined && invocation.flags.context !== undefined) {
         command.error('error: --context cannot be used with --filename, which does not read from a cluster');
       }
-      const { yaml, refused, report } = await convert(
-        invocation,
-        argument?.replace(/^deploy(ments?)?(\.apps)?\//, ''),
-        flags,
-      );
+      const { yaml, refused, report } = await (isReverse
+        ? invocation.withSession((session) => convertBack(session, argument ?? ''))
+        : convert(invocation, argument?.replace(/^deploy(ments?)?(\.apps)?\//, ''), flags));
       invocation.writeDocument(yaml ?? '');
       invocation.progress(report);
       return refused.length > 0 ? EXIT_UNSUPPORTED : 0;
@@ -51,7 +72,7 @@ export function addConvertCommand({ program, localAction }: Plugin): void {
 async function convert(
   { flags, withSession }: Invocation,
   deployment: string | undefined,
-  { filename, ...options }: Flags,
+  { filename, ...options }: Omit<Flags, 'to'>,
 ): Promise<ConvertResult> {
   const request = {
     ...options,
@@ -62,4 +83,9 @@ async function convert(
   return withSession(async ({ client, namespace, warn }) => {
     return convertAll(await readNamespace(client, namespace, warn), { ...request, namespace });
   });
+}
+
+async function convertBack(session: Session, name: string): Promise<ReturnType<typeof convertToDeployment>> {
+  const app = await getNamed(session, AppDeployment, name);
+  return convertToDeployment(app, await listRevisions(session.client, app));
 }

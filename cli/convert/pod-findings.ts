@@ -6,8 +6,8 @@ import { drainAgent } from '@sluice/contract';
 import { error, type Finding, note, warning } from './findings.ts';
 import type { Container, Labels, PodSpec } from './inputs.ts';
 
-const DRAIN_NAME = 'sluice-drain';
-const RESERVED_PREFIX = 'sluice.dev/';
+export const DRAIN_NAME = 'sluice-drain';
+export const RESERVED_PREFIX = 'sluice.dev/';
 const reservedAppNames = ['app-deployment', 'sequence-counter', 'order-book', 'order-book-backup'];
 
 export interface PodFacts {

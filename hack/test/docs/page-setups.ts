@@ -147,7 +147,7 @@ export const pageSetups: Readonly<Record<string, PageSetup>> = {
   'app-deployment/migration.md': {
     before: ['kubectl create deployment shop --image=shop', 'kubectl expose deployment shop --port=80'],
     rejection: 'NameTaken',
-    notRun: { 'kubectl wait': NEEDS_PODS },
+    notRun: { 'kubectl wait': NEEDS_PODS, 'kubectl sluice convert shop --to': NEEDS_PODS },
   },
   'app-deployment/rollback.md': {
     existing: ['AppDeployment'],
