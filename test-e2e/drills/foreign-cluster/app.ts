@@ -16,7 +16,8 @@ const key = { namespace: NAMESPACE, name: 'shop' };
  */
 export async function convertAndRollOut(cluster: ForeignCluster, release: Release, step: Step): Promise<number> {
   const { env } = cluster;
-  const plugin = (...args: string[]): Promise<string> => run(release.plugin, [...args, '-n', NAMESPACE], { env });
+  const plugin = (...args: string[]): Promise<string> =>
+    run(process.execPath, [release.plugin, ...args, '-n', NAMESPACE], { env });
   step.update('starting the Deployment');
   const manifests = await readFile(join(import.meta.dirname, 'shop.yaml'), 'utf8');
   await cluster.apply(manifests.replace('image: IMAGE', `image: ${release.appImage}`));
