@@ -63,6 +63,6 @@ drill('an upgrade of the operator restarts no pod and fails no request', ['opera
   // A failed run leaves everything in place for inspection.
   await uninstall();
   await during(screen, 'operator', async (step) =>
-    installOperator(kubectl, await operatorImages(step, { load: false }), step),
+    installOperator(kubectl, await operatorImages(step, { load: true }), step),
   );
 });

@@ -51,7 +51,7 @@ describe('kubectl explain', () => {
     ['appd.spec.drain', 'Connection draining: how a terminating pod is kept running'],
     [
       'appd.spec.drain.deadlineSeconds',
-      'connections that are still open are reported as severedByDeadline. Default: 300.',
+      'are reported as severedByDeadline, unless the application closes them before it exits. Default: 300.',
     ],
     ['appd.status.conditions', 'Latest observations of the state of the resource.'],
   ] as const)('%s contains: %s', async ([field, sentence]) => {
