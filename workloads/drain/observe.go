@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"os/exec"
 	"slices"
@@ -16,8 +17,9 @@ const (
 	// observeInterval is the minimum time between samples. An app takes a few milliseconds between closing its last
 	// connection and exiting, and a sample must fall in that gap.
 	observeInterval = time.Millisecond
-	// Between samples of the sockets, the observer sleeps for at least observeShare times the duration of the last
-	// sample. The observer runs only during the app's shutdown.
+	// Between samples of the sockets, the observer sleeps for at least observeShare times the duration of the fastest
+	// sample. A slow sample on a busy node must not prolong the sleep, or the app could close its connections and exit
+	// unobserved. The observer runs only during the app's shutdown.
 	observeShare = 4
 	// observeSingly is the maximum number of connections that are queried individually. For more, the whole socket
 	// table is read.
@@ -50,12 +52,14 @@ func observeShutdown(o observeOptions) error {
 		return err
 	}
 	total, handedOver := state.Open+state.ClosedByApp, keys(conns)
+	fastest := time.Duration(math.MaxInt64)
 	for first := true; state.Open > 0; first = false {
 		sampledAt := time.Now()
 		open, err := countOpen(sockets, o.ports, handedOver)
 		if err != nil {
 			return err
 		}
+		fastest = min(fastest, time.Since(sampledAt))
 		// Check whether the app is exiting only after counting the connections. If it is not exiting yet, its exit
 		// cannot have closed the ones that disappeared.
 		if exiting, err := o.app.isExiting(); err != nil || exiting {
@@ -74,7 +78,7 @@ func observeShutdown(o observeOptions) error {
 		if first {
 			o.ready()
 		}
-		time.Sleep(max(observeInterval, observeShare*time.Since(sampledAt)))
+		time.Sleep(max(observeInterval, observeShare*fastest))
 	}
 	return nil
 }
