@@ -88,6 +88,11 @@ drill(
       });
     });
 
+    // A connection that closes before its pod's agent has started is not interrupted, but is not counted either.
+    await forEachApp('connections counted', (app) => {
+      const open = (): number | undefined => held[apps.indexOf(app)]?.ledger().open;
+      return app.reaches('the status counts every open connection', ({ status }) => status?.openConnections === open());
+    });
     const ledgers = await during(screen, 'connections closed', () => Promise.all(held.map((one) => one.release())));
     const reports = await forEachApp('connection reports', async (app) => {
       const { status } = await app.reaches('the rollout of version 2', progressIs('RolloutComplete'));
