@@ -5,6 +5,7 @@ import { addConvertCommand } from './convert/command.ts';
 import { addCounterCommands } from './counter/command.ts';
 import { addDashboardCommand } from './dashboard/command.ts';
 import { addFleetCommand } from './fleet/command.ts';
+import { addInjectCommands } from './inject/command.ts';
 import { addLogsCommand } from './logs/command.ts';
 import type { CommandGroup } from './plugin/plugin.ts';
 import { addReportCommand } from './report/command.ts';
@@ -24,6 +25,7 @@ export const commandGroups: readonly CommandGroup[] = [
   addBookCommands,
   addBackupCommands,
   addCounterCommands,
+  addInjectCommands,
   addConvertCommand,
   addReportCommand,
   addVersionCommand,

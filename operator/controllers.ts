@@ -5,6 +5,8 @@ import type { Measure } from './controllers/app-deployment/rollout/prometheus.ts
 import { backupController } from './controllers/backup/controller.ts';
 import type { PodSecurityIds } from './controllers/children/pod-security.ts';
 import { fleetUpgradeController } from './controllers/fleet-upgrade/controller.ts';
+import { injectedDrainController } from './controllers/injected-drain/controller.ts';
+import type { DrainLog } from './controllers/injected-drain/drain-log.ts';
 import { orderBookController } from './controllers/order-book/controller.ts';
 import { sequenceCounterController } from './controllers/sequence-counter/controller.ts';
 
@@ -18,6 +20,8 @@ export interface ControllersOptions {
   readonly excluded?: ReadonlySet<string>;
   /** Who chooses the user and group IDs of workload pods. Default: `fixed`. */
   readonly podSecurityIds?: PodSecurityIds;
+  /** Receives the drains of pods with an injected agent. */
+  readonly drains?: DrainLog;
 }
 
 /** All controllers of the operator. */
@@ -28,6 +32,7 @@ export function controllers(options: ControllersOptions): Controller[] {
     sequenceCounterController({ ...options, fleetUpgrades }),
     orderBookController({ ...options, fleetUpgrades }),
     backupController(options),
+    injectedDrainController(options),
     ...(fleetUpgrades ? [fleetUpgradeController(options)] : []),
   ];
 }

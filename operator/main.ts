@@ -11,12 +11,16 @@ import {
   isQuarantined,
   type ManagerOptions,
   Node,
+  Pod,
   runManager,
   systemClock,
   terminationSignal,
 } from '@sluice/runtime';
 import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
 import { prometheus } from './controllers/app-deployment/rollout/prometheus.ts';
+import { INJECTED_DRAIN } from './controllers/injected-drain/controller.ts';
+import { DrainLog } from './controllers/injected-drain/drain-log.ts';
+import { registerInjectedDrainMetrics } from './controllers/injected-drain/metrics.ts';
 import { controllers } from './controllers.ts';
 import { exitOf } from './exit.ts';
 import { type OperatorFlags, readFlags, UsageError } from './flags.ts';
@@ -36,8 +40,10 @@ async function main(args: readonly string[]): Promise<void> {
   const signal = terminationSignal((reason) => log.info({ reason }, 'stopping'));
   // Namespace-scoped permissions do not cover cluster-scoped resources such as nodes.
   const nodes = flags.watchNamespaces === undefined;
+  const drains = new DrainLog(systemClock);
   const onReady: ManagerOptions['onReady'] = ({ cache, caches }) => {
     registerResourceMetrics(registry, () => allResources(cache));
+    registerInjectedDrainMetrics(registry, () => drains.summarize(caches.get(INJECTED_DRAIN)?.list(Pod, '') ?? []));
     // Only the AppDeployment controller watches nodes.
     if (nodes) registerNodeMetrics(registry, () => caches.get('appdeployment')?.list(Node, '') ?? []);
   };
@@ -48,6 +54,7 @@ async function main(args: readonly string[]): Promise<void> {
     const work = controllers({
       catalog,
       nodes,
+      drains,
       excluded: new Set(excludeNamespaces),
       podSecurityIds: flags.podSecurityIds,
       ...(prometheusUrl !== undefined && { measure: prometheus(prometheusUrl, systemClock, prometheusAccess) }),

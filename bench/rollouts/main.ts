@@ -21,10 +21,10 @@ import { CONTEXT } from '../../hack/local/cluster/env.ts';
 import { openPort, openPortName } from '../../hack/local/deploy/expose.ts';
 import { kubectlFor } from '../../hack/local/deploy/kubectl.ts';
 import { countOf } from '../../hack/test/flags.ts';
+import { startArgoRollouts } from '../../hack/test/servers/controllers.ts';
 import { noisyNeighborWarnings } from '../../test-e2e/fixtures/noisy-neighbors.ts';
 import { prepareCluster } from '../../test-e2e/fixtures/prepare-cluster.ts';
 import { type HeldConnections, holdConnections } from '../../workloads/node-app/testing/load/hold-connections.ts';
-import { startArgoRollouts } from './argo.ts';
 import { servers, serversImage } from './image.ts';
 
 type Language = keyof typeof servers;

@@ -2,13 +2,15 @@
 
 import { AppDeployment } from '@sluice/api';
 import { Option } from 'commander';
+import { parseManifests } from '../manifests/manifest-files.ts';
+import { readInputs } from '../manifests/read-inputs.ts';
 import type { Plugin } from '../plugin/plugin.ts';
 import { getNamed } from '../plugin/references.ts';
 import type { Invocation, Session } from '../plugin/session.ts';
 import { listRevisions } from '../rollout/execute.ts';
 import type { ConvertOptions } from './convert.ts';
 import { type ConvertResult, convertAll } from './convert-all.ts';
-import { readFiles, readNamespace } from './sources.ts';
+import { readNamespace } from './sources.ts';
 import { convertToDeployment } from './to-deployment.ts';
 
 /** Exit code for a Deployment with settings that an AppDeployment does not support. */
@@ -79,7 +81,7 @@ async function convert(
     ...(deployment !== undefined && { deployment }),
     ...(flags.namespace !== undefined && { namespace: flags.namespace }),
   };
-  if (filename !== undefined) return convertAll(await readFiles(filename), request);
+  if (filename !== undefined) return convertAll(await readInputs(filename, parseManifests), request);
   return withSession(async ({ client, namespace, warn }) => {
     return convertAll(await readNamespace(client, namespace, warn), { ...request, namespace });
   });

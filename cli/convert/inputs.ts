@@ -81,8 +81,13 @@ export function inputsOf(manifests: readonly Manifest[]): Inputs {
   return inputs;
 }
 
+/** Returns the malformed fields of a workload's `spec.template`. */
+export function templateProblems(template: unknown): string[] {
+  return shapeProblems(template, shapes.deployment['spec!']['template!'], 'spec.template');
+}
+
 /** Returns `<API group>/<kind>`. */
-function typeOf({ apiVersion, kind }: Manifest): string {
+export function typeOf({ apiVersion, kind }: Manifest): string {
   return `${String(apiVersion).split('/').slice(0, -1).join('/')}/${kind}`;
 }
 

@@ -2,11 +2,12 @@
  * Reports pod settings that an AppDeployment rejects or treats differently. The controller stops at its first
  * rejection and is not part of the CLI, so convert.test.ts checks that both reject the same templates.
  */
+
 import { drainAgent } from '@sluice/contract';
+import { DRAIN_NAME } from '@sluice/drain';
 import { error, type Finding, note, warning } from './findings.ts';
 import type { Container, Labels, PodSpec } from './inputs.ts';
 
-export const DRAIN_NAME = 'sluice-drain';
 export const RESERVED_PREFIX = 'sluice.dev/';
 const reservedAppNames = ['app-deployment', 'sequence-counter', 'order-book', 'order-book-backup'];
 

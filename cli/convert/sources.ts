@@ -1,7 +1,4 @@
-/** Reads the objects to convert from files or from a cluster. */
-import { readdir, readFile, stat } from 'node:fs/promises';
-import { join } from 'node:path';
-import { buffer } from 'node:stream/consumers';
+/** Reads the objects to convert from a cluster. */
 import {
   apiVersionOf,
   Deployment,
@@ -12,29 +9,7 @@ import {
   type Resource,
   Service,
 } from '@sluice/runtime';
-import { DeployError } from '../errors.ts';
-import { type Manifest, parseManifests } from '../manifests/manifest-files.ts';
-
-/** Reads files, the YAML and JSON files in directories, and standard input for `-`. */
-export async function readFiles(paths: readonly string[]): Promise<Manifest[]> {
-  const manifests: Manifest[] = [];
-  for (const path of new Set(paths)) {
-    if (path === '-') manifests.push(...parseManifests(await buffer(process.stdin), 'standard input'));
-    else for (const file of await filesAt(path)) manifests.push(...parseManifests(await readFile(file), file));
-  }
-  return manifests;
-}
-
-async function filesAt(path: string): Promise<string[]> {
-  const entry = await stat(path).catch(() => undefined);
-  if (entry === undefined)
-    throw new DeployError(`cannot find ${path}. Pass a file, a directory or - for standard input`);
-  if (!entry.isDirectory()) return [path];
-  return (await readdir(path))
-    .filter((name) => /\.(ya?ml|json)$/.test(name))
-    .sort()
-    .map((name) => join(path, name));
-}
+import type { Manifest } from '../manifests/manifest-files.ts';
 
 /** Reads the relevant objects of a namespace. `warn` is called for an optional kind that the user may not list. */
 export async function readNamespace(

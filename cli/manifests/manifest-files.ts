@@ -29,6 +29,17 @@ const kubectlScalars: ScalarTag[] = [
  * the file cannot be parsed.
  */
 export function parseManifests(bytes: Uint8Array, source: string): Manifest[] {
+  return parseDocuments(bytes, source).flatMap(({ value }) => objectsIn(withoutNulls(value)));
+}
+
+export interface ManifestDocument {
+  /** The document as it was written, starting with `---` and ending with a line feed. */
+  readonly text: string;
+  readonly value: unknown;
+}
+
+/** Like `parseManifests`, but returns every document as it is. */
+export function parseDocuments(bytes: Uint8Array, source: string): ManifestDocument[] {
   const text = decode(bytes, source);
   const lineCounter = new LineCounter();
   const documents = parseAllDocuments(text, {
@@ -41,7 +52,7 @@ export function parseManifests(bytes: Uint8Array, source: string): Manifest[] {
     prettyErrors: false,
     lineCounter,
   });
-  return documents.flatMap((document) => {
+  return documents.map((document) => {
     const [error] = document.errors;
     if (error !== undefined) {
       const remedy = text.includes('{{') ? '. If it is a Helm template, render it with "helm template" first' : '';
@@ -49,7 +60,8 @@ export function parseManifests(bytes: Uint8Array, source: string): Manifest[] {
       throw new DeployError(`${source}, line ${line}: invalid YAML: ${error.message}${remedy}`);
     }
     try {
-      return objectsIn(withoutNulls(document.toJS()));
+      const own = text.slice(document.range[0], document.range[2]).replace(/^(?!---\s)/, '---\n');
+      return { text: own.replace(/(?<!\n)$/, '\n'), value: document.toJS() };
     } catch (failure) {
       throw new DeployError(`${source}: invalid YAML: ${(failure as Error).message}`);
     }
@@ -80,7 +92,7 @@ function objectsIn(value: unknown): Manifest[] {
 /** Maps in which the API server reads a null value as an empty string. */
 const stringMaps = ['labels', 'annotations', 'matchLabels', 'nodeSelector'];
 
-function withoutNulls(value: unknown, field = ''): unknown {
+export function withoutNulls(value: unknown, field = ''): unknown {
   if (Array.isArray(value)) return value.filter((item) => item !== null).map((item) => withoutNulls(item));
   if (!isObject(value)) return value;
   const entries = Object.entries(value).flatMap(([key, item]) => {

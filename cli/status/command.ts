@@ -13,6 +13,7 @@ import { showView, type View } from '../plugin/view.ts';
 import { type Assessment, hasProblem } from './assess.ts';
 import { type Finding, isProblem, withFlags } from './finding.ts';
 import { readFleetUpgrades } from './fleet-upgrade.ts';
+import { injectedKind, readInjectedWorkloads } from './injected-workloads.ts';
 import { type Assessments, readAssessments, readOperatorAssessments } from './read-assessments.ts';
 import { renderAssessments } from './render.ts';
 
@@ -23,7 +24,10 @@ export function addStatusCommand({ program, action }: Plugin): void {
   program
     .command('status')
     .description('Explain the state of a resource, its cause and the next step.')
-    .argument('[resource]', 'KIND/NAME, NAME, pod/NAME, KIND or "operator" (default: all resources that run pods)')
+    .argument(
+      '[resource]',
+      'KIND/NAME, NAME, pod/NAME, KIND or "operator" (default: all resources that run pods, and all workloads with the drain agent)',
+    )
     .argument('[name]', 'name of the resource, after KIND')
     .addOption(allNamespacesOption())
     .addOption(watchOption())
@@ -60,12 +64,27 @@ async function select(
     return { items, notChecked: [], isList: name === undefined };
   }
   const namespace = allNamespaces ? '' : session.namespace;
-  const isList = argument === undefined || findKind(argument) !== undefined;
+  const isList = argument === undefined || (findKind(argument) ?? injectedKind(argument)) !== undefined;
   if (!isList && allNamespaces) throw new UsageError('--all-namespaces cannot be used with a name. Use --namespace');
+  if (injectedKind(kind) !== undefined) {
+    const injected = await readInjectedWorkloads(session.client, { namespace, kind: injectedKind(kind), name });
+    const cause = injected.notChecked.map((failure) => `. Not checked: ${failure}`).join('');
+    if (!isList && injected.items.length === 0)
+      throw new Error(`found no pod of ${argument} with the drain agent in namespace ${namespace}${cause}`);
+    return { ...injected, isList };
+  }
   const resources = isList
     ? await listResources(session.client, namespace, argument === undefined ? undefined : [argument])
     : [await findResource(session, argument)];
-  return { ...(await readAssessments(session, { namespace, readsCertificates: true }, resources)), isList };
+  const parts = [
+    await readAssessments(session, { namespace, readsCertificates: true }, resources),
+    ...(argument === undefined ? [await readInjectedWorkloads(session.client, { namespace })] : []),
+  ];
+  return {
+    items: parts.flatMap(({ items }) => items),
+    notChecked: [...new Set(parts.flatMap(({ notChecked }) => notChecked))],
+    isList,
+  };
 }
 
 /** Adds log excerpts, and the flags without which a suggested command would run against another cluster. */

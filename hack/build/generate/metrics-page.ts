@@ -1,4 +1,5 @@
 import type { MetricDefinition, MetricDefinitions } from '@sluice/runtime/telemetry';
+import { injectedDrainMetrics } from '../../../operator/controllers/injected-drain/metrics.ts';
 import { nodeMetrics } from '../../../operator/node-metrics.ts';
 import { resourceMetrics } from '../../../operator/resource-metrics.ts';
 import { controllerMetrics } from '../../../operator/runtime/controller/metrics.ts';
@@ -33,6 +34,12 @@ const sections: readonly Section[] = [
     about:
       'These metrics reflect the status of every AppDeployment, SequenceCounter and OrderBook. All operator pods export the same values, so take the `max` across pods before you sum them.',
     metrics: all(resourceMetrics),
+  },
+  {
+    title: 'Operator: injected workloads',
+    about:
+      'For [workloads with an injected drain agent](../app-deployment/drain-injection.md). Only the leader counts connections.',
+    metrics: all(injectedDrainMetrics),
   },
   { title: 'Operator: nodes', about: 'Exported unless `--watch-namespaces` is set.', metrics: all(nodeMetrics) },
   {

@@ -30,8 +30,13 @@ export function kindConfig(): string {
     kind: 'Cluster',
     apiVersion: 'kind.x-k8s.io/v1alpha4',
     networking: { serviceSubnet: SERVICE_SUBNET },
-    // This feature gate copies a node's region and zone labels to its pods. Kubernetes 1.35 enables it by default.
-    featureGates: { PodTopologyLabelsAdmission: true },
+    featureGates: {
+      // Copies a node's region and zone labels to its pods. Kubernetes 1.35 enables it by default.
+      PodTopologyLabelsAdmission: true,
+      // Injects the drain agent into annotated pods. Kubernetes 1.36 enables it by default.
+      MutatingAdmissionPolicy: true,
+    },
+    runtimeConfig: { 'admissionregistration.k8s.io/v1beta1': 'true' },
     kubeadmConfigPatches: [withoutLeaderElection],
     nodes: [
       {

@@ -147,6 +147,9 @@ function startApiServer({ directory, apiServer, ports, apiServerFlags }: Setting
     `--token-auth-file=${join(directory, 'tokens.csv')}`,
     '--authorization-mode=RBAC',
     '--allow-privileged=true',
+    // MutatingAdmissionPolicy is disabled by default before Kubernetes 1.36.
+    '--feature-gates=MutatingAdmissionPolicy=true',
+    '--runtime-config=admissionregistration.k8s.io/v1beta1=true',
     ...apiServerFlags,
   ];
   return startServer('kube-apiserver', command, directory);

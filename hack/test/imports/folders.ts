@@ -12,6 +12,7 @@ const folder = (why: string, ...imports: string[]): Folder => ({ why, imports })
 const contract = 'operator/contract';
 const runtime = 'operator/runtime';
 const api = 'operator/api';
+const drain = 'operator/drain';
 const kit = 'workloads/kit';
 const product = ['operator', 'workloads', 'cli'];
 const kind = folder(
@@ -19,6 +20,7 @@ const kind = folder(
   contract,
   runtime,
   api,
+  drain,
   './sanitize-text.ts',
   './children',
   './framework',
@@ -106,6 +108,12 @@ export const folders: Readonly<Record<string, Folder>> = {
     'The API schemas are the source of the types, CRDs and reference pages, and contain no controller logic.',
     runtime,
   ),
+  [drain]: folder(
+    'Adds the drain agent to pods and reads its reports, for both the operator and the CLI.',
+    contract,
+    runtime,
+    api,
+  ),
   'operator/controllers/sanitize-text.ts': folder(
     'Sanitizes untrusted text for status fields and events, and has no dependencies.',
   ),
@@ -127,6 +135,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   'operator/controllers/app-deployment': kind,
   'operator/controllers/sequence-counter': kind,
   'operator/controllers/order-book': kind,
+  'operator/controllers/injected-drain': kind,
   'operator/controllers/backup': kind,
   'operator/controllers/fleet-upgrade': kind,
   operator: folder(
@@ -266,7 +275,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   ),
 
   'cli/screen': folder('The progress display does not depend on the tasks that it shows.', runtime),
-  cli: folder('The CLI uses only the Kubernetes API and does not import controllers.', contract, runtime, api),
+  cli: folder('The CLI uses only the Kubernetes API and does not import controllers.', contract, runtime, api, drain),
   'workloads/http-client': folder('Code shared by the client libraries does not depend on a specific service.'),
   'workloads/order-book-client': folder(
     'The order book client depends only on the HTTP API, not on server code.',
@@ -290,6 +299,7 @@ export const folders: Readonly<Record<string, Folder>> = {
     contract,
     runtime,
     api,
+    drain,
     'workloads',
     'hack',
     'cli',

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { AppDeployment } from '@sluice/api';
 import { APP_LABEL, REVISION_LABEL } from '@sluice/contract';
+import { parseDrainReport } from '@sluice/drain';
 import {
   HorizontalPodAutoscaler,
   type KubeClient,
@@ -15,7 +16,6 @@ import { afterAll, beforeAll, beforeEach, expect, inject, onTestFinished, test }
 import { selectorText } from '../children/labels.ts';
 import { type RunningController, startController } from '../testing/start-controller.ts';
 import { appDeploymentController } from './controller.ts';
-import { parseDrainReport } from './drain/drain-report.ts';
 import { appLabels, podSelector, revisionLabels } from './names.ts';
 import { revisionOf } from './revisions/revision-hash.ts';
 import { podTemplate } from './template/pod-template.ts';

@@ -1,5 +1,6 @@
 import { AppDeployment, type AppDeploymentStatus, type ImageCatalog } from '@sluice/api';
 import { REVISION_LABEL } from '@sluice/contract';
+import { type PollDrain, pollDrain, shortenDrain } from '@sluice/drain';
 import {
   type Controller,
   controller,
@@ -27,7 +28,6 @@ import { isOrphaning } from '../framework/orphaning.ts';
 import { type Kind, reconcileKind } from '../framework/reconcile-kind.ts';
 import { releaseOversized } from '../framework/release-oversized.ts';
 import type { ShortenDrains } from './drain/aborted-drains.ts';
-import { type PollDrain, pollDrain, shortenDrain } from './drain/live-counts.ts';
 import { appOfPod, POD_FINALIZER, podSelector, SERVING_CONDITION } from './names.ts';
 import { cachedPods, listRevisions, type Observed, observe } from './observe.ts';
 import { activityObserver } from './observe-activity.ts';

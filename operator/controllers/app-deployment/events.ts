@@ -1,5 +1,6 @@
 import type { AppDeployment, AppDeploymentStatus } from '@sluice/api';
 import { ROLLOUT_ACTION_ANNOTATION, rolloutActions } from '@sluice/contract';
+import { outcomesText, sigtermIgnoredText } from '@sluice/drain';
 import type { EventInput } from '@sluice/runtime';
 import { withConditionWarnings } from '../framework/condition-warnings.ts';
 import { truncateMessage } from '../sanitize-text.ts';
@@ -24,13 +25,12 @@ export function rolloutEvents(before: AppDeploymentStatus | undefined, after: Ap
     events.push({ type: 'Normal', reason: 'RolloutStep', action: 'RollOut', note });
   }
   if (is?.completionTime !== undefined && is.completionTime !== was?.completionTime) {
-    const { drained, closedByApp, severedByDeadline, severedByNode, unknown } = is.connections;
-    const severed = severedByDeadline + severedByNode;
+    const severed = is.connections.severedByDeadline + is.connections.severedByNode;
     events.push({
       type: severed > 0 ? 'Warning' : 'Normal',
       reason: 'RolloutComplete',
       action: 'RollOut',
-      note: `${is.aborted === undefined ? `Rollout of version ${is.to}` : 'Rollback to the stable revision'} completed after ${is.durationSeconds} s. Connections of terminated pods: ${drained} drained, ${closedByApp} closed by the app, ${severed} severed, ${unknown} unknown.`,
+      note: `${is.aborted === undefined ? `Rollout of version ${is.to}` : 'Rollback to the stable revision'} completed after ${is.durationSeconds} s. Connections of terminated pods: ${outcomesText(is.connections)}.`,
     });
   }
   return withConditionWarnings(events, {
@@ -80,6 +80,6 @@ export function ignoredSigtermEvents({
 }: Pick<Retirement, 'ignoredSigterm'>): EventInput[] {
   if (first === undefined) return [];
   const more = others.length === 0 ? '' : ` Other pods with the same problem: ${others.length}.`;
-  const note = `The app in pod ${first.pod} did not exit on SIGTERM and was killed ${first.seconds} s after its connections drained.${more}`;
+  const note = sigtermIgnoredText(first.pod, first.seconds) + more;
   return [{ type: 'Warning', reason: 'SigtermIgnored', action: 'Drain', note }];
 }

@@ -4,13 +4,6 @@ import { ownerByLabels, podLabels } from '../children/labels.ts';
 
 /** The name of the container that runs the app. A template customizes that container by using this name. */
 export const APP_CONTAINER = 'app';
-/** The names of the init container that installs the drain agent and of the volume that it installs it into. */
-export const DRAIN_INSTALLER = 'sluice-drain';
-export const DRAIN_VOLUME = 'sluice-drain';
-export const DRAIN_FOLDER = '/sluice-drain';
-
-/** The minimum part of a pod's grace period that the drain agent leaves for the app to shut down. */
-export const MIN_APP_GRACE_SECONDS = 10;
 
 /** ReplicaSet annotation that holds the digests of its template. See `revisionFor`. */
 export const DIGESTS_ANNOTATION = 'sluice.dev/meaning';
@@ -20,8 +13,6 @@ export const POD_FINALIZER = 'sluice.dev/drain-report';
 export const SERVING_CONDITION = 'sluice.dev/serving';
 /** Label of the Service that `spec.strategy.blueGreen.previewService` names. */
 export const PREVIEW_LABEL = 'sluice.dev/preview';
-/** Pod annotation with the number of seconds after which the pod's drain agent ends the drain. */
-export const DEADLINE_ANNOTATION = 'sluice.dev/drain-deadline-seconds';
 
 /** Returns the labels of the app's children. Its pods have them too, unless the template replaces them. */
 export function appLabels(name: string): Record<string, string> {

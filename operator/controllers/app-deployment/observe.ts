@@ -1,5 +1,6 @@
 import type { AppDeployment } from '@sluice/api';
 import { REVISION_LABEL } from '@sluice/contract';
+import type { DrainReport, PollDrain } from '@sluice/drain';
 import {
   controllerOf,
   HorizontalPodAutoscaler,
@@ -17,8 +18,6 @@ import {
 import { type ObservedRoutes, observeRoutes } from '../children/routes.ts';
 import { planSettings } from '../framework/failure-reporting.ts';
 import { listLive } from '../framework/live-list.ts';
-import type { DrainReport } from './drain/drain-report.ts';
-import type { PollDrain } from './drain/live-counts.ts';
 import { appLabels, appOfPod, podSelector } from './names.ts';
 import { podState } from './pods.ts';
 import { digestsOf, revisionFor, type SpecDigests, stableHash } from './revisions/revision-hash.ts';

@@ -1,8 +1,9 @@
 import type { AppDeployment } from '@sluice/api';
-import { APP_LABEL, REVISION_LABEL } from '@sluice/contract';
+import { REVISION_LABEL } from '@sluice/contract';
+import { appStatus } from '@sluice/drain';
 import type { Pod } from '@sluice/runtime';
 import { isReady, readyCondition } from '../children/pod-ready.ts';
-import { APP_CONTAINER, DEADLINE_ANNOTATION, POD_FINALIZER, SERVING_CONDITION } from './names.ts';
+import { APP_CONTAINER, POD_FINALIZER, SERVING_CONDITION } from './names.ts';
 import { isSplit, SPREAD_SECONDS } from './rollout/steps.ts';
 
 type Spec = Pick<AppDeployment['spec'], 'minReadySeconds' | 'strategy' | 'expose'>;
@@ -103,33 +104,6 @@ export function revisionOfPod(pod: Pod): string {
   return pod.metadata.labels?.[REVISION_LABEL] ?? '';
 }
 
-/** Returns when the pod's deletion was requested, in milliseconds since the epoch. Undefined for a live pod. */
-export function drainStartMs(pod: Pod): number | undefined {
-  const { deletionTimestamp, deletionGracePeriodSeconds = 0 } = pod.metadata;
-  if (deletionTimestamp === undefined) return undefined;
-  return Date.parse(deletionTimestamp) - deletionGracePeriodSeconds * 1000;
-}
-
-/**
- * Returns when the pod's agent ends the drain, in milliseconds since the epoch, using the deadline that was set when
- * the pod was created. Undefined for a live pod. A second DELETE does not shorten a drain: in Kubernetes 1.34, the
- * kubelet does not interrupt a preStop hook (kubernetes/kubernetes#113606).
- */
-export function drainDeadlineMs(pod: Pod): number | undefined {
-  const startMs = drainStartMs(pod);
-  const seconds = Number(pod.metadata.annotations?.[DEADLINE_ANNOTATION]);
-  return startMs !== undefined && seconds > 0 ? startMs + seconds * 1000 : undefined;
-}
-
-/** Whether the pod belongs to a revision without ports, which has no drain agent and no connections to report. */
-export function isWorker({ metadata: { labels, annotations } }: Pod): boolean {
-  return labels?.[APP_LABEL] !== undefined && annotations?.[DEADLINE_ANNOTATION] === undefined;
-}
-
 export function holdsReport(pod: Pod): boolean {
   return pod.metadata.finalizers?.includes(POD_FINALIZER) ?? false;
-}
-
-export function appStatus(pod: Pod) {
-  return pod.status?.containerStatuses?.find(({ name }) => name === APP_CONTAINER);
 }

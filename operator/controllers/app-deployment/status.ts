@@ -1,11 +1,11 @@
 import type { AppDeployment, AppDeploymentStatus } from '@sluice/api';
+import { addCounts, addOutcomes, noConnections } from '@sluice/drain';
 import { type ConditionInput, setConditions } from '@sluice/runtime';
 import { blocksReady, type Exposure, keptConditions } from '../children/exposure.ts';
 import type { BackendRef } from '../children/http-route.ts';
 import { selectorText } from '../children/labels.ts';
 import type { IdleState } from '../framework/idle.ts';
 import { truncateMessage } from '../sanitize-text.ts';
-import { addCounts, addOutcomes, noConnections } from './drain/drain-report.ts';
 import type { Retirement } from './drain/terminating-pods.ts';
 import { completedRevisions } from './revisions/history.ts';
 import { stableHash } from './revisions/revision-hash.ts';

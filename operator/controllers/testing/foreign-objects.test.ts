@@ -1,4 +1,5 @@
 import { AppDeployment, OrderBook, SequenceCounter } from '@sluice/api';
+import { noConnections } from '@sluice/drain';
 import {
   type Condition,
   ConfigMap,
@@ -21,7 +22,6 @@ import {
 import { ApiServerModel, createModelCluster, seededRandom, VirtualClock } from '@sluice/runtime/testing';
 import { afterEach, expect, test } from 'vitest';
 import { controllers } from '../../controllers.ts';
-import { noConnections } from '../app-deployment/drain/drain-report.ts';
 import { POD_FINALIZER, revisionLabels, revisionName } from '../app-deployment/names.ts';
 import { revisionOf } from '../app-deployment/revisions/revision-hash.ts';
 import { catalog } from './scenarios/catalog.ts';

@@ -1,8 +1,8 @@
 import type { OrderBook, SequenceCounter } from '@sluice/api';
 import { advice, versions } from '@sluice/contract/testing';
+import { parseDrainReport } from '@sluice/drain';
 import { ConfigMap, type KubeObject, type Lease, type PlannedApply, StatefulSet } from '@sluice/runtime';
 import { describe, expect, test } from 'vitest';
-import { parseDrainReport } from '../app-deployment/drain/drain-report.ts';
 import { podTemplate } from '../app-deployment/template/pod-template.ts';
 import { sampleApp } from '../app-deployment/testing/samples.ts';
 import { readReport } from '../order-book/members/members.ts';

@@ -80,6 +80,8 @@ export interface ControllerOptions<T extends KubeObject = KubeObject> {
    * deleted. Required for controllers that set a finalizer.
    */
   readonly release?: Reconcile;
+  /** Caches and reconciles only the primaries with these labels. Default: all of them. */
+  readonly labels?: LabelSelector;
   /** Indexes on the primary resource. */
   readonly indexes?: Indexes<T>;
 }
@@ -108,9 +110,13 @@ export function controller<T extends KubeObject>(
   primary: Resource<T>,
   options: ControllerOptions<T> = {},
 ): ControllerBuilder {
-  const { name = primary.kind.toLowerCase(), timeoutMs = 60_000, release, indexes = {} } = options;
+  const { name = primary.kind.toLowerCase(), timeoutMs = 60_000, release, labels = {}, indexes = {} } = options;
   const released = release === undefined ? {} : { release };
-  const own = source(primary, 'user', (object) => [keyOf(object)], { predicate: changedBesidesStatus, indexes });
+  const own = source(primary, 'user', (object) => [keyOf(object)], {
+    predicate: changedBesidesStatus,
+    labels,
+    indexes,
+  });
   return build([{ ...own, foreignPasses: true }], 4);
 
   function build(sources: readonly Source[], count: number): ControllerBuilder {

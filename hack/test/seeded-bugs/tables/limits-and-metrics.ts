@@ -104,10 +104,10 @@ export const limitsAndMetricsBugs: readonly SeededBug[] = [
   {
     name: 'the sum of the reported drain counts overflows the status field',
     guarantee: 7,
-    file: `${appDeployment}/drain/drain-report.ts`,
+    file: 'operator/drain/report.ts',
     edits: [['return Math.min(a + b, Number.MAX_SAFE_INTEGER);', 'return a + b;']],
     caughtBy: {
-      file: `${appDeployment}/drain/drain-report.test.ts`,
+      file: 'operator/drain/report.test.ts',
       test: 'out-of-range counts invalidate a report, and sums are capped at the maximum of the status',
     },
   },

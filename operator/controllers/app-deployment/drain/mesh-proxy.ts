@@ -1,5 +1,5 @@
+import { DEADLINE_ANNOTATION } from '@sluice/drain';
 import type { ConditionInput, Pod } from '@sluice/runtime';
-import { DEADLINE_ANNOTATION } from '../names.ts';
 
 // Istio adds its proxy to a pod after the operator has rendered the template, so the proxy has no drain hook. As a
 // regular container it receives SIGTERM when the drain starts and exits after `terminationDrainDuration`, which closes

@@ -1,9 +1,9 @@
 import { REVISION_LABEL } from '@sluice/contract';
+import { noConnections } from '@sluice/drain';
 import type { Pod } from '@sluice/runtime';
 import { expect, test } from 'vitest';
 import { ignoredSigtermEvents } from '../events.ts';
 import { APP_CONTAINER, POD_FINALIZER } from '../names.ts';
-import { noConnections } from './drain-report.ts';
 import { type DrainEntry, retire } from './terminating-pods.ts';
 
 const nowMs = Date.parse('2026-01-01T12:00:00Z');

@@ -1,15 +1,15 @@
 import type { AppDeploymentStatus, ConnectionOutcomes } from '@sluice/api';
-import { type PlannedDelete, Pod, rfc3339 } from '@sluice/runtime';
 import {
+  addOutcomes,
+  type DrainReport,
   drainDeadlineMs,
   drainStartMs,
-  holdsReport,
-  OVERDUE_MS,
-  type PodState,
-  podState,
-  revisionOfPod,
-} from '../pods.ts';
-import { addOutcomes, type DrainReport, ignoredSigtermSeconds, noConnections, outcomesOf } from './drain-report.ts';
+  ignoredSigtermSeconds,
+  noConnections,
+  outcomesOf,
+} from '@sluice/drain';
+import { type PlannedDelete, Pod, rfc3339 } from '@sluice/runtime';
+import { holdsReport, OVERDUE_MS, type PodState, podState, revisionOfPod } from '../pods.ts';
 
 type RevisionStatus = NonNullable<AppDeploymentStatus['revisions']>[number];
 export type DrainEntry = NonNullable<RevisionStatus['draining']>[number];

@@ -1,4 +1,5 @@
 import type { AppDeployment } from '@sluice/api';
+import { drainImageOf } from '@sluice/drain';
 import type { PlannedApply, Service } from '@sluice/runtime';
 import { desiredRoutes } from '../../children/routes.ts';
 import { planSettings } from '../../framework/failure-reporting.ts';
@@ -6,7 +7,7 @@ import type { Model } from '../assess.ts';
 import { revisionName } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { hasPodsWithPorts, isOrphan, isServed, type Revision } from '../revisions/revisions.ts';
-import { drainImageOf, podTemplate } from '../template/pod-template.ts';
+import { podTemplate } from '../template/pod-template.ts';
 import { exclusiveRevision, narrowed } from '../traffic/cutover.ts';
 import { selectorOfRevision } from '../traffic/selectors.ts';
 import { adoptedPorts, servicePorts } from '../traffic/service-ports.ts';

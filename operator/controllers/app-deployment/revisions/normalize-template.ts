@@ -1,8 +1,9 @@
 import type { AppDeployment } from '@sluice/api';
+import { APP_GRACE_SECONDS, MIN_APP_GRACE_SECONDS } from '@sluice/drain';
 import { canonicalJson } from '@sluice/runtime';
 import { quantityValue } from '@sluice/runtime/kube';
-import { APP_CONTAINER, MIN_APP_GRACE_SECONDS } from '../names.ts';
-import { APP_GRACE_SECONDS, type PodDefaults, podDefaultsOf } from '../template/pod-defaults.ts';
+import { APP_CONTAINER } from '../names.ts';
+import { type PodDefaults, podDefaultsOf } from '../template/pod-defaults.ts';
 import { defaultReadinessProbe, isDeclared } from '../template/pod-template.ts';
 
 // Normalizes a pod template, so that an equivalent template does not trigger a rollout. Quantities are compared by

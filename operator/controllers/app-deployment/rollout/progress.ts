@@ -1,9 +1,10 @@
+import { drainStartMs } from '@sluice/drain';
 import { type Pod, type ReplicaSet, rfc3339 } from '@sluice/runtime';
 import { isReady } from '../../children/pod-ready.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { Retirement } from '../drain/terminating-pods.ts';
 import type { Observed } from '../observe.ts';
-import { availableAtMs, drainStartMs, isAvailable, isHidden as isPodHidden, podState, revisionOfPod } from '../pods.ts';
+import { availableAtMs, isAvailable, isHidden as isPodHidden, podState, revisionOfPod } from '../pods.ts';
 import type { Revision } from '../revisions/revisions.ts';
 import type { Abort, Rollout, StepState } from './current-step.ts';
 import { isCrashLooping, podProblemOf, whyUnavailable } from './pod-problems.ts';

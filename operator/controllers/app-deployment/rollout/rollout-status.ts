@@ -1,7 +1,7 @@
 import type { AppDeployment } from '@sluice/api';
 import { rolloutActions } from '@sluice/contract';
+import { addOutcomes, noConnections } from '@sluice/drain';
 import { rfc3339 } from '@sluice/runtime';
-import { addOutcomes, noConnections } from '../drain/drain-report.ts';
 import type { Retirement } from '../drain/terminating-pods.ts';
 import { stableHash } from '../revisions/revision-hash.ts';
 import { type Revision, servedVersion } from '../revisions/revisions.ts';

@@ -1,18 +1,10 @@
 import type { AppDeployment } from '@sluice/api';
-import type { Pod } from '@sluice/runtime';
+import { APP_GRACE_SECONDS, type Container, type PodSpec } from '@sluice/drain';
 import { type PodSecurityIds, restrictedContainer, restrictedPod } from '../../children/pod-security.ts';
 
 type Template = AppDeployment['spec']['template'];
-type PodSpec = NonNullable<Pod['spec']>;
-type Container = PodSpec['containers'][number];
 
-/** The app's time from SIGTERM to SIGKILL if the template specifies none. This is the Kubernetes default. */
-export const APP_GRACE_SECONDS = 30;
-/**
- * The grace period of a restart by a liveness or startup probe, which also runs the preStop hook. It is short because
- * an app that fails such a probe will not finish its work. Without this limit, the restart would wait for the whole
- * drain (kubernetes/kubernetes#64715).
- */
+/** The grace period of a restart by a probe. It is short because an app that fails such a probe will not finish its work. */
 const PROBE_GRACE_SECONDS = 10;
 
 /** The values that the operator gives to the fields that a pod template omits. */

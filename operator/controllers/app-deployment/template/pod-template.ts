@@ -1,26 +1,22 @@
 import type { AppDeployment } from '@sluice/api';
-import { drainAgent } from '@sluice/contract';
-import type { Pod } from '@sluice/runtime';
-import { type PodSecurityIds, restrictedContainer, restrictedPod } from '../../children/pod-security.ts';
 import {
-  APP_CONTAINER,
-  DEADLINE_ANNOTATION,
-  DRAIN_FOLDER,
-  DRAIN_INSTALLER,
-  DRAIN_VOLUME,
+  APP_GRACE_SECONDS,
+  type Container,
+  DRAIN_NAME,
+  METRICS_PORT_NAME,
   MIN_APP_GRACE_SECONDS,
-  POD_FINALIZER,
-  revisionSelector,
-  SERVING_CONDITION,
-} from '../names.ts';
-import { APP_GRACE_SECONDS, type PodDefaults, podDefaultsOf, rootRejection } from './pod-defaults.ts';
+  type PodSpec,
+  preStopProblem,
+  withDrainAgent,
+  withProbeGrace,
+} from '@sluice/drain';
+import type { PodSecurityIds } from '../../children/pod-security.ts';
+import { APP_CONTAINER, POD_FINALIZER, revisionSelector, SERVING_CONDITION } from '../names.ts';
+import { type PodDefaults, podDefaultsOf, rootRejection } from './pod-defaults.ts';
 import { metadataRejection, podLabelsOf } from './pod-labels.ts';
-import { preStopFlags, preStopRejection } from './pre-stop.ts';
 import { wrongTypeMessage } from './validate-shape.ts';
 
 type Spec = AppDeployment['spec'];
-export type PodSpec = NonNullable<Pod['spec']>;
-type Container = PodSpec['containers'][number];
 
 /** A Kubernetes pod template: metadata without a name, and a pod spec. */
 export interface PodTemplate {
@@ -48,18 +44,6 @@ export interface TemplateOptions extends TrafficGates, PlatformSettings {
   readonly selector?: Readonly<Record<string, string>>;
 }
 
-/** By the convention of Prometheus pod discovery, the port with this name serves scrapers and probes. */
-const METRICS_PORT_NAME = 'metrics';
-/** The pod annotation that lists the `emptyDir` volumes that do not keep the Cluster Autoscaler from removing a node. */
-const SAFE_TO_EVICT_ANNOTATION = 'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes';
-/**
- * Resources that a quota or LimitRange may require on every container. Init containers count toward the pod's total by
- * their maximum, not their sum.
- */
-const sharedResources = ['cpu', 'memory', 'ephemeral-storage'];
-/** The size limit of the volume that holds the drain agent, whose binary is 3 MB. */
-const DRAIN_VOLUME_SIZE = '16Mi';
-
 /** Returns the ports whose connections the drain waits for: all except the metrics port, unless it is the only one. */
 function drainedPorts({ ports }: Pick<Spec, 'ports'>): number[] {
   const app = ports.filter(({ name }) => name !== METRICS_PORT_NAME);
@@ -85,13 +69,12 @@ export function templateRejection(
   }
   // The containers of a worker keep their own hooks, which the API server validates.
   const hooked = app.ports.length === 0 ? [] : containersOf(app);
-  const invalid = hooked.map(preStopRejection).find((one) => one !== undefined) ?? rootRejection(template);
+  const hookProblem = hooked.map(preStopProblem).find((one) => one !== undefined);
+  const invalid = hookProblem === undefined ? rootRejection(template) : `template.spec.${hookProblem}`;
   if (invalid !== undefined) return invalid;
-  const reserved = [...(spec.initContainers ?? []), ...(spec.volumes ?? [])].find(
-    ({ name }) => name === DRAIN_INSTALLER,
-  );
+  const reserved = [...(spec.initContainers ?? []), ...(spec.volumes ?? [])].find(({ name }) => name === DRAIN_NAME);
   if (reserved !== undefined)
-    return `template.spec: the name ${DRAIN_INSTALLER} is reserved for the drain agent. Rename the init container or volume`;
+    return `template.spec: the name ${DRAIN_NAME} is reserved for the drain agent. Rename the init container or volume`;
   return duplicateRejection(app, spec.containers ?? []);
 }
 
@@ -131,16 +114,41 @@ export function podTemplate(
   drainImage: string,
   options: TemplateOptions = {},
 ): PodTemplate {
+  const template = templateWithoutAgent(name, revision, spec, options);
+  // A worker has no connections to drain.
+  if (spec.ports.length === 0) return template;
+  const { mode, quietSeconds, deadlineSeconds, hook } = spec.drain;
+  const hookPort = spec.ports.find((port) => port.name === hook?.portName);
+  return withDrainAgent(
+    { ...template, spec: withPullSecrets(template.spec, options) },
+    {
+      image: drainImage,
+      container: APP_CONTAINER,
+      ports: drainedPorts(spec),
+      ...{ mode, quietSeconds, deadlineSeconds },
+      hookUrl: hook && hookPort && `http://localhost:${hookPort.containerPort}${hook.path}`,
+      graceSeconds: Math.max(MIN_APP_GRACE_SECONDS, template.spec.terminationGracePeriodSeconds ?? APP_GRACE_SECONDS),
+    },
+  );
+}
+
+/** Renders a revision's pod template as it is before the drain agent is added. */
+export function templateWithoutAgent(
+  name: string,
+  revision: string,
+  spec: Spec,
+  options: TemplateOptions,
+): PodTemplate {
   const { readinessDelaySeconds = 0, isHidden = false, selector = revisionSelector(name, revision) } = options;
   const { metadata, spec: user = {} } = spec.template ?? {};
   const defaults = podDefaultsOf(spec.template, options.podSecurityIds);
   const withDefaults = <C extends Container>(container: C): C => ({
-    ...shortProbes(container, defaults.probeGraceSeconds),
+    ...withProbeGrace(container, defaults.probeGraceSeconds),
     securityContext: { ...defaults.containerSecurity, ...container.securityContext },
   });
   const [app, ...others] = containersOf(spec);
   const probed = withReadinessDelay(withReadinessProbe(app, spec, defaults), readinessDelaySeconds);
-  const template: PodTemplate = {
+  return {
     metadata: {
       labels: podLabelsOf(name, spec, selector),
       annotations: { ...metadata?.annotations },
@@ -155,8 +163,6 @@ export function podTemplate(
       containers: [probed, ...others].map(withDefaults),
     },
   };
-  // A worker has no connections to drain.
-  return spec.ports.length === 0 ? template : withDrainAgent(template, spec, drainImage, options.imagePullSecrets);
 }
 
 /** Returns the pod's containers, starting with the app container, whose image and ports `spec` overrides. */
@@ -173,75 +179,11 @@ function containersOf({
   return [{ ...own, image, ports: [...declared, ...more] }, ...containers.filter((container) => container !== own)];
 }
 
-/** Adds the drain agent's init container, volume, pull secrets and preStop hooks to a pod template. */
-function withDrainAgent(
-  { metadata, spec: pod }: PodTemplate,
-  spec: Spec,
-  image: string,
-  pullSecrets: TemplateOptions['imagePullSecrets'] = [],
-): PodTemplate {
-  const ownSecrets = pod.imagePullSecrets ?? [];
-  const addedSecrets = pullSecrets.filter(({ name }) => !ownSecrets.some((one) => one.name === name));
-  const evictable = [metadata.annotations[SAFE_TO_EVICT_ANNOTATION], DRAIN_VOLUME].filter(Boolean);
-  const annotations = {
-    ...metadata.annotations,
-    [DEADLINE_ANNOTATION]: String(spec.drain.deadlineSeconds),
-    [SAFE_TO_EVICT_ANNOTATION]: evictable.join(','),
-  };
-  return {
-    metadata: { ...metadata, annotations },
-    spec: {
-      ...pod,
-      terminationGracePeriodSeconds: graceSeconds(spec),
-      ...(addedSecrets.length > 0 && { imagePullSecrets: [...ownSecrets, ...addedSecrets] }),
-      initContainers: [installer(image, pod), ...(pod.initContainers ?? [])],
-      // Every container gets the hook: a sidecar proxy that stopped at once would drop the app's connections.
-      containers: pod.containers.map((container) => withDrainHook(spec, container)),
-      volumes: [...(pod.volumes ?? []), { name: DRAIN_VOLUME, emptyDir: { sizeLimit: DRAIN_VOLUME_SIZE } }],
-    },
-  };
-}
-
-/** Returns the pod's grace period: the drain deadline plus the app's own shutdown time. */
-function graceSeconds({ drain, template }: Pick<Spec, 'drain' | 'template'>): number {
-  const app = template?.spec?.terminationGracePeriodSeconds ?? APP_GRACE_SECONDS;
-  return drain.deadlineSeconds + Math.max(MIN_APP_GRACE_SECONDS, app);
-}
-
-/**
- * Builds the init container that installs the drain agent. It declares the same resources as the app, so a namespace
- * that admits the app also admits it, a LimitRange defaults both alike, and the pod's size and QoS class do not change.
- */
-function installer(image: string, { containers: [app], securityContext: pod = {} }: PodSpec): Container {
-  const resources = installerResources(app?.resources);
-  return {
-    name: DRAIN_INSTALLER,
-    image,
-    imagePullPolicy: 'IfNotPresent',
-    args: [drainAgent.install, DRAIN_FOLDER],
-    env: [
-      { name: drainAgent.podUidVariable, valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.uid' } } },
-    ],
-    volumeMounts: [{ name: DRAIN_VOLUME, mountPath: DRAIN_FOLDER }],
-    ...(resources === undefined ? {} : { resources }),
-    // Pod Security admission must accept this container even if the app's containers set these fields individually.
-    securityContext: {
-      ...restrictedContainer,
-      ...(pod.runAsNonRoot === undefined && pod.runAsUser !== 0 && { runAsNonRoot: true }),
-      ...(pod.seccompProfile === undefined && { seccompProfile: restrictedPod.seccompProfile }),
-    },
-  };
-}
-
-function installerResources(ofApp: Container['resources']): Container['resources'] {
-  const shared = (amounts: Readonly<Record<string, string>> | undefined) =>
-    Object.entries(amounts ?? {}).filter(([name]) => sharedResources.includes(name));
-  const [requests, limits] = [shared(ofApp?.requests), shared(ofApp?.limits)];
-  if (requests.length === 0 && limits.length === 0) return undefined;
-  return {
-    ...(requests.length === 0 ? {} : { requests: Object.fromEntries(requests) }),
-    ...(limits.length === 0 ? {} : { limits: Object.fromEntries(limits) }),
-  };
+/** Adds the pull secrets that the drain agent's image needs. */
+export function withPullSecrets(pod: PodSpec, { imagePullSecrets = [] }: PlatformSettings): PodSpec {
+  const own = pod.imagePullSecrets ?? [];
+  const added = imagePullSecrets.filter(({ name }) => !own.some((one) => one.name === name));
+  return added.length === 0 ? pod : { ...pod, imagePullSecrets: [...own, ...added] };
 }
 
 /** Whether a template port matches one in `spec.ports`, either by name or, if it has no name, by number. */
@@ -269,52 +211,4 @@ function withReadinessDelay(container: Container, seconds: number): Container {
 /** Returns the readiness probe for an app that specifies none: a TCP check on its main port. */
 export function defaultReadinessProbe(port: string | undefined) {
   return { tcpSocket: { port: port ?? 0 }, periodSeconds: 2 };
-}
-
-/** Makes the drain agent the container's preStop hook. The agent runs the container's own hook after the drain. */
-function withDrainHook(spec: Spec, container: Container): Container {
-  const wait = waitCommand(spec, container.terminationMessagePath, container.name === APP_CONTAINER);
-  return {
-    ...container,
-    volumeMounts: [...(container.volumeMounts ?? []), { name: DRAIN_VOLUME, mountPath: DRAIN_FOLDER, readOnly: true }],
-    lifecycle: { ...container.lifecycle, preStop: { exec: { command: [...wait, ...preStopFlags(container)] } } },
-  };
-}
-
-/** Sets the grace period of the liveness and startup probes, unless the template specifies one. */
-function shortProbes<C extends Container>(container: C, seconds: number): C {
-  const short = { terminationGracePeriodSeconds: seconds };
-  const { livenessProbe, startupProbe } = container;
-  return {
-    ...container,
-    ...(livenessProbe === undefined ? {} : { livenessProbe: { ...short, ...livenessProbe } }),
-    ...(startupProbe === undefined ? {} : { startupProbe: { ...short, ...startupProbe } }),
-  };
-}
-
-function waitCommand(spec: Spec, messagePath: string | undefined, isApp: boolean): string[] {
-  const { mode, quietSeconds, deadlineSeconds } = spec.drain;
-  const { flags } = drainAgent;
-  return [
-    `${DRAIN_FOLDER}/${drainAgent.program}`,
-    drainAgent.wait,
-    ...drainedPorts(spec).flatMap((port) => [flags.port, String(port)]),
-    ...[flags.mode, mode.toLowerCase()],
-    ...[flags.quiet, `${quietSeconds}s`],
-    ...[flags.deadline, `${deadlineSeconds}s`],
-    ...(messagePath === undefined ? [] : [flags.message, messagePath]),
-    ...(isApp ? [flags.live, `:${drainAgent.livePort}`, ...hookFlags(spec)] : []),
-  ];
-}
-
-function hookFlags({ drain: { hook }, ports }: Spec): string[] {
-  const port = ports.find(({ name }) => name === hook?.portName);
-  return hook === undefined || port === undefined
-    ? []
-    : [drainAgent.flags.hook, `http://localhost:${port.containerPort}${hook.path}`];
-}
-
-/** Returns the drain agent's image from a previously rendered template. */
-export function drainImageOf(template: { spec?: Partial<PodSpec> } | undefined): string | undefined {
-  return template?.spec?.initContainers?.find(({ name }) => name === DRAIN_INSTALLER)?.image;
 }

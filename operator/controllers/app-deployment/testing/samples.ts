@@ -1,5 +1,5 @@
 import type { AppDeployment } from '@sluice/api';
-import type { DrainReport } from '../drain/drain-report.ts';
+import type { DrainReport } from '@sluice/drain';
 
 type Spec = AppDeployment['spec'];
 

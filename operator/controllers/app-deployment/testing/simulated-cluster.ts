@@ -1,5 +1,6 @@
 import type { AppDeployment, ConnectionOutcomes } from '@sluice/api';
 import { REVISION_LABEL, ROLLOUT_ACTION_ANNOTATION } from '@sluice/contract';
+import type { DrainReport } from '@sluice/drain';
 import {
   controllerReference,
   HorizontalPodAutoscaler,
@@ -16,7 +17,6 @@ import type { HTTPRoute } from '../../children/http-route.ts';
 import { isReady } from '../../children/pod-ready.ts';
 import type { Rejection } from '../../framework/acceptance.ts';
 import { endedStatus, finishedReport, runningStatus, scalePods } from '../../testing/cluster/pod-lifecycle.ts';
-import type { DrainReport } from '../drain/drain-report.ts';
 import { APP_CONTAINER, podSelector, SERVING_CONDITION } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { type AppPlan, plan } from '../plan.ts';

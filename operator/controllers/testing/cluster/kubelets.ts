@@ -1,5 +1,5 @@
+import type { DrainReport } from '@sluice/drain';
 import { keyOf, Node, Pod } from '@sluice/runtime';
-import type { DrainReport } from '../../app-deployment/drain/drain-report.ts';
 import { about, type Part, type PartInput } from './part.ts';
 import { endedStatus, finishedReport, runningStatus } from './pod-lifecycle.ts';
 import { hasEnded, nodeAnswers } from './pod-state.ts';

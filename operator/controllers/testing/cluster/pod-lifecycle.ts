@@ -1,5 +1,5 @@
+import type { DrainReport } from '@sluice/drain';
 import { type Pod, rfc3339 } from '@sluice/runtime';
-import type { DrainReport } from '../../app-deployment/drain/drain-report.ts';
 import { isReady } from './pod-state.ts';
 
 // What the ReplicaSet controller and a kubelet do to pods, as pure functions. Three kinds of tests apply them: campaigns

@@ -1,8 +1,8 @@
 import type { ConnectionOutcomes } from '@sluice/api';
-import { drainAgent } from '@sluice/contract';
+import { APP_LABEL, drainAgent } from '@sluice/contract';
 import type { Pod } from '@sluice/runtime';
-import { MIN_APP_GRACE_SECONDS } from '../names.ts';
-import { appStatus, drainDeadlineMs, drainStartMs, isWorker } from '../pods.ts';
+import { DEADLINE_ANNOTATION, MIN_APP_GRACE_SECONDS } from './names.ts';
+import { appStatus, drainDeadlineMs, drainStartMs } from './pods.ts';
 
 // Parses and interprets the drain agent's reports. docs/development/decisions/0002-drain-report.md explains the design.
 
@@ -112,6 +112,22 @@ export function outcomesOf(pod: Pod, lastOpen: number | undefined): ConnectionOu
   return { ...known, unknown: open };
 }
 
+/** Whether the pod belongs to an AppDeployment revision without ports, which has no drain agent and no connections to report. */
+function isWorker({ metadata: { labels, annotations } }: Pod): boolean {
+  return labels?.[APP_LABEL] !== undefined && annotations?.[DEADLINE_ANNOTATION] === undefined;
+}
+
+/** Formats connection outcomes for an event. */
+export function outcomesText({
+  drained,
+  closedByApp,
+  severedByDeadline,
+  severedByNode,
+  unknown,
+}: ConnectionOutcomes): string {
+  return `${drained} drained, ${closedByApp} closed by the app, ${severedByDeadline + severedByNode} severed, ${unknown} unknown`;
+}
+
 /**
  * Whether the app container was not running when its pod was deleted, as with a missing image or a crash loop. The
  * kubelet reports a waiting container of a deleted pod as terminated with `ContainerStatusUnknown`. It uses the same
@@ -138,6 +154,10 @@ export function ignoredSigtermSeconds(pod: Pod): number | undefined {
   const seconds = Math.floor((Date.parse(ended.finishedAt) - report.writtenMs) / 1000);
   // Allow one second of slack, because API timestamps have one-second resolution.
   return seconds >= MIN_APP_GRACE_SECONDS - 1 ? seconds : undefined;
+}
+
+export function sigtermIgnoredText(pod: string, seconds: number): string {
+  return `The app in pod ${pod} did not exit on SIGTERM and was killed ${seconds} s after its connections drained.`;
 }
 
 /** Exit codes for SIGKILL and SIGTERM. During a drain, they mean that the container was stopped before the deadline. */

@@ -1,6 +1,6 @@
 import { drainAgent } from '@sluice/contract';
 import type { Pod } from '@sluice/runtime';
-import { type DrainReport, parseDrainReport } from './drain-report.ts';
+import { type DrainReport, parseDrainReport } from './report.ts';
 
 /** Reads a draining pod's connection counts. Resolves to undefined if they are unavailable, which is not an error. */
 export type PollDrain = (pod: Pod) => Promise<DrainReport | undefined>;

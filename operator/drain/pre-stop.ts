@@ -1,11 +1,8 @@
 import { drainAgent } from '@sluice/contract';
-import type { Pod } from '@sluice/runtime';
-import { isFields } from './validate-shape.ts';
+import type { Container } from './pods.ts';
 
 // A container has only one preStop hook, and the drain agent occupies it. The agent therefore receives the container's
 // own hook as an argument and runs it after the drain. The API server never sees that hook, so it is validated here.
-
-type Container = Pick<NonNullable<Pod['spec']>['containers'][number], 'name' | 'lifecycle' | 'ports'>;
 
 /** Returns the drain agent's arguments that make it run the container's own preStop hook, if it has one. */
 export function preStopFlags(container: Container): string[] {
@@ -14,9 +11,9 @@ export function preStopFlags(container: Container): string[] {
 }
 
 /** Returns why the drain agent cannot run the container's own preStop hook, or undefined if it can. */
-export function preStopRejection(container: Container): string | undefined {
+export function preStopProblem(container: Container): string | undefined {
   const hook = parseHook(container);
-  return typeof hook === 'string' ? `template.spec.containers[${container.name}].lifecycle.preStop${hook}` : undefined;
+  return typeof hook === 'string' ? `containers[${container.name}].lifecycle.preStop${hook}` : undefined;
 }
 
 /** Returns the hook with its port name resolved, or the end of a message if it is invalid. */
@@ -33,6 +30,8 @@ function parseHook({ lifecycle, ports }: Container): object | string | undefined
   return ' must have exactly one of exec, httpGet and sleep';
 }
 
+const isFields = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
 const isText = (value: unknown): value is string => typeof value === 'string';
 const isWithin = (value: unknown, min: number, max: number): boolean =>
   Number.isInteger(value) && Number(value) >= min && Number(value) <= max;

@@ -1,7 +1,7 @@
 import type { Pod } from '@sluice/runtime';
 import { expect, test } from 'vitest';
-import { APP_CONTAINER, DEADLINE_ANNOTATION } from '../names.ts';
-import { addOutcomes, ignoredSigtermSeconds, noConnections, outcomesOf, parseDrainReport } from './drain-report.ts';
+import { DEADLINE_ANNOTATION } from './names.ts';
+import { addOutcomes, ignoredSigtermSeconds, noConnections, outcomesOf, parseDrainReport } from './report.ts';
 
 const report = (phase: string, open = 0, closedByApp = 0) =>
   `${JSON.stringify({ sluiceDrain: 1, phase, drained: 7, closedByApp, open, idle: 0, oldestSeconds: 1.5 })}   \n`;
@@ -26,7 +26,7 @@ function endedPod(
     status: {
       phase: 'Failed',
       containerStatuses: [
-        { name: APP_CONTAINER, ready: false, restartCount: 0, image: '', imageID: '', state: { terminated } },
+        { name: 'app', ready: false, restartCount: 0, image: '', imageID: '', state: { terminated } },
       ],
     },
   };
@@ -86,7 +86,7 @@ test('a pod that never started has no connections, and one lost while running co
   const state = (value: object): Pod => ({
     ...pod,
     status: {
-      containerStatuses: [{ name: APP_CONTAINER, ready: false, restartCount: 0, image: '', imageID: '', state: value }],
+      containerStatuses: [{ name: 'app', ready: false, restartCount: 0, image: '', imageID: '', state: value }],
     },
   });
   expect(outcomesOf({ ...pod, status: {} }, undefined)).toEqual(noConnections);
@@ -170,7 +170,7 @@ test.each([
 ])('ContainerStatusUnknown: %s', (_name, fields, podsWithoutReport) => {
   const message = 'The container could not be located when the pod was terminated';
   const state = { terminated: { exitCode: 137, reason: 'ContainerStatusUnknown', message } };
-  const container = { name: APP_CONTAINER, ready: false, restartCount: 0, image: '', imageID: '', state, ...fields };
+  const container = { name: 'app', ready: false, restartCount: 0, image: '', imageID: '', state, ...fields };
   const pod = { ...endedPod(undefined, 0), status: { containerStatuses: [container] } };
   expect(outcomesOf(pod, undefined)).toEqual({ ...noConnections, podsWithoutReport });
 });

@@ -1,0 +1,75 @@
+/** Rewrites the pod templates in manifests. Documents that do not change are copied as they are. */
+import { DRAIN_ANNOTATION, inject, type Template, uninject } from '@sluice/drain';
+import { canonicalJson } from '@sluice/runtime';
+import { templateProblems, typeOf } from '../convert/inputs.ts';
+import { DeployError } from '../errors.ts';
+import { formatManifest, isObject, type ManifestDocument, withoutNulls } from '../manifests/manifest-files.ts';
+
+const workloadTypes = ['apps/Deployment', 'apps/StatefulSet', 'apps/DaemonSet', 'argoproj.io/Rollout'];
+
+/** Returns the new template and a message for the user. Throws a DeployError if the template is not valid. */
+export type Edit = (template: Template) => { readonly template: Template; readonly message: string };
+
+export function injecting(image: string): Edit {
+  return (template) => {
+    const result = inject(template, image);
+    if (result.kind === 'unsupported') throw new DeployError(result.why);
+    if (result.kind === 'skipped') return { template: result.template, message: `skipped. ${result.why}` };
+    return { template: result.template, message: `drains connections to port ${result.ports.join(', ')}` };
+  };
+}
+
+export const uninjecting: Edit = (before) => {
+  const template = uninject(before);
+  return { template, message: isSame(template, before) ? 'unchanged' : 'drain agent removed' };
+};
+
+/** Returns the documents as one YAML stream, and one line for each workload. Throws a DeployError that lists all problems. */
+export function rewriteDocuments(
+  documents: readonly ManifestDocument[],
+  edit: Edit,
+): { yaml: string; report: string[] } {
+  const [report, problems]: [string[], string[]] = [[], []];
+  const rewrite = (value: unknown): unknown => {
+    if (!isObject(value)) return value;
+    if (value.kind === 'List' && Array.isArray(value.items)) return { ...value, items: value.items.map(rewrite) };
+    const { kind, metadata, spec } = value;
+    if (typeof kind !== 'string' || !workloadTypes.includes(typeOf({ ...value, kind }))) return value;
+    const title = `${kind} ${isObject(metadata) ? metadata.name : '(unnamed)'}`;
+    try {
+      const { template, message } = editWorkload(metadata, spec, edit);
+      report.push(`${title}: ${message}`);
+      return template === undefined ? value : { ...value, spec: { ...(spec as object), template } };
+    } catch (error) {
+      if (!(error instanceof DeployError)) throw error;
+      problems.push(`${title}: ${error.message}`);
+      return value;
+    }
+  };
+  const texts = documents.map(({ text, value }) => {
+    const rewritten = rewrite(value);
+    return isObject(rewritten) && !isSame(rewritten, value) ? formatManifest(rewritten) : text;
+  });
+  if (problems.length > 0)
+    throw new DeployError(['nothing was printed, because the input has problems:', ...problems].join('\n  '));
+  return { yaml: texts.join(''), report };
+}
+
+/** The result has no template if the workload does not change. */
+function editWorkload(metadata: unknown, spec: unknown, edit: Edit): { template?: Template; message: string } {
+  if (isObject(spec) && spec.workloadRef !== undefined)
+    return { message: 'skipped. Its pod template is in the workload that spec.workloadRef names.' };
+  const before = withoutNulls(isObject(spec) ? spec.template : undefined);
+  const [problem] = templateProblems(before);
+  if (problem !== undefined) throw new DeployError(problem);
+  const annotations = isObject(metadata) && isObject(metadata.annotations) ? metadata.annotations : {};
+  const misplaced = Object.keys(annotations).find((key) => key.startsWith(DRAIN_ANNOTATION));
+  if (misplaced !== undefined)
+    throw new DeployError(`Move the annotation ${misplaced} to spec.template.metadata.annotations.`);
+  const { template, message } = edit(before as Template);
+  return isSame(template, before) ? { message } : { template, message };
+}
+
+function isSame(a: unknown, b: unknown): boolean {
+  return canonicalJson(a) === canonicalJson(b);
+}

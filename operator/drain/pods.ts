@@ -1,0 +1,46 @@
+import { drainAgent } from '@sluice/contract';
+import type { Pod } from '@sluice/runtime';
+import { DEADLINE_ANNOTATION } from './names.ts';
+
+export type PodSpec = NonNullable<Pod['spec']>;
+export type Container = PodSpec['containers'][number];
+type ContainerStatus = NonNullable<NonNullable<Pod['status']>['containerStatuses']>[number];
+
+/** A pod template, or a pod. */
+export interface Template {
+  readonly metadata?: {
+    readonly labels?: Readonly<Record<string, string>>;
+    readonly annotations?: Readonly<Record<string, string>>;
+  };
+  readonly spec: PodSpec;
+}
+
+/** Returns the value of a flag of the drain agent in the container's preStop hook. */
+export function agentFlag({ lifecycle }: Container, flag: string): string | undefined {
+  const command = lifecycle?.preStop?.exec?.command ?? [];
+  return command.find((_, index) => command[index - 1] === flag);
+}
+
+/** Returns the status of the container whose agent reports the drain. In an AppDeployment, that is the container `app`. */
+export function appStatus({ spec, status }: Pod): ContainerStatus | undefined {
+  const reporter = spec?.containers.find((container) => agentFlag(container, drainAgent.flags.live) !== undefined);
+  return status?.containerStatuses?.find(({ name }) => name === (reporter?.name ?? 'app'));
+}
+
+/** Returns when the pod's deletion was requested, in milliseconds since the epoch. Undefined for a live pod. */
+export function drainStartMs(pod: Pod): number | undefined {
+  const { deletionTimestamp, deletionGracePeriodSeconds = 0 } = pod.metadata;
+  if (deletionTimestamp === undefined) return undefined;
+  return Date.parse(deletionTimestamp) - deletionGracePeriodSeconds * 1000;
+}
+
+/**
+ * Returns when the pod's agent ends the drain, in milliseconds since the epoch, using the deadline that was set when
+ * the pod was created. Undefined for a live pod. A second DELETE does not shorten a drain: in Kubernetes 1.34, the
+ * kubelet does not interrupt a preStop hook (kubernetes/kubernetes#113606).
+ */
+export function drainDeadlineMs(pod: Pod): number | undefined {
+  const startMs = drainStartMs(pod);
+  const seconds = Number(pod.metadata.annotations?.[DEADLINE_ANNOTATION]);
+  return startMs !== undefined && seconds > 0 ? startMs + seconds * 1000 : undefined;
+}

@@ -1,0 +1,129 @@
+/** What a pod must satisfy to get the drain agent. Each rule exists in TypeScript for the plugin and in CEL for admission. */
+import { DEADLINE_ANNOTATION, DRAIN_ANNOTATION, DRAIN_FOLDER, DRAIN_NAME, METRICS_PORT_NAME } from './names.ts';
+import type { Template } from './pods.ts';
+import { preStopProblem } from './pre-stop.ts';
+
+interface Setting {
+  readonly key: string;
+  /** A regular expression that is valid in both JavaScript and RE2. */
+  readonly pattern: string;
+  readonly accepts: string;
+  readonly fallback: string;
+}
+
+const PORT = '([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])';
+
+/** The annotations that configure the agent. They have the ranges and defaults of an AppDeployment's `spec.drain`. */
+export const settings = {
+  enabled: { key: DRAIN_ANNOTATION, pattern: '^true$', accepts: '"true" or "false"', fallback: 'true' },
+  mode: {
+    key: 'sluice.dev/drain-mode',
+    pattern: '^(Auto|Request|Connection|Hook)$',
+    accepts: 'Auto, Request, Connection or Hook',
+    fallback: 'Auto',
+  },
+  deadline: {
+    key: DEADLINE_ANNOTATION,
+    pattern: '^([1-9][0-9]{0,3}|[1-7][0-9]{4}|8[0-5][0-9]{3}|86[0-3][0-9]{2}|86400)$',
+    accepts: 'a quoted number from "1" to "86400"',
+    fallback: '300',
+  },
+  quiet: {
+    key: 'sluice.dev/drain-quiet-seconds',
+    pattern: '^([1-5]?[0-9]|60)$',
+    accepts: 'a quoted number from "0" to "60"',
+    fallback: '3',
+  },
+  ports: {
+    key: 'sluice.dev/drain-ports',
+    pattern: `^(${PORT}(, ?${PORT}){0,15})?$`,
+    accepts: 'up to 16 port numbers, such as "8080,8443"',
+    fallback: '',
+  },
+  hook: {
+    key: 'sluice.dev/drain-hook',
+    pattern: `^(http://localhost:${PORT}/[!-~]{0,255})?$`,
+    accepts: 'a URL such as http://localhost:8080/drain',
+    fallback: '',
+  },
+} as const satisfies Record<string, Setting>;
+
+export function settingOf({ metadata }: Template, { key, fallback }: Setting): string {
+  return metadata?.annotations?.[key] ?? fallback;
+}
+
+/** Returns the ports in the annotation, or else the TCP ports of all containers. The metrics port counts only if it is alone. */
+export function portsOf(template: Template): number[] {
+  const listed = settingOf(template, settings.ports);
+  if (listed !== '') return listed.split(',').map(Number);
+  const declared = template.spec.containers
+    .flatMap(({ ports = [] }) => ports)
+    .filter(({ protocol = 'TCP' }) => protocol === 'TCP');
+  const served = declared.filter(({ name }) => name !== METRICS_PORT_NAME);
+  return (served.length > 0 ? served : declared).map(({ containerPort }) => containerPort);
+}
+
+export interface Requirement {
+  /** Says why a pod that fails the requirement gets no agent, and what to do. */
+  readonly message: string;
+  readonly isMet: (template: Template) => boolean;
+  /** The same test for the variables of admission-policy.ts. */
+  readonly cel: string;
+}
+
+const validSettings = Object.entries(settings).map(
+  ([name, setting]): Requirement => ({
+    message: `The annotation ${setting.key} must be ${setting.accepts}.`,
+    isMet: (template) => {
+      const value: unknown = settingOf(template, setting);
+      return typeof value === 'string' && new RegExp(setting.pattern).test(value);
+    },
+    cel: `variables.${name}.matches('${setting.pattern}')`,
+  }),
+);
+
+/** The requirements in the order in which they are checked. Each may assume that the earlier ones are met. */
+export const requirements: readonly Requirement[] = [
+  ...validSettings,
+  {
+    message: `The annotation ${settings.hook.key} is required in Hook mode, and is not allowed otherwise.`,
+    isMet: (template) =>
+      (settingOf(template, settings.mode) === 'Hook') === (settingOf(template, settings.hook) !== ''),
+    cel: "(variables.mode == 'Hook') == (variables.hook != '')",
+  },
+  {
+    message: `The pod declares no TCP port. List its ports in the annotation ${settings.ports.key}.`,
+    isMet: (template) => portsOf(template).length > 0,
+    cel: 'size(variables.drainedPorts) > 0',
+  },
+  {
+    message: "With hostNetwork, the drain agent cannot distinguish the pod's connections from those of its node.",
+    isMet: ({ spec }) => spec.hostNetwork !== true,
+    cel: '!object.spec.?hostNetwork.orValue(false)',
+  },
+  {
+    message: 'With shareProcessNamespace or hostPID, the drain agent cannot detect when the application exits.',
+    isMet: ({ spec }) => spec.shareProcessNamespace !== true && spec.hostPID !== true,
+    cel: '!object.spec.?shareProcessNamespace.orValue(false) && !object.spec.?hostPID.orValue(false)',
+  },
+  {
+    message: 'The drain agent runs only on Linux.',
+    isMet: ({ spec }) => ![spec.os?.name, spec.nodeSelector?.['kubernetes.io/os']].includes('windows'),
+    cel: "object.spec.?os.?name.orValue('') != 'windows' && object.spec.?nodeSelector[?'kubernetes.io/os'].orValue('') != 'windows'",
+  },
+  {
+    message: `The name ${DRAIN_NAME} and the path ${DRAIN_FOLDER} are reserved for the drain agent. Rename the container, volume or mount.`,
+    isMet: ({ spec: { containers, initContainers = [], volumes = [] } }) =>
+      [...containers, ...initContainers, ...volumes].every(({ name }) => name !== DRAIN_NAME) &&
+      containers.every(({ volumeMounts = [] }) => volumeMounts.every(({ mountPath }) => mountPath !== DRAIN_FOLDER)),
+    cel: `(object.spec.containers + object.spec.?initContainers.orValue([]) + object.spec.?volumes.orValue([])).all(one, one.name != '${DRAIN_NAME}') &&
+      object.spec.containers.all(container, container.?volumeMounts.orValue([]).all(mount, mount.mountPath != '${DRAIN_FOLDER}'))`,
+  },
+  {
+    message:
+      "The drain agent cannot run a container's preStop hook. Use exec, sleep, or httpGet with a port that the container declares.",
+    isMet: ({ spec }) => spec.containers.every((container) => preStopProblem(container) === undefined),
+    // CEL's `quote` does not escape these control characters as JSON requires.
+    cel: String.raw`variables.ownHooks.all(hook, !hook.matches(r'^invalid$|[\x00-\x1f]|(^|[^\\])(\\\\)*\\[av]'))`,
+  },
+];
