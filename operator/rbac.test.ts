@@ -2,8 +2,11 @@ import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { Backup, FleetUpgrade } from '@sluice/api';
 import {
+  ConfigMap,
+  Deployment,
   HorizontalPodAutoscaler,
   Ingress,
+  Job,
   PersistentVolumeClaim,
   Pod,
   PodDisruptionBudget,
@@ -57,7 +60,7 @@ const all = controllers({
   catalog: { drain: 'drain:1', orderBook: { '1.0.0': 'book:1' }, sequenceCounter: { '1.0.0': 'counter:1' } },
 });
 const nameOf = ({ group, plural }: Resource): string => `${group}/${plural}`;
-const primaries = new Set(all.map(({ primary }) => nameOf(primary)));
+const primaries = new Set(all.filter(({ primary }) => primary !== Pod).map(({ primary }) => nameOf(primary)));
 const sources = new Set(all.flatMap((one) => one.sources.map(({ resource }) => nameOf(resource))));
 
 test('every source of a controller may be listed and watched, and read live', () => {
@@ -91,7 +94,7 @@ test('Backups may be created and deleted, but only their status changed', () => 
 
 test('every resource that a plan deletes may be deleted', () => {
   const ofApps: readonly Resource[] = [ReplicaSet, Service, Pod, HorizontalPodAutoscaler, PodDisruptionBudget];
-  const taken = [...ofApps, Ingress, HTTPRoute, PersistentVolumeClaim];
+  const taken = [...ofApps, Job, ConfigMap, Deployment, Ingress, HTTPRoute, PersistentVolumeClaim];
   expect(taken.map((one) => `${nameOf(one)} delete`).filter((permission) => !granted.has(permission))).toEqual([]);
 });
 

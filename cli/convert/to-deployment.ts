@@ -2,7 +2,7 @@
 import type { AppDeployment } from '@sluice/api';
 import type { ReplicaSet } from '@sluice/runtime';
 import { formatManifest } from '../manifests/manifest-files.ts';
-import { hashOf } from '../rollout/revisions.ts';
+import { hashOf, snapshotsOf } from '../rollout/revisions.ts';
 import type { ConvertResult } from './convert-all.ts';
 import { error, type Finding, findingLines, note, warning } from './findings.ts';
 import type { Labels } from './inputs.ts';
@@ -19,7 +19,7 @@ export function convertToDeployment(
 ): Pick<ConvertResult, 'yaml' | 'refused' | 'report'> {
   const { name, namespace = '' } = app.metadata;
   const title = `AppDeployment ${name} -> Deployment ${name}`;
-  const rendered = replicaSets.find((one) => hashOf(one) === app.status?.currentRevision)?.spec?.template;
+  const rendered = sourceTemplate(replicaSets.find((one) => hashOf(one) === app.status?.currentRevision));
   const errors = errorsOf(app, rendered !== undefined);
   if (rendered === undefined || errors.length > 0) {
     return { yaml: undefined, refused: [name], report: [title, ...findingLines(errors)].join('\n') };
@@ -45,6 +45,15 @@ export function convertToDeployment(
   };
 }
 
+/** Returns a revision's pod template with the user's ConfigMaps in place of their snapshots, whose names are unique. */
+function sourceTemplate(replicaSet: ReplicaSet | undefined): NonNullable<ReplicaSet['spec']>['template'] {
+  const template = replicaSet?.spec?.template;
+  const sources = new Map<unknown, string>(
+    Object.entries(snapshotsOf(replicaSet)).map(([source, snapshot]) => [snapshot, source]),
+  );
+  return template && JSON.parse(JSON.stringify(template), (_, value: unknown) => sources.get(value) ?? value);
+}
+
 function errorsOf({ metadata, spec, status }: AppDeployment, hasReplicaSet: boolean): Finding[] {
   const findings: Finding[] = [];
   const progressing = status?.conditions?.find(({ type }) => type === 'Progressing');
@@ -65,16 +74,22 @@ function errorsOf({ metadata, spec, status }: AppDeployment, hasReplicaSet: bool
 }
 
 function lostSettings({ metadata: { name }, spec }: AppDeployment): Finding[] {
-  const { ports, strategy, rollback, autoscaling, disruption, expose } = spec;
+  const { ports, strategy, rollback, autoscaling, disruption, expose, gates, configMaps } = spec;
   const kept =
     expose === undefined ? 'Service' : `Service and ${expose.gatewayName === undefined ? 'Ingress' : 'HTTPRoute'}`;
   const findings = [
     ports.length > 0 &&
-      warning('NoDraining', 'A Deployment sends SIGTERM to a deleted pod without waiting for its connections.'),
+      warning(
+        'NoDraining',
+        'A Deployment sends SIGTERM to a deleted pod without waiting for its connections. To keep draining, pass it through "kubectl sluice inject".',
+      ),
     ports.length > 0 &&
       note('KeptObjects', `The ${kept} ${name} will remain without an owner, and must be added to your manifests.`),
     (strategy.type !== 'Rolling' || rollback !== undefined) &&
       warning('Strategy', 'A Deployment has only rolling updates, without steps, analysis or automatic rollback.'),
+    gates !== undefined &&
+      warning('Gates', 'A Deployment runs no release gates. Run the migrations and tests in your pipeline.'),
+    configMaps !== undefined && warning('ConfigMaps', 'A change to a ConfigMap will no longer start a rollout.'),
     autoscaling !== undefined &&
       warning('Autoscaling', `The last step deletes the HorizontalPodAutoscaler. Create one for the Deployment.`),
     disruption.enabled &&
@@ -98,6 +113,6 @@ function migrationSteps({ metadata: { name, namespace }, spec }: AppDeployment, 
     `${kubectl} rollout status deployment/${name}`,
     `${kubectl} delete appd ${name} --cascade=orphan`,
     ...(spec.ports.length > 0 ? switchService : []),
-    `${kubectl} delete replicasets,services,pdb,hpa -l ${children}`,
+    `${kubectl} delete replicasets,services,pdb,hpa,jobs,configmaps,deployments -l ${children}`,
   ];
 }

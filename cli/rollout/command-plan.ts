@@ -12,6 +12,8 @@ import { DeployError } from '../errors.ts';
 
 export interface CommandPlan {
   readonly write: { readonly patch: object } | { readonly replace: AppDeployment };
+  /** The ConfigMaps to restore after the write, as a map from their names to those of their snapshots, and the patch that follows. */
+  readonly restore?: { readonly snapshots: Readonly<Record<string, string>>; readonly patch: object };
   /** The value of the rollout annotation that the write sets, if any. */
   readonly request?: string;
   /** The message to print once the command has taken effect. */
@@ -82,7 +84,8 @@ export function planRestart(app: AppDeployment, nowMs: number): CommandPlan {
   requireActive(app);
   const { resourceVersion } = app.metadata;
   const { aborted, steps = 0, stepsDone = 0 } = app.status?.lastRollout ?? {};
-  if (aborted !== undefined || stepsDone < steps) {
+  const isGated = app.status?.conditions?.some(({ reason }) => reason === 'GateRunning') === true;
+  if (aborted !== undefined || stepsDone < steps || isGated) {
     return {
       write: { patch: { metadata: { annotations: { [RESTART_AT_ANNOTATION]: new Date(nowMs).toISOString() } } } },
       message: 'restarting the pods of every running version, one at a time. The rollout keeps its state',

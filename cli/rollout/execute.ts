@@ -2,6 +2,7 @@ import { AppDeployment } from '@sluice/api';
 import { REVISION_LABEL } from '@sluice/contract';
 import {
   type Clock,
+  ConfigMap,
   controllerOf,
   type KubeClient,
   type ObjectKey,
@@ -10,7 +11,7 @@ import {
   retryOnConflict,
 } from '@sluice/runtime';
 import { DeployError } from '../errors.ts';
-import { PendingError } from '../plugin/errors.ts';
+import { messageOf, PendingError } from '../plugin/errors.ts';
 import type { CommandPlan } from './command-plan.ts';
 
 const POLL_MS = 200;
@@ -53,18 +54,19 @@ export async function executeCommand(
   const { client, warn } = context;
   const unavailable = `within ${OPERATOR_MS / 1000} s. Check that the operator is running`;
   // Retry on write conflicts, which are likely because the operator updates the status frequently during a rollout.
-  const { plan, written } = await retryOnConflict(async () => {
+  const { plan, result } = await retryOnConflict(async () => {
     const app = await waitForApp(context, key, (one) => !needsStatus || hasObserved(one, one));
     if (app === undefined) {
       throw new DeployError(`nothing was changed, because the spec of ${key.name} was not reconciled ${unavailable}`);
     }
     const planned = await planCommand(app);
     const { write } = planned;
-    const result = await ('patch' in write
+    const after = await ('patch' in write
       ? client.mergePatch(AppDeployment, key, write.patch)
       : client.replace(AppDeployment, write.replace));
-    return { plan: planned, written: result };
+    return { plan: planned, result: after };
   });
+  const written = plan.restore === undefined ? result : await restoreConfigMaps(client, key, plan.restore);
   for (const warning of plan.warnings) warn(warning);
   const after = await waitForApp(context, key, (one) => {
     return hasObserved(one, written) && (plan.request === undefined || one.status?.handledRequest === plan.request);
@@ -73,6 +75,39 @@ export async function executeCommand(
   const failure = plan.failureIn(after);
   if (failure !== undefined) throw new DeployError(failure);
   return plan.message;
+}
+
+/** Copies the content of snapshots back to their ConfigMaps, and then patches the app. */
+async function restoreConfigMaps(
+  client: KubeClient,
+  key: ObjectKey,
+  { snapshots, patch }: NonNullable<CommandPlan['restore']>,
+): Promise<AppDeployment> {
+  const { namespace } = key;
+  for (const [name, snapshot] of Object.entries(snapshots)) {
+    await retryOnConflict(async () => {
+      const [from, to] = await Promise.all(
+        [snapshot, name].map((one) => client.get(ConfigMap, { namespace, name: one })),
+      );
+      if (from === undefined) throw new Error(`its snapshot ${snapshot} was deleted`);
+      const { data = {}, binaryData = {} } = from;
+      if (to === undefined)
+        await client.create(ConfigMap, {
+          apiVersion: 'v1',
+          kind: 'ConfigMap',
+          metadata: { namespace, name },
+          data,
+          binaryData,
+        });
+      else await client.replace(ConfigMap, { ...to, data, binaryData });
+    }).catch((error: unknown) => {
+      const next = `Restore it from ConfigMap ${snapshot}, and run "kubectl sluice rollout resume ${key.name}"`;
+      throw new DeployError(
+        `${key.name} is paused, because ConfigMap ${name} could not be restored: ${messageOf(error)}. ${next}`,
+      );
+    });
+  }
+  return client.mergePatch(AppDeployment, key, patch);
 }
 
 function hasObserved({ status }: AppDeployment, { metadata }: AppDeployment): boolean {

@@ -1,5 +1,5 @@
 import { AppDeployment } from '@sluice/api';
-import { pause } from '@sluice/runtime';
+import { ConfigMap, pause } from '@sluice/runtime';
 import { DeployError } from '../errors.ts';
 import { PendingError } from '../plugin/errors.ts';
 import { getNamed } from '../plugin/references.ts';
@@ -23,10 +23,24 @@ export async function followRollout(session: Session, name: string, timeoutSecon
       shown = tree;
     } else for (const line of changedLines(app, clock.now())) print(line);
     const state = rolloutState(app, undefined, clock.now());
-    if (state.kind === 'failed') throw new DeployError(state.line);
-    if (state.kind === 'succeeded') return;
+    if (state.kind !== 'running' && (await hasObservedConfig(session, app))) {
+      if (state.kind === 'succeeded') return;
+      throw new DeployError(state.line);
+    }
     if (clock.monotonic() > untilMs)
       throw new PendingError(`timed out after ${timeoutSeconds} s. The rollout continues`);
     await pause(clock, POLL_MS, signal);
   }
+}
+
+/** Whether the status reflects the app's ConfigMaps, which change without a new generation. Assumed if they cannot be read. */
+async function hasObservedConfig({ client, namespace }: Session, { spec, status }: AppDeployment): Promise<boolean> {
+  const checks = (spec.configMaps ?? []).map(async ({ name }) => {
+    const live = await client.get(ConfigMap, { namespace, name }).catch(() => undefined);
+    return (
+      live === undefined ||
+      status?.configMaps?.some((one) => one.name === name && one.resourceVersion === live.metadata.resourceVersion)
+    );
+  });
+  return (await Promise.all(checks)).every(Boolean);
 }

@@ -1,6 +1,6 @@
 /** Reads and compares the spec fields that define a revision. */
 import type { AppDeployment, AppDeploymentSpec } from '@sluice/api';
-import { REVISION_LABEL, REVISION_SPEC_ANNOTATION, revisionSpecFields } from '@sluice/contract';
+import { REVISION_LABEL, REVISION_SPEC_ANNOTATION, revisionSpecFields, SNAPSHOTS_ANNOTATION } from '@sluice/contract';
 import { canonicalJson, type ReplicaSet } from '@sluice/runtime';
 
 /** The container that runs `spec.image`. */
@@ -15,6 +15,11 @@ export function hashOf({ metadata }: ReplicaSet): string {
 export function recordedSpec({ metadata }: ReplicaSet): RecordedSpec | undefined {
   const text = metadata.annotations?.[REVISION_SPEC_ANNOTATION];
   return text === undefined ? undefined : (JSON.parse(text) as RecordedSpec);
+}
+
+/** Returns the names of a revision's ConfigMap snapshots, by the names in `spec.configMaps`. */
+export function snapshotsOf(replicaSet: ReplicaSet | undefined): Record<string, string> {
+  return JSON.parse(replicaSet?.metadata.annotations?.[SNAPSHOTS_ANNOTATION] ?? '{}');
 }
 
 export function changedFields(before: RecordedSpec, after: RecordedSpec): string[] {

@@ -20,7 +20,8 @@ export function rolloutState(app: AppDeployment, since: string | undefined, nowM
   if (accepted?.status === 'False') return { kind: 'failed', line: `spec not accepted: ${accepted.message}` };
   if (progressing?.reason === 'ProgressDeadlineExceeded') return { kind: 'failed', line: progressing.message };
   if (progressing?.reason === 'RolloutAborted') return { kind: 'failed', line: progressing.message };
-  if (progressing?.reason === 'StepInProgress') return { kind: 'running', line: progressing.message };
+  if (progressing?.reason === 'StepInProgress' || progressing?.reason === 'GateRunning')
+    return { kind: 'running', line: progressing.message };
   if (progressing?.reason === 'Paused') return { kind: 'failed', line: 'the rollout is paused (spec.paused is true)' };
   if (progressing?.reason === 'RolloutComplete') return completedState(app, since);
   return { kind: 'running', line: runningLine(app, nowMs) };

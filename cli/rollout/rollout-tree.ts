@@ -1,4 +1,4 @@
-import type { AppDeployment, AppDeploymentStatus } from '@sluice/api';
+import type { AppDeployment, AppDeploymentStatus, GateStatus } from '@sluice/api';
 import { rolloutState } from './rollout-line.ts';
 
 type Revision = NonNullable<AppDeploymentStatus['revisions']>[number];
@@ -10,6 +10,7 @@ export function rolloutTree({ metadata, spec, status }: AppDeployment, nowMs: nu
   const revisions = status?.revisions ?? [];
   return [
     `${metadata.name} ${spec.version} (${spec.strategy.type}): ${progressing?.message ?? 'not yet reconciled by the operator'}`,
+    ...(status?.lastRollout?.gates ?? []).flatMap(gateLines),
     ...revisions.flatMap((revision, index) => {
       const isLast = index === revisions.length - 1;
       const pods = (revision.draining ?? []).filter(({ connections }) => connections === undefined);
@@ -41,6 +42,10 @@ export function rolloutLog(): (app: AppDeployment, nowMs: number) => string[] {
     shown = new Set(tree.map(keyOf));
     return lines;
   };
+}
+
+function gateLines({ name, job, phase, log }: GateStatus): string[] {
+  return [`├─ gate ${name}: ${phase} (Job ${job})`, ...(log?.split('\n') ?? []).map((line) => `│    ${line}`)];
 }
 
 function revisionText(

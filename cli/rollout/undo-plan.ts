@@ -1,9 +1,9 @@
 import type { AppDeployment } from '@sluice/api';
 import { ROLLOUT_ACTION_ANNOTATION, rolloutActions } from '@sluice/contract';
-import type { ReplicaSet } from '@sluice/runtime';
+import { canonicalJson, type ReplicaSet } from '@sluice/runtime';
 import { DeployError } from '../errors.ts';
 import { type CommandPlan, rejectionMessage, rejectionOf, requestText, requireAccepted } from './command-plan.ts';
-import { changedFields, conflictWarnings, hashOf, recordedSpec } from './revisions.ts';
+import { changedFields, conflictWarnings, hashOf, recordedSpec, snapshotsOf } from './revisions.ts';
 
 /**
  * Plans a rollback to `revision`, or by default to the latest other revision whose rollout completed. The rollback
@@ -27,20 +27,31 @@ export function planUndo(
     throw new DeployError(`revision ${hash} has no recorded spec. Apply the manifest of that version instead`);
   }
   const { version, image, ports, template } = recorded;
-  const { template: _, ...rest } = app.spec;
-  const spec = { ...rest, version, image, ports, ...(template !== undefined && { template }), paused: false };
-  const hasSteps = spec.strategy.type !== 'Rolling';
+  const { template: _, configMaps: _tracked, ...rest } = app.spec;
+  const snapshots = snapshotsOf(target);
+  const configMaps = Object.keys(snapshots).map((name) => ({ name }));
+  // The app is paused until its ConfigMaps are restored. Otherwise the operator could release a mixture of two revisions.
+  const paused = configMaps.length > 0;
+  const spec = {
+    ...rest,
+    version,
+    image,
+    ports,
+    ...(template !== undefined && { template }),
+    ...(paused && { configMaps }),
+    paused,
+  };
+  const hasSteps = spec.strategy.type !== 'Rolling' || spec.gates?.some(({ before }) => before === 'Traffic') === true;
   const skipsSteps = hasSteps && completed.includes(hash);
   const request = skipsSteps ? requestText(rolloutActions.promoteAll, nowMs, `revision=${hash}`) : undefined;
-  const annotations = {
-    ...app.metadata.annotations,
-    ...(request !== undefined && { [ROLLOUT_ACTION_ANNOTATION]: request }),
-  };
+  const requested = request === undefined ? {} : { [ROLLOUT_ACTION_ANNOTATION]: request };
+  const annotations = { ...app.metadata.annotations, ...(!paused && requested) };
   const gated = `revision ${hash} has no completed rollout on record, so it passes through the rollout steps`;
   return {
     write: { replace: { ...app, metadata: { ...app.metadata, annotations }, spec } },
+    ...(paused && { restore: { snapshots, patch: { metadata: { annotations: requested }, spec: { paused: false } } } }),
     ...(request !== undefined && { request }),
-    message: `${app.spec.paused ? 'resumed and ' : ''}rolling back to version ${version}`,
+    message: `${app.spec.paused ? 'resumed and ' : ''}rolling back to version ${version}${paused ? ` and its content of ConfigMap ${Object.keys(snapshots).join(', ')}` : ''}`,
     warnings: [...(hasSteps && !skipsSteps ? [gated] : []), ...conflictWarnings(app, spec, 'rollback')],
     failureIn: rejectionMessage,
   };
@@ -53,7 +64,7 @@ function selectTarget(
   requested: string | undefined,
 ): ReplicaSet {
   const existing = candidates.flatMap((hash) => replicaSets.filter((one) => hashOf(one) === hash));
-  const target = existing.find((one) => !isDescribedBySpec(app, one));
+  const target = existing.find((one) => !isDescribedBySpec(app, one, replicaSets));
   if (target !== undefined) return target;
   const known = replicaSets.map((one) => `${hashOf(one)} (version ${recordedSpec(one)?.version ?? 'unknown'})`);
   const choices = `Revisions for --to-revision: ${known.join(', ') || 'none'}`;
@@ -65,10 +76,12 @@ function selectTarget(
   throw new DeployError(`the spec of ${name} already describes revision ${requested}`);
 }
 
-function isDescribedBySpec(app: AppDeployment, replicaSet: ReplicaSet): boolean {
+function isDescribedBySpec(app: AppDeployment, replicaSet: ReplicaSet, all: readonly ReplicaSet[]): boolean {
   const recorded = recordedSpec(replicaSet);
   // While the spec is paused or rejected, `currentRevision` belongs to an earlier spec.
   const isInEffect = !app.spec.paused && rejectionOf(app) === undefined;
   if (isInEffect || recorded === undefined) return hashOf(replicaSet) === app.status?.currentRevision;
-  return changedFields(app.spec, recorded).length === 0;
+  const current = all.find((one) => hashOf(one) === app.status?.currentRevision);
+  const hasSameConfig = canonicalJson(snapshotsOf(replicaSet)) === canonicalJson(snapshotsOf(current));
+  return hasSameConfig && changedFields(app.spec, recorded).length === 0;
 }

@@ -1,11 +1,18 @@
 import type { AppDeployment } from '@sluice/api';
-import { RESTART_AT_ANNOTATION } from '@sluice/contract';
+import { RESTART_AT_ANNOTATION, REVISION_LABEL } from '@sluice/contract';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { cases } from '../../hack/test/tier.ts';
+import { pinConfig } from '../../operator/controllers/app-deployment/config/snapshots.ts';
 import { revisionOfPod } from '../../operator/controllers/app-deployment/pods.ts';
 import { revisionOf } from '../../operator/controllers/app-deployment/revisions/revision-hash.ts';
-import { condition, running, settle } from '../../operator/controllers/app-deployment/testing/settled.ts';
+import {
+  colorOf,
+  configured,
+  gatedCluster,
+  migrateAndSmoke,
+} from '../../operator/controllers/app-deployment/testing/gated.ts';
+import { condition, settle } from '../../operator/controllers/app-deployment/testing/settled.ts';
 import type { SimulatedCluster } from '../../operator/controllers/app-deployment/testing/simulated-cluster.ts';
 import {
   blueGreen,
@@ -18,10 +25,13 @@ import {
 import { type CommandName, commands, runCommand } from '../testing/simulated-commands.ts';
 
 // Runs random sequences of user actions against the planner and the plugin's commands, and compares the result with a
-// model of what the user has allowed. Pods of version "bad" never become ready.
+// model of what the user has allowed. Pods of version "bad" never become ready, and the gate x fails for version
+// "no-x".
 
 type Action =
   | { readonly kind: 'release'; readonly version: string }
+  | { readonly kind: 'configure'; readonly color: string }
+  | { readonly kind: 'holdGates'; readonly isHeld: boolean }
   | { readonly kind: 'command'; readonly name: CommandName }
   | { readonly kind: 'strategy'; readonly strategy: Strategy }
   | { readonly kind: 'removeFirstStep' }
@@ -30,8 +40,8 @@ type Action =
   | { readonly kind: 'losePod'; readonly index: number };
 
 interface Model {
-  /** The hash and version of the last revision that served all traffic with the user's approval. */
-  stable: { readonly hash: string; readonly version: string };
+  /** The hash, version and configuration of the last revision that served all traffic with the user's approval. */
+  stable: { readonly hash: string; readonly version: string; readonly color: string | undefined };
   /** The revisions whose rollout was aborted and that the user has not requested again. */
   readonly aborted: Set<string>;
   /** Identifies the rollout that `promoted` and `isApproved` belong to. */
@@ -39,6 +49,12 @@ interface Model {
   promoted: (number | string)[];
   /** Whether the user has promoted, removed or skipped every manual gate of the rollout. */
   isApproved: boolean;
+  /** The revisions that may have pods, because their migration has passed or they only restart another revision. */
+  readonly migrated: Set<string>;
+  /** The number of gate Jobs that have been checked. */
+  checkedJobs: number;
+  /** Whether the user has ever skipped all steps, and with them a smoke test. */
+  hasSkipped: boolean;
 }
 
 const anyStep = fc
@@ -51,9 +67,13 @@ const anyStrategy = fc.oneof(
   { arbitrary: anyCanary, weight: 4 },
   { arbitrary: fc.boolean().map((auto) => blueGreen(auto)), weight: 1 },
 );
-const anyRelease = fc.constantFrom('v2', 'v3', 'v1', 'bad').map((version): Action => ({ kind: 'release', version }));
+const anyRelease = fc
+  .constantFrom('v2', 'v3', 'v1', 'bad', 'no-migrate', 'no-smoke')
+  .map((version): Action => ({ kind: 'release', version }));
 const anyAction = fc.oneof(
   { arbitrary: anyRelease, weight: 3 },
+  { arbitrary: fc.constantFrom('red', 'blue').map((color): Action => ({ kind: 'configure', color })), weight: 2 },
+  { arbitrary: fc.boolean().map((isHeld): Action => ({ kind: 'holdGates', isHeld })), weight: 2 },
   {
     arbitrary: fc
       .constantFrom(...commands, 'promote', 'abort', 'undo')
@@ -71,44 +91,53 @@ const anyAction = fc.oneof(
  * Returns the steps of the rollout strategy and whether each needs a manual promotion. Canary steps are named by
  * weight.
  */
-function gatesOf({ strategy }: AppDeployment['spec']): { name: number | string; isManual: boolean }[] {
+function manualStepsOf({ strategy, gates }: AppDeployment['spec']): { name: number | string; isManual: boolean }[] {
   if (strategy.blueGreen !== undefined) return [{ name: 'switch', isManual: !strategy.blueGreen.autoPromote }];
-  return strategy.canary?.steps.map(({ weight, autoPromote }) => ({ name: weight, isManual: !autoPromote })) ?? [];
+  const steps =
+    strategy.canary?.steps.map(({ weight, autoPromote }) => ({ name: weight, isManual: !autoPromote })) ?? [];
+  return gates === undefined ? steps : [{ name: 'smoke', isManual: false }, ...steps];
 }
 
 const restartAt = ({ metadata }: AppDeployment) => metadata.annotations?.[RESTART_AT_ANNOTATION];
 
-function hadEffect(name: CommandName, before: AppDeployment, after: AppDeployment): boolean {
+/** Returns the revision that the spec and the ConfigMap describe. */
+const described = ({ app, configMaps }: SimulatedCluster): string =>
+  revisionOf(pinConfig(app, [...configMaps.values()]).spec);
+
+function hadEffect(name: CommandName, before: AppDeployment, after: AppDeployment, isNewRevision: boolean): boolean {
   const [was, is] = [before.status?.lastRollout, after.status?.lastRollout];
   if (name === 'pause' || name === 'resume') return after.spec.paused === (name === 'pause');
   if (name === 'restart' && restartAt(after) !== restartAt(before)) return true;
-  if (name === 'undo' || name === 'restart') return revisionOf(after.spec) !== revisionOf(before.spec);
+  if (name === 'undo' || name === 'restart') return isNewRevision;
   if (name === 'abort') return was?.aborted === undefined && is?.aborted !== undefined;
   if (name === 'retry') return was?.aborted !== undefined && is?.aborted === undefined;
   return (is?.stepsDone ?? 0) > (was?.stepsDone ?? 0);
 }
 
 function performCommand(cluster: SimulatedCluster, model: Model, name: CommandName): void {
-  const before = cluster.app;
+  const [before, hash] = [cluster.app, described(cluster)];
   const error = runCommand(cluster, name);
   const message = `the exit code of ${name} matches its effect (${error})`;
-  expect(error === undefined, message).toBe(hadEffect(name, before, cluster.app));
+  expect(error === undefined, message).toBe(hadEffect(name, before, cluster.app, described(cluster) !== hash));
   if (error !== undefined) return;
   followRollout(cluster, model);
-  const gate = gatesOf(before.spec)[before.status?.lastRollout?.stepsDone ?? 0];
+  const gate = manualStepsOf(before.spec)[before.status?.lastRollout?.stepsDone ?? 0];
   if (name === 'promote' && gate !== undefined) model.promoted.push(gate.name);
   if (name === 'promote-all' || name === 'undo') model.isApproved = true;
+  if (name === 'promote-all') model.hasSkipped = true;
+  if (name === 'restart' && model.migrated.has(hash)) model.migrated.add(described(cluster));
   if (name === 'retry') model.aborted.delete(before.status?.currentRevision ?? '');
 }
 
 function perform(cluster: SimulatedCluster, model: Model, action: Action): void {
-  const { version, strategy } = cluster.app.spec;
+  const { strategy } = cluster.app.spec;
   const steps = strategy.canary?.steps ?? [];
   if (action.kind === 'command') performCommand(cluster, model, action.name);
-  if (action.kind === 'release' && action.version !== version) {
-    release(cluster, action.version);
-    model.aborted.delete(revisionOf(cluster.app.spec));
-  }
+  const hash = described(cluster);
+  if (action.kind === 'release') release(cluster, action.version);
+  if (action.kind === 'configure') cluster.configure('settings', { COLOR: action.color });
+  if (described(cluster) !== hash) model.aborted.delete(described(cluster));
+  if (action.kind === 'holdGates') cluster.gates.isHeld = action.isHeld;
   if (action.kind === 'strategy') cluster.edit({ strategy: action.strategy });
   if (action.kind === 'removeFirstStep' && steps.length > 1) cluster.edit({ strategy: canary(...steps.slice(1)) });
   if (action.kind === 'scale') cluster.edit({ replicas: action.replicas });
@@ -128,10 +157,13 @@ function checkStatus(cluster: SimulatedCluster, model: Model): void {
   const { to, aborted } = status?.lastRollout ?? {};
   const reason = condition(cluster, 'Progressing')?.reason;
   followRollout(cluster, model);
+  checkGates(cluster, model);
   if (to !== 'bad')
     expect([reason, aborted?.reason], 'waiting is not a stall').not.toContain('ProgressDeadlineExceeded');
-  const hasOpenGate = gatesOf(spec).some(({ name, isManual }) => isManual && !model.promoted.includes(name));
-  if (!spec.paused && (!hasOpenGate || spec.version === model.stable.version)) model.isApproved = true;
+  const color = cluster.configMaps.get('settings')?.data?.COLOR;
+  const isStable = spec.version === model.stable.version && color === model.stable.color;
+  const hasOpenGate = manualStepsOf(spec).some(({ name, isManual }) => isManual && !model.promoted.includes(name));
+  if (!spec.paused && (!hasOpenGate || isStable)) model.isApproved = true;
   if (spec.replicas === 0) {
     expect(status?.stableRevision, 'no revision becomes stable without pods').toBe(model.stable.hash);
     return;
@@ -140,7 +172,36 @@ function checkStatus(cluster: SimulatedCluster, model: Model): void {
   if (reason !== 'RolloutComplete') return;
   expect(model.isApproved, 'no gate is skipped').toBe(true);
   expect(serving(cluster), 'a complete rollout serves').toEqual({ [spec.version]: spec.replicas });
-  model.stable = { hash: revisionOf(spec), version: spec.version };
+  expect(new Set(cluster.live().map((pod) => colorOf(cluster, pod))), 'the pods have the configuration').toEqual(
+    new Set([color]),
+  );
+  model.stable = { hash: described(cluster), version: spec.version, color };
+}
+
+/** Checks the invariants of gates and snapshots, which hold at every moment. */
+function checkGates(cluster: SimulatedCluster, model: Model): void {
+  const { gates, app } = cluster;
+  for (const pod of cluster.live()) expect(colorOf(cluster, pod), "a pod's snapshot exists").toBeDefined();
+  if (app.spec.gates === undefined) return;
+  for (const { gate, revision } of gates.started.slice(model.checkedJobs)) {
+    if (gate === 'migrate') expect([...model.migrated], 'a migration is not repeated').not.toContain(revision);
+  }
+  model.checkedJobs = gates.started.length;
+  const migrations = [...gates.jobs.values()].filter(
+    ({ metadata }) => metadata.labels?.['sluice.dev/gate'] === 'migrate',
+  );
+  expect(migrations.filter(({ status }) => status === undefined).length, 'one migration at a time').toBeLessThan(2);
+  for (const { metadata, status } of migrations) {
+    if (status?.conditions?.[0]?.type === 'Complete') model.migrated.add(metadata.labels?.[REVISION_LABEL] ?? '');
+  }
+  expect(
+    cluster
+      .live()
+      .map(revisionOfPod)
+      .filter((hash) => !model.migrated.has(hash)),
+    'pods follow their migration',
+  ).toEqual([]);
+  if (!model.hasSkipped) expect(serving(cluster), 'a failed smoke test gets no traffic').not.toHaveProperty('no-smoke');
 }
 
 /** Checks the invariants that hold once all pods have started or drained. */
@@ -159,10 +220,24 @@ function checkPods(cluster: SimulatedCluster, model: Model): void {
 test('any sequence of user actions does what the user meant', () => {
   const actions = fc.array(anyAction, { minLength: 4, maxLength: 12, size: 'max' });
   fc.assert(
-    fc.property(anyStrategy, anyRelease, actions, (strategy, first, rest) => {
-      const cluster = running({ replicas: 2, image: 'shop:v1', strategy });
-      const stable = { hash: revisionOf(cluster.app.spec), version: 'v1' };
-      const model: Model = { stable, aborted: new Set(), rollout: '', promoted: [], isApproved: true };
+    fc.property(anyStrategy, fc.boolean(), anyRelease, actions, (strategy, isGated, first, rest) => {
+      const cluster = gatedCluster({
+        ...configured,
+        replicas: 2,
+        strategy,
+        ...(isGated && { gates: migrateAndSmoke }),
+      });
+      const stable = { hash: described(cluster), version: 'v1', color: 'red' };
+      const model: Model = {
+        stable,
+        aborted: new Set(),
+        rollout: '',
+        promoted: [],
+        isApproved: true,
+        migrated: new Set([stable.hash]),
+        checkedJobs: cluster.gates.started.length,
+        hasSkipped: false,
+      };
       for (const action of [first, ...rest]) {
         perform(cluster, model, action);
         // Reconcile before the pods start, because a real operator also runs while new pods are not ready yet.
@@ -175,6 +250,6 @@ test('any sequence of user actions does what the user meant', () => {
         checkPods(cluster, model);
       }
     }),
-    { numRuns: cases(60) },
+    { numRuns: cases(100) },
   );
 });

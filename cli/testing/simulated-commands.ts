@@ -19,10 +19,18 @@ export function planCommand(
   return planAction(app, name, nowMs);
 }
 
-export function writeCommand(cluster: SimulatedCluster, { write }: CommandPlan): void {
+export function writeCommand(cluster: SimulatedCluster, { write, restore }: CommandPlan): void {
   const patched = (patch: object) =>
     mergePatch(cluster.app as unknown as Json, patch as Json) as unknown as AppDeployment;
   cluster.app = 'patch' in write ? patched(write.patch) : write.replace;
+  cluster.edit({});
+  if (restore === undefined) return;
+  for (const [name, snapshot] of Object.entries(restore.snapshots)) {
+    // The operator may reconcile between any two writes.
+    cluster.reconcile();
+    cluster.configure(name, { ...cluster.snapshots.get(snapshot)?.data });
+  }
+  cluster.app = patched(restore.patch);
   cluster.edit({});
 }
 

@@ -27,6 +27,13 @@ data:
       if strategy.type == "BlueGreen" then
         return done == 0 and (strategy.blueGreen or {}).autoPromote == false
       end
+      -- A gate that runs before any traffic adds a step ahead of the canary's own.
+      for _, gate in ipairs(obj.spec.gates or {}) do
+        if gate.before == "Traffic" then
+          done = done - 1
+          break
+        end
+      end
       local steps = (strategy.canary or {}).steps or {}
       return (steps[done + 1] or {}).autoPromote == false
     end

@@ -1,5 +1,6 @@
 import type { KubeObject, Pod, Resource } from '@sluice/runtime';
 import { activityQuery, activityStatus, idleCondition } from './activity.ts';
+import { gateStatuses, gates, stepGates } from './app-deployment-gates.ts';
 import {
   ageColumn,
   commonConditions,
@@ -113,6 +114,7 @@ const strategy = object(
               'Names of the metrics in spec.analysis that must pass before the rollout continues to the next step. If empty, all metrics must pass.',
               { max: 10, default: [] },
             ),
+            gates: optional(stepGates),
           }),
           'Steps of the canary rollout, in order. At most 20.',
           {
@@ -379,6 +381,21 @@ const specFields = {
   strategy,
   drain,
   analysis: optional(analysis),
+  gates: optional(gates),
+  configMaps: optional(
+    listBy(
+      'name',
+      object('A ConfigMap that the template refers to.', {
+        name: textLike('Name of the ConfigMap.', {
+          max: 253,
+          expression: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$',
+          message: 'must be the name of a ConfigMap, such as "shop-config"',
+        }),
+      }),
+      'ConfigMaps whose content is part of the revision. Changing one starts a rollout, and a rollback restores its earlier content. At most 10.',
+      { max: 10 },
+    ),
+  ),
   activityQuery: optional(activityQuery()),
   rollback: optional(
     object(
@@ -559,6 +576,23 @@ const status = object('Most recently observed state of the AppDeployment.', {
       { max: 253 },
     ),
   ),
+  configMaps: optional(
+    listBy(
+      'name',
+      object('A ConfigMap as the operator last read it.', {
+        name: text('Name of the ConfigMap.', { max: 253 }),
+        resourceVersion: text('Version of the ConfigMap that this status reflects.', { max: 253 }),
+      }),
+      'The ConfigMaps in spec.configMaps that exist.',
+      { max: 10 },
+    ),
+  ),
+  lastReload: optional(
+    object('The last change of a Secret or ConfigMap that Reloader reported.', {
+      digest: text("Digest of Reloader's record of the change.", { max: 63 }),
+      time: time('Pods that were created before this time are replaced.'),
+    }),
+  ),
   exposed: optional(exposed()),
   drainingPods: optional(integer('Number of pods that are currently draining connections.', { min: 0, max: 10_000 })),
   openConnections: optional(count('Number of connections that are still open on draining pods.')),
@@ -623,7 +657,7 @@ const status = object('Most recently observed state of the AppDeployment.', {
         listOf(
           text('Hash of the weight and the gates of a step.', { max: 63 }),
           'Identifies the steps that stepsDone refers to, so that editing the steps during a rollout skips none of them.',
-          { max: 21 },
+          { max: 22 },
         ),
       ),
       stepTime: optional(
@@ -631,6 +665,7 @@ const status = object('Most recently observed state of the AppDeployment.', {
           'Time at which the current step reached its target number of pods; pauseSeconds counts from this time. Unset until then.',
         ),
       ),
+      gates: optional(gateStatuses),
       deadlineStartTime: optional(
         time(
           'Time since which the rollout has been waiting for new pods. progressDeadlineSeconds counts from this time or from the last progress, whichever is later. Unset while the rollout waits for anything else, such as a promotion.',

@@ -59,6 +59,13 @@ export const conditionReasons: readonly ConditionReasons[] = [
         'AppDeployment: a canary weight or an analysis metric cannot be honored.',
         'warning',
       ],
+      ['ConfigMapNotFound', 'False', 'AppDeployment: a ConfigMap in `spec.configMaps` does not exist.', 'warning'],
+      [
+        'ConfigMapNotUsed',
+        'False',
+        'AppDeployment: the template does not refer to a ConfigMap in `spec.configMaps`.',
+        'warning',
+      ],
       ['PortRequired', 'False', 'AppDeployment: `spec.expose` is set, but `spec.ports` is empty.', 'warning'],
       ['UnknownVersion', 'False', 'The image catalog has no entry for the version or channel.', 'warning'],
       ['AuthenticationRequired', 'False', '`spec.auth` is missing.', 'warning'],
@@ -99,11 +106,12 @@ export const conditionReasons: readonly ConditionReasons[] = [
   {
     type: 'Progressing',
     kinds: [APP],
-    note: 'The message of `RolloutAborted` names the cause: `Requested`, `AnalysisFailed`, `PodsCrash` or `ProgressDeadlineExceeded`.',
+    note: 'The message of `RolloutAborted` names the cause: `Requested`, `AnalysisFailed`, `GateFailed`, `PodsCrash` or `ProgressDeadlineExceeded`.',
     reasons: [
       ['RolloutComplete', 'True', 'All pods run the requested version.', 'ok'],
       ['RollingOut', 'True', 'Pods are being replaced.', 'info'],
       ['WaitingForPods', 'True', 'Pods of the requested version are not ready yet.', 'info'],
+      ['GateRunning', 'True', 'The rollout is waiting for a release gate.', 'info'],
       ['StepInProgress', 'True', 'A rollout step is waiting for its duration, analysis or promotion.', 'info'],
       ['Draining', 'True', 'Old pods still have open connections.', 'info'],
       ['Paused', 'Unknown', 'The rollout is paused.', 'info'],
@@ -124,6 +132,7 @@ export const conditionReasons: readonly ConditionReasons[] = [
     reasons: [
       ['RollingOut', 'True', 'Pods are being replaced.', 'info'],
       ['WaitingForPods', 'True', 'Pods of the requested version are not ready yet.', 'info'],
+      ['GateRunning', 'True', 'The rollout is waiting for a release gate.', 'info'],
       ['StepInProgress', 'True', 'A rollout step is waiting.', 'info'],
       ['Paused', 'True', 'The rollout is paused before its completion.', 'info'],
     ],

@@ -1,5 +1,6 @@
 export { type Activity, IDLE_AFTER_DAYS, inactiveSinceMs } from './activity.ts';
 export * from './app-deployment.ts';
+export type { Gate, GateStatus } from './app-deployment-gates.ts';
 export * from './backup.ts';
 export { isSameLocation } from './backup-location.ts';
 export { type ConditionReasons, conditionReasons, type ReasonRow, type Severity } from './condition-reasons.ts';

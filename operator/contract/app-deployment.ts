@@ -26,6 +26,9 @@ export const REVISION_LABEL = 'sluice.dev/revision';
  */
 export const REVISION_SPEC_ANNOTATION = 'sluice.dev/asked';
 
+/** Annotation on a revision's ReplicaSet that maps each name in `spec.configMaps` to the name of its snapshot, as JSON. */
+export const SNAPSHOTS_ANNOTATION = 'sluice.dev/config-snapshots';
+
 /** The spec fields that define a revision. */
 export const revisionSpecFields = ['version', 'image', 'ports', 'template'] as const;
 

@@ -19,6 +19,8 @@ export const drainAgent = {
     /** The container's own preStop hook, as a JSON `LifecycleHandler` with a numeric port. */
     preStop: '--pre-stop',
   },
+  /** The subcommand that a webhook gate's pod runs, and its flags. The URL is its last argument. */
+  webhook: { command: 'webhook', header: '--header', body: '--body' },
   modes: ['auto', 'connection', 'request', 'hook'],
   /**
    * The port that serves live counts during a drain. It is below the ephemeral range, so no outgoing connection uses

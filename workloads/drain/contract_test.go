@@ -20,6 +20,7 @@ type contract struct {
 	Modes, Fields          []string
 	Format, ExitUsage      int
 	Phases                 []phase
+	Webhook                struct{ Command, Header, Body string }
 }
 
 func TestMatchesTheOperatorContract(t *testing.T) {
@@ -48,6 +49,9 @@ func TestMatchesTheOperatorContract(t *testing.T) {
 		if misuse := (usageError{}); !errors.As(err, &misuse) || strings.Contains(err.Error(), "not defined") {
 			t.Errorf("%s: %v", flag, err)
 		}
+	}
+	if err := run([]string{c.Webhook.Command, c.Webhook.Header, "A: b", c.Webhook.Body, "{}", "://"}, io.Discard); !strings.Contains(err.Error(), "invalid webhook URL") {
+		t.Error(err)
 	}
 	for _, mode := range c.Modes {
 		if _, err := parseMode(mode); err != nil {

@@ -17,6 +17,7 @@ import (
 const usage = `usage:
   drain wait --port PORT [--port PORT] [--mode auto|connection|request|hook] [--quiet 3s] [--deadline 290s] [--pre-stop JSON]
   drain install DIRECTORY
+  drain webhook [--header 'NAME: VALUE'] [--body JSON] URL
   drain version
 `
 
@@ -61,6 +62,8 @@ func run(arguments []string, out io.Writer) error {
 		return options.preStop.run(out)
 	case "observe":
 		return runObserve(rest)
+	case "webhook":
+		return runWebhook(rest, out)
 	case "install":
 		if len(rest) != 1 {
 			return usageError{errors.New("install requires exactly one argument: the target directory")}

@@ -262,6 +262,20 @@ spec:
                                   x-kubernetes-validations:
                                     - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
                                       message: must be lower-case letters, digits and "-", starting and ending with a letter or digit
+                              gates:
+                                type: array
+                                description: Names of the gates that must pass before the rollout leaves this step.
+                                minItems: 0
+                                maxItems: 10
+                                x-kubernetes-list-type: atomic
+                                items:
+                                  type: string
+                                  description: Name of a gate in spec.gates whose "before" is NextStep.
+                                  minLength: 1
+                                  maxLength: 63
+                                  x-kubernetes-validations:
+                                    - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                                      message: must be lower-case letters, digits and "-", starting and ending with a letter or digit
                           x-kubernetes-validations:
                             - rule: self.map(s, s.weight).isSorted()
                               message: "weights must not decrease from one step to the next (valid example: 10, 50, 100)"
@@ -497,6 +511,154 @@ spec:
                     x-kubernetes-validations:
                       - rule: has(self.min) || has(self.max) || has(self.maxOfStable)
                         message: "must have min, max or maxOfStable: an analysis metric needs at least one threshold"
+                gates:
+                  type: array
+                  description: Release gates, such as a database migration or a smoke test. Gates with the same "before" run one at a
+                    time, in order. A failed gate aborts the rollout. At most 10.
+                  minItems: 0
+                  maxItems: 10
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  items:
+                    type: object
+                    description: A check that a new revision must pass. Set exactly one of job and webhook.
+                    required:
+                      - name
+                      - before
+                    properties:
+                      name:
+                        type: string
+                        description: Name of the gate. Must be unique in the list.
+                        minLength: 1
+                        maxLength: 63
+                        x-kubernetes-validations:
+                          - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                            message: must be lower-case letters, digits and "-", starting and ending with a letter or digit
+                      before:
+                        type: string
+                        description: When the gate runs. Pods runs it once per revision, before the revision gets pods. Traffic runs it when new
+                          pods are running but receive no traffic yet. NextStep runs it in each canary step that names
+                          it.
+                        enum:
+                          - Pods
+                          - Traffic
+                          - NextStep
+                      timeoutSeconds:
+                        type: integer
+                        description: "How long the gate may run before it fails, 1 to 86400 seconds. Default: 600."
+                        minimum: 1
+                        maximum: 86400
+                        format: int32
+                        default: 600
+                      job:
+                        type: object
+                        description: Runs a Job from the revision's pod template. The gate passes if the container exits with 0.
+                        properties:
+                          image:
+                            type: string
+                            description: Image to run. Defaults to spec.image.
+                            minLength: 1
+                            maxLength: 512
+                          command:
+                            type: array
+                            description: Entrypoint of the container. Defaults to the application's command, unless image is set.
+                            minItems: 0
+                            maxItems: 64
+                            x-kubernetes-list-type: atomic
+                            items:
+                              type: string
+                              description: One argument.
+                              minLength: 0
+                              maxLength: 16384
+                          args:
+                            type: array
+                            description: Arguments of the entrypoint. $(NAME) is replaced by the value of an environment variable.
+                            minItems: 0
+                            maxItems: 64
+                            x-kubernetes-list-type: atomic
+                            items:
+                              type: string
+                              description: One argument.
+                              minLength: 0
+                              maxLength: 16384
+                          env:
+                            type: array
+                            description: Environment variables in addition to the application's. They replace those with the same name. At most 32.
+                            minItems: 0
+                            maxItems: 32
+                            x-kubernetes-list-type: atomic
+                            items:
+                              type: object
+                              description: An environment variable, as in a container.
+                              x-kubernetes-preserve-unknown-fields: true
+                      webhook:
+                        type: object
+                        description: Sends a POST request that describes the revision, from a pod with the revision's pod template. The gate
+                          passes if the response has a 2xx status.
+                        required:
+                          - url
+                        properties:
+                          url:
+                            type: string
+                            description: URL of the webhook.
+                            minLength: 1
+                            maxLength: 2048
+                            x-kubernetes-validations:
+                              - rule: self.matches('^https?://[!-~]+$')
+                                message: must start with http:// or https:// and have no spaces
+                          headers:
+                            type: array
+                            description: Headers of the request. At most 8.
+                            minItems: 0
+                            maxItems: 8
+                            x-kubernetes-list-type: atomic
+                            items:
+                              type: object
+                              description: An HTTP request header.
+                              required:
+                                - name
+                                - value
+                              properties:
+                                name:
+                                  type: string
+                                  description: Name of the header.
+                                  minLength: 1
+                                  maxLength: 63
+                                  x-kubernetes-validations:
+                                    - rule: self.matches('^[A-Za-z0-9-]+$')
+                                      message: must be letters, digits and "-", such as "Authorization"
+                                value:
+                                  type: string
+                                  description: Value of the header. $(NAME) is replaced by the value of one of the application's environment variables.
+                                  minLength: 1
+                                  maxLength: 4096
+                    x-kubernetes-validations:
+                      - rule: has(self.job) != has(self.webhook)
+                        message: must have exactly one of job and webhook
+                configMaps:
+                  type: array
+                  description: ConfigMaps whose content is part of the revision. Changing one starts a rollout, and a rollback restores
+                    its earlier content. At most 10.
+                  minItems: 0
+                  maxItems: 10
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  items:
+                    type: object
+                    description: A ConfigMap that the template refers to.
+                    required:
+                      - name
+                    properties:
+                      name:
+                        type: string
+                        description: Name of the ConfigMap.
+                        minLength: 1
+                        maxLength: 253
+                        x-kubernetes-validations:
+                          - rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                            message: must be the name of a ConfigMap, such as "shop-config"
                 activityQuery:
                   type: string
                   description: PromQL query that returns the number of client requests during $window, excluding probes and scrapes. The
@@ -929,6 +1091,47 @@ spec:
                   description: Last value of the sluice.dev/rollout annotation that the operator handled. Each value is handled only once.
                   minLength: 1
                   maxLength: 253
+                configMaps:
+                  type: array
+                  description: The ConfigMaps in spec.configMaps that exist.
+                  minItems: 0
+                  maxItems: 10
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  items:
+                    type: object
+                    description: A ConfigMap as the operator last read it.
+                    required:
+                      - name
+                      - resourceVersion
+                    properties:
+                      name:
+                        type: string
+                        description: Name of the ConfigMap.
+                        minLength: 1
+                        maxLength: 253
+                      resourceVersion:
+                        type: string
+                        description: Version of the ConfigMap that this status reflects.
+                        minLength: 1
+                        maxLength: 253
+                lastReload:
+                  type: object
+                  description: The last change of a Secret or ConfigMap that Reloader reported.
+                  required:
+                    - digest
+                    - time
+                  properties:
+                    digest:
+                      type: string
+                      description: Digest of Reloader's record of the change.
+                      minLength: 1
+                      maxLength: 63
+                    time:
+                      type: string
+                      description: Pods that were created before this time are replaced.
+                      format: date-time
                 exposed:
                   type: object
                   description: External host and path that are routed to this resource.
@@ -1208,7 +1411,7 @@ spec:
                       description: Identifies the steps that stepsDone refers to, so that editing the steps during a rollout skips none of
                         them.
                       minItems: 0
-                      maxItems: 21
+                      maxItems: 22
                       x-kubernetes-list-type: atomic
                       items:
                         type: string
@@ -1220,6 +1423,49 @@ spec:
                       description: Time at which the current step reached its target number of pods; pauseSeconds counts from this time. Unset
                         until then.
                       format: date-time
+                    gates:
+                      type: array
+                      description: Gates that have started during the rollout.
+                      minItems: 0
+                      maxItems: 10
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      items:
+                        type: object
+                        description: The latest run of a gate.
+                        required:
+                          - name
+                          - job
+                          - phase
+                        properties:
+                          name:
+                            type: string
+                            description: Name of the gate.
+                            minLength: 1
+                            maxLength: 63
+                          job:
+                            type: string
+                            description: Name of the Job that runs the gate.
+                            minLength: 1
+                            maxLength: 63
+                          phase:
+                            type: string
+                            description: State of the run.
+                            enum:
+                              - Running
+                              - Passed
+                              - Failed
+                          message:
+                            type: string
+                            description: Why the gate failed, or why its pod does not start.
+                            minLength: 1
+                            maxLength: 1024
+                          log:
+                            type: string
+                            description: Last lines of the log of a failed gate.
+                            minLength: 1
+                            maxLength: 2048
                     deadlineStartTime:
                       type: string
                       description: Time since which the rollout has been waiting for new pods. progressDeadlineSeconds counts from this time

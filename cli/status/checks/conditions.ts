@@ -42,7 +42,8 @@ export function conditionFindings(resource: SluiceResource): Record<Role, Findin
   const findings: Record<Role, Finding[]> = { root: [], pod: [], feature: [], symptom: [], notice: [] };
   const conditions = resource.status?.conditions ?? [];
   for (const condition of conditions) {
-    const { type, reason, message, lastTransitionTime: since } = condition;
+    const { type, reason, lastTransitionTime: since } = condition;
+    const message = [condition.message, ...(reason === 'RolloutAborted' ? failedGateLog(resource) : [])].join('\n');
     const isRepeated =
       !rootTypes.includes(type) && conditions.some((one) => rootTypes.includes(one.type) && one.reason === reason);
     const role = isRepeated ? undefined : roleOf(resource.kind, condition);
@@ -53,6 +54,11 @@ export function conditionFindings(resource: SluiceResource): Record<Role, Findin
     );
   }
   return findings;
+}
+
+function failedGateLog(resource: SluiceResource): string[] {
+  const gates = resource.kind === 'AppDeployment' ? (resource.status?.lastRollout?.gates ?? []) : [];
+  return gates.flatMap(({ log }) => log?.split('\n') ?? []).map((line) => `| ${line}`);
 }
 
 function roleOf(kind: string, condition: Condition): Role | undefined {

@@ -36,6 +36,7 @@ export const adviceByReason: ReadonlyMap<string, Advice> = new Map(
     ReplicaFailure: admission,
     RollingOut: follow,
     Draining: follow,
+    GateRunning: follow,
     StepInProgress: advice('Wait for the step, or promote the rollout.', 'kubectl sluice rollout promote $name'),
     Paused: advice('Resume the rollout when you are ready.', 'kubectl sluice rollout resume $name'),
     RolloutAborted: advice('Apply a corrected version, or restore the spec of the stable revision.', UNDO),

@@ -1,4 +1,4 @@
-# Pod templates of AppDeployments, and of the ReplicaSets that the operator creates from them, must follow the
+# Pod templates of AppDeployments, and of the workloads that the operator creates from them, must follow the
 # `restricted` Pod Security Standard and use the namespace's default ServiceAccount. A user who may create AppDeployments
 # but not pods then cannot obtain a privileged pod.
 apiVersion: admissionregistration.k8s.io/v1
@@ -16,7 +16,11 @@ spec:
       - apiGroups: [apps]
         apiVersions: [v1]
         operations: [CREATE, UPDATE]
-        resources: [replicasets]
+        resources: [replicasets, deployments]
+      - apiGroups: [batch]
+        apiVersions: [v1]
+        operations: [CREATE, UPDATE]
+        resources: [jobs]
   matchConditions:
     # config/default/operator-account.yaml replaces the namespace when the operator is installed elsewhere.
     - name: ours

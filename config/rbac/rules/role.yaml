@@ -42,6 +42,18 @@ rules:
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [get, list, watch, create, patch, delete]
+  # The Jobs that run release gates.
+  - apiGroups: [batch]
+    resources: [jobs]
+    verbs: [get, list, watch, create, delete]
+  # The Deployment without replicas through which Reloader restarts an AppDeployment.
+  - apiGroups: [apps]
+    resources: [deployments]
+    verbs: [get, list, watch, create, patch, delete]
+  # The configuration of counters and order books, and the snapshots of an AppDeployment's spec.configMaps.
+  - apiGroups: [""]
+    resources: [configmaps]
+    verbs: [get, list, watch, create, patch, delete]
   # The Ingresses and HTTPRoutes for spec.expose.
   - apiGroups: [networking.k8s.io]
     resources: [ingresses]
@@ -55,7 +67,7 @@ rules:
     verbs: [get, list, watch, create, patch, delete]
   # All kinds: children that only the garbage collector deletes, together with their owner.
   - apiGroups: [""]
-    resources: [configmaps, serviceaccounts]
+    resources: [serviceaccounts]
     verbs: [get, list, watch, create, patch]
   # OrderBook and SequenceCounter: NetworkPolicies, which are deleted when spec.networkPolicy.mode is Disabled.
   - apiGroups: [networking.k8s.io]

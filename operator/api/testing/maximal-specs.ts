@@ -25,7 +25,12 @@ export const maximalAppDeployment = {
     type: 'Canary',
     rolling: { maxSurge: 2, maxUnavailable: '10%' },
     canary: {
-      steps: Array.from({ length: 20 }, (_, n) => ({ weight: 5 * n, pauseSeconds: 60, analysis: ['errors'] })),
+      steps: Array.from({ length: 20 }, (_, n) => ({
+        weight: 5 * n,
+        pauseSeconds: 60,
+        analysis: ['errors'],
+        gates: ['smoke'],
+      })),
       match: [
         ...Array.from({ length: 3 }, (_, n) => ({ header: `X-Preview-${n}`, value: 'x'.repeat(63) })),
         { cookie: 'preview', value: 'yes' },
@@ -41,6 +46,20 @@ export const maximalAppDeployment = {
   },
   activityQuery: '$window'.padEnd(2048, 'q'),
   analysis: [{ name: 'errors', query: 'q'.repeat(2048), min: '-1', max: '0.1', minimumSamples: 0 }],
+  gates: [
+    {
+      name: 'migrate',
+      before: 'Pods',
+      timeoutSeconds: 86_400,
+      job: { image: 'tools:1', command: ['migrate'], args: ['up'], env: [{ name: 'A', value: 'b' }] },
+    },
+    {
+      name: 'smoke',
+      before: 'NextStep',
+      webhook: { url: 'https://tests.example/run', headers: [{ name: 'X-Team', value: 'shop' }] },
+    },
+  ],
+  configMaps: [{ name: 'shop.config' }],
   rollback: { automatic: false, onFailedAnalysis: 'Pause' },
   minReadySeconds: 3600,
   progressDeadlineSeconds: 86_400,

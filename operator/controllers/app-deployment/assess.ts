@@ -3,14 +3,17 @@ import { type Exposure, exposureBefore, exposureOf } from '../children/exposure.
 import type { BackendRef } from '../children/http-route.ts';
 import { isReady } from '../children/pod-ready.ts';
 import type { Rejection } from '../framework/acceptance.ts';
+import { configRejection } from './config/snapshots.ts';
 import { type Retirement, retire } from './drain/terminating-pods.ts';
+import { type GateRun, runsOf } from './gates/gate-runs.ts';
+import { runsBeforePods } from './gates/plan-gates.ts';
 import { revisionName } from './names.ts';
 import type { Observed } from './observe.ts';
 import { podState } from './pods.ts';
 import { appPorts, type Shared } from './resources/shared-settings.ts';
 import { isInRollbackWindow } from './revisions/history.ts';
 import { isRestartOf } from './revisions/restart.ts';
-import { revisionFor } from './revisions/revision-hash.ts';
+import { revisionFor, stableHash } from './revisions/revision-hash.ts';
 import { acceptedRevision, type Revision, revisionsOf, stableRevision } from './revisions/revisions.ts';
 import { pendingAction } from './rollout/actions.ts';
 import { evaluateAnalysis } from './rollout/analysis.ts';
@@ -18,8 +21,8 @@ import { type Rollout, type StepState, stepStateOf } from './rollout/current-ste
 import { rolloutFailure } from './rollout/progress.ts';
 import { type RolloutLimits, resolveLimits } from './rollout/replica-counts.ts';
 import { currentRollout } from './rollout/rollout-status.ts';
-import { isSplit, SPREAD_SECONDS, stepsOf } from './rollout/steps.ts';
-import { analysisRejection, previewRejection, weightRejection } from './rollout/validate-strategy.ts';
+import { isSplit, SPREAD_SECONDS, type Step, smokeTestSteps, stepsOf } from './rollout/steps.ts';
+import { analysisRejection, gateRejection, previewRejection, weightRejection } from './rollout/validate-strategy.ts';
 import { templateRejection } from './template/pod-template.ts';
 import { type Selection, selectionOf } from './traffic/selectors.ts';
 import type { AppPort } from './traffic/service-ports.ts';
@@ -52,6 +55,8 @@ export interface Model {
   readonly routedUntilMs: number | undefined;
   /** The rollout from the status, or the one that starts now. Undefined before the first rollout. */
   readonly rollout: Rollout | undefined;
+  /** The runs of the gates that precede the current revision's pods. */
+  readonly beforePods: readonly GateRun[];
   /** The progress of the rollout through its steps. */
   readonly stepState: StepState;
 }
@@ -82,7 +87,8 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
   const isPaused = rejected !== undefined || app.spec.paused;
   const rollout = isPaused ? app.status?.lastRollout : currentRollout(app, hash, all, size.desired, nowMs);
   const stable = stableRevision(others, app, hash);
-  const stepState = currentStepState(observed, { current, others, stable, rollout, size, isPaused, nowMs });
+  const beforePods = runsBeforePods(observed, current, others, rollout);
+  const stepState = currentStepState(observed, { current, others, stable, rollout, beforePods, size, isPaused, nowMs });
   const isAborted = stepState.statusFields.aborted !== undefined;
   // A rollback takes precedence over a pause, and over an invalid strategy, which does not affect the child objects.
   const blocksRollback = rejected !== undefined && rejected.reason !== 'InvalidStrategy';
@@ -108,6 +114,7 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
       : undefined,
     routedUntilMs: routedUntilMs(observed, stepState, hash),
     rollout,
+    beforePods,
     stepState,
   };
 }
@@ -128,7 +135,7 @@ function routedUntilMs(
 
 function currentStepState(
   observed: Observed,
-  now: Pick<Model, 'current' | 'others' | 'rollout'> & {
+  now: Pick<Model, 'current' | 'others' | 'rollout' | 'beforePods'> & {
     readonly stable: Revision | undefined;
     readonly size: RolloutLimits;
     readonly isPaused: boolean;
@@ -138,13 +145,12 @@ function currentStepState(
   const { app, measured, route } = observed;
   const { spec } = app;
   const { current, size, nowMs } = now;
-  const skipsSteps =
-    size.desired === 0 || isRestartOf(observed, now.stable) || isInRollbackWindow(app, current.revision);
-  const steps = skipsSteps ? [] : stepsOf(spec, size.desired, size.maxSurge);
   const inSteps = spec.strategy.type !== 'Rolling';
   return stepStateOf({
     ...now,
-    steps,
+    steps: stepsFor(observed, current, now.stable, size),
+    desired: size.desired,
+    gateRunsOf: ({ gates, hash }) => runsOf(observed, current.revision, now.rollout, gates, hash),
     action: pendingAction(app, current.revision),
     failureIn: (step) => {
       const planned = step?.pods ?? size.desired;
@@ -158,7 +164,22 @@ function currentStepState(
   });
 }
 
-function rejectionOf({ app }: Observed, hash: string, size: RolloutLimits): Rejection | undefined {
+function stepsFor(
+  observed: Observed,
+  current: Revision,
+  stable: Revision | undefined,
+  { desired, maxSurge }: RolloutLimits,
+): Step[] {
+  const { app } = observed;
+  if (desired === 0 || isRestartOf(observed, stable) || isInRollbackWindow(app, current.revision)) return [];
+  if (stable !== undefined) return stepsOf(app.spec, desired, maxSurge);
+  // With no revision to shift traffic from, a new revision only has to pass the gates that precede its traffic.
+  const isUntested = current.ready === 0 && stableHash(app.status, current.revision) !== current.revision;
+  return isUntested ? smokeTestSteps(app.spec, desired, maxSurge) : [];
+}
+
+function rejectionOf(observed: Observed, hash: string, size: RolloutLimits): Rejection | undefined {
+  const { app } = observed;
   const message = templateRejection(app.metadata.name, app.spec);
   if (message !== undefined) return { reason: 'UnsupportedTemplate', message: `${message}.` };
   if (app.spec.expose !== undefined && app.spec.ports.length === 0) {
@@ -171,9 +192,12 @@ function rejectionOf({ app }: Observed, hash: string, size: RolloutLimits): Reje
   const isAutoscaledAtRest = app.spec.autoscaling !== undefined && hash === (app.status?.stableRevision ?? hash);
   const invalid =
     analysisRejection(app.spec) ??
+    gateRejection(app.spec) ??
     previewRejection(app) ??
     (isAutoscaledAtRest ? undefined : weightRejection(app.spec, size));
-  return invalid === undefined ? undefined : { reason: 'InvalidStrategy', message: invalid };
+  return (
+    configRejection(observed) ?? (invalid === undefined ? undefined : { reason: 'InvalidStrategy', message: invalid })
+  );
 }
 
 function specInForce(app: AppDeployment, hash: string, last: Revision | undefined, isAccepted: boolean): SpecInForce {

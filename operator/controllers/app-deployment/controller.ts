@@ -2,10 +2,13 @@ import { AppDeployment, type AppDeploymentStatus, type ImageCatalog } from '@slu
 import { REVISION_LABEL } from '@sluice/contract';
 import { type PollDrain, pollDrain, shortenDrain } from '@sluice/drain';
 import {
+  ConfigMap,
   type Controller,
   controller,
+  Deployment,
   executePlan,
   HorizontalPodAutoscaler,
+  Job,
   KubeApiError,
   keyOf,
   Node,
@@ -65,6 +68,9 @@ export function appDeploymentController({
     .owns(Service, ourChildren)
     .owns(PodDisruptionBudget, ourChildren)
     .owns(HorizontalPodAutoscaler, ourChildren)
+    .owns(Job, ourChildren)
+    .owns(ConfigMap, ourChildren)
+    .owns(Deployment, ourChildren)
     .watches(Pod, appOfPod, { labels: { [REVISION_LABEL]: true } });
   // Nodes are cached only to check whether a draining pod's node is reachable. Their changes trigger no reconcile,
   // because the plan requeues while pods drain.

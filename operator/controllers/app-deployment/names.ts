@@ -7,6 +7,10 @@ export const APP_CONTAINER = 'app';
 
 /** ReplicaSet annotation that holds the digests of its template. See `revisionFor`. */
 export const DIGESTS_ANNOTATION = 'sluice.dev/meaning';
+/** Annotation of a ReplicaSet whose revision must not get pods until it has passed its gates. */
+export const AWAITS_GATES_ANNOTATION = 'sluice.dev/awaits-gates';
+/** Label of a gate's pod. Its value is the AppDeployment's name. */
+export const GATE_OF_LABEL = 'sluice.dev/gate-of';
 /** Pod finalizer that keeps a terminated pod until the connections in its drain report have been counted. */
 export const POD_FINALIZER = 'sluice.dev/drain-report';
 /** Readiness gate for pods that must start without traffic. The operator sets the condition when they may serve. */

@@ -2,7 +2,9 @@ import type { AppDeployment } from '@sluice/api';
 import { REVISION_LABEL } from '@sluice/contract';
 import type { DrainReport, PollDrain } from '@sluice/drain';
 import {
+  ConfigMap,
   controllerOf,
+  Deployment,
   HorizontalPodAutoscaler,
   isHandedTo,
   type KubeObject,
@@ -18,6 +20,8 @@ import {
 import { type ObservedRoutes, observeRoutes } from '../children/routes.ts';
 import { planSettings } from '../framework/failure-reporting.ts';
 import { listLive } from '../framework/live-list.ts';
+import { type PinnedConfig, pinConfig, readConfigMaps } from './config/snapshots.ts';
+import { type ObservedGates, observeGates } from './gates/observe-gates.ts';
 import { appLabels, appOfPod, podSelector } from './names.ts';
 import { podState } from './pods.ts';
 import { digestsOf, revisionFor, type SpecDigests, stableHash } from './revisions/revision-hash.ts';
@@ -26,8 +30,13 @@ import { type Measure, measureAll } from './rollout/prometheus.ts';
 import type { PlatformSettings } from './template/pod-template.ts';
 
 /** The observed state that a plan is computed from. */
-export interface Observed extends ObservedRoutes {
+export interface Observed extends ObservedRoutes, ObservedGates {
   readonly app: AppDeployment;
+  readonly config: PinnedConfig;
+  /** The existing snapshots of ConfigMaps. */
+  readonly snapshots: readonly ConfigMap[];
+  /** The Deployment that stands in for the app toward Reloader. */
+  readonly reloadTarget?: Deployment | undefined;
   /** The digests of the spec fields that define a revision, which are used to find the spec's ReplicaSet. */
   readonly digests: SpecDigests;
   /** ReplicaSets of the app, in name order. */
@@ -72,7 +81,8 @@ export async function observe(
     ],
   });
   const services = ctx.cache.ownedBy(Service, uid);
-  const digests = digestsOf(app.spec);
+  const config = pinConfig(app, await readConfigMaps(ctx, app));
+  const digests = digestsOf(config.spec);
   // The cache may be stale, so read from the API server before finalizing the app or creating or deleting a Service.
   const mayBeStale = needsLiveRead(app, digests, cached, services);
   const { pods: listed, replicaSets } = mayBeStale ? await listRevisions(ctx, app) : cached;
@@ -83,6 +93,10 @@ export async function observe(
   const revision = revisionFor(digests, replicaSets);
   return {
     app,
+    config,
+    snapshots: ctx.cache.ownedBy(ConfigMap, uid),
+    reloadTarget: ctx.cache.ownedBy(Deployment, uid)[0],
+    ...(await observeGates(ctx, app)),
     digests,
     pods,
     replicaSets,

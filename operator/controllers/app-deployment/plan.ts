@@ -6,14 +6,18 @@ import { isOrphaning } from '../framework/orphaning.ts';
 import type { KindPlan } from '../framework/reconcile-kind.ts';
 import { idleStateOf } from './activity.ts';
 import { assess, type Model } from './assess.ts';
+import { lastReloadOf, obsoleteReloadTarget } from './config/reloader.ts';
+import { CONFIG_POLL_MS, obsoleteSnapshots } from './config/snapshots.ts';
 import { type ShortenDrains, shortenedDrains } from './drain/aborted-drains.ts';
 import { drainLimited } from './drain/mesh-proxy.ts';
 import type { Retirement } from './drain/terminating-pods.ts';
 import { ignoredActionEvents, ignoredSigtermEvents, rolloutEvents } from './events.ts';
+import { gateEvents, gateStatusFields, isBarred, obsoleteJobs } from './gates/plan-gates.ts';
 import type { Observed } from './observe.ts';
 import { isHidden, podState, revisionOfPod } from './pods.ts';
 import { portsKnownMs, wantedChildren } from './resources/desired.ts';
 import { deletion, ownPods, surplusChildren } from './resources/obsolete.ts';
+import type { Revision } from './revisions/revisions.ts';
 import { podsToRestart, restartAtMs } from './rollout/pod-restart.ts';
 import { nextAvailableMs, nextDeadlineStart, type Progress, progressOf, stallAtMs } from './rollout/progress.ts';
 import { nextSizes, sizesWhileSuspended } from './rollout/replica-counts.ts';
@@ -80,11 +84,12 @@ export function plan(observed: Observed, nowMs: number, rejection?: Rejection): 
   const progressInput = { ...model, observed, isAccepted, desired, planned, nowMs };
   const progress = progressOf(progressInput);
   const deadlineStartTime = nextDeadlineStart(progressInput, model.rollout);
+  const isOver = progress.kind === 'complete' || (progress.kind === 'aborted' && progress.isOver);
   const statusFields = {
     ...model.stepState.statusFields,
+    ...gateStatusFields(observed, model, isOver),
     ...(deadlineStartTime !== undefined && { deadlineStartTime }),
   };
-  const isOver = progress.kind === 'complete' || (progress.kind === 'aborted' && progress.isOver);
   const rollout = updatedRollout(model.rollout, statusFields, isOver, retirement, nowMs);
   const currentRevision = isAccepted && !app.spec.paused ? hash : app.status?.currentRevision;
   const idle = idleStateOf(app, observed.activityResult, nowMs);
@@ -99,6 +104,7 @@ export function plan(observed: Observed, nowMs: number, rejection?: Rejection): 
     exclusiveRevision: exclusiveRevision(observed, model, sizes),
     drainLimited: drainLimited(observed.pods),
     idle,
+    configFields: configStatusFields(observed, nowMs),
   });
   const writes = wantedChildren(observed, model, sizes, nowMs);
   return {
@@ -108,11 +114,15 @@ export function plan(observed: Observed, nowMs: number, rejection?: Rejection): 
     delete: [
       ...ownPods(observed, [...retirement.delete, ...podsToRestart(observed, model, sizes, nowMs)]),
       ...surplusChildren(observed, model),
+      ...(model.isHeld
+        ? []
+        : [...obsoleteJobs(observed, model), ...obsoleteSnapshots(observed), ...obsoleteReloadTarget(observed)]),
     ],
     status,
     finalizer: true,
     events: [
       ...rolloutEvents(app.status, status),
+      ...gateEvents(app.status, status),
       ...ignoredActionEvents(app, status),
       ...ignoredSigtermEvents(retirement),
     ],
@@ -122,8 +132,26 @@ export function plan(observed: Observed, nowMs: number, rejection?: Rejection): 
       ...labeled(model),
       ...shortenedDrains(observed, model),
     ],
-    ...nextRequeue(observed, model, progress, nowMs, idle.recheckMs),
+    ...nextRequeue(observed, model, progress, nowMs, [idle.recheckMs, ...configDelays(observed, status, nowMs)]),
   };
+}
+
+function configStatusFields(observed: Observed, nowMs: number): Pick<AppDeploymentStatus, 'configMaps' | 'lastReload'> {
+  const configMaps = observed.config.sources.map(
+    ({
+      source: {
+        metadata: { name, resourceVersion = '0' },
+      },
+    }) => ({ name, resourceVersion }),
+  );
+  const lastReload = lastReloadOf(observed, nowMs);
+  return { ...(configMaps.length > 0 && { configMaps }), ...(lastReload && { lastReload }) };
+}
+
+/** Returns the delays until the ConfigMaps are read again and until a requested restart begins. */
+function configDelays({ app }: Observed, status: AppDeploymentStatus, nowMs: number): number[] {
+  const restartMs = restartAtMs({ ...app, status }) - nowMs;
+  return [...(app.spec.configMaps?.length ? [CONFIG_POLL_MS] : []), ...(restartMs > 0 ? [restartMs] : [])];
 }
 
 /** Returns the effect that admits traffic to the current revision's gated pods, if the rollout allows it. */
@@ -138,9 +166,18 @@ function labeled({ selection: { podsToLabel } }: Model): LabelPods[] {
 }
 
 /** Returns the number of pods that each revision should have now. */
-function sizesOf(
+function sizesOf(observed: Observed, model: Model, nowMs: number): Map<string, number> {
+  const barred = model.all.filter((one) => isBarred(observed, model, one));
+  return new Map([
+    ...allowedSizes(observed, model, barred, nowMs),
+    ...barred.map(({ revision }) => [revision, 0] as const),
+  ]);
+}
+
+function allowedSizes(
   { app }: Observed,
   { isHeld, all, last, current, limits, stepState, routedUntilMs, selection, rollout }: Model,
+  barred: readonly Revision[],
   nowMs: number,
 ): Map<string, number> {
   if (selection.isSwitching) return new Map(all.map(({ revision, requested }) => [revision, requested]));
@@ -151,17 +188,18 @@ function sizesOf(
     if (routedUntilMs !== undefined && nowMs < routedUntilMs) sizes.set(current.revision, current.requested);
     return sizes;
   }
-  const existing = all.filter(({ replicaSet }) => replicaSet !== undefined);
+  const existing = all.filter((one) => one.replicaSet !== undefined && !barred.includes(one));
   // Scaling must not shift pods to a revision that was aborted or has not passed its steps.
   const { aborted, steps = 0, stepsDone = 0 } = stepState.statusFields;
-  const isUnapproved = aborted !== undefined || stepsDone < steps || rollout?.withoutPods === true;
+  const isUnapproved =
+    aborted !== undefined || stepsDone < steps || rollout?.withoutPods === true || barred.some((one) => one === last);
   return sizesWhileSuspended(existing, last?.revision, limits, isUnapproved ? app.status?.stableRevision : undefined);
 }
 
 function exists(observed: Observed, { object: { kind, metadata } }: PlannedApply): boolean {
-  const { replicaSets, services, autoscalers, disruptionBudgets, route, ingress } = observed;
-  const routes = [route, ingress].filter((one) => one !== undefined);
-  const known = [replicaSets, services, autoscalers, disruptionBudgets, routes];
+  const { replicaSets, services, autoscalers, disruptionBudgets, snapshots, route, ingress, reloadTarget } = observed;
+  const single = [route, ingress, reloadTarget].filter((one) => one !== undefined);
+  const known = [replicaSets, services, autoscalers, disruptionBudgets, snapshots, single];
   return known.flat().some((one) => one.kind === kind && one.metadata.name === metadata.name);
 }
 
@@ -174,17 +212,17 @@ function nextRequeue(
   { retirement, current, stepState, routedUntilMs, exposure, selection }: Model,
   progress: Progress,
   nowMs: number,
-  idleRecheckMs?: number,
+  delaysMs: readonly (number | undefined)[] = [],
 ): { requeueAfterMs?: number } {
-  const moments: number[] = idleRecheckMs === undefined ? [] : [nowMs + idleRecheckMs];
-  if (retirement.draining > 0) moments.push(nowMs + POLL_MS);
+  const moments: number[] = delaysMs.flatMap((ms) => (ms === undefined ? [] : [nowMs + ms]));
+  // No watch reports the connection counts of draining pods or the state of a gate's pod.
+  if (retirement.draining > 0 || progress.kind === 'gate') moments.push(nowMs + POLL_MS);
   if (stepState.wakeAtMs !== undefined) moments.push(stepState.wakeAtMs);
   if (selection.wakeAtMs !== undefined) moments.push(selection.wakeAtMs);
   if (routedUntilMs !== undefined && routedUntilMs > nowMs) moments.push(routedUntilMs);
   const exposureRetryMs = exposureRequeueMs(exposure);
   if (exposureRetryMs !== undefined) moments.push(nowMs + exposureRetryMs);
   if (retirement.wakeAtMs !== undefined) moments.push(retirement.wakeAtMs);
-  if (restartAtMs(observed.app) > nowMs) moments.push(restartAtMs(observed.app));
   const availableMs = nextAvailableMs(observed, nowMs);
   if (availableMs !== undefined) moments.push(availableMs);
   const ports = observed.services.flatMap(({ spec }) => spec?.ports ?? []);

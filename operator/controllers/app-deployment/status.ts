@@ -42,6 +42,7 @@ export interface StatusInput {
   /** The only revision that the app's Service selects, if it does not select all. */
   readonly exclusiveRevision?: string | undefined;
   readonly drainLimited?: ConditionInput | undefined;
+  readonly configFields?: Pick<AppDeploymentStatus, 'configMaps' | 'lastReload'>;
   /** Absent while the app is being deleted. */
   readonly idle?: IdleState;
 }
@@ -77,6 +78,7 @@ export function statusOf(input: StatusInput): AppDeploymentStatus {
     ...(stable === undefined ? {} : { stableRevision: stable }),
     ...(completed.length === 0 ? {} : { completedRevisions: completed }),
     ...(handledRequest === undefined ? {} : { handledRequest }),
+    ...input.configFields,
     ...(exposure.claim === undefined ? {} : { exposed: exposure.claim }),
     ...(input.idle?.activity === undefined ? {} : { activity: input.idle.activity }),
     drainingPods: retirement.draining,
@@ -201,6 +203,15 @@ function progressing(input: StatusInput): Omit<ConditionInput, 'type'> {
     }
     case 'step':
       return { status: 'True', reason: 'StepInProgress', message: `${progress.text}.` };
+    case 'gate': {
+      const { name, job, message } = progress.run;
+      const text = `Version ${version} is waiting for gate ${name} (Job ${job}).`;
+      return {
+        status: 'True',
+        reason: 'GateRunning',
+        message: message === undefined ? text : truncateMessage(`${text} ${message}`),
+      };
+    }
     case 'aborted':
       return { status: 'False', reason: 'RolloutAborted', message: abortedText(input, progress.serves) };
     case 'waiting':

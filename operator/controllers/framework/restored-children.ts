@@ -1,5 +1,6 @@
 import {
   ConfigMap,
+  Deployment,
   defaultPlanSettings,
   type FieldTree,
   HorizontalPodAutoscaler,
@@ -43,6 +44,8 @@ const childNames: Readonly<Record<string, readonly ChildNames[]>> = {
     [Service, /^(-[0-9a-f]{8})?$/],
     [PodDisruptionBudget, SAME_NAME],
     [HorizontalPodAutoscaler, SAME_NAME],
+    [ConfigMap, /^-.+-[0-9a-f]{10}$/],
+    [Deployment, /^-reloader$/],
     ...routes,
   ],
   SequenceCounter: [

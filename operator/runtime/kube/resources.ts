@@ -5,6 +5,7 @@ import type {
   V1Deployment,
   V1EndpointSlice,
   V1Ingress,
+  V1Job,
   V1Lease,
   V1Namespace,
   V1NetworkPolicy,
@@ -124,6 +125,16 @@ export const Deployment: Resource<Deployment> = {
   version: 'v1',
   kind: 'Deployment',
   plural: 'deployments',
+  namespaced: true,
+};
+
+/** Runs pods to completion. Its pod template is immutable. */
+export type Job = WireObject<V1Job>;
+export const Job: Resource<Job> = {
+  group: 'batch',
+  version: 'v1',
+  kind: 'Job',
+  plural: 'jobs',
   namespaced: true,
 };
 

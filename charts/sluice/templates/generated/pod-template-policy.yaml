@@ -29,6 +29,16 @@ spec:
           - UPDATE
         resources:
           - replicasets
+          - deployments
+      - apiGroups:
+          - batch
+        apiVersions:
+          - v1
+        operations:
+          - CREATE
+          - UPDATE
+        resources:
+          - jobs
   matchConditions:
     - name: ours
       expression: request.resource.group == 'sluice.dev' || request.userInfo.username ==

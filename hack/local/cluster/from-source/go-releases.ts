@@ -24,7 +24,7 @@ export const goReleases = {
     version: '1.10.1',
     main: './cmd/rollouts-controller',
   },
-  reloader: { name: 'reloader', module: 'github.com/stakater/Reloader', version: '1.4.25', main: '.' },
+  reloader: { name: 'reloader', module: 'github.com/stakater/Reloader', version: '1.4.22', main: '.' },
   tern: { name: 'tern', module: 'github.com/jackc/tern/v2', version: '2.3.4', main: '.' },
 } as const satisfies Record<string, GoRelease>;
 

@@ -4,6 +4,10 @@ import type { PlannedApply, Service } from '@sluice/runtime';
 import { desiredRoutes } from '../../children/routes.ts';
 import { planSettings } from '../../framework/failure-reporting.ts';
 import type { Model } from '../assess.ts';
+import { wantedReloadTarget } from '../config/reloader.ts';
+import { wantedSnapshots } from '../config/snapshots.ts';
+import { blockingRun } from '../gates/gate-runs.ts';
+import { dueJobs } from '../gates/plan-gates.ts';
 import { revisionName } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { hasPodsWithPorts, isOrphan, isServed, type Revision } from '../revisions/revisions.ts';
@@ -41,12 +45,15 @@ export function wantedChildren(
   const needsWrite = (one: Revision): boolean =>
     isOrphan(one) || selection.replicaSetsToLabel.some((set) => set === one.replicaSet);
   return [
+    ...(inForce.hash === undefined ? [] : wantedSnapshots(observed)),
     // Apply a new spec to its ReplicaSet first, so that nothing else has changed if the API server rejects it.
     ...(isWritten ? [] : write(current.requested)),
     ...sharedObjects(observed, model, exclusiveRevision(observed, model, sizes), nowMs),
     ...revisionServices(observed, model),
     ...previewServices(observed, model),
     ...routeObjects(observed, model),
+    ...(inForce.hash === undefined ? [] : wantedReloadTarget(observed)),
+    ...dueJobs(observed, model),
     // Scale the ReplicaSets last. For a new spec, wait until the next reconcile, so that no rollout starts if the API
     // server rejects the spec's Services.
     ...resized(app, rest, sizes, (from, to) => to < from),
@@ -58,23 +65,31 @@ export function wantedChildren(
 
 function sizedCurrent(
   observed: Observed,
-  { hash, current: { replicaSet }, others, stepState }: Model,
+  { hash, current: { replicaSet }, others, stepState, beforePods }: Model,
   size: number,
 ): PlannedApply {
-  const { app, digests, drainImage, platform } = observed;
+  const { app, config, digests, drainImage, platform } = observed;
   const selector = selectorOfRevision(observed, { revision: hash, replicaSet });
   const image = drainImageOf(replicaSet?.spec?.template) ?? drainImage;
   // While other revisions have pods, a new pod must run for `minReadySeconds` before it receives traffic. Pods that are
   // replaced after the rollout have no such delay.
   const readinessDelaySeconds = others.some(({ live }) => live > 0) ? app.spec.minReadySeconds : 0;
   const isHidden = stepState.step?.isHidden === true;
-  const template = podTemplate(app.metadata.name, hash, app.spec, image, {
+  const template = podTemplate(app.metadata.name, hash, config.spec, image, {
     ...platform,
     selector,
     readinessDelaySeconds,
     isHidden,
   });
-  return currentReplicaSet(app, { revision: hash, digests, selector }, template, size, replicaSet);
+  const snapshots = Object.fromEntries(config.sources.map(({ source, snapshot }) => [source.metadata.name, snapshot]));
+  const awaitsGates = blockingRun(beforePods) !== undefined;
+  return currentReplicaSet(
+    app,
+    { revision: hash, digests, selector, awaitsGates, snapshots },
+    template,
+    size,
+    replicaSet,
+  );
 }
 
 /**

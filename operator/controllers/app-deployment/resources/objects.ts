@@ -1,5 +1,5 @@
 import type { AppDeployment, ServiceSettings } from '@sluice/api';
-import { REVISION_LABEL, REVISION_SPEC_ANNOTATION, revisionSpecFields } from '@sluice/contract';
+import { REVISION_LABEL, REVISION_SPEC_ANNOTATION, revisionSpecFields, SNAPSHOTS_ANNOTATION } from '@sluice/contract';
 import {
   canonicalJson,
   controllerReference,
@@ -11,7 +11,14 @@ import {
   Service,
 } from '@sluice/runtime';
 import { childMetadata, withUserMetadata } from '../../children/labels.ts';
-import { appLabels, DIGESTS_ANNOTATION, PREVIEW_LABEL, podSelector, revisionName } from '../names.ts';
+import {
+  AWAITS_GATES_ANNOTATION,
+  appLabels,
+  DIGESTS_ANNOTATION,
+  PREVIEW_LABEL,
+  podSelector,
+  revisionName,
+} from '../names.ts';
 import { digestsText, type SpecDigests } from '../revisions/revision-hash.ts';
 import { resolveCount } from '../rollout/replica-counts.ts';
 import type { PodTemplate } from '../template/pod-template.ts';
@@ -29,14 +36,20 @@ export function metadata(app: AppDeployment, name: string, labels: Readonly<Reco
   return { ...common, labels: { ...common.labels, ...labels } };
 }
 
+/** What the current revision's ReplicaSet records in addition to the spec. */
+interface RevisionRecord {
+  readonly revision: string;
+  readonly digests: SpecDigests;
+  readonly selector: Selector;
+  readonly awaitsGates: boolean;
+  /** The names of the snapshots, by the names of their ConfigMaps. */
+  readonly snapshots: Readonly<Record<string, string>>;
+}
+
 /** Builds the ReplicaSet of the revision that the spec describes. `observed` is the existing ReplicaSet, if any. */
 export function currentReplicaSet(
   app: AppDeployment,
-  {
-    revision,
-    digests,
-    selector,
-  }: { readonly revision: string; readonly digests: SpecDigests; readonly selector: Selector },
+  { revision, digests, selector, awaitsGates, snapshots }: RevisionRecord,
   template: PodTemplate,
   replicas: number,
   observed: ReplicaSet | undefined,
@@ -53,6 +66,8 @@ export function currentReplicaSet(
         [DIGESTS_ANNOTATION]: digestsText(digests),
         [SHARED_ANNOTATION]: sharedText(app.spec),
         ...specAnnotation(app),
+        ...(awaitsGates && { [AWAITS_GATES_ANNOTATION]: 'true' }),
+        ...(Object.keys(snapshots).length > 0 && { [SNAPSHOTS_ANNOTATION]: canonicalJson(snapshots) }),
       },
     },
     spec: {
@@ -73,13 +88,22 @@ function specAnnotation({ spec }: AppDeployment): Record<string, string> {
   return text.length > MAX_SPEC_ANNOTATION_LENGTH ? {} : { [REVISION_SPEC_ANNOTATION]: text };
 }
 
+const revisionAnnotations = [
+  VERSION_ANNOTATION,
+  DIGESTS_ANNOTATION,
+  SHARED_ANNOTATION,
+  REVISION_SPEC_ANNOTATION,
+  AWAITS_GATES_ANNOTATION,
+  SNAPSHOTS_ANNOTATION,
+];
+
 /**
  * Scales an old revision's ReplicaSet. Its other managed fields are copied, because they are not rendered again. A pod
  * template that an older operator wrote gains `podSelector`.
  */
 export function resizedReplicaSet(app: AppDeployment, replicaSet: ReplicaSet, replicas: number): PlannedApply {
   const { name, namespace = '', labels, annotations } = replicaSet.metadata;
-  const kept = [VERSION_ANNOTATION, DIGESTS_ANNOTATION, SHARED_ANNOTATION, REVISION_SPEC_ANNOTATION].flatMap((key) => {
+  const kept = revisionAnnotations.flatMap((key) => {
     const value = annotations?.[key];
     return value === undefined ? [] : [[key, value]];
   });

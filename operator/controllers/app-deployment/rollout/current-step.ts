@@ -1,6 +1,7 @@
 import type { AppDeployment, AppDeploymentStatus } from '@sluice/api';
 import { ROLLOUT_ACTION_ANNOTATION, rolloutActions } from '@sluice/contract';
 import { rfc3339 } from '@sluice/runtime';
+import { blockingRun, failureText, type GateRun } from '../gates/gate-runs.ts';
 import type { Revision } from '../revisions/revisions.ts';
 import type { RolloutAction } from './actions.ts';
 import type { AnalysisResult } from './analysis.ts';
@@ -27,6 +28,10 @@ export interface StepInput {
   readonly isRouted: (weight: number) => boolean;
   /** Returns the result of the analysis metrics that a step names. */
   readonly analysisResultOf: (step: Step) => AnalysisResult;
+  /** The runs of the gates that precede the revision's pods, and the number of pods that serve meanwhile. */
+  readonly beforePods: readonly GateRun[];
+  readonly desired: number;
+  readonly gateRunsOf: (step: Step) => readonly GateRun[];
   readonly rollback: Rollback;
   /** Whether the rollout is paused. While it is, only an abort changes its state. */
   readonly isPaused: boolean;
@@ -44,6 +49,8 @@ export interface StepState {
   readonly statusFields: Pick<Rollout, 'steps' | 'stepsDone' | 'stepHashes' | 'stepTime' | 'aborted'>;
   /** The end of the step's status message, such as `is paused until …`. Undefined until the step's pods are up. */
   readonly waitsFor: string | undefined;
+  /** The runs of the gates that are due now. */
+  readonly gateRuns: readonly GateRun[];
   /** When the step may end automatically, in milliseconds since the epoch. */
   readonly wakeAtMs: number | undefined;
 }
@@ -53,6 +60,7 @@ const noStep: StepState = {
   rollbackTarget: undefined,
   statusFields: {},
   waitsFor: undefined,
+  gateRuns: [],
   wakeAtMs: undefined,
 };
 /** The interval at which analysis metrics are evaluated. */
@@ -63,23 +71,50 @@ const MEASURE_MS = 5_000;
  * step's pods are up before the next step starts.
  */
 export function stepStateOf(input: StepInput): StepState {
+  const { beforePods, desired } = input;
+  const state = positionOf(input);
+  if (state.statusFields.aborted !== undefined || blockingRun(beforePods) === undefined) return state;
+  const step = { ...heldStep, kept: desired };
+  return { ...noStep, step, statusFields: state.statusFields, gateRuns: beforePods };
+}
+
+/** The state before the first step, while the revision may have no pods. */
+const heldStep = {
+  hash: '',
+  pods: 0,
+  isHidden: false,
+  pauseSeconds: 0,
+  autoPromote: false,
+  analysis: [],
+  gates: [],
+  title: '',
+};
+
+function positionOf(input: StepInput): StepState {
   const { rollout, stable, steps, action, nowMs } = input;
   if (rollout === undefined) return noStep;
   if (rollout.aborted !== undefined) return abortedState(rollout, stable, rollout.aborted);
   if (rollout.completionTime !== undefined) return noStep;
   // The steps of a paused or rejected spec are not in effect, so the stored position is kept until they are.
   const frozen = input.isPaused && { statusFields: storedPosition(rollout) };
-  if (stable === undefined) return { ...noStep, ...frozen };
   const { done, since } = stepPosition(rollout, steps);
-  const abort =
-    action === rolloutActions.abort ? requestedAbort : input.isPaused ? undefined : automaticAbort(input, steps[done]);
-  if (abort !== undefined) return abortedState(rollout, stable, { time: rfc3339(nowMs), ...abort });
+  const step = steps[done];
+  const gateRuns = step === undefined ? [] : input.gateRunsOf(step);
+  const abort = abortOf(input, step, gateRuns);
+  if (abort !== undefined)
+    return {
+      ...abortedState(rollout, stable, { time: rfc3339(nowMs), ...abort }),
+      gateRuns: gateRuns.filter(({ phase }) => phase !== 'Pending'),
+    };
   if (steps.length === 0) return { ...noStep, ...frozen };
   if (input.isPaused) return { ...atStep(input, done, since), ...frozen };
   if (action === rolloutActions.promoteAll) return atStep(input, steps.length, undefined);
-  if (action === rolloutActions.promote) return atStep(input, done + 1, undefined);
   const now = atStep(input, done, since);
-  return now.step !== undefined && now.waitsFor === '' ? atStep(input, done + 1, undefined) : now;
+  const isDone = action === rolloutActions.promote || (now.step !== undefined && now.waitsFor === '');
+  if (!isDone || blockingRun(gateRuns) !== undefined) return now;
+  const next = atStep(input, done + 1, undefined);
+  // The status has yet to record the result of the completed step's last gate.
+  return { ...next, gateRuns: [...gateRuns, ...next.gateRuns] };
 }
 
 function storedPosition({ steps, stepsDone, stepHashes, stepTime }: Rollout): StepState['statusFields'] {
@@ -95,6 +130,16 @@ const requestedAbort: Abort = {
   reason: 'Requested',
   message: `Abort requested through the ${ROLLOUT_ACTION_ANNOTATION} annotation.`,
 };
+
+/** A failed gate aborts a rollout regardless of the rollback policy, and even if there is no revision to return to. */
+function abortOf(input: StepInput, step: Step | undefined, gateRuns: readonly GateRun[]): Abort | undefined {
+  const { action, stable, isPaused, beforePods } = input;
+  if (action === rolloutActions.abort && stable !== undefined) return requestedAbort;
+  if (isPaused) return undefined;
+  const run = blockingRun([...beforePods, ...gateRuns]);
+  if (run?.phase === 'Failed') return { reason: 'GateFailed', message: failureText(run) };
+  return stable === undefined ? undefined : automaticAbort(input, step);
+}
 
 function automaticAbort(
   { failureIn, rollback, analysisResultOf }: StepInput,
@@ -115,7 +160,7 @@ function abortedState(rollout: Rollout, rollbackTarget: Revision | undefined, ab
 }
 
 /** Describes what a step still waits for after its pause has elapsed. Returns '' if it can advance. */
-function blockingGate({ autoPromote }: Step, analysis: AnalysisResult): string {
+function remainingWait({ autoPromote }: Step, analysis: AnalysisResult): string {
   if (analysis.kind !== 'passed') return `is waiting because ${analysis.why}`;
   return autoPromote ? '' : 'is waiting for manual promotion';
 }
@@ -153,9 +198,10 @@ function atStep(input: StepInput, stepsDone: number, since: string | undefined):
     step,
     weight,
     rollbackTarget: undefined,
+    gateRuns: input.gateRunsOf(step),
     statusFields: { ...statusFields, stepTime },
     waitsFor:
-      nowMs < endsAtMs ? `is paused until ${rfc3339(endsAtMs)}` : blockingGate(step, input.analysisResultOf(step)),
+      nowMs < endsAtMs ? `is paused until ${rfc3339(endsAtMs)}` : remainingWait(step, input.analysisResultOf(step)),
     wakeAtMs: moments.length === 0 ? undefined : Math.min(...moments),
   };
 }

@@ -6,9 +6,10 @@ import type { Observed } from '../observe.ts';
 import { isPrepared, podState, revisionOfPod } from '../pods.ts';
 import type { Revision } from '../revisions/revisions.ts';
 
-/** Returns the time in the restart annotation, in milliseconds since the epoch. NaN if it is missing or invalid. */
-export function restartAtMs({ metadata }: AppDeployment): number {
-  return Date.parse(metadata.annotations?.[RESTART_AT_ANNOTATION] ?? '');
+/** Returns the time of the last restart that a user or Reloader requested, in milliseconds since the epoch. 0 if there is none. */
+export function restartAtMs({ metadata, status }: AppDeployment): number {
+  const times = [metadata.annotations?.[RESTART_AT_ANNOTATION], status?.lastReload?.time];
+  return Math.max(...times.map((time) => Date.parse(time ?? '') || 0));
 }
 
 /**
@@ -23,7 +24,7 @@ export function podsToRestart(
   nowMs: number,
 ): PlannedDelete[] {
   const atMs = restartAtMs(app);
-  if (isHeld || !(atMs <= nowMs)) return [];
+  if (isHeld || atMs === 0 || atMs > nowMs) return [];
   const outdated = pods.filter((pod) => {
     const isKept = podState(pod, nowMs, lostNodes) === 'live' && (sizes.get(revisionOfPod(pod)) ?? 0) > 0;
     return isKept && Date.parse(pod.metadata.creationTimestamp ?? '') < atMs;

@@ -3,6 +3,7 @@ import { type Pod, type ReplicaSet, rfc3339 } from '@sluice/runtime';
 import { isReady } from '../../children/pod-ready.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { Retirement } from '../drain/terminating-pods.ts';
+import { blockingRun, type GateRun } from '../gates/gate-runs.ts';
 import type { Observed } from '../observe.ts';
 import { availableAtMs, isAvailable, isHidden as isPodHidden, podState, revisionOfPod } from '../pods.ts';
 import type { Revision } from '../revisions/revisions.ts';
@@ -17,6 +18,7 @@ export type Progress =
   | { readonly kind: 'rolling'; readonly ready: number; readonly available: number; readonly wanted: number }
   /** All pods of the current step are up, and the step has not ended yet. */
   | { readonly kind: 'step'; readonly text: string }
+  | { readonly kind: 'gate'; readonly run: GateRun }
   /** The rollout is being reverted to version `serves`. `isOver` is true when only that version's pods remain. */
   | { readonly kind: 'aborted'; readonly serves: string | undefined; readonly isOver: boolean }
   /** The rollout is complete, but pods are missing after a scale-up, a crash or a move to another node. */
@@ -51,6 +53,8 @@ export function progressOf(input: ProgressInput): Progress {
   if (app.spec.paused) return { kind: 'paused' };
   const rejection = rejectionOf(current);
   if (rejection !== undefined) return { kind: 'rejected', why: rejection };
+  const run = blockingRun(stepState.gateRuns);
+  if (run !== undefined) return { kind: 'gate', run };
   const { step } = stepState;
   if (step !== undefined && stepState.waitsFor !== undefined) return { kind: 'step', text: stepText(stepState) };
   const noneOld = others.every(isGone);

@@ -35,13 +35,13 @@ export function currentRollout(
 /** Updates a rollout's status with its progress and the connections counted since the observed status. */
 export function updatedRollout(
   rollout: Rollout | undefined,
-  statusFields: StepState['statusFields'] & Pick<Rollout, 'deadlineStartTime'>,
+  statusFields: StepState['statusFields'] & Pick<Rollout, 'deadlineStartTime' | 'gates'>,
   isOver: boolean,
   retirement: Retirement,
   nowMs: number,
 ): Rollout | undefined {
   if (rollout === undefined || rollout.completionTime !== undefined) return rollout;
-  const { steps, stepsDone, stepHashes, stepTime, deadlineStartTime, aborted, ...rest } = rollout;
+  const { steps, stepsDone, stepHashes, stepTime, deadlineStartTime, gates, aborted, ...rest } = rollout;
   const connections = [...retirement.counted.values()].reduce(addOutcomes, rollout.connections);
   if (!isOver) return { ...rest, ...statusFields, connections };
   return {

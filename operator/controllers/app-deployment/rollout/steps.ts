@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { AppDeployment } from '@sluice/api';
+import type { AppDeployment, Gate } from '@sluice/api';
 
 type Spec = AppDeployment['spec'];
 
@@ -22,6 +22,8 @@ export interface Step {
   readonly autoPromote: boolean;
   /** The names of the analysis metrics that must pass. */
   readonly analysis: readonly string[];
+  /** The gates that run once the step's pods are up. */
+  readonly gates: readonly Gate[];
   /** A description of the step for status messages. */
   readonly title: string;
 }
@@ -38,25 +40,17 @@ export function isSplit({ strategy, expose }: Pick<Spec, 'strategy' | 'expose'>)
  * Returns the steps that precede the full rollout, if any. `maxSurge` is the number of pods allowed above `desired`.
  */
 export function stepsOf(
-  spec: Pick<Spec, 'strategy' | 'analysis' | 'expose'>,
+  spec: Pick<Spec, 'strategy' | 'analysis' | 'expose' | 'gates'>,
   desired: number,
   maxSurge: number,
 ): Step[] {
-  const { strategy, analysis = [] } = spec;
+  const { strategy, analysis = [], gates = [] } = spec;
   const all = analysis.map(({ name }) => name);
   if (strategy.type === 'BlueGreen') {
     const { autoPromote = true, scaleDownDelaySeconds = 0 } = strategy.blueGreen ?? {};
     const both = { pods: desired, kept: desired };
     return [
-      {
-        ...both,
-        hash: stepHash('preview', autoPromote),
-        isHidden: true,
-        pauseSeconds: 0,
-        autoPromote,
-        analysis: [],
-        title: 'new pods receive no traffic',
-      },
+      { ...previewStep(gates, autoPromote), ...both },
       {
         ...both,
         hash: stepHash('overlap', true),
@@ -64,22 +58,25 @@ export function stepsOf(
         pauseSeconds: scaleDownDelaySeconds,
         autoPromote: true,
         analysis: all,
+        gates: [],
         title: 'new pods receive traffic, and old pods are kept',
       },
     ];
   }
   const split = isSplit(spec);
-  const steps = (strategy.canary?.steps ?? []).map(
-    ({ weight, pauseSeconds, autoPromote, analysis: names }): Step => ({
+  const canary = (strategy.canary?.steps ?? []).map(
+    ({ weight, pauseSeconds, autoPromote, analysis: names, gates: gateNames = [] }): Step => ({
       ...(split ? splitShares(weight, desired) : sharesOf(weight, desired, maxSurge)),
-      hash: stepHash(weight, autoPromote, names),
+      hash: stepHash(weight, autoPromote, names, gateNames),
       isHidden: false,
       pauseSeconds: split && weight === 100 ? Math.max(pauseSeconds, SPREAD_SECONDS) : pauseSeconds,
       autoPromote,
       analysis: names.length === 0 ? all : names,
+      gates: gates.filter(({ name }) => gateNames.includes(name)),
       title: `${weight}% of the ${split ? 'requests' : 'pods'}`,
     }),
   );
+  const steps = [...smokeTestSteps(spec, desired, maxSurge), ...canary];
   // End with a step at 100%, so that old pods are deleted only after they stop receiving requests.
   if (!split || steps.at(-1)?.weight === 100) return steps;
   const last = {
@@ -88,12 +85,43 @@ export function stepsOf(
     pauseSeconds: SPREAD_SECONDS,
     autoPromote: true,
     analysis: [],
+    gates: [],
   };
   return [...steps, { ...splitShares(100, desired), ...last, title: '100% of the requests' }];
 }
 
-function stepHash(target: number | string, autoPromote: boolean, analysis: readonly string[] = []): string {
-  const text = JSON.stringify([target, autoPromote, analysis.toSorted()]);
+/** Returns the step in which one new pod is tested without traffic, if a gate needs it. A first rollout has no other step. */
+export function smokeTestSteps({ gates = [] }: Pick<Spec, 'gates'>, desired: number, maxSurge: number): Step[] {
+  const step = { ...previewStep(gates, true), pods: 1, kept: maxSurge > 0 ? desired : desired - 1 };
+  return step.gates.length === 0 ? [] : [step];
+}
+
+function previewStep(all: readonly Gate[], autoPromote: boolean): Omit<Step, 'pods' | 'kept'> {
+  const gates = all.filter(({ before }) => before === 'Traffic');
+  const hash = stepHash(
+    'preview',
+    autoPromote,
+    [],
+    gates.map(({ name }) => name),
+  );
+  return {
+    hash,
+    isHidden: true,
+    pauseSeconds: 0,
+    autoPromote,
+    analysis: [],
+    gates,
+    title: 'new pods receive no traffic',
+  };
+}
+
+function stepHash(
+  target: number | string,
+  autoPromote: boolean,
+  analysis: readonly string[] = [],
+  gates: readonly string[] = [],
+): string {
+  const text = JSON.stringify([target, autoPromote, analysis.toSorted(), ...gates.toSorted()]);
   return createHash('sha256').update(text).digest('hex').slice(0, 8);
 }
 

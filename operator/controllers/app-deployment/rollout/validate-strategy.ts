@@ -34,3 +34,19 @@ export function previewRejection({ metadata: { name }, spec }: AppDeployment): s
   if (spec.strategy.blueGreen?.previewService !== name) return undefined;
   return `spec.strategy.blueGreen.previewService names the application's own Service. Use another name, such as ${name}-preview.`;
 }
+
+/** Returns why a gate would never run or could not keep traffic from the new pods, or undefined if all gates can run. */
+export function gateRejection({ gates = [], strategy, ports }: Spec): string | undefined {
+  const named = strategy.canary?.steps.flatMap((step) => step.gates ?? []) ?? [];
+  const unknown = named.find((name) => !gates.some((gate) => gate.name === name && gate.before === 'NextStep'));
+  if (unknown !== undefined)
+    return `A canary step names the gate "${unknown}", but spec.gates has no such gate with before: NextStep.`;
+  const unused = gates.find(({ name, before }) => before === 'NextStep' && !named.includes(name));
+  if (unused !== undefined)
+    return `Gate ${unused.name} has before: NextStep, but no canary step names it. Add it to the gates of a step, or use before: Traffic.`;
+  const smoke = ports.length === 0 ? gates.find(({ before }) => before === 'Traffic') : undefined;
+  return (
+    smoke &&
+    `Gate ${smoke.name} has before: Traffic, but a worker starts working as soon as its pod runs. Use before: Pods or NextStep.`
+  );
+}

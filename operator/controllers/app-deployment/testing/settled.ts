@@ -6,7 +6,12 @@ export const behavior = (version: string) => ({ broken: version.startsWith('bad'
 /** Runs all simulated components until the state is unchanged for three rounds. Calls `check` between their steps. */
 export function settle(cluster: SimulatedCluster, check: () => void = () => {}): void {
   const stateText = () =>
-    JSON.stringify([cluster.app.status, [...cluster.replicaSets.values()], [...cluster.pods.values()]]);
+    JSON.stringify([
+      cluster.app.status,
+      [...cluster.replicaSets.values()],
+      [...cluster.pods.values()],
+      [...cluster.gates.jobs.values()],
+    ]);
   for (let round = 0, quiet = 0, before = stateText(); quiet < 3; round += 1) {
     if (round === 200) throw new Error(`nothing settles: ${before}`);
     cluster.snapshot();
@@ -17,6 +22,7 @@ export function settle(cluster: SimulatedCluster, check: () => void = () => {}):
     for (const name of [...cluster.pods.keys()]) cluster.kubelet(name);
     check();
     cluster.gateway();
+    cluster.gates.run();
     cluster.tick(1);
     const after = stateText();
     quiet = after === before ? quiet + 1 : 0;

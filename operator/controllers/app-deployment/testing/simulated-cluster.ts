@@ -2,9 +2,12 @@ import type { AppDeployment, ConnectionOutcomes } from '@sluice/api';
 import { REVISION_LABEL, ROLLOUT_ACTION_ANNOTATION } from '@sluice/contract';
 import type { DrainReport } from '@sluice/drain';
 import {
+  ConfigMap,
   controllerReference,
+  Deployment,
   HorizontalPodAutoscaler,
   type Ingress,
+  Job,
   type KubeObject,
   Pod,
   PodDisruptionBudget,
@@ -17,13 +20,15 @@ import type { HTTPRoute } from '../../children/http-route.ts';
 import { isReady } from '../../children/pod-ready.ts';
 import type { Rejection } from '../../framework/acceptance.ts';
 import { endedStatus, finishedReport, runningStatus, scalePods } from '../../testing/cluster/pod-lifecycle.ts';
-import { APP_CONTAINER, podSelector, SERVING_CONDITION } from '../names.ts';
+import { pinConfig } from '../config/snapshots.ts';
+import { APP_CONTAINER, AWAITS_GATES_ANNOTATION, podSelector, SERVING_CONDITION } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { type AppPlan, plan } from '../plan.ts';
 import { isHidden, isPrepared, podState, revisionOfPod } from '../pods.ts';
 import { digestsOf } from '../revisions/revision-hash.ts';
 import type { Measurement } from '../rollout/analysis.ts';
 import { sampleApp } from './samples.ts';
+import { SimulatedJobs } from './simulated-jobs.ts';
 
 /** How a pod of some version behaves in the simulation. */
 export interface Behavior {
@@ -45,6 +50,11 @@ export class SimulatedCluster {
   services = new Map<string, Service>();
   autoscalers = new Map<string, HorizontalPodAutoscaler>();
   disruptionBudgets = new Map<string, PodDisruptionBudget>();
+  /** The user's ConfigMaps, and the operator's snapshots of them. */
+  readonly configMaps = new Map<string, ConfigMap>();
+  readonly snapshots = new Map<string, ConfigMap>();
+  readonly deployments = new Map<string, Deployment>();
+  readonly gates = new SimulatedJobs();
   /** The route as the operator wrote it. `seenRoute` adds the status from the Gateway. */
   route: HTTPRoute | undefined;
   private taken: HTTPRoute | undefined;
@@ -115,10 +125,29 @@ export class SimulatedCluster {
     return [...this.pods.values()].filter((pod) => podState(pod, this.nowMs, this.lostNodes) === 'draining');
   }
 
+  /** Creates or replaces a user's ConfigMap. */
+  configure(name: string, data: Record<string, string>): void {
+    this.configMaps.set(name, {
+      apiVersion: 'v1',
+      kind: 'ConfigMap',
+      metadata: { name, resourceVersion: String(++this.serial) },
+      data,
+    });
+  }
+
   observe(): Observed {
+    const config = pinConfig(
+      this.app,
+      this.app.spec.configMaps?.flatMap(({ name }) => this.configMaps.get(name) ?? []) ?? [],
+    );
     return structuredClone({
       app: this.app,
-      digests: digestsOf(this.app.spec),
+      config,
+      snapshots: [...this.snapshots.values()],
+      reloadTarget: [...this.deployments.values()][0],
+      jobs: [...this.gates.jobs.values()],
+      gatePods: [...this.gates.pods.values()],
+      digests: digestsOf(config.spec),
       replicaSets: [...this.replicaSets.values()],
       pods: [...this.pods.values()],
       services: [...this.services.values()],
@@ -195,6 +224,10 @@ export class SimulatedCluster {
     if (object.kind === 'PodDisruptionBudget') {
       this.disruptionBudgets.set(name, this.stored<PodDisruptionBudget>(object, this.disruptionBudgets.get(name)));
     }
+    if (object.kind === 'ConfigMap') this.snapshots.set(name, this.stored<ConfigMap>(object, this.snapshots.get(name)));
+    if (object.kind === 'Deployment')
+      this.deployments.set(name, this.stored<Deployment>(object, this.deployments.get(name)));
+    if (object.kind === 'Job') this.gates.create(this.stored<Job>(object, undefined));
     if (object.kind === 'Ingress') this.ingress = this.stored<Ingress>(object, this.ingress);
     if (object.kind === 'HTTPRoute') this.route = this.stored<HTTPRoute>(object, this.route);
     if (object.kind === 'ReplicaSet') {
@@ -205,7 +238,8 @@ export class SimulatedCluster {
   private stored<T extends KubeObject>(object: KubeObject, before: T | undefined): T {
     this.serial += 1;
     // Keep annotations that other field managers have set.
-    const annotations = { ...before?.metadata.annotations, ...object.metadata.annotations };
+    const { [AWAITS_GATES_ANNOTATION]: _, ...kept } = before?.metadata.annotations ?? {};
+    const annotations = { ...kept, ...object.metadata.annotations };
     const metadata = {
       creationTimestamp: before?.metadata.creationTimestamp ?? rfc3339(this.nowMs),
       ...object.metadata,
@@ -229,6 +263,9 @@ export class SimulatedCluster {
     for (const [resource, store] of [
       [ReplicaSet, this.replicaSets],
       [Service, this.services],
+      [ConfigMap, this.snapshots],
+      [Deployment, this.deployments],
+      [Job, this.gates.jobs],
       [HorizontalPodAutoscaler, this.autoscalers],
       [PodDisruptionBudget, this.disruptionBudgets],
     ] as const) {

@@ -101,6 +101,7 @@ const builtIn: readonly (readonly [Resource, Known])[] = [
   [resources.ReplicaSet, { ...workload(), indexed: ['status.replicas'] }],
   [resources.StatefulSet, workload({ volumeClaimTemplates: atomic })],
   [resources.Deployment, workload()],
+  [resources.Job, { ...withStatus, hasGeneration: true }],
   [resources.Role, { nameRule: 'any' }],
   [resources.RoleBinding, { nameRule: 'any' }],
   [resources.Lease, { allowsBlindUpdate: false }],

@@ -1,0 +1,62 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"strings"
+	"time"
+)
+
+// webhookResponseLimit keeps the status line within the 2,048 bytes of the log that the kubelet reports.
+const webhookResponseLimit = 1500
+
+// runWebhook implements `drain webhook`, the command of a webhook gate's pod. It fails unless the response has a 2xx
+// status. It has no timeout of its own, because the kubelet enforces the gate's.
+func runWebhook(arguments []string, out io.Writer) error {
+	header := http.Header{"Content-Type": {"application/json"}}
+	flags := newFlags("webhook")
+	body := flags.String("body", "{}", "`JSON` body of the request")
+	flags.Func("header", "request header as `NAME: VALUE`; can be repeated", func(text string) error {
+		name, value, _ := strings.Cut(text, ":")
+		// A value from a Secret often ends with a line feed.
+		header.Set(name, strings.TrimSpace(value))
+		return nil
+	})
+	if err := flags.Parse(arguments); err != nil || flags.NArg() != 1 {
+		return usageError{errors.Join(errors.New("webhook requires exactly one argument: the URL"), err)}
+	}
+	client := http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	for {
+		request, err := http.NewRequest(http.MethodPost, flags.Arg(0), strings.NewReader(*body))
+		if err != nil {
+			return fmt.Errorf("invalid webhook URL: %w", errors.Unwrap(err))
+		}
+		request.Header, request.Host = header, header.Get("Host")
+		response, err := client.Do(request)
+		if err == nil {
+			return checkResponse(response, out)
+		}
+		// The outer error quotes the URL, which may contain a token, and the log is shown in the status.
+		err = errors.Unwrap(err)
+		// Retry only if the webhook cannot have received the request.
+		if cause := (*net.OpError)(nil); !errors.As(err, &cause) || cause.Op != "dial" {
+			return fmt.Errorf("the webhook request failed: %w", err)
+		}
+		fmt.Fprintln(out, "cannot connect to the webhook, retrying:", err)
+		time.Sleep(hookPause)
+	}
+}
+
+func checkResponse(response *http.Response, out io.Writer) error {
+	defer response.Body.Close()
+	text, _ := io.ReadAll(io.LimitReader(response.Body, webhookResponseLimit))
+	result := strings.TrimSuffix(fmt.Sprintf("the webhook responded with status %d: %s", response.StatusCode, strings.TrimSpace(string(text))), ": ")
+	if response.StatusCode/100 != 2 {
+		return errors.New(result)
+	}
+	_, err := fmt.Fprintln(out, result)
+	return err
+}
