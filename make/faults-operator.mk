@@ -1,5 +1,5 @@
 ## Fault injection: operator and rollouts
-.PHONY: campaign watch-faults freezes leadership hostile port-abuse leak-check rollouts hold rollout-times conformance foreign-cluster operator-upgrade busy-nodes alert-drill fleet fleet-kind
+.PHONY: campaign watch-faults freezes leadership hostile port-abuse leak-check rollouts hold rollout-times drain-injection release-gates conformance foreign-cluster operator-upgrade busy-nodes alert-drill fleet fleet-kind
 
 campaign: $(READY) ## Inject faults into the controllers on a simulated API server [RUNS=10000 SEED=n KIND=OrderBook]
 	@$(NODE) operator/controllers/testing/campaign-runner/main.ts
@@ -29,6 +29,12 @@ hold: $(READY) ## Keep streams open across a scale-in, an eviction, an operator 
 	@$(DRILL) $@
 
 rollout-times: $(READY) ## Measure how long idle pods drain and how long a failing version gets traffic [ROUNDS=20]
+	@$(DRILL) $@
+
+drain-injection: $(READY) ## Hold connections to nginx, Redis and an Argo Rollout through a rollout, with and without the drain agent
+	@$(DRILL) $@
+
+release-gates: $(READY) ## Release with migrations, smoke tests and configuration changes while the operator is killed [SEED=1]
 	@$(DRILL) $@
 
 conformance: $(READY) ## Run the Gateway API conformance suite before, during and after a canary

@@ -1,13 +1,11 @@
-import { resolve } from 'node:path';
 import { ReplicaSet } from '@sluice/runtime';
 import { expect, test } from 'vitest';
-import { attempt, run } from '../hack/local/cluster/command.ts';
+import { run } from '../hack/local/cluster/command.ts';
 import { clusterEnv } from '../hack/local/cluster/env.ts';
 import { LONG_TAG } from '../hack/test/tier.ts';
 import { waitFor } from './fixtures/cluster.ts';
+import { kubectlSluice } from './fixtures/plugin.ts';
 import { complete, patient, scene, spec, useShop } from './fixtures/shop.ts';
-
-const plugin = resolve(import.meta.dirname, '../kubectl-sluice');
 
 test('the printed steps replace an AppDeployment by a Deployment without a failed request', {
   tags: LONG_TAG,
@@ -20,9 +18,7 @@ test('the printed steps replace an AppDeployment by a Deployment without a faile
     await load({ HOLD: '6' });
 
     const flags = ['--context', context, '-n', namespace];
-    const { code, stdout, stderr } = await attempt(plugin, ['convert', 'shop', '--to', 'deployment', ...flags], {
-      env,
-    });
+    const { code, stdout, stderr } = await kubectlSluice(namespace, ['convert', 'shop', '--to', 'deployment']);
     expect(code, stderr).toBe(0);
     await run('kubectl', [...flags, 'apply', '-f', '-'], { env, input: stdout });
     for (const [, step] of stderr.matchAll(/^ +kubectl (.*)$/gm)) {

@@ -23,6 +23,8 @@ jobs:
           - seeded-bugs
           - e2e
           - alert-drill
+          - drain-injection
+          - release-gates
           - fleet-kind
           - node-drill,dr-drill
           - upgrade

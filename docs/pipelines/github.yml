@@ -36,15 +36,20 @@ jobs:
           docker push "$IMAGE:$VERSION"
       - name: Log in to the cluster
         env:
-          # The kubeconfig of a ServiceAccount that can only read and patch AppDeployments in this namespace.
+          # The kubeconfig of a ServiceAccount that can only read and write AppDeployments in this namespace.
           KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG }}
         run: |
           echo "$KUBECONFIG_TEXT" > "$RUNNER_TEMP/kubeconfig"
           echo "KUBECONFIG=$RUNNER_TEMP/kubeconfig" >> "$GITHUB_ENV"
       - name: Roll out
+        timeout-minutes: 30
         run: |
-          kubectl --namespace "$NAMESPACE" patch "appd/$APP" --type merge --patch "{\"spec\":{\"version\":\"$VERSION\",\"image\":\"$IMAGE:$VERSION\"}}"
-          kubectl --namespace "$NAMESPACE" wait "appd/$APP" --for "jsonpath={.status.version}=$VERSION" --timeout 30m
+          kubectl patch --local --filename deploy/shop.yaml --type merge --patch "{\"spec\":{\"version\":\"$VERSION\",\"image\":\"$IMAGE:$VERSION\"}}" --output yaml > "$RUNNER_TEMP/release.yaml"
+          kubectl --namespace "$NAMESPACE" apply --filename "$RUNNER_TEMP/release.yaml"
+          # The manifest's migration and smoke test run as part of the rollout. If one fails, the app is Stalled.
+          until kubectl --namespace "$NAMESPACE" wait "appd/$APP" --for "jsonpath={.status.version}=$VERSION" --timeout 20s; do
+            if kubectl --namespace "$NAMESPACE" wait "appd/$APP" --for condition=Stalled --timeout 0; then exit 1; fi
+          done
       - name: Roll back
         if: failure() || cancelled()
         run: |

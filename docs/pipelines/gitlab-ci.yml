@@ -24,14 +24,20 @@ deploy:
   stage: deploy
   rules:
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
-  # Define KUBECONFIG as a file-type CI/CD variable, for a ServiceAccount that can only read and patch AppDeployments in this namespace.
+  # Define KUBECONFIG as a file-type CI/CD variable, for a ServiceAccount that can only read and write AppDeployments in this namespace.
   environment: production
   # Run only one rollout of the application at a time.
   resource_group: deploy-shop
   timeout: 1h
   script:
-    - kubectl --namespace "$NAMESPACE" patch "appd/$APP" --type merge --patch "{\"spec\":{\"version\":\"$VERSION\",\"image\":\"$IMAGE\"}}"
-    - kubectl --namespace "$NAMESPACE" wait "appd/$APP" --for "jsonpath={.status.version}=$VERSION" --timeout 30m
+    - kubectl patch --local --filename deploy/shop.yaml --type merge --patch "{\"spec\":{\"version\":\"$VERSION\",\"image\":\"$IMAGE\"}}" --output yaml > release.yaml
+    - kubectl --namespace "$NAMESPACE" apply --filename release.yaml
+    # The manifest's migration and smoke test run as part of the rollout. If one fails, the app is Stalled.
+    - |
+      deadline=$(($(date +%s) + 1800))
+      until kubectl --namespace "$NAMESPACE" wait "appd/$APP" --for "jsonpath={.status.version}=$VERSION" --timeout 20s; do
+        if kubectl --namespace "$NAMESPACE" wait "appd/$APP" --for condition=Stalled --timeout 0 || [ "$(date +%s)" -gt "$deadline" ]; then exit 1; fi
+      done
   after_script:
     - |
       if [ "$CI_JOB_STATUS" != success ]; then

@@ -1,5 +1,12 @@
 /** What a pod must satisfy to get the drain agent. Each rule exists in TypeScript for the plugin and in CEL for admission. */
-import { DEADLINE_ANNOTATION, DRAIN_ANNOTATION, DRAIN_FOLDER, DRAIN_NAME, METRICS_PORT_NAME } from './names.ts';
+import {
+  DEADLINE_ANNOTATION,
+  DRAIN_ANNOTATION,
+  DRAIN_FOLDER,
+  DRAIN_NAME,
+  METRICS_PORT_NAME,
+  SKIPPED_ANNOTATION,
+} from './names.ts';
 import type { Template } from './pods.ts';
 import { preStopProblem } from './pre-stop.ts';
 
@@ -71,6 +78,9 @@ export interface Requirement {
   readonly cel: string;
 }
 
+const settingKeys: readonly string[] = Object.values(settings).map(({ key }) => key);
+const knownKeys = [...settingKeys, SKIPPED_ANNOTATION];
+
 const validSettings = Object.entries(settings).map(
   ([name, setting]): Requirement => ({
     message: `The annotation ${setting.key} must be ${setting.accepts}.`,
@@ -84,6 +94,14 @@ const validSettings = Object.entries(settings).map(
 
 /** The requirements in the order in which they are checked. Each may assume that the earlier ones are met. */
 export const requirements: readonly Requirement[] = [
+  {
+    message: `An annotation that starts with ${DRAIN_ANNOTATION} is unknown. Use one of: ${settingKeys.join(', ')}.`,
+    isMet: ({ metadata }) =>
+      Object.keys(metadata?.annotations ?? {}).every(
+        (key) => !key.startsWith(DRAIN_ANNOTATION) || knownKeys.includes(key),
+      ),
+    cel: `object.metadata.annotations.all(key, !key.startsWith('${DRAIN_ANNOTATION}') || key in ${JSON.stringify(knownKeys)})`,
+  },
   ...validSettings,
   {
     message: `The annotation ${settings.hook.key} is required in Hook mode, and is not allowed otherwise.`,

@@ -37,8 +37,8 @@ rules:
   - apiGroups: [""]
     resources: [pods, pods/log, services, events, persistentvolumeclaims, resourcequotas, limitranges]
     verbs: [get, list, watch]
-  - apiGroups: [apps, autoscaling, coordination.k8s.io, events.k8s.io, networking.k8s.io, gateway.networking.k8s.io]
-    resources: [replicasets, statefulsets, horizontalpodautoscalers, leases, events, ingresses, networkpolicies, httproutes]
+  - apiGroups: [apps, autoscaling, batch, coordination.k8s.io, events.k8s.io, networking.k8s.io, gateway.networking.k8s.io]
+    resources: [replicasets, statefulsets, jobs, horizontalpodautoscalers, leases, events, ingresses, networkpolicies, httproutes]
     verbs: [get, list, watch]
 {{- $owners := ternary list .Values.owners .Values.suspended }}
 {{- range $role, $subjects := dict "tenant-owner" $owners "tenant-reader" (concat .Values.owners .Values.readers) }}

@@ -144,6 +144,19 @@ export const pageSetups: Readonly<Record<string, PageSetup>> = {
     notRun: { 'kubectl wait': NEEDS_PODS, './deploy-apps': 'Needs a container engine and a cluster with nodes.' },
   },
   'app-deployment/connection-draining.md': { existing: ['AppDeployment'], notRun: { 'kubectl debug': NEEDS_PODS } },
+  'app-deployment/configuration.md': { existing: ['AppDeployment'], before: ['kubectl create configmap shop-config'] },
+  'app-deployment/drain-injection.md': {
+    // Avoid cluster-wide writes, because other tests share the API server.
+    replace: {
+      'inject-policy --image registry.example/sluice/drain:1.0.0 | kubectl apply':
+        'inject-policy --image drain:1 | kubectl apply --dry-run=server',
+    },
+    notRun: { 'apiVersion: v1': 'A Helm plugin. cli/inject/inject.integration.test.ts runs it.' },
+  },
+  'app-deployment/release-gates.md': {
+    existing: ['AppDeployment'],
+    notRun: { 'kubectl sluice rollout': NEEDS_ROLLOUT },
+  },
   'app-deployment/migration.md': {
     before: ['kubectl create deployment shop --image=shop', 'kubectl expose deployment shop --port=80'],
     rejection: 'NameTaken',

@@ -17,6 +17,8 @@ test('the long tier has every stage of the short tier, and the campaigns', () =>
     'fuzz',
     'history',
     'alert-drill',
+    'drain-injection',
+    'release-gates',
     'fleet-kind',
     'node-drill',
     'dr-drill',

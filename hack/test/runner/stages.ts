@@ -146,6 +146,8 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
       needs: 'cluster',
     }),
     drill('alert-drill', 'faults on the kind cluster, each followed from its alert to its remedy'),
+    drill('drain-injection', 'nginx, Redis and Argo Rollouts with and without the drain agent'),
+    drill('release-gates', 'migrations, smoke tests and configuration changes, with PostgreSQL and Reloader'),
     drill('fleet-kind', 'FleetUpgrades of order books and counters, under load on the kind cluster'),
     drill('node-drill', 'healthy nodes and a slow disk, under load on the kind cluster'),
     drill('dr-drill', 'the loss of a second kind cluster, and the promotion of its standby'),

@@ -1,6 +1,7 @@
 /** Runs third-party controllers as local processes, which act on the kind cluster just as they would from a pod. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { eventually } from '@sluice/runtime/clock';
 import { run } from '../../local/cluster/command.ts';
 import { CONTEXT } from '../../local/cluster/env.ts';
 import { buildGoRelease, goReleases } from '../../local/cluster/from-source/go-releases.ts';
@@ -15,7 +16,10 @@ type Stop = () => Promise<void>;
 export async function startArgoRollouts(kubectl: (...args: string[]) => Promise<string>): Promise<Stop> {
   const { program, source } = await buildGoRelease(goReleases.argoRollouts);
   await kubectl('apply', '--server-side', '--force-conflicts', '-k', join(source, 'manifests/crds'));
-  await kubectl('wait', '--for=condition=Established', '--timeout=60s', 'crd/rollouts.argoproj.io');
+  // `kubectl wait` fails if a new CRD has no conditions yet.
+  await eventually('the Rollout CRD is served', { limitMs: 60_000, everyMs: 500 }, () =>
+    kubectl('get', 'rollouts').then(() => true),
+  );
   const [metrics = 0, health = 0] = await freePorts(2);
   const flags = ['--leader-elect=false', `--metricsPort=${metrics}`, `--healthzPort=${health}`];
   await mkdir(logs, { recursive: true });

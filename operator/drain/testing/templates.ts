@@ -66,6 +66,7 @@ export const injectable = {
 /** Valid pod templates that cannot have the agent, each with words from the explanation. */
 export const unsupported: Record<string, [Template, string]> = {
   'a misspelled request': [set({ drain: 'yes' }), 'sluice.dev/drain must be "true" or "false"'],
+  'a misspelled annotation': [set({ 'drain-deadline': '60' }), 'is unknown'],
   'an unknown mode': [set({ 'drain-mode': 'request' }), 'Auto, Request'],
   'a deadline with a unit': [set({ 'drain-deadline-seconds': '5m' }), 'drain-deadline-seconds must be'],
   'a deadline that is too long': [set({ 'drain-deadline-seconds': '86401' }), 'drain-deadline-seconds must be'],
