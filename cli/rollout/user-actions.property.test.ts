@@ -3,7 +3,7 @@ import { RESTART_AT_ANNOTATION, REVISION_LABEL } from '@sluice/contract';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { cases } from '../../hack/test/tier.ts';
-import { pinConfig } from '../../operator/controllers/app-deployment/config/snapshots.ts';
+import { pinConfig } from '../../operator/controllers/app-deployment/config/pin-config.ts';
 import { revisionOfPod } from '../../operator/controllers/app-deployment/pods.ts';
 import { revisionOf } from '../../operator/controllers/app-deployment/revisions/revision-hash.ts';
 import {

@@ -1,6 +1,6 @@
 import { copyFile } from 'node:fs/promises';
 import type { AppDeployment } from '@sluice/api';
-import { ConfigMap, Lease, Pod, pause, systemClock } from '@sluice/runtime';
+import { ConfigMap, Job, Lease, pause, systemClock } from '@sluice/runtime';
 import { seededRandom } from '@sluice/runtime/testing';
 import { Client } from 'pg';
 import { expect } from 'vitest';
@@ -208,11 +208,13 @@ drill(
       expect(status?.lastRollout?.gates).toMatchObject([
         { message: 'It timed out after 20 s.', log: 'checking black' },
       ]);
+      const gateRuns = async () => (await client.list(Job, { namespace })).items.map(({ metadata }) => metadata.uid);
+      const runs = await gateRuns();
       await edit('secret', 'keys', 'stringData', { KEY: '2' });
       await serves('red-2');
       const { failed, bodies } = await counts();
       expect([failed, Object.keys(bodies)]).toEqual([0, ['red-1', 'blue-1', 'red-2']]);
-      expect((await client.list(Pod, { namespace, labelSelector: 'sluice.dev/gate-of' })).items).toHaveLength(3);
+      expect([runs.length, await gateRuns()]).toEqual([3, runs]);
     });
   },
 );

@@ -328,5 +328,5 @@ export const testsMayAlso: Readonly<Record<string, readonly string[]>> = {
   // The client is tested against a real order book.
   'workloads/order-book-client': ['workloads/order-book'],
   // The commands are tested together with the controllers and workloads that handle them.
-  cli: ['operator/controllers', kit, 'workloads/order-book', 'hack/local/checkout'],
+  cli: ['operator/controllers', kit, 'workloads/order-book', 'hack/local/checkout', 'hack/build/chart'],
 };

@@ -3,10 +3,10 @@ import { type Exposure, exposureBefore, exposureOf } from '../children/exposure.
 import type { BackendRef } from '../children/http-route.ts';
 import { isReady } from '../children/pod-ready.ts';
 import type { Rejection } from '../framework/acceptance.ts';
-import { configRejection } from './config/snapshots.ts';
+import { configRejection } from './config/pin-config.ts';
 import { type Retirement, retire } from './drain/terminating-pods.ts';
+import { runsBeforePods } from './gates/before-pods.ts';
 import { type GateRun, runsOf } from './gates/gate-runs.ts';
-import { runsBeforePods } from './gates/plan-gates.ts';
 import { revisionName } from './names.ts';
 import type { Observed } from './observe.ts';
 import { podState } from './pods.ts';
@@ -196,7 +196,8 @@ function rejectionOf(observed: Observed, hash: string, size: RolloutLimits): Rej
     previewRejection(app) ??
     (isAutoscaledAtRest ? undefined : weightRejection(app.spec, size));
   return (
-    configRejection(observed) ?? (invalid === undefined ? undefined : { reason: 'InvalidStrategy', message: invalid })
+    configRejection(app, observed.config) ??
+    (invalid === undefined ? undefined : { reason: 'InvalidStrategy', message: invalid })
   );
 }
 

@@ -253,8 +253,8 @@ export const rolloutsBugs: readonly SeededBug[] = [
   {
     name: 'the installer declares no resources, so a quota rejects the pod',
     guarantee: 'rollouts',
-    file: `${appDeployment}/template/pod-template.ts`,
-    edits: [['...(resources === undefined ? {} : { resources }),', '']],
+    file: 'operator/drain/agent.ts',
+    edits: [['image, ...withoutEmpty({ resources }),', 'image,']],
     caughtBy: {
       file: `${appDeployment}/template/pod-template.test.ts`,
       test: 'the drain agent installer declares the resources of the app, so it passes the same quotas',
@@ -263,8 +263,8 @@ export const rolloutsBugs: readonly SeededBug[] = [
   {
     name: 'a failing startup probe restarts after the whole drain',
     guarantee: 'rollouts',
-    file: `${appDeployment}/template/pod-template.ts`,
-    edits: [['...(startupProbe === undefined ? {} : { startupProbe: { ...short, ...startupProbe } }), };', '};']],
+    file: 'operator/drain/agent.ts',
+    edits: [["['livenessProbe', 'startupProbe'] as const", "['livenessProbe'] as const"]],
     caughtBy: {
       file: `${appDeployment}/template/pod-template.test.ts`,
       test: 'liveness and startup probes get a short grace period unless the template sets one',

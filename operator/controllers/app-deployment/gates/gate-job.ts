@@ -1,5 +1,4 @@
 /** Builds the Job that runs a gate. */
-import { createHash } from 'node:crypto';
 import type { AppDeployment, Gate } from '@sluice/api';
 import { drainAgent, REVISION_LABEL } from '@sluice/contract';
 import { agentMount, type Container, DRAIN_PROGRAM, type PodSpec, withInstaller } from '@sluice/drain';
@@ -9,13 +8,8 @@ import type { Observed } from '../observe.ts';
 import { metadata } from '../resources/objects.ts';
 import { templateWithoutAgent, withPullSecrets } from '../template/pod-template.ts';
 import { mainPort } from '../traffic/traffic-split.ts';
+import { BEFORE_LABEL, GATE_LABEL, ROLLOUT_ANNOTATION } from './names.ts';
 
-/** Label of a Job and its pod with the gate's name. */
-const GATE_LABEL = 'sluice.dev/gate';
-/** Job label with the gate's `before` field. */
-export const BEFORE_LABEL = 'sluice.dev/gate-before';
-/** Job annotation with the `startTime` of the rollout that created it. */
-export const ROLLOUT_ANNOTATION = 'sluice.dev/rollout-start';
 /** A readiness gate that is never set, so that no Service routes to a gate's pod although it has the template's labels. */
 const NEVER_READY = 'sluice.dev/never-ready';
 /**
@@ -25,14 +19,6 @@ const NEVER_READY = 'sluice.dev/never-ready';
 const JOB_DEADLINE_MARGIN_SECONDS = 30;
 /** A gate that has timed out gets this long to exit after SIGTERM. */
 const GRACE_SECONDS = 10;
-
-/** Returns the Job's name, which is the same in every reconcile. `step` is the hash of the step that runs the gate, or ''. */
-export function gateJobName(app: string, revision: string, { name, before }: Gate, step: string): string {
-  const digest = createHash('sha256')
-    .update(JSON.stringify([app, revision, name, before, step]))
-    .digest('hex');
-  return `${`${app}-${name}`.slice(0, 52)}-${digest.slice(0, 10)}`;
-}
 
 export interface GateRequest {
   readonly gate: Gate;
@@ -54,7 +40,8 @@ export function gateJob(observed: Observed, { gate, job, revision, rolloutStart 
     kind: 'Job',
     metadata: {
       ...metadata(app, job, { [REVISION_LABEL]: revision, [GATE_LABEL]: gate.name, [BEFORE_LABEL]: gate.before }),
-      annotations: { [ROLLOUT_ANNOTATION]: rolloutStart },
+      // Reloader would otherwise run the Job again whenever a Secret changes.
+      annotations: { [ROLLOUT_ANNOTATION]: rolloutStart, 'reloader.stakater.com/auto': 'false' },
     },
     spec: {
       backoffLimit: 0,

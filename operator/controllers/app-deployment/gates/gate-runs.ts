@@ -1,15 +1,13 @@
 /** Determines the state of gates from their Jobs and from what the status has recorded. */
 
-import type { Gate, GateStatus } from '@sluice/api';
+import type { AppDeployment, AppDeploymentStatus, Gate, GateStatus } from '@sluice/api';
 import { controllerOf, type Job, type Pod } from '@sluice/runtime';
 import { truncateMessage } from '../../sanitize-text.ts';
-import type { Observed } from '../observe.ts';
-import type { Rollout } from '../rollout/current-step.ts';
 import { podProblemOf } from '../rollout/pod-problems.ts';
-import { BEFORE_LABEL, gateJobName, ROLLOUT_ANNOTATION } from './gate-job.ts';
+import { BEFORE_LABEL, gateJobName, ROLLOUT_ANNOTATION } from './names.ts';
 
 /** A gate whose Job has yet to be created. */
-export interface PendingRun extends Pick<GateStatus, 'name' | 'job' | 'message'> {
+interface PendingRun extends Pick<GateStatus, 'name' | 'job' | 'message'> {
   readonly phase: 'Pending';
   readonly gate: Gate;
   /** The Job that must be gone or finished first. */
@@ -17,7 +15,15 @@ export interface PendingRun extends Pick<GateStatus, 'name' | 'job' | 'message'>
 }
 
 export type GateRun = GateStatus | PendingRun;
-type Jobs = Pick<Observed, 'app' | 'jobs' | 'gatePods'>;
+
+export interface ObservedGates {
+  readonly jobs: readonly Job[];
+  /** The pods of the Jobs. They are not cached, and are read only during a rollout in which a Job has not passed. */
+  readonly gatePods: readonly Pod[];
+}
+
+type Jobs = ObservedGates & { readonly app: AppDeployment };
+type Rollout = NonNullable<AppDeploymentStatus['lastRollout']>;
 
 const LOG_LINES = 20;
 const MAX_LOG_LENGTH = 2048;

@@ -2,13 +2,7 @@ import type { AppDeployment } from '@sluice/api';
 import { controllerOf, Job, Pod, type ReconcileContext } from '@sluice/runtime';
 import { listLive } from '../../framework/live-list.ts';
 import { appLabels, GATE_OF_LABEL } from '../names.ts';
-import { phaseOf } from './gate-runs.ts';
-
-export interface ObservedGates {
-  readonly jobs: readonly Job[];
-  /** The pods of the Jobs. They are not cached, and are read only during a rollout in which a Job has not passed. */
-  readonly gatePods: readonly Pod[];
-}
+import { type ObservedGates, phaseOf } from './gate-runs.ts';
 
 export async function observeGates(ctx: ReconcileContext, { metadata, status }: AppDeployment): Promise<ObservedGates> {
   const { namespace = '', name, uid = '' } = metadata;

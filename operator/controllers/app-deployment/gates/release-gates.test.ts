@@ -275,6 +275,11 @@ describe("a gate's pod", () => {
     ]);
   });
 
+  test('is not run again by Reloader, which acts on the annotations of a pod template unless the Job has its own', () => {
+    const [job] = gatedCluster({ gates: migrateAndSmoke }).gates.jobs.values();
+    expect(job?.metadata.annotations).toHaveProperty(['reloader.stakater.com/auto'], 'false');
+  });
+
   test("does not run the app's command in another image", () => {
     const [container] = podOf({ job: { image: 'tests:1' } }).job?.spec?.containers ?? [];
     expect([container?.image, container?.command, container?.args]).toEqual(['tests:1', undefined, undefined]);

@@ -20,7 +20,7 @@ import type { HTTPRoute } from '../../children/http-route.ts';
 import { isReady } from '../../children/pod-ready.ts';
 import type { Rejection } from '../../framework/acceptance.ts';
 import { endedStatus, finishedReport, runningStatus, scalePods } from '../../testing/cluster/pod-lifecycle.ts';
-import { pinConfig } from '../config/snapshots.ts';
+import { pinConfig } from '../config/pin-config.ts';
 import { APP_CONTAINER, AWAITS_GATES_ANNOTATION, podSelector, SERVING_CONDITION } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { type AppPlan, plan } from '../plan.ts';

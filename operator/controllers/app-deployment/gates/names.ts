@@ -1,0 +1,17 @@
+import { createHash } from 'node:crypto';
+import type { Gate } from '@sluice/api';
+
+/** Label of a Job and its pod with the gate's name. */
+export const GATE_LABEL = 'sluice.dev/gate';
+/** Job label with the gate's `before` field. */
+export const BEFORE_LABEL = 'sluice.dev/gate-before';
+/** Job annotation with the `startTime` of the rollout that created it. */
+export const ROLLOUT_ANNOTATION = 'sluice.dev/rollout-start';
+
+/** Returns the Job's name, which is the same in every reconcile. `step` is the hash of the step that runs the gate, or ''. */
+export function gateJobName(app: string, revision: string, { name, before }: Gate, step: string): string {
+  const digest = createHash('sha256')
+    .update(JSON.stringify([app, revision, name, before, step]))
+    .digest('hex');
+  return `${`${app}-${name}`.slice(0, 52)}-${digest.slice(0, 10)}`;
+}
