@@ -15,6 +15,11 @@ export const historyErrors = defineErrors({
   },
   gap: { code: 'SLUICE_HISTORY_GAP', status: 500, title: 'A source lacks data that the trade history has not read' },
   differs: { code: 'SLUICE_HISTORY_DIFFERS', status: 500, title: 'A source contradicts the trade history' },
+  archived: {
+    code: 'SLUICE_HISTORY_ARCHIVED',
+    status: 409,
+    title: 'The operation needs rows that have moved to the archive',
+  },
   archiveDiffers: {
     code: 'SLUICE_HISTORY_ARCHIVE_DIFFERS',
     status: 500,

@@ -1,3 +1,5 @@
+import { jetstreamManager } from '@nats-io/jetstream';
+import { connect } from '@nats-io/transport-node';
 import { systemClock } from '@sluice/runtime/clock';
 import fc from 'fast-check';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -36,7 +38,19 @@ describe.each(['JetStream', 'Redis'])('a stream in %s', (kind) => {
     };
     const publish = (first: number, last: number, { published } = rig.book) =>
       session.append(published.slice(first - 1, last));
-    return { rig, newTask, publish };
+    /** Deletes the stream, and publishes all trades of a book to a new one. */
+    const replace = async ({ published }: ArchivedBook) => {
+      if (nats === undefined) await rig.redis.send(['DEL', subject]);
+      else {
+        const connection = await connect({ servers: url });
+        const { streams } = await jetstreamManager(connection);
+        await streams.delete(await streams.find(subject)).finally(() => connection.close());
+      }
+      const next = await broker.connect(new AbortController().signal);
+      onTestFinished(() => next.close());
+      await next.append(published);
+    };
+    return { rig, newTask, publish, replace };
   }
 
   test('is stored once despite restarts, two readers, the backups and a database rollback', async () => {
@@ -64,6 +78,27 @@ describe.each(['JetStream', 'Redis'])('a stream in %s', (kind) => {
     await expect(drain(newTask('trades:1-1'))).rejects.toThrow('--accept-gap trades:1-2');
     await drain(newTask('trades:1-2'));
     expect(await rig.get('status')).toMatchObject({ lastTrade: '6', gaps: [{ first: '1', last: '2' }] });
+  });
+
+  test.each([1, 2, 3])('is refused if another book replaces it with %i trades while ingest runs', async (count) => {
+    const { rig, newTask, publish, replace } = await setUp();
+    const [task, other] = [newTask(), new ArchivedBook()];
+    await publish(1, 2);
+    await drain(task);
+    await other.append(Array.from({ length: count }, () => trade()).flat());
+    await replace(other);
+    await expect(drain(task).catch(() => drain(task))).rejects.toMatchObject({ code: 'SLUICE_HISTORY_DIFFERS' });
+    expect(await rig.get('status')).toMatchObject({ lastTrade: '2' });
+  });
+
+  test('continues if the same book publishes it again while ingest runs', async () => {
+    const { rig, newTask, publish, replace } = await setUp();
+    const task = newTask();
+    await publish(1, 2);
+    await drain(task);
+    await replace(rig.book);
+    await drain(task).catch(() => drain(task));
+    expect(await candles(rig)).toMatchObject([{ trades: 6 }]);
   });
 
   test('is refused if it belongs to another book', async () => {
@@ -203,4 +238,16 @@ test('tables of a later version are refused', async () => {
   const rig = await newHistory();
   await rig.database.query('UPDATE history.state SET format = format + 1');
   await expect(rig.ingest()).rejects.toMatchObject({ code: 'SLUICE_LATER_VERSION' });
+});
+
+test('a query that times out on a locked table is canceled on the server, behind PgBouncer', async () => {
+  const rig = await newHistory();
+  const reader = rig.connect(200);
+  onTestFinished(() => reader.close());
+  await rig.database.update(async (query) => {
+    await query('LOCK history.trades');
+    const reads = await Promise.allSettled(Array.from({ length: 8 }, () => reader.query('TABLE history.trades')));
+    expect(reads).toMatchObject(Array(8).fill({ reason: { code: 'SLUICE_HISTORY_UNAVAILABLE' } }));
+    expect(await query('SELECT FROM pg_locks WHERE NOT granted')).toEqual([]);
+  });
 });

@@ -8,7 +8,8 @@ import type { Target } from '../../order-book/backup/target.ts';
 import { MemoryTarget } from '../../order-book/backup/testing/memory-target.ts';
 import { installClients, load } from '../../order-book-verification/clients/public-clients.ts';
 import { DAY_MS } from '../store/candles.ts';
-import { trade } from '../testing/archived-book.ts';
+import { appendTrades, rewindTrades, tradeRowOf } from '../store/trades.ts';
+import { ArchivedBook, trade } from '../testing/archived-book.ts';
 import { drain, type HistoryRig, log, useHistories } from '../testing/history-rig.ts';
 import { ArchiveTask } from './archive-task.ts';
 import { encodeParquet, type Row } from './parquet.ts';
@@ -75,6 +76,18 @@ test('fills stay until the positions in PostgreSQL include them', async () => {
   await drain(rig.backups);
   await archive(rig, new MemoryTarget());
   expect(await counts(rig)).toEqual([0, 1, 0]);
+});
+
+test('a rewind into a partly archived day is refused, because its candles would lose the archived trades', async () => {
+  const [rig, lost] = [await newHistory(), new ArchivedBook()];
+  await rig.book.append(trade());
+  await rig.ingest();
+  await lost.append([...trade(), ...trade({ euros: 999 })]);
+  await rig.database.update((query, state) => appendTrades(query, state, lost.published.map(tradeRowOf), []));
+  await archive(rig, new MemoryTarget());
+  await expect(rewindTrades(rig.database)).rejects.toMatchObject({ code: 'SLUICE_HISTORY_ARCHIVED' });
+  expect((await rig.get('candles?symbol=BTC-EUR&interval=1d')).candles).toMatchObject([{ trades: 2 }]);
+  expect(await rig.get('status')).toMatchObject({ lastTrade: '2' });
 });
 
 test('the tables stay bounded for a month, while positions and candles stay whole', async () => {

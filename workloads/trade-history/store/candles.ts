@@ -63,9 +63,22 @@ export async function addToCandles(query: Query, after: number, last: number): P
   await query(addTradesWhere('id > $1 AND id <= $2'), after, last);
 }
 
+const dayOf = (timeMs: number): number => timeMs - (timeMs % DAY_MS);
+
+/** Returns the number of trades that the candles include from the day of `timeMs` on, less those that are stored. */
+export async function countUnstoredTradesSince(query: Query, timeMs: number): Promise<number> {
+  const since = (column: string): string => `symbol IN (SELECT name FROM history.symbols) AND ${column} >= $1`;
+  const [row] = await query<{ count: number }>(
+    `SELECT (SELECT coalesce(sum(trades), 0)::bigint FROM history.candles WHERE length_ms = ${DAY_MS} AND ${since('start_ms')})
+       - (SELECT count(*) FROM history.trades WHERE ${since('time_ms')}) AS count`,
+    dayOf(timeMs),
+  );
+  return row?.count ?? 0;
+}
+
 /** Recalculates the candles from the day of `timeMs` on. */
 export async function rebuildCandlesSince(query: Query, timeMs: number): Promise<void> {
-  const dayMs = timeMs - (timeMs % DAY_MS);
+  const dayMs = dayOf(timeMs);
   await query('DELETE FROM history.candles WHERE start_ms >= $1', dayMs);
   await query(addTradesWhere('symbol IN (SELECT name FROM history.symbols) AND time_ms >= $1'), dayMs);
 }

@@ -17,25 +17,37 @@ export interface DatabaseOptions {
 }
 
 const CONNECTIONS = 8;
-/** The timeout ends the transaction of a process that hangs, so that its lock does not stop the other writers. */
-const BEGIN = 'BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL idle_in_transaction_session_timeout = 30000';
+/** The server enforces the query timeout. The client waits this much longer before it gives up on an unresponsive server. */
+const CLIENT_MARGIN_MS = 5_000;
+/** Ends the transaction of a process that hangs, so that its lock does not stop the other writers. */
+const IDLE_TRANSACTION_MS = 30_000;
 
 /** The PostgreSQL schema of one order book. It keeps no session state, so it works through a pooler in transaction mode. */
 export class Database {
   private readonly pool: PostgresPool;
   private readonly schema: string;
+  private readonly begin: string;
 
   constructor({ url, schema, log, timeoutMs }: DatabaseOptions) {
     // The order book keeps all IDs and times below 2^53.
     const parsers = new TypeOverrides();
     parsers.setTypeParser(types.builtins.INT8, Number);
-    const options = { max: CONNECTIONS, query_timeout: timeoutMs, application_name: 'sluice-history', types: parsers };
+    const options = {
+      max: CONNECTIONS,
+      query_timeout: timeoutMs + CLIENT_MARGIN_MS,
+      application_name: 'sluice-history',
+      types: parsers,
+    };
     this.pool = new PostgresPool(url, log, options);
     this.schema = escapeIdentifier(schema);
+    // A backend that waits for a lock does not notice that its client has left. A pooler keeps no session settings, so
+    // every statement runs in a transaction that sets the timeouts.
+    this.begin = `BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL statement_timeout = ${timeoutMs};
+      SET LOCAL idle_in_transaction_session_timeout = ${IDLE_TRANSACTION_MS}`;
   }
 
   /** Rejects with SLUICE_HISTORY_UNAVAILABLE. The cause has the details, which clients must not see. */
-  readonly query: Query = (statement, ...values) => this.withConnection((query) => query(statement, ...values));
+  readonly query: Query = (statement, ...values) => this.transaction((query) => query(statement, ...values));
 
   /** Creates the schema and its tables unless they exist. */
   create(): Promise<void> {
@@ -68,7 +80,7 @@ export class Database {
 
   private transaction<T>(body: (query: Query) => Promise<T>): Promise<T> {
     return this.withConnection(async (query) => {
-      await query(BEGIN);
+      await query(this.begin);
       const result = await body(query);
       await query('COMMIT');
       return result;

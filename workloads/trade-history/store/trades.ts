@@ -1,7 +1,7 @@
 import { CodedError } from '@sluice/kit';
 import type { PublishedTrade } from '../../order-book/publishing/trade-message.ts';
 import { historyErrors } from '../errors.ts';
-import { addToCandles, rebuildCandlesSince } from './candles.ts';
+import { addToCandles, countUnstoredTradesSince, rebuildCandlesSince } from './candles.ts';
 import { type Database, insert, jsonBatches, type Query } from './database.ts';
 import { type AcceptedGaps, type Gap, recordGap, requireAccepted } from './gaps.ts';
 import type { State, TradeRow } from './schema.ts';
@@ -75,7 +75,7 @@ async function compare(query: Query, trades: readonly TradeRow[]): Promise<void>
   }
 }
 
-/** Deletes the trades that only the stream has delivered, and resolves to their count. */
+/** Deletes the trades that only the stream has delivered, and resolves to their count. Rejects with SLUICE_HISTORY_ARCHIVED. */
 export function rewindTrades(database: Database): Promise<number> {
   return database.update(async (query, { last_command, last_fill_trade: last }) => {
     if (last_command === null) throw new CodedError(historyErrors.noAccounts);
@@ -85,6 +85,12 @@ export function rewindTrades(database: Database): Promise<number> {
       last,
     );
     if (deleted === undefined) return 0;
+    const archived = (await countUnstoredTradesSince(query, deleted.since_ms)) - deleted.count;
+    if (archived > 0) {
+      const day = new Date(deleted.since_ms).toISOString().slice(0, 10);
+      const message = `The candles from ${day} on cannot be recalculated, because ${archived} of their trades are archived. Nothing was deleted. Rebuild the history with a new --schema.`;
+      throw new CodedError(historyErrors.archived, message);
+    }
     await rebuildCandlesSince(query, deleted.since_ms);
     await query("DELETE FROM history.gaps WHERE kind = 'trades' AND first > $1", last);
     await query('UPDATE history.state SET last_trade = $1', last);

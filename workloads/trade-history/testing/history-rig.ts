@@ -32,6 +32,8 @@ export class HistoryRig {
   readonly book = new ArchivedBook();
   readonly clock = new VirtualClock();
   readonly database: Database;
+  /** Opens another pool for the same schema. */
+  readonly connect: (timeoutMs: number) => Database;
   readonly redisUrl: string;
   readonly redis: Redis;
   readonly positions: PositionsTask;
@@ -39,7 +41,8 @@ export class HistoryRig {
   private app: FastifyInstance | undefined;
 
   constructor(databaseUrl: string, redisUrl: string, schema = `h-${randomUUID()}`) {
-    this.database = new Database({ url: async () => databaseUrl, schema, log, timeoutMs: 60_000 });
+    this.connect = (timeoutMs) => new Database({ url: async () => databaseUrl, schema, log, timeoutMs });
+    this.database = this.connect(60_000);
     this.redisUrl = redisUrl;
     this.redis = new Redis({ url: redisUrl }, systemClock);
     this.positions = new PositionsTask(this.database, new PositionStore(this.redis), this.clock);
