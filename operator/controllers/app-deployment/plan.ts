@@ -6,8 +6,8 @@ import { isOrphaning } from '../framework/orphaning.ts';
 import type { KindPlan } from '../framework/reconcile-kind.ts';
 import { idleStateOf } from './activity.ts';
 import { assess, type Model } from './assess.ts';
-import { CONFIG_POLL_MS } from './config/pin-config.ts';
-import { lastReloadOf, obsoleteReloadTarget } from './config/reloader.ts';
+import { configDelays, configStatusFields } from './config/config-status.ts';
+import { obsoleteReloadTarget } from './config/reloader.ts';
 import { obsoleteSnapshots } from './config/snapshots.ts';
 import { type ShortenDrains, shortenedDrains } from './drain/aborted-drains.ts';
 import { drainLimited } from './drain/mesh-proxy.ts';
@@ -19,7 +19,7 @@ import { isHidden, podState, revisionOfPod } from './pods.ts';
 import { portsKnownMs, wantedChildren } from './resources/desired.ts';
 import { deletion, ownPods, surplusChildren } from './resources/obsolete.ts';
 import type { Revision } from './revisions/revisions.ts';
-import { podsToRestart, restartAtMs } from './rollout/pod-restart.ts';
+import { podsToRestart } from './rollout/pod-restart.ts';
 import { nextAvailableMs, nextDeadlineStart, type Progress, progressOf, stallAtMs } from './rollout/progress.ts';
 import { nextSizes, sizesWhileSuspended } from './rollout/replica-counts.ts';
 import { updatedRollout } from './rollout/rollout-status.ts';
@@ -135,24 +135,6 @@ export function plan(observed: Observed, nowMs: number, rejection?: Rejection): 
     ],
     ...nextRequeue(observed, model, progress, nowMs, [idle.recheckMs, ...configDelays(observed, status, nowMs)]),
   };
-}
-
-function configStatusFields(observed: Observed, nowMs: number): Pick<AppDeploymentStatus, 'configMaps' | 'lastReload'> {
-  const configMaps = observed.config.sources.map(
-    ({
-      source: {
-        metadata: { name, resourceVersion = '0' },
-      },
-    }) => ({ name, resourceVersion }),
-  );
-  const lastReload = lastReloadOf(observed, nowMs);
-  return { ...(configMaps.length > 0 && { configMaps }), ...(lastReload && { lastReload }) };
-}
-
-/** Returns the delays until the ConfigMaps are read again and until a requested restart begins. */
-function configDelays({ app }: Observed, status: AppDeploymentStatus, nowMs: number): number[] {
-  const restartMs = restartAtMs({ ...app, status }) - nowMs;
-  return [...(app.spec.configMaps?.length ? [CONFIG_POLL_MS] : []), ...(restartMs > 0 ? [restartMs] : [])];
 }
 
 /** Returns the effect that admits traffic to the current revision's gated pods, if the rollout allows it. */
