@@ -161,7 +161,9 @@ function expiryOf(pem: string): number {
 }
 
 async function readPair({ certFile, keyFile }: CertificateFiles): Promise<Pair> {
-  const [cert, key] = await Promise.all([readFile(certFile, 'utf8'), readFile(keyFile, 'utf8')]);
+  // Read the files in order, so that the error always names the same one if both are missing.
+  const cert = await readFile(certFile, 'utf8');
+  const key = await readFile(keyFile, 'utf8');
   return { cert, key };
 }
 
