@@ -1,10 +1,10 @@
 /** The objects that a conversion reads, and the check of their structure. */
-import type { Deployment, KubeObject, Pod, PodDisruptionBudget, Service } from '@sluice/runtime';
+import type { Container, PodSpec } from '@sluice/drain';
+import type { Deployment, KubeObject, PodDisruptionBudget, Service } from '@sluice/runtime';
 import { DeployError } from '../errors.ts';
 import { isObject, type Manifest } from '../manifests/manifest-files.ts';
 
-export type PodSpec = NonNullable<Pod['spec']>;
-export type Container = PodSpec['containers'][number];
+export type { Container, PodSpec };
 export type Labels = Readonly<Record<string, string>>;
 
 /** A Deployment that has a pod spec. */

@@ -1,5 +1,5 @@
 /** The verdict on a resource that `status`, `fleet` and `report` share. It has no side effects. */
-import { lastSeen } from '../inventory/events.ts';
+import { type CoreEvent, lastSeen } from '../inventory/events.ts';
 import { imageTag } from '../inventory/image-tag.ts';
 import { type Installation, operatorImage } from '../inventory/operator.ts';
 import {
@@ -67,11 +67,15 @@ export function assess(input: Observed): Assessment {
     findings: arrange([...causes, staleness, ...symptoms, ...notices], namespace),
     details: { readyPods: ready, ...detailsOf(resource) },
     pods: pods.map((pod) => summarizePod(pod, resource)),
-    warnings: events
-      .filter(({ involvedObject }) => involvedObject.uid === uid)
-      .slice(0, MAX_WARNINGS)
-      .map((event) => ({ time: lastSeen(event), reason: event.reason ?? '', message: event.message ?? '' })),
+    warnings: latestWarnings(events.filter(({ involvedObject }) => involvedObject.uid === uid)),
   };
+}
+
+/** `events` must be sorted with the newest first. */
+export function latestWarnings(events: readonly CoreEvent[]): Assessment['warnings'] {
+  return events
+    .slice(0, MAX_WARNINGS)
+    .map((event) => ({ time: lastSeen(event), reason: event.reason ?? '', message: event.message ?? '' }));
 }
 
 interface Explanation {

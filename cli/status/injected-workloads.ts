@@ -5,15 +5,16 @@ import {
   DRAIN_COMPLETE,
   type DrainReport,
   drainDeadlineMs,
+  isInjected,
   parseDrainReport,
   SKIPPED_ANNOTATION,
   type Workload,
   workloadOf,
 } from '@sluice/drain';
 import { type KubeClient, Pod, rfc3339 } from '@sluice/runtime';
-import { CoreEvent, lastSeen, newestFirst } from '../inventory/events.ts';
+import { CoreEvent, newestFirst } from '../inventory/events.ts';
 import { OptionalReads } from '../inventory/optional-reads.ts';
-import type { Assessment } from './assess.ts';
+import { type Assessment, latestWarnings } from './assess.ts';
 import { summarizePod } from './details.ts';
 import { advice, type Finding, isProblem, notice, problem } from './finding.ts';
 import type { Assessments } from './read-assessments.ts';
@@ -27,7 +28,6 @@ const kindNames = {
 /** The maximum number of draining pods whose agents are queried. */
 const MAX_QUERIES = 50;
 const QUERY_MS = 2_000;
-const MAX_WARNINGS = 5;
 
 /** Returns the kind that an argument such as `deploy` or `sts` names, if it is one that can be injected. */
 export function injectedKind(argument: string): string | undefined {
@@ -56,14 +56,13 @@ export async function readInjectedWorkloads(
     client.list(CoreEvent, { namespace, fieldSelector: `reason=${DRAIN_COMPLETE}` }),
   );
   const groups = [...Map.groupBy(pods, (pod) => JSON.stringify(workloadOf(pod)))];
-  const items = groups.map(([key, own]) =>
-    assessInjected(JSON.parse(key), own, reports, newestFirst(events?.items ?? [])),
-  );
+  const sorted = newestFirst(events?.items ?? []);
+  const items = groups.map(([key, own]) => assessInjected(JSON.parse(key), own, reports, sorted));
   return { items, notChecked: reads.failures };
 }
 
-function isDraining({ metadata }: Pod): boolean {
-  return metadata.deletionTimestamp !== undefined && metadata.labels?.[AGENT_LABEL] === 'injected';
+function isDraining(pod: Pod): boolean {
+  return pod.metadata.deletionTimestamp !== undefined && isInjected(pod);
 }
 
 /** Reads the live counts through the API server's proxy. Undefined if the user may not use it or the agent does not respond. */
@@ -99,10 +98,7 @@ export function assessInjected(
     findings,
     details: { lastDrain: drains[0]?.message },
     pods: summaries,
-    warnings: drains
-      .filter(({ type }) => type === 'Warning')
-      .slice(0, MAX_WARNINGS)
-      .map((event) => ({ time: lastSeen(event), reason: event.reason ?? '', message: event.message ?? '' })),
+    warnings: latestWarnings(drains.filter(({ type }) => type === 'Warning')),
   };
 }
 

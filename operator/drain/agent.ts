@@ -71,7 +71,7 @@ export function withDrainAgent<T extends Template>(template: T, settings: DrainS
  * not change.
  */
 export function withInstaller(pod: PodSpec, image: string, app: Container | undefined): PodSpec {
-  const shared = (amounts: Readonly<Record<string, string>> = {}) =>
+  const shared = (amounts: Readonly<Record<string, string>> | undefined) =>
     Object.fromEntries(Object.entries(amounts ?? {}).filter(([name]) => sharedResources.includes(name)));
   const resources = withoutEmpty({
     requests: shared(app?.resources?.requests),

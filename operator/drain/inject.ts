@@ -13,12 +13,12 @@ export type Injection<T> =
 /** Adds the agent with the given image. An agent that the template already has is replaced. */
 export function inject<T extends Template>(given: T, image: string): Injection<T> {
   const template = withoutDrainAgent(given);
-  const { [DRAIN_ANNOTATION]: request, ...annotations } = template.metadata?.annotations ?? {};
-  if (request === 'false') {
+  const annotations = template.metadata?.annotations ?? {};
+  if (annotations[DRAIN_ANNOTATION] === 'false') {
     return { kind: 'skipped', template: uninject(template), why: `The annotation ${DRAIN_ANNOTATION} is "false".` };
   }
   const why = requirements.find(({ isMet }) => !isMet(template))?.message;
-  const isRequested = request !== undefined || Object.keys(annotations).some((key) => key.startsWith(DRAIN_ANNOTATION));
+  const isRequested = Object.keys(annotations).some((key) => key.startsWith(DRAIN_ANNOTATION));
   if (why !== undefined) return isRequested ? { kind: 'unsupported', why } : { kind: 'skipped', template, why };
   const { metadata, spec } = template;
   const ports = portsOf(template);

@@ -1,6 +1,6 @@
 import { drainAgent } from '@sluice/contract';
 import type { Pod } from '@sluice/runtime';
-import { DEADLINE_ANNOTATION } from './names.ts';
+import { AGENT_LABEL, DEADLINE_ANNOTATION, METRICS_PORT_NAME } from './names.ts';
 
 export type PodSpec = NonNullable<Pod['spec']>;
 export type Container = PodSpec['containers'][number];
@@ -13,6 +13,16 @@ export interface Template {
     readonly annotations?: Readonly<Record<string, string>>;
   };
   readonly spec: PodSpec;
+}
+
+export function isInjected({ metadata }: Pod): boolean {
+  return metadata.labels?.[AGENT_LABEL] === 'injected';
+}
+
+/** Returns the ports whose connections the drain waits for: all except the metrics port, unless it is the only one. */
+export function drainedPorts(ports: readonly { readonly name?: string; readonly containerPort: number }[]): number[] {
+  const served = ports.filter(({ name }) => name !== METRICS_PORT_NAME);
+  return (served.length > 0 ? served : ports).map(({ containerPort }) => containerPort);
 }
 
 /** Returns the value of a flag of the drain agent in the container's preStop hook. */

@@ -1,13 +1,6 @@
 /** What a pod must satisfy to get the drain agent. Each rule exists in TypeScript for the plugin and in CEL for admission. */
-import {
-  DEADLINE_ANNOTATION,
-  DRAIN_ANNOTATION,
-  DRAIN_FOLDER,
-  DRAIN_NAME,
-  METRICS_PORT_NAME,
-  SKIPPED_ANNOTATION,
-} from './names.ts';
-import type { Template } from './pods.ts';
+import { DEADLINE_ANNOTATION, DRAIN_ANNOTATION, DRAIN_FOLDER, DRAIN_NAME, SKIPPED_ANNOTATION } from './names.ts';
+import { drainedPorts, type Template } from './pods.ts';
 import { preStopProblem } from './pre-stop.ts';
 
 interface Setting {
@@ -66,8 +59,7 @@ export function portsOf(template: Template): number[] {
   const declared = template.spec.containers
     .flatMap(({ ports = [] }) => ports)
     .filter(({ protocol = 'TCP' }) => protocol === 'TCP');
-  const served = declared.filter(({ name }) => name !== METRICS_PORT_NAME);
-  return (served.length > 0 ? served : declared).map(({ containerPort }) => containerPort);
+  return drainedPorts(declared);
 }
 
 export interface Requirement {

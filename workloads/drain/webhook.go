@@ -14,7 +14,7 @@ import (
 const webhookResponseLimit = 1500
 
 // runWebhook implements `drain webhook`, the command of a webhook gate's pod. It fails unless the response has a 2xx
-// status. It has no timeout of its own, because the kubelet enforces the gate's.
+// status. It sets no timeout, because the kubelet stops the pod when the gate's timeout expires.
 func runWebhook(arguments []string, out io.Writer) error {
 	header := http.Header{"Content-Type": {"application/json"}}
 	flags := newFlags("webhook")

@@ -1,5 +1,5 @@
 import type { ConnectionOutcomes } from '@sluice/api';
-import { AGENT_LABEL, addOutcomes, noConnections, type Workload, workloadOf } from '@sluice/drain';
+import { addOutcomes, isInjected, noConnections, type Workload, workloadOf } from '@sluice/drain';
 import type { Clock, ObjectKey, Pod } from '@sluice/runtime';
 
 interface Drain {
@@ -23,7 +23,6 @@ const DRAIN_RETENTION_MS = 60_000;
 const TOTALS_RETENTION_MS = 600_000;
 
 const idOf = (pod: Pod): string => JSON.stringify(workloadOf(pod));
-const isInjected = ({ metadata }: Pod): boolean => metadata.labels?.[AGENT_LABEL] === 'injected';
 
 /** The drains of injected pods that this process has observed. They are stored nowhere else. */
 export class DrainLog {

@@ -36,7 +36,7 @@ export const injectable = {
     'drain-quiet-seconds': '0',
     'drain-ports': '6379, 65535',
   }),
-  'volumes, init containers and metadata of its own': {
+  'existing volumes, init containers and metadata': {
     metadata: {
       labels: { app: 'web' },
       annotations: { 'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes': 'cache' },

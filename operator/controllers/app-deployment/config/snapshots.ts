@@ -21,6 +21,7 @@ export function wantedSnapshots({ app, config }: Observed): PlannedApply[] {
 
 /** Returns the snapshots that neither the spec nor a retained revision uses. */
 export function obsoleteSnapshots({ config, snapshots, replicaSets }: Observed): PlannedDelete[] {
+  if (snapshots.length === 0) return [];
   const used = new Set([
     ...config.sources.map(({ snapshot }) => snapshot),
     ...replicaSets.flatMap((one) => referencedNames(one.spec?.template?.spec, 'ConfigMap')),

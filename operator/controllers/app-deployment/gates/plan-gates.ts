@@ -2,8 +2,7 @@
 
 import type { AppDeploymentStatus, GateStatus } from '@sluice/api';
 import { REVISION_LABEL } from '@sluice/contract';
-import type { EventInput, PlannedApply, PlannedDelete } from '@sluice/runtime';
-import { Job } from '@sluice/runtime';
+import { type EventInput, Job, type PlannedApply, type PlannedDelete } from '@sluice/runtime';
 import type { Model } from '../assess.ts';
 import type { Observed } from '../observe.ts';
 import { deletion } from '../resources/obsolete.ts';

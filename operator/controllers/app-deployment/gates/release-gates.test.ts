@@ -245,7 +245,7 @@ describe("a gate's pod", () => {
     return { job: job?.spec?.template, own: cluster.live()[0], revision: cluster.app.status?.currentRevision };
   };
 
-  test("has the rights of the app's pods and is told the revision's address, but is not one of them", () => {
+  test("has the permissions of the app's pods and receives the revision's address, but is not selected as an app pod", () => {
     const { job, own, revision } = podOf({ job: { args: ['migrate'], env: [{ name: 'DATABASE', value: 'owner' }] } });
     const { serviceAccountName, automountServiceAccountToken, securityContext } = own?.spec ?? {};
     expect(job?.spec).toMatchObject({

@@ -3,7 +3,7 @@ import {
   APP_GRACE_SECONDS,
   type Container,
   DRAIN_NAME,
-  METRICS_PORT_NAME,
+  drainedPorts,
   MIN_APP_GRACE_SECONDS,
   type PodSpec,
   preStopProblem,
@@ -42,12 +42,6 @@ export interface PlatformSettings {
 export interface TemplateOptions extends TrafficGates, PlatformSettings {
   /** The selector of the revision's ReplicaSet. Default: that of a new revision. */
   readonly selector?: Readonly<Record<string, string>>;
-}
-
-/** Returns the ports whose connections the drain waits for: all except the metrics port, unless it is the only one. */
-function drainedPorts({ ports }: Pick<Spec, 'ports'>): number[] {
-  const app = ports.filter(({ name }) => name !== METRICS_PORT_NAME);
-  return (app.length > 0 ? app : ports).map(({ containerPort }) => containerPort);
 }
 
 /** Returns a message that explains why the template is not supported, or undefined if it is. */
@@ -124,7 +118,7 @@ export function podTemplate(
     {
       image: drainImage,
       container: APP_CONTAINER,
-      ports: drainedPorts(spec),
+      ports: drainedPorts(spec.ports),
       ...{ mode, quietSeconds, deadlineSeconds },
       hookUrl: hook && hookPort && `http://localhost:${hookPort.containerPort}${hook.path}`,
       graceSeconds: Math.max(MIN_APP_GRACE_SECONDS, template.spec.terminationGracePeriodSeconds ?? APP_GRACE_SECONDS),
