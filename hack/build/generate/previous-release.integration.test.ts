@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type KindName, kinds, RULES } from '@sluice/api';
+import { eventually } from '@sluice/runtime/clock';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { controlPlaneBinaries } from '../../test/control-plane/binaries.ts';
 import { customResourceDefinition } from './crd.ts';
@@ -26,8 +27,11 @@ beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'version-before-'));
   await kubectl('create', 'namespace', namespace);
   await define('before');
-  await apply('SequenceCounter', 'numbers', { replicas: 1 });
-  await apply('OrderBook', 'spot', { symbols, publish });
+  // A new CRD appears in discovery only some time after it is established, and kubectl fails until then.
+  await eventually('the new kinds are served', { limitMs: 60_000, everyMs: 200 }, async () => {
+    await apply('SequenceCounter', 'numbers', { replicas: 1 });
+    return apply('OrderBook', 'spot', { symbols, publish });
+  });
   await define('now');
 });
 afterAll(() => rm(folder, { recursive: true }));
@@ -60,7 +64,6 @@ async function define(when: 'before' | 'now'): Promise<void> {
     });
     crd.spec.names.categories = [];
     await applyObject(when === 'now' ? crd : (withoutNewRules(crd) as object));
-    await kubectl('wait', '--for=condition=Established', '--timeout=60s', `crd/${crd.metadata.name}`);
   }
 }
 

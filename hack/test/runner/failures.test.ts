@@ -27,6 +27,12 @@ test('lists every test that did not pass, with the first line of its error', () 
   expect(failuresOfVitest({ testResults: [] })).toEqual([]);
 });
 
+test('names the error of a hook for the tests that it skipped', () => {
+  const assertionResults = [{ fullName: 'counts', status: 'skipped' }];
+  const testResults = [{ name: '/a.test.ts', status: 'failed', message: 'no server', assertionResults }];
+  expect(failuresOfVitest({ testResults })).toEqual(['a.test.ts: counts: no server']);
+});
+
 test('lists failed Go tests', () => {
   const lines = ['{"Action":"fail","Test":"TestB"}', '{"Action":"pass","Test":"TestA"}', '{"Action":"fail"}', 'text'];
   expect(failuresOfGo(lines)).toEqual(['TestB']);

@@ -9,9 +9,10 @@ const MAX_LENGTH = 600;
 export function failuresOfVitest({ testResults }: VitestReport): string[] {
   return testResults.flatMap(({ name, message = '', status, assertionResults }) => {
     const file = basename(name);
+    // A failing `beforeAll` skips the tests, and its error is the message of the file.
     const failed = assertionResults
       .filter((test) => test.status !== 'passed')
-      .map((test) => `${file}: ${test.fullName}: ${gistOf(test.failureMessages?.[0] ?? test.status)}`);
+      .map((test) => `${file}: ${test.fullName}: ${gistOf(test.failureMessages?.[0] ?? (message || test.status))}`);
     return failed.length === 0 && status === 'failed' ? [`${file}: ${firstLine(message)}`] : failed;
   });
 }
