@@ -11,11 +11,12 @@ import { DELETE_OUTBOX, runInMember } from './member-scripts.ts';
 
 export interface AcceptGapFlags {
   readonly subject: string;
+  readonly eventsSubject?: string;
   readonly timeout: number;
 }
 
 /** Throws unless the leader reports a gap. In any other state, the trades in the outbox can still be published. */
-export function checkGap(live: LiveBook, subject: string): void {
+export function checkGap(live: LiveBook, subject: string, eventsSubject?: string): void {
   const { book, leaderLease, members } = live;
   rejectStalled(book);
   requireLeader(live);
@@ -24,6 +25,9 @@ export function checkGap(live: LiveBook, subject: string): void {
     throw refusal(`OrderBook ${book.metadata.name} does not report a gap in its stream (StreamGap)`);
   }
   if (subject === book.spec.publish?.subject) throw new UsageError(`--subject must differ from the current ${subject}`);
+  const current = book.spec.publish?.accountEvents?.subject;
+  if (current !== undefined && (eventsSubject ?? current) === current)
+    throw new UsageError(`--events-subject is required, and must differ from the current ${current}`);
   const unavailable = members.find(({ isReady }) => !isReady);
   if (unavailable !== undefined) throw refusal(`${unavailable.name} is not ready. Try again when all members are`);
 }
@@ -32,12 +36,14 @@ export function checkGap(live: LiveBook, subject: string): void {
 export async function acceptGap(
   session: Session,
   reference: string,
-  { subject, timeout: timeoutSeconds }: AcceptGapFlags,
+  { subject, eventsSubject, timeout: timeoutSeconds }: AcceptGapFlags,
 ): Promise<void> {
   const live = await readLiveBook(session, reference);
   const key = keyOf(live.book);
-  checkGap(live, subject);
-  const patch = { spec: { publish: { subject } } };
+  checkGap(live, subject, eventsSubject);
+  const patch = {
+    spec: { publish: { subject, ...(eventsSubject !== undefined && { accountEvents: { subject: eventsSubject } }) } },
+  };
   // Delete nothing unless validation, admission and RBAC all allow the change that must follow.
   const flags = ['--type=merge', `--patch=${JSON.stringify(patch)}`, '--dry-run=server'];
   const { code, stderr } = await session.kubectl([

@@ -34,7 +34,7 @@ for (const { path, body } of requests) {
 
 export const DELETE_OUTBOX = `
 import { globSync, rmSync } from 'node:fs';
-for (const file of globSync(process.env.${variables.data} + '/trades-*.log')) rmSync(file, { force: true });`;
+for (const file of globSync(process.env.${variables.data} + '/{trades,events}-*.log')) rmSync(file, { force: true });`;
 
 export interface ScriptRun {
   readonly pod: string;

@@ -13,7 +13,7 @@ import {
 } from './schema.ts';
 import { objectName } from './shared-fields.ts';
 
-// The schema of an OrderBook's `spec.publish`, which publishes trades to a message broker.
+// The schema of an OrderBook's `spec.publish`, which publishes trades to a message broker, and of `spec.history`.
 
 const HOST = '[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?';
 /** Matches 1 to 65535. The order book does not start with any other port. */
@@ -58,6 +58,14 @@ function secretOf(description: string, key: string, alsoAllowed: string) {
   );
 }
 
+function subject(description: string) {
+  return textLike(description, {
+    max: 128,
+    expression: '^[A-Za-z0-9_-]+(\\.[A-Za-z0-9_-]+)*$',
+    message: 'must be words of letters, digits, "_" and "-" joined by ".", such as "trades.spot"',
+  });
+}
+
 function size(description: string, options: { readonly default: string; readonly max: string }) {
   return quantity(description, { ...options, min: '1Mi', example: `"${options.default}"` });
 }
@@ -92,6 +100,10 @@ const rules: readonly Rule[] = [
     rule: "self.stream.replicas == 1 || self.type == 'JetStream'",
     message: 'stream.replicas greater than 1 requires type JetStream',
   },
+  {
+    rule: '!has(self.accountEvents) || self.accountEvents.subject != self.subject',
+    message: 'accountEvents.subject must differ from subject',
+  },
 ];
 
 export const publish = object(
@@ -108,13 +120,18 @@ export const publish = object(
         max: 9,
       },
     ),
-    subject: textLike(
+    subject: subject(
       'NATS subject or Redis stream key that trades are published to. Each order book must use a different one.',
-      {
-        max: 128,
-        expression: '^[A-Za-z0-9_-]+(\\.[A-Za-z0-9_-]+)*$',
-        message: 'must be words of letters, digits, "_" and "-" joined by ".", such as "trades.spot"',
-      },
+    ),
+    accountEvents: optional(
+      object(
+        'Also publishes every change to an order, with its account, to a second stream. The trade history and settlement systems consume it.',
+        {
+          subject: subject(
+            'NATS subject or Redis stream key for the account events. It must differ from that of the trades.',
+          ),
+        },
+      ),
     ),
     credentials: optional(
       secretOf(
@@ -146,7 +163,7 @@ export const publish = object(
       ),
     ),
     stream: object(
-      'Settings of the stream that the order book creates on the broker. An existing stream is not modified.',
+      'Settings of each stream that the order book creates on the broker. An existing stream is not modified.',
       {
         replicas: integer('Number of replicas of the JetStream stream, 1 to 5.', { min: 1, max: 5, default: 1 }),
         size: size(
@@ -157,7 +174,7 @@ export const publish = object(
       { default: {} },
     ),
     outboxSize: size(
-      'Maximum size of the outbox, the on-disk buffer of trades that the broker has not acknowledged, as a Kubernetes quantity. Must be at most half of spec.storage.size. New orders are rejected while the outbox is full.',
+      'Maximum size of the outbox, the on-disk buffer of trades and account events that the broker has not acknowledged, as a Kubernetes quantity. Must be at most half of spec.storage.size. New orders are rejected while the outbox is full.',
       { default: '256Mi', max: '900Gi' },
     ),
   },
@@ -165,3 +182,26 @@ export const publish = object(
 );
 
 export type Publish = Static<typeof publish>;
+
+export const history = object(
+  'Serves the routes of a trade history under the address of the order book, which forwards the requests with their tokens.',
+  {
+    url: textLike('URL of the history, without a path.', {
+      max: 270,
+      expression: `^https?://${HOST}(:${PORT})?$`,
+      message: 'must be http:// or https:// with a host and an optional port, such as "https://history:8080"',
+    }),
+    caBundle: optional(
+      text('PEM-encoded CA certificates that verify the history instead of the system trust store.', { max: 32_768 }),
+    ),
+    allowPlaintext: optional(flag('Allows an http:// URL. Tokens and account data are then sent unencrypted.')),
+  },
+  {
+    rules: [
+      {
+        rule: "self.url.startsWith('https://') || (has(self.allowPlaintext) && self.allowPlaintext)",
+        message: 'url must begin with https://; set "allowPlaintext: true" to send tokens and account data unencrypted',
+      },
+    ],
+  },
+);

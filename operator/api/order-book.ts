@@ -15,7 +15,7 @@ import {
 import { backupStatus } from './order-book-backup.ts';
 import { managedDatabaseFields } from './order-book-managed.ts';
 import { readinessLosses, suspectNodes } from './order-book-nodes.ts';
-import { publish } from './order-book-publish.ts';
+import { history, publish } from './order-book-publish.ts';
 import { bootstrapRule, recoveryStatus, standbyRule } from './order-book-recovery.ts';
 import { accounts, symbolName, symbolRisk } from './order-book-risk.ts';
 import { transitionStatus } from './order-book-transition.ts';
@@ -246,6 +246,7 @@ const spec = object(
     accounts: optional(accounts),
     binary: optional(binary),
     publish: optional(publish),
+    history: optional(history),
     auth: optional(auth()),
     tls: optional(tls()),
     accessLog: optional(accessLog()),

@@ -108,6 +108,8 @@ export const reportKeys = {
   /** `ok` or one of `publishErrors`. Absent if publishing is not configured. */
   publishState: 'sluice.dev/publish-state',
   tradesWaiting: 'sluice.dev/trades-waiting',
+  /** The last command whose account events the broker has acknowledged. Absent unless they are published. */
+  eventsAcknowledged: 'sluice.dev/events-acknowledged',
   publishSentence: 'sluice.dev/publish-sentence',
   /** `true` while the leader rejects orders because its volume is full, and absent otherwise. */
   volumeFull: 'sluice.dev/volume-full',

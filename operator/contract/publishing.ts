@@ -11,8 +11,10 @@ export const publishErrors = {
   outbox: 'SLUICE_OUTBOX_FAILED',
 } as const;
 
-/** Environment variables for mutual TLS with the broker. Each holds the path of a file that may appear after the order book has started. */
+/** Environment variables for publishing that the first release of the order book does not read. */
 export const publishVariables = {
+  eventsSubject: 'SLUICE_PUBLISH_EVENTS_SUBJECT',
+  /** For mutual TLS. Each holds the path of a file that may appear after the order book has started. */
   certificate: 'SLUICE_PUBLISH_CERT',
   key: 'SLUICE_PUBLISH_KEY',
   /**
@@ -20,6 +22,14 @@ export const publishVariables = {
    * exists.
    */
   certificateMarker: 'SLUICE_PUBLISH_CERT_MARKER',
+} as const;
+
+/** Environment variables that make an order book forward requests to its trade history. */
+export const historyVariables = {
+  url: 'SLUICE_HISTORY_URL',
+  /** PEM-encoded CA certificates. */
+  ca: 'SLUICE_HISTORY_CA',
+  allowPlaintext: 'SLUICE_HISTORY_URL_ALLOW_PLAINTEXT',
 } as const;
 
 /**

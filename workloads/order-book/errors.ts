@@ -53,6 +53,12 @@ export const errors = defineErrors({
     status: 503,
     title: 'The message broker is unavailable or rejects trades',
   },
+  historyUnreachable: {
+    code: 'SLUICE_HISTORY_UNREACHABLE',
+    status: 503,
+    title: 'The order book cannot forward the request to its trade history',
+    retryAfterSeconds: 1,
+  },
   publishSecret: {
     code: publishErrors.secret,
     status: 503,

@@ -1,4 +1,4 @@
-import { bookVariables, variables } from '@sluice/contract';
+import { bookVariables, historyVariables, variables } from '@sluice/contract';
 import {
   accessLogOption,
   addAuthOptions,
@@ -9,13 +9,18 @@ import {
   integer,
   logLevelOption,
   portOption,
+  trueOrFalse,
+  UsageError,
 } from '@sluice/kit';
 import { type Command, Option } from 'commander';
+import type { HistoryAddress } from './api/history-proxy.ts';
+import { addBackupOptions, type BackupFlags } from './backup/standalone/flags.ts';
 import { SNAPSHOT_EVERY } from './log/store.ts';
+import { isLoopback } from './publishing/broker-url.ts';
 import { addPublishOptions, type PublishFlags } from './publishing/flags.ts';
 
 /** The options parsed from the command line and the environment. */
-export interface Flags extends PublishFlags {
+export interface Flags extends PublishFlags, BackupFlags {
   data: string;
   symbols: string;
   host: string;
@@ -38,6 +43,9 @@ export interface Flags extends PublishFlags {
   authJwksUrl?: string;
   tlsCert?: string;
   tlsKey?: string;
+  historyUrl?: string;
+  historyCa?: string;
+  historyAllowPlaintext?: boolean;
   logLevel: string;
   accessLog?: boolean;
 }
@@ -115,8 +123,44 @@ export function bookCommand(version: string): Command {
     .addOption(new Option('--pod <name>', 'name of this pod').env(variables.podName))
     .addOption(accessLogOption())
     .addOption(logLevelOption('warn'));
-  return addAuthOptions(addTlsOptions(addPublishOptions(addListenOptions(command)))).addHelpText(
+  return addAuthOptions(
+    addTlsOptions(addBackupOptions(addHistoryOptions(addPublishOptions(addListenOptions(command))))),
+  ).addHelpText(
     'after',
     '\nTo watch a running order book in the terminal: sluice-orderbook watch --help\nTo send a request to its admin socket: sluice-orderbook admin --help',
   );
+}
+
+function addHistoryOptions(command: Command): Command {
+  const option = (flags: string, about: string, name: keyof typeof historyVariables): Option =>
+    new Option(flags, about).env(historyVariables[name]);
+  return command
+    .addOption(option('--history-url <url>', 'URL of "sluice-history serve", whose routes this server forwards', 'url'))
+    .addOption(option('--history-ca <pem>', 'CA certificates that verify the history, as PEM text', 'ca'))
+    .addOption(
+      option('--history-allow-plaintext [true|false]', 'allow http:// for a host other than loopback', 'allowPlaintext')
+        .preset('true')
+        .argParser(trueOrFalse),
+    );
+}
+
+/** Returns undefined without `--history-url`. Throws UsageError. */
+export function historyFromOptions({
+  historyUrl,
+  historyCa: ca,
+  historyAllowPlaintext,
+}: Flags): HistoryAddress | undefined {
+  if (historyUrl === undefined) return undefined;
+  const url = URL.parse(historyUrl);
+  if (url === null || !/^https?:$/.test(url.protocol) || url.href !== `${url.origin}/`)
+    throw new UsageError(
+      '--history-url must be an http:// or https:// URL without a path, such as http://localhost:8083',
+    );
+  if (url.protocol === 'http:' && !isLoopback(url.hostname) && historyAllowPlaintext !== true)
+    throw new UsageError(
+      `--history-url: tokens would be sent to ${url.host} unencrypted: use https://, or set --history-allow-plaintext`,
+    );
+  if (ca?.includes('-----BEGIN CERTIFICATE-----') === false)
+    throw new UsageError('--history-ca must be the PEM text of certificates, for example "$(cat ca.crt)"');
+  return { url, ca };
 }

@@ -15,8 +15,10 @@ import { systemClock } from '@sluice/runtime/clock';
 import { connectInCluster, type Lease } from '@sluice/runtime/kube';
 import { createLogger, type Logger } from '@sluice/runtime/telemetry';
 import { runAdmin } from './admin-call.ts';
+import { backupFromOptions } from './backup/standalone/flags.ts';
+import { startBackupThread } from './backup/standalone/thread.ts';
 import { errors } from './errors.ts';
-import { bookCommand, type Flags } from './flags.ts';
+import { bookCommand, type Flags, historyFromOptions } from './flags.ts';
 import { inlineMore } from './matching/tuning.ts';
 import { joinMembers } from './members/join.ts';
 import { publishFromOptions } from './publishing/flags.ts';
@@ -37,7 +39,7 @@ async function main(): Promise<void> {
   const flags = bookCommand(version).parse().opts<Flags>();
   const config = await readSymbols(flags.symbols);
   const auth = authFromOptions(flags) ?? config.auth;
-  const publish = publishFromOptions(flags);
+  const [publish, history, backup] = [publishFromOptions(flags), historyFromOptions(flags), backupFromOptions(flags)];
   const log = createLogger('order-book', flags.logLevel);
   const faults = trackFaults(log, systemClock, [errors.stopping.code, errors.fenced.code, errors.memberBehind.code]);
   const directory = resolve(flags.data);
@@ -63,6 +65,7 @@ async function main(): Promise<void> {
     adminSocket: flags.adminSocket,
     binary: flags.binaryPort === undefined ? undefined : { port: flags.binaryPort },
     publish,
+    history,
     maxPending: flags.maxPending,
     maxOpenOrders: flags.maxOpenOrders,
     auth,
@@ -70,6 +73,16 @@ async function main(): Promise<void> {
   });
   process.off('SIGTERM', end);
   const steps = [...service.stopSteps];
+  if (backup !== undefined) {
+    const { exchange } = service.store;
+    const thread = startBackupThread({ location: backup, directory, logLevel: flags.logLevel }, exchange, systemClock);
+    // The last snapshot lets the store discard the journal, so the rest of it is archived first.
+    steps.splice(
+      steps.findIndex(({ name }) => name === 'store'),
+      0,
+      thread,
+    );
+  }
   if (members !== undefined) steps.push(members.stopStep);
   if (pod !== undefined) {
     const beforeReport = (lease: Lease): void => exitOn(guard?.checkLate(lease), log);

@@ -10,9 +10,16 @@ export const historyErrors = defineErrors({
   noAccounts: {
     code: 'SLUICE_HISTORY_NO_ACCOUNTS',
     status: 503,
-    title: 'The trade history has not read any backups, which are its source of account data',
+    title: 'The trade history has read neither account events nor backups, which are its sources of account data',
     retryAfterSeconds: 5,
   },
+  behind: {
+    code: 'SLUICE_HISTORY_BEHIND',
+    status: 503,
+    title: 'The trade history cannot confirm that it has the requested command',
+    retryAfterSeconds: 1,
+  },
+  shards: { code: 'SLUICE_HISTORY_SHARDS', status: 500, title: 'The trade history has another number of shards' },
   gap: { code: 'SLUICE_HISTORY_GAP', status: 500, title: 'A source lacks data that the trade history has not read' },
   differs: { code: 'SLUICE_HISTORY_DIFFERS', status: 500, title: 'A source contradicts the trade history' },
   archived: {

@@ -1,6 +1,6 @@
 import { createCommand, runProgram } from '@sluice/kit';
 import { addIngestCommand } from './commands/ingest.ts';
-import { addRewindCommand } from './commands/rewind.ts';
+import { addRewindCommands } from './commands/rewind.ts';
 import { addServeCommand } from './commands/serve.ts';
 
 const version = process.env.APP_VERSION ?? '1.0.0';
@@ -9,6 +9,6 @@ await runProgram(async () => {
   const program = createCommand('sluice-history', 'Stores and serves the trade history of an order book.', version);
   addIngestCommand(program);
   addServeCommand(program, version);
-  addRewindCommand(program);
+  addRewindCommands(program);
   await program.parseAsync(process.argv.length > 2 ? process.argv : [...process.argv, '--help']);
 });

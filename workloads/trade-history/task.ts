@@ -11,6 +11,8 @@ export interface Task {
   readonly idleMs: number;
   /** Resolves to whether more work is waiting. */
   step(): Promise<boolean>;
+  /** Called after that pause. Resolves as soon as there may be work. */
+  wait?(): Promise<void>;
   close?(): Promise<void> | void;
 }
 
@@ -47,6 +49,7 @@ export async function runTask(task: Task, { clock, log, metrics, signal }: TaskC
       retryMs = Math.min(retryMs * 2, MAX_RETRY_MS);
     }
     await pause(clock, pauseMs, signal).catch(() => undefined);
+    if (failure === undefined && pauseMs > 0 && !signal.aborted) await task.wait?.();
   }
   await task.close?.();
 }

@@ -52,6 +52,7 @@ export const imageSources = {
       'log/journal/reader-thread.ts',
       'log/snapshot-thread.ts',
       'backup/backup-program.ts',
+      'backup/standalone/journal-backup-thread.ts',
       'publishing/publisher-thread.ts',
     ),
     beside: [orderBookLog],

@@ -238,9 +238,10 @@ export const folders: Readonly<Record<string, Folder>> = {
     './api/rest/views.ts',
   ),
   'workloads/order-book/publishing': folder(
-    'Publishes trades to a broker asynchronously, and does not depend on the client protocols.',
+    'Publishes trades and account events to a broker asynchronously, and does not depend on the client protocols.',
     contract,
     ...book,
+    './api/rest/views.ts',
     './later-version.ts',
   ),
   'workloads/order-book/api': folder(
@@ -259,6 +260,14 @@ export const folders: Readonly<Record<string, Folder>> = {
     './exchange',
     './log',
   ),
+  'workloads/order-book/history': folder(
+    'The exports of the package, which are all that the trade history may use.',
+    ...book,
+    './later-version.ts',
+    './publishing',
+    './api',
+    './backup',
+  ),
   'workloads/order-book': folder(
     'The entry point of the order book parses flags and composes its layers.',
     contract,
@@ -266,11 +275,11 @@ export const folders: Readonly<Record<string, Folder>> = {
     kit,
   ),
   'workloads/trade-history': folder(
-    "The history replays the book's commands with the book's code, and shares the counter's PostgreSQL client.",
+    "The history uses the exports of the order book, and shares the counter's PostgreSQL client.",
     contract,
     runtime,
     kit,
-    'workloads/order-book',
+    'workloads/order-book/history',
     'workloads/sequence-counter/ledger',
   ),
 
@@ -320,7 +329,7 @@ export const testsMayAlso: Readonly<Record<string, readonly string[]>> = {
   // These tests may import the order book, because the operator writes the flags and limits that it reads.
   'operator/controllers/order-book': [kit, 'workloads/order-book'],
   // These tests use the third-party clients.
-  'workloads/trade-history': ['workloads/order-book-verification'],
+  'workloads/trade-history': ['workloads/order-book', 'workloads/order-book-verification'],
   // These tests inject crashes, full disks and bad input with the same tools that are available to users.
   'workloads/order-book': ['workloads/order-book-verification'],
   // The fault campaigns restore a SequenceCounter object.

@@ -73,11 +73,6 @@ function testRule(path: string): Rule {
   };
 }
 
-/** Code that a package may import by path, because exporting it would make it part of the public API. */
-const sharedInternals: Readonly<Record<string, readonly string[]>> = {
-  'workloads/trade-history': ['workloads/order-book', 'workloads/sequence-counter/ledger'],
-};
-
 function nameRule(name: string): Rule {
   const others = packages.filter((other) => other !== name && !name.startsWith(`${other}/`));
   return {
@@ -90,7 +85,6 @@ function nameRule(name: string): Rule {
     },
     to: {
       path: others.map(under),
-      pathNot: (sharedInternals[name] ?? []).map(under),
       dependencyTypes: ['local'],
       dependencyTypesNot: ['aliased'],
     },

@@ -214,6 +214,7 @@ export const maximalOrderBook = {
     type: 'JetStream',
     addresses: Array.from({ length: 9 }, (_, n) => `tls://nats-${n}.nats.brokers.svc.cluster.local:65535`),
     subject: 'trades.spot',
+    accountEvents: { subject: 'events.spot' },
     credentials: { secretName: 'broker' },
     ca: { secretName: 'broker-ca', key: 'ca.crt' },
     clientCertificate: { secretName: 'broker-client' },
@@ -221,6 +222,7 @@ export const maximalOrderBook = {
     stream: { replicas: 5, size: '900Gi' },
     outboxSize: '900Gi',
   },
+  history: { url: 'https://history:8080', caBundle: '-----BEGIN CERTIFICATE-----', allowPlaintext: true },
   backup: {
     schedule: '*/5 0-6 1,15 * 1-5',
     target: {

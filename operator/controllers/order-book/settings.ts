@@ -4,6 +4,7 @@ import {
   type BookSettings,
   bookVariables,
   clientCertificateKeys,
+  historyVariables,
   METRICS_PORT,
   publishVariables,
   SERVICE_PORT,
@@ -45,7 +46,7 @@ export function configText({ spec: { symbols, delistedSymbols = [], limits, acco
 }
 
 /** Returns the environment variables that depend on the spec. They contain no secrets, which are mounted as files. */
-export function environment({ spec: { journal, limits, binary, publish, tls, accessLog } }: OrderBook) {
+export function environment({ spec: { journal, limits, binary, publish, history, tls, accessLog } }: OrderBook) {
   const { snapshotEvery } = journal;
   const values: Record<string, string | number> = {
     [bookVariables.maxOpenOrders]: limits.maxOpenOrders,
@@ -53,6 +54,9 @@ export function environment({ spec: { journal, limits, binary, publish, tls, acc
     ...(snapshotEvery !== undefined && { [bookVariables.snapshotEvery]: snapshotEvery }),
     ...(binary !== undefined && { [bookVariables.binaryPort]: BINARY_PORT }),
     ...(hasAddresses(publish) && publishEnvironment(publish)),
+    ...(history !== undefined && { [historyVariables.url]: history.url }),
+    ...(history?.caBundle !== undefined && { [historyVariables.ca]: history.caBundle }),
+    ...(history?.allowPlaintext === true && { [historyVariables.allowPlaintext]: 'true' }),
     ...(accessLog === true && { [variables.accessLog]: 'true' }),
   };
   const own = Object.entries(values).map(([name, value]) => ({ name, value: String(value) }));
@@ -72,6 +76,7 @@ function publishEnvironment(publish: Publish) {
   return {
     [bookVariables.publish]: addresses.join(','),
     [bookVariables.publishSubject]: subject,
+    ...(publish.accountEvents !== undefined && { [publishVariables.eventsSubject]: publish.accountEvents.subject }),
     ...(credentials !== undefined && { [bookVariables.publishCredentials]: secretFiles.credentials }),
     ...(ca !== undefined && { [bookVariables.publishCa]: secretFiles.ca }),
     ...(clientCertificate !== undefined && {

@@ -18,12 +18,12 @@ declare module 'fastify' {
  * The response header with the sequence number of the last command that the serving member has applied. The response
  * reflects no later command.
  */
-const SEQUENCE_HEADER = 'sluice-sequence';
+export const SEQUENCE_HEADER = 'sluice-sequence';
 /**
  * The request header with a minimum sequence number. Any member can serve such a request after it has applied that
  * command.
  */
-const MIN_SEQUENCE_HEADER = 'sluice-min-sequence';
+export const MIN_SEQUENCE_HEADER = 'sluice-min-sequence';
 
 /** How long a request waits for this member to catch up. A healthy member lags by only milliseconds. */
 const WAIT_MS = 2_000;
@@ -54,8 +54,8 @@ export function addFreshReads(app: FastifyInstance, options: FreshReadsOptions):
   const { exchange, barrier } = options;
   app.addHook('preHandler', async ({ method, headers, routeOptions }: FastifyRequest) => {
     if (method !== 'GET') return;
-    const least = headers[MIN_SEQUENCE_HEADER];
-    if (least !== undefined) await reached(parseSequence(least), options);
+    const least = minSequenceOf({ headers });
+    if (least !== undefined) await reached(least, options);
     else if (routeOptions.config.readsOrders === true) await barrier();
   });
   app.addHook('onSend', async (_request, reply) => {
@@ -64,7 +64,10 @@ export function addFreshReads(app: FastifyInstance, options: FreshReadsOptions):
   });
 }
 
-function parseSequence(text: string | string[]): number {
+/** Returns the sequence number that the response must reflect, if any. Throws SLUICE_INVALID_REQUEST. */
+export function minSequenceOf({ headers }: Pick<FastifyRequest, 'headers'>): number | undefined {
+  const text = headers[MIN_SEQUENCE_HEADER];
+  if (text === undefined) return undefined;
   if (typeof text === 'string' && /^\d{1,15}$/.test(text)) return Number(text);
   throw new CodedError(
     serviceErrors.invalidRequest,

@@ -97,3 +97,21 @@ function shorten(items: readonly string[], separator: string): string {
   const more = items.length - shown.length;
   return [...shown, ...(more === 0 ? [] : [`and ${more} more (see sluice-orderbook backups list)`])].join(separator);
 }
+
+/** Returns the latest of `histories` that is a later timeline of the same OrderBook as `history`. */
+export function laterTimeline(history: string, histories: readonly string[]): string | undefined {
+  return timelinesOf(history, histories).findLast((id) => timelineOf(id) > timelineOf(history));
+}
+
+/** Returns the timeline that `history` replaced, if `histories` includes it. */
+export function previousTimeline(history: string, histories: readonly string[]): string | undefined {
+  return timelinesOf(history, histories).findLast((id) => timelineOf(id) < timelineOf(history));
+}
+
+// The last group of a UID has 12 digits, and a timeline at most 6.
+const uidOf = (id: string): string => id.replace(/-\d{1,6}$/, '');
+const timelineOf = (id: string): number => Number(id.slice(uidOf(id).length + 1) || 1);
+
+function timelinesOf(history: string, histories: readonly string[]): string[] {
+  return histories.filter((id) => uidOf(id) === uidOf(history)).sort((a, b) => timelineOf(a) - timelineOf(b));
+}

@@ -76,3 +76,8 @@ export function decimalText(units: bigint | number, scale: number): string {
   const digits = units.toString().padStart(scale + 1, '0');
   return scale === 0 ? digits : `${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
 }
+
+/** Converts `traded`, in ticks × lots, to an exact decimal string. */
+export function tradedValue({ tick, lot }: Readonly<Record<'tick' | 'lot', DecimalStep>>, traded: bigint): string {
+  return decimalText(traded * tick.units * lot.units, tick.scale + lot.scale);
+}

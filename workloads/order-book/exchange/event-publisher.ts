@@ -76,6 +76,7 @@ export class EventPublisher {
 
   private order(market: Market, slot: number, change: OrderChange): void {
     for (const listener of this.listeners) {
+      listener.orderAt?.(market, slot, change);
       if (listener.wantsOrder?.(market) !== false) listener.order?.(this.orders.view(slot), change);
     }
     if (change !== 'accepted' && change !== 'rejected') this.level(market, slot);

@@ -99,6 +99,8 @@ export class Exchange {
   /** The epoch in which the last applied command was journaled. */
   epoch = 0;
   lastRestore: RestoreMark | undefined;
+  /** Whether the command that is being applied places an OCO pair. */
+  isPlacingPair = false;
   readonly markets = new Map<string, Market>();
   private readonly marketList: Market[] = [];
   readonly orders = new OrderRegistry(this.marketList);
@@ -295,7 +297,10 @@ export class Exchange {
     // Consume the second sequence number regardless of the outcome, so that the journal can count sequence numbers
     // without applying commands.
     const id = this.sequence++;
-    return this.outcome(this.entry.placeOco(id, placement, limitPlacement, command.account), trades);
+    this.isPlacingPair = true;
+    const result = this.entry.placeOco(id, placement, limitPlacement, command.account);
+    this.isPlacingPair = false;
+    return this.outcome(result, trades);
   }
 
   private administer(

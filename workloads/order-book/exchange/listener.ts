@@ -34,6 +34,8 @@ export interface ExchangeListener {
   wantsOrder?(market: Market): boolean;
   /** `order` is a copy of the order at the time of the event. Its status shows whether it is filled or canceled. */
   order?(order: Order, change: OrderChange): void;
+  /** Like `order`, without the copy. The listener reads the record at `slot` of the order table during the call. */
+  orderAt?(market: Market, slot: number, change: OrderChange): void;
   trade?(market: Market, trade: Trade): void;
   /**
    * Called when the displayed quantity at this price may have changed. After the command, the new total is

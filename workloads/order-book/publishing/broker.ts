@@ -1,23 +1,41 @@
+import type { NatsConnection } from '@nats-io/transport-node';
 import type { ClientCertificate } from '@sluice/kit';
 import type { BrokerKind } from './broker-url.ts';
 import type { PublishedTrade } from './trade-message.ts';
 
 /**
- * A broker stream that holds the trades of one order book. The broker is the source of truth: each session reads the
+ * A broker stream that holds the trades or the account events of one order book. The broker is the source of truth: each session reads the
  * position to resume from, and each append requires that nothing else was written in between.
  */
-export interface Broker {
+export interface Broker<Session = BrokerSession> {
   readonly kind: BrokerKind;
   /** A description for use in messages. It contains no secrets. */
   readonly description: string;
   /**
-   * Connects, creates the stream if it does not exist, and reads its last trade. Rejects if any step fails. `signal`
+   * Connects, creates the stream if it does not exist, and reads its last message. Rejects if any step fails. `signal`
    * aborts the attempt.
    */
-  connect(signal: AbortSignal): Promise<BrokerSession>;
+  connect(signal: AbortSignal): Promise<Session>;
 }
 
-export interface BrokerSession {
+export interface Connection {
+  /** Resolves when the connection is lost. */
+  readonly lost: Promise<void>;
+  close(): Promise<void>;
+}
+
+/** Sends a command to Redis. */
+export type Send = (...words: string[]) => Promise<unknown>;
+
+/** Opens one kind of stream on a new connection, for each kind of broker. */
+export interface OpenSession<Stream> {
+  readonly nats: (connection: NatsConnection, options: BrokerOptions) => Promise<Stream>;
+  readonly redis: (send: Send, options: BrokerOptions) => Promise<Stream>;
+}
+
+export type BrokerSession = TradeStream & Connection;
+
+export interface TradeStream {
   /** The number of the last trade in the stream, or 0 if there is none. */
   readonly lastNumber: number;
   /** The last trade in the stream, if the broker still retains it. */
@@ -32,9 +50,6 @@ export interface BrokerSession {
    * The session is then unusable, and a new one must read the stream's position again.
    */
   append(trades: readonly PublishedTrade[]): Promise<void>;
-  /** Resolves when the connection is lost. */
-  readonly lost: Promise<void>;
-  close(): Promise<void>;
 }
 
 export interface BrokerOptions {

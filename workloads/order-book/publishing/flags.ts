@@ -8,6 +8,7 @@ import type { ClientCertificateFiles } from './secret-files.ts';
 export interface PublishFlags {
   publish?: string;
   publishSubject: string;
+  publishEventsSubject?: string;
   publishCredentials?: string;
   publishCa?: string;
   publishCert?: string;
@@ -37,6 +38,13 @@ export function addPublishOptions(command: Command): Command {
     .addOption(
       option('--publish-subject <name>', 'NATS subject or Redis stream key', bookVariables.publishSubject).default(
         'trades',
+      ),
+    )
+    .addOption(
+      option(
+        '--publish-events-subject <name>',
+        'also publish account events, which name the accounts, to this subject or stream key',
+        publishVariables.eventsSubject,
       ),
     )
     .addOption(
@@ -88,7 +96,7 @@ export function addPublishOptions(command: Command): Command {
     .addOption(
       option(
         '--outbox-limit <mebibytes>',
-        'size of unpublished trades at which new orders are rejected',
+        'size of unpublished trades and account events at which new orders are rejected',
         bookVariables.outboxLimit,
       )
         .default(1_024)
@@ -114,8 +122,10 @@ const PUBLISHED_TRADE_BYTES = 230;
  */
 export function publishFromOptions(
   flags: PublishFlags,
-): Pick<PublicationOptions, 'target' | 'maxOutboxBytes' | 'keepBytes'> | undefined {
-  const { publish: url, publishSubject: subject, publishKeep } = flags;
+): Pick<PublicationOptions, 'target' | 'eventsSubject' | 'maxOutboxBytes' | 'keepBytes'> | undefined {
+  const { publish: url, publishSubject: subject, publishEventsSubject: eventsSubject, publishKeep } = flags;
+  if (url === undefined && eventsSubject !== undefined)
+    throw new UsageError('--publish-events-subject requires --publish');
   if (url === undefined) return undefined;
   const wrong = brokerUrlProblem(url);
   if (wrong !== undefined) throw new UsageError(`--publish: ${wrong}`);
@@ -126,9 +136,11 @@ export function publishFromOptions(
       `--publish: trades and credentials would be sent to ${host} unencrypted: use tls:// or rediss://, or set --publish-allow-plaintext`,
     );
   }
-  if (!SUBJECT.test(subject)) {
-    throw new UsageError('--publish-subject must consist of dot-separated tokens of letters, digits, "_" and "-"');
+  for (const [flag, name] of Object.entries({ subject, 'events-subject': eventsSubject })) {
+    if (name === undefined || SUBJECT.test(name)) continue;
+    throw new UsageError(`--publish-${flag} must consist of dot-separated tokens of letters, digits, "_" and "-"`);
   }
+  if (eventsSubject === subject) throw new UsageError('--publish-events-subject must differ from --publish-subject');
   const maxBytes = publishKeep * MEBIBYTE;
   return {
     target: {
@@ -141,6 +153,7 @@ export function publishFromOptions(
       maxBytes,
       maxTrades: Math.floor(maxBytes / PUBLISHED_TRADE_BYTES),
     },
+    ...(eventsSubject !== undefined && { eventsSubject }),
     maxOutboxBytes: flags.outboxLimit * MEBIBYTE,
     keepBytes: flags.outboxKeep * MEBIBYTE,
   };

@@ -40,9 +40,14 @@ export function sizeLimitOf(config: StreamLimits, maxPayload: number | undefined
   return { stream: config.name, ...tightest };
 }
 
+/** The size of the largest message body. */
+export function bodyLimitOf({ stream, bytes }: SizeLimit): number {
+  return bytes - headerBytes(stream, Number.MAX_SAFE_INTEGER);
+}
+
 /** The number of trades that fit in one message whatever their content, but at least one. */
-export function batchSize({ stream, bytes }: SizeLimit): number {
-  const room = bytes - headerBytes(stream, Number.MAX_SAFE_INTEGER) - ENVELOPE_BYTES;
+export function batchSize(limit: SizeLimit): number {
+  const room = bodyLimitOf(limit) - ENVELOPE_BYTES;
   return Math.max(1, Math.min(LARGEST_BATCH, Math.floor(room / MAX_TRADE_BYTES)));
 }
 

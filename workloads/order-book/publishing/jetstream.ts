@@ -16,18 +16,18 @@ import {
   type Broker,
   type BrokerAccess,
   type BrokerOptions,
-  type BrokerSession,
+  type Connection,
   loginOf,
+  type OpenSession,
+  type TradeStream,
 } from './broker.ts';
 import { batchSize, checkMessageSize, checkSizeLimit, sizeLimitOf } from './jetstream-size-limit.ts';
 import { type PublishedTrade, parseTrade } from './trade-message.ts';
 
-/**
- * NATS JetStream. A message is a batch, `{"trades": […]}`, on the only subject of a dedicated stream. Each message states the sequence that
- * the stream must be at, so the server rejects one that is late, repeated or from a second publisher. Nats-Msg-Id is not used: the server
- * acknowledges a remembered ID as a duplicate even after the message was purged, which would lose a trade.
- */
-export function createJetStream(options: BrokerOptions): Broker {
+export function createJetStream<Stream>(
+  options: BrokerOptions,
+  open: OpenSession<Stream>['nats'],
+): Broker<Stream & Connection> {
   const { url, hosts, subject } = options;
   return {
     kind: 'nats',
@@ -37,7 +37,8 @@ export function createJetStream(options: BrokerOptions): Broker {
       const giveUp = (): void => void connection.close();
       signal.addEventListener('abort', giveUp);
       try {
-        return await openSession(connection, options);
+        const lost = connection.closed().then(() => undefined);
+        return { ...(await open(connection, options)), lost, close: () => connection.close() };
       } catch (error) {
         await connection.close();
         throw error;
@@ -68,12 +69,27 @@ export function connectionOptions(options: BrokerAccess): Parameters<typeof conn
   };
 }
 
-async function openSession(connection: NatsConnection, options: BrokerOptions): Promise<BrokerSession> {
-  const { subject } = options;
+/** Finds or creates the stream, and reads its last message. `content` names what the stream holds. */
+export async function openStream(
+  connection: NatsConnection,
+  options: BrokerOptions,
+  content: string,
+): Promise<StreamInfo & { readonly lastMessage: string | undefined }> {
   const manager = await jetstreamManager(connection, { timeout: BROKER_TIMEOUT_MS });
-  const { config, state } = await streamOf(manager, options);
-  const message = await manager.streams.getMessage(config.name, { last_by_subj: subject });
-  const last = message === null ? undefined : lastTradeOf(message.data, config.name);
+  const info = await streamOf(manager, options, content);
+  const message = await manager.streams.getMessage(info.config.name, { last_by_subj: options.subject });
+  return { ...info, lastMessage: message?.string() };
+}
+
+/**
+ * A message is a batch, `{"trades": […]}`, on the only subject of a dedicated stream. Each message states the sequence that
+ * the stream must be at, so the server rejects one that is late, repeated or from a second publisher. Nats-Msg-Id is not used: the server
+ * acknowledges a remembered ID as a duplicate even after the message was purged, which would lose a trade.
+ */
+export async function openJetStreamTrades(connection: NatsConnection, options: BrokerOptions): Promise<TradeStream> {
+  const { subject } = options;
+  const { config, state, lastMessage } = await openStream(connection, options, 'trades');
+  const last = lastMessage === undefined ? undefined : lastTradeOf(lastMessage, config.name);
   const client = jetstream(connection, { timeout: BROKER_TIMEOUT_MS });
   // If a limit is lowered later, the broker rejects an append. That ends the session, and the next one reads the new limit.
   const limit = sizeLimitOf(config, connection.info?.max_payload);
@@ -98,12 +114,10 @@ async function openSession(connection: NatsConnection, options: BrokerOptions): 
       before = sent;
       await sent;
     },
-    lost: connection.closed().then(() => undefined),
-    close: () => connection.close(),
   };
 }
 
-async function streamOf(manager: JetStreamManager, options: BrokerOptions): Promise<StreamInfo> {
+async function streamOf(manager: JetStreamManager, options: BrokerOptions, content: string): Promise<StreamInfo> {
   const { subject, replicas, maxBytes } = options;
   let name: string;
   try {
@@ -112,7 +126,7 @@ async function streamOf(manager: JetStreamManager, options: BrokerOptions): Prom
     if (!(error instanceof JetStreamApiError) || error.code !== JetStreamApiCodes.StreamNotFound) throw error;
     return manager.streams.add({
       name: subject.replaceAll('.', '_'),
-      description: 'Trades of an order book, written by the book alone.',
+      description: `The ${content} of an order book, written by the book alone.`,
       subjects: [subject],
       storage: StorageType.File,
       retention: RetentionPolicy.Limits,
@@ -132,14 +146,14 @@ async function streamOf(manager: JetStreamManager, options: BrokerOptions): Prom
         ].find((reason) => reason !== false)
       : `it has subjects besides ${subject}`;
   if (unfit === undefined) return info;
-  const message = `Cannot publish trades to stream ${name}: ${unfit}. Use a dedicated stream with file storage, the limits retention policy and no max_age, or choose an unused subject so that the order book creates one.`;
+  const message = `Cannot publish ${content} to stream ${name}: ${unfit}. Use a dedicated stream with file storage, the limits retention policy and no max_age, or choose an unused subject so that the order book creates one.`;
   throw new CodedError(errors.publishStream, message);
 }
 
-function lastTradeOf(data: Uint8Array, stream: string): PublishedTrade {
+function lastTradeOf(text: string, stream: string): PublishedTrade {
   let trade: PublishedTrade | undefined;
   try {
-    const message: unknown = JSON.parse(new TextDecoder().decode(data));
+    const message: unknown = JSON.parse(text);
     if (typeof message === 'object' && message !== null && 'trades' in message && Array.isArray(message.trades)) {
       trade = parseTrade(message.trades.at(-1));
     }

@@ -5,7 +5,7 @@ export const publisherMetrics = defineMetrics({
   up: {
     type: 'gauge',
     name: 'sluice_orderbook_publish_up',
-    help: 'Whether the message broker is accepting trades (1) or not (0).',
+    help: 'Whether the message broker is accepting trades and account events (1) or not (0).',
     labels: [],
   },
   lag: {
@@ -14,10 +14,16 @@ export const publisherMetrics = defineMetrics({
     help: 'Number of trades that the message broker has not yet acknowledged.',
     labels: [],
   },
+  eventsLag: {
+    type: 'gauge',
+    name: 'sluice_orderbook_publish_events_lag_commands',
+    help: 'Number of commands whose account events the message broker has not yet acknowledged, or 0 if none are published.',
+    labels: [],
+  },
   outboxBytes: {
     type: 'gauge',
     name: 'sluice_orderbook_outbox_bytes',
-    help: 'Size in bytes of the on-disk trade outbox, including trades that are retained after the broker acknowledged them.',
+    help: 'Size in bytes of the on-disk outbox, including trades and account events that are retained after the broker acknowledged them.',
     labels: [],
   },
   failures: {

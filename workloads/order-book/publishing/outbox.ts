@@ -119,7 +119,7 @@ export class Outbox {
     const bytes = this.pending.take();
     this.running = this.store(from, bytes)
       .catch((error: unknown) => {
-        this.broken = codedFailure(this.options.directory, error);
+        this.broken = outboxFailure(this.options.directory, error);
       })
       .finally(() => {
         this.running = undefined;
@@ -135,7 +135,7 @@ export class Outbox {
     try {
       await this.file?.datasync();
     } catch (error) {
-      this.broken = codedFailure(this.options.directory, error);
+      this.broken = outboxFailure(this.options.directory, error);
       throw this.broken;
     }
   }
@@ -350,7 +350,7 @@ export function damaged(path: string, number?: number): CodedError {
   return new CodedError(errors.outboxDamaged, message);
 }
 
-function codedFailure(directory: string, error: unknown): CodedError {
+export function outboxFailure(directory: string, error: unknown): CodedError {
   if (error instanceof CodedError) return error;
   const reason = error instanceof Error ? error.message : String(error);
   const message = `The outbox in ${directory} could not be written (${reason}). No trades are lost, because a restart regenerates them from the journal. Check the disk, then restart the order book.`;

@@ -5,10 +5,12 @@ import type { Clock } from '@sluice/runtime/clock';
 import { createMetrics, type createRegistry, type Logger, type Metrics } from '@sluice/runtime/telemetry';
 import { errors } from '../errors.ts';
 import type { SymbolConfig } from '../exchange/command.ts';
-import type { Exchange } from '../exchange/exchange.ts';
+import type { CreateListeners, Exchange } from '../exchange/exchange.ts';
+import type { CommandLog } from '../log/command-log.ts';
 import { type Disk, disk as realDisk } from '../log/journal/disk.ts';
 import type { Sequencer } from '../log/sequencer.ts';
 import type { StoreOptions } from '../log/store.ts';
+import { EventPublication } from './events/event-publication.ts';
 import { publisherMetrics } from './metrics.ts';
 import { Outbox } from './outbox.ts';
 import type { FileTarget } from './secret-files.ts';
@@ -22,9 +24,11 @@ export interface PublicationOptions {
   /** The data directory of the book. */
   readonly directory: string;
   readonly target: FileTarget;
-  /** The limit on unacknowledged trades, in bytes (48 per trade). New orders are rejected when it is reached. */
+  /** The subject for account events on the same broker. If absent, they are not recorded. */
+  readonly eventsSubject?: string | undefined;
+  /** The limit on unacknowledged trades (48 bytes each) and events, in bytes. New orders are rejected when it is reached. */
   readonly maxOutboxBytes: number;
-  /** How many bytes of acknowledged trades the outbox retains. */
+  /** How many bytes of acknowledged trades the outbox retains, and as many of events. */
   readonly keepBytes: number;
   readonly disk?: Disk;
 }
@@ -36,12 +40,14 @@ export interface ThreadData {
   readonly lastRestore: Exchange['lastRestore'];
   readonly memory: SharedArrayBuffer;
   readonly target: FileTarget;
+  readonly events: { readonly subject: string; readonly memory: SharedArrayBuffer } | undefined;
 }
 
+export type StreamName = 'trades' | 'account events';
+
 export type FromThread =
-  | { readonly kind: 'publishing' }
-  | { readonly kind: 'standby' }
-  | { readonly kind: 'waiting'; readonly code: string; readonly errorMessage: string }
+  | { readonly kind: 'publishing' | 'standby'; readonly stream: StreamName }
+  | { readonly kind: 'waiting'; readonly stream: StreamName; readonly code: string; readonly errorMessage: string }
   | { readonly kind: 'forgotten'; readonly trades: number };
 
 export interface PublicationStatus {
@@ -50,6 +56,8 @@ export interface PublicationStatus {
   /** Numbers of the last trade of the book and of the last one that the broker has acknowledged. */
   readonly last: string;
   readonly acknowledged: string;
+  /** The last command whose account events the broker has acknowledged, if they are published. */
+  readonly eventsAcknowledged?: string;
 }
 
 /** The publishing status for the administrator of the order book. */
@@ -59,7 +67,10 @@ export interface PublicationReport {
   readonly waiting: number;
   /** The error message, if publishing is failing. It names the broker, so trading clients must not see it. */
   readonly errorMessage: string | undefined;
+  readonly eventsAcknowledged?: string | undefined;
 }
+
+type StreamState = Pick<PublicationReport, 'state' | 'errorMessage'>;
 
 /** In the container image, each thread is a separate JavaScript bundle. */
 const source = import.meta.url.endsWith('.ts') ? './publisher-thread.ts' : './publisher-thread.js';
@@ -70,22 +81,22 @@ const DISK_PAUSE_MS = 500;
 const RESTART_PAUSE_MS = 1_000;
 const DRAIN_MS = 5_000;
 
-export function createOutbox(
+function createOutbox(
   {
     clock,
     directory,
     keepBytes,
     disk = realDisk,
   }: Pick<PublicationOptions, 'clock' | 'directory' | 'keepBytes' | 'disk'>,
-  onWritten: (number: number) => void = () => undefined,
+  onWritten: (number: number) => void,
 ): Outbox {
   const pause = (): Promise<void> => new Promise((resolve) => clock.setTimer(DISK_PAUSE_MS, resolve));
   return new Outbox({ disk, directory, keepBytes, segmentBytes: SEGMENT_BYTES, pause, onWritten });
 }
 
 /**
- * Publishes the trades of an order book to a broker. The outbox is written in this thread, and the publisher runs in a
- * worker thread.
+ * Publishes the trades and the account events of an order book to a broker. The outboxes are written in this thread,
+ * and the publishers run in a worker thread.
  */
 export class Publication {
   private readonly options: PublicationOptions;
@@ -94,8 +105,9 @@ export class Publication {
   private symbols: readonly SymbolConfig[] = [];
   private lastRestore: Exchange['lastRestore'];
   private worker: Worker | undefined;
-  private state = errors.brokerUnavailable.code as string;
-  private errorMessage: string | undefined;
+  private readonly events: EventPublication | undefined;
+  private readonly states = new Map<StreamName, StreamState>();
+  private sequence = (): number => 0;
   private isLeading = false;
   private trimming = false;
   private stopped = false;
@@ -110,21 +122,33 @@ export class Publication {
     // `up` is registered first, so its collect hook updates all gauges before they are scraped.
     Object.assign(this.metrics.up, { collect: () => this.observe() });
     this.outbox = createOutbox(options, (number) => this.progress.setWritten(number));
+    this.events = options.eventsSubject === undefined ? undefined : new EventPublication(options);
+    for (const stream of this.events === undefined ? (['trades'] as const) : (['trades', 'account events'] as const))
+      this.states.set(stream, { state: errors.brokerUnavailable.code, errorMessage: undefined });
   }
 
   /** The options to pass when opening the order book's store. */
   get hooks(): Required<Pick<StoreOptions, 'listeners' | 'beforeSnapshot'>> {
     return {
-      listeners: (exchange) => [this.outbox.listen(exchange)],
-      beforeSnapshot: () => this.outbox.sync(),
+      listeners: (exchange) => {
+        this.sequence = () => exchange.sequence;
+        return [this.outbox, this.events?.outbox].flatMap((outbox) => outbox?.listen(exchange) ?? []);
+      },
+      beforeSnapshot: async () => {
+        await this.outbox.sync();
+        await this.events?.outbox.sync();
+      },
     };
   }
 
-  /** Starts writing trades to the outbox. The store must have caught up. Rejects with the outbox's coded errors. */
-  async start(sequencer: Sequencer): Promise<void> {
+  /** Starts writing to the outboxes. The store must have caught up. Rejects with the outbox's coded errors. */
+  async start(sequencer: Sequencer, log: Pick<CommandLog, 'barrier'> = {}): Promise<void> {
     await this.outbox.open();
+    this.events?.progress.setStandby(true);
+    this.events?.start(log);
     sequencer.onApplied.add(() => {
       this.outbox.flush();
+      this.events?.flush();
       this.trim();
     });
   }
@@ -136,6 +160,7 @@ export class Publication {
     await this.outbox.sync();
     if (!this.isLeading) return;
     this.progress.setStandby(false);
+    this.events?.progress.setStandby(false);
     this.useSymbols(exchange);
   }
 
@@ -146,29 +171,37 @@ export class Publication {
   follow(exchange: Exchange): void {
     this.isLeading = false;
     this.progress.setStandby(true);
+    this.events?.progress.setStandby(true);
     if (this.worker === undefined) this.useSymbols(exchange);
   }
 
-  /** The error that stopped the outbox from recording trades. Only a restart clears it. */
+  get hasEvents(): boolean {
+    return this.events !== undefined;
+  }
+
+  /** The error that stopped an outbox. Only a restart clears it. */
   get failure(): CodedError | undefined {
-    return this.outbox.failure;
+    return this.outbox.failure ?? this.events?.outbox.failure;
   }
 
   /** Returns the error with which to reject orders that could trade, or undefined if they can be accepted. */
   rejection(): CodedError | undefined {
-    const { outbox, options } = this;
-    if (outbox.failure !== undefined) return outbox.failure;
+    const { outbox, events, options } = this;
+    if (this.failure !== undefined) return this.failure;
     const waiting = outbox.queued - this.acknowledged();
-    if (waiting * TRADE_BYTES < options.maxOutboxBytes && outbox.pendingBytes < MAX_PENDING_BYTES) return undefined;
-    const errorMessage = `The outbox is full: ${waiting} trades are waiting to be published to the broker (publishing state: ${this.state}). New orders are rejected until publishing catches up. Cancellations are still accepted.`;
+    const hasRoom = waiting * TRADE_BYTES + (events?.backlogBytes ?? 0) < options.maxOutboxBytes;
+    if (hasRoom && outbox.pendingBytes + (events?.outbox.pendingBytes ?? 0) < MAX_PENDING_BYTES) return undefined;
+    const more = events === undefined ? '' : ` and the account events of ${this.eventsLag()} commands`;
+    const errorMessage = `The outbox is full: ${waiting} trades${more} are waiting to be published to the broker (publishing state: ${this.worstState().state}). New orders are rejected until publishing catches up. Cancellations are still accepted.`;
     return new CodedError(errors.publishBacklog, errorMessage);
   }
 
   status(): PublicationStatus {
     return {
-      state: this.outbox.failure?.code ?? this.state,
+      state: this.worstState().state,
       last: String(this.outbox.queued),
       acknowledged: String(this.acknowledged()),
+      ...(this.events !== undefined && { eventsAcknowledged: String(this.events.progress.acknowledged()) }),
     };
   }
 
@@ -177,15 +210,17 @@ export class Publication {
    * result, and while another member publishes.
    */
   report(): PublicationReport | undefined {
-    const { state } = this.status();
-    const errorMessage = this.outbox.failure?.message ?? this.errorMessage;
+    const { state, errorMessage } = this.worstState();
     if (state !== 'ok' && errorMessage === undefined) return undefined;
-    return { state, waiting: this.outbox.queued - this.acknowledged(), errorMessage };
+    const { eventsAcknowledged } = this.status();
+    const waiting = this.outbox.queued - this.acknowledged();
+    return { state, waiting, errorMessage, ...(eventsAcknowledged !== undefined && { eventsAcknowledged }) };
   }
 
   /** Publishes the remaining trades for at most a few seconds, then stops the thread. */
   async stop(): Promise<void> {
     this.stopped = true;
+    this.events?.stop();
     const { worker } = this;
     if (worker === undefined) return;
     const exited = once(worker, 'exit');
@@ -196,7 +231,20 @@ export class Publication {
 
   /** Closes the outbox. Call it after closing the store, whose final snapshot waits for the outbox. */
   close(): Promise<void> {
+    this.events?.outbox.close();
     return this.outbox.close();
+  }
+
+  private worstState(): StreamState {
+    const { failure } = this;
+    if (failure !== undefined) return { state: failure.code, errorMessage: failure.message };
+    const rank = ({ state, errorMessage }: StreamState): number =>
+      errorMessage === undefined ? ['ok', 'standby', errors.brokerUnavailable.code].indexOf(state) : 3;
+    return [...this.states.values()].reduce((worst, next) => (rank(next) > rank(worst) ? next : worst));
+  }
+
+  private eventsLag(): number {
+    return this.sequence() - (this.events?.progress.acknowledged() ?? this.sequence());
   }
 
   /**
@@ -222,20 +270,21 @@ export class Publication {
   }
 
   private startThread(): void {
-    const { directory, target, clock, log } = this.options;
+    const { directory, target, clock, log, eventsSubject: subject = '' } = this.options;
     const workerData: ThreadData = {
       directory,
       target,
       symbols: this.symbols,
       lastRestore: this.lastRestore,
       memory: this.progress.memory,
+      events: this.events && { subject, memory: this.events.progress.memory },
     };
     const worker = new Worker(new URL(source, import.meta.url), { workerData });
     this.worker = worker;
     worker.on('message', (message: FromThread) => this.handleThreadMessage(message));
     worker.on('error', (error) => {
-      this.state = errors.brokerUnavailable.code;
-      this.errorMessage = `The trade publisher failed: ${error.message}`;
+      const errorMessage = `The trade publisher failed: ${error.message}`;
+      this.states.set('trades', { state: errors.brokerUnavailable.code, errorMessage });
       log.error({ err: error }, 'the trade publisher thread failed');
     });
     worker.on('exit', () => {
@@ -248,21 +297,20 @@ export class Publication {
     const { log } = this.options;
     switch (message.kind) {
       case 'publishing':
-        this.state = 'ok';
-        this.errorMessage = undefined;
-        log.info(this.status(), 'publishing trades');
+        this.states.set(message.stream, { state: 'ok', errorMessage: undefined });
+        log.info(this.status(), `publishing ${message.stream}`);
         break;
       case 'standby':
-        this.state = 'standby';
-        this.errorMessage = undefined;
+        this.states.set(message.stream, { state: 'standby', errorMessage: undefined });
         break;
-      case 'waiting':
-        this.metrics.failures.inc({ code: message.code });
+      case 'waiting': {
+        const { stream, code, errorMessage } = message;
+        this.metrics.failures.inc({ code });
         // Log only when the state changes, because the publisher retries continuously.
-        if (this.state !== message.code) log.warn({ code: message.code }, message.errorMessage);
-        this.state = message.code;
-        this.errorMessage = message.errorMessage;
+        if (this.states.get(stream)?.state !== code) log.warn({ code }, errorMessage);
+        this.states.set(stream, { state: code, errorMessage });
         break;
+      }
       case 'forgotten':
         this.metrics.forgotten.inc(message.trades);
         this.metrics.lostTrades.inc(message.trades);
@@ -273,10 +321,12 @@ export class Publication {
   private trim(): void {
     if (this.trimming) return;
     this.trimming = true;
-    this.outbox
-      .trim(this.progress.acknowledged())
+    Promise.all([
+      this.outbox.trim(this.progress.acknowledged()),
+      this.events?.outbox.trim(this.events.progress.acknowledged()),
+    ])
       .catch((error: unknown) =>
-        this.options.log.warn({ err: error }, 'cannot delete an outbox file whose trades are published'),
+        this.options.log.warn({ err: error }, 'cannot delete an outbox file whose content is published'),
       )
       .finally(() => {
         this.trimming = false;
@@ -286,6 +336,23 @@ export class Publication {
   private observe(): void {
     this.metrics.up.set(['ok', 'standby'].includes(this.status().state) ? 1 : 0);
     this.metrics.lag.set(this.outbox.queued - this.acknowledged());
-    this.metrics.outboxBytes.set(this.outbox.bytes);
+    this.metrics.outboxBytes.set(this.outbox.bytes + (this.events?.outbox.bytesAfter(0) ?? 0));
+    this.metrics.eventsLag.set(this.eventsLag());
   }
+}
+
+/** Opens a store with `start`, and makes the trades and events of its replay durable without publishing them. */
+export async function replayIntoOutboxes<T>(
+  options: Omit<PublicationOptions, 'log' | 'registry'>,
+  start: (listeners: CreateListeners) => Promise<T>,
+): Promise<T> {
+  const trades = createOutbox(options, () => undefined);
+  const events = options.eventsSubject === undefined ? undefined : new EventPublication(options).outbox;
+  const store = await start((exchange) => [trades, events].flatMap((outbox) => outbox?.listen(exchange) ?? []));
+  await trades.open();
+  for (const outbox of [trades, events]) {
+    await outbox?.sync();
+    await outbox?.close();
+  }
+  return store;
 }

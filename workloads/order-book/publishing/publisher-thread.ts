@@ -1,33 +1,52 @@
 import { parentPort, workerData } from 'node:worker_threads';
-import { systemClock } from '@sluice/runtime/clock';
+import { systemClock as clock } from '@sluice/runtime/clock';
+import { openTradeSession } from './create-broker.ts';
+import { createChunkDecoder } from './events/chunk.ts';
+import { EventFileReader } from './events/event-file.ts';
+import { EventPublisher } from './events/event-publisher.ts';
+import { openEventSession } from './events/event-stream.ts';
 import { OutboxReader } from './outbox-reader.ts';
-import type { FromThread, ThreadData } from './publication.ts';
+import type { FromThread, StreamName, ThreadData } from './publication.ts';
 import { Publisher } from './publisher.ts';
+import type { PublisherState } from './publisher-loop.ts';
 import { createBrokerWithFiles } from './secret-files.ts';
 import { SharedProgress } from './shared-progress.ts';
-import { createTradeView } from './trade-message.ts';
+import { createTradeView, restoreView } from './trade-message.ts';
 
-/** The publisher runs in its own thread so that broker clients and JSON encoding do not delay order processing. */
-const { directory, symbols, lastRestore, memory, target } = workerData as ThreadData;
+/** The publishers run in their own thread so that broker clients and JSON encoding do not delay order processing. */
+const { directory, symbols, lastRestore, memory, target, events } = workerData as ThreadData;
 const port = parentPort;
 if (port === null) throw new Error('the trade publisher must run in a worker thread');
 const post = (message: FromThread): void => port.postMessage(message);
+const reportOf = (stream: StreamName) => (state: PublisherState) => {
+  if (state.state !== 'waiting') post({ kind: state.state, stream });
+  else post({ kind: 'waiting', stream, code: state.error.code, errorMessage: state.error.message });
+};
 const progress = new SharedProgress(memory);
 const publisher = new Publisher({
-  clock: systemClock,
-  broker: createBrokerWithFiles(target),
+  clock,
+  broker: createBrokerWithFiles(openTradeSession, target),
   directory,
   reader: new OutboxReader(directory),
   source: progress,
   view: createTradeView(symbols, lastRestore),
   onAcknowledged: (number) => progress.setAcknowledged(number),
-  onState: (state) => {
-    if (state.state === 'waiting') post({ kind: 'waiting', code: state.error.code, errorMessage: state.error.message });
-    else post({ kind: state.state });
-  },
+  onState: reportOf('trades'),
   onTradesLost: (trades) => post({ kind: 'forgotten', trades }),
 });
+const eventPublisher =
+  events &&
+  new EventPublisher({
+    clock,
+    broker: createBrokerWithFiles(openEventSession, { ...target, subject: events.subject }),
+    reader: new EventFileReader(directory),
+    source: new SharedProgress(events.memory),
+    decode: createChunkDecoder(symbols, `${lastRestore?.sequence ?? 0}`),
+    symbols: symbols.map(({ name }) => name),
+    lastRestore: restoreView(lastRestore),
+    onState: reportOf('account events'),
+  });
 port.once('message', async (drainMs: number) => {
-  await publisher.stop(drainMs);
+  await Promise.all([publisher.stop(drainMs), eventPublisher?.stop(drainMs)]);
   port.close();
 });

@@ -6,18 +6,17 @@ import {
   type Broker,
   type BrokerAccess,
   type BrokerOptions,
-  type BrokerSession,
+  type Connection,
   LARGEST_BATCH,
   loginOf,
+  type OpenSession,
+  type Send,
+  type TradeStream,
 } from './broker.ts';
 import { type PublishedTrade, parseTrade } from './trade-message.ts';
 
-/**
- * Atomically appends trades if the stream ends at the expected ID. ARGV holds that ID, the length to trim to, the
- * number of the first trade, and then the trades. XADD alone rejects an ID that is not above the last one, but allows
- * gaps.
- */
-const APPEND = `
+/** The start of a script that fails unless the stream ends at the ID in ARGV[1]. XADD alone would allow gaps. */
+export const REQUIRE_LAST_ID = `
 local last = '0-0'
 if redis.call('EXISTS', KEYS[1]) == 1 then
   local info = redis.call('XINFO', 'STREAM', KEYS[1])
@@ -25,17 +24,19 @@ if redis.call('EXISTS', KEYS[1]) == 1 then
     if info[i] == 'last-generated-id' then last = info[i + 1] end
   end
 end
-if last ~= ARGV[1] then return redis.error_reply('STREAM ends at ' .. last .. ', not at ' .. ARGV[1]) end
+if last ~= ARGV[1] then return redis.error_reply('STREAM ends at ' .. last .. ', not at ' .. ARGV[1]) end`;
+
+/** Appends trades. ARGV holds the expected last ID, the length to trim to, the first trade's number, and the trades. */
+const APPEND = `${REQUIRE_LAST_ID}
 for i = 4, #ARGV do
   redis.call('XADD', KEYS[1], 'MAXLEN', '~', ARGV[2], string.format('%.0f-0', ARGV[3] + i - 4), 'trade', ARGV[i])
 end
 return redis.status_reply('OK')`;
 
-/**
- * Creates a broker for Redis Streams. Each entry is one trade, with the ID `<number>-0` and JSON in its only field,
- * `trade`.
- */
-export function createRedis(options: BrokerOptions): Broker {
+export function createRedis<Stream>(
+  options: BrokerOptions,
+  open: OpenSession<Stream>['redis'],
+): Broker<Stream & Connection> {
   const { url, subject } = options;
   return {
     kind: 'redis',
@@ -53,7 +54,7 @@ export function createRedis(options: BrokerOptions): Broker {
       try {
         await client.connect();
         const send = (...words: string[]): Promise<unknown> => client.sendCommand(words);
-        const session = await openSession(send, options);
+        const session = await open(send, options);
         return { ...session, lost, close: async () => close() };
       } catch (error) {
         close();
@@ -84,9 +85,8 @@ export function clientOptions(options: BrokerAccess): Parameters<typeof createCl
   };
 }
 
-type Send = (...words: string[]) => Promise<unknown>;
-
-async function openSession(send: Send, options: BrokerOptions): Promise<Omit<BrokerSession, 'lost' | 'close'>> {
+/** Each entry is one trade, with the ID `<number>-0` and JSON in its only field, `trade`. */
+export async function openRedisTrades(send: Send, options: BrokerOptions): Promise<TradeStream> {
   const { subject, maxTrades } = options;
   const exists = await send('EXISTS', subject);
   const info = exists === 1 ? await send('XINFO', 'STREAM', subject) : undefined;

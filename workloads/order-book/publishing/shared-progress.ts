@@ -1,23 +1,24 @@
-import type { TradeSource } from './publisher.ts';
+import type { OutboxProgress } from './publisher-loop.ts';
 
 const WRITTEN = 0;
 const ACKNOWLEDGED = 1;
+const CONFIRMED = 2;
 const STANDBY = 1;
 
 /**
- * The numbers of the last written and last acknowledged trades. The main thread and the publisher thread share them in
+ * The numbers of the last written and last acknowledged trades, or commands for account events. The main thread and the publisher thread share them in
  * memory, which avoids a message for each update.
  */
-export class SharedProgress implements TradeSource {
+export class SharedProgress implements OutboxProgress {
   readonly memory: SharedArrayBuffer;
   private readonly numbers: BigInt64Array;
   /** Element 0 is a change counter that waiters block on. Element 1 is 1 while another member publishes. */
   private readonly signals: Int32Array;
 
-  constructor(memory: SharedArrayBuffer = new SharedArrayBuffer(24)) {
+  constructor(memory: SharedArrayBuffer = new SharedArrayBuffer(32)) {
     this.memory = memory;
-    this.numbers = new BigInt64Array(memory, 0, 2);
-    this.signals = new Int32Array(memory, 16, 2);
+    this.numbers = new BigInt64Array(memory, 0, 3);
+    this.signals = new Int32Array(memory, 24, 2);
   }
 
   isStandby(): boolean {
@@ -44,6 +45,16 @@ export class SharedProgress implements TradeSource {
 
   setAcknowledged(number: number): void {
     Atomics.store(this.numbers, ACKNOWLEDGED, BigInt(number));
+  }
+
+  /** A time before which no command after `written` was acknowledged. */
+  confirmedMs(): number {
+    return Number(Atomics.load(this.numbers, CONFIRMED));
+  }
+
+  setConfirmedMs(timeMs: number): void {
+    Atomics.store(this.numbers, CONFIRMED, BigInt(Math.floor(timeMs)));
+    this.wake();
   }
 
   async above(number: number): Promise<void> {

@@ -29,6 +29,7 @@ import { createOrderGateway } from '../admission/order-gateway.ts';
 import { checkBinanceNames } from '../api/binance/symbols.ts';
 import { type BinaryLimits, type BinaryListener, startBinaryListener } from '../api/binary/listener.ts';
 import { addFreshReads, isForLeader } from '../api/fresh-reads.ts';
+import { type HistoryAddress, HistoryProxy } from '../api/history-proxy.ts';
 import { isRepeatable } from '../api/repeatable.ts';
 import { addRoutes } from '../api/rest/routes.ts';
 import { addMarketData } from '../api/streams/market-data.ts';
@@ -42,12 +43,7 @@ import type { CommandGate } from '../members/command-gate.ts';
 import { addForwarding, connectToLeader, type ForwardingOptions, type LeaderRoute } from '../members/forwarding.ts';
 import { LogReader } from '../members/log-reader.ts';
 import type { BookMetrics } from '../metrics.ts';
-import {
-  createOutbox,
-  Publication,
-  type PublicationOptions,
-  type PublicationReport,
-} from '../publishing/publication.ts';
+import { Publication, type PublicationOptions, type PublicationReport } from '../publishing/publication.ts';
 import { createBookMetrics, observeBook } from './book-metrics.ts';
 import { observeForAccessLog } from './command-access.ts';
 import { checkSymbols, configuration, delistingCommands } from './configuration.ts';
@@ -82,7 +78,9 @@ export interface BookServiceOptions {
   /** The port and limits of the binary protocol. If absent, the binary port is not opened. */
   readonly binary?: { readonly port: number; readonly limits?: Partial<BinaryLimits> } | undefined;
   /** The options for publishing trades to a broker. If absent, trades are not published. */
-  readonly publish?: Pick<PublicationOptions, 'target' | 'maxOutboxBytes' | 'keepBytes' | 'disk'> | undefined;
+  readonly publish?: Omit<PublicationOptions, 'clock' | 'log' | 'registry' | 'directory'> | undefined;
+  /** The trade history whose routes this book serves too. */
+  readonly history?: HistoryAddress | undefined;
   /** The maximum number of commands waiting to be written to disk. */
   readonly maxPending: number;
   /** The maximum number of open orders across all accounts and symbols. */
@@ -192,12 +190,14 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
   const auth = options.auth === undefined ? undefined : createTokenVerifier({ config: options.auth.jwt, registry });
   const admission = createAdmission(options, store, sequencer, publication, metrics);
   const shared = { version, log, accessLog, auth, registry, health, certificate, store, publication };
-  const app = createHttpApis({ ...shared, peers: options.member?.peers }, admission);
+  const history = options.history && new HistoryProxy(options.history, store.exchange);
+  const app = createHttpApis({ ...shared, history, peers: options.member?.peers }, admission);
   stopsWith('service', async () => {
     await closeService(app);
     auth?.close();
+    history?.close();
   });
-  await publication?.start(sequencer);
+  await publication?.start(sequencer, store.log);
   let binary: BinaryListener | undefined;
   const reserve = (): void => store.exchange.reserve(options.maxOpenOrders);
   // Preallocate memory for open orders now, because orders are already waiting by the time a member becomes the leader.
@@ -278,8 +278,7 @@ async function startStore(
   if (member === undefined) return Store.start({ ...store, ...publication?.hooks, log });
   const { listeners = () => [], beforeSnapshot = async () => undefined } = publication?.hooks ?? {};
   const { directory, snapshotEvery = SNAPSHOT_EVERY, disk = realDisk } = store;
-  const outbox = publish === undefined ? undefined : createOutbox({ clock, directory, ...publish });
-  const former = await readFormerJournal({ ...store, log }, outbox);
+  const former = await readFormerJournal({ ...store, log }, publish && { clock, directory, ...publish });
   const taken = await takeDirectory(directory, disk);
   const { logSocket: socket, onStart = () => undefined, snapshotOffset } = member;
   const started = await ReplicatedStore.start({
@@ -352,12 +351,13 @@ interface HttpApisOptions {
   readonly certificate: ServerCertificate | undefined;
   readonly store: BookStore;
   readonly publication: Publication | undefined;
+  readonly history: HistoryProxy | undefined;
   readonly peers: MemberPeers | undefined;
 }
 
 /** Creates the HTTP server with the routes of all APIs, without starting to listen. */
 function createHttpApis(
-  { store, publication, peers, ...options }: HttpApisOptions,
+  { store, publication, history, peers, ...options }: HttpApisOptions,
   admission: Admission,
 ): FastifyInstance {
   const app = createService({ name: 'Sluice order book', ...options });
@@ -369,12 +369,14 @@ function createHttpApis(
     exchange,
     sequencer,
     listed,
+    history,
     gateway: createOrderGateway(admission),
   };
   const route = leaderRoute(store, peers, clock);
   if (route !== undefined) addForwarding(app, { ...route, isForLeader, isRepeatable, isEnding: () => health.draining });
-  const { barrier } = store.log;
-  if (barrier !== undefined) addFreshReads(app, { clock, exchange, sequencer, barrier: () => barrier.call(store.log) });
+  // A client of an unreplicated book needs sequence numbers only to wait for the trade history.
+  if (store.log.barrier !== undefined || publication?.hasEvents || history !== undefined)
+    addFreshReads(app, { clock, exchange, sequencer, barrier: async () => store.log.barrier?.() });
   addRoutes(app, { ...shared, store, version, secured: auth !== undefined, publication: () => publication?.status() });
   addMarketData(app, { ...shared, registry, auth, accessLog, firstSequence: firstMessage(store, clock) });
   return app;

@@ -146,6 +146,7 @@ const PREDECESSOR_KEYS: ReadonlySet<string> = new Set([
   standbyKeys.report,
   reportKeys.publishState,
   reportKeys.tradesWaiting,
+  reportKeys.eventsAcknowledged,
   reportKeys.publishSentence,
   reportKeys.volumeFull,
 ]);
@@ -153,10 +154,11 @@ const MAX_MESSAGE_LENGTH = 1_024;
 
 function publicationAnnotations(publication: PublicationReport | undefined): Record<string, string> {
   if (publication === undefined) return {};
-  const { state, waiting, errorMessage } = publication;
+  const { state, waiting, errorMessage, eventsAcknowledged } = publication;
   return {
     [reportKeys.publishState]: state,
     [reportKeys.tradesWaiting]: paddedValue(BigInt(waiting)),
+    ...(eventsAcknowledged !== undefined && { [reportKeys.eventsAcknowledged]: eventsAcknowledged }),
     ...(errorMessage !== undefined && { [reportKeys.publishSentence]: errorMessage.slice(0, MAX_MESSAGE_LENGTH) }),
   };
 }

@@ -1,11 +1,12 @@
 import { CodedError, createRateLimit, createService, type ServiceOptions } from '@sluice/kit';
+import { errors } from '@sluice/order-book/api';
 import type { FastifyInstance } from 'fastify';
-import { errors } from '../../order-book/errors.ts';
 import { addBinanceRoutes } from './binance/routes.ts';
 import type { RouteContext } from './context.ts';
+import { createSnapshots } from './freshness.ts';
 import { addAccountRoutes, addMarketRoutes } from './native/routes.ts';
 
-export interface AppOptions extends Omit<ServiceOptions, 'name'>, Omit<RouteContext, 'secured'> {
+export interface AppOptions extends Omit<ServiceOptions, 'name'>, Omit<RouteContext, 'secured' | 'snapshot'> {
   /** The limit for each token subject or, without authentication, for each client address. */
   readonly requestsPerSecond: number;
 }
@@ -13,10 +14,11 @@ export interface AppOptions extends Omit<ServiceOptions, 'name'>, Omit<RouteCont
 export function createApp(options: AppOptions): FastifyInstance {
   const { clock, auth, requestsPerSecond } = options;
   const app = createService({ ...options, name: 'Sluice trade history' });
-  const context = { ...options, secured: auth !== undefined };
+  const context = { ...options, secured: auth !== undefined, snapshot: createSnapshots(options.database, clock) };
   const limit = createRateLimit(clock, requestsPerSecond);
-  app.addHook('preHandler', async ({ caller, ip }) => {
-    if (limit.take(caller?.subject ?? ip, 1) === 1) return;
+  app.addHook('preHandler', async ({ caller, ip, headers }) => {
+    // Without authentication, the clients behind an order book or a proxy must not share one limit.
+    if (limit.take(caller?.subject ?? String(headers['x-forwarded-for'] ?? ip).slice(0, 64), 1) === 1) return;
     throw new CodedError(
       errors.rateLimited,
       `The limit is ${requestsPerSecond} requests per second. Try again in a second.`,

@@ -1,12 +1,16 @@
 import { CodedError } from '@sluice/kit';
+import type { Target } from '@sluice/order-book/backups';
 import type { Clock } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
-import type { Target } from '../../order-book/backup/target.ts';
 import { historyErrors } from '../errors.ts';
 import { DAY_MS } from '../store/candles.ts';
-import { type Database, insert, type Query } from '../store/database.ts';
-import { lastFillOf, type Rows, type State } from '../store/schema.ts';
+import type { Database, Query } from '../store/database.ts';
+import { binanceOrder, IS_CLOSED, nativeOrder } from '../store/orders.ts';
+import { PARTITIONED } from '../store/partitions.ts';
+import type { Rows } from '../store/schema.ts';
+import { readStatus, type Status } from '../store/status.ts';
 import type { Task } from '../task.ts';
+import { dropOldestPartitions } from './drop-partitions.ts';
 import { encodeParquet, holdsRows, type Row } from './parquet.ts';
 
 export interface ArchiveOptions {
@@ -27,7 +31,7 @@ interface Part {
 
 const ROWS_PER_FILE = 25_000;
 
-/** Moves old rows to Parquet files. */
+/** Copies old rows to Parquet files. The API then hides them, until their partitions are dropped. */
 export class ArchiveTask implements Task {
   readonly name = 'archive';
   readonly idleMs = 60_000;
@@ -38,27 +42,30 @@ export class ArchiveTask implements Task {
   }
 
   async step(): Promise<boolean> {
-    const { database } = this.options;
+    const { database, clock, afterDays } = this.options;
     const { id } = await database.state();
     let hasMoved = false;
-    for (const name of ['trades', 'fills', 'orders'] as const) {
-      const part = await database.update((query, state) => this.claim(query, state, name));
+    for (const name of PARTITIONED) {
+      const part = await database.updateAll((query) => this.claim(query, name));
       if (part === undefined) continue;
       await this.move(part, id);
       hasMoved = true;
     }
-    return hasMoved;
+    return hasMoved || database.updateAll((query) => dropOldestPartitions(query, clock.now() - afterDays * DAY_MS));
   }
 
   /** Records the range before its file is written, so that a retry or a second process writes the same file. */
-  private async claim(query: Query, state: State, name: keyof Rows): Promise<Part | undefined> {
+  private async claim(query: Query, name: keyof Rows): Promise<Part | undefined> {
     const [claimed] = await query<Part>('SELECT * FROM history.archiving WHERE name = $1', name);
     if (claimed !== undefined) return claimed;
     const { clock, afterDays } = this.options;
-    const oldest = (limit: number): Promise<{ id: number; day: number }[]> =>
+    const status = await readStatus(query);
+    const oldest = (limit: number): Promise<{ id: number; day: number; command: number }[]> =>
       query(
-        `SELECT id, time_ms / ${DAY_MS} AS day FROM history.${name} WHERE id <= $1 ORDER BY id LIMIT $2`,
-        lastArchivable(state)[name],
+        `SELECT id, time_ms / ${DAY_MS} AS day, ${name === 'trades' ? 0 : 'command'} AS command
+         FROM ${rowsOf(name)} AND id > $1 AND id <= $2 ORDER BY id LIMIT $3`,
+        status.archived[name]?.last ?? 0,
+        lastArchivable(status, name),
         limit,
       );
     const [first] = await oldest(1);
@@ -66,16 +73,17 @@ export class ArchiveTask implements Task {
     const rows = await oldest(ROWS_PER_FILE);
     const last = rows.find((_, at) => rows[at + 1]?.day !== first.day) ?? first;
     const part = { name, first: first.id, last: last.id, day: new Date(first.day * DAY_MS).toISOString().slice(0, 10) };
-    await insert(query, 'archiving', [part]);
+    await query('INSERT INTO history.archiving VALUES ($1, $2, $3, $4)', name, part.first, part.last, part.day);
+    await query('UPDATE history.state SET rewind_limit = greatest(rewind_limit, $1)', last.command);
     return part;
   }
 
   private async move({ name, first, last, day }: Part, historyId: string): Promise<void> {
     const { database, target, log } = this.options;
-    const range = `FROM history.${name} WHERE id BETWEEN $1 AND $2`;
+    const range = `FROM ${rowsOf(name)} AND id BETWEEN $1 AND $2`;
     const path = `${historyId}/${name}/date=${day}/${first}-${last}.parquet`;
-    const rows = await database.query<Row>(`SELECT * ${range} ORDER BY id`, first, last);
-    // There are no rows if another process has moved this part.
+    const rows = (await database.query<Rows[keyof Rows]>(`SELECT * ${range} ORDER BY id`, first, last)).map(fileRowOf);
+    // There are no rows if another process has moved and dropped this part.
     if (rows.length > 0) {
       await target.write(path, encodeParquet(rows));
       const stored = await target.read(path);
@@ -84,22 +92,47 @@ export class ArchiveTask implements Task {
         throw new CodedError(historyErrors.archiveDiffers, message);
       }
     }
-    await database.update(async (query) => {
-      await query(
-        `DELETE FROM history.${name} WHERE id = ANY($1)`,
-        rows.map(({ id }) => id),
+    await database.updateAll(async (query) => {
+      const claims = await query(
+        'DELETE FROM history.archiving WHERE name = $1 AND first = $2 RETURNING name',
+        name,
+        first,
       );
-      await query('DELETE FROM history.archiving WHERE name = $1 AND first = $2', name, first);
+      if (claims.length === 0) return;
+      await query(
+        `INSERT INTO history.archived AS old SELECT $3, $2, coalesce(max(time_ms), 0) + 1,
+           ${name === 'orders' ? 'coalesce(max(order_id), 0)' : 0} ${range}
+         ON CONFLICT (name) DO UPDATE SET last = excluded.last, before_ms = greatest(old.before_ms, excluded.before_ms),
+           last_order_id = greatest(old.last_order_id, excluded.last_order_id)`,
+        first,
+        last,
+        name,
+      );
+      if (name === 'orders') return;
+      await query(
+        `UPDATE history.symbols SET archived_sequence = greatest(archived_sequence, moved.sequence)
+         FROM (SELECT symbol, max(sequence) AS sequence ${range} GROUP BY 1) AS moved WHERE name = moved.symbol`,
+        first,
+        last,
+      );
     });
     log.info({ path, rows: rows.length }, 'archived');
   }
 }
 
-/** Returns the highest ID that may be archived. Positions need the later fills, and a rewind the later trades. */
-function lastArchivable(state: State): Record<keyof Rows, number> {
-  return {
-    trades: state.last_command === null ? state.last_trade : state.last_fill_trade,
-    fills: lastFillOf(state.last_position_trade),
-    orders: state.last_order,
-  };
+/** Returns SQL for the rows that belong in the archive, to which more conditions can be added. */
+function rowsOf(name: keyof Rows): string {
+  return `history.${name} WHERE ${name === 'orders' ? IS_CLOSED : true}`;
+}
+
+/** Returns the highest ID that may be archived. A rewind must be able to delete the trades that have no fills yet. */
+function lastArchivable({ sequence, last, lastFillTrade }: Status, name: keyof Rows): number {
+  return name === 'trades' && sequence !== undefined ? lastFillTrade : last[name];
+}
+
+/** Returns the columns that the files have. */
+function fileRowOf(row: Rows[keyof Rows]): Row {
+  const { command, client_order_id, ...columns } = row as Partial<Rows['orders']>;
+  if (!('native' in row)) return columns as Row;
+  return { ...columns, native: JSON.stringify(nativeOrder(row)), binance: JSON.stringify(binanceOrder(row)) } as Row;
 }

@@ -6,9 +6,12 @@ import { S3_BUCKET, s3Keys, startS3 } from '../../../hack/test/servers/s3.ts';
 import { targetOf } from '../../order-book/backup/location.ts';
 import type { Target } from '../../order-book/backup/target.ts';
 import { MemoryTarget } from '../../order-book/backup/testing/memory-target.ts';
+import { place } from '../../order-book/exchange/testing/command-flow.ts';
 import { installClients, load } from '../../order-book-verification/clients/public-clients.ts';
+import { appendTrades } from '../ingest/append.ts';
+import { rewind } from '../ingest/rewind.ts';
+import { tradeRowOf } from '../ingest/rows.ts';
 import { DAY_MS } from '../store/candles.ts';
-import { appendTrades, rewindTrades, tradeRowOf } from '../store/trades.ts';
 import { ArchivedBook, trade } from '../testing/archived-book.ts';
 import { drain, type HistoryRig, log, useHistories } from '../testing/history-rig.ts';
 import { ArchiveTask } from './archive-task.ts';
@@ -70,12 +73,31 @@ test.each(['missing', 'truncated', 'altered'])(
   },
 );
 
-test('fills stay until the positions in PostgreSQL include them', async () => {
+test('a request for an archived period names the boundary', async () => {
   const rig = await newHistory();
-  await rig.book.append(trade());
-  await drain(rig.backups);
+  await rig.book.append([...trade(), ...trade({ time: '2026-12-01T00:00:00Z' })]);
+  await rig.ingest();
   await archive(rig, new MemoryTarget());
-  expect(await counts(rig)).toEqual([0, 1, 0]);
+  const archivedBefore = '2026-01-05T10:00:00.001Z';
+  for (const path of ['fills?', 'orders?', 'trades?symbol=BTC-EUR&']) {
+    expect(await rig.get(path)).toMatchObject({ archivedBefore });
+    expect(await rig.get(`${path}startTime=${archivedBefore}`)).toMatchObject({ hasMore: false });
+    for (const bound of ['startTime', 'endTime']) {
+      const problem = { code: 'SLUICE_HISTORY_ARCHIVED', detail: expect.stringContaining(archivedBefore) };
+      expect(await rig.get(`${path}${bound}=2026-01-05T10:00:00Z`)).toMatchObject(problem);
+    }
+  }
+  for (const query of [
+    'myTrades?fromId=1',
+    'aggTrades?fromId=0',
+    'historicalTrades?endTime=5',
+    'allOrders?orderId=1',
+  ]) {
+    const response = await rig.request(`/api/v3/${query}&symbol=BTCEUR`);
+    expect(response.json(), query).toEqual({ code: -1130, msg: expect.stringContaining(archivedBefore) });
+  }
+  const retained = await rig.request('/api/v3/myTrades?symbol=BTCEUR&fromId=2');
+  expect([retained.json().length, retained.headers['sluice-archived-before']]).toEqual([1, archivedBefore]);
 });
 
 test('a rewind into a partly archived day is refused, because its candles would lose the archived trades', async () => {
@@ -83,21 +105,35 @@ test('a rewind into a partly archived day is refused, because its candles would 
   await rig.book.append(trade());
   await rig.ingest();
   await lost.append([...trade(), ...trade({ euros: 999 })]);
-  await rig.database.update((query, state) => appendTrades(query, state, lost.published.map(tradeRowOf), []));
+  await rig.database.update((query, state) =>
+    appendTrades(
+      query,
+      state,
+      lost.published.map((one) => ({ row: tradeRowOf(one), timeline: 0 })),
+      [],
+    ),
+  );
   await archive(rig, new MemoryTarget());
-  await expect(rewindTrades(rig.database)).rejects.toMatchObject({ code: 'SLUICE_HISTORY_ARCHIVED' });
+  await expect(rewind(rig.database, 2)).rejects.toMatchObject({ code: 'SLUICE_HISTORY_ARCHIVED' });
+  // Format 1 deleted archived rows at once.
+  await rig.database.query('DELETE FROM history.trades WHERE id = 1');
+  await expect(rewind(rig.database)).rejects.toMatchObject({ code: 'SLUICE_HISTORY_ARCHIVED' });
   expect((await rig.get('candles?symbol=BTC-EUR&interval=1d')).candles).toMatchObject([{ trades: 2 }]);
   expect(await rig.get('status')).toMatchObject({ lastTrade: '2' });
 });
 
-test('the tables stay bounded for a month, while positions and candles stay whole', async () => {
+test('the tables stay bounded for a month, while positions, candles and open orders stay whole', async () => {
   const [rig, target] = [await newHistory(), new MemoryTarget()];
+  await rig.book.append([place({ account: 'alice', price: 1 })]);
   for (let day = 1; day <= 30; day++) {
     await rig.book.append(trade({ time: new Date(day * DAY_MS).toISOString() }));
     await rig.ingest();
     await archive(rig, target, day * DAY_MS, 2);
   }
-  await rig.redis.send(['FLUSHALL']);
+  expect(await rig.database.query('SELECT count(*) FROM history.trades')).toEqual([{ count: 3 }]);
+  expect(await rig.database.query('SELECT suffix FROM history.partitions')).toEqual([{ suffix: '19700129' }]);
+  const orders = (await rig.request('/api/v3/allOrders?symbol=BTCEUR&orderId=3')).json();
+  expect(orders).toMatchObject([{ orderId: 3, status: 'NEW' }, {}, {}, {}]);
   expect(await counts(rig)).toEqual([3, 3, 3]);
   expect((await rig.get('positions')).positions).toMatchObject([{ quantity: '15.0000' }]);
   expect((await rig.get('candles?symbol=BTC-EUR&interval=1M')).candles).toMatchObject([{ trades: 30 }]);

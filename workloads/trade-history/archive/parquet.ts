@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { parquetReadObjects } from 'hyparquet';
 import { type ColumnSource, parquetWriteBuffer } from 'hyparquet-writer';
-import { FORMAT } from '../store/schema.ts';
+
+const FORMAT = 1;
 
 /** Numbers are integers. Amounts are strings, because a tick or lot size can have more digits than a Parquet decimal. */
 export type Row = Readonly<Record<string, string | number>>;

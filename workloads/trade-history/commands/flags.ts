@@ -1,13 +1,10 @@
 import { logLevelOption, readTextFile, trueOrFalse, UsageError } from '@sluice/kit';
-import { systemClock } from '@sluice/runtime/clock';
+import type { TargetFlags } from '@sluice/order-book/backups';
+import { brokerUrlProblem, findPlaintextBroker } from '@sluice/order-book/streams';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { type Command, Option } from 'commander';
-import type { TargetFlags } from '../../order-book/backup/location.ts';
-import { brokerUrlProblem, findPlaintextBroker } from '../../order-book/publishing/broker-url.ts';
 import type { Endpoint } from '../connections/endpoint.ts';
-import { Redis } from '../connections/redis.ts';
-import { PositionStore } from '../positions/position-store.ts';
-import { Database } from '../store/database.ts';
+import { Database, type Shard } from '../store/database.ts';
 
 // Groups of flags that several commands, or several servers of one command, have in common.
 
@@ -20,6 +17,8 @@ export function option(flags: string, description: string): Option {
 export function toggle(flag: string, description: string): Option {
   return option(`${flag} [true|false]`, description).preset('true').argParser(trueOrFalse);
 }
+
+export const MAX_SHARDS = 64;
 
 export interface DatabaseFlags {
   readonly database?: string;
@@ -42,6 +41,7 @@ export async function openDatabase(
   { database = '', databaseFile, schema }: DatabaseFlags,
   log: Logger,
   timeoutMs: number,
+  shard?: Shard,
 ): Promise<Database> {
   const url = async (): Promise<string> =>
     (databaseFile === undefined ? database : await readTextFile(databaseFile)).trim();
@@ -52,7 +52,7 @@ export async function openDatabase(
       '--schema must have 1 to 63 lower-case letters, digits, "_" and "-", and start with a letter or "_"',
     );
   }
-  return new Database({ url, schema, log, timeoutMs });
+  return new Database({ url, schema, log, timeoutMs, shard });
 }
 
 type Server = 'stream' | 'redis';
@@ -87,14 +87,14 @@ export function endpointOf(flags: ServerFlags, name: Server): Endpoint | undefin
 }
 
 export function addRedisOptions(command: Command): Command {
-  return addServerOptions(command, 'redis', 'URL of the Redis server that holds the positions').addOption(
+  return addServerOptions(command, 'redis', 'deprecated and unused: the positions are in PostgreSQL').addOption(
     toggle('--allow-plaintext', 'allow nats:// and redis:// connections to hosts other than loopback'),
   );
 }
 
-export function openPositionStore(flags: ServerFlags): PositionStore | undefined {
-  const endpoint = endpointOf(flags, 'redis');
-  return endpoint && new PositionStore(new Redis(endpoint, systemClock));
+export function warnAboutRedis(flags: ServerFlags, log: Logger): void {
+  if (endpointOf(flags, 'redis') !== undefined)
+    log.warn('--redis is deprecated and unused: the positions are in PostgreSQL');
 }
 
 type Bucket = 'backup' | 'archive';

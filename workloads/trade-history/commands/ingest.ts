@@ -8,18 +8,20 @@ import {
   portOption,
   UsageError,
 } from '@sluice/kit';
+import { archiveOf, requireHistories, type TargetFlags, targetOf } from '@sluice/order-book/backups';
 import { systemClock as clock } from '@sluice/runtime/clock';
 import { createLogger, createMetrics, createRegistry, type Logger } from '@sluice/runtime/telemetry';
 import { type Command, Option } from 'commander';
-import { requireHistories } from '../../order-book/backup/histories.ts';
-import { archiveOf, type TargetFlags, targetOf } from '../../order-book/backup/location.ts';
 import { ArchiveTask } from '../archive/archive-task.ts';
-import { type BackupsOptions, BackupsTask } from '../backups/backups-task.ts';
+import { EventsTask } from '../ingest/events-task.ts';
+import { reshard } from '../ingest/rewind.ts';
+import { backups, eventStream, tradeStream } from '../ingest/sources.ts';
+import { withoutStops } from '../ingest/stops.ts';
+import { TradesTask } from '../ingest/trades-task.ts';
 import { historyMetrics } from '../metrics.ts';
-import { PositionsTask } from '../positions/positions-task.ts';
-import type { Database } from '../store/database.ts';
+import { monitorTask } from '../monitor-task.ts';
+import { type Database, type Shard, saveState } from '../store/database.ts';
 import { GAP_NAME } from '../store/gaps.ts';
-import { StreamTask, streamAt } from '../stream/stream-task.ts';
 import { runTask, type Task } from '../task.ts';
 import {
   addBucketOptions,
@@ -30,16 +32,19 @@ import {
   bucketOf,
   type DatabaseFlags,
   endpointOf,
+  MAX_SHARDS,
   openDatabase,
-  openPositionStore,
   option,
   type ServerFlags,
   toggle,
+  warnAboutRedis,
 } from './flags.ts';
 import { waitForDatabase } from './wait-for-database.ts';
 
 interface IngestFlags extends DatabaseFlags, ServerFlags, BucketFlags {
   readonly subject: string;
+  readonly eventsSubject?: string;
+  readonly shard: string;
   readonly book?: string;
   readonly backupUid?: string;
   readonly backupEncrypted?: boolean;
@@ -55,11 +60,14 @@ const PROGRESS_MS = 10_000;
 export function addIngestCommand(program: Command): void {
   const command = program
     .command('ingest')
-    .description("Copy an order book's trades and closed orders to the database.");
+    .description("Copy an order book's trades, fills and orders to the database.");
   addRedisOptions(addDatabaseOptions(command));
-  addServerOptions(command, 'stream', 'URL of the NATS or Redis server that the order book publishes to').addOption(
-    option('--subject <name>', 'NATS subject or Redis stream key').default('trades'),
-  );
+  addServerOptions(command, 'stream', 'URL of the NATS or Redis server that the order book publishes to')
+    .addOption(option('--events-subject <name>', 'NATS subject or Redis stream key of the account events'))
+    .addOption(
+      option('--subject <name>', 'that of the trades, which are read only without --events-subject').default('trades'),
+    )
+    .addOption(option('--shard <index/count>', 'store only a share of the symbols, such as 0/2 or 1/2').default('0/1'));
   addBucketOptions(command, 'backup', "the order book's backup target")
     .addOption(toggle('--backup-encrypted', 'require the file encryption-key in --backup-secrets'))
     .addOption(option('--book <namespace/name>', 'the OrderBook whose backups are read'))
@@ -78,14 +86,15 @@ export function addIngestCommand(program: Command): void {
 
 async function ingest(flags: IngestFlags): Promise<void> {
   const log = createLogger('trade-history', flags.logLevel);
-  const database = await openDatabase(flags, log, QUERY_TIMEOUT_MS);
-  const tasks = tasksOf(flags, database, log);
-  await waitForDatabase(() => database.create().then(() => database.state()), clock, log);
+  const shard = shardOf(flags.shard);
+  const database = await openDatabase(flags, log, QUERY_TIMEOUT_MS, shard);
   const [registry, health, stopping] = [createRegistry(), createHealth(), new AbortController()];
+  const metrics = createMetrics(historyMetrics, registry);
+  const tasks = [...tasksOf(flags, database, log), monitorTask(database, clock, metrics, log)];
+  await waitForDatabase(() => prepare(database, shard, tasks, log), clock, log);
   const admin = createAdminServer({ registry, health });
   if (flags.adminPort !== undefined) await admin.listen(flags.adminPort, await listenHost(flags.host));
-  const context = { clock, log, metrics: createMetrics(historyMetrics, registry), signal: stopping.signal };
-  const running = Promise.all(tasks.map((task) => runTask(task, context)));
+  const running = Promise.all(tasks.map((task) => runTask(task, { clock, log, metrics, signal: stopping.signal })));
   const stopTasks = async (): Promise<void> => {
     stopping.abort();
     await running;
@@ -102,25 +111,49 @@ async function ingest(flags: IngestFlags): Promise<void> {
   log.info({ tasks: tasks.map(({ name }) => name) }, 'started');
 }
 
+function shardOf(text: string): Shard {
+  const [index = 0, count = 0] = /^(\d+)\/(\d+)$/.exec(text)?.slice(1).map(Number) ?? [];
+  if (index < count && count <= MAX_SHARDS) return { index, count };
+  throw new UsageError(
+    `--shard must be <index>/<count>, such as 0/2, with an index from 0 and at most ${MAX_SHARDS} shards`,
+  );
+}
+
+/** Creates or migrates the tables, and forgets the stops of sources that are no longer configured. */
+async function prepare(database: Database, { count }: Shard, tasks: readonly Task[], log: Logger): Promise<void> {
+  const progress = setInterval(
+    () => log.info('migrating the tables, which takes longer the more rows they have'),
+    PROGRESS_MS,
+  );
+  if (await database.create().finally(() => clearInterval(progress))) await reshard(database, count);
+  const isGone = (task: string): boolean => !tasks.some(({ name }) => name === task);
+  await database.update((query, state) => saveState(query, state, withoutStops(state, isGone)));
+}
+
 function tasksOf(flags: IngestFlags, database: Database, log: Logger): Task[] {
-  const { acceptGap: accepted = [], archiveAfterDays: afterDays } = flags;
-  const [stream, positions] = [endpointOf(flags, 'stream'), openPositionStore(flags)];
-  const [backup, archive] = [bucketOf(flags, 'backup'), bucketOf(flags, 'archive')];
+  const { acceptGap: accepted = [], archiveAfterDays: afterDays, eventsSubject } = flags;
+  const [stream, backup, archive] = [
+    endpointOf(flags, 'stream'),
+    bucketOf(flags, 'backup'),
+    bucketOf(flags, 'archive'),
+  ];
+  warnAboutRedis(flags, log);
+  if (stream === undefined && eventsSubject !== undefined) throw new UsageError('--events-subject requires --stream');
   if (stream === undefined && backup === undefined) throw new UsageError('specify --stream, --backup-target or both');
-  if (backup !== undefined && positions === undefined)
-    throw new UsageError('--backup-target requires --redis, which holds the positions');
   if (!accepted.every((gap) => GAP_NAME.test(gap)))
     throw new UsageError('--accept-gap must have the form trades:1-500 or commands:1-500');
+  const options = { accepted, hasTradeStream: stream !== undefined && eventsSubject === undefined };
   return [
-    stream && new StreamTask(database, streamAt(stream, flags.subject, clock), accepted),
-    backup && new BackupsTask({ database, open: backupsAt(backup, flags), accepted }),
-    positions && new PositionsTask(database, positions, clock),
+    stream &&
+      (eventsSubject === undefined
+        ? new TradesTask(database, tradeStream(stream, flags.subject, clock), accepted)
+        : new EventsTask(database, eventStream(stream, eventsSubject, clock), options)),
+    backup && new EventsTask(database, backups(backupsAt(backup, flags)), options),
     archive && new ArchiveTask({ database, target: targetOf(archive), clock, log, afterDays }),
-    progressTask(database, log),
   ].filter((task) => task !== undefined);
 }
 
-function backupsAt(bucket: TargetFlags, flags: IngestFlags): BackupsOptions['open'] {
+function backupsAt(bucket: TargetFlags, flags: IngestFlags): Parameters<typeof backups>[0] {
   const [, namespace, book] = /^([^/]+)\/([^/]+)$/.exec(flags.book ?? '') ?? [];
   if (namespace === undefined || book === undefined)
     throw new UsageError('--backup-target requires --book <namespace/name>');
@@ -133,21 +166,5 @@ function backupsAt(bucket: TargetFlags, flags: IngestFlags): BackupsOptions['ope
     if (uid === undefined || other !== undefined)
       throw new Error(`Set --backup-uid to a backup history of ${flags.book}: ${uids.join(', ')}.`);
     return archiveOf(target, location, uid);
-  };
-}
-
-/** Logs the position whenever it has changed, which shows the progress of a rebuild. */
-function progressTask(database: Database, log: Logger): Task {
-  let logged = '';
-  return {
-    name: 'progress',
-    idleMs: PROGRESS_MS,
-    step: async () => {
-      const { last_trade: lastTrade, last_command: lastCommand } = await database.state();
-      const position = `${lastTrade} ${lastCommand}`;
-      if (position !== logged) log.info({ lastTrade, lastCommand }, 'ingested');
-      logged = position;
-      return false;
-    },
   };
 }

@@ -22,19 +22,22 @@ import {
   withScheme,
 } from '@sluice/kit';
 import { systemClock as clock } from '@sluice/runtime/clock';
-import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
+import { createLogger, createMetrics, createRegistry } from '@sluice/runtime/telemetry';
 import type { Command } from 'commander';
 import { createApp } from '../api/app.ts';
-import { createPositionReader } from '../positions/position-reader.ts';
+import { historyMetrics } from '../metrics.ts';
+import { monitorTask } from '../monitor-task.ts';
+import { readStatus } from '../store/status.ts';
+import { runTask } from '../task.ts';
 import {
   addDatabaseOptions,
   addRedisOptions,
   type DatabaseFlags,
   openDatabase,
-  openPositionStore,
   option,
   type ServerFlags,
   toggle,
+  warnAboutRedis,
 } from './flags.ts';
 import { waitForDatabase } from './wait-for-database.ts';
 
@@ -70,20 +73,24 @@ async function serve(flags: ServeFlags, version: string): Promise<void> {
   const { port, adminPort, requestsPerSecond } = flags;
   const log = createLogger('trade-history', flags.logLevel);
   const [registry, health, host] = [createRegistry(), createHealth(), await listenHost(flags.host)];
-  const [config, tls, store] = [await authOf(flags), certificateFromOptions(flags), openPositionStore(flags)];
+  const [config, tls] = [await authOf(flags), certificateFromOptions(flags)];
+  warnAboutRedis(flags, log);
   const database = await openDatabase(flags, log, QUERY_TIMEOUT_MS);
   const certificate = tls && (await openServerCertificate({ ...tls, clock, log }));
-  await waitForDatabase(() => database.state(), clock, log);
+  await waitForDatabase(() => readStatus(database.query), clock, log);
   const auth = config && createTokenVerifier({ config: config.jwt, registry });
   const accessLog = flags.accessLog ? new AccessLog(log, clock) : undefined;
-  const positions = createPositionReader(database, store, clock, log);
+  const [metrics, stopping] = [createMetrics(historyMetrics, registry), new AbortController()];
+  const monitoring = runTask(monitorTask(database, clock, metrics), { clock, log, metrics, signal: stopping.signal });
   const service = { version, log, accessLog, registry, health, auth, certificate };
-  const app = createApp({ ...service, clock, database, positions, requestsPerSecond });
+  const app = createApp({ ...service, clock, database, requestsPerSecond });
   const address = withScheme(await app.listen({ port, host }), certificate);
   const admin = createAdminServer({ registry, health });
   if (adminPort !== undefined) await admin.listen(adminPort, host);
   const release = async (): Promise<void> => {
-    for (const resource of [auth, certificate, store, database, admin]) await resource?.close();
+    stopping.abort();
+    await monitoring;
+    for (const resource of [auth, certificate, database, admin]) await resource?.close();
   };
   installShutdown({
     log,

@@ -17,7 +17,8 @@ test.each([
   ['ingest --stream nats://nats.example', 'set --allow-plaintext'],
   ['ingest --stream nats://localhost --accept-gap all', 'trades:1-500'],
   ['ingest --stream nats://localhost --archive-target books', '--archive-target must be s3://'],
-  ['ingest --backup-target /backups', 'requires --redis'],
+  ['ingest --events-subject events', 'requires --stream'],
+  ['ingest --stream nats://localhost --shard 2/2', 'an index from 0'],
   ['ingest --backup-target /backups --redis redis://localhost --book spot', '--book <namespace/name>'],
 ])('"%s" is refused before any connection is opened', async (line, message) => {
   const program = createCommand('sluice-history', '', 'test');

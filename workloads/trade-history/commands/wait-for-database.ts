@@ -18,7 +18,7 @@ export async function waitForDatabase(attempt: () => Promise<unknown>, clock: Cl
       break;
     } catch (error) {
       log.warn(
-        `waiting for the database, whose tables "sluice-history ingest" creates: ${describeError((error as Error).cause ?? error)}`,
+        `waiting for the database, whose tables "sluice-history ingest" creates and migrates: ${describeError((error as Error).cause ?? error)}`,
       );
       await pause(clock, RETRY_MS);
     }

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import type { BrokerAccess } from '../../order-book/publishing/broker.ts';
+import type { BrokerAccess } from '@sluice/order-book/streams';
 
 /** A NATS or Redis server, with the paths of its secrets. */
 export interface Endpoint {

@@ -1,7 +1,6 @@
 import { createClient } from '@redis/client';
+import { BROKER_TIMEOUT_MS, redisOptions } from '@sluice/order-book/streams';
 import type { Clock } from '@sluice/runtime/clock';
-import { BROKER_TIMEOUT_MS } from '../../order-book/publishing/broker.ts';
-import { clientOptions } from '../../order-book/publishing/redis.ts';
 import { type Endpoint, firstUrlOf, readAccess } from './endpoint.ts';
 
 interface Session {
@@ -41,7 +40,7 @@ export class Redis {
   }
 
   private async open(): Promise<Session> {
-    const client = createClient({ ...clientOptions(await readAccess(this.endpoint)), name: 'sluice-history' });
+    const client = createClient({ ...redisOptions(await readAccess(this.endpoint)), name: 'sluice-history' });
     // The failing command reports the same error.
     client.on('error', () => undefined);
     let connected: Promise<unknown> | undefined;

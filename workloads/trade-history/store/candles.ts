@@ -1,6 +1,6 @@
 import type { Query } from './database.ts';
 
-const MINUTE_MS = 60_000;
+export const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 export const DAY_MS = 24 * HOUR_MS;
 /** Candles of these lengths are stored. The others are merged from them when they are read. */
@@ -44,23 +44,26 @@ const MERGED = `min(first_sequence) AS first_sequence, max(last_sequence) AS las
   (max(ARRAY[last_sequence, close]))[2] AS close, sum(volume) AS volume, sum(value) AS value,
   sum(taker_buy_volume) AS taker_buy_volume, sum(taker_buy_value) AS taker_buy_value, sum(trades)::bigint AS trades`;
 
-const addTradesWhere = (condition: string): string => `
-  INSERT INTO history.candles AS old
-  SELECT symbol, length_ms, time_ms / length_ms * length_ms, min(sequence), max(sequence),
-    (min(ARRAY[sequence, price]))[2], max(price), min(price), (max(ARRAY[sequence, price]))[2],
-    sum(quantity), sum(price * quantity), sum(quantity * is_buy), sum(price * quantity * is_buy), count(*)
-  FROM history.trades, unnest(ARRAY[${STORED_MS}]) AS length_ms, CAST(taker_side = 'buy' AS integer) AS is_buy
-  WHERE ${condition} GROUP BY 1, 2, 3
+/** Adds the trades that match `condition`, which must follow all that the candles include. */
+export async function addToCandles(query: Query, condition: string, ...values: unknown[]): Promise<void> {
+  await query(
+    `INSERT INTO history.candles AS old
+  SELECT symbol, length_ms, minute_ms / length_ms * length_ms, ${MERGED} FROM (
+    SELECT symbol, time_ms / ${MINUTE_MS} * ${MINUTE_MS} AS minute_ms,
+      min(sequence) AS first_sequence, max(sequence) AS last_sequence, (min(ARRAY[sequence, price]))[2] AS open,
+      max(price) AS high, min(price) AS low, (max(ARRAY[sequence, price]))[2] AS close,
+      sum(quantity) AS volume, sum(price * quantity) AS value, sum(quantity * is_buy) AS taker_buy_volume,
+      sum(price * quantity * is_buy) AS taker_buy_value, count(*) AS trades
+    FROM history.trades, CAST(taker_side = 'buy' AS integer) AS is_buy WHERE ${condition} GROUP BY 1, 2
+  ) AS minutes, unnest(ARRAY[${STORED_MS}]) AS length_ms GROUP BY 1, 2, 3
   ON CONFLICT (symbol, length_ms, start_ms) DO UPDATE SET
     last_sequence = excluded.last_sequence, close = excluded.close,
     high = greatest(old.high, excluded.high), low = least(old.low, excluded.low),
     volume = old.volume + excluded.volume, value = old.value + excluded.value, trades = old.trades + excluded.trades,
     taker_buy_volume = old.taker_buy_volume + excluded.taker_buy_volume,
-    taker_buy_value = old.taker_buy_value + excluded.taker_buy_value`;
-
-/** Adds the stored trades after number `after`, up to number `last`. */
-export async function addToCandles(query: Query, after: number, last: number): Promise<void> {
-  await query(addTradesWhere('id > $1 AND id <= $2'), after, last);
+    taker_buy_value = old.taker_buy_value + excluded.taker_buy_value`,
+    ...values,
+  );
 }
 
 const dayOf = (timeMs: number): number => timeMs - (timeMs % DAY_MS);
@@ -80,7 +83,7 @@ export async function countUnstoredTradesSince(query: Query, timeMs: number): Pr
 export async function rebuildCandlesSince(query: Query, timeMs: number): Promise<void> {
   const dayMs = dayOf(timeMs);
   await query('DELETE FROM history.candles WHERE start_ms >= $1', dayMs);
-  await query(addTradesWhere('symbol IN (SELECT name FROM history.symbols) AND time_ms >= $1'), dayMs);
+  await addToCandles(query, 'symbol IN (SELECT name FROM history.symbols) AND time_ms >= $1', dayMs);
 }
 
 interface Buckets {
@@ -155,15 +158,20 @@ export async function readTicker(query: Query, symbol: string, nowMs: number): P
   if (day !== undefined) return { ...day, ...period };
   const [last] = await readCandles(query, { symbol, interval: '1d', startMs: undefined, endMs: undefined, limit: 1 });
   const price = last?.close ?? '0';
-  const prices = {
+  return { ...emptyCandle(price, period.start_ms, endMs), average: price, change: '0', change_percent: '0' };
+}
+
+export function emptyCandle(price: string, start_ms: number, end_ms: number): Summary {
+  const totals = { volume: '0', value: '0', taker_buy_volume: '0', taker_buy_value: '0', trades: 0 };
+  return {
+    start_ms,
+    end_ms,
     open: price,
     high: price,
     low: price,
     close: price,
-    average: price,
-    change: '0',
-    change_percent: '0',
+    ...totals,
+    first_sequence: -1,
+    last_sequence: -1,
   };
-  const totals = { volume: '0', value: '0', taker_buy_volume: '0', taker_buy_value: '0', trades: 0 };
-  return { ...period, ...prices, ...totals, first_sequence: -1, last_sequence: -1 };
 }

@@ -1,19 +1,36 @@
+import { Readable } from 'node:stream';
+import { pipeline } from 'node:stream/promises';
 import { CodedError } from '@sluice/kit';
+import { laterVersion } from '@sluice/order-book/api';
 import type { Logger } from '@sluice/runtime/telemetry';
-import { escapeIdentifier, TypeOverrides, types } from 'pg';
-import { laterVersion } from '../../order-book/later-version.ts';
-import { PostgresPool } from '../../sequence-counter/ledger/postgres-pool.ts';
+import { PostgresPool } from '@sluice/sequence-counter/postgres';
+import { escapeIdentifier, type QueryConfig, TypeOverrides, types } from 'pg';
+import { from as copyFrom } from 'pg-copy-streams';
 import { historyErrors } from '../errors.ts';
-import { FORMAT, type State, TABLES } from './schema.ts';
+import { copyText } from './copy-text.ts';
+import { MIGRATIONS } from './migrations.ts';
+import { COLUMNS, FORMAT, type Rows, type State } from './schema.ts';
 
 /** Runs a statement, in which the qualifier `history.` stands for the configured schema. */
 export type Query = <Row = never>(statement: string, ...values: readonly unknown[]) => Promise<Row[]>;
+
+export interface Writer extends Query {
+  /** Loads rows with COPY. */
+  copy<Table extends keyof Rows>(table: Table, rows: readonly Rows[Table][]): Promise<void>;
+}
+
+/** This process stores the symbols of shard `index`, from 0 to `count - 1`. */
+export interface Shard {
+  readonly index: number;
+  readonly count: number;
+}
 
 export interface DatabaseOptions {
   readonly url: () => Promise<string>;
   readonly schema: string;
   readonly log: Logger;
   readonly timeoutMs: number;
+  readonly shard?: Shard | undefined;
 }
 
 const CONNECTIONS = 8;
@@ -21,36 +38,36 @@ const CONNECTIONS = 8;
 const CLIENT_MARGIN_MS = 5_000;
 /** Ends the transaction of a process that hangs, so that its lock does not stop the other writers. */
 const IDLE_TRANSACTION_MS = 30_000;
+/** The timeout of a migration or a rewind, whose statements can read whole tables. */
+const MAINTENANCE_MS = 86_400_000;
 
 /** The PostgreSQL schema of one order book. It keeps no session state, so it works through a pooler in transaction mode. */
 export class Database {
   private readonly pool: PostgresPool;
   private readonly schema: string;
-  private readonly begin: string;
+  private readonly timeoutMs: number;
+  private readonly shard: Shard;
 
-  constructor({ url, schema, log, timeoutMs }: DatabaseOptions) {
+  constructor({ url, schema, log, timeoutMs, shard = { index: 0, count: 1 } }: DatabaseOptions) {
     // The order book keeps all IDs and times below 2^53.
     const parsers = new TypeOverrides();
     parsers.setTypeParser(types.builtins.INT8, Number);
     const options = {
       max: CONNECTIONS,
-      query_timeout: timeoutMs + CLIENT_MARGIN_MS,
       application_name: 'sluice-history',
       types: parsers,
     };
     this.pool = new PostgresPool(url, log, options);
     this.schema = escapeIdentifier(schema);
-    // A backend that waits for a lock does not notice that its client has left. A pooler keeps no session settings, so
-    // every statement runs in a transaction that sets the timeouts.
-    this.begin = `BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL statement_timeout = ${timeoutMs};
-      SET LOCAL idle_in_transaction_session_timeout = ${IDLE_TRANSACTION_MS}`;
+    this.timeoutMs = timeoutMs;
+    this.shard = shard;
   }
 
   /** Rejects with SLUICE_HISTORY_UNAVAILABLE. The cause has the details, which clients must not see. */
   readonly query: Query = (statement, ...values) => this.transaction((query) => query(statement, ...values));
 
-  /** Creates the schema and its tables unless they exist. */
-  create(): Promise<void> {
+  /** Creates the schema and its tables, or migrates them to the current format. Resolves to whether they are new. */
+  create(): Promise<boolean> {
     return this.transaction(async (query) => {
       await query('SELECT pg_advisory_xact_lock(hashtext($1))', this.schema);
       const [found] = await query<{ schema: string | null; state: string | null }>(
@@ -59,46 +76,79 @@ export class Database {
       );
       // IF NOT EXISTS would need the CREATE privilege on the database even if an administrator has created the schema.
       if (found?.schema === null) await query(`CREATE SCHEMA ${this.schema}`);
-      if (found?.state === null) await query(TABLES);
+      const [{ format = 0 } = {}] = found?.state === null ? [] : await query<State>('TABLE history.state');
+      for (const migration of MIGRATIONS.slice(format)) await query(migration);
+      if (format < FORMAT) await query('UPDATE history.state SET format = $1', FORMAT);
+      return format === 0;
+    }, MAINTENANCE_MS);
+  }
+
+  /** Returns the state of this process's shard. */
+  async state(): Promise<State> {
+    return this.own(await this.query<State>('SELECT * FROM history.state WHERE shard IN (0, $1)', this.shard.index));
+  }
+
+  /** Runs `body` in a transaction that excludes all other writers of this shard, in any process. */
+  update<T>(body: (writer: Writer, state: State) => Promise<T>): Promise<T> {
+    return this.transaction(async (writer) => {
+      const rows = await writer<State>('SELECT * FROM history.state WHERE shard = $1 FOR UPDATE', this.shard.index);
+      return body(writer, this.own(rows.length > 0 ? rows : await writer<State>('TABLE history.state')));
     });
   }
 
-  async state(): Promise<State> {
-    return checked(await this.query<State>('SELECT * FROM history.state'));
-  }
-
-  /** Runs `body` in a transaction that excludes all other calls of `update`, in any process. */
-  update<T>(body: (query: Query, state: State) => Promise<T>): Promise<T> {
-    return this.transaction(async (query) =>
-      body(query, checked(await query<State>('SELECT * FROM history.state FOR UPDATE'))),
-    );
+  /** Runs `body` in a transaction that excludes the writers of all shards. It may take long. */
+  updateAll<T>(body: (writer: Writer, states: readonly State[]) => Promise<T>): Promise<T> {
+    return this.transaction(async (writer) => {
+      const states = await writer<State>('SELECT * FROM history.state ORDER BY shard FOR UPDATE');
+      checkFormat(states);
+      return body(writer, states);
+    }, MAINTENANCE_MS);
   }
 
   close(): void {
     this.pool.close();
   }
 
-  private transaction<T>(body: (query: Query) => Promise<T>): Promise<T> {
-    return this.withConnection(async (query) => {
-      await query(this.begin);
-      const result = await body(query);
-      await query('COMMIT');
+  private own(states: readonly State[]): State {
+    const { index, count } = this.shard;
+    const { shards } = checkFormat(states);
+    const state = states.find(({ shard }) => shard === index);
+    if (state !== undefined && shards === count) return state;
+    const message = `This process is shard ${index}/${count}, but the history has ${shards}. Correct --shard, or run "sluice-history reshard --shards ${count}".`;
+    throw new CodedError(historyErrors.shards, message);
+  }
+
+  private transaction<T>(body: (writer: Writer) => Promise<T>, timeoutMs = this.timeoutMs): Promise<T> {
+    return this.withConnection(timeoutMs + CLIENT_MARGIN_MS, async (writer) => {
+      // A backend that waits for a lock does not notice that its client has left. A pooler keeps no session settings,
+      // so every statement runs in a transaction that sets the timeouts.
+      await writer(`BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL statement_timeout = ${timeoutMs};
+        SET LOCAL idle_in_transaction_session_timeout = ${IDLE_TRANSACTION_MS}; SET LOCAL jit = off`);
+      const result = await body(writer);
+      await writer('COMMIT');
       return result;
     });
   }
 
-  private async withConnection<T>(body: (query: Query) => Promise<T>): Promise<T> {
+  private async withConnection<T>(timeoutMs: number, body: (writer: Writer) => Promise<T>): Promise<T> {
     const [client] = await this.pool.connect().catch(throwUnavailable);
     const query: Query = async (statement, ...values) => {
       const text = statement.replaceAll('history.', () => `${this.schema}.`);
-      return (await client.query(text, [...values]).catch(throwUnavailable)).rows;
+      const config = { text, values: [...values], query_timeout: timeoutMs } as QueryConfig;
+      return (await client.query(config).catch(throwUnavailable)).rows;
+    };
+    const copy: Writer['copy'] = async (table, rows) => {
+      if (rows.length === 0) return;
+      const sink = client.query(copyFrom(`COPY ${this.schema}.${table} (${COLUMNS[table]}) FROM STDIN`));
+      const text = Readable.from(copyText(COLUMNS[table], rows), { highWaterMark: 1 });
+      await pipeline(text, sink, { signal: AbortSignal.timeout(timeoutMs) }).catch(throwUnavailable);
     };
     // A lost connection rejects the query and also emits an event, which would end the process without a listener.
     const ignore = (): void => undefined;
     client.on('error', ignore);
     let hasFailed = true;
     try {
-      const result = await body(query);
+      const result = await body(Object.assign(query, { copy }));
       hasFailed = false;
       return result;
     } finally {
@@ -109,28 +159,25 @@ export class Database {
   }
 }
 
-function checked([state]: readonly State[]): State {
-  if (state === undefined) return throwUnavailable(new Error('the table "state" is empty'));
-  if (state.format > FORMAT) throw laterVersion(`a trade history of format ${state.format}`);
-  return state;
+/** Returns the first row of the table `state`, unless the tables have another format. */
+export function checkFormat<Row extends State>([state]: readonly Row[]): Row {
+  if (state !== undefined && state.format > FORMAT) throw laterVersion(`a trade history of format ${state.format}`);
+  return state?.format === FORMAT ? state : throwUnavailable(new Error('the tables have not been migrated yet'));
+}
+
+/** Writes changes to the state, which the transaction must have locked. */
+export async function saveState(query: Query, { shard }: State, changes: Partial<State>): Promise<void> {
+  const columns = Object.keys(changes);
+  await query(
+    `UPDATE history.state SET (${columns}) = (SELECT ${columns} FROM jsonb_populate_record(NULL::history.state, $1))
+     WHERE shard = $2`,
+    JSON.stringify(changes),
+    shard,
+  );
 }
 
 function throwUnavailable(cause: unknown): never {
   throw new CodedError(historyErrors.unavailable, 'A request to the history database failed. Try again later.', {
     cause,
   });
-}
-
-const ROWS_PER_STATEMENT = 5_000;
-
-/** Splits rows into JSON arrays of bounded size, for `json_populate_recordset`. */
-export function* jsonBatches(rows: readonly object[]): Generator<string> {
-  for (let at = 0; at < rows.length; at += ROWS_PER_STATEMENT)
-    yield JSON.stringify(rows.slice(at, at + ROWS_PER_STATEMENT));
-}
-
-/** Inserts rows whose keys are the column names. `table` and `onConflict` must be constants. */
-export async function insert(query: Query, table: string, rows: readonly object[], onConflict = ''): Promise<void> {
-  const statement = `INSERT INTO history.${table} SELECT * FROM json_populate_recordset(NULL::history.${table}, $1) ${onConflict}`;
-  for (const batch of jsonBatches(rows)) await query(statement, batch);
 }

@@ -1,15 +1,10 @@
-import { decimalText } from '../../order-book/exchange/decimal.ts';
+import { decimalText } from '@sluice/order-book/api';
 
 // Exact arithmetic on non-negative decimal strings.
 
 const scaleOf = (text: string): number => text.split('.')[1]?.length ?? 0;
 const unitsOf = (text: string, scale = scaleOf(text)): bigint =>
   BigInt(text.replace('.', '') + '0'.repeat(scale - scaleOf(text)));
-
-export function add(a: string, b: string): string {
-  const scale = Math.max(scaleOf(a), scaleOf(b));
-  return decimalText(unitsOf(a, scale) + unitsOf(b, scale), scale);
-}
 
 /** The result can be negative. */
 export function subtract(a: string, b: string): string {

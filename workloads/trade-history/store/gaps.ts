@@ -1,6 +1,6 @@
 import { CodedError } from '@sluice/kit';
 import { historyErrors } from '../errors.ts';
-import { insert, type Query } from './database.ts';
+import type { Query } from './database.ts';
 
 /** A range of trade numbers or command sequence numbers that the history lacks. */
 export interface Gap {
@@ -13,19 +13,17 @@ export interface Gap {
 export type AcceptedGaps = readonly string[];
 export const GAP_NAME = /^(trades|commands):\d+-\d+$/;
 
-/** Throws SLUICE_HISTORY_GAP unless an administrator has accepted the gap. */
-export function requireAccepted({ kind, first, last }: Gap, accepted: AcceptedGaps): void {
+/** Returns `gap`. Throws SLUICE_HISTORY_GAP unless an administrator has accepted it. */
+export function requireAccepted(gap: Gap, accepted: AcceptedGaps): Gap {
+  const { kind, first, last } = gap;
   const name = `${kind}:${first}-${last}`;
-  if (accepted.includes(name)) return;
+  if (accepted.includes(name)) return gap;
   const lost = kind === 'trades' ? 'trades and candles' : 'fills, closed orders and positions';
   const message = `The source lacks ${kind} ${first} to ${last}. To continue with incomplete ${lost}, pass --accept-gap ${name}.`;
   throw new CodedError(historyErrors.gap, message);
 }
 
-export function recordGap(query: Query, gap: Gap): Promise<void> {
-  return insert(query, 'gaps', [gap]);
-}
-
-export function listGaps(query: Query): Promise<Gap[]> {
-  return query<Gap>('SELECT * FROM history.gaps ORDER BY kind, first');
+/** Every shard finds the same gap. */
+export async function recordGap(query: Query, { kind, first, last }: Gap): Promise<void> {
+  await query('INSERT INTO history.gaps VALUES ($1, $2, $3) ON CONFLICT DO NOTHING', kind, first, last);
 }

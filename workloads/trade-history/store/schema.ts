@@ -1,20 +1,53 @@
-/** The version of the tables. A change to them needs a new version, a migration and a fixture. */
-export const FORMAT = 1;
+import type { Position } from '@sluice/order-book/streams';
 
-/** The one row that records how far each task has progressed. Writers lock it, and update it together with their rows. */
+/** The version of the tables. A change to them needs a new version, a migration and a fixture. */
+export const FORMAT = 2;
+
+/** A restore in place took the number `sequence`, and returned the book to the state after command `toSequence`. */
+export interface Restore {
+  readonly sequence: number;
+  readonly toSequence: number;
+}
+
+/** Why a task cannot continue. */
+export interface Stop {
+  readonly code: string;
+  /** The last command that the source shares with the history, if it contradicts later ones. */
+  readonly fork?: number;
+}
+
+/** How far one shard has progressed. Its writers lock this row, and update it together with their rows. */
 export interface State {
   readonly format: number;
-  /** Distinguishes a rebuilt history from its predecessor in Redis and in the archive. */
+  /** Distinguishes a rebuilt history from its predecessor in the archive. */
   readonly id: string;
-  readonly last_trade: number;
-  /** The backup history and the last command that were read. Null until a backup has been read. */
-  readonly backup_uid: string | null;
+  readonly shard: number;
+  readonly shards: number;
+  /** The position in the account events. `last_command` is null until a source of them has been read. */
   readonly last_command: number | null;
+  readonly last_index: number;
+  /** The last stored event, which a source must repeat. A history of format 1 knows no fingerprint. */
+  readonly last_event: (Position & { readonly timeMs: number; readonly fingerprint?: string }) | null;
+  /** Why the next fill may skip trade numbers. */
+  readonly skipped: 'missing' | 'undone' | null;
+  readonly as_of_ms: number;
+  readonly max_lag_ms: number;
+  /** The backup history that was read last. */
+  readonly backup_uid: string | null;
   /** The number of the last trade whose fills are stored. */
   readonly last_fill_trade: number;
   readonly last_order: number;
-  /** The table `positions` includes every trade up to this number. */
-  readonly last_position_trade: number;
+  /** The last trade in the trades and candles. The trade stream can be ahead of the account events. */
+  readonly last_trade: number;
+  readonly last_trade_ms: number;
+  /** The sequence number of the last restore before that trade, or 0. Null if it is unknown. */
+  readonly trade_timeline: number | null;
+  /** Every restore in place that a source has reported, in ascending order. */
+  readonly restores: readonly Restore[];
+  /** By the name of the task. */
+  readonly stops: Readonly<Record<string, Stop>>;
+  /** The rows of commands up to this one cannot be deleted, because they are archived or do not name their command. */
+  readonly rewind_limit: number;
 }
 
 /** Amounts are decimal strings. */
@@ -37,21 +70,26 @@ export interface FillRow extends Pick<TradeRow, 'id' | 'symbol' | 'sequence' | '
   readonly order_id: number;
   readonly side: 'buy' | 'sell';
   readonly liquidity: 'maker' | 'taker' | 'auction';
+  /** The sequence number of the command, or 0 in a row of format 1. */
+  readonly command: number;
 }
 
-export interface OrderRow {
-  /** Counts the orders in the sequence in which they closed. */
+/** An order after a command that changed it. Its earlier states are kept, so that a rewind can reopen it. */
+export interface OrderRow extends Pick<FillRow, 'command'> {
+  /** Increases with every event. */
   readonly id: number;
   readonly account: string;
   readonly symbol: string;
   readonly order_id: number;
   readonly status: string;
   readonly created_ms: number;
-  /** When the order closed. */
+  /** When the order changed. The archive advances it for an order that is still open, to keep it. */
   readonly time_ms: number;
-  /** The order as JSON text, as the book's native and Binance-compatible APIs show it. */
+  /** The `EventOrder` as JSON text. */
   readonly native: string;
-  readonly binance: string;
+  /** In a row of format 1, the order as the Binance-compatible API shows it. */
+  readonly binance: string | null;
+  readonly client_order_id: string | null;
 }
 
 /** The tables that are paged and archived, with their row types. */
@@ -61,6 +99,47 @@ export interface Rows {
   readonly orders: OrderRow;
 }
 
+/** The columns of each table, in order. */
+export const COLUMNS: { readonly [Table in keyof Rows]: readonly (keyof Rows[Table] & string)[] } = {
+  trades: [
+    'id',
+    'symbol',
+    'sequence',
+    'price',
+    'quantity',
+    'taker_side',
+    'maker_order_id',
+    'taker_order_id',
+    'time_ms',
+  ],
+  fills: [
+    'id',
+    'account',
+    'symbol',
+    'sequence',
+    'order_id',
+    'side',
+    'liquidity',
+    'price',
+    'quantity',
+    'time_ms',
+    'command',
+  ],
+  orders: [
+    'id',
+    'account',
+    'symbol',
+    'order_id',
+    'status',
+    'created_ms',
+    'time_ms',
+    'native',
+    'binance',
+    'command',
+    'client_order_id',
+  ],
+};
+
 export const tradeOfFill = (id: number): number => Math.ceil(id / 2);
 export const lastFillOf = (trade: number): number => trade * 2;
 
@@ -68,45 +147,3 @@ export const lastFillOf = (trade: number): number => trade * 2;
 export function storedAccount(account: string): string {
   return JSON.stringify(account).slice(1, -1);
 }
-
-export const TABLES = `
-CREATE TABLE history.state (
-  format integer NOT NULL DEFAULT ${FORMAT}, id uuid PRIMARY KEY DEFAULT gen_random_uuid(),
-  last_trade bigint NOT NULL DEFAULT 0, backup_uid text, last_command bigint, last_fill_trade bigint NOT NULL DEFAULT 0,
-  last_order bigint NOT NULL DEFAULT 0, last_position_trade bigint NOT NULL DEFAULT 0);
-INSERT INTO history.state DEFAULT VALUES;
-
-CREATE TABLE history.symbols (name text PRIMARY KEY, binance_name text NOT NULL, id serial);
-CREATE INDEX ON history.symbols (binance_name);
-
-CREATE TABLE history.trades (
-  id bigint PRIMARY KEY, symbol text NOT NULL, sequence bigint NOT NULL, price numeric NOT NULL, quantity numeric NOT NULL,
-  taker_side text NOT NULL, maker_order_id bigint NOT NULL, taker_order_id bigint NOT NULL, time_ms bigint NOT NULL,
-  UNIQUE (symbol, sequence));
-CREATE INDEX ON history.trades (symbol, time_ms, id);
-
-CREATE TABLE history.fills (
-  id bigint PRIMARY KEY, account text NOT NULL, symbol text NOT NULL, sequence bigint NOT NULL, order_id bigint NOT NULL,
-  side text NOT NULL, liquidity text NOT NULL, price numeric NOT NULL, quantity numeric NOT NULL, time_ms bigint NOT NULL);
-CREATE INDEX ON history.fills (account, id);
-CREATE INDEX ON history.fills (account, symbol, sequence);
-CREATE INDEX ON history.fills (account, symbol, time_ms, id);
-CREATE INDEX ON history.fills (order_id);
-
-CREATE TABLE history.orders (
-  id bigint PRIMARY KEY, account text NOT NULL, symbol text NOT NULL, order_id bigint NOT NULL, status text NOT NULL,
-  created_ms bigint NOT NULL, time_ms bigint NOT NULL, native text NOT NULL, binance text NOT NULL,
-  UNIQUE (account, order_id));
-CREATE INDEX ON history.orders (account, id);
-CREATE INDEX ON history.orders (account, symbol, created_ms, id);
-
-CREATE TABLE history.candles (
-  symbol text, length_ms bigint, start_ms bigint, first_sequence bigint NOT NULL, last_sequence bigint NOT NULL,
-  open numeric NOT NULL, high numeric NOT NULL, low numeric NOT NULL, close numeric NOT NULL, volume numeric NOT NULL,
-  value numeric NOT NULL, taker_buy_volume numeric NOT NULL, taker_buy_value numeric NOT NULL, trades bigint NOT NULL,
-  PRIMARY KEY (symbol, length_ms, start_ms));
-
-CREATE TABLE history.positions (account text PRIMARY KEY, last_trade bigint NOT NULL, symbols jsonb NOT NULL);
-CREATE TABLE history.gaps (kind text, first bigint, last bigint NOT NULL, PRIMARY KEY (kind, first));
-CREATE TABLE history.archiving (name text PRIMARY KEY, first bigint NOT NULL, last bigint NOT NULL, day text NOT NULL);
-`;

@@ -1,29 +1,51 @@
 import { CodedError } from '@sluice/kit';
-import { binanceName } from '../../order-book/api/binance/symbols.ts';
-import { errors } from '../../order-book/errors.ts';
+import { binanceName, errors } from '@sluice/order-book/api';
 import type { Query } from './database.ts';
+import { lockCatalog } from './partitions.ts';
+import type { State } from './schema.ts';
 
-/** Records the symbols that are new. The caller must hold the lock of `Database.update`. */
-export async function addSymbols(query: Query, symbols: readonly string[]): Promise<void> {
+/** Records the symbols that are new, and returns those of `symbols` that belong to the shard. Shards take turns. */
+export async function claimSymbols(
+  query: Query,
+  { shard, shards }: State,
+  symbols: Iterable<string>,
+): Promise<Set<string>> {
   const names = [...new Set(symbols)];
-  if (names.length === 0) return;
-  // ON CONFLICT would use up an ID for every symbol that exists.
-  await query(
-    `INSERT INTO history.symbols SELECT * FROM unnest($1::text[], $2::text[]) AS added (name, binance_name)
-     WHERE NOT EXISTS (SELECT FROM history.symbols WHERE name = added.name)`,
-    names,
-    names.map(binanceName),
-  );
+  const read = (): Promise<{ name: string; id: number }[]> =>
+    query('SELECT name, id FROM history.symbols WHERE name = ANY($1)', names);
+  let known = names.length === 0 ? [] : await read();
+  if (known.length < names.length) {
+    await lockCatalog(query);
+    // ON CONFLICT would use up an ID for every symbol that exists.
+    await query(
+      `INSERT INTO history.symbols SELECT * FROM unnest($1::text[], $2::text[]) AS added (name, binance_name)
+       WHERE NOT EXISTS (SELECT FROM history.symbols WHERE name = added.name)`,
+      names,
+      names.map(binanceName),
+    );
+    known = await read();
+  }
+  return new Set(known.filter(({ id }) => (id - 1) % shards === shard).map(({ name }) => name));
 }
 
 export async function listSymbols(query: Query): Promise<string[]> {
   return (await query<{ name: string }>('SELECT name FROM history.symbols ORDER BY id')).map(({ name }) => name);
 }
 
-/** Returns the native name. If a delisted symbol has the same Binance name, the later one wins. Rejects with SLUICE_UNKNOWN_SYMBOL. */
-export async function findSymbol(query: Query, name: string, by: 'name' | 'binance_name' = 'name'): Promise<string> {
-  const statement = `SELECT name FROM history.symbols WHERE ${by} = $1 ORDER BY id DESC LIMIT 1`;
-  const [found] = name.includes('\0') ? [] : await query<{ name: string }>(statement, name);
-  if (found !== undefined) return found.name;
+export interface StoredSymbol {
+  readonly name: string;
+  /** The highest trade sequence number of the symbol that is in the archive. */
+  readonly archived_sequence: number;
+}
+
+/** If a delisted symbol has the same Binance name, the later one wins. Rejects with SLUICE_UNKNOWN_SYMBOL. */
+export async function findSymbol(
+  query: Query,
+  name: string,
+  by: 'name' | 'binance_name' = 'name',
+): Promise<StoredSymbol> {
+  const statement = `SELECT name, archived_sequence FROM history.symbols WHERE ${by} = $1 ORDER BY id DESC LIMIT 1`;
+  const [found] = name.includes('\0') ? [] : await query<StoredSymbol>(statement, name);
+  if (found !== undefined) return found;
   throw new CodedError(errors.unknownSymbol, `The trade history has no symbol ${JSON.stringify(name)}.`);
 }

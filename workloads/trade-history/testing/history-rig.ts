@@ -11,12 +11,10 @@ import { startRedis } from '../../../hack/test/servers/redis.ts';
 import type { BrokerServer } from '../../../hack/test/servers/server.ts';
 import { auth, bearer } from '../../order-book/api/rest/testing/tokens.ts';
 import { type AppOptions, createApp } from '../api/app.ts';
-import { BackupsTask } from '../backups/backups-task.ts';
 import { Redis } from '../connections/redis.ts';
-import { createPositionReader } from '../positions/position-reader.ts';
-import { PositionStore } from '../positions/position-store.ts';
-import { PositionsTask, WRITE_BEHIND_MS } from '../positions/positions-task.ts';
-import { Database } from '../store/database.ts';
+import { EventsTask } from '../ingest/events-task.ts';
+import { backups } from '../ingest/sources.ts';
+import { Database, type Shard } from '../store/database.ts';
 import type { Task } from '../task.ts';
 import { ArchivedBook } from './archived-book.ts';
 
@@ -33,39 +31,37 @@ export class HistoryRig {
   readonly clock = new VirtualClock();
   readonly database: Database;
   /** Opens another pool for the same schema. */
-  readonly connect: (timeoutMs: number) => Database;
+  readonly connect: (timeoutMs: number, shard?: Shard) => Database;
   readonly redisUrl: string;
   readonly redis: Redis;
-  readonly positions: PositionsTask;
-  readonly backups: BackupsTask;
+  readonly backups: EventsTask;
   private app: FastifyInstance | undefined;
 
   constructor(databaseUrl: string, redisUrl: string, schema = `h-${randomUUID()}`) {
-    this.connect = (timeoutMs) => new Database({ url: async () => databaseUrl, schema, log, timeoutMs });
+    this.connect = (timeoutMs, shard) => new Database({ url: async () => databaseUrl, schema, log, timeoutMs, shard });
     this.database = this.connect(60_000);
     this.redisUrl = redisUrl;
     this.redis = new Redis({ url: redisUrl }, systemClock);
-    this.positions = new PositionsTask(this.database, new PositionStore(this.redis), this.clock);
     this.backups = this.newBackupsTask();
   }
 
-  newBackupsTask(...accepted: string[]): BackupsTask {
-    return new BackupsTask({ database: this.database, open: async () => this.book.archive, accepted });
+  newBackupsTask({ book = this.book, database = this.database, accepted = [] as string[] } = {}): EventsTask {
+    return new EventsTask(
+      database,
+      backups(async () => book.archive),
+      { accepted, hasTradeStream: false },
+    );
   }
 
-  /** Reads the backups, and writes the positions through to PostgreSQL. */
-  async ingest(): Promise<void> {
-    await drain(this.backups);
-    await drain(this.positions);
-    await this.clock.advance(WRITE_BEHIND_MS);
-    await drain(this.positions);
+  /** Reads the backups. */
+  ingest(): Promise<void> {
+    return drain(this.backups);
   }
 
   /** Creates the API that `request` calls. By default, it requires tokens. */
   serve(overrides: Partial<AppOptions> = {}): FastifyInstance {
     const { clock, database } = this;
     const registry = createRegistry();
-    const positions = createPositionReader(database, new PositionStore(this.redis), clock, log);
     const service = {
       version: 'test',
       log,
@@ -73,12 +69,12 @@ export class HistoryRig {
       health: createHealth(),
       auth: createTokenVerifier({ config: auth.jwt, registry }),
     };
-    this.app = createApp({ ...service, clock, database, positions, requestsPerSecond: 1e6, ...overrides });
+    this.app = createApp({ ...service, clock, database, requestsPerSecond: 1e6, ...overrides });
     return this.app;
   }
 
-  request(url: string, account = 'alice'): Promise<LightMyRequestResponse> {
-    return (this.app ?? this.serve()).inject({ url, headers: bearer({ sub: account }) });
+  request(url: string, account = 'alice', headers = {}): Promise<LightMyRequestResponse> {
+    return (this.app ?? this.serve()).inject({ url, headers: { ...bearer({ sub: account }), ...headers } });
   }
 
   /** Returns the body of a response of the native API. */

@@ -86,7 +86,7 @@ async function ofHistory(): Promise<OpenApiDocument> {
   // The database is connected on first use.
   const database = new Database({ url: async () => '', schema: 'unused', log, timeoutMs: 1 });
   const service = { version, log, registry: createRegistry(), health: createHealth(), requestsPerSecond: 1 };
-  const app = createApp({ ...service, clock: systemClock, database, positions: async () => [] });
+  const app = createApp({ ...service, clock: systemClock, database });
   return readAndStop(await app.listen({ port: 0, host }), [{ name: 'service', run: () => app.close() }]);
 }
 

@@ -24,6 +24,8 @@ interface Publication {
   readonly waiting: string;
   /** The error message, if `state` is not `ok`. */
   readonly sentence: string;
+  /** The last command whose account events the broker has acknowledged. Absent unless the leader publishes them. */
+  readonly eventsAcknowledged?: string;
 }
 
 /** Parses the leader's Lease. Returns undefined if no member has reported yet, or if the report is invalid. */
@@ -51,7 +53,8 @@ function readPublication(annotations: Readonly<Record<string, string>>): Publica
   const waiting = annotations[reportKeys.tradesWaiting];
   if (state === undefined || !/^\w{1,64}$/.test(state) || !isNumber(waiting)) return undefined;
   const sentence = truncateMessage(annotations[reportKeys.publishSentence] ?? '');
-  return { state, waiting: String(BigInt(waiting)), sentence };
+  const events = annotations[reportKeys.eventsAcknowledged];
+  return { state, waiting: String(BigInt(waiting)), sentence, ...(isNumber(events) && { eventsAcknowledged: events }) };
 }
 
 export function isNumber(text: string | undefined): text is string {

@@ -45,6 +45,8 @@ export function finalSequence({ book, statefulSet, members, lease }: Observed, {
   // The outbox is deleted with the volumes.
   if (book.spec.publish !== undefined && (!isPublished || BigInt(report.sequence) < last))
     return { waiting: 'Waiting for the broker to acknowledge the last trades.' };
+  if (BigInt(report?.publication?.eventsAcknowledged ?? last) < last)
+    return { waiting: 'Waiting for the broker to acknowledge the last account events.' };
   return { done: last };
 }
 

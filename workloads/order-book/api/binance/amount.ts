@@ -8,7 +8,10 @@ const DECIMALS = 8;
 
 /** Formats `steps` as a Binance amount. A step size with more than eight decimal places keeps all of them. */
 export function amountText(step: DecimalStep, steps: number): string {
-  const text = step.format(steps);
-  const missing = Math.max(0, DECIMALS - step.scale);
-  return `${text}${step.scale === 0 ? '.' : ''}${'0'.repeat(missing)}`;
+  return padAmount(step.format(steps), step.scale);
+}
+
+/** Like `amountText`, for a decimal string that has `scale` decimal places. */
+export function padAmount(text: string, scale = text.split('.')[1]?.length ?? 0): string {
+  return `${text}${scale === 0 ? '.' : ''}${'0'.repeat(Math.max(0, DECIMALS - scale))}`;
 }

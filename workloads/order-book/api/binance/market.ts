@@ -83,7 +83,7 @@ function requestedMarkets(symbols: BinanceSymbols, parameters: Parameters): Mark
   return requestedNames(parameters)?.map((name) => symbolOf(symbols, name)) ?? symbols.all();
 }
 
-function bookTickerView(market: Market): object {
+export function bookTickerView(market: Market): object {
   const { tick, lot, config } = market;
   const [bid, bidQuantity] = bestLevel(market, BUY);
   const [ask, askQuantity] = bestLevel(market, SELL);

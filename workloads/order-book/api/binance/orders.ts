@@ -3,9 +3,11 @@ import { cancelAll } from '../../admission/cancel-all.ts';
 import type { OrderGateway } from '../../admission/order-gateway.ts';
 import { type PlaceBody, parseClientOrderId, parseOrderId } from '../../admission/order-request.ts';
 import { ownOrder, rejectionError } from '../../admission/rejections.ts';
+import { errors, hasCode } from '../../errors.ts';
 import type { Exchange } from '../../exchange/exchange.ts';
 import type { Order } from '../../exchange/order.ts';
 import type { SelfTrade } from '../../exchange/terms.ts';
+import type { HistoryProxy } from '../history-proxy.ts';
 import { accountOf } from '../streams/account.ts';
 import { about, type Parameters, parametersOf, required, symbolOf } from './parameters.ts';
 import { BinanceError } from './rejections.ts';
@@ -18,6 +20,7 @@ export interface BinanceOrdersOptions {
   readonly symbols: BinanceSymbols;
   /** Whether requests need a token. The token's subject then identifies the account. */
   readonly secured: boolean;
+  readonly history?: HistoryProxy | undefined;
 }
 
 /** Parameters of a new order. */
@@ -37,7 +40,7 @@ export const OPTIONAL = [
  * they play no part in authentication here.
  */
 export function addBinanceOrders(app: FastifyInstance, options: BinanceOrdersOptions): void {
-  const { gateway, exchange, symbols, secured } = options;
+  const { gateway, exchange, symbols, secured, history } = options;
   const account = (request: FastifyRequest): string => accountOf(request, secured, 'x-mbx-apikey');
 
   const { schema, config } = about('place an order', REQUIRED, OPTIONAL);
@@ -60,8 +63,13 @@ export function addBinanceOrders(app: FastifyInstance, options: BinanceOrdersOpt
   app.get(
     '/order',
     about('get an order of the account', ['symbol'], ['orderId', 'origClientOrderId']),
-    async (request) => {
-      return listedOrderView(exchange, findOrder(exchange, symbols, account(request), parametersOf(request)));
+    async (request, reply) => {
+      try {
+        return listedOrderView(exchange, findOrder(exchange, symbols, account(request), parametersOf(request)));
+      } catch (error) {
+        if (history?.hasMoreOrders && hasCode(error, errors.orderNotFound)) return history.findOrder(request, reply);
+        throw error;
+      }
     },
   );
 

@@ -1,6 +1,7 @@
 import { CodedError, serviceErrors } from '@sluice/kit';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import * as Type from 'typebox';
+import { errors } from '../../errors.ts';
 import { type CommandRejection, rejections } from '../../rejections.ts';
 
 /** A rejection with the numeric error code that Binance clients switch on. */
@@ -99,6 +100,7 @@ const byCode = new Map<string, BinanceMapping>([
   [serviceErrors.foreignOrigin.code, -1002],
   [serviceErrors.unauthenticated.code, -2015],
   [serviceErrors.keysUnavailable.code, -1001],
+  [errors.historyUnreachable.code, -1001],
   [serviceErrors.notFound.code, -1020],
 ]);
 for (const [name, mapping] of Object.entries(BINANCE_MAPPINGS))

@@ -1,10 +1,10 @@
 import { NO_LIMITS, type RiskLimits } from '../../exchange/command.ts';
+import { tradedValue } from '../../exchange/decimal.ts';
 import { MAX_PORTIONS_PER_ORDER } from '../../exchange/deferred-work.ts';
 import type { Market } from '../../exchange/market.ts';
 import { CALL, CONTINUOUS, HALTED, MAX_QUANTITY, type Phase } from '../../matching/book.ts';
 import { MAX_PRICE } from '../../matching/ladder.ts';
 import { assetsOf } from '../streams/assets.ts';
-import { tradedValue } from '../streams/trade-value.ts';
 import { amountText } from './amount.ts';
 import { binanceName } from './symbols.ts';
 import { ORDER_TYPES, PREVENTION_MODES } from './views.ts';

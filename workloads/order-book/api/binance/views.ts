@@ -1,3 +1,4 @@
+import { tradedValue } from '../../exchange/decimal.ts';
 import type { Exchange } from '../../exchange/exchange.ts';
 import type { Market } from '../../exchange/market.ts';
 import type { Order } from '../../exchange/order.ts';
@@ -6,7 +7,6 @@ import type { Trade } from '../../exchange/trade.ts';
 import { BUY } from '../../matching/book.ts';
 import { Reason } from '../../matching/reports.ts';
 import { assetsOf } from '../streams/assets.ts';
-import { tradedValue } from '../streams/trade-value.ts';
 import { amountText } from './amount.ts';
 import { binanceName } from './symbols.ts';
 
@@ -39,7 +39,7 @@ export function orderView(order: Order) {
     cummulativeQuoteQty: order.traded === undefined ? '-1' : tradedValue(market, order.traded),
     status: statusOf(order),
     timeInForce: order.timeInForce,
-    type: typeOf(order),
+    type: typeOf(order, hasStop),
     side: sideName(order.side),
     ...(hasStop && { stopPrice: amountText(tick, extra?.stopPrice ?? 0) }),
     icebergQty: amountText(lot, extra?.displayQuantity ?? 0),
@@ -48,7 +48,7 @@ export function orderView(order: Order) {
     isWorking: order.status === 'open' && !market.isWaiting(order.id),
     workingTime: order.createdMs,
     origQuoteOrderQty: amountText(tick, 0),
-    selfTradePreventionMode: modeOf(order),
+    selfTradePreventionMode: modeOf(extra?.selfTrade),
   };
 }
 
@@ -112,7 +112,7 @@ export function tradeView(market: Market, trade: Trade): object {
   };
 }
 
-function statusOf({ status, filled, reason }: Order): string {
+export function statusOf({ status, filled, reason }: Pick<Order, 'status' | 'filled' | 'reason'>): string {
   if (status === 'open') return filled === 0 ? 'NEW' : 'PARTIALLY_FILLED';
   if (status === 'filled') return 'FILLED';
   if (status === 'rejected') return 'REJECTED';
@@ -120,14 +120,13 @@ function statusOf({ status, filled, reason }: Order): string {
   return reason === Reason.selfTrade ? 'EXPIRED_IN_MATCH' : 'CANCELED';
 }
 
-function typeOf({ type, postOnly, extra }: Order): string {
-  if ((extra?.stopPrice ?? 0) > 0) return type === 'market' ? 'STOP_LOSS' : 'STOP_LOSS_LIMIT';
+export function typeOf({ type, postOnly }: Pick<Order, 'type' | 'postOnly'>, hasStop: boolean): string {
+  if (hasStop) return type === 'market' ? 'STOP_LOSS' : 'STOP_LOSS_LIMIT';
   if (type === 'market') return 'MARKET';
   return postOnly ? 'LIMIT_MAKER' : 'LIMIT';
 }
 
-function modeOf({ extra }: Order): string {
-  const wanted = extra?.selfTrade ?? 'allow';
+export function modeOf(wanted = 'allow'): string {
   return Object.keys(PREVENTION_MODES).find((mode) => PREVENTION_MODES[mode] === wanted) ?? 'NONE';
 }
 

@@ -1,3 +1,4 @@
+import { tradedValue } from '../../exchange/decimal.ts';
 import type { Market } from '../../exchange/market.ts';
 import { displayedExpiryMs, type Order } from '../../exchange/order.ts';
 import type { SelfTrade } from '../../exchange/terms.ts';
@@ -5,7 +6,6 @@ import type { Trade } from '../../exchange/trade.ts';
 import { BUY, CALL, HALTED, SELL } from '../../matching/book.ts';
 import { Reason } from '../../matching/reports.ts';
 import { assetsOf } from '../streams/assets.ts';
-import { tradedValue } from '../streams/trade-value.ts';
 import { isoTime, sideName } from './encode.ts';
 
 export const PREVENTION_MODES: Readonly<Record<string, SelfTrade>> = {

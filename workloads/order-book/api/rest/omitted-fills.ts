@@ -1,7 +1,7 @@
+import { tradedValue } from '../../exchange/decimal.ts';
 import type { Executed } from '../../exchange/exchange.ts';
 import type { Order } from '../../exchange/order.ts';
 import type { Trade } from '../../exchange/trade.ts';
-import { tradedValue } from '../streams/trade-value.ts';
 
 /**
  * Returns the total quantity and value of the trades of `order` that are missing from `listed`, or undefined if none is

@@ -204,6 +204,9 @@ export const statusResponse = Type.Object(
           ),
           last: number('The number of the most recent trade, counted across all symbols.'),
           acknowledged: number('The number of the last trade that the message broker has acknowledged.'),
+          eventsAcknowledged: Type.Optional(
+            number('The last command whose account events the broker has acknowledged.'),
+          ),
         },
         closed,
       ),

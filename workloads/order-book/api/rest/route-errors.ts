@@ -22,5 +22,10 @@ export const journalErrors: readonly ErrorDefinition[] = [
   outcomeUnknown,
 ];
 export const readOrderErrors: readonly ErrorDefinition[] = [invalidAccount, invalidOrderId, orderNotFound];
-export const listOrdersErrors: readonly ErrorDefinition[] = [invalidAccount, invalidOrderId, invalidClientOrderId];
+export const listOrdersErrors: readonly ErrorDefinition[] = [
+  invalidAccount,
+  invalidOrderId,
+  invalidClientOrderId,
+  unknownSymbol,
+];
 export const symbolErrors: readonly ErrorDefinition[] = [unknownSymbol];

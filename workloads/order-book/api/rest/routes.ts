@@ -12,10 +12,11 @@ import {
   type ReplaceBody,
   replaceSchema,
 } from '../../admission/order-request.ts';
-import { marketOf, ownOrder } from '../../admission/rejections.ts';
+import { found, marketOf } from '../../admission/rejections.ts';
 import type { BookStore } from '../../log/book-store.ts';
 import type { PublicationStatus } from '../../publishing/publication.ts';
 import { restoreView } from '../../publishing/trade-message.ts';
+import type { HistoryProxy } from '../history-proxy.ts';
 import { type AdminRoutesOptions, addAdminRoutes } from './admin-routes.ts';
 import { findOrders, type OrdersQuery, statusesOf } from './find-orders.ts';
 import { omittedFillsView } from './omitted-fills.ts';
@@ -47,6 +48,7 @@ export interface RoutesOptions extends AdminRoutesOptions {
   readonly store: Pick<BookStore, 'log' | 'member'>;
   /** Returns the progress of trade publication, or undefined if no broker is configured. */
   readonly publication: () => PublicationStatus | undefined;
+  readonly history?: HistoryProxy | undefined;
 }
 
 const limitQuery = (max: number, fallback: number) =>
@@ -76,6 +78,10 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
   addOrderQueries(app, options);
   addMarketData(app, options);
   addAdminRoutes(app, options);
+  const { history } = options;
+  if (history === undefined) return;
+  const schema = { summary: 'Forwarded to the trade history, whose own API description has the routes' };
+  app.get('/v1/history/*', { schema }, (request, reply) => history.forward(request, reply));
 }
 
 function addOrderEntry(app: FastifyInstance, { gateway, secured }: RoutesOptions): void {
@@ -188,7 +194,7 @@ function acceptedView({ order, trades, before }: Accepted): object {
   return view;
 }
 
-function addOrderQueries(app: FastifyInstance, { exchange, secured }: RoutesOptions): void {
+function addOrderQueries(app: FastifyInstance, { exchange, secured, history }: RoutesOptions): void {
   const headers = secured ? {} : accountHeader;
   app.get<{ Params: { id: string } }>(
     '/v1/orders/:id',
@@ -196,8 +202,11 @@ function addOrderQueries(app: FastifyInstance, { exchange, secured }: RoutesOpti
       schema: { summary: 'Get an order of the account', params: idParams, response: { 200: orderResponse } },
       config: { headers, errors: readOrderErrors, readsOrders: true },
     },
-    async (request) => {
-      return orderView(ownOrder(exchange, accountOf(request, secured), parseOrderId(request.params.id)));
+    async (request, reply) => {
+      const [account, id] = [accountOf(request, secured), parseOrderId(request.params.id)];
+      const order = exchange.orders.ofAccount(account, id);
+      if (order !== undefined || !history?.hasMoreOrders) return orderView(found(order));
+      return history.findOrder(request, reply, `/v1/history/orders/${id}`);
     },
   );
 
@@ -235,6 +244,7 @@ function addOrderQueries(app: FastifyInstance, { exchange, secured }: RoutesOpti
       config: { headers, errors: listOrdersErrors, readsOrders: true },
     },
     async (request, reply) => {
+      if (request.query.symbol !== undefined) marketOf(exchange, request.query.symbol);
       if (request.query.status !== undefined && statusesOf(request.query) === undefined) reportIgnored(reply, 'status');
       return { orders: findOrders(exchange, accountOf(request, secured), request.query).map(orderView) };
     },

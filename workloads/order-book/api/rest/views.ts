@@ -31,11 +31,16 @@ const PHASE_NAMES: ReadonlyMap<Phase, PhaseName> = new Map([
   [CALL, 'call'],
 ]);
 
+/** The parts of an order that `orderView` reads. */
+export type ViewedOrder = Omit<Order, 'account' | 'placed' | 'traded' | 'market'> & {
+  readonly market: Pick<Market, 'config' | 'tick' | 'lot' | 'isWaiting'>;
+};
+
 /**
  * Returns an order as shown to its owner, with amounts as decimal strings and IDs as strings. This runs for every
  * response, so the object is built field by field.
  */
-export function orderView(order: Order): Record<string, unknown> {
+export function orderView(order: ViewedOrder): Record<string, unknown> {
   const { tick, lot, config } = order.market;
   const view: Record<string, unknown> = { id: String(order.id) };
   if (order.clientOrderId !== '') view.clientOrderId = order.clientOrderId;
@@ -57,7 +62,7 @@ export function orderView(order: Order): Record<string, unknown> {
   return view;
 }
 
-function addExtra(view: Record<string, unknown>, { id, market, status }: Order, extra: ExtraTerms): void {
+function addExtra(view: Record<string, unknown>, { id, market, status }: ViewedOrder, extra: ExtraTerms): void {
   const { stopPrice, displayQuantity, selfTrade, expiresMs, linkedTo } = extra;
   if (stopPrice > 0) {
     view.stopPrice = market.tick.format(stopPrice);

@@ -20,6 +20,7 @@ import type { OrderGateway } from '../../admission/order-gateway.ts';
 import type { Exchange } from '../../exchange/exchange.ts';
 import type { Sequencer } from '../../log/sequencer.ts';
 import { addCancelReplace } from '../binance/cancel-replace.ts';
+import { addBinanceHistory } from '../binance/history.ts';
 import { addBinanceMarket } from '../binance/market.ts';
 import { addOrderLists } from '../binance/order-lists.ts';
 import { addBinanceOrders } from '../binance/orders.ts';
@@ -31,6 +32,7 @@ import { addCoinbaseMarket } from '../coinbase/market.ts';
 import { addCoinbaseOrders } from '../coinbase/orders.ts';
 import { coinbaseRejection, sendCoinbaseError } from '../coinbase/rejections.ts';
 import { CoinbaseSession } from '../coinbase/session.ts';
+import type { HistoryProxy } from '../history-proxy.ts';
 import { FORM_TYPE } from '../repeatable.ts';
 import { CONNECTION_LIMITS, type ConnectionLimits } from './connection.ts';
 import { type Client, Connections } from './connections.ts';
@@ -52,6 +54,7 @@ export interface MarketDataOptions {
   readonly auth: TokenVerifier | undefined;
   /** The number from which the sequence numbers of Coinbase feed messages count up (see `CoinbaseChannels`). */
   readonly firstSequence: number;
+  readonly history?: HistoryProxy | undefined;
   readonly limits?: Partial<ConnectionLimits>;
 }
 
@@ -93,7 +96,7 @@ export function addMarketData(app: FastifyInstance, options: MarketDataOptions):
 
 function addBinance(
   app: FastifyInstance,
-  { clock, exchange, listed, gateway, auth }: MarketDataOptions,
+  { clock, exchange, listed, gateway, auth, history }: MarketDataOptions,
   hub: Hub,
   connections: Connections,
   maxSubscriptions: number,
@@ -108,9 +111,10 @@ function addBinance(
   const api = async (scope: FastifyInstance): Promise<void> => {
     scope.setNotFoundHandler((request, reply) => sendBinanceError(notFoundError(request), request, reply));
     addBinanceMarket(scope, clock, exchange, symbols);
+    if (history !== undefined) addBinanceHistory(scope, history, symbols);
     scope.register(async (orders) => {
       describeRoutes(orders, { ...keyHeader('x-mbx-apikey', auth), readsOrders: true });
-      const orderOptions = { gateway, exchange, symbols, secured: auth !== undefined };
+      const orderOptions = { gateway, exchange, symbols, history, secured: auth !== undefined };
       addBinanceOrders(orders, orderOptions);
       addOrderLists(orders, orderOptions);
       addCancelReplace(orders, orderOptions);

@@ -1,14 +1,17 @@
+import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { createCommand } from '@sluice/kit';
-import { type HistoryFilter, listHistories, requireHistories } from '../histories.ts';
-import { type TargetFlags, targetOf } from '../location.ts';
+import { createCommand, integer, UsageError } from '@sluice/kit';
+import { type HistoryFilter, listHistories, requireHistories, selectHistory } from '../histories.ts';
+import { archiveOf, type LocationFlags, type TargetFlags, targetOf } from '../location.ts';
+import { recover } from '../recover.ts';
 import { userCredentials, userProfile } from '../s3/credentials.ts';
 import type { Target } from '../target.ts';
 import { runBackupProgram } from './failure.ts';
 import { addLocation } from './options.ts';
+import { parseTime } from './recover-command.ts';
 import { historyJson, historyTable } from './tables.ts';
 
-// `sluice-orderbook backups`: inspects a backup target from outside the cluster.
+// `sluice-orderbook backups`: inspects and restores backups from outside the cluster.
 
 type ListFlags = TargetFlags & HistoryFilter & { json?: boolean };
 
@@ -31,14 +34,31 @@ async function list(flags: ListFlags): Promise<void> {
   console.log(json ? historyJson(histories) : historyTable(histories));
 }
 
+async function restore(flags: LocationFlags & { data: string; toSequence?: number; toTime?: string }): Promise<void> {
+  const { toSequence, toTime } = flags;
+  const data = resolve(flags.data);
+  if (existsSync(data))
+    throw new UsageError(`--data ${data} already exists. Nothing was changed. Choose a new directory.`);
+  const limit = { toSequence, toTimeMs: toTime === undefined ? undefined : parseTime(toTime) };
+  const target = await openTarget(flags);
+  const archive = archiveOf(target, flags, await selectHistory(target, flags));
+  console.error(`Restoring ${archive.description}…`);
+  console.log(`Restored the commands up to ${(await recover(archive, data, limit)).sequence} to ${data}.`);
+}
+
 await runBackupProgram(() => {
   const version = process.env.APP_VERSION ?? '1.0.0';
-  const program = createCommand('sluice-orderbook backups', 'Inspects the backups of order books.', version);
+  const program = createCommand('sluice-orderbook backups', 'Lists and restores the backups of order books.', version);
   addLocation(
     program.command('list').description('Lists the backup histories in a target and their restorable ranges.'),
     false,
   )
     .option('--json', 'print JSON, including the snapshots')
     .action(list);
+  addLocation(program.command('restore').description('Creates the data directory of a standalone order book.'), true)
+    .requiredOption('--data <folder>', 'the data directory to create')
+    .option('--to-sequence <number>', 'the last command to restore', integer(1, Number.MAX_SAFE_INTEGER))
+    .option('--to-time <time>', 'time to restore to, in RFC 3339 format')
+    .action(restore);
   return program.parseAsync(process.argv.slice(3), { from: 'user' });
 });

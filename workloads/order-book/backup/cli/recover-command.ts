@@ -47,7 +47,7 @@ export async function runRecover(flags: RecoverFlags): Promise<string> {
 }
 
 /** `Date.parse` alone would read a time without an offset as local time, and February 30 as a day in March. */
-function parseTime(text: string): number {
+export function parseTime(text: string): number {
   const [, day] = RFC_3339.exec(text) ?? [];
   const timeMs = Date.parse(text);
   if (day !== undefined && !Number.isNaN(timeMs) && new Date(day).toISOString().startsWith(day)) return timeMs;

@@ -3,9 +3,10 @@ import { createLogger } from '@sluice/runtime/telemetry';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { digest } from '../../log/snapshot.ts';
 import { Leases } from '../../members/testing/leases.ts';
+import { laterTimeline } from '../histories.ts';
 import type { Keyring } from '../seal.ts';
 import { BackupRig, FOLDER, HOUR_MS, keyring } from '../testing/backup-rig.ts';
-import { laterTimeline, Standby } from './standby.ts';
+import { Standby } from './standby.ts';
 import { reportToLease } from './standby-lease.ts';
 
 const FENCE = `${FOLDER}fenced`;

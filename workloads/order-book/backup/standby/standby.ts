@@ -4,6 +4,7 @@ import { type Clock, pause } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { errors } from '../../errors.ts';
 import type { Archive } from '../archive.ts';
+import { laterTimeline } from '../histories.ts';
 import { resultOf } from '../recover.ts';
 import { ContinuousRestore, type Restored } from '../restore.ts';
 import { type Problem, problemOf } from '../service/lease-report.ts';
@@ -97,15 +98,4 @@ export class Standby {
       return false;
     });
   }
-}
-
-/** Returns the latest of `histories` that is a later timeline of the same OrderBook as `history`. */
-export function laterTimeline(history: string, histories: readonly string[]): string | undefined {
-  // The last group of a UID has 12 digits, and a timeline at most 6.
-  const uidOf = (id: string): string => id.replace(/-\d{1,6}$/, '');
-  const timelineOf = (id: string): number => Number(id.slice(uidOf(id).length + 1) || 1);
-  return histories
-    .filter((id) => uidOf(id) === uidOf(history) && timelineOf(id) > timelineOf(history))
-    .toSorted((a, b) => timelineOf(a) - timelineOf(b))
-    .at(-1);
 }

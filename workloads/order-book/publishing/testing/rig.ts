@@ -11,7 +11,8 @@ import type * as outboxModule from '../outbox.ts';
 import type { Outbox } from '../outbox.ts';
 import type * as outboxReaderModule from '../outbox-reader.ts';
 import type * as publisherModule from '../publisher.ts';
-import type { Publisher, PublisherState } from '../publisher.ts';
+import type { Publisher } from '../publisher.ts';
+import type { PublisherState } from '../publisher-loop.ts';
 import { SharedProgress } from '../shared-progress.ts';
 import { SYMBOLS, tradeOf, view } from './made-up-trades.ts';
 

@@ -1,5 +1,4 @@
-import { limitOf, type Parameters } from '../../../order-book/api/binance/parameters.ts';
-import { BinanceError } from '../../../order-book/api/binance/rejections.ts';
+import { BinanceError, limitOf, type Parameters } from '@sluice/order-book/api';
 import type { Query } from '../../store/database.ts';
 import { type Column, type PageRequest, readPage } from '../../store/pages.ts';
 import type { Rows } from '../../store/schema.ts';
@@ -25,33 +24,38 @@ export function rangeOf(parameters: Parameters): {
   };
 }
 
-interface Listing<Table extends keyof Rows> extends Pick<PageRequest<Table>, 'table' | 'where'> {
+interface Listing<Table extends keyof Rows> extends Pick<PageRequest<Table>, 'table' | 'where' | 'filter'> {
   /** The columns that clients see as the ID and the time of a row. */
   readonly id: Column<Table>;
   readonly time: Column<Table>;
   readonly fromId: number | undefined;
 }
 
+/** A page grows by at most this many rows in order to finish a millisecond. */
+const MAX_GROUP = 10_000;
+
 /**
- * Returns the rows from `fromId` or `startTime` on, or else the newest ones, oldest first. Clients such as ccxt continue
- * with the next ID or millisecond, so a page does not end between rows that share one, unless they fill it.
+ * Returns the rows from `fromId` or `startTime` on, or else the newest ones, oldest first. Clients continue with the next
+ * ID or millisecond, so a page exceeds its limit instead of ending between rows that share one.
  */
 export async function readBinancePage<Table extends keyof Rows>(
   query: Query,
-  { table, where, id, time, fromId }: Listing<Table>,
+  { id, time, fromId, ...listing }: Listing<Table>,
   parameters: Parameters,
 ): Promise<Rows[Table][]> {
   const { startMs, endMs, limit } = rangeOf(parameters);
   const orderBy = fromId === undefined ? time : id;
   const isAscending = (fromId ?? startMs) !== undefined;
-  const rows = await readPage(query, {
-    table,
-    where: [...where, [id, '>=', fromId], [time, '>=', startMs], [time, '<=', endMs]],
-    orderBy,
-    isAscending,
-    limit: limit + 1,
-  });
-  const whole = rows.filter((row) => row[orderBy] !== rows[limit]?.[orderBy]);
-  const page = whole.length > 0 ? whole : rows.slice(0, limit);
+  const where = [...listing.where, [id, '>=', fromId], [time, '>=', startMs], [time, '<=', endMs]] as const;
+  const request = { ...listing, where, orderBy, isAscending };
+  const rows = await readPage(query, { ...request, limit: limit + 1 });
+  const next = rows[limit]?.[orderBy] as number | undefined;
+  let page = rows.filter((row) => row[orderBy] !== next);
+  if (next !== undefined && page.length < limit) {
+    const group = await readPage(query, { ...request, where: [...where, [orderBy, '=', next]], limit: MAX_GROUP });
+    // ccxt pages by time with the highest limit, and discards the rows beyond it. It gets the group with the next page.
+    const isForNextPage = fromId === undefined && limit === MAX_LIMIT && group.length <= limit;
+    if (!isForNextPage) page = [...page, ...group];
+  }
   return isAscending ? page : page.reverse();
 }

@@ -1,32 +1,37 @@
 import { CodedError, codedErrorOf, createProblemLog, notFoundError } from '@sluice/kit';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
 import {
   about,
+  accountOfKey,
+  BinanceError,
+  binanceRejection,
+  errors,
   type Parameters,
   parametersOf,
   requestedNames,
   required,
-} from '../../../order-book/api/binance/parameters.ts';
-import { BinanceError, binanceRejection, sendBinanceError } from '../../../order-book/api/binance/rejections.ts';
-import { accountOf } from '../../../order-book/api/streams/account.ts';
-import { errors } from '../../../order-book/errors.ts';
+  sendBinanceError,
+} from '@sluice/order-book/api';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { historyErrors } from '../../errors.ts';
-import { INTERVALS, readCandles, readTicker } from '../../store/candles.ts';
+import { INTERVALS, readTicker } from '../../store/candles.ts';
 import type { Query } from '../../store/database.ts';
+import { readAllCandles } from '../../store/empty-candles.ts';
+import { binanceOrder, findClosedOrder, IS_LATEST } from '../../store/orders.ts';
 import type { Condition } from '../../store/pages.ts';
-import { storedAccount, type TradeRow } from '../../store/schema.ts';
-import { findSymbol, listSymbols } from '../../store/symbols.ts';
-import { type RouteContext, requireAccounts } from '../context.ts';
+import { type Rows, storedAccount } from '../../store/schema.ts';
+import { findSymbol, listSymbols, type StoredSymbol } from '../../store/symbols.ts';
+import type { RouteContext } from '../context.ts';
+import { archivedError, checkBoundary, storedRange } from '../listing.ts';
 import { integerOf, rangeOf, readBinancePage } from './paging.ts';
 import { aggregateView, fillView, klineView, tickerView, tradeView } from './views.ts';
 
 const RANGE = ['startTime', 'endTime', 'limit'] as const;
-const BY_TRADE = { id: 'sequence', time: 'time_ms' } as const;
 /** Codes that make clients retry. The book's code for a rate limit refers to orders. */
 const RETRY_CODES: ReadonlyMap<string, number> = new Map([
   [errors.rateLimited.code, -1003],
   [historyErrors.unavailable.code, -1001],
   [historyErrors.noAccounts.code, -1001],
+  [historyErrors.behind.code, -1001],
 ]);
 
 /** Adds the Binance-compatible routes that the order book lacks. `app` must be a scope with the prefix `/api/v3`. */
@@ -40,7 +45,9 @@ export function addBinanceRoutes(app: FastifyInstance, context: RouteContext): v
     const error = thrown instanceof BinanceError ? thrown : codedErrorOf(thrown);
     if (error instanceof CodedError) logProblem(error, request);
     const code = error instanceof CodedError ? RETRY_CODES.get(error.code) : undefined;
-    if (code === undefined) sendBinanceError(error, request, reply);
+    if (error.code === historyErrors.archived.code)
+      sendBinanceError(new BinanceError(-1130, error.message), request, reply);
+    else if (code === undefined) sendBinanceError(error, request, reply);
     else
       sendBinanceError(
         new BinanceError(code, error.message, { status: error.status }),
@@ -52,89 +59,126 @@ export function addBinanceRoutes(app: FastifyInstance, context: RouteContext): v
   addMarketRoutes(app, context);
 }
 
-function symbolOf(query: Query, parameters: Parameters): Promise<string> {
+function symbolOf(query: Query, parameters: Parameters): Promise<StoredSymbol> {
   return findSymbol(query, required(parameters, 'symbol'), 'binance_name');
 }
 
-function addAccountRoutes(app: FastifyInstance, { database, secured }: RouteContext): void {
-  const { query } = database;
-  async function conditionsOf(request: FastifyRequest): Promise<Condition<'fills' | 'orders'>[]> {
-    const account = storedAccount(accountOf(request, secured, 'x-mbx-apikey'));
-    await requireAccounts(database);
-    return [
-      ['account', '=', account],
-      ['symbol', '=', await symbolOf(query, parametersOf(request))],
-    ];
-  }
+/** Reads a page of the trades of a symbol, or of the fills that also match `conditions`. */
+async function readExecutions<Table extends 'trades' | 'fills'>(
+  { database: { query }, snapshot }: RouteContext,
+  [request, reply]: [FastifyRequest, FastifyReply],
+  table: Table,
+  conditions: readonly Condition<Table>[] = [],
+): Promise<Rows[Table][]> {
+  const parameters = parametersOf(request);
+  const { status } = await snapshot(request, reply, table === 'trades' ? 'market' : 'account');
+  const { name, archived_sequence } = await symbolOf(query, parameters);
+  const [fromId, { startMs, endMs }, boundary] = [
+    integerOf(parameters, 'fromId'),
+    rangeOf(parameters),
+    status.archived[table],
+  ];
+  checkBoundary(reply, boundary, startMs, endMs);
+  if (boundary !== undefined && fromId !== undefined && Math.max(1, fromId) <= archived_sequence)
+    throw archivedError(boundary);
+  const where: Condition<Table>[] = [...conditions, ['symbol', '=', name], ...storedRange(status, table)];
+  return readBinancePage(query, { table, where, id: 'sequence', time: 'time_ms', fromId }, parameters);
+}
+
+function addAccountRoutes(app: FastifyInstance, context: RouteContext): void {
+  const {
+    database: { query },
+    snapshot,
+    secured,
+  } = context;
+  const accountOf = (request: FastifyRequest): string => storedAccount(accountOfKey(request, secured, 'x-mbx-apikey'));
 
   app.get(
     '/myTrades',
     about("list the account's fills", ['symbol'], ['orderId', 'fromId', ...RANGE]),
-    async (request) => {
-      const parameters = parametersOf(request);
+    async (request, reply) => {
       const where: Condition<'fills'>[] = [
-        ...(await conditionsOf(request)),
-        ['order_id', '=', integerOf(parameters, 'orderId')],
+        ['account', '=', accountOf(request)],
+        ['order_id', '=', integerOf(parametersOf(request), 'orderId')],
       ];
-      const fromId = integerOf(parameters, 'fromId');
-      return (await readBinancePage(query, { table: 'fills', where, ...BY_TRADE, fromId }, parameters)).map(fillView);
+      return (await readExecutions(context, [request, reply], 'fills', where)).map(fillView);
     },
   );
 
   app.get(
     '/allOrders',
-    about("list the account's closed orders, from orderId on", ['symbol'], ['orderId', ...RANGE]),
-    async (request) => {
-      const parameters = parametersOf(request);
-      const listing = {
-        table: 'orders',
-        id: 'order_id',
-        time: 'created_ms',
-        fromId: integerOf(parameters, 'orderId'),
-      } as const;
-      const orders = await readBinancePage<'orders'>(
-        query,
-        { ...listing, where: await conditionsOf(request) },
-        parameters,
-      );
-      return orders.map(({ binance }) => JSON.parse(binance));
+    about("list the account's orders, from orderId on", ['symbol'], ['orderId', ...RANGE]),
+    async (request, reply) => {
+      const [parameters, account] = [parametersOf(request), accountOf(request)];
+      const boundary = (await snapshot(request, reply, 'account')).status.archived.orders;
+      const [fromId, { startMs, endMs }] = [integerOf(parameters, 'orderId'), rangeOf(parameters)];
+      checkBoundary(reply, boundary, startMs, endMs);
+      const where: Condition<'orders'>[] = [
+        ['account', '=', account],
+        ['symbol', '=', (await symbolOf(query, parameters)).name],
+      ];
+      const filter = `${IS_LATEST} AND (status = 'open' OR id > ${boundary?.last ?? 0})`;
+      const listing = { table: 'orders', where, filter, id: 'order_id', time: 'created_ms', fromId } as const;
+      const orders = await readBinancePage<'orders'>(query, listing, parameters);
+      // A client may also poll from an old order that is still open.
+      if (
+        boundary !== undefined &&
+        fromId !== undefined &&
+        fromId <= boundary.last_order_id &&
+        orders[0]?.order_id !== fromId
+      )
+        throw archivedError(boundary);
+      return orders.map(binanceOrder);
+    },
+  );
+
+  app.get(
+    '/order',
+    about('get a closed order of the account', ['symbol'], ['orderId', 'origClientOrderId']),
+    async (request, reply) => {
+      const [parameters, account] = [parametersOf(request), accountOf(request)];
+      checkBoundary(reply, (await snapshot(request, reply, 'account')).status.archived.orders);
+      const [{ name }, id] = [await symbolOf(query, parameters), integerOf(parameters, 'orderId')];
+      const order = await (id === undefined
+        ? findClosedOrder(query, account, 'client_order_id', required(parameters, 'origClientOrderId'))
+        : findClosedOrder(query, account, 'order_id', `${id}`));
+      if (order?.symbol === name) return binanceOrder(order);
+      throw new BinanceError(-2013, 'Order does not exist.');
     },
   );
 }
 
-function addMarketRoutes(app: FastifyInstance, { database: { query }, clock }: RouteContext): void {
-  async function tradesOf(parameters: Parameters): Promise<TradeRow[]> {
-    const where: Condition<'trades'>[] = [['symbol', '=', await symbolOf(query, parameters)]];
-    return readBinancePage(
-      query,
-      { table: 'trades', where, ...BY_TRADE, fromId: integerOf(parameters, 'fromId') },
-      parameters,
-    );
-  }
-
-  app.get('/historicalTrades', about('list older trades', ['symbol'], ['fromId', ...RANGE]), async (request) =>
-    (await tradesOf(parametersOf(request))).map(tradeView),
+function addMarketRoutes(app: FastifyInstance, context: RouteContext): void {
+  const {
+    database: { query },
+    snapshot,
+    clock,
+  } = context;
+  app.get('/historicalTrades', about('list older trades', ['symbol'], ['fromId', ...RANGE]), async (...call) =>
+    (await readExecutions(context, call, 'trades')).map(tradeView),
   );
   app.get(
     '/aggTrades',
     about('list trades in the compressed format', ['symbol'], ['fromId', ...RANGE]),
-    async (request) => (await tradesOf(parametersOf(request))).map(aggregateView),
+    async (...call) => (await readExecutions(context, call, 'trades')).map(aggregateView),
   );
 
-  app.get('/klines', about('list candles', ['symbol', 'interval'], RANGE), async (request) => {
+  app.get('/klines', about('list candles', ['symbol', 'interval'], RANGE), async (request, reply) => {
     const parameters = parametersOf(request);
     const interval = INTERVALS.find((name) => name === required(parameters, 'interval'));
     if (interval === undefined) throw new BinanceError(-1120, 'Invalid interval.');
     if ((parameters.timeZone ?? '0') !== '0') throw new BinanceError(-1020, "Parameter 'timeZone' is not supported.");
-    const symbol = await symbolOf(query, parameters);
-    return (await readCandles(query, { symbol, interval, ...rangeOf(parameters) })).map(klineView);
+    const { tradesAsOfMs } = (await snapshot(request, reply, 'market')).status;
+    const { name: symbol } = await symbolOf(query, parameters);
+    return (await readAllCandles(query, { symbol, interval, ...rangeOf(parameters) }, tradesAsOfMs)).map(klineView);
   });
 
-  app.get('/ticker/24hr', about('summarize the last 24 hours', [], ['symbol', 'symbols']), async (request) => {
+  app.get('/ticker/24hr', about('summarize the last 24 hours', [], ['symbol', 'symbols']), async (request, reply) => {
     const parameters = parametersOf(request);
+    await snapshot(request, reply, 'market');
     const names = requestedNames(parameters);
     const symbols = names === undefined ? await listSymbols(query) : [];
-    for (const symbol of new Set(names)) symbols.push(await symbolOf(query, { symbol }));
+    for (const symbol of new Set(names)) symbols.push((await symbolOf(query, { symbol })).name);
     const nowMs = clock.now();
     const views: object[] = [];
     for (const symbol of symbols) views.push(tickerView(symbol, await readTicker(query, symbol, nowMs), nowMs));

@@ -1,11 +1,7 @@
-import { binanceName } from '../../../order-book/api/binance/symbols.ts';
-import { assetsOf } from '../../../order-book/api/streams/assets.ts';
+import { padAmount as amount, assetsOf, binanceName } from '@sluice/order-book/api';
 import type { Summary, Ticker } from '../../store/candles.ts';
-import { add, multiply } from '../../store/decimal.ts';
+import { multiply } from '../../store/decimal.ts';
 import type { FillRow, TradeRow } from '../../store/schema.ts';
-
-/** Pads an amount to the eight decimal places that Binance sends. */
-const amount = (text: string): string => add(text, '0.00000000');
 
 function executionView({ sequence, price, quantity, time_ms }: TradeRow | FillRow): object {
   const quoteQty = amount(multiply(price, quantity));
@@ -54,10 +50,10 @@ export function klineView({
   trades,
   ...taker
 }: Summary): unknown[] {
-  const takerBuys = [taker.taker_buy_volume, taker.taker_buy_value].map(amount);
+  const takerBuys = [taker.taker_buy_volume, taker.taker_buy_value].map((one) => amount(one));
   return [
     start_ms,
-    ...[open, high, low, close, volume].map(amount),
+    ...[open, high, low, close, volume].map((one) => amount(one)),
     end_ms - 1,
     amount(value),
     trades,

@@ -1,9 +1,12 @@
 import { CodedError, serviceErrors } from '@sluice/kit';
+import type { FastifyReply } from 'fastify';
 import * as Type from 'typebox';
 import type { Query } from '../../store/database.ts';
 import { type PageRequest, readPage } from '../../store/pages.ts';
 import type { Rows } from '../../store/schema.ts';
+import type { Status } from '../../store/status.ts';
 import { MAX_LIMIT } from '../context.ts';
+import { checkBoundary, storedRange } from '../listing.ts';
 
 const time = (description: string): Type.TOptional<Type.TString> =>
   Type.Optional(Type.String({ maxLength: 64, description }));
@@ -30,6 +33,7 @@ export const pageParameters = {
 export const pageFields = {
   cursor: Type.Optional(Type.String({ description: 'The position after this page.' })),
   hasMore: Type.Boolean({ description: 'Whether another page follows.' }),
+  archivedBefore: Type.Optional(Type.String({ description: 'Rows before this time have moved to the archive.' })),
 };
 
 /** The validator has applied the default of `limit`. */
@@ -56,15 +60,25 @@ export function rangeOf(query: PageQuery): { startMs: number | undefined; endMs:
 /** Reads one page. A request with a time range is sorted by time, so that the range limits the index scan. */
 export async function readNativePage<Table extends keyof Rows>(
   query: Query,
-  request: Pick<PageRequest<Table>, 'table' | 'where' | 'orderBy'>,
+  {
+    status,
+    reply,
+    ...request
+  }: Pick<PageRequest<Table>, 'table' | 'where' | 'filter' | 'orderBy'> & { status: Status; reply: FastifyReply },
   parameters: PageQuery,
-): Promise<{ rows: Rows[Table][]; cursor: string | undefined; hasMore: boolean }> {
+): Promise<{ rows: Rows[Table][]; cursor: string | undefined; hasMore: boolean; archivedBefore: string | undefined }> {
   const { limit, order, cursor } = parameters;
   const { startMs, endMs } = rangeOf(parameters);
+  const archivedBefore = checkBoundary(reply, status.archived[request.table], startMs, endMs);
   const orderBy = (startMs ?? endMs) === undefined ? request.orderBy : 'time_ms';
   const found = await readPage(query, {
-    table: request.table,
-    where: [...request.where, ['time_ms', '>=', startMs], ['time_ms', '<=', endMs]],
+    ...request,
+    where: [
+      ...request.where,
+      ...storedRange(status, request.table),
+      ['time_ms', '>=', startMs],
+      ['time_ms', '<=', endMs],
+    ],
     orderBy,
     isAscending: order === 'asc',
     after: cursor?.split('-').map(Number) as PageRequest<Table>['after'],
@@ -72,5 +86,10 @@ export async function readNativePage<Table extends keyof Rows>(
   });
   const rows = found.slice(0, limit);
   const last = rows.at(-1);
-  return { rows, cursor: last === undefined ? cursor : `${last[orderBy]}-${last.id}`, hasMore: found.length > limit };
+  return {
+    rows,
+    cursor: last === undefined ? cursor : `${last[orderBy]}-${last.id}`,
+    hasMore: found.length > limit,
+    archivedBefore,
+  };
 }

@@ -1,41 +1,57 @@
 import { CodedError, serviceErrors } from '@sluice/kit';
-import type { FastifyInstance, FastifyRequest, RouteShorthandOptions } from 'fastify';
+import { accountOf, errors, orderResponse } from '@sluice/order-book/api';
+import type { FastifyInstance, FastifyReply, FastifyRequest, RouteShorthandOptions } from 'fastify';
 import * as Type from 'typebox';
-import { accountOf } from '../../../order-book/api/rest/request.ts';
-import { orderResponse } from '../../../order-book/api/rest/responses.ts';
-import { errors } from '../../../order-book/errors.ts';
 import { historyErrors } from '../../errors.ts';
 import { INTERVALS, type Interval, readCandles, readTicker } from '../../store/candles.ts';
-import { listGaps } from '../../store/gaps.ts';
+import { readAllCandles } from '../../store/empty-candles.ts';
+import { findClosedOrder, IS_CLOSED, nativeOrder } from '../../store/orders.ts';
 import type { Condition } from '../../store/pages.ts';
+import { readPositions } from '../../store/positions.ts';
 import { storedAccount } from '../../store/schema.ts';
 import { findSymbol } from '../../store/symbols.ts';
-import { type RouteContext, requireAccounts } from '../context.ts';
+import type { RouteContext } from '../context.ts';
+import { freshnessOf, type Snapshot } from '../freshness.ts';
+import { checkBoundary } from '../listing.ts';
 import { type PageQuery, pageFields, pageParameters, rangeOf, rangeParameters, readNativePage } from './paging.ts';
 import * as views from './views.ts';
 
 const symbol = Type.String({ maxLength: 256, description: 'The name of the symbol, such as BTC-EUR.' });
-const accountParameters = {
-  ...pageParameters,
-  symbol: Type.Optional(symbol),
-  orderId: Type.Optional(
-    Type.String({ pattern: '^[1-9]\\d{0,15}$', description: 'Return only the results for this order.' }),
-  ),
-};
+const orderId = Type.String({ pattern: '^[1-9]\\d{0,15}$', description: 'Return only the results for this order.' });
+const accountParameters = { ...pageParameters, symbol: Type.Optional(symbol), orderId: Type.Optional(orderId) };
 
 interface AccountRoute {
   readonly Querystring: PageQuery & { readonly symbol?: string; readonly orderId?: string; readonly status?: string };
 }
 
 interface MarketRoute {
-  readonly Querystring: PageQuery & { readonly symbol: string; readonly interval: Interval };
+  readonly Querystring: PageQuery & {
+    readonly symbol: string;
+    readonly interval: Interval;
+    readonly includeEmpty?: boolean;
+  };
 }
 
 function route(summary: string, parameters: Type.TProperties, response: Type.TProperties): RouteShorthandOptions {
-  const { unavailable, noAccounts } = historyErrors;
+  const { unavailable, noAccounts, behind, archived } = historyErrors;
   return {
-    schema: { summary, querystring: Type.Object(parameters), response: { 200: Type.Object(response) } },
-    config: { errors: [unavailable, noAccounts, errors.unknownSymbol, errors.invalidAccount, errors.rateLimited] },
+    schema: {
+      summary,
+      querystring: Type.Object(parameters),
+      response: { 200: Type.Object({ ...response, ...views.freshnessFields }) },
+    },
+    config: {
+      errors: [
+        unavailable,
+        noAccounts,
+        behind,
+        archived,
+        errors.orderNotFound,
+        errors.unknownSymbol,
+        errors.invalidAccount,
+        errors.rateLimited,
+      ],
+    },
     preValidation: async ({ query }) => {
       const unknown = Object.keys(query ?? {}).find((name) => !Object.hasOwn(parameters, name));
       if (unknown === undefined) return;
@@ -45,63 +61,96 @@ function route(summary: string, parameters: Type.TProperties, response: Type.TPr
   };
 }
 
-export function addAccountRoutes(app: FastifyInstance, { database, positions, secured }: RouteContext): void {
-  const { query } = database;
-  async function conditionsOf(request: FastifyRequest<AccountRoute>): Promise<Condition<'fills' | 'orders'>[]> {
+export function addAccountRoutes(app: FastifyInstance, { database: { query }, snapshot, secured }: RouteContext): void {
+  async function listingOf(
+    request: FastifyRequest<AccountRoute>,
+    reply: FastifyReply,
+  ): Promise<Snapshot & { where: Condition<'fills' | 'orders'>[] }> {
     const { symbol, orderId } = request.query;
     const account = storedAccount(accountOf(request, secured));
-    await requireAccounts(database);
+    const taken = await snapshot(request, reply, 'account');
     if (symbol !== undefined) await findSymbol(query, symbol);
-    return [
-      ['account', '=', account],
-      ['symbol', '=', symbol],
-      ['order_id', '=', orderId],
-    ];
+    return {
+      ...taken,
+      where: [
+        ['account', '=', account],
+        ['symbol', '=', symbol],
+        ['order_id', '=', orderId],
+      ],
+    };
   }
 
   app.get<AccountRoute>(
     '/v1/history/fills',
     route("List the account's fills", accountParameters, { fills: Type.Array(views.fillSchema), ...pageFields }),
-    async (request) => {
-      const where = await conditionsOf(request);
+    async (request, reply) => {
+      const { freshness, ...listing } = await listingOf(request, reply);
       const orderBy = request.query.symbol === undefined ? 'id' : 'sequence';
-      const { rows, ...page } = await readNativePage<'fills'>(query, { table: 'fills', where, orderBy }, request.query);
-      return { fills: rows.map(views.fillView), ...page };
+      const { rows, ...page } = await readNativePage<'fills'>(
+        query,
+        { ...listing, reply, table: 'fills', orderBy },
+        request.query,
+      );
+      return { fills: rows.map(views.fillView), ...page, ...freshness };
     },
   );
 
-  const status = Type.Optional(
+  const statusParameter = Type.Optional(
     Type.Enum(['filled', 'cancelled', 'rejected'], { description: 'Return only orders with this status.' }),
   );
   app.get<AccountRoute>(
     '/v1/history/orders',
     route(
       "List the account's closed orders by closing time",
-      { ...accountParameters, status },
+      { ...accountParameters, status: statusParameter },
       { orders: Type.Array(orderResponse), ...pageFields },
     ),
-    async (request) => {
-      const where: Condition<'orders'>[] = [...(await conditionsOf(request)), ['status', '=', request.query.status]];
-      const { rows, ...page } = await readNativePage(query, { table: 'orders', where, orderBy: 'id' }, request.query);
-      return { orders: rows.map(({ native }) => JSON.parse(native)), ...page };
+    async (request, reply) => {
+      const { freshness, status, where } = await listingOf(request, reply);
+      const { rows, ...page } = await readNativePage<'orders'>(
+        query,
+        {
+          status,
+          reply,
+          table: 'orders',
+          where: [...where, ['status', '=', request.query.status]],
+          filter: IS_CLOSED,
+          orderBy: 'id',
+        },
+        request.query,
+      );
+      return { orders: rows.map(nativeOrder), ...page, ...freshness };
     },
   );
 
-  const complete = Type.Boolean({ description: 'False if the history lacks commands, and therefore possibly fills.' });
+  const { schema, ...single } = route('Get a closed order of the account', {}, {});
+  app.get<{ Params: { id: string } }>(
+    '/v1/history/orders/:id',
+    { ...single, schema: { ...schema, params: Type.Object({ id: orderId }), response: { 200: orderResponse } } },
+    async (request, reply) => {
+      const account = storedAccount(accountOf(request, secured));
+      checkBoundary(reply, (await snapshot(request, reply, 'account')).status.archived.orders);
+      const order = await findClosedOrder(query, account, 'order_id', request.params.id);
+      if (order !== undefined) return nativeOrder(order);
+      throw new CodedError(
+        errors.orderNotFound,
+        `The account has no closed order ${request.params.id} in the trade history.`,
+      );
+    },
+  );
+
   app.get(
     '/v1/history/positions',
-    route("List the account's positions", {}, { positions: Type.Array(views.positionSchema), complete }),
-    async (request) => {
+    route("List the account's positions", {}, { positions: Type.Array(views.positionSchema) }),
+    async (request, reply) => {
       const account = storedAccount(accountOf(request, secured));
-      const found = await positions(await requireAccounts(database), account);
-      const gaps = await listGaps(query);
-      return { positions: found.map(views.positionView), complete: gaps.every(({ kind }) => kind !== 'commands') };
+      const { freshness } = await snapshot(request, reply, 'account');
+      return { positions: (await readPositions(query, account)).map(views.positionView), ...freshness };
     },
   );
 }
 
-export function addMarketRoutes(app: FastifyInstance, { database, clock }: RouteContext): void {
-  const { query } = database;
+export function addMarketRoutes(app: FastifyInstance, { database: { query }, snapshot, clock }: RouteContext): void {
   app.get<MarketRoute>(
     '/v1/history/trades',
     route(
@@ -109,40 +158,55 @@ export function addMarketRoutes(app: FastifyInstance, { database, clock }: Route
       { symbol, ...pageParameters },
       { trades: Type.Array(views.tradeSchema), ...pageFields },
     ),
-    async (request) => {
-      const where: Condition<'trades'>[] = [['symbol', '=', await findSymbol(query, request.query.symbol)]];
+    async (request, reply) => {
+      const { status, freshness } = await snapshot(request, reply, 'market');
+      const where: Condition<'trades'>[] = [['symbol', '=', (await findSymbol(query, request.query.symbol)).name]];
       const { rows, ...page } = await readNativePage(
         query,
-        { table: 'trades', where, orderBy: 'sequence' },
+        { status, reply, table: 'trades', where, orderBy: 'sequence' },
         request.query,
       );
-      return { trades: rows.map(views.tradeView), ...page };
+      return { trades: rows.map(views.tradeView), ...page, ...freshness };
     },
   );
 
   const interval = Type.Enum([...INTERVALS], { description: 'The length of a candle.' });
+  const includeEmpty = Type.Optional(Type.Boolean({ description: 'Also return candles for periods without trades.' }));
   app.get<MarketRoute>(
     '/v1/history/candles',
     route(
       'List candles, oldest first',
-      { symbol, interval, ...rangeParameters },
+      { symbol, interval, includeEmpty, ...rangeParameters },
       { candles: Type.Array(views.candleSchema) },
     ),
-    async (request) => {
+    async (request, reply) => {
+      const { status, freshness } = await snapshot(request, reply, 'market');
       await findSymbol(query, request.query.symbol);
-      const candles = await readCandles(query, { ...request.query, ...rangeOf(request.query) });
-      return { candles: candles.map(views.candleView) };
+      const wanted = { ...request.query, ...rangeOf(request.query) };
+      const candles = await (wanted.includeEmpty
+        ? readAllCandles(query, wanted, status.tradesAsOfMs)
+        : readCandles(query, wanted));
+      return { candles: candles.map(views.candleView), ...freshness };
     },
   );
 
   app.get<MarketRoute>(
     '/v1/history/ticker',
     route('Summarize the last 24 hours', { symbol }, views.tickerSchema.properties),
-    async (request) =>
-      views.tickerView(await readTicker(query, await findSymbol(query, request.query.symbol), clock.now())),
+    async (request, reply) => {
+      const { freshness } = await snapshot(request, reply, 'market');
+      const { name } = await findSymbol(query, request.query.symbol);
+      return { ...views.tickerView(await readTicker(query, name, clock.now())), ...freshness };
+    },
   );
 
-  app.get('/v1/history/status', route('Get the progress of the history', {}, views.statusSchema.properties), async () =>
-    views.statusView(await database.state(), await listGaps(query)),
+  app.get(
+    '/v1/history/status',
+    route('Get the progress of the history', {}, views.statusSchema.properties),
+    async (request, reply) => {
+      const { status, freshness } = await snapshot(request, reply, 'market');
+      const overall = status.sequence === undefined ? freshness : freshnessOf(status, 'account', clock.now());
+      return { ...views.statusView(status), ...overall };
+    },
   );
 }

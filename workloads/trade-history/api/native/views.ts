@@ -1,12 +1,23 @@
 import * as Type from 'typebox';
-import type { Position } from '../../positions/position.ts';
 import type { Summary, Ticker } from '../../store/candles.ts';
 import { multiply, subtract } from '../../store/decimal.ts';
-import type { Gap } from '../../store/gaps.ts';
-import { type FillRow, type State, type TradeRow, tradeOfFill } from '../../store/schema.ts';
+import type { Position } from '../../store/positions.ts';
+import { type FillRow, type TradeRow, tradeOfFill } from '../../store/schema.ts';
+import type { Status } from '../../store/status.ts';
 
 const text = (description: string): Type.TString => Type.String({ description });
 const timeOf = (ms: number): string => new Date(ms).toISOString();
+
+/** The fields of every response. */
+export const freshnessFields = {
+  asOf: Type.Object({
+    sequence: text('The response reflects at least the commands up to this sequence number.'),
+    timeline: text('The sequence number of the last restore in place, or 0.'),
+    time: text('The response reflects every command that the order book had acknowledged by this time.'),
+  }),
+  complete: Type.Boolean({ description: 'False if the history has a gap, has stopped or has fallen behind.' }),
+  stopped: Type.Optional(text('The code of the error that has stopped the history.')),
+};
 
 const execution = {
   number: text('The trade number, which counts across all symbols.'),
@@ -107,7 +118,7 @@ export const statusSchema = Type.Object({
   id: text('The ID of this history, which is also its directory in the archive.'),
   lastTrade: text('The number of the last trade in the trades, candles and tickers.'),
   lastAccountTrade: text('The number of the last trade in the fills and positions.'),
-  lastCommand: text('The sequence number of the last command that was read from the backups.'),
+  lastCommand: text('The sequence number of the last command whose events are stored.'),
   gaps: Type.Array(
     Type.Object({
       kind: text('trades or commands.'),
@@ -116,14 +127,29 @@ export const statusSchema = Type.Object({
     }),
     { description: 'The gaps that an administrator has accepted.' },
   ),
+  restores: Type.Array(
+    Type.Object({
+      sequence: text('The sequence number of the restore.'),
+      toSequence: text('The command that it went back to.'),
+    }),
+    { description: 'The restores in place that the history has followed.' },
+  ),
 });
 
-export function statusView(state: State, gaps: readonly Gap[]): Type.Static<typeof statusSchema> {
+export function statusView({
+  id,
+  last,
+  lastFillTrade,
+  sequence,
+  gaps,
+  restores,
+}: Status): Type.Static<typeof statusSchema> {
   return {
-    id: state.id,
-    lastTrade: `${state.last_trade}`,
-    lastAccountTrade: `${state.last_fill_trade}`,
-    lastCommand: `${state.last_command ?? 0}`,
+    id,
+    lastTrade: `${last.trades}`,
+    lastAccountTrade: `${lastFillTrade}`,
+    lastCommand: `${sequence ?? 0}`,
+    restores: restores.map((one) => ({ sequence: `${one.sequence}`, toSequence: `${one.toSequence}` })),
     gaps: gaps.map(({ kind, first, last }) => ({ kind, first: `${first}`, last: `${last}` })),
   };
 }

@@ -1,0 +1,80 @@
+import { resolve } from 'node:path';
+import { backupVariables } from '@sluice/contract';
+import { integer, trueOrFalse, UsageError } from '@sluice/kit';
+import type { Command } from 'commander';
+import { option } from '../cli/options.ts';
+
+export interface BackupFlags {
+  backupTarget?: string;
+  backupName: string;
+  backupEndpoint?: string;
+  backupRegion?: string;
+  backupSecrets?: string;
+  backupEncrypted?: boolean;
+  backupRetentionDays: number;
+  logSocket?: string;
+}
+
+/** Where a standalone order book writes its backups, as plain data that can be passed to a worker thread. */
+export interface StandaloneLocation {
+  readonly target: string;
+  readonly namespace: string;
+  readonly book: string;
+  readonly endpoint: string | undefined;
+  readonly region: string | undefined;
+  readonly secrets: string | undefined;
+  readonly encrypted: boolean;
+  readonly retentionDays: number;
+}
+
+export function addBackupOptions(command: Command): Command {
+  const { target, book, endpoint, region, secrets, encrypted, retentionDays } = backupVariables;
+  return command
+    .addOption(
+      option('--backup-target <location>', 'continuously back up to a directory or s3://bucket/prefix', target),
+    )
+    .addOption(option('--backup-name <name>', 'the backups are stored under standalone/<name>', book).default('book'))
+    .addOption(option('--backup-endpoint <url>', 'URL of an S3-compatible store other than AWS', endpoint))
+    .addOption(option('--backup-region <name>', 'region of the bucket', region))
+    .addOption(
+      option(
+        '--backup-secrets <folder>',
+        'directory with access-key-id, secret-access-key and encryption-key',
+        secrets,
+      ),
+    )
+    .addOption(
+      option('--backup-encrypted [true|false]', 'encrypt with the file encryption-key in --backup-secrets', encrypted)
+        .preset('true')
+        .argParser(trueOrFalse),
+    )
+    .addOption(
+      option('--backup-retention-days <days>', 'length of the recovery window, in days', retentionDays)
+        .default(30)
+        .argParser(integer(1, 3_650)),
+    );
+}
+
+/** Returns undefined without `--backup-target`. Throws UsageError. */
+export function backupFromOptions(flags: BackupFlags): StandaloneLocation | undefined {
+  const { backupTarget: target, backupName: book, backupSecrets: secrets, backupEncrypted: encrypted = false } = flags;
+  if (target === undefined) return undefined;
+  if (flags.logSocket !== undefined)
+    throw new UsageError('--backup-target is for a standalone order book: use spec.backup for a replicated one');
+  if (target.includes('://') && !/^s3:\/\/[^/]/.test(target))
+    throw new UsageError(`--backup-target ${target} is neither a directory nor s3://bucket/prefix`);
+  if (!/^[a-z0-9][a-z0-9.-]{0,62}$/.test(book))
+    throw new UsageError('--backup-name must have 1 to 63 lower-case letters, digits, "." and "-"');
+  if ((encrypted || target.includes('://')) && secrets === undefined)
+    throw new UsageError('--backup-secrets is required for S3 and for --backup-encrypted');
+  return {
+    target: target.includes('://') ? target : resolve(target),
+    namespace: 'standalone',
+    book,
+    endpoint: flags.backupEndpoint,
+    region: flags.backupRegion,
+    secrets,
+    encrypted,
+    retentionDays: flags.backupRetentionDays,
+  };
+}

@@ -1,0 +1,40 @@
+import { padAmount } from '../api/binance/amount.ts';
+import { binanceName } from '../api/binance/symbols.ts';
+import { modeOf, statusOf, typeOf } from '../api/binance/views.ts';
+import { REASONS } from '../api/rest/views.ts';
+import type { OrderStatus } from '../exchange/record.ts';
+import type { OrderType } from '../exchange/terms.ts';
+import { Reason } from '../matching/reports.ts';
+import type { EventOrder } from '../publishing/events/account-event.ts';
+
+const REASON_NUMBERS = new Map(Array.from(REASONS, ([number, name]) => [name, number]));
+
+/** Returns the order of an account event as `GET /api/v3/order` would have. */
+export function binanceOrderOf(order: EventOrder): object {
+  const { price, stopPrice, quantity, filled, pairId } = order;
+  const [status, reason] = [order.status as OrderStatus, REASON_NUMBERS.get(order.reason ?? '') ?? 0];
+  const isExpired = pairId !== undefined && reason === Reason.byPartner && order.cancelledWithPair !== true;
+  const zeroLike = (amount = '0'): string => padAmount(amount.replace(/^\d+/, '0').replaceAll(/\d/g, '0'));
+  return {
+    symbol: binanceName(order.symbol),
+    orderId: Number(order.id),
+    orderListId: Number(pairId ?? -1),
+    clientOrderId: order.clientOrderId ?? '',
+    price: price === undefined ? zeroLike(stopPrice) : padAmount(price),
+    origQty: padAmount(quantity),
+    executedQty: padAmount(filled),
+    cummulativeQuoteQty: order.filledValue ?? '-1',
+    status: isExpired ? 'EXPIRED' : statusOf({ status, reason, filled: Number(filled) }),
+    timeInForce: order.timeInForce === 'GTD' ? 'GTC' : order.timeInForce,
+    type: typeOf({ type: order.type as OrderType, postOnly: order.postOnly }, stopPrice !== undefined),
+    side: order.side.toUpperCase(),
+    ...(stopPrice !== undefined && { stopPrice: padAmount(stopPrice) }),
+    icebergQty: order.displayQuantity === undefined ? zeroLike(quantity) : padAmount(order.displayQuantity),
+    time: Date.parse(order.createdTime),
+    updateTime: Date.parse(order.updatedTime),
+    isWorking: status === 'open' && order.triggered !== false,
+    workingTime: Date.parse(order.createdTime),
+    origQuoteOrderQty: zeroLike(price ?? stopPrice),
+    selfTradePreventionMode: modeOf(order.selfTrade),
+  };
+}

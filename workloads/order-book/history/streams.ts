@@ -1,0 +1,19 @@
+// `@sluice/order-book/streams`: what a consumer of the published trades and account events needs.
+
+export { BROKER_TIMEOUT_MS, type BrokerAccess } from '../publishing/broker.ts';
+export { brokerKind, brokerUrlProblem, findPlaintextBroker } from '../publishing/broker-url.ts';
+export {
+  type AccountEvent,
+  type EventBatch,
+  type EventFill,
+  type EventOrder,
+  fingerprintOf,
+  isBefore,
+  type Position,
+  parseBatch,
+  parsePosition,
+  positionOf,
+} from '../publishing/events/account-event.ts';
+export { connectionOptions as natsOptions } from '../publishing/jetstream.ts';
+export { clientOptions as redisOptions } from '../publishing/redis.ts';
+export { type PublishedTrade, parseTrade } from '../publishing/trade-message.ts';

@@ -1,0 +1,177 @@
+import { ByteWriter } from '../../exchange/bytes.ts';
+import { writeExtraTerms } from '../../exchange/command.ts';
+import type { Exchange } from '../../exchange/exchange.ts';
+import type { ExchangeListener, OrderChange } from '../../exchange/listener.ts';
+import type { Market } from '../../exchange/market.ts';
+import {
+  ACCOUNT,
+  CLIENT_HIGH,
+  CLIENT_LOW,
+  CREATED,
+  FILLED,
+  HAS_EXTRA,
+  HAS_TEXT,
+  OPEN,
+  PRICE,
+  QUANTITY,
+  STATE,
+  TERMS_MASK,
+  UPDATED,
+} from '../../exchange/storage/order-table.ts';
+import { SELF_TRADE_SHIFT } from '../../exchange/terms.ts';
+import type { Trade } from '../../exchange/trade.ts';
+import { AUCTION_TRADE } from '../../matching/auction.ts';
+import { Reason } from '../../matching/reports.ts';
+import { tradesOf } from '../outbox.ts';
+import { EVENT_TYPES, LIQUIDITIES, type Position } from './account-event.ts';
+import { type Chunk, RecordFlag } from './chunk.ts';
+
+/** A chunk ends when it reaches this size, even within a command. It then holds about 1,000 events. */
+const CHUNK_BYTES = 64 << 10;
+
+const [ACCEPTED, AMENDED, TRIGGERED, FILL, CLOSED] = [...EVENT_TYPES.keys()] as [0, 1, 2, 3, 4];
+const [MAKER, TAKER, AUCTION] = [...LIQUIDITIES.keys()] as [0, 1, 2];
+const TYPES: Readonly<Record<Exclude<OrderChange, 'rested'>, number>> = {
+  accepted: ACCEPTED,
+  replaced: AMENDED,
+  reduced: AMENDED,
+  triggered: TRIGGERED,
+  traded: FILL,
+  cancelled: CLOSED,
+  rejected: CLOSED,
+};
+
+/**
+ * Encodes the account events of an exchange, from its current state on. The events depend only on the commands, so
+ * every member and every replay produces the same ones. It holds at most one chunk in memory.
+ */
+export class EventRecorder implements ExchangeListener {
+  private readonly exchange: Exchange;
+  private readonly onChunk: (chunk: Chunk) => void;
+  private readonly writer = new ByteWriter(2 * CHUNK_BYTES);
+  private readonly accounts = new Map<string, number>();
+  private after: Position;
+  /** The command that is being recorded, and the number of its events so far. */
+  private sequence = 0;
+  private index = 0;
+  private tradeNumber: number;
+  private lastTrade: Trade | undefined;
+
+  /** The records that `onChunk` receives are valid only during the call. It must not throw. */
+  constructor(exchange: Exchange, onChunk: (chunk: Chunk) => void) {
+    this.exchange = exchange;
+    this.onChunk = onChunk;
+    this.after = { sequence: exchange.sequence, index: 0 };
+    this.tradeNumber = tradesOf(exchange);
+  }
+
+  /** Ends the chunk after the last applied command. Call it only between commands. */
+  flush(): void {
+    const { sequence } = this.exchange;
+    if (sequence > this.after.sequence) this.cut({ sequence, index: 0 });
+  }
+
+  trade(_market: Market, trade: Trade): void {
+    this.tradeNumber++;
+    this.lastTrade = trade;
+  }
+
+  orderAt(market: Market, slot: number, change: OrderChange): void {
+    if (change === 'rested') return;
+    const { writer } = this;
+    const { sequence, orders } = this.exchange;
+    if (sequence !== this.sequence) this.index = 0;
+    this.sequence = sequence;
+    if (writer.size >= CHUNK_BYTES) this.cut({ sequence: sequence - 1, index: this.index });
+    const type = TYPES[change];
+    const traded = orders.table.words[slot + FILLED] === 0 ? undefined : orders.table.tradedOf(slot);
+    const flags = this.flagsOf(market, slot) | (traded === undefined ? 0 : RecordFlag.traded);
+    writer.u8(type);
+    writer.u8(flags);
+    writer.u53(sequence);
+    this.writeAccount(orders.accounts.name(orders.table.words[slot + ACCOUNT] as number));
+    writer.u16(market.number);
+    this.writeOrder(slot, flags);
+    if (traded !== undefined) writer.u64(traded);
+    if (type === FILL) this.writeFill(orders.idOf(slot));
+    this.index += type !== CLOSED && orders.table.statusOf(slot) !== OPEN ? 2 : 1;
+  }
+
+  private cut(through: Position): void {
+    this.onChunk({ after: this.after, through, records: this.writer.written() });
+    this.after = through;
+    this.writer.rewind();
+    this.accounts.clear();
+  }
+
+  private flagsOf(market: Market, slot: number): number {
+    const { words } = this.exchange.orders.table;
+    const state = words[slot + STATE] as number;
+    let flags = (state & HAS_TEXT) === 0 ? 0 : RecordFlag.textId;
+    if (((words[slot + CLIENT_LOW] as number) | (words[slot + CLIENT_HIGH] as number)) !== 0)
+      flags |= RecordFlag.numericId;
+    if ((state & HAS_EXTRA) === 0 && (state & TERMS_MASK) >> SELF_TRADE_SHIFT === 0) return flags;
+    return flags | RecordFlag.extra | (market.book.isWaiting(slot) ? RecordFlag.waiting : 0) | this.pairFlagsOf(slot);
+  }
+
+  private pairFlagsOf(slot: number): number {
+    const { orders, sequence } = this.exchange;
+    const { table } = orders;
+    const [id, { stopPrice, linkedTo }] = [orders.idOf(slot), orders.extraOf(slot)];
+    const isLimit = linkedTo > 0 && linkedTo === id - 1;
+    const other = table.find(isLimit ? id - 1 : id + 1);
+    if (other === 0 || !(isLimit || (stopPrice > 0 && orders.extraOf(other).linkedTo === id))) {
+      // The stop order of a pair is accepted before the limit order exists.
+      const isFirstOfPair = this.exchange.isPlacingPair && id === sequence - 1 && table.statusOf(slot) === OPEN;
+      return isFirstOfPair ? RecordFlag.pairStop : 0;
+    }
+    const reason = table.reasonOf(other);
+    const isWithPair =
+      table.reasonOf(slot) === Reason.byPartner &&
+      (reason === Reason.byRequest || reason === Reason.killed) &&
+      table.words[other + FILLED] === 0;
+    return (isLimit ? 0 : RecordFlag.pairStop) | (isWithPair ? RecordFlag.cancelledWithPair : 0);
+  }
+
+  private writeAccount(name: string): void {
+    const known = this.accounts.get(name);
+    this.writer.u16(known ?? this.accounts.size);
+    if (known !== undefined) return;
+    this.accounts.set(name, this.accounts.size);
+    this.writer.text(name);
+  }
+
+  private writeOrder(slot: number, flags: number): void {
+    const { writer } = this;
+    const { orders } = this.exchange;
+    const { table } = orders;
+    const { words, doubles } = table;
+    writer.u53(table.idOf(slot));
+    writer.u8((words[slot + STATE] as number) & TERMS_MASK);
+    writer.u8(table.statusOf(slot));
+    writer.u8(table.reasonOf(slot));
+    writer.u32(words[slot + PRICE] as number);
+    writer.u32(words[slot + QUANTITY] as number);
+    writer.u32(words[slot + FILLED] as number);
+    writer.u53(doubles[(slot + CREATED) >> 1] as number);
+    writer.u53(doubles[(slot + UPDATED) >> 1] as number);
+    if ((flags & RecordFlag.textId) !== 0) writer.text(orders.clientIds.text(slot));
+    if ((flags & RecordFlag.numericId) !== 0) {
+      writer.u32(words[slot + CLIENT_LOW] as number);
+      writer.u32(words[slot + CLIENT_HIGH] as number);
+    }
+    if ((flags & RecordFlag.extra) !== 0) writeExtraTerms(writer, orders.extraOf(slot));
+  }
+
+  /** The exchange reports a trade directly before the changes to its two orders. */
+  private writeFill(orderId: number): void {
+    const { writer } = this;
+    const { sequence, makerId, takerId, price, quantity, takerSide } = this.lastTrade as Trade;
+    writer.u53(this.tradeNumber);
+    writer.u53(sequence);
+    writer.u53(orderId === makerId ? takerId : makerId);
+    writer.u32(price);
+    writer.u32(quantity);
+    writer.u8(takerSide === AUCTION_TRADE ? AUCTION : orderId === makerId ? MAKER : TAKER);
+  }
+}

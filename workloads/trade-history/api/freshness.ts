@@ -1,0 +1,80 @@
+import { CodedError } from '@sluice/kit';
+import { minSequenceOf, SEQUENCE_HEADER } from '@sluice/order-book/api';
+import { type Clock, pause } from '@sluice/runtime/clock';
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { historyErrors } from '../errors.ts';
+import type { Database } from '../store/database.ts';
+import { readStatus, type Status } from '../store/status.ts';
+
+/** Account data comes only from account events. Market data can also come from the trade stream. */
+export type Scope = 'account' | 'market';
+
+/** How far a response can be trusted. */
+export interface Freshness {
+  readonly asOf: { readonly sequence: string; readonly timeline: string; readonly time: string };
+  readonly complete: boolean;
+  readonly stopped: string | undefined;
+}
+
+export interface Snapshot {
+  readonly status: Status;
+  readonly freshness: Freshness;
+}
+
+/** Reads the status that a request's queries must follow, and reports it in the response headers. */
+export type TakeSnapshot = (request: FastifyRequest, reply: FastifyReply, scope: Scope) => Promise<Snapshot>;
+
+const WAIT_MS = 5_000;
+const POLL_MS = 15;
+
+export function freshnessOf(status: Status, scope: Scope, nowMs: number): Freshness {
+  const timeMs = scope === 'account' ? status.asOfMs : status.tradesAsOfMs;
+  const hasGap = status.gaps.some(({ kind }) => kind === (scope === 'account' ? 'commands' : 'trades'));
+  const stopped = status.stops[0]?.code;
+  const timeline = `${status.restores.at(-1)?.sequence ?? 0}`;
+  return {
+    asOf: { sequence: `${status.sequence ?? 0}`, timeline, time: new Date(timeMs).toISOString() },
+    complete: !hasGap && stopped === undefined && nowMs - timeMs <= status.maxLagMs,
+    stopped,
+  };
+}
+
+/**
+ * The function rejects with SLUICE_HISTORY_NO_ACCOUNTS, where an empty response would claim that the account has never
+ * traded, and with SLUICE_HISTORY_BEHIND.
+ */
+export function createSnapshots({ query }: Database, clock: Clock): TakeSnapshot {
+  // All waiting requests share one query.
+  let poll: Promise<Status> | undefined;
+  const nextStatus = (): Promise<Status> => {
+    poll ??= pause(clock, POLL_MS)
+      .then(() => readStatus(query))
+      .finally(() => {
+        poll = undefined;
+      });
+    return poll;
+  };
+  // After a data loss the book issues sequence numbers again, so those of a stalled history prove nothing.
+  const hasReached = ({ sequence = -1, asOfMs, maxLagMs, stops }: Status, least: number): boolean =>
+    sequence >= least && stops.length === 0 && clock.now() - asOfMs <= maxLagMs;
+
+  return async (request, reply, scope) => {
+    const [least, deadline] = [minSequenceOf(request), clock.monotonic() + WAIT_MS];
+    let status = await readStatus(query);
+    while (
+      least !== undefined &&
+      !hasReached(status, least) &&
+      status.stops.length === 0 &&
+      clock.monotonic() < deadline
+    )
+      status = await nextStatus();
+    const freshness = freshnessOf(status, scope, clock.now());
+    const { asOf, complete, stopped } = freshness;
+    reply.headers({ [SEQUENCE_HEADER]: asOf.sequence, 'sluice-as-of': asOf.time, 'sluice-complete': `${complete}` });
+    if (stopped !== undefined) reply.header('sluice-stopped', stopped);
+    if (scope === 'account' && status.sequence === undefined) throw new CodedError(historyErrors.noAccounts);
+    if (least === undefined || hasReached(status, least)) return { status, freshness };
+    const message = `The request requires command ${least}, but the history ${stopped === undefined ? 'is' : `has stopped with ${stopped}`} at command ${asOf.sequence} as of ${asOf.time}.`;
+    throw new CodedError(historyErrors.behind, message);
+  };
+}

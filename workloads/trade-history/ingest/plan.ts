@@ -1,0 +1,113 @@
+import { CodedError } from '@sluice/kit';
+import {
+  type AccountEvent,
+  type EventBatch,
+  fingerprintOf,
+  isBefore,
+  type Position,
+  parsePosition,
+  positionOf,
+} from '@sluice/order-book/streams';
+import { historyErrors } from '../errors.ts';
+import type { Gap } from '../store/gaps.ts';
+import type { State } from '../store/schema.ts';
+import { ancestryOf, skipUndone } from './timelines.ts';
+
+/** The part of the state that account events advance. It is the same in every shard at the same position. */
+export type Progress = Pick<
+  State,
+  'last_command' | 'last_index' | 'last_event' | 'last_fill_trade' | 'skipped' | 'as_of_ms' | 'restores'
+>;
+
+export interface BatchPlan {
+  /** The events to store. */
+  readonly events: readonly AccountEvent[];
+  /** The commands that are missing before them. */
+  readonly gap: Gap | undefined;
+  readonly progress: Progress;
+}
+
+/** How far the clocks of an order book's members may differ. */
+const CLOCK_SKEW_MS = 5_000;
+
+export function cursorOf({ last_command, last_index }: Progress): Position {
+  return { sequence: last_command ?? 0, index: last_index };
+}
+
+/**
+ * Decides what a batch adds to a history. Any number of sources can deliver the same events, in batches of any size.
+ * The batch's restore must be known. Throws SLUICE_HISTORY_DIFFERS if the batch contradicts the history.
+ */
+export function planBatch(before: Progress, batch: EventBatch): BatchPlan {
+  const ancestry = ancestryOf(before.restores);
+  const [after, through] = [parsePosition(batch.after), parsePosition(batch.through)];
+  const isValid = (position: Position): boolean => skipUndone(ancestry, position) === position;
+  const valid = isValid(through) ? batch.events : batch.events.filter((event) => isValid(positionOf(event)));
+  const cursor = skipUndone(ancestry, cursorOf(before));
+  const events = isBefore(after, cursor) ? valid.filter((event) => !isBefore(positionOf(event), cursor)) : valid;
+  const isVerified = verify(before, batch, valid.slice(0, valid.length - events.length), isValid(through));
+
+  // Undone commands are no gap, but a source that starts among them has skipped the valid ones before them.
+  const start = isValid(after) ? after : skipUndone(ancestry, after);
+  const missing = {
+    kind: 'commands',
+    first: cursor.sequence + 1,
+    last: start.sequence + Math.sign(start.index),
+  } as const;
+  const gap = isBefore(cursor, start) ? missing : undefined;
+  let { skipped, last_fill_trade } = before;
+  if (cursor.sequence !== cursorOf(before).sequence) skipped ??= 'undone';
+  if (gap !== undefined) skipped = 'missing';
+  for (const event of events) {
+    if (event.fill === undefined) continue;
+    const number = Number(event.fill.tradeNumber);
+    if (number <= last_fill_trade || (number > last_fill_trade + 1 && skipped === null))
+      throw differs(`it continues with trade ${number} after the history's trade ${last_fill_trade}`);
+    last_fill_trade = isSecondFill(event) ? number : number - 1;
+    skipped = null;
+  }
+  const end = isBefore(cursor, through) ? through : cursor;
+  const last = events.at(-1);
+  const stored = last && { ...positionOf(last), timeMs: Date.parse(last.time), fingerprint: fingerprintOf(last) };
+  const progress: Progress = {
+    restores: before.restores,
+    last_command: skipUndone(ancestry, end).sequence,
+    last_index: skipUndone(ancestry, end).index,
+    last_event: stored ?? (gap === undefined ? before.last_event : null),
+    last_fill_trade,
+    skipped: isValid(end) ? skipped : (skipped ?? 'undone'),
+    as_of_ms: isVerified ? Math.max(before.as_of_ms, Date.parse(batch.time)) : before.as_of_ms,
+  };
+  return { events, gap, progress };
+}
+
+/** A trade's second fill is the taker's, or in an auction the seller's. */
+export function isSecondFill({ fill, order }: AccountEvent): boolean {
+  return fill?.liquidity === 'auction' ? order.side === 'sell' : fill?.liquidity === 'taker';
+}
+
+/**
+ * Compares the batch with the last stored event. `repeated` are its events before the history's position. Returns false
+ * if the source has not reached that event yet.
+ */
+function verify(before: Progress, batch: EventBatch, repeated: readonly AccountEvent[], isValid: boolean): boolean {
+  const { last_event: stored } = before;
+  if (stored === null) return true;
+  const [after, through] = [parsePosition(batch.after), parsePosition(batch.through)];
+  if (!isBefore(stored, through)) {
+    if (Date.parse(batch.time) <= stored.timeMs + CLOCK_SKEW_MS) return false;
+    throw differs(
+      `it was at command ${through.sequence} at ${batch.time}, after the history had seen command ${stored.sequence + 1}`,
+    );
+  }
+  const last = repeated.at(-1);
+  const isIdle = batch.events.length === 0 && isValid && !isBefore(cursorOf(before), through);
+  const delivered = last && fingerprintOf(last);
+  const claimed = isBefore(stored, after) ? (delivered ?? (isIdle ? batch.lastEvent : undefined)) : (delivered ?? '');
+  if (stored.fingerprint === undefined || claimed === undefined || claimed === stored.fingerprint) return true;
+  throw differs(`it has other events at or before command ${cursorOf(before).sequence}`);
+}
+
+function differs(reason: string): CodedError {
+  return new CodedError(historyErrors.differs, `The source contradicts the history: ${reason}.`);
+}

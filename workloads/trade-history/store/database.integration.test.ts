@@ -1,0 +1,22 @@
+import { expect, onTestFinished, test } from 'vitest';
+import { useHistories } from '../testing/history-rig.ts';
+
+const newHistory = useHistories();
+
+test('tables of a later version are refused', async () => {
+  const rig = await newHistory();
+  await rig.database.query('UPDATE history.state SET format = format + 1');
+  await expect(rig.ingest()).rejects.toMatchObject({ code: 'SLUICE_LATER_VERSION' });
+});
+
+test('a query that times out on a locked table is canceled on the server, behind PgBouncer', async () => {
+  const rig = await newHistory();
+  const reader = rig.connect(200);
+  onTestFinished(() => reader.close());
+  await rig.database.update(async (query) => {
+    await query('LOCK history.trades');
+    const reads = await Promise.allSettled(Array.from({ length: 8 }, () => reader.query('TABLE history.trades')));
+    expect(reads).toMatchObject(Array(8).fill({ reason: { code: 'SLUICE_HISTORY_UNAVAILABLE' } }));
+    expect(await query('SELECT FROM pg_locks WHERE NOT granted')).toEqual([]);
+  });
+});
