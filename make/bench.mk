@@ -41,7 +41,7 @@ bench-publish: $(READY) ## Measure publishing a backlog of 300,000 trades to NAT
 bench-restore: $(READY) ## Measure the time and peak memory of a restore [ORDERS=1000000]
 	@$(NODE) bench/order-book/restore.ts --orders $(or $(ORDERS),1000000)
 
-bench-history: $(READY) ## Measure history reads at two trade rates, and orders without the history [ROUNDS=3]
+bench-history: $(READY) ## Measure the history's latency and ingest rate, and the cost of account events [ROUNDS=3 ONLY=latency,reads,ingest,book]
 	@$(NODE) bench/trade-history/main.ts
 
 bench-counter: $(READY) ## Compare counter throughput over HTTP with Redis and PostgreSQL [ROUNDS=3]

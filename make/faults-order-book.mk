@@ -43,5 +43,5 @@ node-drill: $(READY) ## Watch healthy nodes under load, then throttle the leader
 dr-drill: $(READY) ## Lose a second kind cluster under load, promote its standby, and measure the RPO and RTO
 	@$(DRILL) $@
 
-history-drill: $(READY) ## Check the trade history against a client's ledger while its parts are killed [TRADES=200000 SEED=1]
+history-drill: $(READY) ## Check the trade history against a client's ledger through kills, a data loss and a restore [TRADES=200000 SEED=1]
 	@$(NODE) workloads/trade-history/testing/drill/main.ts --trades $(or $(TRADES),200000) --seed $(or $(SEED),1)

@@ -9,4 +9,4 @@ const figures = await runHttpLoad(JSON.parse(process.argv[2] ?? '') as HttpLoad,
     `GET /v1/history/${PATHS[sent++ % PATHS.length]} HTTP/1.1\r\nhost: history\r\nsluice-account: trader-${index}\r\n\r\n`,
   answered: () => undefined,
 }));
-process.stdout.write(JSON.stringify(figures), () => process.exit(0));
+process.stdout.write(`${JSON.stringify(figures)}\n`, () => process.exit(0));

@@ -4,6 +4,7 @@ import { certificateAlerts, certificateRecords } from './certificates.ts';
 import { controlPlaneAlerts } from './control-plane.ts';
 import { errorBudgetAlerts, errorBudgetRecords } from './error-budget.ts';
 import { exhaustionAlerts } from './exhaustion.ts';
+import { historyAlerts } from './history.ts';
 import { memberAlerts } from './members.ts';
 import { outageAlerts, outageRecords } from './outages.ts';
 import { publishingAlerts } from './publishing.ts';
@@ -23,6 +24,7 @@ export const alertGroups: readonly AlertGroup[] = [
       ...memberAlerts,
       ...backupAlerts,
       ...publishingAlerts,
+      ...historyAlerts,
       ...exhaustionAlerts,
       ...certificateAlerts,
       ...controlPlaneAlerts,

@@ -36,10 +36,11 @@ export const publishingAlerts: readonly Alert[] = [
     subject: 'OrderBook',
     summary: 'The broker is falling behind an order book.',
     // Only the leader publishes.
-    expr: `${acrossPods('max', `${publisherMetrics.lag.name} and ${orderBookMetrics.leads.name} == 1`)} > 10000`,
+    expr: `${acrossPods('max', `(${publisherMetrics.lag.name} > 10000 or ${publisherMetrics.eventsLag.name}) and ${orderBookMetrics.leads.name} == 1`)} > 10000`,
     for: '10m',
     runbook: {
-      symptom: 'More than 10,000 trades are waiting for the broker. New orders are rejected once the outbox is full.',
+      symptom:
+        'More than 10,000 trades, or the account events of as many commands, are waiting for the broker. New orders are rejected once the outbox is full.',
       diagnosis: [status, logs],
       remedy: [
         { id: 'broker', text: 'Check the disk, CPU and network latency of the broker' },

@@ -1,4 +1,5 @@
 import { resourceMetrics } from '../../../../operator/resource-metrics.ts';
+import { historyMetrics } from '../../../../workloads/trade-history/metrics.ts';
 import { type DashboardDefinition, lines, number, stacked } from './dashboard.ts';
 import { healthPanels, resourceVariables } from './parts.ts';
 import { orZero, queriesOf, state } from './promql.ts';
@@ -145,6 +146,37 @@ export const appDeploymentDashboard: DashboardDefinition = {
           'Number of open connections per pod, which shows how evenly they are balanced.',
           'count',
           [{ query: value(apps.openConnections, 'sum', { by: ['pod'] }), legend: '{{pod}}' }],
+        ),
+      ],
+    },
+    {
+      title: 'Trade history (applications that run sluice-history)',
+      panels: [
+        lines(
+          'History lag',
+          'Time since the history last had every command that its order book had acknowledged.',
+          's',
+          [
+            {
+              query: value(historyMetrics.lag, 'max', { by: ['namespace', 'name'] }),
+              legend: '{{namespace}}/{{name}}',
+            },
+          ],
+        ),
+        lines(
+          'History gaps and restores',
+          'Number of accepted gaps, and of restores in place that the history has followed.',
+          'count',
+          [
+            {
+              query: value(historyMetrics.gaps, 'max', { by: ['namespace', 'name'] }),
+              legend: '{{namespace}}/{{name}} gaps',
+            },
+            {
+              query: value(historyMetrics.restores, 'max', { by: ['namespace', 'name'] }),
+              legend: '{{namespace}}/{{name}} restores',
+            },
+          ],
         ),
       ],
     },

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { on } from 'node:events';
-import { readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parentPort, workerData } from 'node:worker_threads';
 import { systemClock as clock } from '@sluice/runtime/clock';
@@ -17,8 +17,11 @@ const log = createLogger('order-book-backup', logLevel);
 async function historyUid(): Promise<string> {
   const path = join(directory, HISTORY_FILE);
   const stored = await readFile(path, 'utf8').catch((error) => (error.code === 'ENOENT' ? '' : Promise.reject(error)));
-  const uid = stored.trim() || randomUUID();
-  if (stored.trim() === '') await writeFile(path, uid, { flush: true });
+  if (stored.trim() !== '') return stored.trim();
+  // Later, a missing directory means that a volume is not mounted. A failure here shows at the first listing.
+  if (location.target.startsWith('/')) await mkdir(location.target).catch(() => undefined);
+  const uid = randomUUID();
+  await writeFile(path, uid, { flush: true });
   return uid;
 }
 

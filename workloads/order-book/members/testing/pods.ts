@@ -117,12 +117,20 @@ export interface Pods {
   readonly peerPort: number;
 }
 
-/** Starts `count` members and waits until all of them are voters and the leader accepts orders. */
-export async function startPods(count: number, publish?: Publish): Promise<Pods> {
+/**
+ * Starts `count` members and waits until all of them are voters and the leader accepts orders. `fill` can create the
+ * data directory of the first member, as a restore does.
+ */
+export async function startPods(
+  count: number,
+  publish?: Publish,
+  fill?: (directory: string) => Promise<unknown>,
+): Promise<Pods> {
   const leases = new Leases();
   leases.make('spot-leader', { [quorumKeys.wanted]: String(count) });
   const members = Array.from({ length: count }, (_, ordinal) => new Member(ordinal));
   for (const { name } of members) leases.make(name);
+  await fill?.(join(members[0]?.directory ?? '', 'data'));
   await Promise.all(members.map((member) => member.startServer()));
   const [peerPort = 0] = await freePorts(1);
   await Promise.all(members.map((member) => member.startBook(leases, peerPort, publish)));

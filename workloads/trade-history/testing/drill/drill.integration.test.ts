@@ -2,26 +2,28 @@ import { seededRandom } from '@sluice/runtime/testing';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { LONG_TAG } from '../../../../hack/test/tier.ts';
 import { ccxtBinance, installClients } from '../../../order-book-verification/clients/public-clients.ts';
-import { judge, tradeUnderFaults } from './drill.ts';
-import { type Environment, startEnvironment, untilIngested } from './environment.ts';
+import { judge, type Outcome, tradeUnderFaults } from './drill.ts';
+import { type Environment, startEnvironment } from './environment.ts';
 import { Trader } from './trader.ts';
 
 const TRADES = 2_500;
 const cleanUp = new AsyncDisposableStack();
 let environment: Environment;
 let trader: Trader;
+let outcome: Outcome;
 
 beforeAll(async () => {
   await installClients();
   const random = seededRandom(1);
   environment = await startEnvironment(cleanUp, 3);
-  trader = new Trader(environment.pods, random, ['ccxt-binance', 'other']);
-  await tradeUnderFaults(environment, trader, { trades: TRADES, rounds: 1, random, report: () => undefined });
-  await untilIngested(environment, trader.ledger.lastCommand);
+  trader = new Trader(environment, random, ['ccxt-binance', 'other']);
+  outcome = await tradeUnderFaults(environment, trader, { trades: TRADES, rounds: 1, random, report: () => undefined });
 }, 900_000);
 afterAll(() => cleanUp.disposeAsync(), 120_000);
 
-test("the history equals the client's ledger after every part was killed", { tags: LONG_TAG }, async () => {
+test("the history equals the client's ledger after kills, a data loss and a restore", { tags: LONG_TAG }, async () => {
+  expect(outcome.responses).toBeGreaterThan(100);
+  expect(outcome.falseClaims).toBe(0);
   expect(await judge(environment, trader.ledger)).toEqual({
     missing: 0,
     doubled: 0,
@@ -34,7 +36,7 @@ test("unmodified ccxt pages through an account's trades, and reads orders, candl
   tags: LONG_TAG,
 }, async () => {
   const { ledger } = trader;
-  const book = ccxtBinance(new URL(environment.pods.members[0]?.book.address ?? '').host);
+  const book = ccxtBinance(new URL(environment.book.pods.members[0]?.book.address ?? '').host);
   const history = ccxtBinance(new URL(environment.api.url).host);
   history.setMarkets(await book.loadMarkets());
   const fills = ledger.fills('ccxt-binance').map(({ number, side, price, quantity, orderId }) => ({
@@ -52,7 +54,7 @@ test("unmodified ccxt pages through an account's trades, and reads orders, candl
   const orders = await history.fetchClosedOrders('BTC/EUR');
   expect(orders.map(({ id }) => id)).toEqual(ledger.closedOrders('ccxt-binance').map(({ id }) => id));
   const candles = ledger.minuteCandles();
-  expect(await history.fetchOHLCV('BTC/EUR')).toEqual(
+  expect(((await history.fetchOHLCV('BTC/EUR')) as number[][]).filter((candle) => candle[5] !== 0)).toEqual(
     candles.map(({ startTime, open, high, low, close, volume }) => [
       Date.parse(`${startTime}`),
       open,
@@ -64,5 +66,5 @@ test("unmodified ccxt pages through an account's trades, and reads orders, candl
   );
   const last = candles.at(-1)?.close;
   expect(await history.fetchTicker('BTC/EUR')).toMatchObject({ symbol: 'BTC/EUR', open: candles[0]?.open, last });
-  expect((await history.fetchTrades('BTC/EUR')).at(-1)).toMatchObject({ id: `${TRADES}`, price: last });
+  expect((await history.fetchTrades('BTC/EUR')).at(-1)).toMatchObject({ id: `${ledger.lastTrade}`, price: last });
 });

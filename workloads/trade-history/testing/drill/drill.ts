@@ -1,8 +1,11 @@
 import { eventually, pause, type Random, systemClock } from '@sluice/runtime/clock';
 import type { BrokerServer } from '../../../../hack/test/servers/server.ts';
-import { leaderAmong } from '../../../order-book/members/testing/pods.ts';
+import { leaderAmong, type Member } from '../../../order-book/members/testing/pods.ts';
 import { type Environment, patience, read, untilIngested } from './environment.ts';
+import { isHonest } from './honesty.ts';
 import { compare, type Entry, type Ledger } from './ledger.ts';
+import { probe } from './probe.ts';
+import { loseData, restoreBook } from './timelines.ts';
 import type { Trader } from './trader.ts';
 
 export type Verdict = Record<'missing' | 'doubled' | 'wrongPositions' | 'wrongCandles', number>;
@@ -18,42 +21,69 @@ export interface DrillOptions {
 const DOWN_MS = 500;
 const MAX_TRADES_PER_ORDER = 50;
 
-/** Trades while each part is killed in turn. Resolves to the number of kills. */
+export interface Outcome {
+  readonly faults: number;
+  /** The responses that a client read in the meantime, and those of them that were not as current as they claimed. */
+  readonly responses: number;
+  readonly falseClaims: number;
+}
+
+/** Trades while each part is killed in turn. The book also loses data once, and is restored in place once. */
 export async function tradeUnderFaults(
   environment: Environment,
   trader: Trader,
   options: DrillOptions,
-): Promise<number> {
-  const { pods, ingest, api, redis, postgres, nats } = environment;
+): Promise<Outcome> {
+  const { ingest, api, postgres, nats } = environment;
   const { trades, rounds, random, report } = options;
-  const faults = Object.entries({
+  const members = (): readonly Member[] => environment.book.pods.members;
+  const kills = Object.entries({
     ingest: () => restart(ingest),
-    Redis: () => restart(redis),
     PostgreSQL: () => restart(postgres),
     "the leader's Raft sidecar": async () =>
-      restart((await eventually('a leader', patience, () => leaderAmong(pods.members))).server),
-    'Redis, which loses its data': () => restart(redis, redis.wipe),
+      restart((await eventually('a leader', patience, () => leaderAmong(members()))).server),
     NATS: () => restart(nats),
     serve: () => restart(api),
   });
-  const schedule = Array.from({ length: rounds }, () => faults).flat();
-  const made = trader.ledger.trades;
-  const tradeUntil = async (step: number): Promise<void> => {
-    const goal = Math.round((trades * step) / schedule.length);
-    while (made.length < goal)
+  const tradeUntil = async (goal: number): Promise<void> => {
+    for (let made = trader.ledger.trades; made.length < goal; )
       await trader.trade(Math.min(goal - made.length, 1 + Math.floor(random() * MAX_TRADES_PER_ORDER)));
   };
-  for (const [index, [name, inject]] of schedule.entries()) {
-    await tradeUntil(index + 0.5);
-    report(`${made.length} of ${trades} trades: killing ${name}`);
-    await Promise.all([inject(), tradeUntil(index + 1)]);
+  const perFault = Math.ceil(trades / (rounds * kills.length + 3));
+  const tradeMore = (share = 1): Promise<void> => tradeUntil(trader.ledger.trades.length + Math.ceil(share * perFault));
+  const announce = (fault: string): void => report(`${trader.ledger.trades.length} of ${trades} trades: ${fault}`);
+  const [probing, account] = [new AbortController(), trader.accounts[0] ?? ''];
+  const probed = probe(environment, trader, account, probing.signal);
+  try {
+    for (let round = 1; round <= rounds; round++) {
+      for (const [name, inject] of kills) {
+        await tradeMore(0.5);
+        announce(`killing ${name}`);
+        await Promise.all([inject(), tradeMore(0.5)]);
+      }
+      if (round === 1) {
+        announce('losing data');
+        await loseData(environment, trader, tradeMore);
+      }
+      if (round === Math.min(2, rounds)) {
+        announce('restoring in place');
+        await restoreBook(environment, trader, tradeMore);
+      }
+    }
+    await tradeUntil(trades);
+    await untilIngested(environment, trader.ledger.lastCommand);
+  } finally {
+    probing.abort();
   }
-  return schedule.length;
+  const claims = await probed;
+  const falseClaims = claims.filter((claim) => !isHonest(claim, account, trader.ledgers));
+  for (const { required, ...claim } of falseClaims.slice(0, 5))
+    report(`false: ${JSON.stringify({ ...claim, required: required?.sequence })}`);
+  return { faults: rounds * kills.length + 2, responses: claims.length, falseClaims: falseClaims.length };
 }
 
-async function restart(server: BrokerServer, whileDown?: () => Promise<void>): Promise<void> {
+async function restart(server: BrokerServer): Promise<void> {
   await server.kill();
-  await whileDown?.();
   await pause(systemClock, DOWN_MS);
   await server.start();
 }

@@ -1,50 +1,104 @@
+import { execFile } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { backupSecretFiles } from '@sluice/contract';
+import { promisify } from 'node:util';
+import { backupSecretFiles, historyOf } from '@sluice/contract';
 import { eventually } from '@sluice/runtime/clock';
 import { freePorts } from '../../../../hack/test/control-plane/free-ports.ts';
 import { programPath } from '../../../../hack/test/programs.ts';
 import { startNats } from '../../../../hack/test/servers/nats.ts';
 import { startPostgres } from '../../../../hack/test/servers/postgres.ts';
-import { startRedis } from '../../../../hack/test/servers/redis.ts';
 import { S3_BUCKET, s3Keys, startS3 } from '../../../../hack/test/servers/s3.ts';
 import { type BrokerServer, startBroker } from '../../../../hack/test/servers/server.ts';
-import { targetOf } from '../../../order-book/backup/location.ts';
+import type { Archive } from '../../../order-book/backup/archive.ts';
+import { archiveOf, targetOf } from '../../../order-book/backup/location.ts';
 import { acceleratedClock, prepareBackups, startBackupPod } from '../../../order-book/backup/testing/backup-pod.ts';
 import { type Pods, startPods } from '../../../order-book/members/testing/pods.ts';
 
 export const patience = { limitMs: 300_000, everyMs: 100 } as const;
 
-/** A replicated order book with NATS and encrypted backups in S3, and its history, all on loopback. */
-export interface Environment extends Readonly<Record<'postgres' | 'redis' | 'nats' | 'ingest' | 'api', BrokerServer>> {
+/** One timeline of the order book. */
+export interface Book {
   readonly pods: Pods;
+  readonly archive: Archive;
+  readonly timeline: number;
+  /** The suffix of its subjects. */
+  readonly stream: number;
+  stop(): Promise<void>;
+}
+
+/** A replicated order book with NATS and encrypted backups in S3, and its history, all on loopback. */
+export interface Environment extends Readonly<Record<'postgres' | 'nats' | 'ingest' | 'api', BrokerServer>> {
+  readonly book: Book;
+  /** Starts the next timeline, whose first member's data directory `fill` creates. The book must have been stopped. */
+  startTimeline(fill: (directory: string) => Promise<unknown>, options: { hasNewSubject: boolean }): Promise<void>;
+  /** Runs `sluice-history rewind`. */
+  rewind(...flags: string[]): Promise<unknown>;
 }
 
 export async function startEnvironment(cleanUp: AsyncDisposableStack, members: number): Promise<Environment> {
   const keep = <T extends { stop(): Promise<void> }>(part: T): T => cleanUp.adopt(part, () => part.stop());
-  const [postgres, redis, s3] = [keep(await startPostgres()), keep(await startRedis()), keep(await startS3())];
+  const [postgres, s3] = [keep(await startPostgres()), keep(await startS3())];
   const [nats] = (await startNats()).map(keep);
   if (nats === undefined) throw new Error('no NATS server was started');
-  const stream = { url: nats.url, subject: 'trades', replicas: 1, maxBytes: 1e9, maxTrades: 0 };
-  const target = { ...stream, credentialsFile: undefined, caFile: undefined };
-  const pods = await startPods(members, { target, maxOutboxBytes: 1e9, keepBytes: 1e7 });
-  for (const part of [...pods.members, ...prepareBackups(pods, acceleratedClock)]) keep(part);
-
   const secrets = writeSecrets(join(s3.directory, 'secrets'));
-  const backup = { target: `s3://${S3_BUCKET}`, endpoint: s3.url, secrets, encrypted: true };
-  const location = { ...backup, namespace: 'ns', book: 'spot' };
-  cleanUp.defer(startBackupPod(pods, 'uid', targetOf(location), location).kill);
+  const location = {
+    target: `s3://${S3_BUCKET}`,
+    endpoint: s3.url,
+    secrets,
+    encrypted: true,
+    namespace: 'ns',
+    book: 'spot',
+  };
 
-  const stores = [`--database=${postgres.url}/postgres?user=sluice`, `--redis=${redis.url}`];
-  const backupFlags = Object.entries(backup).map(([name, value]) => `--backup-${name}=${value}`);
-  const ingest = keep(
-    await startCommand('ingest', [...stores, ...backupFlags, '--book=ns/spot', `--stream=${nats.url}`, '--admin-port']),
-  );
+  const startBook = async (
+    timeline: number,
+    stream: number,
+    fill?: (directory: string) => Promise<unknown>,
+  ): Promise<Book> => {
+    const limits = { replicas: 1, maxBytes: 2e9, maxTrades: 0, credentialsFile: undefined, caFile: undefined };
+    const target = { url: nats.url, subject: `trades.${stream}`, ...limits };
+    const pods = await startPods(
+      members,
+      { target, eventsSubject: `events.${stream}`, maxOutboxBytes: 1e9, keepBytes: 1e7 },
+      fill,
+    );
+    const [parts, uid] = [cleanUp.use(new AsyncDisposableStack()), historyOf('uid', timeline)];
+    for (const part of [...pods.members, ...prepareBackups(pods, acceleratedClock)]) parts.defer(() => part.stop());
+    parts.defer(startBackupPod(pods, uid, targetOf(location), location).kill);
+    return {
+      pods,
+      timeline,
+      stream,
+      archive: archiveOf(targetOf(location), location, uid),
+      stop: () => parts.disposeAsync(),
+    };
+  };
+  let book = await startBook(1, 1);
+
+  const database = `--database=${postgres.url}/postgres?user=sluice`;
+  const ingestFlags = (): string[] => [
+    database,
+    `--stream=${nats.url}`,
+    `--events-subject=events.${book.stream}`,
+    '--admin-port',
+  ];
+  const ingest = keep(await startHistory('ingest', ingestFlags));
   const api = keep(
-    await startCommand('serve', [...stores, '--allow-anonymous', '--requests-per-second=100000', '--port']),
+    await startHistory('serve', () => [database, '--allow-anonymous', '--requests-per-second=100000', '--port']),
   );
-  await eventually('the history has read a backup', patience, () => read(api, 'positions'));
-  return { pods, postgres, redis, nats, ingest, api };
+  await eventually('the history has read the stream', patience, () => read(api, 'positions'));
+  return {
+    ...{ postgres, nats, ingest, api },
+    get book() {
+      return book;
+    },
+    startTimeline: async (fill, { hasNewSubject }) => {
+      book = await startBook(book.timeline + 1, book.stream + Number(hasNewSubject), fill);
+    },
+    rewind: (...flags) =>
+      promisify(execFile)(process.execPath, [programPath('trade-history'), 'rewind', database, ...flags]),
+  };
 }
 
 /** Calls the native history API. Rejects unless the request succeeds. */
@@ -55,7 +109,7 @@ export async function read<Body>({ url }: Pick<BrokerServer, 'url'>, path: strin
 }
 
 /** Waits until the history has read the command with this sequence number. */
-export async function untilIngested({ api }: Environment, command: number): Promise<void> {
+export async function untilIngested({ api }: Pick<Environment, 'api'>, command: number): Promise<void> {
   await eventually(`the history has read command ${command}`, patience, async () => {
     return Number((await read<{ lastCommand: string }>(api, 'status')).lastCommand) >= command;
   });
@@ -69,14 +123,18 @@ function writeSecrets(folder: string): string {
   return folder;
 }
 
-/** The last of `flags` takes the port. */
-async function startCommand(name: string, flags: readonly string[]): Promise<BrokerServer> {
+/** Starts a command of `sluice-history`. The last of the flags takes the port. */
+export async function startHistory(
+  name: string,
+  flags: () => readonly string[],
+  nodeFlags: readonly string[] = [],
+): Promise<BrokerServer> {
   const [port = 0] = await freePorts(1);
   return startBroker({
     name,
     scheme: 'http',
     port,
-    command: async () => [process.execPath, programPath('trade-history'), name, ...flags, `${port}`],
+    command: async () => [process.execPath, ...nodeFlags, programPath('trade-history'), name, ...flags(), `${port}`],
     ready: () => fetch(`http://127.0.0.1:${port}`, { method: 'HEAD' }).then(Boolean, () => false),
   });
 }

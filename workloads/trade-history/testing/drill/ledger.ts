@@ -2,10 +2,12 @@ export interface Party {
   readonly account: string;
   readonly side: 'buy' | 'sell';
   readonly orderId: string;
+  readonly acknowledgedMs: number;
 }
 
 /** Amounts are whole numbers, so their sums are exact. */
 interface Trade {
+  readonly number: number;
   readonly price: number;
   readonly quantity: number;
   readonly time: string;
@@ -16,8 +18,31 @@ export type Entry = Readonly<Record<string, string | number>>;
 
 /** The client's record, from which it calculates what the history must report. It uses no product code. */
 export class Ledger {
-  readonly trades: Trade[] = [];
-  readonly orders: Party[] = [];
+  readonly trades: Trade[];
+  readonly orders: Party[];
+  /** The number of the last trade that the book has issued. */
+  lastTrade: number;
+
+  constructor(trades: Trade[] = [], orders: Party[] = [], lastTrade = trades.at(-1)?.number ?? 0) {
+    [this.trades, this.orders, this.lastTrade] = [trades, orders, lastTrade];
+  }
+
+  /** Returns the ledger of a timeline that continues after command `sequence`. */
+  through(sequence: number, { reusesNumbers }: { reusesNumbers: boolean }): Ledger {
+    const isKept = ({ orderId }: Party): boolean => Number(orderId) <= sequence;
+    const trades = this.trades.filter(({ parties }) => parties.every(isKept));
+    return new Ledger(trades, this.orders.filter(isKept), reusesNumbers ? undefined : this.lastTrade);
+  }
+
+  /** Returns the quantity that the account has bought and sold up to command `sequence`. */
+  tradedBy(account: string, sequence: number): number {
+    let total = 0;
+    for (const { parties, quantity } of this.trades) {
+      if (Number(parties.at(-1)?.orderId) > sequence) break;
+      if (parties.some((party) => party.account === account)) total += quantity;
+    }
+    return total;
+  }
 
   /** An order's ID is the sequence number of its command. */
   get lastCommand(): number {
@@ -25,14 +50,12 @@ export class Ledger {
   }
 
   publicTrades(): Entry[] {
-    return this.trades.map(({ price, quantity, time }, index) => ({ number: index + 1, price, quantity, time }));
+    return this.trades.map(({ number, price, quantity, time }) => ({ number, price, quantity, time }));
   }
 
   fills(account: string): Entry[] {
-    return this.trades.flatMap(({ parties, ...trade }, index) =>
-      parties
-        .filter((party) => party.account === account)
-        .map(({ side, orderId }) => ({ number: index + 1, ...trade, side, orderId })),
+    return this.trades.flatMap(({ parties, ...trade }) =>
+      parties.filter((party) => party.account === account).map(({ side, orderId }) => ({ ...trade, side, orderId })),
     );
   }
 

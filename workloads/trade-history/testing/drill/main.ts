@@ -1,4 +1,4 @@
-// `make history-drill`: kills the parts of a trade history under load, and compares it with the client's ledger.
+// `make history-drill`: injects faults into a trade history under load, and compares it with the client's ledger.
 import { parseArgs } from 'node:util';
 import { seededRandom } from '@sluice/runtime/testing';
 import { judge, tradeUnderFaults } from './drill.ts';
@@ -20,15 +20,15 @@ async function run(): Promise<boolean> {
   console.error('starting the servers');
   const environment = await startEnvironment(cleanUp, 3);
   const trader = new Trader(
-    environment.pods,
+    environment,
     random,
     Array.from({ length: 20 }, (_, index) => `trader-${index}`),
   );
-  const kills = await tradeUnderFaults(environment, trader, { trades, rounds: 3, random, report: console.error });
+  const outcome = await tradeUnderFaults(environment, trader, { trades, rounds: 3, random, report: console.error });
   console.error('comparing the history with the ledger');
   const verdict = await judge(environment, trader.ledger);
-  console.log(JSON.stringify({ trades: trader.ledger.trades.length, kills, ...verdict }));
-  return Object.values(verdict).every((count) => count === 0);
+  console.log(JSON.stringify({ trades: trader.ledger.trades.length, ...outcome, ...verdict }));
+  return [outcome.falseClaims, ...Object.values(verdict)].every((count) => count === 0);
 }
 
 process.exit((await run()) ? 0 : 1);

@@ -1,20 +1,27 @@
 import { eventually, HopelessError, type Random } from '@sluice/runtime/clock';
-import type { Pods } from '../../../order-book/members/testing/pods.ts';
-import { patience } from './environment.ts';
+import { type Environment, patience } from './environment.ts';
 import { Ledger, type Party } from './ledger.ts';
 
 /** Trades for several accounts on an otherwise empty book, so it knows every trade from its own orders. */
 export class Trader {
-  readonly ledger = new Ledger();
-  private readonly pods: Pods;
+  /** The ledger of the book's current timeline, and those of all timelines. */
+  ledger = new Ledger();
+  readonly ledgers = [this.ledger];
+  readonly accounts: readonly string[];
+  private readonly environment: Environment;
   private readonly random: Random;
-  private readonly accounts: readonly string[];
   private attempts = 0;
 
-  constructor(pods: Pods, random: Random, accounts: readonly string[]) {
-    this.pods = pods;
+  constructor(environment: Environment, random: Random, accounts: readonly string[]) {
+    this.environment = environment;
     this.random = random;
     this.accounts = accounts;
+  }
+
+  /** Continues with a book that has gone back to command `sequence`. */
+  goBack(sequence: number, options: { reusesNumbers: boolean }): void {
+    this.ledger = this.ledger.through(sequence, options);
+    this.ledgers.push(this.ledger);
   }
 
   /** Makes `count` trades: one order takes all portions of an iceberg order. */
@@ -30,12 +37,18 @@ export class Trader {
     });
     const taking = await this.place(taker, takerSide, terms);
     for (let index = 0; index < count; index++)
-      this.ledger.trades.push({ price, quantity, time: taking.time, parties: [resting, taking] });
+      this.ledger.trades.push({
+        number: ++this.ledger.lastTrade,
+        price,
+        quantity,
+        time: taking.time,
+        parties: [resting, taking],
+      });
   }
 
   /** Repeats the order, with the same client order ID and through changing members, until it is acknowledged. */
   private async place(account: string, side: Party['side'], terms: object): Promise<Party & { time: string }> {
-    const { members } = this.pods;
+    const { members } = this.environment.book.pods;
     const body = JSON.stringify({ symbol: 'BTC-EUR', side, clientOrderId: `o${this.ledger.orders.length}`, ...terms });
     const request = {
       method: 'POST',
@@ -48,7 +61,7 @@ export class Trader {
       if (response.ok) return (await response.json()) as { id: string; createdTime: string };
       throw new (response.status >= 500 ? Error : HopelessError)(await response.text());
     });
-    const party = { account, side, orderId: id, time: createdTime };
+    const party = { account, side, orderId: id, time: createdTime, acknowledgedMs: Date.now() };
     this.ledger.orders.push(party);
     return party;
   }

@@ -6,6 +6,7 @@ import { certificateMetrics, serviceMetrics } from '../../../../../workloads/kit
 import { backupMetrics } from '../../../../../workloads/order-book/backup/metrics.ts';
 import { orderBookMetrics } from '../../../../../workloads/order-book/metrics.ts';
 import { publisherMetrics } from '../../../../../workloads/order-book/publishing/metrics.ts';
+import { historyMetrics } from '../../../../../workloads/trade-history/metrics.ts';
 import {
   app,
   book,
@@ -132,6 +133,24 @@ const degradations: Cluster['scenarios'] = {
   'backup-gap': fires(['SluiceBackupGaps'], [exported('Backup', backupMetrics.gaps, fault(0, 1))]),
   'broker-down': fires(['SluicePublishingFailing'], book({ conditions: { Published: fault(1, 0) } })),
   'broker-slow': fires(['SluicePublishingLag'], [book(), exported('OrderBook', publisherMetrics.lag, failures(100))]),
+  'events-slow': fires(
+    ['SluicePublishingLag'],
+    [
+      book(),
+      exported('OrderBook', publisherMetrics.lag, 0),
+      exported('OrderBook', publisherMetrics.eventsLag, failures(100)),
+    ],
+  ),
+  'history-behind': fires(['SluiceHistoryLag'], [exported('AppDeployment', historyMetrics.lag, failures(1))]),
+  'history-stopped': fires(
+    ['SluiceHistoryStopped'],
+    [
+      {
+        ...exported('AppDeployment', historyMetrics.stopped, fault(undefined, 1)),
+        labels: { code: 'SLUICE_HISTORY_GAP' },
+      },
+    ],
+  ),
   'counter-low': fires(['SluiceCounterNearlyExhausted'], [status(counterUsed, 0.9, defaultCounter)], defaultCounter),
   'counter-exhausted': fires(
     ['SluiceCounterNearlyExhausted', 'SluiceCounterExhausted'],
@@ -164,6 +183,7 @@ const normalOperation: Cluster['scenarios'] = {
     exported('OrderBook', certificateMetrics.expires, 8 * DAY),
     exported('OrderBook', publisherMetrics.lag, 9000),
     exported('Backup', backupMetrics.lagSeconds, 5),
+    exported('AppDeployment', historyMetrics.lag, 35),
     status(nodeSuspect, 0, { node: 'healthy' }),
     status(backupDue, 0),
     status(counterUsed, 0.89, defaultCounter),

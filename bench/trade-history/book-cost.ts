@@ -1,0 +1,36 @@
+import type { BinaryLoad } from '../order-book/binary/binary-load.ts';
+import { runBeside, startPinnedBook } from '../order-book/pinned-book.ts';
+import type { RestLoad } from '../order-book/rest/rest-load.ts';
+import { compare, keep, natsServer } from './compare.ts';
+
+const SECONDS = 5;
+
+/** Compares the book's highest rate with and without account events. All its threads, the publisher's too, share one core. */
+export async function measureBookCost(_: AsyncDisposableStack, rounds: number): Promise<string[]> {
+  async function rateOf(protocol: 'rest' | 'binary', seed: number, flags: readonly string[]): Promise<number> {
+    await using cleanUp = new AsyncDisposableStack();
+    const { url } = await natsServer(cleanUp);
+    const book = keep(
+      cleanUp,
+      await startPinnedBook(['--binary-port=0', '--max-pending=20000', `--publish=${url}`, ...flags]),
+    );
+    const load: BinaryLoad | RestLoad =
+      protocol === 'rest'
+        ? { port: book.port, connections: 64, seconds: SECONDS, rate: 0, mix: 'flow', seed }
+        : { port: book.binaryPort, connections: 4, seconds: SECONDS, rate: 0, depth: 3_000, seed };
+    const { perSecond } = await runBeside<{ perSecond: number }>(`${protocol}/${protocol}-load.ts`, load);
+    const { sequence, publisher } = (await (await fetch(`http://127.0.0.1:${book.port}/v1/status`)).json()) as {
+      sequence: string;
+      publisher: { eventsAcknowledged?: string };
+    };
+    if (flags.length > 0)
+      console.error(`the broker has the events of ${publisher.eventsAcknowledged} of ${sequence} commands`);
+    return perSecond;
+  }
+  const row = (protocol: 'rest' | 'binary', name: string): Promise<string> =>
+    compare(`${name} commands per second, publishing trades and also account events`, rounds, async (seed) => [
+      await rateOf(protocol, seed, []),
+      await rateOf(protocol, seed, ['--publish-events-subject=events']),
+    ]);
+  return [await row('rest', 'REST'), await row('binary', 'Binary')];
+}
