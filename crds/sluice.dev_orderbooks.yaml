@@ -446,6 +446,21 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches('^[A-Za-z0-9_-]+(\\.[A-Za-z0-9_-]+)*$')
                           message: must be words of letters, digits, "_" and "-" joined by ".", such as "trades.spot"
+                    accountEvents:
+                      type: object
+                      description: Also publishes every change to an order, with its account, to a second stream. The trade history and
+                        settlement systems consume it.
+                      required:
+                        - subject
+                      properties:
+                        subject:
+                          type: string
+                          description: NATS subject or Redis stream key for the account events. It must differ from that of the trades.
+                          minLength: 1
+                          maxLength: 128
+                          x-kubernetes-validations:
+                            - rule: self.matches('^[A-Za-z0-9_-]+(\\.[A-Za-z0-9_-]+)*$')
+                              message: must be words of letters, digits, "_" and "-" joined by ".", such as "trades.spot"
                     credentials:
                       type: object
                       description: Secret that holds the broker credentials (a NATS credentials file, or user:password) in the key
@@ -521,7 +536,7 @@ spec:
                         unencrypted.
                     stream:
                       type: object
-                      description: Settings of the stream that the order book creates on the broker. An existing stream is not modified.
+                      description: Settings of each stream that the order book creates on the broker. An existing stream is not modified.
                       default:
                         replicas: 1
                         size: 1Gi
@@ -546,9 +561,9 @@ spec:
                               message: must be a Kubernetes quantity from "1Mi" to "900Gi", such as "1Gi"
                     outboxSize:
                       type: string
-                      description: "Maximum size of the outbox, the on-disk buffer of trades that the broker has not acknowledged, as a
-                        Kubernetes quantity. Must be at most half of spec.storage.size. New orders are rejected while
-                        the outbox is full. Default: 256Mi."
+                      description: "Maximum size of the outbox, the on-disk buffer of trades and account events that the broker has not
+                        acknowledged, as a Kubernetes quantity. Must be at most half of spec.storage.size. New orders
+                        are rejected while the outbox is full. Default: 256Mi."
                       minLength: 1
                       maxLength: 20
                       default: 256Mi
@@ -578,6 +593,34 @@ spec:
                       message: clientCertificate requires addresses that begin with tls:// or rediss://
                     - rule: self.stream.replicas == 1 || self.type == 'JetStream'
                       message: stream.replicas greater than 1 requires type JetStream
+                    - rule: "!has(self.accountEvents) || self.accountEvents.subject != self.subject"
+                      message: accountEvents.subject must differ from subject
+                history:
+                  type: object
+                  description: Serves the routes of a trade history under the address of the order book, which forwards the requests with
+                    their tokens.
+                  required:
+                    - url
+                  properties:
+                    url:
+                      type: string
+                      description: URL of the history, without a path.
+                      minLength: 1
+                      maxLength: 270
+                      x-kubernetes-validations:
+                        - rule: self.matches('^https?://[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?$')
+                          message: must be http:// or https:// with a host and an optional port, such as "https://history:8080"
+                    caBundle:
+                      type: string
+                      description: PEM-encoded CA certificates that verify the history instead of the system trust store.
+                      minLength: 1
+                      maxLength: 32768
+                    allowPlaintext:
+                      type: boolean
+                      description: Allows an http:// URL. Tokens and account data are then sent unencrypted.
+                  x-kubernetes-validations:
+                    - rule: self.url.startsWith('https://') || (has(self.allowPlaintext) && self.allowPlaintext)
+                      message: 'url must begin with https://; set "allowPlaintext: true" to send tokens and account data unencrypted'
                 auth:
                   type: object
                   description: Client authentication. Set exactly one of jwt and allowAnonymous. Required for new resources.

@@ -6,7 +6,6 @@ import { clusterEnv, hostAddress } from '../hack/local/cluster/env.ts';
 import { CONTEXT } from '../hack/local/cluster/environment.ts';
 import { parseSnippets, root } from '../hack/test/docs/blocks.ts';
 import { startPostgres } from '../hack/test/servers/postgres.ts';
-import { startRedis } from '../hack/test/servers/redis.ts';
 import { portForward, useCluster, withNamespace } from './fixtures/cluster.ts';
 
 const page = readFileSync(join(root, 'docs/trade-history/tutorial.md'), 'utf8');
@@ -19,9 +18,9 @@ const commandsOf = (heading: string): string =>
 test('the commands of the tutorial make a trade and find it in the history', { timeout: 900_000 }, async () => {
   const cluster = await useCluster();
   const host = await hostAddress();
-  const [postgres, redis] = [await startPostgres(host), await startRedis([], host)];
-  for (const server of [postgres, redis]) onTestFinished(() => server.stop());
-  const urls = { POSTGRES_URL: `${postgres.url}/postgres?user=sluice`, REDIS_URL: redis.url };
+  const postgres = await startPostgres(host);
+  onTestFinished(() => postgres.stop());
+  const urls = { POSTGRES_URL: `${postgres.url}/postgres?user=sluice` };
   const env = { ...(await clusterEnv()).env, ...urls, IMAGE: cluster.images['trade-history'] };
   await withNamespace(cluster, async (namespace) => {
     const kubectl = `kubectl() { command kubectl "$@" --context ${CONTEXT} -n ${namespace}; }`;
@@ -54,6 +53,6 @@ test('the commands of the tutorial make a trade and find it in the history', { t
     onTestFinished(metrics.stop);
     await expect
       .poll(async () => (await fetch(`${metrics.url}/metrics`)).text(), { interval: 1_000, timeout: 180_000 })
-      .toMatch(/success_timestamp_seconds\{task="stream"\} [1-9]/);
+      .toMatch(/success_timestamp_seconds\{task="events"\} [1-9]/);
   });
 });

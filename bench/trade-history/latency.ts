@@ -72,7 +72,7 @@ async function trade(ports: Ports, rate: number): Promise<[acknowledgeMs: number
   const [startMs, orders]: [number, Promise<void>[]] = [performance.now(), []];
   for (let count = 0; count < rate * SECONDS; count++) {
     const dueMs = startMs + (1_000 * count) / rate;
-    if (dueMs > performance.now()) await pause(dueMs - performance.now());
+    if (dueMs > performance.now()) await pause(Math.max(1, dueMs - performance.now()));
     orders.push(order(count, dueMs));
   }
   await Promise.all(orders);

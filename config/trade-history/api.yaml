@@ -15,12 +15,8 @@ spec:
             - serve
             - --allow-anonymous
             - --database-file=/secrets/stores/database-url
-            - --allow-plaintext
             - "--host=::"
             - --admin-port=9090
-          env:
-            - name: SLUICE_HISTORY_REDIS
-              valueFrom: { secretKeyRef: { name: history-stores, key: redis-url } }
           ports: [{ name: metrics, containerPort: 9090 }]
           readinessProbe:
             httpGet: { path: /readyz, port: metrics }

@@ -10,21 +10,11 @@ spec:
     type: JetStream
     addresses: ["nats://nats:4222"]
     subject: trades.exchange
+    accountEvents: { subject: events.exchange }
+    stream: { size: 512Mi }
     credentials: { secretName: nats-login }
     allowPlaintext: true
-  backup:
-    schedule: 0 * * * *
-    target:
-      volume: { claimName: exchange-backups }
----
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata:
-  name: exchange-backups
-spec:
-  accessModes: [ReadWriteOnce]
-  resources:
-    requests: { storage: 5Gi }
+  history: { url: "http://history:8080", allowPlaintext: true }
 ---
 apiVersion: sluice.dev/v1alpha1
 kind: SequenceCounter

@@ -9,31 +9,17 @@ spec:
   ports: []
   template:
     spec:
-      # The backups are on a ReadWriteOnce volume. With backups in S3, the pod can run on any node.
-      affinity:
-        podAffinity:
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - topologyKey: kubernetes.io/hostname
-              labelSelector:
-                matchLabels: { statefulset.kubernetes.io/pod-name: exchange-backup-0 }
       containers:
         - name: app
           args:
             - ingest
             - --stream=nats://nats:4222
             - --stream-credentials=/secrets/nats/sluice.dev_broker-credentials
-            - --subject=trades.exchange
-            - --backup-target=/backups
-            - --book=$(NAMESPACE)/exchange
+            - --events-subject=events.exchange
             - --database-file=/secrets/stores/database-url
             - --allow-plaintext
             - "--host=::"
             - --admin-port=9090
-          env:
-            - name: SLUICE_HISTORY_REDIS
-              valueFrom: { secretKeyRef: { name: history-stores, key: redis-url } }
-            - name: NAMESPACE
-              valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
           ports: [{ name: metrics, containerPort: 9090 }]
           readinessProbe:
             httpGet: { path: /readyz, port: metrics }
@@ -41,12 +27,10 @@ spec:
           securityContext: { readOnlyRootFilesystem: true }
           resources:
             requests: { cpu: 50m, memory: 128Mi }
-            limits: { memory: 1Gi }
+            limits: { memory: 512Mi }
           volumeMounts:
             - { name: stores, mountPath: /secrets/stores, readOnly: true }
             - { name: nats, mountPath: /secrets/nats, readOnly: true }
-            - { name: backups, mountPath: /backups, readOnly: true }
       volumes:
         - { name: stores, secret: { secretName: history-stores } }
         - { name: nats, secret: { secretName: nats-login } }
-        - { name: backups, persistentVolumeClaim: { claimName: exchange-backups } }

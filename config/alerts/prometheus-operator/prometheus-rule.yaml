@@ -349,7 +349,7 @@ spec:
             runbook_url: docs/operations/runbooks.md#sluicepublishingfailing
             dashboard_url: /d/sluice-order-book?var-namespace={{ $labels.namespace }}&var-name={{ $labels.name }}{{ with $labels.cluster }}&var-cluster={{ urlquery . }}{{ end }}
         - alert: SluicePublishingLag
-          expr: max by (cluster, namespace, name) (label_replace(sluice_orderbook_publish_lag_trades and sluice_orderbook_leads == 1, "name", "$1", "pod", "(.+)-[0-9]+")) > 10000
+          expr: max by (cluster, namespace, name) (label_replace((sluice_orderbook_publish_lag_trades > 10000 or sluice_orderbook_publish_events_lag_commands) and sluice_orderbook_leads == 1, "name", "$1", "pod", "(.+)-[0-9]+")) > 10000
           for: 10m
           labels:
             severity: warning
@@ -357,9 +357,33 @@ spec:
             kind: OrderBook
           annotations:
             summary: The broker is falling behind an order book.
-            description: "OrderBook {{ $labels.namespace }}/{{ $labels.name }}: More than 10,000 trades are waiting for the broker. New orders are rejected once the outbox is full. Run: kubectl sluice status OrderBook/{{ $labels.name }} -n {{ $labels.namespace }}"
+            description: "OrderBook {{ $labels.namespace }}/{{ $labels.name }}: More than 10,000 trades, or the account events of as many commands, are waiting for the broker. New orders are rejected once the outbox is full. Run: kubectl sluice status OrderBook/{{ $labels.name }} -n {{ $labels.namespace }}"
             runbook_url: docs/operations/runbooks.md#sluicepublishinglag
             dashboard_url: /d/sluice-order-book?var-namespace={{ $labels.namespace }}&var-name={{ $labels.name }}{{ with $labels.cluster }}&var-cluster={{ urlquery . }}{{ end }}
+        - alert: SluiceHistoryLag
+          expr: max by (cluster, namespace, name) (label_replace(sluice_history_lag_seconds, "name", "$1", "pod", "(.+)-[a-z0-9]+-[a-z0-9]{5}")) > 60
+          for: 2m
+          labels:
+            severity: warning
+            priority: P2
+            kind: AppDeployment
+          annotations:
+            summary: A trade history is behind its order book.
+            description: "AppDeployment {{ $labels.namespace }}/{{ $labels.name }}: Responses lack the fills of the last minutes, and report that they are incomplete. Run: kubectl sluice logs AppDeployment/{{ $labels.name }} --since 15m -n {{ $labels.namespace }}"
+            runbook_url: docs/operations/runbooks.md#sluicehistorylag
+            dashboard_url: /d/sluice-app-deployment?var-namespace={{ $labels.namespace }}&var-name={{ $labels.name }}{{ with $labels.cluster }}&var-cluster={{ urlquery . }}{{ end }}
+        - alert: SluiceHistoryStopped
+          expr: max by (cluster, namespace, name) (label_replace(sluice_history_stopped, "name", "$1", "pod", "(.+)-[a-z0-9]+-[a-z0-9]{5}")) > 0
+          for: 1m
+          labels:
+            severity: critical
+            priority: P1
+            kind: AppDeployment
+          annotations:
+            summary: A trade history has a gap or contradicts its order book.
+            description: "AppDeployment {{ $labels.namespace }}/{{ $labels.name }}: The history stores nothing new, and may show fills that the order book has lost. Run: kubectl sluice logs AppDeployment/{{ $labels.name }} --since 15m -n {{ $labels.namespace }}"
+            runbook_url: docs/operations/runbooks.md#sluicehistorystopped
+            dashboard_url: /d/sluice-app-deployment?var-namespace={{ $labels.namespace }}&var-name={{ $labels.name }}{{ with $labels.cluster }}&var-cluster={{ urlquery . }}{{ end }}
         - alert: SluiceCounterExhausted
           expr: max by (cluster, namespace, name, counter) (label_replace(sluice_counter_used_ratio, "namespace", "$1", "exported_namespace", "(.+)")) >= 1
           for: 1m

@@ -7,6 +7,7 @@ import { RECOVERY_FORMAT } from '../../../workloads/order-book/backup/recover.ts
 import { FORMAT as BACKUP_FORMAT } from '../../../workloads/order-book/backup/seal.ts';
 import { FORMAT as JOURNAL_FORMAT } from '../../../workloads/order-book/log/journal/segment.ts';
 import { FORMAT as SNAPSHOT_FORMAT } from '../../../workloads/order-book/log/snapshot-format.ts';
+import { FORMAT as EVENT_FORMAT } from '../../../workloads/order-book/publishing/events/event-file.ts';
 import { FORMAT as OUTBOX_FORMAT } from '../../../workloads/order-book/publishing/outbox-segment.ts';
 import { CLOSED_FORMAT, FORMAT_VERSION } from '../../../workloads/sequence-counter/core/record.ts';
 import { NUMBERS_TABLE_FORMAT } from '../../../workloads/sequence-counter/ledger/numbers-table.ts';
@@ -25,6 +26,7 @@ const releasedVersions: Record<Format, readonly (number | string)[]> = {
   journal: upTo(JOURNAL_FORMAT),
   snapshot: upTo(SNAPSHOT_FORMAT),
   outbox: upTo(OUTBOX_FORMAT),
+  eventOutbox: upTo(EVENT_FORMAT),
   raftVolume: upTo(Number(/volumeFormat\s*=\s*(\d+)/.exec(identitySource)?.[1])),
   backup: upTo(BACKUP_FORMAT),
   recoveryRecord: upTo(RECOVERY_FORMAT),
@@ -43,6 +45,7 @@ const storedVersions: Record<Format, (path: string, bytes: Buffer) => (number | 
   journal: (path, bytes) => (path.startsWith('journal-') ? [bytes.readUInt32LE(4)] : []),
   snapshot: (path, bytes) => (path.startsWith('snapshot-') ? [bytes.readUInt8(16)] : []),
   outbox: (path, bytes) => (path.startsWith('trades-') ? [bytes.readUInt32LE(4)] : []),
+  eventOutbox: (path, bytes) => (path.startsWith('events-') ? [bytes.readUInt32LE(4)] : []),
   raftVolume: (path, bytes) => (path === 'member.json' ? [JSON.parse(bytes.toString()).format] : []),
   backup: (_, bytes) => [bytes.readUInt8(4)],
   recoveryRecord: (path, bytes) => (path.endsWith('.recovery.json') ? numbersIn(bytes, /"formatVersion":(\d+)/g) : []),

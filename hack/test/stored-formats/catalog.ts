@@ -6,6 +6,7 @@ export type Format =
   | 'journal'
   | 'snapshot'
   | 'outbox'
+  | 'eventOutbox'
   | 'raftVolume'
   | 'backup'
   | 'recoveryRecord'
@@ -28,6 +29,8 @@ type Recipe =
   | { readonly writer: 'external-ledger'; readonly store: StoreType }
   | { readonly writer: 'gapless-table' }
   | { readonly writer: 'trade-history' }
+  | { readonly writer: 'archived-history' }
+  | { readonly writer: 'event-outbox' }
   | { readonly writer: 'custom-resources' };
 
 export type Fixture = Recipe &
@@ -81,6 +84,9 @@ export const catalog: readonly Fixture[] = [
   // This commit is the first that stores the format version in the PostgreSQL table's comment.
   { writer: 'gapless-table', commit: 'a641843', versions: { gaplessTable: [2] } },
   { writer: 'trade-history', commit: '7f4e4fe', versions: { tradeHistory: [1] } },
+  { writer: 'archived-history', commit: 'b3a4cdb', versions: { tradeHistory: [1] } },
+  { writer: 'archived-history', commit: '1913f9f', versions: { tradeHistory: [2] } },
+  { writer: 'event-outbox', commit: '1913f9f', versions: { eventOutbox: [1] } },
   // The first commit with generated CRDs. Their schemas are unchanged since fee58b0.
   { writer: 'custom-resources', commit: '8a0b95e', versions: { customResource: ['v1alpha1'] } },
 ];

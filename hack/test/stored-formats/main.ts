@@ -7,9 +7,11 @@ import { catalog, type Fixture, nameOf } from './catalog.ts';
 import { externalStores } from './external-stores.ts';
 import { FIXTURE_DIRECTORY, type Files, writeFixture } from './fixture-file.ts';
 import { type SourceTree, withCommit, workingTree } from './source-tree.ts';
+import { writeArchivedHistory } from './writers/archived-history.ts';
 import { writeBackup } from './writers/backup.ts';
 import { writeCustomResources } from './writers/custom-resources.ts';
 import { writeDataDirectory } from './writers/data-directory.ts';
+import { writeEventOutbox } from './writers/event-outbox.ts';
 import { writeExternalLedger } from './writers/external-ledger.ts';
 import { writeGaplessTable } from './writers/gapless-table.ts';
 import { writeLeaseLedger } from './writers/lease-ledger.ts';
@@ -48,6 +50,10 @@ async function write(fixture: Fixture, tree: SourceTree, directory: string): Pro
     }
     case 'trade-history':
       return writeTradeHistory(tree);
+    case 'archived-history':
+      return writeArchivedHistory(tree);
+    case 'event-outbox':
+      return writeEventOutbox(tree, directory);
     case 'custom-resources':
       return writeCustomResources(tree, directory);
   }

@@ -1,19 +1,53 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { trade } from '../../../workloads/trade-history/testing/archived-book.ts';
 import { HistoryRig } from '../../../workloads/trade-history/testing/history-rig.ts';
-import { startRedis } from '../servers/redis.ts';
 import { fixturesOf } from './catalog.ts';
 import { externalStores } from './external-stores.ts';
 import { fileMatching, readFixture } from './fixture-file.ts';
+import { TRADE_TIMES } from './writers/archived-history.ts';
 
-test.for(fixturesOf('trade-history'))('$name opens with its rows, and continues', async ({ name }) => {
-  const [postgres, redis] = [await externalStores.postgres(), await startRedis()];
-  for (const server of [postgres, redis]) onTestFinished(() => server.stop());
+/** Restores a fixture, gives the role `reader` access to its tables, and migrates them. */
+async function open(name: string) {
+  const postgres = await externalStores.postgres();
+  onTestFinished(() => postgres.stop());
   const dump = fileMatching(readFixture(name).files, /dump/);
   await postgres.restore(dump);
-  const rig = new HistoryRig(postgres.url, redis.url, /CREATE SCHEMA "(.+)"/.exec(dump.toString())?.[1]);
-  onTestFinished(() => rig.close());
+  const schema = /CREATE SCHEMA "(.+)"/.exec(dump.toString())?.[1];
+  const [rig, reader] = ['sluice', 'reader'].map(
+    (user) => new HistoryRig(postgres.url.replaceAll('sluice', user), '', schema),
+  ) as [HistoryRig, HistoryRig];
+  for (const one of [rig, reader]) onTestFinished(() => one.close());
+  await rig.database.query(`CREATE ROLE reader LOGIN; GRANT USAGE ON SCHEMA "${schema}" TO reader;
+    GRANT SELECT ON ALL TABLES IN SCHEMA "${schema}" TO reader`);
   await rig.database.create();
+  return { rig, reader };
+}
+
+test.for(fixturesOf('archived-history'))('$name opens whole for a read-only role, and continues', async ({ name }) => {
+  const { rig, reader } = await open(name);
+  expect(await reader.get('fills')).toMatchObject({
+    fills: [{ number: '3' }, { number: '2' }],
+    archivedBefore: expect.any(String),
+  });
+  expect((await reader.get('positions')).positions).toMatchObject([{ quantity: '1.5000', boughtValue: '150.000000' }]);
+  expect((await reader.request('/api/v3/myTrades?symbol=BTCEUR&fromId=1')).json()).toMatchObject({ code: -1130 });
+  const order = await reader.request(`/api/v3/order?symbol=BTCEUR&origClientOrderId=${TRADE_TIMES[1]}`);
+  expect(order.json()).toMatchObject({ orderId: 6, status: 'FILLED' });
+
+  await rig.book.snapshot();
+  await rig.book.append(
+    [...TRADE_TIMES, '2026-12-02T11:00:00Z', '2027-01-01T00:00:00Z'].flatMap((time) => trade({ time })),
+  );
+  await rig.ingest();
+  expect((await reader.get('orders')).orders).toMatchObject(['12', '10', '8', '6'].map((id) => ({ id })));
+  expect((await reader.get('positions')).positions).toMatchObject([{ quantity: '2.5000' }]);
+  expect((await reader.get('candles?symbol=BTC-EUR&interval=1M')).candles).toMatchObject(
+    [1, 3, 1].map((trades) => ({ trades })),
+  );
+});
+
+test.for(fixturesOf('trade-history'))('$name opens with its rows, and continues', async ({ name }) => {
+  const { rig } = await open(name);
   expect((await rig.get('fills')).fills).toMatchObject([{ orderId: '4', side: 'buy', value: '50.000000' }]);
   expect((await rig.get('orders', 'bob')).orders).toMatchObject([{ id: '3', status: 'filled' }]);
 

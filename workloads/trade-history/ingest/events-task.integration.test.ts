@@ -5,6 +5,7 @@ import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { startNats } from '../../../hack/test/servers/nats.ts';
 import type { BrokerServer } from '../../../hack/test/servers/server.ts';
+import { byTier, LONG_TAG } from '../../../hack/test/tier.ts';
 import { orderView } from '../../order-book/api/rest/views.ts';
 import { tradingCommands } from '../../order-book/exchange/testing/command-flow.ts';
 import { EventRig } from '../../order-book/publishing/events/testing/event-rig.ts';
@@ -62,6 +63,9 @@ function flows(seed: number) {
 }
 
 describe.each(['JetStream', 'Redis', 'backups'])('account events from %s', (kind) => {
+  // The short tier runs every case on one source, and those that depend on the reader on all.
+  const onOneSource = kind === 'JetStream' ? {} : { tags: LONG_TAG };
+
   /** Connects a book to a stream, unless the history reads its backups. */
   function attach(rig: HistoryRig, book: ArchivedBook, subject: string = randomUUID()) {
     const target = { url: kind === 'Redis' ? rig.redisUrl : (nats?.url ?? ''), subject };
@@ -107,7 +111,7 @@ describe.each(['JetStream', 'Redis', 'backups'])('account events from %s', (kind
     expect(await rig.get('trades?symbol=ETH-EUR')).toHaveProperty('trades');
   });
 
-  test.each(['before', 'after'])('are stored once if the connection fails %s the commit', async (when) => {
+  test.each(['before', 'after'])('are stored once if the connection fails %s the commit', onOneSource, async (when) => {
     const rig = await newHistory();
     const { newTask, run } = attach(rig, rig.book);
     const [task, update] = [newTask(), rig.database.update.bind(rig.database)];
@@ -124,7 +128,7 @@ describe.each(['JetStream', 'Redis', 'backups'])('account events from %s', (kind
     expect(await position(rig)).toBe('1.0000');
   });
 
-  test('stop at missing commands until the gap is accepted, and then report it', async () => {
+  test('stop at missing commands until the gap is accepted, and then report it', onOneSource, async () => {
     const rig = await newHistory();
     await rig.book.append(trade());
     rig.book.target.objects.clear();
@@ -138,28 +142,31 @@ describe.each(['JetStream', 'Redis', 'backups'])('account events from %s', (kind
     expect((await rig.get('status')).gaps).toMatchObject([{ kind: 'commands' }, { kind: 'trades', last: '1' }]);
   });
 
-  test.each([0, 1, 3])('stop after a data loss and %i new trades, and rewind to the fork point', async (count) => {
-    const rig = await newHistory();
-    const before = attach(rig, rig.book);
-    const kept = attach(rig, new ArchivedBook(undefined, rig.book.target, 2));
-    await before.run({}, { euros: 999 });
-    await drain(before.newTask()).catch(() => undefined);
-    await kept.book.snapshot();
-    await kept.run({});
-    for (let made = 0; made < count; made++) await kept.run({ time: LATER });
-    await kept.publish(LATER);
-    await expect(drain(kept.newTask())).rejects.toThrow('They agree up to command 4');
-    expect(await rig.get('positions')).toMatchObject({ complete: false, stopped: 'SLUICE_HISTORY_DIFFERS' });
-    const waiting = await rig.request('/v1/history/fills', 'alice', { 'sluice-min-sequence': '5' });
-    expect(waiting.json()).toMatchObject({ code: 'SLUICE_HISTORY_BEHIND' });
-    expect(await rewind(rig.database)).toEqual({ sequence: 4, trades: 1 });
-    await drain(kept.newTask());
-    expect([await position(rig), await tradedValue(rig)].map(Number)).toEqual([0.5 * (count + 1), 50 * (count + 1)]);
-    expect(await rig.get('status')).not.toHaveProperty('stopped');
-    await expectOrdersOf(rig, kept.book);
-  });
+  test.each(byTier({ short: kind === 'JetStream' ? [0, 1, 3] : [1], long: [0, 1, 3] }))(
+    'stop after a data loss and %i new trades, and rewind to the fork point',
+    async (count) => {
+      const rig = await newHistory();
+      const before = attach(rig, rig.book);
+      const kept = attach(rig, new ArchivedBook(undefined, rig.book.target, 2));
+      await before.run({}, { euros: 999 });
+      await drain(before.newTask()).catch(() => undefined);
+      await kept.book.snapshot();
+      await kept.run({});
+      for (let made = 0; made < count; made++) await kept.run({ time: LATER });
+      await kept.publish(LATER);
+      await expect(drain(kept.newTask())).rejects.toThrow('They agree up to command 4');
+      expect(await rig.get('positions')).toMatchObject({ complete: false, stopped: 'SLUICE_HISTORY_DIFFERS' });
+      const waiting = await rig.request('/v1/history/fills', 'alice', { 'sluice-min-sequence': '5' });
+      expect(waiting.json()).toMatchObject({ code: 'SLUICE_HISTORY_BEHIND' });
+      expect(await rewind(rig.database)).toEqual({ sequence: 4, trades: 1 });
+      await drain(kept.newTask());
+      expect([await position(rig), await tradedValue(rig)].map(Number)).toEqual([0.5 * (count + 1), 50 * (count + 1)]);
+      expect(await rig.get('status')).not.toHaveProperty('stopped');
+      await expectOrdersOf(rig, kept.book);
+    },
+  );
 
-  test('stop if they belong to another book, which shares no command', async () => {
+  test('stop if they belong to another book, which shares no command', onOneSource, async () => {
     const rig = await newHistory();
     const [own, other] = [attach(rig, rig.book), attach(rig, new ArchivedBook())];
     await own.run({});
@@ -171,32 +178,35 @@ describe.each(['JetStream', 'Redis', 'backups'])('account events from %s', (kind
     expect(await rig.get('fills')).toMatchObject({ fills: [{}], stopped: 'SLUICE_HISTORY_DIFFERS' });
   });
 
-  test.each([2, 3])('follow a restore in place, as if the undone commands had never run (seed %i)', async (seed) => {
-    const [rig, control, all] = [await newHistory(), await newHistory(), flows(seed)];
-    const before = attach(rig, rig.book);
-    await rig.book.append(all.slice(0, 6).flat());
-    const toSequence = rig.book.exchange.sequence;
-    await drain(control.newBackupsTask({ book: rig.book }));
-    await rig.book.append([...all.slice(6, 14).flat(), ...trade()]);
-    await before.publish();
-    await drain(before.newTask());
-    const after = attach(rig, await rig.book.restoreInPlace(toSequence), before.target.subject);
-    await after.book.append(all.slice(14).flat());
-    await after.book.snapshot();
-    await after.publish(LATER);
-    await drain(after.newTask());
-    await drain(control.newBackupsTask({ book: after.book }));
-    await expectOrdersOf(rig, after.book);
-    expect(await contentsOf(rig)).toEqual(await contentsOf(control));
-    const timeline = `${after.book.exchange.lastRestore?.sequence}`;
-    expect(await rig.get('status')).toMatchObject({
-      asOf: { timeline },
-      gaps: [],
-      restores: [{ toSequence: `${toSequence}` }],
-    });
-  });
+  test.each(byTier({ short: [2], long: [2, 3, 4, 5, 6] }))(
+    'follow a restore in place, as if the undone commands had never run (seed %i)',
+    async (seed) => {
+      const [rig, control, all] = [await newHistory(), await newHistory(), flows(seed)];
+      const before = attach(rig, rig.book);
+      await rig.book.append(all.slice(0, 6).flat());
+      const toSequence = rig.book.exchange.sequence;
+      await drain(control.newBackupsTask({ book: rig.book }));
+      await rig.book.append([...all.slice(6, 14).flat(), ...trade()]);
+      await before.publish();
+      await drain(before.newTask());
+      const after = attach(rig, await rig.book.restoreInPlace(toSequence), before.target.subject);
+      await after.book.append(all.slice(14).flat());
+      await after.book.snapshot();
+      await after.publish(LATER);
+      await drain(after.newTask());
+      await drain(control.newBackupsTask({ book: after.book }));
+      await expectOrdersOf(rig, after.book);
+      expect(await contentsOf(rig)).toEqual(await contentsOf(control));
+      const timeline = `${after.book.exchange.lastRestore?.sequence}`;
+      expect(await rig.get('status')).toMatchObject({
+        asOf: { timeline },
+        gaps: [],
+        restores: [{ toSequence: `${toSequence}` }],
+      });
+    },
+  );
 
-  test('are shared by shards, and a response ends where the slowest one is', async () => {
+  test('are shared by shards, and a response ends where the slowest one is', onOneSource, async () => {
     const rig = await newHistory();
     const { book, newTask, run } = attach(rig, rig.book);
     await reshard(rig.database, 2);
@@ -230,7 +240,7 @@ describe.each(['JetStream', 'Redis', 'backups'])('account events from %s', (kind
     expect(await position(rig)).toBe('0.5000');
   });
 
-  test('bring back the commands of a restore that is undone', async () => {
+  test('bring back the commands of a restore that is undone', onOneSource, async () => {
     const rig = await newHistory();
     const first = attach(rig, rig.book);
     const task = first.newTask();

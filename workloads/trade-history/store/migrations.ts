@@ -1,5 +1,3 @@
-import { WEEK_MS } from './partitions.ts';
-
 /** Statement n brings the tables from format n to format n + 1. A released statement never changes. */
 export const MIGRATIONS: readonly string[] = [
   `CREATE TABLE history.state (
@@ -88,7 +86,7 @@ CREATE TABLE history.archiving (name text PRIMARY KEY, first bigint NOT NULL, la
         (SELECT max(last_sequence) FROM history.candles WHERE symbol = name), 0)
       WHERE EXISTS (TABLE history.archived)`,
 
-    // The rows so far become the first partition.
+    // The rows so far become the first partition, which ends with a week.
     `ALTER TABLE history.trades DROP CONSTRAINT trades_pkey, DROP CONSTRAINT trades_symbol_sequence_key;
     ALTER TABLE history.fills DROP CONSTRAINT fills_pkey, ADD command bigint NOT NULL DEFAULT 0;
     ALTER TABLE history.orders DROP CONSTRAINT orders_pkey, DROP CONSTRAINT orders_account_order_id_key,
@@ -96,7 +94,7 @@ CREATE TABLE history.archiving (name text PRIMARY KEY, first bigint NOT NULL, la
     DROP INDEX history.orders_account_id_idx;
     UPDATE history.orders SET client_order_id = native::json->>'clientOrderId' WHERE native LIKE '%"clientOrderId"%';
     CREATE TABLE history.partitions (end_ms bigint PRIMARY KEY, start_ms bigint NOT NULL, suffix text NOT NULL);
-    INSERT INTO history.partitions SELECT (max(time_ms) / ${WEEK_MS} + 1) * ${WEEK_MS}, 0, 'first'
+    INSERT INTO history.partitions SELECT (max(time_ms) / 604800000 + 1) * 604800000, 0, 'first'
       FROM (SELECT time_ms FROM history.trades UNION ALL SELECT time_ms FROM history.fills
         UNION ALL SELECT time_ms FROM history.orders) AS stored HAVING count(*) > 0`,
     ...['trades', 'fills', 'orders'].map(

@@ -1,6 +1,6 @@
 import type { Query } from './database.ts';
 
-export const WEEK_MS = 7 * 86_400_000;
+const WEEK_MS = 7 * 86_400_000;
 export const PARTITIONED = ['trades', 'fills', 'orders'] as const;
 
 /**

@@ -58,6 +58,34 @@ describe('a stored spec.publish without addresses', () => {
   });
 });
 
+describe('spec.publish.accountEvents', () => {
+  const publish = { ...publishTo('trades.spot'), accountEvents: { subject: 'events.spot' } };
+
+  it('reaches the program', () => {
+    const book: OrderBook = {
+      apiVersion: '',
+      kind: 'OrderBook',
+      metadata: { name: 'spot' },
+      spec: specOf({ publish }),
+    };
+    for (const { name, value } of environment(book)) vi.stubEnv(name, value);
+    const flags = addPublishOptions(createCommand('test', '', '1'))
+      .parse([], { from: 'user' })
+      .opts<PublishFlags>();
+    expect(publishFromOptions(flags)?.eventsSubject).toBe('events.spot');
+  });
+
+  it('is reported as not published by a version that ignores it', () => {
+    const world = new World();
+    world.create(specOf({ publish }));
+    settle(world);
+    expect(conditionOf(world, 'Published')).toMatchObject({
+      status: 'False',
+      message: expect.stringContaining('ignores'),
+    });
+  });
+});
+
 describe('spec.publish.clientCertificate', () => {
   const plain = publishTo('trades.spot');
   const publish = { ...plain, clientCertificate: { secretName: 'book-tls' } };

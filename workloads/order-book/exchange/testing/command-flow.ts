@@ -208,13 +208,15 @@ export const commands: fc.Arbitrary<Command[]> = fc.array(
  * Generates about 150 commands that admission could have accepted, at increasing times. Halts and kill switches are
  * lifted at once, so that many orders trade.
  */
-export const tradingCommands: fc.Arbitrary<Command[]> = fc.array(commands, { minLength: 30, maxLength: 30 }).map((parts) =>
-  parts.flat().flatMap((one, at): Command[] => {
-    const command = 'timeMs' in one ? { ...one, timeMs: Date.UTC(2026, 0, 5, 10) + at } : one;
-    if (command.kind === 'limits' || command.kind === 'accountOrders') return [];
-    if (command.kind === 'kill') return [command, { ...command, blocked: false }];
-    if (command.kind === 'phase' && command.phase === 'halted') return [command, { ...command, phase: 'continuous' }];
-    if (command.kind !== 'place' || command.extra === undefined || command.timeInForce === 'GTC') return [command];
-    return [{ ...command, extra: { ...command.extra, expiresMs: 0 } }];
-  }),
-);
+export const tradingCommands: fc.Arbitrary<Command[]> = fc
+  .array(commands, { minLength: 30, maxLength: 30 })
+  .map((parts) =>
+    parts.flat().flatMap((one, at): Command[] => {
+      const command = 'timeMs' in one ? { ...one, timeMs: Date.UTC(2026, 0, 5, 10) + at } : one;
+      if (command.kind === 'limits' || command.kind === 'accountOrders') return [];
+      if (command.kind === 'kill') return [command, { ...command, blocked: false }];
+      if (command.kind === 'phase' && command.phase === 'halted') return [command, { ...command, phase: 'continuous' }];
+      if (command.kind !== 'place' || command.extra === undefined || command.timeInForce === 'GTC') return [command];
+      return [{ ...command, extra: { ...command.extra, expiresMs: 0 } }];
+    }),
+  );
