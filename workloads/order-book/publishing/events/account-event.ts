@@ -1,6 +1,6 @@
 import type { RestoreView } from '../trade-message.ts';
 
-// The messages of the account event stream. docs/reference/account-events.asyncapi.yaml describes them for consumers.
+// The messages of the account event stream. docs/order-book/account-events.asyncapi.yaml describes them for consumers.
 
 export const EVENT_TYPES = ['accepted', 'amended', 'triggered', 'filled', 'closed'] as const;
 export const LIQUIDITIES = ['maker', 'taker', 'auction'] as const;

@@ -85,7 +85,7 @@ test('a command with many events is cut into small chunks, and its events are nu
 });
 
 test('the AsyncAPI document describes every field of the events', () => {
-  const path = new URL('../../../../docs/reference/account-events.asyncapi.yaml', import.meta.url);
+  const path = new URL('../../../../docs/order-book/account-events.asyncapi.yaml', import.meta.url);
   const { components } = parse(readFileSync(path, 'utf8'));
   for (const name of ['event', 'order', 'fill']) components.schemas[name].additionalProperties = false;
   const ajv = new Ajv({ strict: false, validateFormats: false });
