@@ -96,6 +96,8 @@ export async function measureReads(cleanUp: AsyncDisposableStack, rounds: number
     if (figures.failed + figures.rejected > 0) throw new Error(`${figures.failed + figures.rejected} reads failed`);
     return figures.p99;
   };
+  // Warms up the routes.
+  await readP99(200);
   const title = 'p99 in ms of 100 reads per second, at 200 and at 600 orders per second';
   return [await compare(title, rounds, async () => [await readP99(200), await readP99(600)])];
 }

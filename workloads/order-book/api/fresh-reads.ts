@@ -52,15 +52,20 @@ export function isForLeader({ method, headers, routeOptions }: FastifyRequest): 
  */
 export function addFreshReads(app: FastifyInstance, options: FreshReadsOptions): void {
   const { exchange, barrier } = options;
-  app.addHook('preHandler', async ({ method, headers, routeOptions }: FastifyRequest) => {
-    if (method !== 'GET') return;
-    const least = minSequenceOf({ headers });
-    if (least !== undefined) await reached(least, options);
-    else if (routeOptions.config.readsOrders === true) await barrier();
+  // Hooks use callbacks, so that an order pays for no promise.
+  app.addHook('preHandler', ({ method, headers, routeOptions }, _reply, done) => {
+    if (method !== 'GET') return done();
+    const wait = async (): Promise<void> => {
+      const least = minSequenceOf({ headers });
+      if (least !== undefined) await reached(least, options);
+      else if (routeOptions.config.readsOrders === true) await barrier();
+    };
+    wait().then(() => done(), done);
   });
-  app.addHook('onSend', async (_request, reply) => {
+  app.addHook('onSend', (_request, reply, payload, done) => {
     // A forwarded response has the leader's sequence number, which this member may not have reached.
     if (!reply.hasHeader(SEQUENCE_HEADER)) reply.header(SEQUENCE_HEADER, String(exchange.sequence));
+    done(null, payload);
   });
 }
 

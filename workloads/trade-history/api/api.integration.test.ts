@@ -5,6 +5,7 @@ import { NO_EXTRA } from '../../order-book/exchange/command.ts';
 import { place } from '../../order-book/exchange/testing/command-flow.ts';
 import { historyMetrics } from '../metrics.ts';
 import { monitorTask } from '../monitor-task.ts';
+import type { Query } from '../store/database.ts';
 import { trade } from '../testing/archived-book.ts';
 import { type HistoryRig, useHistories } from '../testing/history-rig.ts';
 
@@ -243,12 +244,15 @@ test("a time range without a symbol reads no more of an account's rows than it r
   const rig = await historyOf(
     ...Array.from({ length: 3_000 }, (_, at) => ({ time: new Date(START_MS + at).toISOString() })),
   );
-  await rig.database.query('ANALYZE history.fills, history.orders');
-  const query = vi.spyOn(rig.database, 'query');
-  rig.serve();
+  const statements: Parameters<Query>[] = [];
+  const read = rig.database.read.bind(rig.database);
+  vi.spyOn(rig.database, 'read').mockImplementation(async () => {
+    const query = await read();
+    return new Proxy(query, { apply: (_, __, call: Parameters<Query>) => statements.push(call) && query(...call) });
+  });
   for (const table of ['fills', 'orders']) {
     await rig.get(`${table}?startTime=2026-01-05T10:00:01.500Z&order=asc&limit=5`);
-    const [statement, ...values] = query.mock.lastCall ?? [''];
+    const [statement, ...values] = statements.at(-1) ?? [''];
     const plan = JSON.stringify(await rig.database.query(`EXPLAIN (ANALYZE, FORMAT JSON) ${statement}`, ...values));
     const counts = Array.from(plan.matchAll(/"(?:Actual Rows|Rows Removed by Filter)":(\d+)/g), ([, count]) =>
       Number(count),

@@ -3,7 +3,7 @@ import { minSequenceOf, SEQUENCE_HEADER } from '@sluice/order-book/api';
 import { type Clock, pause } from '@sluice/runtime/clock';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { historyErrors } from '../errors.ts';
-import type { Database } from '../store/database.ts';
+import type { Database, Query } from '../store/database.ts';
 import { readStatus, type Status } from '../store/status.ts';
 
 /** Account data comes only from account events. Market data can also come from the trade stream. */
@@ -16,12 +16,14 @@ export interface Freshness {
   readonly stopped: string | undefined;
 }
 
-export interface Snapshot {
+/** The history at one point in time. It holds a connection until it is disposed of. */
+export interface Snapshot extends AsyncDisposable {
+  readonly query: Query;
   readonly status: Status;
   readonly freshness: Freshness;
 }
 
-/** Reads the status that a request's queries must follow, and reports it in the response headers. */
+/** Waits for the request's sequence number, if it has one, and reports the snapshot's freshness in the response headers. */
 export type TakeSnapshot = (request: FastifyRequest, reply: FastifyReply, scope: Scope) => Promise<Snapshot>;
 
 const WAIT_MS = 5_000;
@@ -43,12 +45,12 @@ export function freshnessOf(status: Status, scope: Scope, nowMs: number): Freshn
  * The function rejects with SLUICE_HISTORY_NO_ACCOUNTS, where an empty response would claim that the account has never
  * traded, and with SLUICE_HISTORY_BEHIND.
  */
-export function createSnapshots({ query }: Database, clock: Clock): TakeSnapshot {
+export function createSnapshots(database: Database, clock: Clock): TakeSnapshot {
   // All waiting requests share one query.
   let poll: Promise<Status> | undefined;
   const nextStatus = (): Promise<Status> => {
     poll ??= pause(clock, POLL_MS)
-      .then(() => readStatus(query))
+      .then(() => readStatus(database.query))
       .finally(() => {
         poll = undefined;
       });
@@ -60,20 +62,20 @@ export function createSnapshots({ query }: Database, clock: Clock): TakeSnapshot
 
   return async (request, reply, scope) => {
     const [least, deadline] = [minSequenceOf(request), clock.monotonic() + WAIT_MS];
-    let status = await readStatus(query);
-    while (
-      least !== undefined &&
-      !hasReached(status, least) &&
-      status.stops.length === 0 &&
-      clock.monotonic() < deadline
-    )
-      status = await nextStatus();
+    const isOver = (status: Status): boolean =>
+      least === undefined || hasReached(status, least) || status.stops.length > 0 || clock.monotonic() >= deadline;
+    if (least !== undefined)
+      for (let seen = await readStatus(database.query); !isOver(seen); ) seen = await nextStatus();
+    await using stack = new AsyncDisposableStack();
+    const query = stack.use(await database.read());
+    const status = await readStatus(query);
     const freshness = freshnessOf(status, scope, clock.now());
     const { asOf, complete, stopped } = freshness;
     reply.headers({ [SEQUENCE_HEADER]: asOf.sequence, 'sluice-as-of': asOf.time, 'sluice-complete': `${complete}` });
     if (stopped !== undefined) reply.header('sluice-stopped', stopped);
     if (scope === 'account' && status.sequence === undefined) throw new CodedError(historyErrors.noAccounts);
-    if (least === undefined || hasReached(status, least)) return { status, freshness };
+    if (least === undefined || hasReached(status, least))
+      return Object.assign(stack.move(), { query, status, freshness });
     const message = `The request requires command ${least}, but the history ${stopped === undefined ? 'is' : `has stopped with ${stopped}`} at command ${asOf.sequence} as of ${asOf.time}.`;
     throw new CodedError(historyErrors.behind, message);
   };

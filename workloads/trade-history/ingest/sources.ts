@@ -7,6 +7,8 @@ import type { StreamedTrade } from './append.ts';
 import { tradeRowOf } from './rows.ts';
 import type { EventSource, OpenReader } from './source.ts';
 
+/** Events accumulate for this long after a transaction, which costs as much as dozens of them. */
+const BATCH_MS = 15;
 /** Five heartbeats of the order book. */
 const MAX_STREAM_LAG_MS = 10_000;
 /** The lag at which the order book itself reports that its backups are behind. */
@@ -25,7 +27,7 @@ export function eventStream(endpoint: Endpoint, subject: string, clock: Clock): 
       return sequence + Math.sign(index);
     },
   });
-  return { name: 'events', idleMs: 10, maxLagMs: MAX_STREAM_LAG_MS, open };
+  return { name: 'events', idleMs: BATCH_MS, maxLagMs: MAX_STREAM_LAG_MS, open };
 }
 
 /** `openArchive` receives the UID of the backup history that was read last. */

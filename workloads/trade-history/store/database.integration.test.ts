@@ -20,3 +20,13 @@ test('a query that times out on a locked table is canceled on the server, behind
     expect(await query('SELECT FROM pg_locks WHERE NOT granted')).toEqual([]);
   });
 });
+
+test('a read sees no later commit, and a refused request keeps its connection usable', async () => {
+  const rig = await newHistory();
+  await using query = await rig.database.read();
+  await query('TABLE history.state');
+  await rig.ingest();
+  expect(await query('SELECT last_command FROM history.state')).toEqual([{ last_command: null }]);
+  for (let count = 0; count < 20; count++)
+    expect(await rig.get('trades?symbol=X')).toMatchObject({ code: 'SLUICE_UNKNOWN_SYMBOL' });
+});

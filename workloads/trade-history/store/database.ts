@@ -66,6 +66,11 @@ export class Database {
   /** Rejects with SLUICE_HISTORY_UNAVAILABLE. The cause has the details, which clients must not see. */
   readonly query: Query = (statement, ...values) => this.transaction((query) => query(statement, ...values));
 
+  /** Starts a transaction whose queries all see the same rows. */
+  read(): Promise<Query & AsyncDisposable> {
+    return this.begin('REPEATABLE READ READ ONLY', this.timeoutMs);
+  }
+
   /** Creates the schema and its tables, or migrates them to the current format. Resolves to whether they are new. */
   create(): Promise<boolean> {
     return this.transaction(async (query) => {
@@ -118,44 +123,52 @@ export class Database {
     throw new CodedError(historyErrors.shards, message);
   }
 
-  private transaction<T>(body: (writer: Writer) => Promise<T>, timeoutMs = this.timeoutMs): Promise<T> {
-    return this.withConnection(timeoutMs + CLIENT_MARGIN_MS, async (writer) => {
-      // A backend that waits for a lock does not notice that its client has left. A pooler keeps no session settings,
-      // so every statement runs in a transaction that sets the timeouts.
-      await writer(`BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL statement_timeout = ${timeoutMs};
-        SET LOCAL idle_in_transaction_session_timeout = ${IDLE_TRANSACTION_MS}; SET LOCAL jit = off`);
-      const result = await body(writer);
-      await writer('COMMIT');
-      return result;
-    });
+  private async transaction<T>(body: (writer: Writer) => Promise<T>, timeoutMs = this.timeoutMs): Promise<T> {
+    await using writer = await this.begin('READ COMMITTED', timeoutMs);
+    const result = await body(writer);
+    await writer('COMMIT');
+    return result;
   }
 
-  private async withConnection<T>(timeoutMs: number, body: (writer: Writer) => Promise<T>): Promise<T> {
+  /** Disposing of the transaction rolls it back, unless it was committed. */
+  private async begin(mode: string, serverTimeoutMs: number): Promise<Writer & AsyncDisposable> {
     const [client] = await this.pool.connect().catch(throwUnavailable);
+    const timeoutMs = serverTimeoutMs + CLIENT_MARGIN_MS;
+    let outcome: 'open' | 'committed' | 'failed' = 'open';
+    const fail = (cause: unknown): never => {
+      outcome = 'failed';
+      return throwUnavailable(cause);
+    };
     const query: Query = async (statement, ...values) => {
       const text = statement.replaceAll('history.', () => `${this.schema}.`);
       const config = { text, values: [...values], query_timeout: timeoutMs } as QueryConfig;
-      return (await client.query(config).catch(throwUnavailable)).rows;
+      const { rows } = await client.query(config).catch(fail);
+      if (statement === 'COMMIT') outcome = 'committed';
+      return rows;
     };
     const copy: Writer['copy'] = async (table, rows) => {
       if (rows.length === 0) return;
       const sink = client.query(copyFrom(`COPY ${this.schema}.${table} (${COLUMNS[table]}) FROM STDIN`));
       const text = Readable.from(copyText(COLUMNS[table], rows), { highWaterMark: 1 });
-      await pipeline(text, sink, { signal: AbortSignal.timeout(timeoutMs) }).catch(throwUnavailable);
+      await pipeline(text, sink, { signal: AbortSignal.timeout(timeoutMs) }).catch(fail);
     };
     // A lost connection rejects the query and also emits an event, which would end the process without a listener.
     const ignore = (): void => undefined;
     client.on('error', ignore);
-    let hasFailed = true;
-    try {
-      const result = await body(Object.assign(query, { copy }));
-      hasFailed = false;
-      return result;
-    } finally {
+    const end = async (): Promise<void> => {
+      if (outcome === 'open') await query('ROLLBACK').catch(ignore);
       // Closing the connection after a failure rolls back its transaction.
-      client.release(hasFailed);
+      client.release(outcome === 'failed');
       client.off('error', ignore);
-    }
+    };
+    // A backend that waits for a lock does not notice that its client has left, and a pooler keeps no session settings.
+    // A new partition has no statistics yet, so a bitmap scan would sort all of an account's rows for each page.
+    await query(`BEGIN ISOLATION LEVEL ${mode}; SET LOCAL statement_timeout = ${serverTimeoutMs};
+      SET LOCAL idle_in_transaction_session_timeout = ${IDLE_TRANSACTION_MS};
+      SET LOCAL jit = off; SET LOCAL enable_bitmapscan = off`).catch((error) =>
+      end().then(() => Promise.reject(error)),
+    );
+    return Object.assign(query, { copy, [Symbol.asyncDispose]: end });
   }
 }
 

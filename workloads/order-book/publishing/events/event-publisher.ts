@@ -1,4 +1,5 @@
 import { CodedError } from '@sluice/kit';
+import { pause } from '@sluice/runtime/clock';
 import { errors } from '../../errors.ts';
 import { PublisherLoop, type PublisherLoopOptions, watchLoss } from '../publisher-loop.ts';
 import type { SharedProgress } from '../shared-progress.ts';
@@ -27,6 +28,8 @@ export interface EventPublisherOptions extends PublisherLoopOptions<EventSession
 }
 
 const MAX_MESSAGE_BYTES = 256 << 10;
+/** Events accumulate for this long after a message that was not full, because a message costs as much as dozens of them. */
+const LINGER_MS = 10;
 /** An upper bound for the fields of a message other than `symbols` and `events`. */
 const ENVELOPE_BYTES = 320;
 /** How often a message lists the symbols, so that a consumer that starts anywhere learns them. */
@@ -56,7 +59,7 @@ export class EventPublisher extends PublisherLoop<EventSession, EventPublisherOp
   }
 
   protected async publish(session: EventSession, onProgress: () => void): Promise<void> {
-    const { source, reader, onState } = this.options;
+    const { source, reader, clock, onState } = this.options;
     using _ = { [Symbol.dispose]: () => reader.close() };
     const end = this.resume(session.last);
     source.setAcknowledged(end.position.sequence);
@@ -74,6 +77,7 @@ export class EventPublisher extends PublisherLoop<EventSession, EventPublisherOp
           ? undefined
           : this.withTimeout(session.append(message, sequence)).then(() => source.setAcknowledged(sequence));
       inFlight?.catch(() => undefined);
+      if (message !== undefined && end.unsent === undefined) await pause(clock, LINGER_MS);
       if (message !== undefined || !wasIdle) continue;
       if (this.stopping || source.isStandby()) return;
       await unlessLost(source.above(sequence));

@@ -65,13 +65,14 @@ function symbolOf(query: Query, parameters: Parameters): Promise<StoredSymbol> {
 
 /** Reads a page of the trades of a symbol, or of the fills that also match `conditions`. */
 async function readExecutions<Table extends 'trades' | 'fills'>(
-  { database: { query }, snapshot }: RouteContext,
+  { snapshot }: RouteContext,
   [request, reply]: [FastifyRequest, FastifyReply],
   table: Table,
   conditions: readonly Condition<Table>[] = [],
 ): Promise<Rows[Table][]> {
   const parameters = parametersOf(request);
-  const { status } = await snapshot(request, reply, table === 'trades' ? 'market' : 'account');
+  await using history = await snapshot(request, reply, table === 'trades' ? 'market' : 'account');
+  const { query, status } = history;
   const { name, archived_sequence } = await symbolOf(query, parameters);
   const [fromId, { startMs, endMs }, boundary] = [
     integerOf(parameters, 'fromId'),
@@ -86,11 +87,7 @@ async function readExecutions<Table extends 'trades' | 'fills'>(
 }
 
 function addAccountRoutes(app: FastifyInstance, context: RouteContext): void {
-  const {
-    database: { query },
-    snapshot,
-    secured,
-  } = context;
+  const { snapshot, secured } = context;
   const accountOf = (request: FastifyRequest): string => storedAccount(accountOfKey(request, secured, 'x-mbx-apikey'));
 
   app.get(
@@ -110,7 +107,9 @@ function addAccountRoutes(app: FastifyInstance, context: RouteContext): void {
     about("list the account's orders, from orderId on", ['symbol'], ['orderId', ...RANGE]),
     async (request, reply) => {
       const [parameters, account] = [parametersOf(request), accountOf(request)];
-      const boundary = (await snapshot(request, reply, 'account')).status.archived.orders;
+      await using history = await snapshot(request, reply, 'account');
+      const { query, status } = history;
+      const boundary = status.archived.orders;
       const [fromId, { startMs, endMs }] = [integerOf(parameters, 'orderId'), rangeOf(parameters)];
       checkBoundary(reply, boundary, startMs, endMs);
       const where: Condition<'orders'>[] = [
@@ -137,7 +136,9 @@ function addAccountRoutes(app: FastifyInstance, context: RouteContext): void {
     about('get a closed order of the account', ['symbol'], ['orderId', 'origClientOrderId']),
     async (request, reply) => {
       const [parameters, account] = [parametersOf(request), accountOf(request)];
-      checkBoundary(reply, (await snapshot(request, reply, 'account')).status.archived.orders);
+      await using history = await snapshot(request, reply, 'account');
+      const { query, status } = history;
+      checkBoundary(reply, status.archived.orders);
       const [{ name }, id] = [await symbolOf(query, parameters), integerOf(parameters, 'orderId')];
       const order = await (id === undefined
         ? findClosedOrder(query, account, 'client_order_id', required(parameters, 'origClientOrderId'))
@@ -149,11 +150,7 @@ function addAccountRoutes(app: FastifyInstance, context: RouteContext): void {
 }
 
 function addMarketRoutes(app: FastifyInstance, context: RouteContext): void {
-  const {
-    database: { query },
-    snapshot,
-    clock,
-  } = context;
+  const { snapshot, clock } = context;
   app.get('/historicalTrades', about('list older trades', ['symbol'], ['fromId', ...RANGE]), async (...call) =>
     (await readExecutions(context, call, 'trades')).map(tradeView),
   );
@@ -168,14 +165,18 @@ function addMarketRoutes(app: FastifyInstance, context: RouteContext): void {
     const interval = INTERVALS.find((name) => name === required(parameters, 'interval'));
     if (interval === undefined) throw new BinanceError(-1120, 'Invalid interval.');
     if ((parameters.timeZone ?? '0') !== '0') throw new BinanceError(-1020, "Parameter 'timeZone' is not supported.");
-    const { tradesAsOfMs } = (await snapshot(request, reply, 'market')).status;
+    await using history = await snapshot(request, reply, 'market');
+    const { query, status } = history;
     const { name: symbol } = await symbolOf(query, parameters);
-    return (await readAllCandles(query, { symbol, interval, ...rangeOf(parameters) }, tradesAsOfMs)).map(klineView);
+    return (await readAllCandles(query, { symbol, interval, ...rangeOf(parameters) }, status.tradesAsOfMs)).map(
+      klineView,
+    );
   });
 
   app.get('/ticker/24hr', about('summarize the last 24 hours', [], ['symbol', 'symbols']), async (request, reply) => {
     const parameters = parametersOf(request);
-    await snapshot(request, reply, 'market');
+    await using history = await snapshot(request, reply, 'market');
+    const { query } = history;
     const names = requestedNames(parameters);
     const symbols = names === undefined ? await listSymbols(query) : [];
     for (const symbol of new Set(names)) symbols.push((await symbolOf(query, { symbol })).name);

@@ -1,9 +1,10 @@
 import { CodedError, serviceErrors } from '@sluice/kit';
 import { accountOf, errors, orderResponse } from '@sluice/order-book/api';
-import type { FastifyInstance, FastifyReply, FastifyRequest, RouteShorthandOptions } from 'fastify';
+import type { FastifyInstance, FastifyRequest, RouteShorthandOptions } from 'fastify';
 import * as Type from 'typebox';
 import { historyErrors } from '../../errors.ts';
 import { INTERVALS, type Interval, readCandles, readTicker } from '../../store/candles.ts';
+import type { Query } from '../../store/database.ts';
 import { readAllCandles } from '../../store/empty-candles.ts';
 import { findClosedOrder, IS_CLOSED, nativeOrder } from '../../store/orders.ts';
 import type { Condition } from '../../store/pages.ts';
@@ -11,7 +12,7 @@ import { readPositions } from '../../store/positions.ts';
 import { storedAccount } from '../../store/schema.ts';
 import { findSymbol } from '../../store/symbols.ts';
 import type { RouteContext } from '../context.ts';
-import { freshnessOf, type Snapshot } from '../freshness.ts';
+import { freshnessOf } from '../freshness.ts';
 import { checkBoundary } from '../listing.ts';
 import { type PageQuery, pageFields, pageParameters, rangeOf, rangeParameters, readNativePage } from './paging.ts';
 import * as views from './views.ts';
@@ -61,34 +62,32 @@ function route(summary: string, parameters: Type.TProperties, response: Type.TPr
   };
 }
 
-export function addAccountRoutes(app: FastifyInstance, { database: { query }, snapshot, secured }: RouteContext): void {
-  async function listingOf(
+export function addAccountRoutes(app: FastifyInstance, { snapshot, secured }: RouteContext): void {
+  async function conditionsOf(
+    query: Query,
     request: FastifyRequest<AccountRoute>,
-    reply: FastifyReply,
-  ): Promise<Snapshot & { where: Condition<'fills' | 'orders'>[] }> {
+  ): Promise<Condition<'fills' | 'orders'>[]> {
     const { symbol, orderId } = request.query;
     const account = storedAccount(accountOf(request, secured));
-    const taken = await snapshot(request, reply, 'account');
     if (symbol !== undefined) await findSymbol(query, symbol);
-    return {
-      ...taken,
-      where: [
-        ['account', '=', account],
-        ['symbol', '=', symbol],
-        ['order_id', '=', orderId],
-      ],
-    };
+    return [
+      ['account', '=', account],
+      ['symbol', '=', symbol],
+      ['order_id', '=', orderId],
+    ];
   }
 
   app.get<AccountRoute>(
     '/v1/history/fills',
     route("List the account's fills", accountParameters, { fills: Type.Array(views.fillSchema), ...pageFields }),
     async (request, reply) => {
-      const { freshness, ...listing } = await listingOf(request, reply);
+      await using history = await snapshot(request, reply, 'account');
+      const { query, status, freshness } = history;
+      const where = await conditionsOf(query, request);
       const orderBy = request.query.symbol === undefined ? 'id' : 'sequence';
       const { rows, ...page } = await readNativePage<'fills'>(
         query,
-        { ...listing, reply, table: 'fills', orderBy },
+        { status, where, reply, table: 'fills', orderBy },
         request.query,
       );
       return { fills: rows.map(views.fillView), ...page, ...freshness };
@@ -106,7 +105,9 @@ export function addAccountRoutes(app: FastifyInstance, { database: { query }, sn
       { orders: Type.Array(orderResponse), ...pageFields },
     ),
     async (request, reply) => {
-      const { freshness, status, where } = await listingOf(request, reply);
+      await using history = await snapshot(request, reply, 'account');
+      const { query, status, freshness } = history;
+      const where = await conditionsOf(query, request);
       const { rows, ...page } = await readNativePage<'orders'>(
         query,
         {
@@ -129,7 +130,9 @@ export function addAccountRoutes(app: FastifyInstance, { database: { query }, sn
     { ...single, schema: { ...schema, params: Type.Object({ id: orderId }), response: { 200: orderResponse } } },
     async (request, reply) => {
       const account = storedAccount(accountOf(request, secured));
-      checkBoundary(reply, (await snapshot(request, reply, 'account')).status.archived.orders);
+      await using history = await snapshot(request, reply, 'account');
+      const { query, status } = history;
+      checkBoundary(reply, status.archived.orders);
       const order = await findClosedOrder(query, account, 'order_id', request.params.id);
       if (order !== undefined) return nativeOrder(order);
       throw new CodedError(
@@ -144,13 +147,14 @@ export function addAccountRoutes(app: FastifyInstance, { database: { query }, sn
     route("List the account's positions", {}, { positions: Type.Array(views.positionSchema) }),
     async (request, reply) => {
       const account = storedAccount(accountOf(request, secured));
-      const { freshness } = await snapshot(request, reply, 'account');
+      await using history = await snapshot(request, reply, 'account');
+      const { query, freshness } = history;
       return { positions: (await readPositions(query, account)).map(views.positionView), ...freshness };
     },
   );
 }
 
-export function addMarketRoutes(app: FastifyInstance, { database: { query }, snapshot, clock }: RouteContext): void {
+export function addMarketRoutes(app: FastifyInstance, { snapshot, clock }: RouteContext): void {
   app.get<MarketRoute>(
     '/v1/history/trades',
     route(
@@ -159,7 +163,8 @@ export function addMarketRoutes(app: FastifyInstance, { database: { query }, sna
       { trades: Type.Array(views.tradeSchema), ...pageFields },
     ),
     async (request, reply) => {
-      const { status, freshness } = await snapshot(request, reply, 'market');
+      await using history = await snapshot(request, reply, 'market');
+      const { query, status, freshness } = history;
       const where: Condition<'trades'>[] = [['symbol', '=', (await findSymbol(query, request.query.symbol)).name]];
       const { rows, ...page } = await readNativePage(
         query,
@@ -180,7 +185,8 @@ export function addMarketRoutes(app: FastifyInstance, { database: { query }, sna
       { candles: Type.Array(views.candleSchema) },
     ),
     async (request, reply) => {
-      const { status, freshness } = await snapshot(request, reply, 'market');
+      await using history = await snapshot(request, reply, 'market');
+      const { query, status, freshness } = history;
       await findSymbol(query, request.query.symbol);
       const wanted = { ...request.query, ...rangeOf(request.query) };
       const candles = await (wanted.includeEmpty
@@ -194,7 +200,8 @@ export function addMarketRoutes(app: FastifyInstance, { database: { query }, sna
     '/v1/history/ticker',
     route('Summarize the last 24 hours', { symbol }, views.tickerSchema.properties),
     async (request, reply) => {
-      const { freshness } = await snapshot(request, reply, 'market');
+      await using history = await snapshot(request, reply, 'market');
+      const { query, freshness } = history;
       const { name } = await findSymbol(query, request.query.symbol);
       return { ...views.tickerView(await readTicker(query, name, clock.now())), ...freshness };
     },
@@ -204,7 +211,8 @@ export function addMarketRoutes(app: FastifyInstance, { database: { query }, sna
     '/v1/history/status',
     route('Get the progress of the history', {}, views.statusSchema.properties),
     async (request, reply) => {
-      const { status, freshness } = await snapshot(request, reply, 'market');
+      await using history = await snapshot(request, reply, 'market');
+      const { status, freshness } = history;
       const overall = status.sequence === undefined ? freshness : freshnessOf(status, 'account', clock.now());
       return { ...views.statusView(status), ...overall };
     },
