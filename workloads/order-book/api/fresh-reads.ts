@@ -53,12 +53,12 @@ export function isForLeader({ method, headers, routeOptions }: FastifyRequest): 
 export function addFreshReads(app: FastifyInstance, options: FreshReadsOptions): void {
   const { exchange, barrier } = options;
   // Hooks use callbacks, so that an order pays for no promise.
-  app.addHook('preHandler', ({ method, headers, routeOptions }, _reply, done) => {
-    if (method !== 'GET') return done();
+  app.addHook('preHandler', (request, _reply, done) => {
+    if (request.method !== 'GET') return done();
     const wait = async (): Promise<void> => {
-      const least = minSequenceOf({ headers });
+      const least = minSequenceOf(request);
       if (least !== undefined) await reached(least, options);
-      else if (routeOptions.config.readsOrders === true) await barrier();
+      else if (request.routeOptions.config.readsOrders === true) await barrier();
     };
     wait().then(() => done(), done);
   });

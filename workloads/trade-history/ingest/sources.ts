@@ -8,7 +8,7 @@ import { tradeRowOf } from './rows.ts';
 import type { EventSource, OpenReader } from './source.ts';
 
 /** Events accumulate for this long after a transaction, which costs as much as dozens of them. */
-const BATCH_MS = 15;
+const BATCH_MS = 5;
 /** Five heartbeats of the order book. */
 const MAX_STREAM_LAG_MS = 10_000;
 /** The lag at which the order book itself reports that its backups are behind. */

@@ -29,7 +29,7 @@ export interface EventPublisherOptions extends PublisherLoopOptions<EventSession
 
 const MAX_MESSAGE_BYTES = 256 << 10;
 /** Events accumulate for this long after a message that was not full, because a message costs as much as dozens of them. */
-const LINGER_MS = 10;
+const LINGER_MS = 30;
 /** An upper bound for the fields of a message other than `symbols` and `events`. */
 const ENVELOPE_BYTES = 320;
 /** How often a message lists the symbols, so that a consumer that starts anywhere learns them. */
