@@ -17,7 +17,7 @@ export interface Freshness {
 }
 
 /** The history at one point in time. It holds a connection until it is disposed of. */
-export interface Snapshot extends AsyncDisposable {
+interface Snapshot extends AsyncDisposable {
   readonly query: Query;
   readonly status: Status;
   readonly freshness: Freshness;

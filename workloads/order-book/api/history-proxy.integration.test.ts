@@ -20,7 +20,10 @@ async function forward(ca: string | undefined, headers: Record<string, string>) 
     reply.headers({ 'sluice-as-of': 'now', 'set-cookie': 'a=b' });
     return { url, headers };
   });
-  const proxy = new HistoryProxy({ url: new URL(await history.listen({ host: '127.0.0.1' })), ca }, new Exchange());
+  const proxy = new HistoryProxy(
+    { url: new URL(await history.listen({ host: '127.0.0.1', port: 0 })), ca },
+    new Exchange(),
+  );
   onTestFinished(() => Promise.all([proxy.close(), history.close()]).then(() => undefined));
   book.get('/*', (request, reply) => proxy.forward(request, reply));
   return book.inject({ url: '/v1/history/fills?limit=1', headers });
