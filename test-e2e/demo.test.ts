@@ -85,7 +85,7 @@ test('the demo passes despite docker kill of the node that runs the order book',
 });
 
 test('every dashboard query returns data from the Prometheus that scraped the demo', async () => {
-  // The alert drill checks the panels that need a broker or an incident.
+  // The alert drill checks the panels that need a broker or an incident. The demo has no trade history either.
   const queries = dashboardQueries({}, '5m').filter(({ needs }) => needs === undefined);
   expect(queries.length).toBeGreaterThan(50);
   // The demo has no backups, so apply the backup sample to give the backup queries data.

@@ -54,5 +54,7 @@ test('the commands of the tutorial make a trade and find it in the history', { t
     await expect
       .poll(async () => (await fetch(`${metrics.url}/metrics`)).text(), { interval: 1_000, timeout: 180_000 })
       .toMatch(/success_timestamp_seconds\{task="events"\} [1-9]/);
+    const exported = await (await fetch(`${metrics.url}/metrics`)).text();
+    for (const name of ['lag_seconds', 'gaps', 'restores']) expect(exported).toContain(`\nsluice_history_${name} `);
   });
 });

@@ -15,7 +15,8 @@ export function shippedExpressions(): string[] {
   const panels = dashboardQueries({}, RATE_WINDOW).map(({ expr }) => expr);
   // The sample apps never respond with a server error, so any status code counts.
   const selectors = ruleSelectors().map((selector) => selector.replace('code=~"5.."', 'code=~"..."'));
-  return [...new Set([...panels, ...selectors])];
+  // The drill runs no trade history. promtool tests those expressions, and trade-history.test.ts their metrics.
+  return [...new Set([...panels, ...selectors])].filter((expression) => !expression.includes('sluice_history_'));
 }
 
 /** Rejects with a line for each expression that fails or has had no data since `start`, and each failed rule group. */

@@ -1,6 +1,6 @@
 import { resourceMetrics } from '../../../../operator/resource-metrics.ts';
 import { historyMetrics } from '../../../../workloads/trade-history/metrics.ts';
-import { type DashboardDefinition, lines, number, stacked } from './dashboard.ts';
+import { type DashboardDefinition, lines, needing, number, stacked } from './dashboard.ts';
 import { healthPanels, resourceVariables } from './parts.ts';
 import { orZero, queriesOf, state } from './promql.ts';
 import { sampleAppMetrics } from './sample-app-metrics.ts';
@@ -151,7 +151,8 @@ export const appDeploymentDashboard: DashboardDefinition = {
     },
     {
       title: 'Trade history (applications that run sluice-history)',
-      panels: [
+      panels: needing(
+        'history',
         lines(
           'History lag',
           'Time since the history last had every command that its order book had acknowledged.',
@@ -178,7 +179,7 @@ export const appDeploymentDashboard: DashboardDefinition = {
             },
           ],
         ),
-      ],
+      ),
     },
   ],
 };

@@ -10,8 +10,8 @@ type Unit = 'short' | 's' | 'bytes' | 'Bps' | 'ops' | 'percentunit';
  */
 export type Format = Unit | 'count' | 'problems' | 'flag' | 'readiness';
 
-/** What must exist for a panel to have data: an order book with `spec.publish`, or something that is failing. */
-export type Need = 'publishing' | 'incident';
+/** What must exist for a panel to have data: a book with `spec.publish`, a trade history, or a failure. */
+export type Need = 'publishing' | 'history' | 'incident';
 
 interface Series {
   readonly query: Query;

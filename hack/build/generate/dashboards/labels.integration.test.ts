@@ -38,6 +38,10 @@ const operator: Exported[] = [
   ['sluice_resource_condition', constant(0), { kind: 'OrderBook', namespace: 'b', name: 'spot', type: 'Published' }],
   reconcileErrors,
 ];
+const history: Exported[] = [
+  ['sluice_history_lag_seconds', constant(3)],
+  ['sluice_history_gaps', constant(2)],
+];
 const member = (leads: number, sequence: number): Exported[] => [
   ['sluice_orderbook_leads', constant(leads)],
   ['sluice_orderbook_sequence', constant(sequence)],
@@ -52,7 +56,7 @@ const pods: readonly (readonly [namespace: string, pod: string, name: string, se
   ['a', 'spot-1', 'spot', member(0, 90)],
   ['a', 'spot-backup-0', 'spot', [['sluice_orderbook_backup_lag_seconds', constant(4)]]],
   ['a', 'spot-1-0', 'spot-1', member(1, 500)],
-  ['a', 'web-shop-7b64d9-x2k9p', 'web-shop', [requests(10)]],
+  ['a', 'web-shop-7b64d9-x2k9p', 'web-shop', [requests(10), ...history]],
   ['b', 'spot-0', 'spot', member(1, 900)],
   ['b', 'new-0', 'new', [['sluice_counter_holder', constant(0)], requests(4)]],
   // These pods do not belong to Sluice.
@@ -96,6 +100,8 @@ const expectations: readonly (readonly [string | undefined, Readonly<Record<stri
   [panel('OrderBook', 'Publishing failures', spot), { [SPOT]: 0 }],
   [panel('SequenceCounter', 'Request rate', all), { 'code="200"': 4 }],
   [panel('AppDeployment', 'Request rate', all), { 'namespace="a", name="web-shop", code="200"': 10 }],
+  [panel('AppDeployment', 'History lag', all), { 'namespace="a", name="web-shop"': 3 }],
+  [panel('AppDeployment', 'History gaps and restores', all), { 'namespace="a", name="web-shop"': 2 }],
   [panel('Operator', 'Reconciliation errors', all), { '': 2 }],
   [
     orderBookDashboard.valuesOf('namespace')({ matchers: {}, window: '30m' }),
