@@ -62,10 +62,11 @@ export function createSnapshots(database: Database, clock: Clock): TakeSnapshot 
 
   return async (request, reply, scope) => {
     const [least, deadline] = [minSequenceOf(request), clock.monotonic() + WAIT_MS];
-    const isOver = (status: Status): boolean =>
-      least === undefined || hasReached(status, least) || status.stops.length > 0 || clock.monotonic() >= deadline;
-    if (least !== undefined)
-      for (let seen = await readStatus(database.query); !isOver(seen); ) seen = await nextStatus();
+    if (least !== undefined) {
+      let seen = await readStatus(database.query);
+      while (!hasReached(seen, least) && seen.stops.length === 0 && clock.monotonic() < deadline)
+        seen = await nextStatus();
+    }
     await using stack = new AsyncDisposableStack();
     const query = stack.use(await database.read());
     const status = await readStatus(query);

@@ -48,7 +48,7 @@ export function planBatch(before: Progress, batch: EventBatch): BatchPlan {
   const isVerified = verify(before, batch, valid.slice(0, valid.length - events.length), isValid(through));
 
   // Undone commands are no gap, but a source that starts among them has skipped the valid ones before them.
-  const start = isValid(after) ? after : skipUndone(ancestry, after);
+  const start = skipUndone(ancestry, after);
   const missing = {
     kind: 'commands',
     first: cursor.sequence + 1,
@@ -67,12 +67,13 @@ export function planBatch(before: Progress, batch: EventBatch): BatchPlan {
     skipped = null;
   }
   const end = isBefore(cursor, through) ? through : cursor;
+  const next = skipUndone(ancestry, end);
   const last = events.at(-1);
   const stored = last && { ...positionOf(last), timeMs: Date.parse(last.time), fingerprint: fingerprintOf(last) };
   const progress: Progress = {
     restores: before.restores,
-    last_command: skipUndone(ancestry, end).sequence,
-    last_index: skipUndone(ancestry, end).index,
+    last_command: next.sequence,
+    last_index: next.index,
     last_event: stored ?? (gap === undefined ? before.last_event : null),
     last_fill_trade,
     skipped: isValid(end) ? skipped : (skipped ?? 'undone'),

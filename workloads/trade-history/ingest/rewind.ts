@@ -67,8 +67,9 @@ async function rewindShards(query: Query, states: readonly State[], wanted: numb
     wanted,
     least(({ last_command }) => last_command ?? 0),
   );
-  if (sequence < most(({ rewind_limit }) => rewind_limit)) {
-    const message = `The history cannot go back to command ${sequence}: its rows up to command ${most(({ rewind_limit }) => rewind_limit)} are archived or were written by an earlier version. Nothing was deleted. Rebuild the history with a new --schema.`;
+  const limit = most(({ rewind_limit }) => rewind_limit);
+  if (sequence < limit) {
+    const message = `The history cannot go back to command ${sequence}: its rows up to command ${limit} are archived or were written by an earlier version. Nothing was deleted. Rebuild the history with a new --schema.`;
     throw new CodedError(historyErrors.archived, message);
   }
   const { archived } = await readStatus(query);

@@ -131,8 +131,9 @@ export class EventPublisher extends PublisherLoop<EventSession, EventPublisherOp
     const [confirmedMs, written] = [source.confirmedMs(), source.written()];
     if (end.position.sequence >= written && confirmedMs <= end.timeMs) return undefined;
     const after = formatPosition(end.position);
-    const listBytes = JSON.stringify(symbols).length;
-    const listsSymbols = clock.monotonic() >= end.symbolsDueMs && listBytes < brokerBytes / 4;
+    const isListDue = clock.monotonic() >= end.symbolsDueMs;
+    const listBytes = isListDue ? JSON.stringify(symbols).length : 0;
+    const listsSymbols = isListDue && listBytes < brokerBytes / 4;
     if (listsSymbols) end.symbolsDueMs = clock.monotonic() + SYMBOLS_MS;
     const room = Math.min(MAX_MESSAGE_BYTES, brokerBytes - (listsSymbols ? listBytes : 0)) - ENVELOPE_BYTES;
     const events = this.takeEvents(end, written, room);
