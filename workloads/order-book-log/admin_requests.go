@@ -84,6 +84,7 @@ func (m *member) do(a adminRequest) (*status, error) {
 		if errors.Is(err, raft.ErrCantBootstrap) {
 			return nil, coded("HAS_MEMBERS", "Cannot bootstrap the Raft group, because this member already belongs to one.")
 		}
+		m.electIfAlone()
 		return nil, err
 	case "recover":
 		return nil, m.recoverQuorum(a.Member)

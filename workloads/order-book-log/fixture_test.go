@@ -121,7 +121,7 @@ func openTestMember(t *testing.T, folder string) (*testMember, error) {
 	free.Close()
 	failed := make(chan error, 16)
 	m, err := openMember(settings{
-		folder: folder, book: "uid", name: "book-0", listen: at, advertise: at, silence: 100 * time.Millisecond, bookSilence: time.Hour,
+		folder: folder, book: "uid", name: "book-0", listen: at, advertise: at, heartbeatTimeout: 50 * time.Millisecond, bookTimeout: time.Hour,
 		segmentBytes: segmentBytes, log: hclog.NewNullLogger(),
 		fail: func(err error) {
 			failed <- err

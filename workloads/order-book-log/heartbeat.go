@@ -44,8 +44,11 @@ func (t transport) acknowledgeHeartbeats(r *raft.Raft) {
 	})
 }
 
-// hadLeaderContactAfter reports whether the leader made contact after the given time, including heartbeats that the main loop has not seen yet.
-func (m *member) hadLeaderContactAfter(since time.Time) bool {
-	heartbeat := m.transport.lastHeartbeat.Load()
-	return m.raft.LastContact().After(since) || (heartbeat != nil && heartbeat.After(since))
+// lastLeaderContact returns the time at which a leader last made contact, including heartbeats that the main loop has not seen yet.
+func (m *member) lastLeaderContact() time.Time {
+	contact := m.raft.LastContact()
+	if heartbeat := m.transport.lastHeartbeat.Load(); heartbeat != nil && heartbeat.After(contact) {
+		return *heartbeat
+	}
+	return contact
 }

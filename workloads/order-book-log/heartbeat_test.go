@@ -13,9 +13,9 @@ import (
 func startWithGatedStore(t *testing.T, leading chan bool) (*raft.Raft, *gatedStore, scriptedLeader) {
 	stream := listenAs(t, "member", keyFiles{})
 	network, disk, snapshots := newTransport(stream, hclog.NewNullLogger(), interceptNothing), newGatedStore(), raft.NewInmemSnapshotStore()
-	m := &member{identity: stream.identity, settings: settings{silence: time.Hour, log: hclog.NewNullLogger()}}
+	m := &member{identity: stream.identity, settings: settings{heartbeatTimeout: time.Hour, log: hclog.NewNullLogger()}}
 	if leading != nil {
-		m.silence = 50 * time.Millisecond
+		m.heartbeatTimeout = 25 * time.Millisecond
 		alone := raft.Configuration{Servers: []raft.Server{{ID: "member", Address: network.LocalAddr()}}}
 		must(t, raft.BootstrapCluster(m.config(leading), disk, disk, snapshots, network, alone))
 	}

@@ -30,12 +30,12 @@ func main() {
 	flag.StringVar(&s.keys.certificate, "cert", "", "PEM `file` with the certificate of this member")
 	flag.StringVar(&s.keys.key, "key", "", "PEM `file` with the private key of this member")
 	flag.StringVar(&s.keys.pins, "pins", "", "`file` with the public key pins (SHA-256) of all members, one per line")
-	// The default heartbeat timeout tolerates a 300 ms pause without an election: heartbeats are up to a tenth of the
-	// timeout apart, and CPU contention lengthens both the pause and that interval.
-	flag.DurationVar(&s.silence, "heartbeat-timeout", 700*time.Millisecond, "heartbeat `timeout` after which followers elect a new leader")
-	flag.DurationVar(&s.silence, "silence", s.silence, "deprecated alias of --heartbeat-timeout")
-	flag.DurationVar(&s.bookSilence, "book-timeout", 1500*time.Millisecond, "`timeout` after which a leader transfers leadership if its order book process is unresponsive")
-	flag.DurationVar(&s.bookSilence, "book-silence", s.bookSilence, "deprecated alias of --book-timeout")
+	// The default heartbeat timeout tolerates a 300 ms pause without an election: a leader makes contact at least
+	// every two commitTimeouts.
+	flag.DurationVar(&s.heartbeatTimeout, "heartbeat-timeout", 400*time.Millisecond, "heartbeat `timeout` after which followers elect a new leader")
+	flag.DurationVar(&s.heartbeatTimeout, "silence", s.heartbeatTimeout, "deprecated alias of --heartbeat-timeout")
+	flag.DurationVar(&s.bookTimeout, "book-timeout", 1500*time.Millisecond, "`timeout` after which a leader transfers leadership if its order book process is unresponsive")
+	flag.DurationVar(&s.bookTimeout, "book-silence", s.bookTimeout, "deprecated alias of --book-timeout")
 	flag.IntVar(&segmentMiB, "segment-mib", 64, "size of a log segment file, in `MiB`")
 	flag.Uint64Var(&s.trailing, "trailing", 8192, "`number` of log entries to retain after a snapshot, for lagging followers")
 	flag.StringVar(&message, "message", "/dev/termination-log", "`file` to which a fatal error is written as the container's termination message")
@@ -60,7 +60,7 @@ func validateFlags(s settings) string {
 		return "--data, --book, --name, --socket and --advertise are required"
 	case len(s.book) > maxNameBytes || len(s.name) > maxNameBytes-9:
 		return fmt.Sprintf("--book must be at most %d bytes, and --name at most %d bytes", maxNameBytes, maxNameBytes-9)
-	case s.silence < 50*time.Millisecond || s.bookSilence < 50*time.Millisecond:
+	case s.heartbeatTimeout < 50*time.Millisecond || s.bookTimeout < 50*time.Millisecond:
 		return "--heartbeat-timeout and --book-timeout must be at least 50ms"
 	case s.segmentBytes < 1<<20 || s.segmentBytes > 1<<30:
 		return "--segment-mib must be between 1 and 1024"

@@ -19,15 +19,19 @@ type settings struct {
 	listen, advertise, socket string
 	keys                      keyFiles
 	// A follower starts an election after this long without contact from the leader.
-	silence time.Duration
+	heartbeatTimeout time.Duration
 	// A leader transfers leadership after this long without a message from its order book.
-	bookSilence  time.Duration
+	bookTimeout  time.Duration
 	segmentBytes int
 	// Number of log entries retained behind a snapshot, for followers that lag slightly.
 	trailing uint64
 	log      hclog.Logger
 	fail     func(error)
 }
+
+// electionTimeout is the timeout of the Raft library, which applies when there is no leader to watch. It leaves each
+// follower time for its turn in watchLeaderTimeout.
+func (s settings) electionTimeout() time.Duration { return 2 * s.heartbeatTimeout }
 
 const (
 	keptSnapshots = 2
@@ -41,7 +45,7 @@ const (
 	// may not catch up before its leader fails.
 	maxEntriesAtOnce = 64
 	epochRetry       = 10 * time.Millisecond
-	// Maximum duration of a leadership transfer, in heartbeat timeouts (`silence`). transferLeadership keeps starting
+	// Maximum duration of a leadership transfer, in election timeouts. transferLeadership keeps starting
 	// attempts for three timeouts, and one attempt takes at most two.
 	maxTransferTimeouts = 6
 )
@@ -116,24 +120,25 @@ func openMember(s settings) (*member, error) {
 	go m.beginEpochs()
 	go m.watch(leading)
 	go m.watchLeaderExit(stream.ended)
-	go m.watchLeaderTimeout()
+	go m.watchLeaderTimeout(m.transport)
 	go m.keepConnected()
+	m.electIfAlone()
 	return m, nil
 }
 
 // intercept handles the requests that the library would handle incorrectly, and reports whether it has responded.
 func (m *member) intercept(rpc raft.RPC) bool {
 	m.stopIfDiverged(rpc.Command)
-	return m.skipRedundantSnapshot(rpc) || m.voteForUnknownVoter(rpc)
+	return m.skipRedundantSnapshot(rpc) || m.voteForUnknownVoter(rpc) || m.preVoteAgainstUnresponsiveLeader(rpc)
 }
 
 func (m *member) config(leading chan<- bool) *raft.Config {
 	config := raft.DefaultConfig()
 	config.LocalID = raft.ServerID(m.identity.Member)
 	config.Logger = m.log.Named("raft")
-	config.HeartbeatTimeout, config.ElectionTimeout = m.silence, m.silence
+	config.HeartbeatTimeout, config.ElectionTimeout = m.electionTimeout(), m.electionTimeout()
 	// Correctness does not depend on the lease. It only makes a leader that has lost its followers step down early.
-	config.LeaderLeaseTimeout = m.silence
+	config.LeaderLeaseTimeout = m.electionTimeout()
 	config.CommitTimeout = commitTimeout
 	config.BatchApplyCh = true
 	config.MaxAppendEntries = maxEntriesAtOnce
@@ -193,7 +198,7 @@ func (m *member) writeEpoch() {
 		if errors.Is(err, raft.ErrLeadershipTransferInProgress) {
 			transferringFor += epochRetry
 		}
-		if limit := maxTransferTimeouts * m.silence; transferringFor > limit {
+		if limit := maxTransferTimeouts * m.electionTimeout(); transferringFor > limit {
 			m.fail(coded("HAND_OVER_STUCK", "A leadership transfer did not finish within %v and blocks all writes. The Raft sidecar exits so that a restart clears the transfer.", limit))
 		}
 	}
@@ -226,9 +231,9 @@ func (m *member) watch(leading <-chan bool) {
 		}
 		return false
 	}))
-	ticker := time.NewTicker(m.bookSilence / 8)
+	ticker := time.NewTicker(m.bookTimeout / 8)
 	defer ticker.Stop()
-	book := liveness{timeout: m.bookSilence}
+	book := liveness{timeout: m.bookTimeout}
 	book.seen(time.Now(), false)
 	transferLeadership := func(why string) {
 		if m.raft.State() != raft.Leader {
@@ -251,7 +256,7 @@ func (m *member) watch(leading <-chan bool) {
 			}
 		case <-changes:
 		case <-m.bookDisconnected:
-			// The order book process has most likely exited, so do not wait for the bookSilence timeout.
+			// The order book process has most likely exited, so do not wait for bookTimeout.
 			if m.current() == nil {
 				transferLeadership("the leader's order book process disconnected")
 			}

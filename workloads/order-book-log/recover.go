@@ -30,7 +30,7 @@ func (m *member) recoverQuorum(id string) error {
 	}
 	// Wait before checking for a leader, because a member that has just started knows no leader even in a healthy
 	// group.
-	time.Sleep(time.Until(m.started.Add(2 * m.silence)))
+	time.Sleep(time.Until(m.started.Add(2 * m.electionTimeout())))
 	if _, leader := m.raft.LeaderWithID(); leader != "" {
 		return coded("HAS_LEADER", "Cannot recover from member %q: its group has the leader %q. Replace lost members through the leader instead.", id, leader)
 	}

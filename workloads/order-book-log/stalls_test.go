@@ -73,7 +73,7 @@ func (f stuckFollower) AppendEntries(_ raft.ServerID, _ raft.ServerAddress, requ
 
 func TestLeaderExitsWhenALeadershipTransferHangs(t *testing.T) {
 	failed := make(chan error, 1)
-	m := &member{identity: identity{Member: "leader"}, settings: settings{silence: 700 * time.Millisecond, log: hclog.NewNullLogger()}}
+	m := &member{identity: identity{Member: "leader"}, settings: settings{heartbeatTimeout: 350 * time.Millisecond, log: hclog.NewNullLogger()}}
 	m.fail = func(err error) {
 		failed <- err
 		runtime.Goexit()

@@ -76,12 +76,12 @@ func (m *member) watchLeaderExit(ended <-chan closedConnection) {
 			address, leader := m.raft.LeaderWithID()
 			isLeader := leader != "" && (last.pod == "" || strings.HasPrefix(string(leader), last.pod+"."))
 			// A leader sends continuously, so a connection that has long been idle predates the leader's last restart.
-			if !isLeader || time.Since(last.lastRead) > m.silence || !isPortClosed(address, last.from) {
+			if !isLeader || time.Since(last.lastRead) > m.electionTimeout() || !isPortClosed(address, last.from) {
 				continue
 			}
 			// Check for recent contact from the leader, because the probe of its port can time out, for example on a
 			// busy machine, while the leader still sends over its existing connections.
-			if !m.hadLeaderContactAfter(missed) {
+			if !m.lastLeaderContact().After(missed) {
 				m.campaignInTurn(leader, term)
 			}
 		}
@@ -156,10 +156,17 @@ func (m *member) startElection() {
 	}
 }
 
+// electIfAlone makes the only voter the leader without waiting for the election timeout.
+func (m *member) electIfAlone() {
+	if voters := m.votersExcept(""); len(voters) == 1 && voters[0] == m.identity.Member && m.raft.State() == raft.Follower {
+		m.startElection()
+	}
+}
+
 // transferLeadership transfers leadership to another member. It retries, because the first attempt can exceed the Raft library's
 // timeout on a busy machine.
 func (m *member) transferLeadership() error {
-	for until := time.Now().Add(3 * m.silence); ; time.Sleep(10 * time.Millisecond) {
+	for until := time.Now().Add(3 * m.electionTimeout()); ; time.Sleep(10 * time.Millisecond) {
 		err := m.raft.LeadershipTransfer().Error()
 		isAlone := len(m.votersExcept(raft.ServerID(m.identity.Member))) == 0
 		if err == nil || isAlone || m.raft.State() != raft.Leader || time.Now().After(until) {
@@ -168,10 +175,10 @@ func (m *member) transferLeadership() error {
 	}
 }
 
-// awaitLeader waits up to m.silence for the next leader. If this member exited sooner, the others would treat it as a
+// awaitLeader waits up to the election timeout for the next leader. If this member exited sooner, the others would treat it as a
 // crashed leader and start another election.
 func (m *member) awaitLeader() {
-	for until := time.Now().Add(m.silence); time.Now().Before(until); time.Sleep(5 * time.Millisecond) {
+	for until := time.Now().Add(m.electionTimeout()); time.Now().Before(until); time.Sleep(5 * time.Millisecond) {
 		if _, leader := m.raft.LeaderWithID(); leader != "" && string(leader) != m.identity.Member {
 			return
 		}

@@ -149,7 +149,7 @@ func (t transport) RequestPreVote(id raft.ServerID, to raft.ServerAddress, reque
 		return t.NetworkTransport.RequestPreVote(id, to, request, into)
 	}
 	fresh := func(into *raft.RequestPreVoteResponse) error { return t.fresh.RequestPreVote(id, to, request, into) }
-	return retryRejectedPreVote(response, func() error { return firstSuccess(response, pooled, fresh) })
+	return firstSuccess(response, pooled, fresh)
 }
 
 // firstSuccess sends a request over a pooled connection, and also over a new one if that attempt fails or is slow. It uses the

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/hashicorp/raft"
@@ -24,8 +25,7 @@ func (m *member) voteForUnknownVoter(rpc raft.RPC) bool {
 	case *raft.RequestPreVoteRequest:
 		if mayBeUnknownVoter(r, request.ID, request.LastLogIndex, request.LastLogTerm) && request.Term >= r.CurrentTerm() {
 			_, leader := r.LeaderWithID()
-			header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}
-			rpc.Respond(&raft.RequestPreVoteResponse{RPCHeader: header, Term: request.Term, Granted: leader == ""}, nil)
+			respondToPreVote(rpc, request, leader == "")
 			return true
 		}
 	}
@@ -34,12 +34,23 @@ func (m *member) voteForUnknownVoter(rpc raft.RPC) bool {
 
 // mayBeUnknownVoter reports whether the candidate is not a voter in this member's configuration, but has a longer log.
 func mayBeUnknownVoter(r *raft.Raft, candidate []byte, index, term uint64) bool {
-	isVoter := slices.ContainsFunc(r.GetConfiguration().Configuration().Servers, func(s raft.Server) bool {
-		return string(s.ID) == string(candidate) && s.Suffrage == raft.Voter
+	return len(candidate) > 0 && !isVoter(r, candidate) && compareWithOwnLog(r, index, term) > 0
+}
+
+func isVoter(r *raft.Raft, id []byte) bool {
+	return slices.ContainsFunc(r.GetConfiguration().Configuration().Servers, func(s raft.Server) bool {
+		return string(s.ID) == string(id) && s.Suffrage == raft.Voter
 	})
-	if isVoter || len(candidate) == 0 {
-		return false
-	}
+}
+
+// compareWithOwnLog is positive if a log that ends with the given entry is ahead of this member's log, and negative if
+// it is behind.
+func compareWithOwnLog(r *raft.Raft, index, term uint64) int {
 	ownIndex, ownTerm := lastEntry(r)
-	return term > ownTerm || (term == ownTerm && index > ownIndex)
+	return cmp.Or(cmp.Compare(term, ownTerm), cmp.Compare(index, ownIndex))
+}
+
+func respondToPreVote(rpc raft.RPC, request *raft.RequestPreVoteRequest, isGranted bool) {
+	header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}
+	rpc.Respond(&raft.RequestPreVoteResponse{RPCHeader: header, Term: request.Term, Granted: isGranted}, nil)
 }

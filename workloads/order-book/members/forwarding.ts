@@ -196,15 +196,14 @@ function closeOnLeaderChange(route: LeaderRoute, id: string, socket: Socket): So
 }
 
 /**
- * Calls `abandon` every `ms` milliseconds after a member other than `id` has been the leader for that long. Returns a
- * function that stops the checks.
+ * Calls `abandon` repeatedly after a member other than `id` has been the leader for `ms` milliseconds. Returns a function
+ * that stops the checks.
  */
 function whileReplaced({ clock, member }: LeaderRoute, id: string, ms: number, abandon: () => void): () => void {
-  let wasReplaced = false;
-  return every(clock, ms, () => {
-    const isStillReplaced = isReplaced(member(), id);
-    if (wasReplaced && isStillReplaced) abandon();
-    wasReplaced = isStillReplaced;
+  let checks = 0;
+  return every(clock, ms / 2, () => {
+    checks = isReplaced(member(), id) ? checks + 1 : 0;
+    if (checks > 2) abandon();
   });
 }
 
@@ -265,7 +264,8 @@ async function forward(
     const isLate = clock.monotonic() > until;
     if (mayBeDone && (isLate || !mayRepeat())) throw new CodedError(errors.outcomeUnknown);
     if (isLate) throw new NoLeaderError();
-    await pause(clock, id === undefined ? POLL_MS : RETRY_MS);
+    if (id === undefined) await pause(clock, POLL_MS);
+    else if (!isReplaced(member(), id)) await pause(clock, RETRY_MS);
   }
   return undefined;
 }

@@ -3,6 +3,7 @@ package main
 import (
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -13,15 +14,15 @@ import (
 
 // These tests run the real Raft library in virtual time over a network without latency, so they measure only timers.
 
-const testSilence = 700 * time.Millisecond
+const testTimeout = 400 * time.Millisecond
 
-// bug selects a part of silence.go to disable.
+// bug selects a part of leader_timeout.go to disable.
 type bug int
 
 const (
 	noBug bug = iota
 	neverLooks
-	asksOnce
+	defersToTheLibrary
 )
 
 type virtualMember struct {
@@ -29,14 +30,26 @@ type virtualMember struct {
 	*raft.InmemTransport
 	bug  bug
 	disk *gatedStore
+	// resumed blocks this member's entries and heartbeats until it is closed.
+	resumed *atomic.Pointer[chan struct{}]
 }
 
-func (v virtualMember) RequestPreVote(id raft.ServerID, to raft.ServerAddress, request *raft.RequestPreVoteRequest, response *raft.RequestPreVoteResponse) error {
-	once := func() error { return v.InmemTransport.RequestPreVote(id, to, request, response) }
-	if v.bug == asksOnce {
-		return once()
+func (v virtualMember) pause() (resume func()) {
+	resumed := make(chan struct{})
+	v.resumed.Store(&resumed)
+	return func() { close(resumed) }
+}
+
+func (v virtualMember) AppendEntries(id raft.ServerID, to raft.ServerAddress, request *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse) error {
+	if resumed := v.resumed.Load(); resumed != nil {
+		<-*resumed
 	}
-	return retryRejectedPreVote(response, once)
+	return v.InmemTransport.AppendEntries(id, to, request, response)
+}
+
+// AppendEntriesPipeline disables pipelining, which would bypass AppendEntries.
+func (v virtualMember) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress) (raft.AppendPipeline, error) {
+	return nil, raft.ErrPipelineReplicationNotSupported
 }
 
 // Consumer merges the requests of other members with those that the member sends to itself, as the real transport does.
@@ -48,7 +61,9 @@ func (v virtualMember) forwardRequests() {
 		case <-v.done:
 			return
 		case rpc := <-v.InmemTransport.Consumer():
-			v.transport.deliver(rpc)
+			if v.bug == defersToTheLibrary || !v.preVoteAgainstUnresponsiveLeader(rpc) {
+				v.transport.deliver(rpc)
+			}
 		}
 	}
 }
@@ -64,9 +79,9 @@ func startVirtual(t *testing.T, count int, planted bug) (virtualMember, []virtua
 	for i := range members {
 		name := fmt.Sprint("book-", i)
 		address, network := raft.NewInmemTransport(raft.ServerAddress(name))
-		own := settings{silence: testSilence, log: hclog.NewNullLogger()}
-		members[i] = virtualMember{&member{identity: identity{Member: name}, settings: own, done: make(chan struct{})}, network, planted, newGatedStore()}
-		members[i].transport = transport{incoming: make(chan raft.RPC), closed: members[i].done}
+		own := settings{heartbeatTimeout: testTimeout, log: hclog.NewNullLogger()}
+		members[i] = virtualMember{&member{identity: identity{Member: name}, settings: own, done: make(chan struct{})}, network, planted, newGatedStore(), new(atomic.Pointer[chan struct{}])}
+		members[i].transport = transport{incoming: make(chan raft.RPC), closed: members[i].done, lastHeartbeat: new(atomic.Pointer[time.Time])}
 		go members[i].forwardRequests()
 		voters.Servers = append(voters.Servers, raft.Server{ID: raft.ServerID(name), Address: address})
 	}
@@ -82,8 +97,9 @@ func startVirtual(t *testing.T, count int, planted bug) (virtualMember, []virtua
 		if err != nil {
 			t.Fatal(err)
 		}
+		m.running.Store(m.raft)
 		if planted != neverLooks {
-			go m.watchLeaderTimeout()
+			go m.watchLeaderTimeout(m.InmemTransport)
 		}
 		t.Cleanup(func() {
 			close(m.done)
@@ -91,7 +107,7 @@ func startVirtual(t *testing.T, count int, planted bug) (virtualMember, []virtua
 		})
 	}
 	untilOneLeads(members)
-	time.Sleep(3 * testSilence)
+	time.Sleep(3 * testTimeout)
 	at := slices.IndexFunc(members, virtualMember.leads)
 	return members[at], slices.Concat(members[:at], members[at+1:])
 }
@@ -118,7 +134,7 @@ func longestWithoutLeader(t *testing.T, count int, planted bug, lacksEntries boo
 		synctest.Test(t, func(t *testing.T) {
 			leader, followers := startVirtual(t, count, planted)
 			if lacksEntries {
-				cut(leader, followers[len(followers)-1])
+				cut(leader, followers[0])
 				if err := leader.raft.Apply(nil, 0).Error(); err != nil {
 					t.Fatal(err)
 				}
@@ -135,16 +151,16 @@ func TestUnresponsiveLeaderIsReplacedInTime(t *testing.T) {
 		name         string
 		members      int
 		lacksEntries bool
-		// limit is how long the group may be without a leader, in addition to the heartbeat timeout (testSilence).
+		// limit is how long the group may be without a leader, in addition to the heartbeat timeout (testTimeout).
 		limit  time.Duration
 		caught bug
 	}{
-		{"three members", 3, false, timeoutStagger, neverLooks},
-		{"five members", 5, false, 2 * timeoutStagger, neverLooks},
-		{"the last one to miss it lacks entries", 3, true, campaignStagger, asksOnce},
+		{"three members", 3, false, 0, neverLooks},
+		{"five members", 5, false, 0, defersToTheLibrary},
+		{"the first follower lacks entries", 3, true, timeoutStagger, neverLooks},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			limit := testSilence + c.limit + 5*time.Millisecond
+			limit := testTimeout + c.limit + 5*time.Millisecond
 			if longest := longestWithoutLeader(t, c.members, noBug, c.lacksEntries); longest > limit {
 				t.Errorf("there was no leader for %v, and the limit is %v", longest, limit)
 			}
@@ -188,7 +204,7 @@ func TestCandidateForgetsAnUnresponsiveLeader(t *testing.T) {
 		cut(winner, third)
 		loser.Connect(third.LocalAddr(), third.InmemTransport)
 		third.Connect(loser.LocalAddr(), loser.InmemTransport)
-		time.Sleep(6 * testSilence)
+		time.Sleep(12 * testTimeout)
 		if !third.leads() {
 			time.Sleep(time.Minute)
 			t.Errorf("no leader in time; one minute later: %v", third.leads())
@@ -207,9 +223,25 @@ func TestElectionResumesWhenTheFollowersDisksDo(t *testing.T) {
 		for _, resumeDisk := range resume {
 			resumeDisk()
 		}
-		time.Sleep(6 * testSilence)
+		time.Sleep(12 * testTimeout)
 		if !slices.ContainsFunc(followers, virtualMember.leads) {
 			t.Error("no leader after the disks resumed")
+		}
+	})
+}
+
+func TestBriefPausesDoNotDeposeTheLeader(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		leader, followers := startVirtual(t, 3, noBug)
+		term := leader.raft.CurrentTerm()
+		for range 100 {
+			resume := leader.pause()
+			time.Sleep(300 * time.Millisecond)
+			resume()
+			time.Sleep(time.Second)
+		}
+		if !leader.leads() || followers[0].raft.CurrentTerm() != term {
+			t.Errorf("term %d has ended", term)
 		}
 	})
 }
