@@ -2,7 +2,7 @@ import type { AppDeployment } from '@sluice/api';
 import { REVISION_LABEL } from '@sluice/contract';
 import { appStatus } from '@sluice/drain';
 import type { Pod } from '@sluice/runtime';
-import { isReady, readyCondition } from '../children/pod-ready.ts';
+import { isReady, readySinceMs } from '../children/pod-ready.ts';
 import { APP_CONTAINER, POD_FINALIZER, SERVING_CONDITION } from './names.ts';
 import { isSplit, SPREAD_SECONDS } from './rollout/steps.ts';
 
@@ -40,12 +40,6 @@ function hasEnded(pod: Pod): boolean {
   if (pod.metadata.deletionTimestamp === undefined) return false;
   // The grace period is set to 0 by the kubelet's final delete request, or by a force deletion.
   return pod.metadata.deletionGracePeriodSeconds === 0;
-}
-
-/** When the pod became ready, in milliseconds since the epoch; undefined while it is not. */
-export function readySinceMs(pod: Pod): number | undefined {
-  const since = readyCondition(pod)?.lastTransitionTime;
-  return since === undefined ? undefined : Date.parse(since);
 }
 
 /**

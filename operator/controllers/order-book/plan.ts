@@ -18,7 +18,7 @@ import { recoveryTarget } from './backup/recovery.ts';
 import type { BookEffect } from './effects.ts';
 import { eventsOf } from './events.ts';
 import { isReplicated, roleLabels, sizeOf } from './members/replication.ts';
-import { nextReplacement } from './members/rolling-update.ts';
+import { nextReplacement, replacementDelayMs } from './members/rolling-update.ts';
 import { adminSocketWanted, childrenOf } from './objects.ts';
 import type { Observed } from './observed.ts';
 import { statusOf } from './status.ts';
@@ -74,7 +74,7 @@ export function plan(everything: Observed, nowMs: number, rejection?: Rejection)
 /** Returns the requeue delays in milliseconds for changes that trigger no watch event. */
 function requeueDelays(
   observed: Observed,
-  { recovery, idleness, channelState, nodes, transition }: Model,
+  { recovery, idleness, channelState, nodes, transition, isReplicated }: Model,
   nowMs: number,
 ): (number | undefined)[] {
   const { book, statefulSet, backup } = observed;
@@ -84,6 +84,7 @@ function requeueDelays(
     transition.next?.phase === 'Pausing' || isDeletingVolumes(book) ? WAIT_FOR_OTHERS_MS : undefined,
     // The renewal of a member's Lease triggers no reconcile.
     book.spec.replicas > 1 && claimsToReplace(observed).length > 0 ? WAIT_FOR_MEMBERS_MS : undefined,
+    isReplicated ? replacementDelayMs(observed, nowMs) : undefined,
     // Poll during a restore, because changes to the OrderBook that is restored from do not trigger a reconcile of this
     // one.
     recovery.isRunning ? WAIT_FOR_SOURCE_MS : undefined,

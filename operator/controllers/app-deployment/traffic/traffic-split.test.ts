@@ -1,6 +1,7 @@
 import type { AppDeployment } from '@sluice/api';
 import { expect, test } from 'vitest';
-import { readySinceMs, revisionOfPod } from '../pods.ts';
+import { readySinceMs } from '../../children/pod-ready.ts';
+import { revisionOfPod } from '../pods.ts';
 import { SPREAD_SECONDS } from '../rollout/steps.ts';
 import { condition, running, settle } from '../testing/settled.ts';
 import type { SimulatedCluster } from '../testing/simulated-cluster.ts';

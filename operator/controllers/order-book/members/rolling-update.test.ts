@@ -3,7 +3,7 @@ import type { PersistentVolumeClaim, Pod, StatefulSet } from '@sluice/runtime';
 import { expect, it } from 'vitest';
 import type { Observed } from '../observed.ts';
 import { specOf } from '../testing/world.ts';
-import { nextReplacement } from './rolling-update.ts';
+import { nextReplacement, replacementDelayMs } from './rolling-update.ts';
 
 const book: OrderBook = {
   apiVersion: 'sluice.dev/v1alpha1',
@@ -103,4 +103,20 @@ it('never deletes the volume of the only member, or any pod before the StatefulS
   const late = { ...statefulSet, metadata: { name: 'spot', generation: 3 } };
   const pods = [0, 1, 2].map((ordinal) => podOf(ordinal, old));
   expect(nextReplacement({ book, statefulSet: late, pods, claims } as unknown as Observed, 'spot-1')).toEqual([]);
+});
+
+it.each([
+  ['a second', 1_000, 5_000, []],
+  ['six seconds', 6_000, undefined, ['spot-2']],
+  ['a negative time, because the clock of its node is an hour ahead', -3_600_000, undefined, ['spot-2']],
+])('when the new member has been ready for %s', (_case, readyMs, delayMs, names) => {
+  const lastTransitionTime = '2026-01-01T00:00:00Z';
+  const nowMs = Date.parse(lastTransitionTime) + readyMs;
+  const updated = {
+    ...podOf(0, fine),
+    status: { conditions: [{ type: 'Ready', status: 'True', lastTransitionTime }] },
+  };
+  const observed = { book, statefulSet, pods: [updated, podOf(1, old), podOf(2, old)], claims } as unknown as Observed;
+  expect(nextReplacement(observed, 'spot-1', nowMs).map(({ object }) => object.metadata.name)).toEqual(names);
+  expect(replacementDelayMs(observed, nowMs)).toBe(delayMs);
 });

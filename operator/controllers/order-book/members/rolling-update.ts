@@ -1,5 +1,6 @@
 import { bookRequestKeys, ordinalOf } from '@sluice/contract';
 import { PersistentVolumeClaim, type PlannedDelete, Pod, type StatefulSet } from '@sluice/runtime';
+import { readySinceMs } from '../../children/pod-ready.ts';
 import { isRecovering } from '../backup/recovery.ts';
 import { bookLabels, claimName } from '../names.ts';
 import type { Observed } from '../observed.ts';
@@ -11,6 +12,12 @@ import { isServing, podFailureOf } from './members.ts';
 
 /** Label in which the StatefulSet controller records the template revision of a pod. */
 const REVISION_LABEL = 'controller-revision-hash';
+/**
+ * How long every member must have been ready before a serving member is replaced. In this time, the others open their
+ * connections to the new member, which may become the leader. kube-proxy also finishes adding it: kube-proxy limits its
+ * rate of updates, so an immediate deletion would leave the next pod in the Service for longer.
+ */
+const MIN_READY_MS = 6_000;
 
 /**
  * Returns the next pod to delete, together with its PersistentVolumeClaim if the member needs a new volume. Returns
@@ -46,7 +53,17 @@ export function nextReplacement(observed: Observed, leader: string, nowMs = 0): 
       ? outdated.filter((pod) => pod === unavailable[0] && !isRecovering(pod)).map(remove)
       : [];
   const next = outdated.find(({ metadata }) => metadata.name !== leader) ?? outdated[0];
-  return next === undefined ? [] : [remove(next)];
+  return next === undefined || replacementDelayMs(observed, nowMs) !== undefined ? [] : [remove(next)];
+}
+
+/** Returns how long a rolling update must still wait for a member that has just become ready, or undefined if not at all. */
+export function replacementDelayMs({ statefulSet, pods }: Observed, nowMs: number): number | undefined {
+  if (statefulSet === undefined || outdatedPods(statefulSet, pods).length === 0) return undefined;
+  const delays = pods
+    .map((pod) => (readySinceMs(pod) ?? Number.NEGATIVE_INFINITY) + MIN_READY_MS - nowMs)
+    // A node whose clock is far ahead must not block the update.
+    .filter((delayMs) => delayMs > 0 && delayMs <= 2 * MIN_READY_MS);
+  return delays.length === 0 ? undefined : Math.max(...delays);
 }
 
 /**
