@@ -10,10 +10,14 @@ const sizes = [3, 5, 3, 1, 3];
 drill('a book scales up and down under load without losing an order', ['order-book'], async (context) => {
   const book = await startLoadedBook(context, { members: 1, resting: openOrders });
   // A restart is the control for the first step, which also restarts the only member.
-  const restart = await book.watch(async () => {
-    await context.kubectl('-n', context.namespace, 'delete', 'pod', ...book.pods);
-    await book.settled();
-  });
+  const restartMember = () =>
+    book.watch(async () => {
+      await context.kubectl('-n', context.namespace, 'delete', 'pod', ...book.pods);
+      await book.settled();
+    });
+  // The first restart may also wait for a snapshot of the orders that were just placed, so it does not count.
+  await restartMember();
+  const restart = await restartMember();
 
   const steps = await context.rounds('scaling', sizes.length, async (index, step) => {
     const to = sizes[index] as number;

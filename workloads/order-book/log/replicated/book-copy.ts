@@ -1,4 +1,3 @@
-import { buffer } from 'node:stream/consumers';
 import { Exchange } from '../../exchange/exchange.ts';
 import type { Frame } from '../journal/frame.ts';
 import { applyFrame } from '../replay.ts';
@@ -15,7 +14,7 @@ export class BookCopy {
 
   /** Replaces the entire state with a snapshot's content. Empty content means the initial state. */
   async restore(content: AsyncIterable<Uint8Array>): Promise<void> {
-    const bytes = await buffer(content);
+    const bytes = Buffer.concat(await Array.fromAsync(content));
     const { expected } = this;
     this.expected = undefined;
     if (expected !== undefined && bytes.equals(expected.state)) this.exchange = expected.exchange;
