@@ -1,3 +1,4 @@
+import { quorumKeys } from '@sluice/contract';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { VirtualClock } from '@sluice/runtime/testing';
 import { expect, test, vi } from 'vitest';
@@ -5,7 +6,8 @@ import type { AdminRequest } from '../log/replicated/protocol.ts';
 import type { ReplicatedStore } from '../log/replicated/replicated-store.ts';
 import { MemberAgent } from './agent.ts';
 import type { MemberKeys } from './keys.ts';
-import type { MemberRegistry } from './registry.ts';
+import { MemberRegistry } from './registry.ts';
+import { Leases } from './testing/leases.ts';
 
 const found = { wanted: 3, isWanted: true, first: 'spot-0.a', members: [], pins: ['pin'], readers: [] };
 
@@ -141,5 +143,51 @@ test('the first reconcile follows the connection to the sidecar without a full i
   log.isConnected = true;
   await clock.advance(100);
   expect(publish).toHaveBeenCalledOnce();
+  await agent.stop();
+});
+
+test.each([
+  ['an hour', 3_600_000],
+  ['no time', 0],
+])('a member that returns %s after a scale-down votes only after a new report', async (_case, absentMs) => {
+  const clock = new VirtualClock();
+  const leases = new Leases();
+  leases.make('spot-leader', { [quorumKeys.wanted]: '3' });
+  const [own, ...others] = ['spot-0', 'spot-1', 'spot-2'].map((pod) => {
+    leases.make(pod);
+    const where = { client: leases.client, namespace: 'ns', book: 'spot', lease: 'spot-leader' };
+    return new MemberRegistry({ ...where, clock, pod, addressOf: (name) => name });
+  });
+  const report = async () => {
+    const state = { pin: '', hasLog: true, follows: true, logPosition: '', sequence: '', version: '', region: '' };
+    for (const [index, other] of others.entries())
+      await other.publish({ ...state, id: `spot-${index + 1}.a`, diskUsed: 0, fingerprints: '', divergedAt: '' });
+  };
+  const votes = new Map([0, 1, 2].map((ordinal) => [`spot-${ordinal}.a`, true]));
+  const ask = async (request: AdminRequest) => {
+    if (request.do === 'remove') votes.delete(request.member);
+    if (request.do === 'add' || request.do === 'promote') votes.set(request.member, request.do === 'promote');
+    const members = Array.from(votes, ([member, does]) => ({ member, votes: does }));
+    return { member: 'spot-0.a', leader: 'spot-0.a', last: 7, committed: 7, told: 7, members };
+  };
+  const scale = (members: number) => leases.annotate('spot-leader', quorumKeys.wanted, String(members));
+  const agent = agentOf(clock, own as MemberRegistry);
+  const log = { ask, isConnected: true, isLeading: true, lastSequence: 1 };
+  await report();
+  agent.start({ log, isOpen: true, fingerprints: '' } as unknown as ReplicatedStore);
+  await clock.advance(10_000);
+  await report();
+  scale(1);
+  while (votes.size > 1) await clock.advance(100);
+  // The members renew their Leases once more before their pods exit.
+  await clock.advance(100);
+  await report();
+  await clock.advance(absentMs);
+  scale(3);
+  await clock.advance(10_000);
+  expect([...votes.values()]).toEqual([true, false, false]);
+  await report();
+  await clock.advance(2_000);
+  expect([...votes.values()]).toEqual([true, true, true]);
   await agent.stop();
 });

@@ -216,8 +216,9 @@ export class MemberAgent {
     log.info({ member: id }, 'bootstrapped the replicated log');
   }
 
-  private async lead(quorum: ReplicatedLog, first: LogStatus, found: MembershipView): Promise<boolean> {
+  private async lead(quorum: ReplicatedLog, first: LogStatus, view: MembershipView): Promise<boolean> {
     const { registry, log } = this.options;
+    let found = view;
     let status: LogStatus | undefined = first;
     while (status !== undefined) {
       // Publish the membership before each change, so that a pod that is in the Raft configuration is not deleted.
@@ -225,6 +226,15 @@ export class MemberAgent {
       const change = nextChange(status, found);
       if (change === undefined) return status === first && isComplete(found);
       log.info(change, 'changing the Raft membership');
+      if (change.do === 'add') {
+        // A member that was removed earlier has left a report, but its pod may not be running. As a voter, it could
+        // block the quorum.
+        registry.expireReport(change.member);
+        const members = found.members.map((one) =>
+          one.id === change.member ? { ...one, follows: false, isLost: false } : one,
+        );
+        found = { ...found, members };
+      }
       await quorum.ask(change);
       // After transferring leadership, this member can make no more changes.
       if (change.do === 'transfer') break;

@@ -112,6 +112,8 @@ export class MemberRegistry {
       const pod = podOf(id);
       if (ordinalOf(book, pod) !== undefined) names.add(pod);
     }
+    // After a gap in the reads, a changed Lease would not prove a recent renewal.
+    for (const pod of this.seen.keys()) if (!names.has(pod)) this.seen.delete(pod);
     let isPartial = false;
     // Treat a Lease that cannot be read as a member that has not reported yet.
     const readOther = (name: string): Promise<Lease | undefined> =>
@@ -171,6 +173,14 @@ export class MemberRegistry {
     if (!hasChanged && clock.monotonic() - this.publishedAt < REPORT_INTERVAL_MS) return;
     await this.replace(read, annotations);
     this.publishedAt = clock.monotonic();
+  }
+
+  /** Ignores what member `id` has reported so far. It counts as caught up only after it has renewed its Lease. */
+  expireReport(id: string): void {
+    const pod = podOf(id);
+    const last = this.seen.get(pod);
+    if (last !== undefined) this.seen.set(pod, { ...last, since: Number.NEGATIVE_INFINITY });
+    this.followedAt.delete(pod);
   }
 
   /** Records `id` as the member that bootstraps the replicated log. Rejects if another member did so first. */

@@ -1,4 +1,3 @@
-import { buffer } from 'node:stream/consumers';
 import { CodedError } from '@sluice/kit';
 import { errors } from '../../errors.ts';
 import { Exchange } from '../../exchange/exchange.ts';
@@ -144,7 +143,7 @@ export class Follower {
     incoming: AsyncGenerator<SidecarMessage>,
   ) {
     const { position, content } = await openSnapshot(bytes, incoming, () => undefined);
-    const encoded = await buffer(content);
+    const encoded = Buffer.concat(await Array.fromAsync(content));
     if (this.isRetired) return;
     const exchange = encoded.length === 0 ? new Exchange() : decodeExchange(encoded);
     const { lastSequence, commandMs } = this.progress;
