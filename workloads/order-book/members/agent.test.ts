@@ -180,9 +180,9 @@ test.each([
   scale(1);
   while (votes.size > 1) await clock.advance(100);
   // The members renew their Leases once more before their pods exit.
-  await clock.advance(100);
+  await clock.advance(absentMs / 2);
   await report();
-  await clock.advance(absentMs);
+  await clock.advance(absentMs / 2);
   scale(3);
   await clock.advance(10_000);
   expect([...votes.values()]).toEqual([true, false, false]);
