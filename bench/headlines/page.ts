@@ -1,6 +1,6 @@
 import { median, spread } from '../../hack/test/statistics/statistics.ts';
 import { ratiosText } from '../order-book/page.ts';
-import { MAX_P99_MS, STEP, type Sustained } from './sustain.ts';
+import { LOWEST_SHARE, MAX_P99_MS, type Sustained, TRIALS } from './sustain.ts';
 
 const rateTitles = {
   secured: 'REST commands on kind: three members, JWT, TLS and backups',
@@ -85,7 +85,7 @@ export function targetsSection({ conditions, seconds, rates, snapshots, leaderCh
   const secured = rates.secured && rates.control && rates.secured.rate / rates.control.rate;
   return [
     conditions,
-    `Each sustained rate held for ${seconds} s in an open loop, with a p99 below ${MAX_P99_MS} ms and no failed request. The search steps down from the peak by ${percent(1 - STEP)} at a time, and twice after a rate that held only briefly. If none holds, the latencies are those of the lowest rate.`,
+    `Each sustained rate held for ${seconds} s in an open loop, with a p99 below ${MAX_P99_MS} ms and no failed request. The search bisects the range from ${percent(LOWEST_SHARE)} to 100% of the peak in ${TRIALS} trials. If none holds, the latencies are those of the lowest rate.`,
     table(
       '| Load | Sustained, per second | p50 ms | p99 ms | Rejected | Peak, per second |',
       '|---|--:|--:|--:|--:|--:|',

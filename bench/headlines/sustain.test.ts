@@ -15,13 +15,13 @@ function search(behavior: (rate: number, seconds: number) => Partial<Trial>) {
 test.each([
   ['is slow', { p99: 50 }],
   ['fails a request', { failed: 1 }],
-  ['falls behind', { perSecond: 700 }],
+  ['falls behind', { perSecond: 600 }],
 ])('a rate at which the server %s is not sustained', async (_, fault) => {
-  expect(await search((rate) => (rate > 700 ? fault : {}))).toMatchObject({ rate: 610, peak: 1_000 });
+  expect(await search((rate) => (rate > 650 ? fault : {}))).toMatchObject({ rate: 570, peak: 1_000, p99: 10 });
 });
 
 test('a rate that holds only briefly is not sustained', async () => {
-  expect((await search((rate, seconds) => (rate > 800 && seconds === 60 ? { p99: 80 } : {}))).rate).toBe(610);
+  expect((await search((rate, seconds) => (rate > 250 && seconds === 60 ? { p99: 80 } : {}))).rate).toBe(220);
 });
 
 test('the search ends if no rate holds', async () => {

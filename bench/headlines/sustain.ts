@@ -14,7 +14,7 @@ export interface Trial {
 /** Sends `rate` requests per second in an open loop, or uses a closed loop if `rate` is 0. */
 export type RunTrial = (rate: number, seconds: number) => Promise<Trial>;
 
-/** The figures of the last trial, which held unless `rate` is 0. */
+/** The figures of the highest rate that held, or of the lowest that was tried. */
 export interface Sustained extends Trial {
   /** 0 if no rate held. */
   readonly rate: number;
@@ -23,42 +23,43 @@ export interface Sustained extends Trial {
 }
 
 export const MAX_P99_MS = 50;
-/** The factor between two rates that are tried. */
-export const STEP = 0.85;
-const PROBE_SECONDS = 5;
-/** The search ends at this fraction of the peak. */
-const LOWEST_SHARE = 0.05;
+export const TRIALS = 4;
+/** The search starts above this fraction of the peak. */
+export const LOWEST_SHARE = 0.05;
+const PEAK_SECONDS = 5;
 
 function holds({ perSecond, p99, failed }: Trial, rate: number): boolean {
   return failed === 0 && p99 < MAX_P99_MS && perSecond >= 0.99 * rate;
 }
 
 /**
- * Finds the highest rate that holds for `seconds`, by stepping down from the peak. Each rate is first probed briefly.
- * `report` receives a line for each trial.
+ * Finds the highest rate that holds for `seconds`, by bisection on a logarithmic scale. Every trial has the full length,
+ * because a single pause of the machine decides the p99 of a short one. `report` receives a line for each trial.
  */
 export async function sustain(run: RunTrial, seconds: number, report: (line: string) => void): Promise<Sustained> {
-  const probeSeconds = Math.min(PROBE_SECONDS, seconds);
   const reported: RunTrial = async (rate, duration) => {
     const trial = await run(rate, duration);
     const load = rate === 0 ? 'closed loop' : `${rate}/s`;
-    report(
-      `${load} for ${duration} s: ${Math.round(trial.perSecond)}/s, p99 ${trial.p99.toFixed(1)} ms, ${trial.failed} failed`,
-    );
+    const latency = `p50 ${trial.p50.toFixed(1)} ms, p99 ${trial.p99.toFixed(1)} ms`;
+    report(`${load} for ${duration} s: ${Math.round(trial.perSecond)}/s, ${latency}, ${trial.failed} failed`);
     return trial;
   };
-  let trial = await reported(0, probeSeconds);
-  const peak = trial.perSecond;
-  for (let share = STEP; share >= LOWEST_SHARE && peak > 0; share *= STEP) {
-    const rate = Number((share * peak).toPrecision(2));
-    trial = await reported(rate, probeSeconds);
-    if (!holds(trial, rate)) continue;
-    trial = await reported(rate, seconds);
-    if (holds(trial, rate)) return { ...trial, rate, peak };
-    // A full trial takes long, so skip the next rate.
-    share *= STEP;
+  const closedLoop = await reported(0, Math.min(PEAK_SECONDS, seconds));
+  const peak = closedLoop.perSecond;
+  let best: Sustained = { ...closedLoop, rate: 0, peak };
+  let [low, high] = [LOWEST_SHARE * peak, peak];
+  for (let trials = 0; trials < TRIALS && peak > 0; trials++) {
+    const rate = Number(Math.sqrt(low * high).toPrecision(2));
+    const trial = await reported(rate, seconds);
+    if (holds(trial, rate)) {
+      low = rate;
+      best = { ...trial, rate, peak };
+    } else {
+      high = rate;
+      if (best.rate === 0) best = { ...trial, rate: 0, peak };
+    }
   }
-  return { ...trial, rate: 0, peak };
+  return best;
 }
 
 /** Converts the figures of an HTTP load. */
