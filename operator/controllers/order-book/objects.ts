@@ -45,10 +45,10 @@ import {
   memberEnvironment,
   memberLeases,
   peerPorts,
-  readServiceSelector,
   type Size,
   wantedMembers,
 } from './members/replication.ts';
+import { readServiceSelector } from './members/roles.ts';
 import { antiAffinityOf, spreadOf } from './members/spread.ts';
 import { bookChild, bookLabels, claimName, leaseName } from './names.ts';
 import { memberResources } from './resources.ts';
@@ -82,6 +82,8 @@ export interface ChildrenInput {
   readonly templateStorage: TemplateStorage;
   /** The name of the pod that accepts orders. */
   readonly leader: string;
+  /** Further labels that the main Service selects on. */
+  readonly roleSelector?: Readonly<Record<string, string>>;
   readonly isolation: Isolation;
   readonly hasAdminSocket: boolean;
   readonly size: Size;
@@ -113,7 +115,11 @@ export function childrenOf(book: OrderBook, input: ChildrenInput): PlannedApply[
       podIdentity(bookChild(book, name), rules, serviceAccount, accountPullSecrets(book.spec.pod, input.platform)),
       input.recovery?.place,
     ),
-    httpService(bookChild(book, name), { selector }, { tls, more: extraPorts(book), settings: service }),
+    httpService(
+      bookChild(book, name),
+      { selector: { ...selector, ...input.roleSelector } },
+      { tls, more: extraPorts(book), settings: service },
+    ),
     httpService(
       bookChild(book, leaseName(name)),
       { selector: { ...selector, 'statefulset.kubernetes.io/pod-name': input.leader } },

@@ -17,8 +17,9 @@ import { pendingRequests, syncBackupRecords } from './backup/backup-records.ts';
 import { recoveryTarget } from './backup/recovery.ts';
 import type { BookEffect } from './effects.ts';
 import { eventsOf } from './events.ts';
-import { isReplicated, roleLabels, sizeOf } from './members/replication.ts';
-import { nextReplacement, replacementDelayMs } from './members/rolling-update.ts';
+import { isReplicated, sizeOf } from './members/replication.ts';
+import { mainServiceSelector, roleLabels } from './members/roles.ts';
+import { nextReplacement, type RollingStep, rollingStep } from './members/rolling-update.ts';
 import { adminSocketWanted, childrenOf } from './objects.ts';
 import type { Observed } from './observed.ts';
 import { statusOf } from './status.ts';
@@ -54,11 +55,13 @@ export function plan(everything: Observed, nowMs: number, rejection?: Rejection)
   const idle = idleStateOf(observed, model, nowMs);
   const status = statusOf(observed, model, idle, nowMs);
   const { after, waitMs } = highWaterStep(model.throttled.moved, highWaterDueInMs);
-  const waits = [waitMs, idle.recheckMs, ...requeueDelays(observed, model, nowMs)].filter((wait) => wait !== undefined);
+  const rolling = rollingStepOf(observed, model, nowMs);
+  const delays = [waitMs, idle.recheckMs, rolling?.delayMs, ...requeueDelays(observed, model, nowMs)];
+  const waits = delays.filter((wait) => wait !== undefined);
   const orphaning = accepts ? claimTemplateChange(observed) : undefined;
   return {
     before: orphaning === undefined ? [] : [orphaning],
-    apply: accepts ? desiredChildren(observed, model, model.image, orphaning !== undefined) : [],
+    apply: accepts ? desiredChildren(observed, model, model.image, orphaning !== undefined, rolling) : [],
     delete: accepts && orphaning === undefined ? unwanted(observed, model, nowMs) : [],
     status,
     finalizer: true,
@@ -74,7 +77,7 @@ export function plan(everything: Observed, nowMs: number, rejection?: Rejection)
 /** Returns the requeue delays in milliseconds for changes that trigger no watch event. */
 function requeueDelays(
   observed: Observed,
-  { recovery, idleness, channelState, nodes, transition, isReplicated }: Model,
+  { recovery, idleness, channelState, nodes, transition }: Model,
   nowMs: number,
 ): (number | undefined)[] {
   const { book, statefulSet, backup } = observed;
@@ -84,7 +87,6 @@ function requeueDelays(
     transition.next?.phase === 'Pausing' || isDeletingVolumes(book) ? WAIT_FOR_OTHERS_MS : undefined,
     // The renewal of a member's Lease triggers no reconcile.
     book.spec.replicas > 1 && claimsToReplace(observed).length > 0 ? WAIT_FOR_MEMBERS_MS : undefined,
-    isReplicated ? replacementDelayMs(observed, nowMs) : undefined,
     // Poll during a restore, because changes to the OrderBook that is restored from do not trigger a reconcile of this
     // one.
     recovery.isRunning ? WAIT_FOR_SOURCE_MS : undefined,
@@ -133,12 +135,24 @@ function unwantedMembers(observed: Observed, { isReplicated, report }: Model, no
     : [];
 }
 
+function rollingStepOf(observed: Observed, { isReplicated, report }: Model, nowMs: number): RollingStep | undefined {
+  return isReplicated
+    ? rollingStep({ ...observed, pods: controlledPods(observed) }, report?.holder ?? '', nowMs)
+    : undefined;
+}
+
 /** Returns the pods that the StatefulSet controls. A foreign pod can have a member's name that is not in use. */
 function controlledPods({ statefulSet, pods }: Observed): readonly Pod[] {
   return pods.filter((pod) => statefulSet !== undefined && controllerOf(pod)?.uid === statefulSet.metadata.uid);
 }
 
-function desiredChildren(observed: Observed, model: Model, image: string, isRecreated: boolean): PlannedApply[] {
+function desiredChildren(
+  observed: Observed,
+  model: Model,
+  image: string,
+  isRecreated: boolean,
+  rolling: RollingStep | undefined,
+): PlannedApply[] {
   const { report, isolation, isReplicated, recovery, standby, nodes, data, idleness } = model;
   const { book, statefulSet, lease, backup, source, claimHolder } = observed;
   const isStopped = idleness?.shouldHibernate === true || isDeletingVolumes(book);
@@ -151,6 +165,7 @@ function desiredChildren(observed: Observed, model: Model, image: string, isRecr
     platform: observed.platform,
     live: statefulSet,
     leader,
+    roleSelector: mainServiceSelector(rolling?.withdrawal),
     templateStorage: templateStorage(book, statefulSet, isRecreated),
     isolation,
     hasAdminSocket: adminSocketWanted(book, image, statefulSet),
@@ -172,7 +187,7 @@ function desiredChildren(observed: Observed, model: Model, image: string, isRecr
   return [
     ...children,
     ...(isReplicated && statefulSet !== undefined
-      ? roleLabels(statefulSet, controlledPods(observed), report?.holder ?? '')
+      ? roleLabels(statefulSet, controlledPods(observed), report?.holder ?? '', rolling?.withdrawal)
       : []),
     ...changedClaims(observed, recovery.stamp),
   ];

@@ -3,7 +3,7 @@ import type { PersistentVolumeClaim, Pod, StatefulSet } from '@sluice/runtime';
 import { expect, it } from 'vitest';
 import type { Observed } from '../observed.ts';
 import { specOf } from '../testing/world.ts';
-import { nextReplacement, replacementDelayMs } from './rolling-update.ts';
+import { nextReplacement, rollingStep } from './rolling-update.ts';
 
 const book: OrderBook = {
   apiVersion: 'sluice.dev/v1alpha1',
@@ -90,7 +90,7 @@ it.each<[string, readonly MemberState[], readonly string[]]>([
   ],
 ])('replaces %s', (_case, told, names) => {
   const pods = told.map((one, ordinal) => podOf(ordinal, one));
-  const planned = nextReplacement({ book, statefulSet, pods, claims } as unknown as Observed, 'spot-1');
+  const planned = nextReplacement({ book, statefulSet, pods, claims, members: [] } as unknown as Observed, 'spot-1');
   expect(planned.map(({ object }) => object.metadata.name)).toEqual(names);
   expect(planned.every(({ belongs }) => belongs?.through === statefulSet)).toBe(true);
 });
@@ -102,7 +102,9 @@ it('never deletes the volume of the only member, or any pod before the StatefulS
   );
   const late = { ...statefulSet, metadata: { name: 'spot', generation: 3 } };
   const pods = [0, 1, 2].map((ordinal) => podOf(ordinal, old));
-  expect(nextReplacement({ book, statefulSet: late, pods, claims } as unknown as Observed, 'spot-1')).toEqual([]);
+  expect(
+    nextReplacement({ book, statefulSet: late, pods, claims, members: [] } as unknown as Observed, 'spot-1'),
+  ).toEqual([]);
 });
 
 it.each([
@@ -116,7 +118,13 @@ it.each([
     ...podOf(0, fine),
     status: { conditions: [{ type: 'Ready', status: 'True', lastTransitionTime }] },
   };
-  const observed = { book, statefulSet, pods: [updated, podOf(1, old), podOf(2, old)], claims } as unknown as Observed;
+  const observed = {
+    book,
+    statefulSet,
+    pods: [updated, podOf(1, old), podOf(2, old)],
+    claims,
+    members: [],
+  } as unknown as Observed;
   expect(nextReplacement(observed, 'spot-1', nowMs).map(({ object }) => object.metadata.name)).toEqual(names);
-  expect(replacementDelayMs(observed, nowMs)).toBe(delayMs);
+  expect(rollingStep(observed, 'spot-1', nowMs).delayMs).toBe(delayMs);
 });

@@ -6,6 +6,7 @@ import { bookLabels, claimName } from '../names.ts';
 import type { Observed } from '../observed.ts';
 import { nextToReplace } from '../volumes/replacement.ts';
 import { isServing, podFailureOf } from './members.ts';
+import { type Withdrawal, withdrawalOf } from './withdrawal.ts';
 
 // The operator replaces the members of a replicated OrderBook one at a time, in an order that a StatefulSet cannot
 // express.
@@ -52,18 +53,32 @@ export function nextReplacement(observed: Observed, leader: string, nowMs = 0): 
     return unavailable.length === 1
       ? outdated.filter((pod) => pod === unavailable[0] && !isRecovering(pod)).map(remove)
       : [];
-  const next = outdated.find(({ metadata }) => metadata.name !== leader) ?? outdated[0];
-  return next === undefined || replacementDelayMs(observed, nowMs) !== undefined ? [] : [remove(next)];
+  const { next, delayMs } = rollingStep(observed, leader, nowMs);
+  return next === undefined || delayMs !== undefined ? [] : [remove(next)];
 }
 
-/** Returns how long a rolling update must still wait for a member that has just become ready, or undefined if not at all. */
-export function replacementDelayMs({ statefulSet, pods }: Observed, nowMs: number): number | undefined {
-  if (statefulSet === undefined || outdatedPods(statefulSet, pods).length === 0) return undefined;
+/** The state of a rolling update of healthy members. */
+export interface RollingStep {
+  /** The next pod to replace. Undefined unless all members are serving. */
+  readonly next: Pod | undefined;
+  /** How long its deletion must still wait, or undefined if not at all. */
+  readonly delayMs: number | undefined;
+  readonly withdrawal: Withdrawal | undefined;
+}
+
+export function rollingStep(observed: Observed, leader: string, nowMs: number): RollingStep {
+  const { statefulSet, pods } = observed;
+  const isHealthy =
+    statefulSet !== undefined && pods.length >= (statefulSet.spec?.replicas ?? 0) && pods.every(isServing);
+  const outdated = isHealthy ? outdatedPods(statefulSet, pods) : [];
+  const next = outdated.find(({ metadata }) => metadata.name !== leader) ?? outdated[0];
+  const withdrawal = withdrawalOf(observed, next, leader, nowMs);
   const delays = pods
     .map((pod) => (readySinceMs(pod) ?? Number.NEGATIVE_INFINITY) + MIN_READY_MS - nowMs)
     // A node whose clock is far ahead must not block the update.
-    .filter((delayMs) => delayMs > 0 && delayMs <= 2 * MIN_READY_MS);
-  return delays.length === 0 ? undefined : Math.max(...delays);
+    .filter((delayMs) => delayMs <= 2 * MIN_READY_MS);
+  const delayMs = Math.max(withdrawal?.leftMs ?? 0, ...delays);
+  return { next, withdrawal, delayMs: next !== undefined && delayMs > 0 ? delayMs : undefined };
 }
 
 /**
