@@ -69,7 +69,9 @@ export class Workloads {
   }
 
   async delete(): Promise<void> {
-    // Kubernetes resumes the deletion only after half of the longest grace period, which includes the app's drain deadline.
+    // Kubernetes pauses the deletion of a namespace for half of the longest grace period of its pods, which includes the
+    // app's drain deadline. The request for the app fails if its CRD is not installed.
+    await this.kubectl('delete', 'appd/shop', '--cascade=foreground', '--timeout=2m').catch(() => undefined);
     await this.kubectl('delete', 'namespace', NAMESPACE, '--ignore-not-found', '--timeout=15m');
   }
 
