@@ -25,6 +25,7 @@ import { publishFromOptions } from './publishing/flags.ts';
 import { type BookService, startBook } from './service/book-service.ts';
 import { DataGuard } from './service/data-guard.ts';
 import { startLeaderLease } from './service/leader-lease.ts';
+import { podAdmission } from './service/pod-admission.ts';
 import { type BookConfig, readSymbols } from './service/symbols.ts';
 
 const version = process.env.APP_VERSION ?? '1.0.0';
@@ -51,7 +52,7 @@ async function main(): Promise<void> {
   process.once('SIGTERM', end);
   const pod = inPod(flags, log);
   const members = pod === undefined || flags.logSocket === undefined ? undefined : joinMembers(pod);
-  const guard = pod && (await DataGuard.start(pod));
+  const guard = pod && (await DataGuard.start({ ...pod, admission: podAdmission(directory) }));
   const service = await startBook({
     version,
     clock: systemClock,

@@ -1,3 +1,6 @@
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { dataLossKeys, paddedValue, reportKeys } from '@sluice/contract';
 import { Lease } from '@sluice/runtime/kube';
 import { createLogger } from '@sluice/runtime/telemetry';
@@ -6,13 +9,14 @@ import { expect, test } from 'vitest';
 import { Leases } from '../members/testing/leases.ts';
 import { DataGuard, type GuardedStore } from './data-guard.ts';
 import { LeaderLease } from './leader-lease.ts';
+import { type PodAdmission, podAdmission } from './pod-admission.ts';
 
 const acknowledged = (sequence: number) => ({ [reportKeys.sequence]: paddedValue(BigInt(sequence)) });
 
 async function admitting(
   annotations: Record<string, string> | undefined,
   sequence: number,
-  { isUnavailable = false, replicated = false } = {},
+  { isUnavailable = false, replicated = false, admission = undefined as PodAdmission | undefined } = {},
 ) {
   const clock = new VirtualClock();
   const leases = new Leases();
@@ -25,7 +29,7 @@ async function admitting(
     namespace: 'ns',
     lease: 'spot-leader',
   };
-  const guard = await DataGuard.start({ ...where, pod: 'spot-0' });
+  const guard = await DataGuard.start({ ...where, pod: 'spot-0', admission });
   const member = { id: 'spot-0.a', leads: false, leader: '', others: [], isConnected: true };
   const store = { exchange: { sequence }, log: { failure: undefined }, ...(replicated && { member }) };
   let isAdmitted = false;
@@ -142,4 +146,18 @@ test('a replicated member that started without the API server exits instead of r
   leases.isUnavailable = false;
   const lease = await leases.client.get(Lease, { namespace: 'ns', name: 'spot-leader' });
   expect(guard.checkLate(lease as Lease)?.message).toContain('restored from a cluster backup');
+});
+
+test('without the API server, a restarted container serves, but a new pod with the same data waits', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'sluice-guard-'));
+  const start = (uid: string, isUnavailable: boolean) => {
+    const claims = Buffer.from(JSON.stringify({ 'kubernetes.io': { pod: { uid } } })).toString('base64url');
+    writeFileSync(join(folder.path, 'token'), `header.${claims}.signature`);
+    const admission = podAdmission(folder.path, join(folder.path, 'token'));
+    return admitting(acknowledged(7), 7, { isUnavailable, admission });
+  };
+  const first = await start('original', false);
+  await expect.poll(() => first.admittedAfter(0)).toBe(true);
+  expect(await (await start('original', true)).admittedAfter(0)).toBe(true);
+  expect(await (await start('restored', true)).admittedAfter(60_000)).toBe(false);
 });

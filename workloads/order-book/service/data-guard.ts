@@ -5,6 +5,7 @@ import { type KubeClient, Lease } from '@sluice/runtime/kube';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { errors } from '../errors.ts';
 import type { BookStore } from '../log/book-store.ts';
+import type { PodAdmission } from './pod-admission.ts';
 
 export interface DataGuardOptions {
   readonly clock: Clock;
@@ -14,6 +15,8 @@ export interface DataGuardOptions {
   /** Name of the leader Lease. */
   readonly lease: string;
   readonly pod: string;
+  /** If absent, every start counts as a container restart. */
+  readonly admission?: PodAdmission | undefined;
 }
 
 /** The parts of a store that the guard reads. */
@@ -65,12 +68,12 @@ export class DataGuard {
 
   /**
    * Resolves when the store has every command that the leader Lease requires, or a user has accepted the data loss.
-   * Until then, a follower catches up, and a leader records its last sequence number in the Lease. If the API server is
-   * unavailable, only an empty store waits for it.
+   * Until then, a follower catches up, and a leader records its last sequence number in the Lease. If the Lease is
+   * unreadable, only a restarted container with data continues, because a new pod may have a restored volume.
    */
   async admit(store: GuardedStore): Promise<void> {
-    const { clock } = this.options;
-    if (this.required === undefined && store.exchange.sequence > 0) {
+    const { clock, log, admission } = this.options;
+    if (this.required === undefined && store.exchange.sequence > 0 && admission?.hasPassed !== false) {
       this.unchecked = { sequence: store.exchange.sequence, isReplicated: store.member !== undefined };
       return;
     }
@@ -85,13 +88,16 @@ export class DataGuard {
       const { sequence } = store.exchange;
       if (lease === undefined || sequence >= (this.required ?? 0) || store.member?.leads === false) continue;
       if (!isLogged)
-        this.options.log.error(
+        log.error(
           { err: dataLost(sequence, this.required ?? 0) },
           'refusing to serve because acknowledged commands may be missing from the volume',
         );
       isLogged = true;
       await this.report(lease, sequence);
     }
+    await admission?.record().catch((error: unknown) => {
+      log.warn({ err: error }, 'cannot record the check on the volume, so a restart will need the API server');
+    });
   }
 
   /**
