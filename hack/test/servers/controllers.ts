@@ -106,9 +106,9 @@ async function startWithCrds(kubectl: Kubectl, crds: string[], name: string, com
 }
 
 /** Writes a kubeconfig that contains only the kind cluster, for a controller that has no flag for the context. */
-async function writeKubeconfig(): Promise<string> {
-  await mkdir(logs, { recursive: true });
-  const path = join(logs, 'kubeconfig');
+export async function writeKubeconfig(directory = logs): Promise<string> {
+  await mkdir(directory, { recursive: true });
+  const path = join(directory, 'kubeconfig');
   await writeFile(path, await kubectlFor()('config', 'view', '--minify', '--raw'), { mode: 0o600 });
   return path;
 }

@@ -1,14 +1,14 @@
 /** Runs Velero's server as a local process against the kind cluster, with an S3 server for its backups. */
-import { mkdir, rm, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, rm, symlink } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { eventually } from '@sluice/runtime/clock';
 import { ensureGoTool } from '../../build/chart/go-tool.ts';
 import { run } from '../../local/cluster/command.ts';
-import { CONTEXT, clusterEnv } from '../../local/cluster/env.ts';
 import { type GoProgram, moduleSources } from '../../local/cluster/from-source/go-programs.ts';
 import type { Kubectl } from '../../local/deploy/kubectl.ts';
 import { freePorts } from '../control-plane/free-ports.ts';
 import { startServer } from '../control-plane/server-process.ts';
+import { writeKubeconfig } from './controllers.ts';
 import { S3_BUCKET, s3Keys, startS3 } from './s3.ts';
 
 const MODULE = 'github.com/vmware-tanzu/velero';
@@ -72,10 +72,7 @@ async function prepareDirectory(program: string): Promise<string[]> {
   await rm(directory, { recursive: true, force: true });
   await mkdir(join(directory, 'plugins'), { recursive: true });
   await symlink(resolve(program, '..', PLUGIN), join(directory, 'plugins', PLUGIN));
-  const kubeconfig = join(directory, 'kubeconfig');
-  const { env } = await clusterEnv();
-  const view = await run('kubectl', ['config', 'view', '--minify', '--raw', `--context=${CONTEXT}`], { env });
-  await writeFile(kubeconfig, view, { mode: 0o600 });
+  const kubeconfig = await writeKubeconfig(directory);
   return [
     '-i',
     `HOME=${directory}`,
