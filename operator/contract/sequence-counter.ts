@@ -155,7 +155,7 @@ export const wordKeys = {
 } as const;
 
 /**
- * The prefix of the annotation that holds a counter's high-water mark (its first unreserved value), on the ledger Lease
+ * The prefix of the annotation that holds a counter's first unreserved value (one step above its high-water mark), on the ledger Lease
  * and on the replicas' Leases. The counter's name follows the prefix, because it may need all 63 characters of an
  * annotation name.
  */
