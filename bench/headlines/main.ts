@@ -1,7 +1,7 @@
 /** `make headlines`: measures the figures of the README, and writes them there and to docs/performance/targets.md. */
 import { systemClock } from '@sluice/runtime';
 import { createScreen, during } from '../../cli/screen/screen.ts';
-import { run } from '../../hack/local/cluster/command.ts';
+import { attempt } from '../../hack/local/cluster/command.ts';
 import { choiceVariable, countVariable } from '../../test-e2e/fixtures/variables.ts';
 import { leaderChanges, silencesAt } from '../order-book/leader-changes.ts';
 import { conditionsLine, writeSection } from '../order-book/page.ts';
@@ -35,10 +35,12 @@ function interruptions(name: keyof typeof leaderChanges): Promise<number[]> {
   return during(screen, `leader ${name}`, () => silencesAt(leaderChanges[name], 2 * rounds));
 }
 
-/** Runs each strategy of `make rollouts` once. */
+/** Runs each strategy of `make rollouts` once. Failed requests fail the drill, but are a result here. */
 async function rollOut(): Promise<NonNullable<Headlines['rollouts']>> {
   const env = { ...process.env, ROLLOUTS: '4', REQUESTS: '100000' };
-  return JSON.parse(await run(process.execPath, ['test-e2e/run-drill.ts', 'rollouts'], { env }));
+  const { code, stdout, stderr } = await attempt(process.execPath, ['test-e2e/run-drill.ts', 'rollouts'], { env });
+  if (code !== 0) console.error(stderr);
+  return JSON.parse(stdout);
 }
 
 const conditions = await conditionsLine();
