@@ -189,12 +189,7 @@ func firstSuccess[Response any](response *Response, pooled, fresh func(into *Res
 func (m *member) keepConnected() {
 	// pending holds the members that have not yet responded to an earlier round.
 	var pending sync.Map
-	for {
-		select {
-		case <-m.done:
-			return
-		case <-time.After(connectEvery):
-		}
+	for m.sleep(connectEvery) {
 		for _, server := range m.raft.GetConfiguration().Configuration().Servers {
 			if string(server.ID) == m.identity.Member {
 				continue
