@@ -62,7 +62,7 @@ export function plan(everything: Observed, nowMs: number, rejection?: Rejection)
   return {
     before: orphaning === undefined ? [] : [orphaning],
     apply: accepts ? desiredChildren(observed, model, model.image, orphaning !== undefined, rolling) : [],
-    delete: accepts && orphaning === undefined ? unwanted(observed, model, nowMs) : [],
+    delete: accepts && orphaning === undefined ? unwanted(observed, model, nowMs, rolling) : [],
     status,
     finalizer: true,
     events: eventsOf(book, status, model),
@@ -114,25 +114,21 @@ function withDataVersions(observed: Observed): Observed {
   return { ...observed, dataVersions: [...ofClaims, book.spec.bootstrap && source?.status?.version] };
 }
 
-function unwanted(observed: Observed, model: Model, nowMs: number): PlannedDelete[] {
+function unwanted(observed: Observed, model: Model, nowMs: number, rolling: RollingStep | undefined): PlannedDelete[] {
   const { book, networkPolicy, backup } = observed;
   if (isDeletingVolumes(book)) return obsoleteData(observed);
   return [
     ...obsoletePolicy(model.isolation, book, networkPolicy),
     ...obsoletePolicy(model.isolation, book, backup.networkPolicy),
-    ...unwantedMembers(observed, model, nowMs),
+    ...(rolling === undefined
+      ? []
+      : nextReplacement({ ...observed, pods: controlledPods(observed) }, model.report?.holder ?? '', nowMs, rolling)),
     ...stuckBackupPod(backup.statefulSet, backup.pod),
   ];
 }
 
 function isDeletingVolumes({ status }: OrderBook): boolean {
   return status?.transition?.phase === 'DeletingVolumes';
-}
-
-function unwantedMembers(observed: Observed, { isReplicated, report }: Model, nowMs: number): PlannedDelete[] {
-  return isReplicated
-    ? nextReplacement({ ...observed, pods: controlledPods(observed) }, report?.holder ?? '', nowMs)
-    : [];
 }
 
 function rollingStepOf(observed: Observed, { isReplicated, report }: Model, nowMs: number): RollingStep | undefined {

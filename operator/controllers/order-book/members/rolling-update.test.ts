@@ -56,6 +56,9 @@ const claims = [0, 1, 2].map(
 const old: MemberState = { revision: 'old' };
 const fine: MemberState = {};
 
+const replacement = (observed: Observed, leader: string, nowMs = 0) =>
+  nextReplacement(observed, leader, nowMs, rollingStep(observed, leader, nowMs));
+
 it.each<[string, readonly MemberState[], readonly string[]]>([
   ['nothing, when all pods run the current template', [fine, fine, fine], []],
   ['the followers first', [old, old, old], ['spot-0']],
@@ -90,21 +93,19 @@ it.each<[string, readonly MemberState[], readonly string[]]>([
   ],
 ])('replaces %s', (_case, told, names) => {
   const pods = told.map((one, ordinal) => podOf(ordinal, one));
-  const planned = nextReplacement({ book, statefulSet, pods, claims, members: [] } as unknown as Observed, 'spot-1');
+  const planned = replacement({ book, statefulSet, pods, claims, members: [] } as unknown as Observed, 'spot-1');
   expect(planned.map(({ object }) => object.metadata.name)).toEqual(names);
   expect(planned.every(({ belongs }) => belongs?.through === statefulSet)).toBe(true);
 });
 
 it('never deletes the volume of the only member, or any pod before the StatefulSet controller has observed the template', () => {
   const alone = { book, statefulSet: { ...statefulSet, spec: { ...statefulSet.spec, replicas: 1 } }, claims };
-  expect(nextReplacement({ ...alone, pods: [podOf(0, { reclone: true })] } as unknown as Observed, 'spot-0')).toEqual(
-    [],
-  );
+  expect(replacement({ ...alone, pods: [podOf(0, { reclone: true })] } as unknown as Observed, 'spot-0')).toEqual([]);
   const late = { ...statefulSet, metadata: { name: 'spot', generation: 3 } };
   const pods = [0, 1, 2].map((ordinal) => podOf(ordinal, old));
-  expect(
-    nextReplacement({ book, statefulSet: late, pods, claims, members: [] } as unknown as Observed, 'spot-1'),
-  ).toEqual([]);
+  expect(replacement({ book, statefulSet: late, pods, claims, members: [] } as unknown as Observed, 'spot-1')).toEqual(
+    [],
+  );
 });
 
 it.each([
@@ -125,6 +126,6 @@ it.each([
     claims,
     members: [],
   } as unknown as Observed;
-  expect(nextReplacement(observed, 'spot-1', nowMs).map(({ object }) => object.metadata.name)).toEqual(names);
+  expect(replacement(observed, 'spot-1', nowMs).map(({ object }) => object.metadata.name)).toEqual(names);
   expect(rollingStep(observed, 'spot-1', nowMs).delayMs).toBe(delayMs);
 });

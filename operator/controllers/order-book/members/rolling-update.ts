@@ -25,7 +25,12 @@ const MIN_READY_MS = 6_000;
  * nothing if all members are up to date, or if other members must become available first. Followers are replaced first
  * and the leader last, so that leadership moves only once, to a member that already runs the new version.
  */
-export function nextReplacement(observed: Observed, leader: string, nowMs = 0): PlannedDelete[] {
+export function nextReplacement(
+  observed: Observed,
+  leader: string,
+  nowMs: number,
+  { next, delayMs }: RollingStep,
+): PlannedDelete[] {
   const { book, statefulSet, pods, claims } = observed;
   if (statefulSet === undefined || pods.some(({ metadata }) => metadata.deletionTimestamp !== undefined)) return [];
   const { name } = book.metadata;
@@ -53,7 +58,6 @@ export function nextReplacement(observed: Observed, leader: string, nowMs = 0): 
     return unavailable.length === 1
       ? outdated.filter((pod) => pod === unavailable[0] && !isRecovering(pod)).map(remove)
       : [];
-  const { next, delayMs } = rollingStep(observed, leader, nowMs);
   return next === undefined || delayMs !== undefined ? [] : [remove(next)];
 }
 
