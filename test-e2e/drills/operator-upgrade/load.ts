@@ -16,7 +16,7 @@ const ORDERS_PER_SECOND = 50;
 export interface RequestCounts {
   readonly requests: number;
   readonly failed: number;
-  /** The time, the client and the cause of the first failures. */
+  /** The failed requests, counted by client and cause. */
   readonly failures: readonly string[];
 }
 
