@@ -1,4 +1,5 @@
 import { median } from '../../../hack/test/statistics/statistics.ts';
+import { ratiosText } from '../page.ts';
 import type { HttpFigures } from './http-load.ts';
 import { WARM_UP_SECONDS } from './http-load.ts';
 
@@ -27,6 +28,16 @@ const NAMES: Readonly<Record<string, string>> = {
   sluice: 'Sluice, durable',
 };
 
+/** Returns Sluice's peak throughput of new orders relative to fastify's, for each round that measured both. */
+function peakRatios(trials: readonly RestTrial[]): number[] {
+  const peaksOf = (name: string): number[] =>
+    trials
+      .filter(({ target, mix, rate }) => target === name && mix === 'orders' && rate === 0)
+      .map(({ figures }) => figures.perSecond);
+  const controls = peaksOf('fastify');
+  return peaksOf('sluice').flatMap((peak, round) => (controls[round] === undefined ? [] : [peak / controls[round]]));
+}
+
 /** Renders the REST section of the results page as Markdown. */
 export function restSection({ conditions, trials, rounds, seconds, connections }: RestMeasured): string {
   const groups = Map.groupBy(trials, ({ target, mix, rate }) => [target, mix, rate].join(' '));
@@ -47,12 +58,18 @@ export function restSection({ conditions, trials, rounds, seconds, connections }
       group.reduce((sum, { figures }) => sum + figures.failed, 0),
     ];
   });
+  const ratios = peakRatios(trials);
   return [
     conditions,
     '',
     `Each figure is the median of ${rounds} interleaved rounds of ${seconds} s after a warm-up of ${WARM_UP_SECONDS} s. Each round starts a new server, with the bundle and`,
     `environment of the image and all threads pinned to one core. The client runs on the other core and uses ${connections} keep-alive connections`,
     'over raw sockets. Sluice responds after `fdatasync`. The controls ignore the order and send a response of the same size.',
+    '',
+    ...(ratios.length > 0
+      ? [`Within a round, the peak of new orders is ${ratiosText(ratios)} of that of fastify. The target is 0.7.`]
+      : []),
+    'If an open loop exceeds the peak, requests queue up and their latency grows for as long as it lasts.',
     '',
     '| Server | Requests | Load | Per second | p50 ms | p99 ms | CPU µs per request | Client CPU, % of a core | Failed |',
     '|---|---|--:|--:|--:|--:|--:|--:|--:|',
