@@ -109,7 +109,7 @@ func (m *member) do(a adminRequest) (*status, error) {
 		case "remove":
 			return nil, m.raft.RemoveServer(id, 0, changeTimeout).Error()
 		}
-		return nil, m.raft.LeadershipTransferToServer(id, server.Address).Error()
+		return nil, m.transferLeadershipTo(server)
 	}
 	return nil, coded("BAD_ASK", "Unknown admin request %q.", a.Do)
 }

@@ -162,25 +162,3 @@ func (m *member) electIfAlone() {
 		m.startElection()
 	}
 }
-
-// transferLeadership transfers leadership to another member. It retries, because the first attempt can exceed the Raft library's
-// timeout on a busy machine.
-func (m *member) transferLeadership() error {
-	for until := time.Now().Add(3 * m.electionTimeout()); ; time.Sleep(10 * time.Millisecond) {
-		err := m.raft.LeadershipTransfer().Error()
-		isAlone := len(m.votersExcept(raft.ServerID(m.identity.Member))) == 0
-		if err == nil || isAlone || m.raft.State() != raft.Leader || time.Now().After(until) {
-			return err
-		}
-	}
-}
-
-// awaitLeader waits up to the election timeout for the next leader. If this member exited sooner, the others would treat it as a
-// crashed leader and start another election.
-func (m *member) awaitLeader() {
-	for until := time.Now().Add(m.electionTimeout()); time.Now().Before(until); time.Sleep(5 * time.Millisecond) {
-		if _, leader := m.raft.LeaderWithID(); leader != "" && string(leader) != m.identity.Member {
-			return
-		}
-	}
-}

@@ -205,13 +205,16 @@ func (m *member) keepConnected() {
 	}
 }
 
-// connect fills the connection pool by requesting votes for the obsolete term 0. No request is handled faster, and this
-// one has no effect.
+// noOpRequest requests a vote for the obsolete term 0. No request is handled faster, and this one has no effect.
+func noOpRequest() *raft.RequestVoteRequest {
+	return &raft.RequestVoteRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}, LeadershipTransfer: true}
+}
+
+// connect fills the connection pool.
 func (t transport) connect(to raft.Server) {
-	request := &raft.RequestVoteRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}, LeadershipTransfer: true}
 	var all sync.WaitGroup
 	for range readyConnections {
-		all.Go(func() { t.NetworkTransport.RequestVote(to.ID, to.Address, request, &raft.RequestVoteResponse{}) })
+		all.Go(func() { t.NetworkTransport.RequestVote(to.ID, to.Address, noOpRequest(), &raft.RequestVoteResponse{}) })
 	}
 	all.Wait()
 }
