@@ -50,15 +50,13 @@ export {
   withScheme,
 } from './tls/certificate.ts';
 export { type ClientCertificate, clientCertificateProblem, clientTlsOptions } from './tls/client-tls.ts';
+export { PeerAgent, type PeerKeys, type Place } from './tls/peer-agent.ts';
 export {
   isFromPeer,
   openLog,
   openPeerPort,
   openTunnel,
-  PeerAgent,
-  type PeerKeys,
   type PeerPort,
-  type Place,
 } from './tls/peer-port.ts';
 export { createProcessKey, type ProcessKey, pinOf, pinOfPeer } from './tls/process-key.ts';
 export { RECEIVED_HEADER, receivedTimeOf } from './tls/received-time.ts';

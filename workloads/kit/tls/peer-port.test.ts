@@ -4,7 +4,8 @@ import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
 import { expect, onTestFinished, test } from 'vitest';
 import { createHealth } from '../health.ts';
 import { createService } from '../http/service.ts';
-import { openPeerPort, openTunnel, PeerAgent } from './peer-port.ts';
+import { PeerAgent } from './peer-agent.ts';
+import { openPeerPort, openTunnel } from './peer-port.ts';
 import { createProcessKey } from './process-key.ts';
 
 const host = '127.0.0.1';

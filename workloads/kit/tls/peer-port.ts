@@ -1,7 +1,6 @@
-import { Agent, type AgentOptions, type ClientRequestArgs, type IncomingMessage, request } from 'node:http';
+import { type IncomingMessage, request } from 'node:http';
 import type { Socket } from 'node:net';
-import type { Duplex } from 'node:stream';
-import { connect as connectTls, type TLSSocket } from 'node:tls';
+import type { TLSSocket } from 'node:tls';
 import { systemClock } from '@sluice/runtime/clock';
 import { createHttpServer, SERVE_LIMITS } from '@sluice/runtime/serve';
 import type { FastifyInstance } from 'fastify';
@@ -9,30 +8,18 @@ import type { Registry } from 'prom-client';
 import { listen } from '../http/listen-address.ts';
 import { renderProblem } from '../http/problem.ts';
 import type { ShutdownStep } from '../shutdown.ts';
-import { type ProcessKey, pinOfPeer } from './process-key.ts';
-import { sharedLookup } from './shared-lookup.ts';
+import { CONNECT_MS, MIN_VERSION, NOOP_REQUEST, PeerAgent, type PeerKeys, type Place } from './peer-agent.ts';
+import { pinOfPeer } from './process-key.ts';
 
 // Request forwarding between the processes of one resource, over mutual TLS. There is no CA: each process proves that
 // it holds a private key, and its peers know the pin (hash) of the public key.
 
-/** The key of this process, and the peer keys that it trusts. */
-export interface PeerKeys extends ProcessKey {
-  isPeer(pin: string): boolean;
-  /**
-   * Whether the process with this key has read-only access, which only lets it stream this process's replicated log.
-   */
-  isReader?(pin: string): boolean;
-}
-
-const MIN_VERSION = 'TLSv1.3';
-const CONNECT_MS = 2_000;
 /**
  * TCP keepalive delay. Without keepalive, a connection that only reads would never detect that the peer's node is gone.
  * Node.js closes the connection after ten unanswered probes, one per second.
  */
 const PROBE_MS = 1_000;
 
-const lookup = sharedLookup(systemClock);
 const fromPeers = new WeakSet<IncomingMessage>();
 
 /** Whether another process of the same resource forwarded this request. */
@@ -65,9 +52,6 @@ export interface PeerPortOptions {
 /** Protocols that a connection can upgrade to: the value of `upgrade`, and the header that carries the argument. */
 const TUNNEL = { protocol: 'sluice-tunnel', header: 'sluice-client-address' } as const;
 const LOG = { protocol: 'sluice-log', header: 'sluice-after-entry' } as const;
-
-/** A no-op request that only checks that the peer responds. See RFC 9110, section 9.3.7. */
-const NOOP_REQUEST = { method: 'OPTIONS', path: '*' } as const;
 
 /**
  * Serves the routes of `app` to peers on a dedicated port. Tokens are required as on the service port. Rejects if the
@@ -138,12 +122,6 @@ export async function openPeerPort(
   return { port: listensOn, stopStep: { name: 'peer port', run: close } };
 }
 
-/** The address of a peer port. */
-export interface Place {
-  readonly host: string;
-  readonly port: number;
-}
-
 /**
  * Opens a connection to a peer on behalf of the client at `address`. Rejects if the peer is unreachable or refuses
  * tunnels.
@@ -181,70 +159,4 @@ function open(keys: PeerKeys, to: Place, { protocol, header }: typeof TUNNEL | t
     });
     outgoing.end();
   });
-}
-
-/**
- * A `node:http` agent that connects to peer ports. Connection errors are reported before any of the request is sent.
- */
-export class PeerAgent extends Agent {
-  private readonly keys: PeerKeys;
-  /**
-   * Whether connections may be half-closed. This is true if keep-alive is off, because a single-use connection carries
-   * a client connection, which may itself be half-closed.
-   */
-  private readonly allowHalfOpen: boolean;
-
-  constructor(keys: PeerKeys, options: AgentOptions = {}) {
-    super({ keepAlive: true, ...options });
-    this.keys = keys;
-    this.allowHalfOpen = options.keepAlive === false;
-  }
-
-  /** Warms the pool with `connections` connections to a peer. Failures are ignored. */
-  async connect(to: Place, connections: number): Promise<void> {
-    const openConnection = (): Promise<void> =>
-      new Promise((resolve) => {
-        const outgoing = request({ ...to, ...NOOP_REQUEST, agent: this, timeout: CONNECT_MS });
-        outgoing.once('timeout', () => outgoing.destroy());
-        outgoing.once('error', () => resolve());
-        outgoing.once('response', (response) => response.resume().once('close', resolve));
-        outgoing.end();
-      });
-    await Promise.all(Array.from({ length: connections }, openConnection));
-  }
-
-  override createConnection(
-    { host, port }: ClientRequestArgs,
-    callback: (error: Error | null, socket: Duplex) => void = () => undefined,
-  ): undefined {
-    const { key, certificate: cert } = this.keys;
-    const to = { host: host ?? '', port: Number(port) };
-    const trust = { rejectUnauthorized: false, minVersion: MIN_VERSION } as const;
-    const options = { ...to, lookup, key, cert, ...trust, allowHalfOpen: this.allowHalfOpen };
-    const socket = connectTls(options);
-    const timer = setTimeout(
-      () => socket.destroy(new Error(`connection to peer ${to.host} timed out after ${CONNECT_MS} ms`)),
-      CONNECT_MS,
-    );
-    const fail = (error: Error): void => {
-      clearTimeout(timer);
-      callback(error, socket);
-    };
-    socket.once('error', fail);
-    socket.once('secureConnect', () => {
-      if (!isPeerAt(socket, this.keys)) {
-        socket.destroy(new Error(`the TLS key of ${to.host} does not belong to any known peer`));
-        return;
-      }
-      clearTimeout(timer);
-      socket.off('error', fail);
-      callback(null, socket);
-    });
-    return undefined;
-  }
-}
-
-function isPeerAt(socket: TLSSocket, keys: PeerKeys): boolean {
-  const pin = pinOfPeer(socket);
-  return pin !== undefined && keys.isPeer(pin);
 }

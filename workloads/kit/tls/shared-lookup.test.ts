@@ -1,7 +1,7 @@
 import dns from 'node:dns';
 import { VirtualClock } from '@sluice/runtime/testing';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { PeerAgent } from './peer-port.ts';
+import { PeerAgent } from './peer-agent.ts';
 import { createProcessKey } from './process-key.ts';
 import { sharedLookup } from './shared-lookup.ts';
 

@@ -1,0 +1,67 @@
+import { once } from 'node:events';
+import { request } from 'node:http';
+import { createServer as createHttpsServer } from 'node:https';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { expect, onTestFinished, test } from 'vitest';
+import { MAX_HANDSHAKES, PeerAgent } from './peer-agent.ts';
+import { createProcessKey } from './process-key.ts';
+
+const keys = { ...createProcessKey('book-0'), isPeer: () => true };
+const BURST = 50;
+
+/** Starts a peer that completes its first `handshakes` TLS handshakes, and holds later ones until `resume` is called. */
+async function startBusyPeer(handshakes: number) {
+  const https = createHttpsServer({ key: keys.key, cert: keys.certificate }, (_, response) => response.end());
+  const sockets: Socket[] = [];
+  let isBusy = true;
+  const server = createServer({ pauseOnConnect: true }, (socket) => {
+    if (sockets.push(socket) <= handshakes || !isBusy) https.emit('connection', socket);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const to = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
+  const agent = new PeerAgent(keys);
+  const stop = () => {
+    server.close();
+    for (const socket of sockets) socket.destroy();
+  };
+  onTestFinished(() => {
+    agent.destroy();
+    stop();
+  });
+  const outcomes: string[] = [];
+  const send = () =>
+    request({ ...to, agent }, (response) => response.resume().once('end', () => outcomes.push('response')))
+      .once('error', () => outcomes.push('error'))
+      .end();
+  const resume = () => {
+    isBusy = false;
+    for (const socket of sockets.slice(handshakes)) https.emit('connection', socket);
+  };
+  return { sockets, outcomes, resume, stop, burst: () => Array.from({ length: BURST }, send) };
+}
+
+const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 10_000 });
+
+test('a burst shares the open connections while the peer is too busy to accept more', async () => {
+  const { burst, outcomes, sockets, resume } = await startBusyPeer(1);
+  burst();
+  await eventually(() => outcomes.length).toBeGreaterThanOrEqual(BURST - MAX_HANDSHAKES);
+  resume();
+  await eventually(() => outcomes).toEqual(Array(BURST).fill('response'));
+  expect(sockets).toHaveLength(1 + MAX_HANDSHAKES);
+});
+
+test('a request that is canceled while it waits opens no connection', async () => {
+  const { burst, outcomes, sockets, resume } = await startBusyPeer(0);
+  for (const waiting of burst().slice(MAX_HANDSHAKES)) waiting.destroy();
+  resume();
+  await eventually(() => outcomes).toHaveLength(BURST);
+  expect(sockets).toHaveLength(MAX_HANDSHAKES);
+});
+
+test('every request of a burst fails if the peer has exited', async () => {
+  const { burst, outcomes, stop } = await startBusyPeer(0);
+  stop();
+  burst();
+  await eventually(() => outcomes).toEqual(Array(BURST).fill('error'));
+});
