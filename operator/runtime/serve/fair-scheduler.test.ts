@@ -20,7 +20,7 @@ function loop(ms: number) {
         now += ms;
       },
     });
-  return { scheduler, add, ran, next: () => due.shift()?.() };
+  return { scheduler, add, ran, next: () => due.shift()?.(), spend: (otherMs: number) => (now += otherMs) };
 }
 
 test('cheap requests run immediately, whichever client sends them', () => {
@@ -62,6 +62,17 @@ test('connections that arrive one per iteration are accepted in batches, and req
   next();
   next();
   expect(ran).toHaveLength(before + 2);
+});
+
+test('requests do not wait for a whole batch of connections when other work slows every iteration', () => {
+  const { scheduler, add, ran, next, spend } = loop(20);
+  for (let index = 0; index < 50; index++) add('follower');
+  for (let accepted = 0; accepted < 20; accepted++) {
+    scheduler.accepted();
+    spend(100);
+    next();
+  }
+  expect(ran.length).toBeGreaterThan(10);
 });
 
 test('each queued request finishes its promise callbacks before the next one runs', async () => {

@@ -20,11 +20,13 @@ const eventLoop: Pauses = {
 
 /** Time in milliseconds that requests may use before they yield to the event loop. */
 const TIME_SLICE_MS = 10;
-/**
- * Maximum number of connections that are accepted in a row while queued requests are held back. This is a count, not a
- * duration, because on a busy machine a duration can elapse without a single event loop iteration.
- */
+/** Maximum number of connections that are accepted in a row while queued requests are held back. */
 const MAX_CONSECUTIVE_ACCEPTS = 64;
+/**
+ * Maximum time for those accepts. TLS handshakes and the requests of other ports can make every iteration slow. Clients
+ * whose requests time out then reconnect, which would hold the requests back indefinitely.
+ */
+const MAX_ACCEPTING_MS = 50;
 
 /**
  * Shares the event loop fairly between requests. A request runs immediately if the current iteration has time left.
@@ -46,6 +48,7 @@ export class FairScheduler {
   private hasAccepted = false;
   /** Number of event loop iterations spent accepting connections since queued requests last ran. */
   private accepts = 0;
+  private acceptingSince = 0;
 
   /** `monotonic` returns the monotonic time in milliseconds. */
   constructor(monotonic: () => number, pauses: Pauses = eventLoop) {
@@ -86,7 +89,10 @@ export class FairScheduler {
   };
 
   private isAccepting(): boolean {
-    const isAccepting = this.hasAccepted && this.accepts < MAX_CONSECUTIVE_ACCEPTS;
+    const now = this.monotonic();
+    if (this.accepts === 0) this.acceptingSince = now;
+    const isAccepting =
+      this.hasAccepted && this.accepts < MAX_CONSECUTIVE_ACCEPTS && now - this.acceptingSince < MAX_ACCEPTING_MS;
     this.hasAccepted = false;
     this.accepts = isAccepting ? this.accepts + 1 : 0;
     return isAccepting;
