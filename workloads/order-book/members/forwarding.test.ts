@@ -157,6 +157,37 @@ test.each([
   expect(await response).toContain(expected);
 });
 
+test.each([
+  ['keeps its turn while the leader responds to earlier requests', 0, 2_000, 'first attempt'],
+  ['is retried if the leader responds to a later request', 1, 2_000, 'retry'],
+  ['is retried if the leader stops responding', 0, 4_000, 'retry'],
+])('a retryable request %s', async (_case, served, ms, expected) => {
+  const clock = new VirtualClock();
+  const { route, ask, follow } = await startMember(clock);
+  const held: ((body: string) => void)[] = [];
+  const app = createApp().post('/repeatable', async () =>
+    held.length < 2 ? new Promise((resolve) => held.push(resolve)) : 'retry',
+  );
+  const leader = await openPeerPort(app, {
+    host: hostOf('book-1'),
+    port: route.port,
+    registry: createRegistry(),
+    keys,
+  });
+  onTestFinished(async () => void (await leader.stopStep.run()));
+  follow('book-1.a');
+  const responses: Promise<string>[] = [];
+  while (responses.length < 2) {
+    responses.push(ask('POST', '/repeatable'));
+    await until('the leader has the request', () => held.length === responses.length);
+  }
+  held[served]?.('');
+  await responses[served];
+  await clock.advance(ms + 100);
+  held[1 - served]?.('first attempt');
+  expect(await responses[1 - served]).toBe(expected);
+});
+
 test('an order that waited for a connection goes to the next leader, and never to the old one', async () => {
   const { route, ask, follow } = await startMember();
   const old = await startPeer('book-1', 0);

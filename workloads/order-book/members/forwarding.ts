@@ -18,6 +18,7 @@ import { type Clock, every, pause } from '@sluice/runtime/clock';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { errors, isNotLeader } from '../errors.ts';
 import type { MemberStatus } from '../log/book-store.ts';
+import { LeaderQueue } from './leader-queue.ts';
 import { podOf } from './membership.ts';
 
 /** The dependencies that are needed to reach the leader. */
@@ -70,7 +71,7 @@ const NOT_APPLIED = /SLUICE_(NOT_LEADER|STOPPING)\b|"code":-10(01|16)\b/;
 const UNKNOWN = /SLUICE_OUTCOME_UNKNOWN\b|"code":-1007\b/;
 /**
  * The idle timeout of a forwarded request. A leader that is unresponsive for this long may have been replaced. A request
- * that cannot be retried waits for up to ELECTION_MS if it was not.
+ * that cannot be retried, or that is advancing in the leader's queue, waits for up to ELECTION_MS if it was not.
  */
 const IDLE_TIMEOUT_MS = 2_000;
 /**
@@ -112,6 +113,7 @@ interface ForwardedRequest {
 export function addForwarding(app: FastifyInstance, options: ForwardingOptions): void {
   const { clock, member, isForLeader, isEnding } = options;
   const agent = new PeerAgent(options.keys, { maxSockets: 256, timeout: 30_000 });
+  const queue = new LeaderQueue();
   const stopConnecting = every(clock, CONNECT_EVERY_MS, () => {
     for (const id of member().others) void agent.connect(addressOf(id, options), READY_CONNECTIONS);
   });
@@ -137,7 +139,7 @@ export function addForwarding(app: FastifyInstance, options: ForwardingOptions):
       reply.header('connection', 'close');
       throw error;
     });
-    const response = await forward(request, body, options, agent, () => member().leads);
+    const response = await forward(request, body, options, agent, queue, () => member().leads);
     if (response !== undefined) return relayResponse(reply, response);
     bodies.set(request, body);
     return undefined;
@@ -152,7 +154,7 @@ export function addForwarding(app: FastifyInstance, options: ForwardingOptions):
   const forwardRejected = (error: unknown, request: FastifyRequest, reply: FastifyReply): Promise<unknown> => {
     if (!isNotLeader(error) || !mayForward(request) || error instanceof NoLeaderError) throw error;
     const body = request.rawBody ?? Buffer.alloc(0);
-    return forward(request, body, options, agent).then((response) => response && relayResponse(reply, response));
+    return forward(request, body, options, agent, queue).then((response) => response && relayResponse(reply, response));
   };
   app.addHook('onRoute', (route) => {
     route.errorHandler = forwardRejected;
@@ -231,6 +233,7 @@ async function forward(
   body: Buffer,
   options: ForwardingOptions,
   agent: PeerAgent,
+  queue: LeaderQueue,
   canHandleHere = (): boolean => false,
 ): Promise<LeaderResponse | undefined> {
   const { clock, member, isRepeatable } = options;
@@ -238,21 +241,23 @@ async function forward(
   const until = clock.monotonic() + ELECTION_MS;
   const { method, url, headers } = request.raw;
   const message = { method, url, headers: { ...headers, [RECEIVED_HEADER]: `${receivedTimeOf(request.raw, clock)}` } };
-  const sendToLeader = (id: string): Promise<LeaderResponse | Delivery> => {
+  const sendToLeader = async (id: string): Promise<LeaderResponse | Delivery> => {
     const { outcome, isSent, hasProgressed, abandon } = sendToPeer(message, body, agent, addressOf(id, options));
     // If a request was sent and cannot be retried, a late response is better than none.
     const canRetry = (): boolean => !isSent() || mayRepeat();
     const stopWatching = whileReplaced(options, id, LAST_RESPONSE_MS, () => {
       if (canRetry()) abandon();
     });
+    const position = queue.enter();
     const stopTimeout = every(clock, IDLE_TIMEOUT_MS, () => {
       if (hasProgressed()) return;
-      if (canRetry() || isReplaced(member(), id) || clock.monotonic() >= until) abandon();
+      if ((!position.isAdvancing() && canRetry()) || isReplaced(member(), id) || clock.monotonic() >= until) abandon();
     });
-    return outcome.finally(() => {
-      stopWatching();
-      stopTimeout();
-    });
+    const result = await outcome;
+    stopWatching();
+    stopTimeout();
+    if (typeof result === 'object') position.recordResponse();
+    return result;
   };
   let mayBeDone = false;
   for (let tries = 0; !canHandleHere(); tries++) {
