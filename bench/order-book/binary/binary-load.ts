@@ -57,7 +57,8 @@ const STEADY_ORDERS = 25_000;
 
 const counts = new Uint32Array(STEPS + 1);
 const tally = { answered: 0, total: 0, done: 0, rejected: 0 };
-let isMeasuring = false;
+/** The time at which the warm-up ended. */
+let started = Number.POSITIVE_INFINITY;
 
 /**
  * Generates the commands of one account: half are orders around a fixed price, and the rest cancel or modify earlier
@@ -139,7 +140,8 @@ class Sender {
     tally.total += count;
     for (let index = 0; index < count; index++) {
       const due = this.due[this.answered++ & (RING - 1)] as number;
-      if (!isMeasuring) continue;
+      // In an open loop, a command that was scheduled during the warm-up belongs to it.
+      if ((load.rate === 0 ? now : due) < started) continue;
       // A duplicate order is cheaper to process than a new one and would skew the results.
       if (view.getUint8(index * RESPONSE_BYTES + REPEATED) === 1)
         throw new Error('An earlier load has placed this order.');
@@ -176,11 +178,9 @@ let turn = 0;
 if (load.rate === 0) for (const sender of senders) again(sender, load.depth);
 else sendWhenDue(load.rate, (count, dueMs) => senders[turn++ % senders.length]?.send(count, dueMs));
 await new Promise((resolve) => setTimeout(resolve, WARM_UP_SECONDS * 1_000));
-isMeasuring = true;
-const started = performance.now();
+started = performance.now();
 const cpuBefore = process.cpuUsage();
 await new Promise((resolve) => setTimeout(resolve, load.seconds * 1_000));
-isMeasuring = false;
 const elapsed = (performance.now() - started) / 1_000;
 const { user, system } = process.cpuUsage(cpuBefore);
 const figures: BinaryFigures = {

@@ -134,7 +134,8 @@ export async function runHttpLoad(load: HttpLoad, requests: (index: number) => R
     next(connection, now);
   };
   const connections = Array.from(
-    { length: load.connections },
+    // The server closes a connection that sends no request for ten seconds, so a low rate needs fewer connections.
+    { length: Math.min(load.connections, load.rate || load.connections) },
     (_, index) => new Connection(load, requests(index), onAnswer),
   );
   for (const connection of connections) next(connection, start);
