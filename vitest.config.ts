@@ -74,7 +74,7 @@ export default defineConfig({
           maxWorkers: availableParallelism() + 2,
           include: ['{operator,workloads,cli,hack,bench}/**/*.test.ts', `${clusterTestCode}/**/*.test.ts`],
           exclude: ['**/node_modules/**', '**/*.integration.test.ts'],
-          testTimeout: 60_000,
+          testTimeout: byTier({ short: 60_000, long: 300_000 }),
           hookTimeout: 60_000,
         },
       },

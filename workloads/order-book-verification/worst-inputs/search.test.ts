@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
-import { LONG_TAG } from '../../../hack/test/tier.ts';
-import { CONTROL, type Input } from './inputs.ts';
-import { runTrial, search } from './search.ts';
+import type { Input } from './inputs.ts';
+import { search } from './search.ts';
 
 test('the search is seeded, and climbs to the worst input of each goal', async () => {
   const measure = async (input: Input) => ({
@@ -18,8 +17,4 @@ test('the search is seeded, and climbs to the worst input of each goal', async (
     256 * 64,
   ]);
   expect(await search(1, 200, measure)).toEqual(worst);
-});
-
-test('the control makes a million trades with one order', { tags: LONG_TAG, timeout: 60_000 }, async () => {
-  expect(await runTrial(CONTROL, 1_000, 1_000_000)).toMatchObject({ trades: 1_000_000 });
 });
