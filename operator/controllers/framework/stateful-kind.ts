@@ -43,16 +43,6 @@ export function imageFor(
   return image !== undefined && isHeld && isOutsideCatalog && !isVersionChanged ? running : image;
 }
 
-/** Whether a StatefulSet has a change that has not reached all of its pods. */
-export function isUpdating(statefulSet: StatefulSet | undefined): boolean {
-  if (statefulSet === undefined) return false;
-  const { metadata, spec, status } = statefulSet;
-  if ((status?.observedGeneration ?? 0) < (metadata.generation ?? 1)) return true;
-  if (status?.currentRevision === status?.updateRevision) return false;
-  // With OnDelete, Kubernetes may leave `currentRevision` behind after the last pod was replaced.
-  return spec?.updateStrategy?.type !== 'OnDelete' || (status?.updatedReplicas ?? 0) < (status?.replicas ?? 0);
-}
-
 /** Combines the shared conditions with a kind's `own`. `anonymousAccess` describes what anonymous clients can do. */
 export function statefulConditions(
   primary: Primary,

@@ -1,5 +1,6 @@
 import { hasPolicy, isolationOf } from '../children/network-policy.ts';
 import { hasPodSettings } from '../children/platform.ts';
+import { isUpdating } from '../children/stateful-set-update.ts';
 import {
   authRejection,
   keepsAnonymousAccess,
@@ -8,7 +9,7 @@ import {
   versionRejection,
 } from '../framework/acceptance.ts';
 import { type ChannelState, channelRejection, followChannel } from '../framework/release-channel.ts';
-import { imageFor, isUpdating, type StatefulModel } from '../framework/stateful-kind.ts';
+import { imageFor, type StatefulModel } from '../framework/stateful-kind.ts';
 import { scheduleRejection } from './backup/backup-pod.ts';
 import { assessRecovery, hasRecoverContainer, type Recovery } from './backup/recovery.ts';
 import { assessStandby, type StandbyState } from './backup/standby.ts';
@@ -84,7 +85,7 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
     image,
     report,
     complete,
-    isRollingOut: !isCurrent || isUpdating(statefulSet) || isUpdating(observed.backup.statefulSet),
+    isRollingOut: !isCurrent || isUpdating(statefulSet, pods) || isUpdating(observed.backup.statefulSet),
     isReplicated: isReplicated(book, statefulSet),
     recovery,
     standby: assessStandby(observed, recovery, nowMs),

@@ -1,6 +1,6 @@
 import type { SequenceCounter } from '@sluice/api';
 import type { StatefulSet } from '@sluice/runtime';
-import { isUpdating } from '../framework/stateful-kind.ts';
+import { isUpdating } from '../children/stateful-set-update.ts';
 import { isUpToDate, type StoreInput } from './objects.ts';
 
 export interface Rollout {

@@ -137,10 +137,8 @@ export function membersOf(
 export function rolledOut({ spec }: OrderBook, statefulSet: StatefulSet | undefined): boolean {
   const { status, metadata } = statefulSet ?? {};
   const { readyReplicas = 0, replicas = 0, updatedReplicas = 0, observedGeneration = 0 } = status ?? {};
-  // After a completed update, `updatedReplicas` may be omitted. The two revisions are equal in that case.
-  const updated = updatedReplicas === spec.replicas || status?.currentRevision === status?.updateRevision;
   const settled = observedGeneration >= (metadata?.generation ?? 1);
-  return settled && updated && replicas === spec.replicas && readyReplicas === spec.replicas;
+  return settled && [replicas, updatedReplicas, readyReplicas].every((count) => count === spec.replicas);
 }
 
 /** Returns why a pod is not running, as reported by Kubernetes or the container. Undefined if it is just starting. */

@@ -1,6 +1,7 @@
 import { bookRequestKeys, ordinalOf } from '@sluice/contract';
-import { PersistentVolumeClaim, type PlannedDelete, Pod, type StatefulSet } from '@sluice/runtime';
+import { PersistentVolumeClaim, type PlannedDelete, Pod } from '@sluice/runtime';
 import { readySinceMs } from '../../children/pod-ready.ts';
+import { outdatedPods } from '../../children/stateful-set-update.ts';
 import { isRecovering } from '../backup/recovery.ts';
 import { bookLabels, claimName } from '../names.ts';
 import type { Observed } from '../observed.ts';
@@ -11,8 +12,6 @@ import { type Withdrawal, withdrawalOf } from './withdrawal.ts';
 // The operator replaces the members of a replicated OrderBook one at a time, in an order that a StatefulSet cannot
 // express.
 
-/** Label in which the StatefulSet controller records the template revision of a pod. */
-const REVISION_LABEL = 'controller-revision-hash';
 /**
  * How long every member must have been ready before a serving member is replaced. In this time, the others open their
  * connections to the new member, which may become the leader. kube-proxy also finishes adding it: kube-proxy limits its
@@ -83,13 +82,4 @@ export function rollingStep(observed: Observed, leader: string, nowMs: number): 
     .filter((delayMs) => delayMs <= 2 * MIN_READY_MS);
   const delayMs = Math.max(withdrawal?.leftMs ?? 0, ...delays);
   return { next, withdrawal, delayMs: next !== undefined && delayMs > 0 ? delayMs : undefined };
-}
-
-/**
- * Returns the pods of earlier template revisions, or none if the StatefulSet has not yet reported its latest revision.
- */
-function outdatedPods({ metadata, status }: StatefulSet, pods: readonly Pod[]): Pod[] {
-  const revision = status?.updateRevision;
-  if (revision === undefined || (status?.observedGeneration ?? 0) < (metadata.generation ?? 1)) return [];
-  return pods.filter((pod) => pod.metadata.labels?.[REVISION_LABEL] !== revision);
 }

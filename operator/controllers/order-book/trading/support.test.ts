@@ -16,7 +16,14 @@ const trading = {
   publicMarketData: true,
 };
 const supporting = leaderLease(1, { [TRADING_ACCOUNTS_ANNOTATION]: 'true' });
-const settled = { observedGeneration: 1, replicas: 1, readyReplicas: 1, currentRevision: 'a', updateRevision: 'a' };
+const settled = {
+  observedGeneration: 1,
+  replicas: 1,
+  readyReplicas: 1,
+  updatedReplicas: 1,
+  currentRevision: 'a',
+  updateRevision: 'a',
+};
 const setOf = (spec: object, status = {}) => ({
   ...createdSet(observedWith(bookWith(spec))),
   status: { ...settled, ...status },

@@ -1,8 +1,8 @@
 import type { OrderBook } from '@sluice/api';
 import { TRADING_ACCOUNTS_ANNOTATION } from '@sluice/contract';
+import { isUpdating } from '../../children/stateful-set-update.ts';
 import { requestedImage } from '../../children/workload-container.ts';
 import type { Rejection } from '../../framework/acceptance.ts';
-import { isUpdating } from '../../framework/stateful-kind.ts';
 import { hasRecoverContainer } from '../backup/recovery.ts';
 import { readReport } from '../members/members.ts';
 import type { Observed } from '../observed.ts';
@@ -32,13 +32,15 @@ export function withSupportedSettings(observed: Observed): Observed {
 }
 
 function mustDefer(observed: Observed): boolean {
-  const { book, statefulSet, backup, lease, images } = observed;
+  const { book, statefulSet, pods, backup, lease, images } = observed;
   // Data that no member has served yet, such as a restored backup, may need the settings to start.
   if (statefulSet === undefined || readReport(lease) === undefined || hasRecoverContainer(statefulSet)) return false;
   if (!reportsSupport(observed)) return true;
   if (statefulSet.spec?.template.metadata?.annotations?.[TRADING_ACCOUNTS_ANNOTATION] !== undefined) return false;
   return (
-    requestedImage(statefulSet) !== images[book.spec.version] || [statefulSet, backup.statefulSet].some(isUpdating)
+    requestedImage(statefulSet) !== images[book.spec.version] ||
+    isUpdating(statefulSet, pods) ||
+    isUpdating(backup.statefulSet)
   );
 }
 

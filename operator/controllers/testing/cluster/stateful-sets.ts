@@ -109,7 +109,9 @@ export function statefulSets({ stage, client }: PartInput): Part {
   async function report(set: StatefulSet, revision: string): Promise<void> {
     const pods = podsOf(set);
     const updated = pods.filter((pod) => pod.metadata.labels?.[revisionLabel] === revision);
-    const done = updated.length === pods.length && pods.length === set.spec?.replicas && pods.every(isReady);
+    const isReplaced = updated.length === pods.length && pods.length === set.spec?.replicas && pods.every(isReady);
+    // Kubernetes does not advance `currentRevision` if the update strategy is OnDelete.
+    const done = isReplaced && set.spec?.updateStrategy?.type !== 'OnDelete';
     const status = {
       observedGeneration: set.metadata.generation ?? 1,
       replicas: pods.length,
