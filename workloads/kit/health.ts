@@ -17,7 +17,7 @@ export interface Health {
   /** Fails readiness permanently, regardless of the checks. This is the first step of a graceful shutdown. */
   drain(): void;
   readonly draining: boolean;
-  /** The number of requests that were served while draining. The HTTP service increments it. */
+  /** The HTTP service increments it while draining, both when a request arrives and when it gets its response. */
   lateRequests: number;
   live(): HealthReport;
   ready(): HealthReport;

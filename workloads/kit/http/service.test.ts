@@ -149,6 +149,17 @@ describe('a service', () => {
     expect((await app.inject('/open')).headers.connection).toBe('close');
   });
 
+  it('counts a request that arrives while it is draining before the request has a response', async () => {
+    let counted = 0;
+    app.get('/waits', async () => {
+      counted = health.lateRequests;
+      return 'done';
+    });
+    health.drain();
+    await app.inject('/waits');
+    expect(counted).toBe(1);
+  });
+
   it('builds its API description only once', async () => {
     const [first, second] = await Promise.all([app.inject('/openapi.json'), app.inject('/openapi.json')]);
     expect(first.headers['content-type']).toBe('application/json; charset=utf-8');

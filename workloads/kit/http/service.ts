@@ -122,6 +122,10 @@ export function createService(options: ServiceOptions): FastifyInstance {
   app.setErrorHandler((error, request, reply) => sendProblem(codedErrorOf(error), request, reply, problemLog));
   app.setNotFoundHandler((request, reply) => sendProblem(notFoundError(request), request, reply, problemLog));
   // Hooks use callbacks, because a promise per hook and request would cost a tenth of the time of an empty route.
+  app.addHook('onRequest', (_request, _reply, done) => {
+    if (health.draining) health.lateRequests++;
+    done();
+  });
   app.addHook('onSend', (_request, reply, payload, done) => {
     if (health.draining) {
       health.lateRequests++;
