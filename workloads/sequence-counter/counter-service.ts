@@ -147,15 +147,19 @@ export function createCounterService(options: CounterServiceOptions): CounterSer
 }
 
 /**
- * Adds the readiness checks. A replica is ready after its first read of the ledger, whatever the result. Requests wait
- * while there is no holder, and get an error with the reason while there is no ledger. Removing all replicas from the
- * Service at once would give clients no explanation.
+ * Adds the readiness checks. A replica becomes ready after its first read of the ledger, whatever the result, and after
+ * it has connected to the holder that the ledger names. It then stays ready: requests wait while there is no holder, and
+ * get an error with the reason while there is no ledger. Removing all replicas from the Service at once would give
+ * clients no explanation.
  */
 function addChecks(health: Health, source: NumberSource, isKeyPublished: (() => boolean) | undefined): void {
-  let hasRead = false;
+  let hasStarted = false;
   health.addReadiness('ledger', () => {
-    hasRead ||= source.hasReadLedger;
-    return hasRead ? undefined : 'the ledger has not been read yet';
+    hasStarted ||= source.hasReadLedger && source.isConnecting !== true;
+    if (hasStarted) return undefined;
+    return source.hasReadLedger
+      ? 'this replica has not connected to the holder yet'
+      : 'the ledger has not been read yet';
   });
   if (isKeyPublished !== undefined)
     health.addReadiness('key', () =>

@@ -11,6 +11,8 @@ export interface NumberSource {
   readonly waiting: number;
   /** Whether the first read of the ledger has completed, regardless of what it found. */
   readonly hasReadLedger: boolean;
+  /** Whether another replica holds the ledger, and requests cannot be forwarded to it yet. */
+  readonly isConnecting?: boolean;
   /** The record of each issued number, if the source keeps one. */
   readonly book?: IssuedNumberStore;
   start(): void;

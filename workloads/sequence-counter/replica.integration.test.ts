@@ -1,8 +1,9 @@
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
-import { paddedValue } from '@sluice/contract';
+import { paddedValue, variables } from '@sluice/contract';
 import { Lease } from '@sluice/runtime/kube';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, inject, it, vi } from 'vitest';
+import { freePorts } from '../../hack/test/control-plane/free-ports.ts';
 import { byTier } from '../../hack/test/tier.ts';
 import { runCounterLoad } from './testing/load/run-counter-load.ts';
 import { createReplicaSet, loadWhile, type ReplicaSet, type StartOptions } from './testing/replicas.ts';
@@ -62,6 +63,18 @@ describe('replicas on a Lease ledger', () => {
     });
     expect(figures).toMatchObject({ answers: numbers, retried: 0, duplicates: 0, missing: 0, inverted: false });
     expect((await replicas.holder()).pod).not.toBe(first.pod);
+  });
+
+  it('Strict: a new replica is ready only after it has connected to the holder', async () => {
+    const holder = await replicas.start(0, { ordering: 'Strict', ...longLease });
+    await runCounterLoad({ baseUrl: holder.url, numbers: 5, clients: 1 });
+    holder.process.kill('SIGSTOP');
+    const [port] = await freePorts(1);
+    await replicas.start(1, { ordering: 'Strict', ...longLease, env: { [variables.metricsPort]: String(port) } });
+    const readiness = async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).text();
+    await expect.poll(readiness).toMatch(/^not ok\n.*has not connected to the holder yet\nkey: ok/s);
+    holder.process.kill('SIGCONT');
+    await expect.poll(readiness).toMatch(/^ok/);
   });
 
   it('Strict: a restarted container does not wait for the lease of its predecessor, and has a new epoch', async () => {

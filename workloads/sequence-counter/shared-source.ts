@@ -63,6 +63,9 @@ export function createSharedSource(options: SharedSourceOptions, { registry, met
       const { refusalReason, record } = view();
       return refusalReason !== undefined || record !== undefined;
     },
+    get isConnecting() {
+      return link?.isConnecting === true;
+    },
     start: () => driver.advance(),
     next: ({ counter, count }) => dispenser.next(counter, count),
     view,

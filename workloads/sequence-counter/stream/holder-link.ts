@@ -73,6 +73,10 @@ export class HolderLink implements RemoteSource {
     return this.ready;
   }
 
+  get isConnecting(): boolean {
+    return this.target !== undefined && !this.ready;
+  }
+
   /**
    * Connects to `target`, or disconnects if it is undefined. A connection to a previous holder is closed, because that
    * replica would reject requests.

@@ -55,6 +55,8 @@ interface PeerParts {
 export interface PeerLink extends RemoteSource {
   /** Whether no other replica is connected, so that requests cannot be forwarded. */
   readonly hasNoPeers: boolean;
+  /** Whether the ledger names another holder, which has not accepted a connection yet. */
+  readonly isConnecting: boolean;
   /** Notifies the other replicas that the ledger was released. */
   announceRelease(): void;
   /** Connects to the holder that the ledger names. */
@@ -97,6 +99,9 @@ export async function startPeers(options: PeersOptions): Promise<Peers> {
       return {
         get connected() {
           return link.connected;
+        },
+        get isConnecting() {
+          return link.isConnecting;
         },
         get hasNoPeers() {
           return !link.connected && server.peers === 0;
