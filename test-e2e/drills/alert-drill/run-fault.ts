@@ -25,8 +25,7 @@ export async function runFault(drill: DrillEnvironment, fault: Fault): Promise<F
     const labels = { alertname: alert.name, ...(!isAboutCluster && labelsOf(fault.workload)), ...incident.labels };
     seconds = await stage('waiting for the alert', () => secondsUntilNotified(drill, fault, labels, startMs));
     const runbook = new RunbookSession(drill, fault, labels);
-    const status = (await stage('status', () => runbook.status())) ?? '';
-    if (!fault.cause.test(status)) failures.push(`status: the output does not match ${fault.cause}`);
+    const status = (await stage('status', () => statusWithCause(runbook, fault))) ?? '';
     await stage('diagnosis', () => runbook.diagnose());
     await stage('remedy', () => runbook.remedy(incident, status));
     await stage('recovery', async () => {
@@ -39,6 +38,14 @@ export async function runFault(drill: DrillEnvironment, fault: Fault): Promise<F
   if (failures.length === 0) step.done(outcome);
   else step.fail([outcome, ...failures].join('; '));
   return { name: fault.name, priority: alert.priority, seconds, failures };
+}
+
+/** An outage can page before its cause is known, such as before a new pod has found its volume empty. */
+function statusWithCause(runbook: RunbookSession, { cause }: Fault): Promise<string> {
+  return eventually(`the status matches ${cause}`, { limitMs: 120_000, everyMs: 15_000 }, async () => {
+    const status = await runbook.status();
+    return cause.test(status) ? status : undefined;
+  });
 }
 
 async function secondsUntilNotified(

@@ -27,14 +27,16 @@ export async function pagesDuringUpgrades(
 ): Promise<Labels[]> {
   await drill.kubectl('rollout', 'restart', OPERATOR, '-n', OPERATOR_NAMESPACE);
   await rolledOut(drill.kubectl, OPERATOR_NAMESPACE, OPERATOR, step);
-  const waiting = [...workloads];
-  const rollNext = async (): Promise<void> => {
+  const rollEach = async (waiting: Workload[]): Promise<void> => {
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-      step.update(`${next.namespace}/${next.name}, and ${waiting.length} more`);
+      step.update(`${next.namespace}/${next.name}`);
       await roll(drill, next);
     }
   };
-  await Promise.all(Array.from({ length: CONCURRENT_ROLLS }, rollNext));
+  // The outage of a single replica lasts as long as its startup, so no other pod starts at the same time.
+  await rollEach(workloads.filter(isDownDuringRestart));
+  const others = workloads.filter((workload) => !isDownDuringRestart(workload));
+  await Promise.all(Array.from({ length: CONCURRENT_ROLLS }, () => rollEach(others)));
 
   step.update('waiting for late alerts');
   await pause(systemClock, SETTLING_MS);
@@ -44,6 +46,10 @@ export async function pagesDuringUpgrades(
     return (await unexpected(`ALERTS{${PAGES}, alertstate="pending"}`)).length === 0;
   });
   return unexpected(`max_over_time(ALERTS{${PAGES}, alertstate="firing"}[1d])`);
+}
+
+function isDownDuringRestart({ kind, spec }: Workload): boolean {
+  return kind !== 'AppDeployment' && 'replicas' in spec && spec.replicas === 1;
 }
 
 async function roll(drill: DrillEnvironment, workload: Workload): Promise<void> {
