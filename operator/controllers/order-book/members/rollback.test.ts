@@ -8,7 +8,7 @@ import { bookWith, createdSet, leaderLease, observedWith, planned } from '../tes
 const book = bookWith({ replicas: 3 });
 const set = createdSet(observedWith(book));
 
-function returningToFirst(revisions: readonly string[], updatedReplicas: number | undefined) {
+function returningToFirst(revisions: readonly string[], updatedReplicas: number) {
   const pods = revisions.map(
     (revision, ordinal): Pod => ({
       apiVersion: 'v1',
@@ -27,7 +27,7 @@ function returningToFirst(revisions: readonly string[], updatedReplicas: number 
 }
 
 test.each([
-  [['second', 'second', 'second'], undefined, 'Progressing', true],
+  [['second', 'second', 'second'], 0, 'Progressing', true],
   [['second', 'first', 'first'], 2, 'Progressing', true],
   [['first', 'first', 'first'], 3, 'LeaderServes', false],
 ])(
