@@ -88,7 +88,9 @@ spec:
               valueFrom:
                 fieldRef: { fieldPath: spec.nodeName }
           resources:
-            requests: { cpu: 10m, memory: 32Mi }
+            # Every new connection waits for this daemon. With a lower request than the workloads, it gets so little CPU
+            # time on a busy node that connecting takes seconds.
+            requests: { cpu: 100m, memory: 32Mi }
           securityContext:
             privileged: true
       volumes:
