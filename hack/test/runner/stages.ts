@@ -174,7 +174,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     ),
     suite('e2e', 'end-to-end tests on a kind cluster (created on first use)', vitest('e2e', 'e2e-faults'), {
       needs: 'cluster',
-      // On two cores, the long form takes most of an hour, in addition to building the cluster and its images.
+      // On two cores, the long form takes about an hour, in addition to building the cluster and its images.
       ...(tier === 'long' && { limitMinutes: 110 }),
     }),
     drill('alert-drill', 'faults on the kind cluster, each followed from its alert to its remedy'),
