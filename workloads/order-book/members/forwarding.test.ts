@@ -157,15 +157,12 @@ test.each([
   expect(await response).toContain(expected);
 });
 
-test.each([
-  ['keeps its turn while the leader responds to earlier requests', 0, 2_000, 'first attempt'],
-  ['is retried if the leader responds to a later request', 1, 2_000, 'retry'],
-  ['is retried if the leader stops responding', 0, 4_000, 'retry'],
-])('a retryable request %s', async (_case, served, ms, expected) => {
+/** Forwards two requests to a leader that holds them, and that responds to any further request with `retry`. */
+async function queueTwoRequests(path: string) {
   const clock = new VirtualClock();
   const { route, ask, follow } = await startMember(clock);
-  const held: ((body: string) => void)[] = [];
-  const app = createApp().post('/repeatable', async () =>
+  const held: ((body: string | Error) => void)[] = [];
+  const app = createApp().post(path, async () =>
     held.length < 2 ? new Promise((resolve) => held.push(resolve)) : 'retry',
   );
   const leader = await openPeerPort(app, {
@@ -178,14 +175,37 @@ test.each([
   follow('book-1.a');
   const responses: Promise<string>[] = [];
   while (responses.length < 2) {
-    responses.push(ask('POST', '/repeatable'));
+    responses.push(ask('POST', path));
     await until('the leader has the request', () => held.length === responses.length);
   }
+  return { clock, route, ask, follow, held, responses };
+}
+
+test.each([
+  ['keeps its turn while the leader responds to earlier requests', 0, 2_000, 'first attempt'],
+  ['is retried if the leader responds to a later request', 1, 2_000, 'retry'],
+  ['is retried if the leader stops responding', 0, 4_000, 'retry'],
+])('a retryable request %s', async (_case, served, ms, expected) => {
+  const { clock, held, responses } = await queueTwoRequests('/repeatable');
   held[served]?.('');
   await responses[served];
   await clock.advance(ms + 100);
   held[1 - served]?.('first attempt');
   expect(await responses[1 - served]).toBe(expected);
+});
+
+test.each([
+  ['executes', 'done'],
+  ['rejects', new CodedError(errors.notLeader)],
+])('a request that cannot be retried waits while a replaced leader %s earlier requests', async (_case, earlier) => {
+  const { clock, route, ask, follow, held, responses } = await queueTwoRequests('/echo');
+  follow((await startPeer('book-2', route.port)).id);
+  held[0]?.(earlier);
+  await responses[0];
+  expect((await ask('POST', '/echo')).trim()).toBe('book-2');
+  await clock.advance(2_100);
+  held[1]?.('late');
+  expect(await responses[1]).toBe('late');
 });
 
 test('an order that waited for a connection goes to the next leader, and never to the old one', async () => {

@@ -70,8 +70,8 @@ const NOT_APPLIED = /SLUICE_(NOT_LEADER|STOPPING)\b|"code":-10(01|16)\b/;
 /** Matches responses from a leader that lost the replicated log while an order was in flight. */
 const UNKNOWN = /SLUICE_OUTCOME_UNKNOWN\b|"code":-1007\b/;
 /**
- * The idle timeout of a forwarded request. A leader that is unresponsive for this long may have been replaced. A request
- * that cannot be retried, or that is advancing in the leader's queue, waits for up to ELECTION_MS if it was not.
+ * The idle timeout of a forwarded request. A request waits for up to ELECTION_MS instead while it is advancing in the
+ * leader's queue, or if it cannot be retried and the leader has not been replaced.
  */
 const IDLE_TIMEOUT_MS = 2_000;
 /**
@@ -248,15 +248,17 @@ async function forward(
     const stopWatching = whileReplaced(options, id, LAST_RESPONSE_MS, () => {
       if (canRetry()) abandon();
     });
-    const position = queue.enter();
+    const position = queue.enter(podOf(id));
     const stopTimeout = every(clock, IDLE_TIMEOUT_MS, () => {
       if (hasProgressed()) return;
-      if ((!position.isAdvancing() && canRetry()) || isReplaced(member(), id) || clock.monotonic() >= until) abandon();
+      const isLost = !position.isAdvancing() && (canRetry() || isReplaced(member(), id));
+      if (isLost || clock.monotonic() >= until) abandon();
     });
     const result = await outcome;
     stopWatching();
     stopTimeout();
-    if (typeof result === 'object') position.recordResponse();
+    // A sent request is `not taken` only if the leader has rejected it, which is a response too.
+    if (isSent() && result !== 'unknown') position.recordResponse();
     return result;
   };
   let mayBeDone = false;

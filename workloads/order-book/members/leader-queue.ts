@@ -11,18 +11,20 @@ interface QueuePosition {
  */
 export class LeaderQueue {
   private sent = 0;
-  private lastResponse = 0;
+  /** The position of the latest response, by pod. A replaced leader still responds to the requests that it received. */
+  private readonly lastResponses = new Map<string, number>();
 
-  enter(): QueuePosition {
+  enter(pod: string): QueuePosition {
     const position = ++this.sent;
-    let seen = this.lastResponse;
+    const lastResponse = (): number => this.lastResponses.get(pod) ?? 0;
+    let seen = lastResponse();
     return {
       recordResponse: () => {
-        this.lastResponse = position;
+        this.lastResponses.set(pod, position);
       },
       isAdvancing: () => {
-        const hasResponded = this.lastResponse !== seen;
-        seen = this.lastResponse;
+        const hasResponded = lastResponse() !== seen;
+        seen = lastResponse();
         return hasResponded && seen < position;
       },
     };
