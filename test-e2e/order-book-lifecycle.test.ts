@@ -185,7 +185,8 @@ test('replacing all pods of a three-member book and of a counter fails no reques
     const { client } = cluster;
     const apply = async (round: string): Promise<void> => {
       const pod = { labels: { round } };
-      await applyBook(client, { namespace, name: 'spot' }, { replicas: 3, storage, pod });
+      // With the default request, a member gets less CPU beside other tests than 50 connections per second need.
+      await applyBook(client, { namespace, name: 'spot' }, { replicas: 3, cpu: '250m', storage, pod });
       await applyCounter(client, { namespace, name: 'ids' }, { replicas: 3, pod });
       await serving(namespace, 'spot', 3);
       const ready = async () => conditionOf(await client.get(SequenceCounter, { namespace, name: 'ids' }), 'Ready');
