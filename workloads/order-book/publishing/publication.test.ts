@@ -1,10 +1,12 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Worker } from 'node:worker_threads';
 import { createRateLimit } from '@sluice/kit';
 import { systemClock } from '@sluice/runtime/clock';
 import { createLogger, createMetrics, createRegistry } from '@sluice/runtime/telemetry';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { VirtualClock } from '@sluice/runtime/testing';
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { Admission } from '../admission/admission.ts';
 import { createOrderGateway } from '../admission/order-gateway.ts';
 import { listing, place } from '../exchange/testing/command-flow.ts';
@@ -23,10 +25,10 @@ beforeEach(() => {
 afterEach(() => rmSync(directory, { recursive: true }));
 
 /** Opens an order book whose broker is unreachable and whose outbox is limited to ten trades. */
-async function openBook() {
+async function openBook({ clock = systemClock, isFollower = false } = {}) {
   const registry = createRegistry();
   const publication = new Publication({
-    clock: systemClock,
+    clock,
     log,
     registry,
     directory,
@@ -45,9 +47,10 @@ async function openBook() {
   const store = await Store.start({ directory, log, ...publication.hooks });
   const { exchange } = store;
   const sequencer = new Sequencer({ exchange, log: store.log, maxPending: 100 });
-  if (exchange.sequence === 0) for (const command of listing) await sequencer.submit(command);
   await publication.start(sequencer);
-  await publication.lead(exchange);
+  if (isFollower) publication.follow(exchange);
+  if (exchange.sequence === 0) for (const command of listing) await sequencer.submit(command);
+  if (!isFollower) await publication.lead(exchange);
   const admission = new Admission({
     clock: systemClock,
     exchange,
@@ -65,7 +68,7 @@ async function openBook() {
     await store.close();
     await publication.close();
   };
-  return { publication, sequencer, gateway, registry, close };
+  return { publication, exchange, sequencer, gateway, registry, close };
 }
 
 it('without a broker, orders are accepted until the outbox is full, and then only cancellations, even after a restart', async () => {
@@ -101,3 +104,20 @@ it('without a broker, orders are accepted until the outbox is full, and then onl
   expect(again.publication.status()).toMatchObject({ last: '10', acknowledged: '0' });
   await again.close();
 }, 60_000);
+
+it('a follower replaces its publisher thread as soon as symbols are listed, and keeps it in a failover', async () => {
+  const threads: Worker[] = [];
+  const record = (thread: Worker) => threads.push(thread);
+  process.on('worker', record);
+  onTestFinished(() => void process.off('worker', record));
+  const { publication, exchange, close } = await openBook({ clock: new VirtualClock(), isFollower: true });
+  try {
+    // The first thread writes the journal.
+    await expect.poll(() => threads.length).toBe(3);
+    const stopThread = vi.spyOn(threads[2] as Worker, 'postMessage');
+    await publication.lead(exchange);
+    expect(stopThread).not.toHaveBeenCalled();
+  } finally {
+    await close();
+  }
+});

@@ -107,7 +107,7 @@ export class Publication {
   private worker: Worker | undefined;
   private readonly events: EventPublication | undefined;
   private readonly states = new Map<StreamName, StreamState>();
-  private sequence = (): number => 0;
+  private exchange: Exchange | undefined;
   private isLeading = false;
   private trimming = false;
   private stopped = false;
@@ -131,7 +131,7 @@ export class Publication {
   get hooks(): Required<Pick<StoreOptions, 'listeners' | 'beforeSnapshot'>> {
     return {
       listeners: (exchange) => {
-        this.sequence = () => exchange.sequence;
+        this.exchange = exchange;
         return [this.outbox, this.events?.outbox].flatMap((outbox) => outbox?.listen(exchange) ?? []);
       },
       beforeSnapshot: async () => {
@@ -150,6 +150,8 @@ export class Publication {
       this.outbox.flush();
       this.events?.flush();
       this.trim();
+      // A follower's thread must be current before a failover, which would otherwise wait for its restart.
+      if (this.worker !== undefined && this.exchange !== undefined) this.useSymbols(this.exchange);
     });
   }
 
@@ -244,7 +246,8 @@ export class Publication {
   }
 
   private eventsLag(): number {
-    return this.sequence() - (this.events?.progress.acknowledged() ?? this.sequence());
+    const sequence = this.exchange?.sequence ?? 0;
+    return sequence - (this.events?.progress.acknowledged() ?? sequence);
   }
 
   /**
@@ -256,11 +259,12 @@ export class Publication {
   }
 
   /**
-   * Starts the publisher thread, or restarts it if symbols were added, because the thread knows only the symbols that
-   * existed when it started.
+   * Starts the publisher thread, or restarts it if symbols were added, because the thread knows only the symbols and the
+   * restore that existed when it started.
    */
   private useSymbols(exchange: Exchange): void {
-    const isCurrent = this.symbols.length === exchange.markets.size;
+    const isCurrent =
+      this.symbols.length === exchange.markets.size && this.lastRestore?.sequence === exchange.lastRestore?.sequence;
     if (this.worker !== undefined && isCurrent) return;
     this.symbols = Array.from(exchange.markets.values(), ({ config }) => config);
     this.lastRestore = exchange.lastRestore;
@@ -270,6 +274,7 @@ export class Publication {
   }
 
   private startThread(): void {
+    if (this.stopped || this.worker !== undefined) return;
     const { directory, target, clock, log, eventsSubject: subject = '' } = this.options;
     const workerData: ThreadData = {
       directory,
@@ -287,9 +292,10 @@ export class Publication {
       this.states.set('trades', { state: errors.brokerUnavailable.code, errorMessage });
       log.error({ err: error }, 'the trade publisher thread failed');
     });
-    worker.on('exit', () => {
+    worker.on('exit', (code) => {
       this.worker = undefined;
-      if (!this.stopped) clock.setTimer(RESTART_PAUSE_MS, () => this.stopped || this.startThread());
+      if (code === 0) this.startThread();
+      else if (!this.stopped) clock.setTimer(RESTART_PAUSE_MS, () => this.startThread());
     });
   }
 
