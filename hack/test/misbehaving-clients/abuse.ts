@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { behaviorsOf, type Target } from './clients.ts';
 import type { AbusiveClients } from './crowd.ts';
@@ -57,6 +58,8 @@ async function abuseOnce(
   }, SAMPLE_MS);
   const clients: AbusiveClients = { target, manner, connections };
   const worker = new Worker(new URL('./crowd.ts', import.meta.url), { workerData: clients });
+  // Loading the thread can take longer than `ms`, and Node.js can abort if it is terminated by then: nodejs/node#63323.
+  await once(worker, 'message');
   let probes = 0;
   let failedProbes = 0;
   const until = performance.now() + ms;

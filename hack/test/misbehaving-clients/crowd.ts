@@ -1,5 +1,5 @@
 /** Runs the abusive clients in a worker thread, so that they do not delay the probes in the main thread. */
-import { workerData } from 'node:worker_threads';
+import { parentPort, workerData } from 'node:worker_threads';
 import type { Target } from './clients.ts';
 import { abuse } from './clients.ts';
 
@@ -11,3 +11,4 @@ export interface AbusiveClients {
 
 const { target, manner, connections } = workerData as AbusiveClients;
 abuse(target, manner, connections);
+parentPort?.postMessage('started');

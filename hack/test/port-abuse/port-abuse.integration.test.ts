@@ -19,6 +19,7 @@ const names = byTier({
 
 test.each(names)(
   '%s stays within its memory limit and responds to probes while clients abuse its ports',
+  { timeout: 360_000 },
   async (name) => {
     const program = await programs[name]?.();
     if (program === undefined) throw new Error(`there is no program ${name}`);
