@@ -10,6 +10,11 @@ import { byTier } from '../tier.ts';
  * its tick size, or an order may be unknown), and an undocumented method returns 404 rather than 405.
  */
 const EXCLUDED = 'positive_data_acceptance,unsupported_method';
+/** The private stream returns 503 SLUICE_MEMBER_BEHIND for a position that the book has not reached. */
+const CONFIG = `[[operations]]
+include-path = "/v1/stream"
+checks.not_a_server_error.expected-statuses = ["2xx", "3xx", "4xx", "503"]
+`;
 
 /**
  * Runs Python with the validation tools, which are installed on first use. Resolves to its output. On failure, the
@@ -31,6 +36,7 @@ export async function checkDocument(address: string, folder: string): Promise<st
   const document = join(folder, 'openapi.json');
   await writeFile(document, await (await fetch(`${address}/openapi.json`)).text());
   await python(folder, '-m', 'openapi_spec_validator', document);
+  await writeFile(join(folder, 'schemathesis.toml'), CONFIG);
   const keys = ['-H', 'x-mbx-apikey: schemathesis', '-H', 'cb-access-key: schemathesis'];
   const size = byTier({
     short: ['--phases', 'examples,fuzzing', '--max-examples', '3'],

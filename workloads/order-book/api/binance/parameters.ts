@@ -173,14 +173,22 @@ const PARAMETERS = {
 
 type ParameterName = keyof typeof PARAMETERS;
 
+/** The routes ignore many optional parameters if they are empty, so the description must allow that. */
+function withoutMinLength(schema: object): object {
+  return Object.fromEntries(Object.entries(schema).filter(([keyword]) => keyword !== 'minLength'));
+}
+
 /** Returns route options for the API description: the summary, and the required and optional parameters. */
 export function about(
   summary: string,
   required: readonly ParameterName[] = [],
   optional: readonly ParameterName[] = [],
 ) {
-  // Orders and tickers both have a parameter named `type`.
-  const entries = [...required, ...optional].map((name) => [name === 'tickerType' ? 'type' : name, PARAMETERS[name]]);
+  const entries = [...required, ...optional].map((name) => [
+    // Orders and tickers both have a parameter named `type`.
+    name === 'tickerType' ? 'type' : name,
+    required.includes(name) ? PARAMETERS[name] : withoutMinLength(PARAMETERS[name]),
+  ]);
   const query = Object.fromEntries(entries);
   return { schema: { summary: `Binance-compatible: ${summary}` }, config: { query, required } };
 }
