@@ -11,7 +11,6 @@ import { createSmallDisk, type SmallDisk } from './testing/small-disk.ts';
 // the state after recovery.
 
 const DISK_BYTES = 8 << 20;
-/** The snapshot thread has the lowest CPU priority, so it barely runs on a busy machine. */
 const SNAPSHOT_WAIT = { timeout: 90_000 };
 
 let small: SmallDisk;
@@ -175,7 +174,7 @@ it('a full disk rejects orders on both protocols but serves reads, and orders su
     await expectOrders('rest', rest);
     await expectOrders('binary', binary);
   }
-}, 120_000);
+}, 300_000);
 
 it('a snapshot that does not fit logs a warning and is retried later, and the journal is kept', {
   tags: LONG_TAG,

@@ -147,7 +147,7 @@ test("one account's 101,000 IOC orders do not make another's filled order unknow
 
 test('ten icebergs of 100,000 portions fit in a heap of 256 MB, from the stream and from backups', {
   tags: LONG_TAG,
-  timeout: 900_000,
+  timeout: 1_800_000,
 }, async () => {
   for (let count = 0; count < 10; count++)
     await place(`iceberg-${count}`, { side: 'sell', quantity: '10', displayQuantity: '0.0001' });
@@ -158,7 +158,8 @@ test('ten icebergs of 100,000 portions fit in a heap of 256 MB, from the stream 
   const rebuilt = await startHistory('serve', () => [...database, '--allow-anonymous', '--port']);
   for (const server of [ingest, rebuilt]) cleanUp.defer(() => server.stop());
   for (const api of [{ ...rebuilt, url }, rebuilt]) {
-    await untilIngested({ api }, sequence);
+    // Ingesting a million trades twice takes five minutes on two idle cores.
+    await untilIngested({ api }, sequence, 1_200_000);
     expect(await read(api, 'positions', 'whale')).toMatchObject({ positions: [{ bought: '100.0000' }] });
   }
 });

@@ -102,6 +102,8 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
       ],
       { needs: 'servers', longOnly: true },
     );
+  // On two cores, the long form of these suites takes over an hour, in addition to building what they need.
+  const largeSuite = tier === 'long' ? { limitMinutes: 110 } : {};
   const workflows = ['test', 'nightly', 'release'].map((name) => `.github/workflows/${name}.yml`);
   const actionlint = [...workflows, 'docs/pipelines/github.yml'].map((path) => `../../../${path}`);
   const depcruise = ['--config', 'dependency-cruiser.config.ts', '--output-type', 'err-long', ...sources];
@@ -163,6 +165,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     ),
     suite('integration', 'real processes and servers on loopback (built on first use)', vitest('integration'), {
       needs: 'servers',
+      ...largeSuite,
     }),
     onKubernetes('1.30'),
     onKubernetes('1.37'),
@@ -174,8 +177,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     ),
     suite('e2e', 'end-to-end tests on a kind cluster (created on first use)', vitest('e2e', 'e2e-faults'), {
       needs: 'cluster',
-      // On two cores, the long form takes about an hour, in addition to building the cluster and its images.
-      ...(tier === 'long' && { limitMinutes: 110 }),
+      ...largeSuite,
     }),
     drill('alert-drill', 'faults on the kind cluster, each followed from its alert to its remedy'),
     drill('drain-injection', 'nginx, Redis and Argo Rollouts with and without the drain agent'),

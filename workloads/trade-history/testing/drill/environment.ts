@@ -109,8 +109,12 @@ export async function read<Body>({ url }: Pick<BrokerServer, 'url'>, path: strin
 }
 
 /** Waits until the history has read the command with this sequence number. */
-export async function untilIngested({ api }: Pick<Environment, 'api'>, command: number): Promise<void> {
-  await eventually(`the history has read command ${command}`, patience, async () => {
+export async function untilIngested(
+  { api }: Pick<Environment, 'api'>,
+  command: number,
+  limitMs: number = patience.limitMs,
+): Promise<void> {
+  await eventually(`the history has read command ${command}`, { ...patience, limitMs }, async () => {
     return Number((await read<{ lastCommand: string }>(api, 'status')).lastCommand) >= command;
   });
 }
