@@ -70,6 +70,8 @@ function checkForgottenText(): void {
   const exchange = started([{ kind: 'limits', maxOrdersPerAccount: 9, closedOrdersKept: 0 }]);
   const first = exchange.apply(place({ clientOrderId: 'mine' }), 1);
   exchange.apply({ kind: 'cancel', timeMs: 1_000, account: 'a', orderId: exchange.sequence }, 1);
+  // This order takes over the slot and leaves the old text in it, so a stale index entry would match again.
+  exchange.apply(place({ clientOrderId: '7' }), 1);
   const second = exchange.apply(place({ clientOrderId: 'mine', price: 99 }), 1);
   same(
     [first, second].map(({ kind }) => kind),

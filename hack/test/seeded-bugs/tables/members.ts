@@ -241,7 +241,10 @@ export const membersBugs: readonly SeededBug[] = [
     name: 'a rolling update replaces two members at a time',
     guarantee: 'high availability',
     file: `${controller}/members/rolling-update.ts`,
-    edits: [['if (unavailable.length > 0)', 'if (false)']],
+    edits: [
+      ['if (unavailable.length > 0)', 'if (false)'],
+      ['pods.every(isServing)', 'true'],
+    ],
     caughtBy: { file: `${controller}/members/rolling-update.test.ts`, test: 'replaces nothing while a member starts' },
   },
   {
