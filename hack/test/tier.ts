@@ -10,6 +10,9 @@ export const TIER_VARIABLE = 'SLUICE_TEST_TIER';
 /** The Vitest tag of tests that the short tier leaves out. */
 export const LONG_TAG = 'long';
 
+/** The Vitest tag of tests that need something that the oldest supported Kubernetes version lacks. */
+export const NEWER_KUBERNETES_TAG = 'newer-kubernetes';
+
 const DRILL_TAGS = ['app-deployment', 'operator', 'order-book', 'sequence-counter'] as const;
 /** What a drill disrupts: a kind of resource, or the operator. `--tags-filter` selects drills by these tags. */
 export type DrillTag = (typeof DRILL_TAGS)[number];
@@ -17,6 +20,7 @@ export type DrillTag = (typeof DRILL_TAGS)[number];
 /** The `tags` option of every Vitest project. */
 export const TAGS = [
   { name: LONG_TAG, description: 'Runs in `make test-long` only.' },
+  { name: NEWER_KUBERNETES_TAG, description: 'Left out of the `k8s-1.30` stage.' },
   ...DRILL_TAGS.map((name) => ({ name })),
 ];
 

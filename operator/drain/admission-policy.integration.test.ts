@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { type Cluster, connectKubeconfig, eventually, Namespace, type Pod, ServiceAccount } from '@sluice/runtime';
-import { afterAll, test as anyVersion, beforeAll, expect, inject as provided } from 'vitest';
+import { afterAll, beforeAll, expect, inject as provided, test } from 'vitest';
 import { kubernetesMinor } from '../../hack/test/control-plane/binaries.ts';
+import { NEWER_KUBERNETES_TAG } from '../../hack/test/tier.ts';
 import { drainPolicy } from './admission-policy.ts';
 import { inject, uninject } from './inject.ts';
 import { AGENT_LABEL, DRAIN_ANNOTATION, SKIPPED_ANNOTATION } from './names.ts';
@@ -12,8 +13,8 @@ const IMAGE = 'registry.example/sluice/drain:1';
 const namespace = `inject-${randomUUID().slice(0, 8)}`;
 const version = kubernetesMinor < 36 ? 'v1beta1' : 'v1';
 const group = `/apis/admissionregistration.k8s.io/${version}`;
-// Vitest runs no hooks for a file whose tests are all skipped.
-const test = anyVersion.skipIf(kubernetesMinor < 34);
+// Kubernetes 1.30 has no MutatingAdmissionPolicy. Vitest runs no hooks for a file whose tests are all skipped.
+const tags = NEWER_KUBERNETES_TAG;
 const plurals = ['mutatingadmissionpolicies', 'mutatingadmissionpolicybindings'];
 let cluster: Cluster;
 
@@ -52,18 +53,23 @@ afterAll(async () => {
   cluster.close();
 });
 
-test.each(Object.entries(injectable))('admission and the plugin give the same pod for %s', async (_, template) => {
-  const byPlugin = inject(annotated(await admit(template)), IMAGE);
-  if (byPlugin.kind !== 'injected') throw new Error(byPlugin.why);
-  const byPolicy = await admit(annotated(template));
-  expect(byPolicy).toEqual(await admit(byPlugin.template));
-  // A hook's named port comes back as its number.
-  const original = JSON.parse(JSON.stringify(template).replace('"port":"http"', '"port":8080'));
-  expect((await admit(uninject(byPolicy))).spec).toEqual((await admit(original)).spec);
-});
+test.each(Object.entries(injectable))(
+  'admission and the plugin give the same pod for %s',
+  { tags },
+  async (_, template) => {
+    const byPlugin = inject(annotated(await admit(template)), IMAGE);
+    if (byPlugin.kind !== 'injected') throw new Error(byPlugin.why);
+    const byPolicy = await admit(annotated(template));
+    expect(byPolicy).toEqual(await admit(byPlugin.template));
+    // A hook's named port comes back as its number.
+    const original = JSON.parse(JSON.stringify(template).replace('"port":"http"', '"port":8080'));
+    expect((await admit(uninject(byPolicy))).spec).toEqual((await admit(original)).spec);
+  },
+);
 
 test.each(Object.entries(unsupported))(
   'a pod with %s is created without the agent, and says why',
+  { tags },
   async (_, [template, words]) => {
     const { metadata, spec } = await admit(annotated(template));
     expect(metadata?.labels?.[AGENT_LABEL]).toBe('skipped');
@@ -76,7 +82,7 @@ test.each(Object.entries(unsupported))(
   },
 );
 
-test('a hook that CEL cannot encode as JSON is kept, and the pod gets no agent', async () => {
+test('a hook that CEL cannot encode as JSON is kept, and the pod gets no agent', { tags }, async () => {
   const [container] = injectable['one port'].spec.containers;
   for (const word of ['\x07', '\x01', '\\\v']) {
     const lifecycle = { preStop: { exec: { command: ['echo', word] } } };
@@ -87,7 +93,7 @@ test('a hook that CEL cannot encode as JSON is kept, and the pod gets no agent',
   }
 });
 
-test('a pod without the annotation, or with the value "false", is not changed', async () => {
+test('a pod without the annotation, or with the value "false", is not changed', { tags }, async () => {
   const template = injectable['one port'];
   for (const one of [template, annotated(template, 'false')]) {
     const { metadata, spec } = await admit(one);

@@ -3,9 +3,8 @@ import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { kubernetesMinor } from '../../test/control-plane/binaries.ts';
 import { withCommit } from '../../test/stored-formats/source-tree.ts';
-import { LONG_TAG } from '../../test/tier.ts';
+import { LONG_TAG, NEWER_KUBERNETES_TAG } from '../../test/tier.ts';
 import { chartDirectory, helmPath } from './helm.ts';
 import { emptyCluster, repository } from './testing/installation.ts';
 import { HELM_BUILD_MS, REGISTRY } from './testing/render.ts';
@@ -95,10 +94,12 @@ describe('a Helm release', { tags: [LONG_TAG], timeout: 900_000 }, () => {
     }
   });
 
-  test(`takes over a kustomize installation of ${RELEASE} without a change to workloads`, async ({ skip }) => {
+  // Kubernetes 1.30 rejects the CRDs of that release.
+  test(`takes over a kustomize installation of ${RELEASE} without a change to workloads`, {
+    tags: NEWER_KUBERNETES_TAG,
+  }, async ({ skip }) => {
     const { status } = spawnSync('git', ['cat-file', '-e', RELEASE], { cwd: repository });
     skip(status !== 0, `this clone lacks commit ${RELEASE}`);
-    skip(kubernetesMinor === 30, `Kubernetes 1.30 rejects the CRDs of ${RELEASE}`);
     const cluster = await emptyCluster('sluice-system');
     const { kubectl, field } = cluster;
     await withCommit({ commit: RELEASE }, async ({ root }) => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { countExit, countGo, countVitest } from './counts.ts';
-import { withinTier } from './vitest-report.ts';
+import { selectedTests } from './vitest-report.ts';
 
 test('a stage without a report is counted by its exit code', () => {
   expect(countExit(0)).toEqual({ passed: 1, failed: 0 });
@@ -31,10 +31,17 @@ test.each([
   expect(countVitest(report, exitCode)).toEqual(expected);
 });
 
-test('only the short tier may skip a test, and only one with the long tag', () => {
+test('only the short tier may skip a test with the long tag', () => {
   const report = reportOf(passed, skipped, { ...skipped, tags: ['long'] }, { ...failed, tags: ['long'] });
-  expect(countVitest(withinTier(report, 'short'), 1)).toEqual({ passed: 1, failed: 2 });
-  expect(countVitest(withinTier(report, 'long'), 1)).toEqual({ passed: 1, failed: 3 });
+  expect(countVitest(selectedTests(report, 'short'), 1)).toEqual({ passed: 1, failed: 2 });
+  expect(countVitest(selectedTests(report, 'long'), 1)).toEqual({ passed: 1, failed: 3 });
+});
+
+test('a stage may skip only the tests with a tag that it excludes', () => {
+  const tags = ['newer-kubernetes'];
+  const report = reportOf(passed, skipped, { ...skipped, tags }, { ...failed, tags });
+  expect(countVitest(selectedTests(report, 'long', tags), 1)).toEqual({ passed: 1, failed: 2 });
+  expect(countVitest(selectedTests(report, 'long'), 1)).toEqual({ passed: 1, failed: 3 });
 });
 
 test('go test events are counted per test, and a compilation error is a failure', () => {

@@ -7,7 +7,7 @@ import { failuresOfGo, failuresOfVitest } from './failures.ts';
 import { TIMES_VARIABLE } from './file-time-reporter.ts';
 import type { FileTime } from './slowest.ts';
 import type { Stage } from './stages.ts';
-import { type VitestReport, withinTier } from './vitest-report.ts';
+import { selectedTests, type VitestReport } from './vitest-report.ts';
 
 export const root = resolve(import.meta.dirname, '../../..');
 export const reports = join(root, '.cache/test-reports');
@@ -124,7 +124,7 @@ export async function runStage(stage: Stage, furtherArguments: readonly string[]
     return { ...countGo(lines, exitCode), output: goOutput(lines), failures: failuresOfGo(lines), seconds };
   }
   if (stage.counts === 'one') return { ...countExit(exitCode), output, failures: [], seconds };
-  const results = withinTier(readReport<VitestReport>(report, { testResults: [] }), tier);
+  const results = selectedTests(readReport<VitestReport>(report, { testResults: [] }), tier, stage.excludedTags);
   const files = readReport<FileTime[]>(timesFile(stage), []);
   return { ...countVitest(results, exitCode), output, failures: failuresOfVitest(results), files, seconds };
 }

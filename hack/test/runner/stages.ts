@@ -1,4 +1,4 @@
-import { LONG_TAG, TIER_VARIABLE, type Tier } from '../tier.ts';
+import { LONG_TAG, NEWER_KUBERNETES_TAG, TIER_VARIABLE, type Tier } from '../tier.ts';
 
 /** One stage of `make test`: a command and the way its result is counted. */
 export interface Stage {
@@ -13,6 +13,8 @@ export interface Stage {
   readonly counts: 'one' | 'vitest' | 'go';
   /** Extra arguments that are passed if all earlier stages have run and passed. */
   readonly whenGreen?: readonly string[];
+  /** The Vitest tags that the command filters out. Their skipped tests do not count as failed. */
+  readonly excludedTags?: readonly string[];
   readonly cwd?: string;
   /** What the preflight checks for this stage. `servers` and `cluster` include Go. Default: only Node.js. */
   readonly needs?: 'go' | 'servers' | 'cluster';
@@ -87,20 +89,21 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
   ];
   const drill = (name: string, about: string, file = name): Stage =>
     suite(name, about, [...vitest('drills'), `test-e2e/drills/${file}.test.ts`], { needs: 'cluster', longOnly: true });
-  const onKubernetes = (version: string): Stage =>
+  const onKubernetes = (version: string, excludedTags: readonly string[] = []): Stage =>
     suite(
       `k8s-${version}`,
       `the integration tests that use an API server, on Kubernetes ${version}`,
-      // Every test runs, also those of the long tier, but with the workload of the short tier.
+      // The tests of the long tier run too, but with the workload of the short tier.
       [
         'env',
         `SLUICE_KUBERNETES=${version}`,
         `${TIER_VARIABLE}=short`,
         ...vitest('integration'),
         `--tags-filter=${LONG_TAG} || !${LONG_TAG}`,
+        ...excludedTags.map((tag) => `--tags-filter=!${tag}`),
         ...withApiServer,
       ],
-      { needs: 'servers', longOnly: true },
+      { needs: 'servers', longOnly: true, excludedTags },
     );
   // On two cores, the long form of these suites takes over an hour, in addition to building what they need.
   const largeSuite = tier === 'long' ? { limitMinutes: 110 } : {};
@@ -167,7 +170,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
       needs: 'servers',
       ...largeSuite,
     }),
-    onKubernetes('1.30'),
+    onKubernetes('1.30', [NEWER_KUBERNETES_TAG]),
     onKubernetes('1.37'),
     suite(
       'seeded-bugs',

@@ -22,10 +22,14 @@ export interface VitestReport {
   readonly testResults: readonly ReportedFile[];
 }
 
-/** The report without the tests that `tier` leaves out by design. Any other skipped test stays, and counts as failed. */
-export function withinTier(report: VitestReport, tier: Tier): VitestReport {
-  if (tier === 'long') return report;
-  const isLeftOut = ({ status, tags = [] }: ReportedTest): boolean => status === 'skipped' && tags.includes(LONG_TAG);
+/**
+ * The report without the tests that are left out by design: those outside `tier`, and those with one of `excludedTags`.
+ * Any other skipped test stays, and counts as failed.
+ */
+export function selectedTests(report: VitestReport, tier: Tier, excludedTags: readonly string[] = []): VitestReport {
+  const excluded = tier === 'long' ? excludedTags : [LONG_TAG, ...excludedTags];
+  const isLeftOut = ({ status, tags = [] }: ReportedTest): boolean =>
+    status === 'skipped' && tags.some((tag) => excluded.includes(tag));
   const testResults = report.testResults.map((file) => ({
     ...file,
     assertionResults: file.assertionResults.filter((test) => !isLeftOut(test)),

@@ -11,7 +11,7 @@ import {
   StatefulSet,
 } from '@sluice/runtime';
 import { afterAll, beforeAll, beforeEach, describe, expect, inject, test } from 'vitest';
-import { kubernetesMinor } from '../../../hack/test/control-plane/binaries.ts';
+import { NEWER_KUBERNETES_TAG } from '../../../hack/test/tier.ts';
 import { orderBookController } from '../order-book/controller.ts';
 import { sequenceCounterController } from '../sequence-counter/controller.ts';
 import { type RunningController, startController } from './start-controller.ts';
@@ -98,17 +98,23 @@ describe.for<{ resource: Resource<Conditioned>; required: object; headless: stri
     await expect.poll(accepted).toMatchObject({ status: 'False', message });
   });
 
-  test.for<[string, object, string]>([
-    ['a misspelled affinity', { affinity: { nodeAfinity: {} } }, 'nodeAfinity'],
-    ['a request above its limit', { resources: { requests: { cpu: 2 }, limits: { cpu: 1 } } }, 'cpu limit'],
-    ['an incomplete constraint', { topologySpreadConstraints: [{ maxSkew: 1 }] }, 'topologyKey'],
-  ])('%s is reported, and the pod template stays unchanged', async ([_what, pod, part], { skip }) => {
-    skip(kubernetesMinor === 30 && !('affinity' in pod), 'Kubernetes 1.30 accepts such a StatefulSet');
+  async function expectRejected(pod: object, part: string) {
     await apply({});
     await expect.poll(template).toBeDefined();
     const before = await template();
     await apply({ pod });
     await expect.poll(accepted).toMatchObject({ status: 'False', message: expect.stringContaining(part) });
     expect(await template()).toEqual(before);
-  });
+  }
+
+  test('a misspelled affinity is reported, and the pod template stays unchanged', () =>
+    expectRejected({ affinity: { nodeAfinity: {} } }, 'nodeAfinity'));
+
+  // Kubernetes 1.30 accepts such a StatefulSet.
+  test.for<[string, object, string]>([
+    ['a request above its limit', { resources: { requests: { cpu: 2 }, limits: { cpu: 1 } } }, 'cpu limit'],
+    ['an incomplete constraint', { topologySpreadConstraints: [{ maxSkew: 1 }] }, 'topologyKey'],
+  ])('%s is reported, and the pod template stays unchanged', { tags: NEWER_KUBERNETES_TAG }, ([, pod, part]) =>
+    expectRejected(pod, part),
+  );
 });

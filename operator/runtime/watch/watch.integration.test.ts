@@ -1,8 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { afterEach, beforeAll, expect, inject, test } from 'vitest';
-import { kubernetesMinor } from '../../../hack/test/control-plane/binaries.ts';
 import { startControlPlane } from '../../../hack/test/control-plane/index.ts';
-import { LONG_TAG } from '../../../hack/test/tier.ts';
+import { LONG_TAG, NEWER_KUBERNETES_TAG } from '../../../hack/test/tier.ts';
 import type { InformerOptions } from '../cache/index.ts';
 import { createInformers } from '../cache/informers.ts';
 import { systemClock } from '../clock.ts';
@@ -100,7 +99,7 @@ test('a collection of several pages is read in full', async () => {
   expect(await count('reflector_objects')).toBeGreaterThanOrEqual(1_100);
 });
 
-test.skipIf(kubernetesMinor < 34)('a streaming list is used if the server supports it', async () => {
+test('a streaming list is used if the server supports it', { tags: NEWER_KUBERNETES_TAG }, async () => {
   const writer = await connectKubeconfig({ path: kubeconfig });
   cleanup.push(() => writer.close());
   const namespace = await newNamespace(writer);

@@ -1,8 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, inject, test } from 'vitest';
-import { kubernetesMinor } from '../../../../hack/test/control-plane/binaries.ts';
-import { LONG_TAG } from '../../../../hack/test/tier.ts';
+import { LONG_TAG, NEWER_KUBERNETES_TAG } from '../../../../hack/test/tier.ts';
 import { connectKubeconfig } from '../../kube/index.ts';
 import { suite } from './suite.ts';
 import { type Bed, createWorld, installWidgets } from './world.ts';
@@ -24,8 +23,8 @@ afterAll(() => bed.cluster.close());
 for (const [topic, cases] of suite) {
   describe(topic, { tags: LONG_TAG }, () => {
     for (const { name, run } of cases) {
-      const isUnsupported = kubernetesMinor < 34 && name.includes('streaming list');
-      test.skipIf(isUnsupported)(name, async () => run(await createWorld(bed, `case-${randomUUID().slice(0, 8)}`)));
+      const tags = name.includes('streaming list') ? [NEWER_KUBERNETES_TAG] : [];
+      test(name, { tags }, async () => run(await createWorld(bed, `case-${randomUUID().slice(0, 8)}`)));
     }
   });
 }
