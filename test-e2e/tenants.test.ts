@@ -160,9 +160,10 @@ describe('two tenants', { tags: LONG_TAG }, () => {
       const busy = await podsOf(acme, 'sluice.dev/app-deployment=busy');
       return busy.length === 2 && busy.every(({ status }) => status?.phase === 'Running');
     });
-    // The other tenant still serves, and still has room for a new pod.
-    await asOwner(globex, 'scale', 'appd/app', '--replicas=3');
-    await waitFor('three ready pods', async () => (await readyAppPods(globex)).length === 3);
+    // The other tenant still serves, and still has room for a new pod. Its autoscaler would revert `kubectl scale`.
+    const minimum = { spec: { autoscaling: { minReplicas: 3 } } };
+    await asOwner(globex, 'patch', 'appd/app', '--type=merge', '-p', JSON.stringify(minimum));
+    await waitFor('a third ready pod', async () => (await readyAppPods(globex)).length >= 3);
     expect(await use(globex)).toMatchObject({ number: '2', order: expect.stringMatching(/^\d+$/) });
     await asOwner(acme, 'delete', 'appd', 'busy', 'urgent');
   });
