@@ -65,4 +65,5 @@ test.for([
   'curl https://books.example',
   'npx sluice-counter --data .',
   'x=$(docker ps)',
+  'mkdir -p ../data',
 ])('"%s" is not run', (command) => expect(isContained(command)).toBe(false));

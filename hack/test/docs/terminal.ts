@@ -23,7 +23,7 @@ export function isContained(command: string): boolean {
   const isClusterWide = / (?:-A|--all-namespaces|-n|--namespace|--server-side)\b/.test(command);
   if (isClusterWide && !/ (?:get|logs|--dry-run=server) /.test(command)) return false;
   return (
-    /^(?:kubectl |ln -s |chmod \+x ~\/|(?:export )?\w+=)/.test(command) &&
+    /^(?:kubectl |mkdir -p \w+$|ln -s |chmod \+x ~\/|(?:export )?\w+=)/.test(command) &&
     !/\b(?:make|docker|port-forward)\b/.test(command)
   );
 }
