@@ -20,7 +20,11 @@ export type DrillTag = (typeof DRILL_TAGS)[number];
 /** The `tags` option of every Vitest project. */
 export const TAGS = [
   { name: LONG_TAG, description: 'Runs in `make test-long` only.' },
-  { name: NEWER_KUBERNETES_TAG, description: 'Left out of the `k8s-1.30` stage.' },
+  {
+    name: NEWER_KUBERNETES_TAG,
+    description: 'Skipped on Kubernetes 1.30.',
+    skip: process.env.SLUICE_KUBERNETES === '1.30',
+  },
   ...DRILL_TAGS.map((name) => ({ name })),
 ];
 

@@ -13,7 +13,7 @@ export interface Stage {
   readonly counts: 'one' | 'vitest' | 'go';
   /** Extra arguments that are passed if all earlier stages have run and passed. */
   readonly whenGreen?: readonly string[];
-  /** The Vitest tags that the command filters out. Their skipped tests do not count as failed. */
+  /** The Vitest tags of the tests that this stage is expected to skip. Those tests do not count as failed. */
   readonly excludedTags?: readonly string[];
   readonly cwd?: string;
   /** What the preflight checks for this stage. `servers` and `cluster` include Go. Default: only Node.js. */
@@ -100,7 +100,6 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
         `${TIER_VARIABLE}=short`,
         ...vitest('integration'),
         `--tags-filter=${LONG_TAG} || !${LONG_TAG}`,
-        ...excludedTags.map((tag) => `--tags-filter=!${tag}`),
         ...withApiServer,
       ],
       { needs: 'servers', longOnly: true, excludedTags },
