@@ -40,3 +40,25 @@ test.each([
 ])('rejects %j', (text, message) => {
   expect(() => read(text)).toThrow(message);
 });
+
+test.each([
+  ['{ replicas:3 }', 'Write "replicas: 3"'],
+  ['{ limits: { cpu: 0,5 } }', 'the comma in "0,5" ends the value'],
+  ['{ env: [{ name: HOSTS, value: a,b }] }', 'Put the whole value in quotes'],
+  ['{ selector: { app:web } }', 'Write "app: web"'],
+])('a typo inside braces is refused with its line: %s', (spec, message) => {
+  expect(() => read(`kind: Deployment\nspec: ${spec}`)).toThrow(new RegExp(`in.yaml, line 2: .*${message}`));
+});
+
+test('a key without a colon is accepted as a label, and in an object that no command reads', () => {
+  expect(read('kind: Service\nlabels: { canary }\n---\nkind: ConfigMap\ndata: { a:b }')).toEqual([
+    { kind: 'Service', labels: { canary: '' } },
+    { kind: 'ConfigMap', data: {} },
+  ]);
+});
+
+test('an empty value neither widens a selector nor shifts arguments', () => {
+  expect(read('kind: A\nselector: { app: , matchLabels: }\nargs: [--prefix, ~, -v]')).toEqual([
+    { kind: 'A', selector: { app: '' }, args: ['--prefix', '', '-v'] },
+  ]);
+});

@@ -1,5 +1,16 @@
 /** Reads and writes Kubernetes manifests with the YAML rules of kubectl. */
-import { LineCounter, parseAllDocuments, type ScalarTag, stringify } from 'yaml';
+import { missingValueTypo } from '@sluice/kit/yaml';
+import {
+  type Document,
+  isMap,
+  isPair,
+  isScalar,
+  LineCounter,
+  parseAllDocuments,
+  type ScalarTag,
+  stringify,
+  visit,
+} from 'yaml';
 import { DeployError } from '../errors.ts';
 
 /** A Kubernetes object from a file. Only its `kind` has been checked. */
@@ -59,13 +70,42 @@ export function parseDocuments(bytes: Uint8Array, source: string): ManifestDocum
       const { line } = lineCounter.linePos(error.pos[0]);
       throw new DeployError(`${source}, line ${line}: invalid YAML: ${error.message}${remedy}`);
     }
-    try {
-      const own = text.slice(document.range[0], document.range[2]).replace(/^(?!---\s)/, '---\n');
-      return { text: own.replace(/(?<!\n)$/, '\n'), value: document.toJS() };
-    } catch (failure) {
-      throw new DeployError(`${source}: invalid YAML: ${(failure as Error).message}`);
-    }
+    const value = toValue(document, source);
+    const typo = objectsIn(value).some(({ kind }) => INTERPRETED_KIND.test(kind)) ? findTypo(document) : undefined;
+    if (typo !== undefined)
+      throw new DeployError(`${source}, line ${lineCounter.linePos(typo.offset).line}: ${typo.message}`);
+    const own = text.slice(document.range[0], document.range[2]).replace(/^(?!---\s)/, '---\n');
+    return { text: own.replace(/(?<!\n)$/, '\n'), value };
   });
+}
+
+function toValue(document: Document, source: string): unknown {
+  try {
+    return document.toJS();
+  } catch (failure) {
+    throw new DeployError(`${source}: invalid YAML: ${(failure as Error).message}`);
+  }
+}
+
+/** The kinds whose fields a command reads. Other objects are only copied, so kubectl still sees their typos. */
+const INTERPRETED_KIND =
+  /^((App)?Deployment|StatefulSet|DaemonSet|Rollout|Service|\w+PodAutoscaler|ScaledObject|PodDisruptionBudget)$/;
+
+/** Finds a key without a colon, which `withoutNulls` would remove before the API server could reject it. */
+function findTypo(document: Document): { offset: number; message: string } | undefined {
+  let typo: ReturnType<typeof findTypo>;
+  visit(document, {
+    Pair(_, pair, path) {
+      const [field, map] = path.slice(-2);
+      if (!isMap(map) || !isScalar(pair.key)) return undefined;
+      const isLabel = isPair(field) && stringMaps.includes(String(field.key)) && /^[\w./-]+$/.test(String(pair.key));
+      const message = isLabel ? undefined : missingValueTypo(pair, map);
+      if (message === undefined) return undefined;
+      typo = { offset: pair.key.range?.[0] ?? 0, message };
+      return visit.BREAK;
+    },
+  });
+  return typo;
 }
 
 /** Decodes UTF-8, or UTF-16 with a byte order mark, which is what `>` writes in Windows PowerShell. */
@@ -90,14 +130,21 @@ function objectsIn(value: unknown): Manifest[] {
 }
 
 /** Maps in which the API server reads a null value as an empty string. */
-const stringMaps = ['labels', 'annotations', 'matchLabels', 'nodeSelector'];
+const stringMaps = ['labels', 'annotations', 'matchLabels', 'nodeSelector', 'selector'];
+/** Lists in which it does the same. */
+const stringLists = ['command', 'args', 'values'];
+/** The fields of a label selector. The `selector` of a Service has labels instead. */
+const selectorFields = ['matchLabels', 'matchExpressions'];
 
 export function withoutNulls(value: unknown, field = ''): unknown {
-  if (Array.isArray(value)) return value.filter((item) => item !== null).map((item) => withoutNulls(item));
+  if (Array.isArray(value)) {
+    const items = stringLists.includes(field) ? value.map((item) => item ?? '') : value.filter((item) => item !== null);
+    return items.map((item) => withoutNulls(item));
+  }
   if (!isObject(value)) return value;
   const entries = Object.entries(value).flatMap(([key, item]) => {
     if (item !== null) return [[key, withoutNulls(item, key)]];
-    return stringMaps.includes(field) ? [[key, '']] : [];
+    return stringMaps.includes(field) && !selectorFields.includes(key) ? [[key, '']] : [];
   });
   return Object.fromEntries(entries);
 }

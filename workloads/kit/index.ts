@@ -39,7 +39,7 @@ export { createProblemLog } from './http/problem-log.ts';
 export { createRateLimit, type RateLimit } from './http/rate-limit.ts';
 export { createService, isWebSocket, type ServiceLimits, type ServiceOptions } from './http/service.ts';
 export { authMetrics, certificateMetrics, serviceMetrics } from './metrics.ts';
-export { parseYaml, unambiguousNumber } from './parse-yaml.ts';
+export { parseYaml, unambiguousNumber, type YamlOptions } from './parse-yaml.ts';
 export { printable, runProgram, UsageError } from './program.ts';
 export { createShutdown, installShutdown, type Shutdown, type ShutdownStep } from './shutdown.ts';
 export { readTextFile } from './text-file.ts';

@@ -40,11 +40,21 @@ test.each([
   ['limits:\nlist: [~]', { list: [null] }],
   ['{"limits":null,"":"\\":","list":[null]}', { '': '":', list: [null] }],
   ['a: &a { b: 1, c: 2 }\nd: { <<: *a, b: }', { a: { b: 1, c: 2 }, d: { c: 2 } }],
-  ['auth:\nspec: { auth: { jwt: } }', { auth: null, spec: { auth: { jwt: null } } }],
+  ['jwt: { revoked: { ids: }, jwks: { keys: [{ x5c: }] } }', { jwt: { revoked: {}, jwks: { keys: [{}] } } }],
   [
     '[{ cycle: yes, name: ON }, { cycle: Off }, { cycle: "yes" }]',
     [{ cycle: true, name: 'ON' }, { cycle: false }, { cycle: 'yes' }],
   ],
 ])('%j is accepted', (text, expected) => {
-  expect(parseYaml(text, { booleanFields: ['cycle'] })).toStrictEqual(expected);
+  expect(parseYaml(text, { booleanFields: ['cycle'], optionalFields: ['limits', 'b'] })).toStrictEqual(expected);
+});
+
+test.each([
+  ['auth:', 'line 1: auth'],
+  ['{\n"jwt": null}', 'line 2: jwt'],
+  ['jwt:\n  revoked:\n    issuedBefore: ~', 'line 3: jwt.revoked.issuedBefore'],
+  ['ca: &none\nsubjects: *none', 'line 2: subjects'],
+  ['jwks: &shared { subjects: }\nlist: [*shared]', 'line 1: jwks.subjects'],
+])('an empty field that is not declared optional is refused: %j', (text, place) => {
+  expect(() => parseYaml(text)).toThrow(`${place} must be given a value, or be removed`);
 });

@@ -145,6 +145,9 @@ export const folders: Readonly<Record<string, Folder>> = {
     api,
   ),
 
+  'workloads/kit/yaml': folder(
+    'The YAML syntax that the workloads and the CLI accept does not depend on any file format.',
+  ),
   'workloads/kit': folder('Code shared by the workloads, which must run without the operator.', contract, runtime),
   'workloads/issuer': folder('The demo token issuer is a standalone workload.', runtime, kit),
   'workloads/node-app': folder('The sample app represents user applications, so it imports no Sluice code.'),
@@ -284,7 +287,14 @@ export const folders: Readonly<Record<string, Folder>> = {
   ),
 
   'cli/screen': folder('The progress display does not depend on the tasks that it shows.', runtime),
-  cli: folder('The CLI uses only the Kubernetes API and does not import controllers.', contract, runtime, api, drain),
+  cli: folder(
+    'The CLI uses only the Kubernetes API and does not import controllers.',
+    contract,
+    runtime,
+    api,
+    drain,
+    'workloads/kit/yaml',
+  ),
   'workloads/http-client': folder('Code shared by the client libraries does not depend on a specific service.'),
   'workloads/order-book-client': folder(
     'The order book client depends only on the HTTP API, not on server code.',

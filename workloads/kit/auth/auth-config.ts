@@ -11,6 +11,9 @@ const THIS_CLUSTER = /^https:\/\/kubernetes\.default\.svc(\.cluster\.local)?$/;
 /** Matches the same issuer in any cluster domain. kubeadm appends the domain to the name of the Service. */
 export const THIS_CLUSTER_IN_ANY_DOMAIN = /^https:\/\/kubernetes\.default\.svc(\.[a-z0-9-]+)*$/;
 
+/** The fields that a file may leave empty. An empty `auth`, `jwt` or `issuedBefore` would admit more callers. */
+export const OPTIONAL_AUTH_FIELDS = ['jwksURL', 'jwks', 'ca', 'revoked', 'ids', 'allowAnonymous'];
+
 export type Revoked = NonNullable<AuthSettings['jwt']['revoked']>;
 
 /**

@@ -1,4 +1,4 @@
-import { parseYaml } from '@sluice/kit';
+import { parseYaml, type YamlOptions } from '@sluice/kit';
 import { decimalText } from '../exchange/decimal.ts';
 
 /** An unquoted number. It keeps its text, because a double cannot hold every decimal number. */
@@ -13,8 +13,8 @@ export class Numeral {
 }
 
 /** Like `parseYaml`, but returns every number as a Numeral. */
-export function parseExactYaml(text: string): unknown {
-  return parseYaml(text, { number: (value, source) => new Numeral(value, source) });
+export function parseExactYaml(text: string, options: Omit<YamlOptions, 'number'>): unknown {
+  return parseYaml(text, { ...options, number: (value, source) => new Numeral(value, source) });
 }
 
 /** Returns the text of a Numeral, and any other value unchanged. */

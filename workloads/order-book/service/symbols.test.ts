@@ -54,6 +54,11 @@ describe('an invalid file is reported with its first invalid field', () => {
     ['a distance without a percent sign', limited('maxPriceDistance: "5"'), 'such as "5%"'],
     ['a zero distance', limited('maxPriceDistance: "0.00%"'), 'such as "5%"'],
     ['an unknown limit', limited('maxLoss: "5"'), 'unknown field "maxLoss"'],
+    ['a missing space inside braces', limited('maxQuantity:5'), /^line 1: .*Write "maxQuantity: 5"/],
+    ['a decimal comma', 'symbols:\n- { name: A, tickSize: 1, lotSize: 2,5 }', /^line 2: the comma in "2,5"/],
+    ['an empty limit', limited('maxQuantity: '), 'line 1: symbols[0].risk.maxQuantity must be given a value'],
+    ['empty balances', `symbols: [${btc}]\nbalances:`, 'line 2: balances must be given a value'],
+    ['fees for an empty symbol', accounts('[{ name: a, fees: [{ symbol: }] }]'), 'fees[0].symbol must be given'],
     ['accounts that are not a list', accounts('{}'), 'accounts must be a list'],
     ['an account without a name', accounts('[{ maxOrders: 1 }]'), 'accounts[0].name'],
     ['an account twice', accounts('[{ name: a }, { name: a }]'), 'account a is listed twice'],
@@ -70,6 +75,11 @@ describe('an invalid file is reported with its first invalid field', () => {
 });
 
 describe('ordinary YAML', () => {
+  it('may have empty sections', () => {
+    const symbols = 'symbols:\n- name: A\n  tickSize: 1\n  lotSize: 1\n';
+    expect(parseSymbols(`${symbols}  risk:\nlimits:\naccounts:\ndelistedSymbols:`)).toEqual(parseSymbols(symbols));
+  });
+
   it('may have merge keys and more than 100 aliases', () => {
     const others = Array.from({ length: 300 }, (_, index) => `{ <<: *desk, name: ${index} }`);
     const config = parseSymbols(

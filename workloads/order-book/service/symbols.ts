@@ -43,6 +43,11 @@ const MAX_SYMBOLS = 256;
 const MAX_ACCOUNTS = 10_000;
 const NAME = /^[A-Z0-9]+([._-][A-Z0-9]+)*$/;
 const STEP = /^(0|[1-9]\d{0,8})(\.\d{1,9})?$/;
+/** Sections, and fields that have a default. An empty risk limit or `balances` would turn off a check. */
+const OPTIONAL_FIELDS = [
+  ...['limits', 'accounts', 'delistedSymbols', 'risk', 'fees', 'baseAsset', 'quoteAsset', 'feeAccount'],
+  ...['maxOrdersPerAccount', 'ordersPerSecondPerAccount', 'maxOrders', 'ordersPerSecond'],
+];
 
 /** Reads and validates the file. Throws a UsageError that names the first invalid field. */
 export async function readSymbols(path: string): Promise<BookConfig> {
@@ -64,7 +69,7 @@ export async function readSymbols(path: string): Promise<BookConfig> {
 
 /** Exported for tests. Throws an Error that names the first invalid field. */
 export function parseSymbols(text: string): BookConfig {
-  const document = fields<BookSettings>(parseExactYaml(text), 'the file', [
+  const document = fields<BookSettings>(parseExactYaml(text, { optionalFields: OPTIONAL_FIELDS }), 'the file', [
     'symbols',
     'limits',
     'accounts',

@@ -35,3 +35,38 @@ test('a trailing document marker, `cycle: yes` and empty limits mean what they m
     parseManifest('spec: { counters: [{ name: a, max: 9, cycle: true }] }'),
   );
 });
+
+const withCounter = (fields: string) => parseManifest(`spec:\n  counters:\n    - { name: a, ${fields} }`);
+
+test.each([
+  ['start:5000', 'Write "start: 5000"'],
+  ['start=5000', 'Write "start: 5000"'],
+  ['start 5000', 'Write "start: 5000"'],
+  ['start: 10,000', 'the comma in "10,000" ends the value'],
+  ['start: 1,000,000', 'without thousands separators'],
+  ['max: 9, cycle', 'write "cycle: <value>"'],
+  ['format: { prefix: A,B }', 'Put the whole value in quotes'],
+])('a typo inside braces is refused with its line: %s', (fields, message) => {
+  expect(() => withCounter(fields)).toThrow(new RegExp(`^line 3: .*${message}`));
+});
+
+test.each(['subjects', 'subject', 'max'])('an empty %s does not remove a restriction', (field) => {
+  expect(() => withCounter(`${field}: `)).toThrow(`line 3: spec.counters[0].${field} must be given a value`);
+});
+
+test('an empty rate limit or tls does not remove a restriction', () => {
+  expect(() => parseManifest('spec: { limits: { numbersPerSecondPerSubject: } }')).toThrow('must be given a value');
+  expect(parseManifest('spec:\n  tls:').needsTls).toBe(true);
+});
+
+test('an empty field that has a default counts as absent', () => {
+  expect(withCounter('start: , step: , cycle: , readers: , format: ')).toEqual(withCounter(''));
+});
+
+test.each([
+  ['a Windows-1252 annotation', 'metadata: { annotations: { owner: M\udc80ller } }\nspec: {}'],
+  ['an octal file mode', 'spec: { pod: { volumes: [{ secret: { defaultMode: 0440 } }] } }'],
+  ['empty metadata and a stray key', 'metadata: { creationTimestamp: null, labels: { a:b } }\nspec: {}\nstatus:'],
+])('a field that only a cluster uses may have %s', (_, text) => {
+  expect(parseManifest(text).counters).toEqual(parseManifest('spec: {}').counters);
+});

@@ -1,5 +1,5 @@
 import type { CounterSettings } from '@sluice/contract';
-import { type AuthConfig, parseAuthConfig, parseYaml, readTextFile, UsageError } from '@sluice/kit';
+import { type AuthConfig, parseAuthConfig, parseYaml, readTextFile, UsageError, type YamlOptions } from '@sluice/kit';
 import { Ajv, type ErrorObject } from 'ajv';
 import * as Type from 'typebox';
 import type { CounterConfig } from '../core/record.ts';
@@ -22,6 +22,19 @@ const CLUSTER_FIELDS = [
   ...['replicas', 'version', 'channel', 'upgrade', 'maintenance', 'store', 'deletionPolicy', 'networkPolicy'],
   ...['leaseDurationSeconds', 'outageBudgetSeconds', 'expose', 'pod', 'serviceAccount', 'service'],
 ];
+const UNUSED_FIELDS = ['apiVersion', 'metadata', 'status', ...CLUSTER_FIELDS];
+
+const yamlOptions: YamlOptions = {
+  booleanFields: ['cycle', 'accessLog', 'allowAnonymous'],
+  // An empty `subjects`, `max` or `numbersPerSecondPerSubject` would remove a restriction, and an empty `tls` still
+  // requires a certificate.
+  optionalFields: [
+    ...UNUSED_FIELDS,
+    ...['kind', 'ordering', 'counters', 'limits', 'accessLog'],
+    ...['start', 'step', 'min', 'cycle', 'readers', 'format', 'prefix', 'padding', 'encoding'],
+  ],
+  uncheckedFields: [...UNUSED_FIELDS, 'tls'],
+};
 
 const closed = { additionalProperties: false } as const;
 const anyNumber = { minimum: 0, maximum: Number.MAX_SAFE_INTEGER } as const;
@@ -82,7 +95,7 @@ export async function readManifest(file: string): Promise<Manifest> {
 }
 
 export function parseManifest(text: string): Manifest {
-  const value = parseYaml(text, { booleanFields: ['cycle', 'accessLog', 'allowAnonymous'] });
+  const value = parseYaml(text, yamlOptions);
   const isValid = new Ajv({ useDefaults: true }).compile<Type.Static<typeof resource>>(resource);
   if (!isValid(value)) throw new Error(isValid.errors?.map(describe).join());
   const { ordering, counters, auth, limits, accessLog = false, tls } = value.spec;

@@ -1,0 +1,1 @@
+export { missingValueTypo } from './typos.ts';
