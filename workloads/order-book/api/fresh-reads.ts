@@ -27,6 +27,8 @@ export const MIN_SEQUENCE_HEADER = 'sluice-min-sequence';
 
 /** How long a request waits for this member to catch up. A healthy member lags by only milliseconds. */
 const WAIT_MS = 2_000;
+/** A waiting request keeps its connection slot, so the anonymous clients of a secured book get only this many. */
+const MAX_ANONYMOUS_WAITS = 256;
 
 export interface FreshReadsOptions {
   readonly clock: Clock;
@@ -51,14 +53,22 @@ export function isForLeader({ method, headers, routeOptions }: FastifyRequest): 
  * confirming that it is still the leader, unless the request specifies a minimum sequence number. All other reads are
  * served from this member's local state.
  */
-export function addFreshReads(app: FastifyInstance, options: FreshReadsOptions): void {
+export function addFreshReads(app: FastifyInstance, options: FreshReadsOptions, secured = false): void {
   const { exchange, barrier } = options;
+  let anonymousWaits = 0;
+  const waitAnonymously = async (least: number): Promise<void> => {
+    if (exchange.sequence >= least) return;
+    if (anonymousWaits >= MAX_ANONYMOUS_WAITS) throw behindError(exchange, least);
+    anonymousWaits++;
+    await reached(least, options)?.finally(() => anonymousWaits--);
+  };
   // Hooks use callbacks, so that an order pays for no promise.
   app.addHook('preHandler', (request, _reply, done) => {
     if (request.method !== 'GET') return done();
     const wait = async (): Promise<void> => {
       const least = minSequenceOf(request);
-      if (least !== undefined) await reached(least, options);
+      const isAnonymous = secured && request.caller === undefined;
+      if (least !== undefined) await (isAnonymous ? waitAnonymously(least) : reached(least, options));
       else if (request.routeOptions.config.readsOrders === true) await barrier();
     };
     wait().then(() => done(), done);
@@ -97,10 +107,12 @@ export function reached(
     const check = (): void => {
       if (exchange.sequence >= sequence) end(resolve);
     };
-    const cancel = clock.setTimer(WAIT_MS, () => {
-      const message = `This order book member has applied commands up to sequence ${exchange.sequence}, but the request requires ${sequence}. Retry, or send the request to another member.`;
-      end(() => reject(new CodedError(errors.memberBehind, message, { retryAfterSeconds: 1 })));
-    });
+    const cancel = clock.setTimer(WAIT_MS, () => end(() => reject(behindError(exchange, sequence))));
     onApplied.add(check);
   });
+}
+
+function behindError(exchange: Exchange, sequence: number): CodedError {
+  const message = `This order book member has applied commands up to sequence ${exchange.sequence}, but the request requires ${sequence}. Retry, or send the request to another member.`;
+  return new CodedError(errors.memberBehind, message, { retryAfterSeconds: 1 });
 }

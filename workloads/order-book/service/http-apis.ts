@@ -30,6 +30,9 @@ interface HttpApisOptions extends Omit<ServiceOptions, 'name'> {
   readonly publicMarketData: boolean | undefined;
 }
 
+/** Anonymous clients have their own WebSocket connections and waiting requests, which must fit beside the others. */
+const PUBLIC_LIMITS = { connections: 3_500, connectionsPerAddress: 2_750 };
+
 /** Creates the HTTP server with the routes of all APIs, without starting to listen. */
 export function createHttpApis(options: HttpApisOptions, admission: Admission): FastifyInstance {
   const { version, log, accessLog, auth, registry, health, store, publication, route, directory } = options;
@@ -37,7 +40,14 @@ export function createHttpApis(options: HttpApisOptions, admission: Admission): 
   const reads = { clock, exchange, sequencer, barrier: async () => store.log.barrier?.() };
   const { keys, leaderSequence } = createKeys(options, reads);
   const authentication = new KeyAuthentication({ clock, keys, publicMarketData: options.publicMarketData === true });
-  const app = createService({ ...options, name: 'Sluice order book', admitsWithoutToken: authentication.admits });
+  const limits = { ...(options.publicMarketData === true && PUBLIC_LIMITS), ...options.limits };
+  const secured = auth !== undefined;
+  const app = createService({
+    ...options,
+    limits,
+    name: 'Sluice order book',
+    admitsWithoutToken: authentication.admits,
+  });
   authentication.attach(app);
   leaderSequence?.serve(app);
   const tokens = keys && new HistoryTokens(keys, clock);
@@ -47,9 +57,9 @@ export function createHttpApis(options: HttpApisOptions, admission: Admission): 
 
   if (route !== undefined) addForwarding(app, { ...route, isForLeader, isRepeatable, isEnding: () => health.draining });
   // A client of an unreplicated book needs sequence numbers only to wait for the trade history.
-  if (store.log.barrier !== undefined || publication?.hasEvents || history !== undefined) addFreshReads(app, reads);
+  if (store.log.barrier !== undefined || publication?.hasEvents || history !== undefined)
+    addFreshReads(app, reads, secured);
   const shared = { clock, log, exchange, sequencer, listed, history, keys, gateway: createOrderGateway(admission) };
-  const secured = auth !== undefined;
   addRoutes(app, { ...shared, store, version, secured, publication: () => publication?.status() });
   addKeyRoutes(app, { ...shared, secured });
   const peers = route && { keys: route.keys, member: route.member, addressOf: (id: string) => addressOf(id, route) };

@@ -57,7 +57,7 @@ export function addNativeStream(app: FastifyInstance, options: NativeStreamOptio
   const schema = { ...route.schema, querystring };
   app.get('/v1/stream', { ...route, schema, config, preHandler: [check, route.preHandler] }, (socket, request) => {
     const wanted = requestOf(request);
-    const client = { ...clientOf(request, keys), isPingedOften: wanted.cancelOnDisconnect };
+    const client = { ...clientOf(request, connections, keys), isPingedOften: wanted.cancelOnDisconnect };
     connections.open('native', socket, client, (connection) => new NativeSession(options, connection, client, wanted));
   });
 }

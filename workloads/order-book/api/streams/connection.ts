@@ -69,7 +69,7 @@ const CLOSE_FRAMES: Readonly<Record<Exclude<EndReason, 'client'>, readonly [code
   unsubscribed: [1008, 'SLUICE_SILENT: the connection had no subscriptions for too long'],
   crowded: [
     1013,
-    'SLUICE_TOO_MANY_CONNECTIONS: the connection had no subscriptions and was closed to admit another client',
+    'SLUICE_TOO_MANY_CONNECTIONS: an unused or unauthenticated connection was closed to admit another client',
   ],
   rejected: [1008, 'SLUICE_INVALID_REQUEST: binary messages are not supported; send JSON text'],
   unauthenticated: [1008, 'SLUICE_UNAUTHENTICATED: the token or API key is no longer valid; reconnect with a new one'],

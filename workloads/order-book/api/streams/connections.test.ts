@@ -90,10 +90,10 @@ function crowd() {
   const limits = { ...CONNECTION_LIMITS, connections: 3, connectionsPerAddress: 2, totalBufferedBytes: 100 };
   const metrics = createMetrics(streamMetrics, createRegistry());
   const connections = new Connections({ clock, limits, metrics, auth: undefined });
-  const join = (address: string, session: { hasSubscriptions: boolean }): Socket => {
-    connections.checkCapacity(address);
+  const join = (address: string, session: { hasSubscriptions: boolean }, isAnonymous = false): Socket => {
+    connections.checkCapacity(address, isAnonymous);
     const socket = new Socket();
-    const client = { address, authorization: undefined };
+    const client = { address, authorization: undefined, isAnonymous };
     connections.open('binance', socket as unknown as WebSocket, client, () =>
       Object.assign(session, { message: () => undefined, end: () => undefined }),
     );
@@ -137,4 +137,15 @@ test('bounds the total send buffer by disconnecting the slowest subscribers', as
   for (const [index, socket] of sockets.entries()) socket.bufferedAmount = 40 + index;
   await clock.advance(1_000);
   expect(sockets.map(({ closed }) => closed?.slice(0, 23))).toEqual([undefined, undefined, '1008 SLUICE_SLOW_READER']);
+});
+
+test('anonymous clients use up neither the connections nor the send buffer of the others', async () => {
+  const { clock, join } = crowd();
+  const viewers = ['a', 'b', 'c'].map((address) => join(address, { hasSubscriptions: true }, true));
+  expect(() => join('d', { hasSubscriptions: true }, true)).toThrow('its limit of 3');
+  const customer = join('d', { hasSubscriptions: true });
+  customer.bufferedAmount = 60;
+  for (const viewer of viewers) viewer.bufferedAmount = 30;
+  await clock.advance(1_000);
+  expect([customer, ...viewers].map(({ closed }) => closed !== undefined)).toEqual([false, true, true, false]);
 });

@@ -2,6 +2,7 @@ import { CodedError, serviceErrors, type TokenVerifier } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
 import { type ConnectionActivity, ConnectionLimiter, type LimitedConnection } from '@sluice/runtime/serve';
 import type { Metrics } from '@sluice/runtime/telemetry';
+import type { FastifyRequest } from 'fastify';
 import type { RawData, WebSocket } from 'ws';
 import { revalidateToken } from '../../admission/account.ts';
 import { errors } from '../../errors.ts';
@@ -15,6 +16,8 @@ export type Shape = (typeof SHAPES)[number];
 export interface Session {
   /** Whether the client has at least one subscription. */
   readonly hasSubscriptions: boolean;
+  /** Whether the client has yet to authenticate within the connection. Until then, it can be evicted. */
+  readonly awaitsCredentials?: boolean;
   /** Handles a text message from the client. */
   message(text: string): void;
   /** Removes all subscriptions after the connection has closed. */
@@ -44,7 +47,8 @@ class ConnectionSlot implements LimitedConnection {
   }
 
   get standing(): ConnectionActivity {
-    return this.session?.hasSubscriptions === true ? 'busy' : 'silent';
+    if (this.session?.hasSubscriptions !== true) return 'silent';
+    return this.session.awaitsCredentials === true ? 'idle' : 'busy';
   }
 }
 
@@ -52,6 +56,8 @@ class ConnectionSlot implements LimitedConnection {
 export interface Client {
   readonly address: string;
   readonly authorization: string | undefined;
+  /** Whether it reads the public market data of a secured book without credentials. */
+  readonly isAnonymous?: boolean;
   /** If an API key admitted the client, returns whether it has not been revoked. */
   readonly hasValidKey?: () => boolean;
   /** Whether it matters how soon an unresponsive client is noticed. */
@@ -68,13 +74,17 @@ export interface ConnectionsOptions {
   readonly auth: TokenVerifier | undefined;
 }
 
-/** Tracks, pings and closes the WebSocket connections of all protocols. */
+/**
+ * Tracks, pings and closes the WebSocket connections of all protocols. The connection limits apply separately to the
+ * anonymous clients of a secured book, so that they cannot lock out the others.
+ */
 export class Connections {
   private readonly clock: Clock;
   private readonly limits: ConnectionLimits;
   private readonly metrics: Metrics<typeof streamMetrics>;
   private readonly auth: TokenVerifier | undefined;
-  private readonly slots: ConnectionLimiter<ConnectionSlot>;
+  private readonly regular: ConnectionLimiter<ConnectionSlot>;
+  private readonly anonymous: ConnectionLimiter<ConnectionSlot>;
   private cancelPing: () => void;
   private cancelCheck: () => void;
   private sentSinceCheck = 0;
@@ -85,7 +95,8 @@ export class Connections {
     this.limits = limits;
     this.metrics = metrics;
     this.auth = auth;
-    this.slots = new ConnectionLimiter(limits);
+    this.regular = new ConnectionLimiter(limits);
+    this.anonymous = new ConnectionLimiter(limits);
     this.cancelPing = this.schedulePing();
     this.cancelCheck = this.scheduleCheck();
     for (const shape of SHAPES) {
@@ -96,18 +107,27 @@ export class Connections {
   }
 
   get size(): number {
-    return this.slots.size;
+    return this.regular.size + this.anonymous.size;
+  }
+
+  private get slots(): ConnectionSlot[] {
+    return [...this.regular, ...this.anonymous];
+  }
+
+  /** Whether the request reads the public market data of a secured book. An open route authenticates clients itself. */
+  isAnonymous({ caller, routeOptions }: FastifyRequest): boolean {
+    return this.auth !== undefined && caller === undefined && routeOptions.config.open !== true;
   }
 
   /**
    * Checks the connection limits before an upgrade. At the limit, a connection without subscriptions is evicted to make
    * room. Throws SLUICE_TOO_MANY_CONNECTIONS or SLUICE_STOPPING if the new connection cannot be accepted.
    */
-  checkCapacity(address: string): void {
+  checkCapacity(address: string, isAnonymous = false): void {
     if (this.isStopped) {
       throw new CodedError(errors.stopping, 'The order book is shutting down. Reconnect after it has restarted.');
     }
-    const placement = this.slots.place(address, this.clock.monotonic());
+    const placement = (isAnonymous ? this.anonymous : this.regular).place(address, this.clock.monotonic());
     if (placement.kind === 'admit') {
       placement.evicted?.connection.end('crowded');
       return;
@@ -126,6 +146,7 @@ export class Connections {
     // Look up the metric labels once per connection. A lookup per message and client would cost as much as sending the
     // message.
     const messages = metrics.messages.labels({ shape });
+    const limiter = client.isAnonymous === true ? this.anonymous : this.regular;
     let session: Session | undefined;
     const connection: Connection = new Connection({
       clock: this.clock,
@@ -137,14 +158,14 @@ export class Connections {
         if (this.sentSinceCheck > BYTES_PER_CHECK) this.disconnectSlowest();
       },
       onEnd: (reason) => {
-        this.slots.delete(place);
+        limiter.delete(place);
         metrics.connections.dec({ shape });
         metrics.closed.inc({ shape, reason });
         session?.end();
       },
     });
     const place = new ConnectionSlot(connection, client, this.clock.monotonic());
-    this.slots.add(place);
+    limiter.add(place);
     metrics.connections.inc({ shape });
     socket.on('pong', () => {
       connection.isAlive = true;
@@ -195,19 +216,22 @@ export class Connections {
   private endUnsubscribed(): void {
     const now = this.clock.monotonic();
     for (const place of this.slots) {
-      if (place.standing === 'busy') place.since = now;
+      if (place.standing !== 'silent') place.since = now;
       else if (now - place.since >= this.limits.unsubscribedMs) place.connection.end('unsubscribed');
     }
   }
 
-  /** Disconnects the slowest clients until the total buffered bytes are within the limit. */
+  /** Disconnects the slowest clients, anonymous ones first, until the total buffered bytes are within the limit. */
   private disconnectSlowest(): void {
     this.sentSinceCheck = 0;
     let total = 0;
     for (const { connection } of this.slots) total += connection.bufferedBytes;
     if (total <= this.limits.totalBufferedBytes) return;
-    const fullest = [...this.slots].sort((a, b) => b.connection.bufferedBytes - a.connection.bufferedBytes);
-    for (const { connection } of fullest) {
+    const fullestOf = (slots: Iterable<ConnectionSlot>): ConnectionSlot[] =>
+      [...slots]
+        .filter(({ connection }) => connection.bufferedBytes > 0)
+        .sort((a, b) => b.connection.bufferedBytes - a.connection.bufferedBytes);
+    for (const { connection } of [...fullestOf(this.anonymous), ...fullestOf(this.regular)]) {
       if (total <= this.limits.totalBufferedBytes) return;
       total -= connection.bufferedBytes;
       connection.end('slow');

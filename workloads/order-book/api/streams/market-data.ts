@@ -127,7 +127,7 @@ function addBinance(
   const route = webSocketRoute(summary, connections, (request) => streams.check(streamNamesOf(request), request));
   for (const path of ['/ws', '/ws/*', '/stream']) {
     app.get(path, route, (socket, request) => {
-      connections.open('binance', socket, clientOf(request, keys), (connection) => {
+      connections.open('binance', socket, clientOf(request, connections, keys), (connection) => {
         const session = new BinanceSession(streams, connection, path === '/stream', request);
         session.begin(streamNamesOf(request));
         return session;
@@ -164,7 +164,7 @@ function addCoinbase(
     '/feed',
     webSocketRoute('Coinbase-compatible: subscribe to the market data feed over WebSocket', connections),
     (socket, request) => {
-      connections.open('coinbase', socket, clientOf(request, keys), (connection) => {
+      connections.open('coinbase', socket, clientOf(request, connections, keys), (connection) => {
         return new CoinbaseSession(channels, exchange, connection, maxSubscriptions);
       });
     },

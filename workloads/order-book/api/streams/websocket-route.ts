@@ -21,14 +21,15 @@ export function webSocketRoute(
     }
     rejectForeignPage(request);
     await check?.(request);
-    connections.checkCapacity(request.ip);
+    connections.checkCapacity(request.ip, connections.isAnonymous(request));
   };
   const response = { 101: { description: 'The connection is upgraded to WebSocket.' } };
   return { websocket: true as const, schema: { summary, response }, preHandler };
 }
 
 /** Returns the client of an upgrade request that was authenticated like any other request, or needed no credentials. */
-export function clientOf({ ip, headers, apiKey }: FastifyRequest, keys: KeyVerifier | undefined): Client {
-  const client = { address: ip, authorization: headers.authorization };
+export function clientOf(request: FastifyRequest, connections: Connections, keys: KeyVerifier | undefined): Client {
+  const { ip, headers, apiKey } = request;
+  const client = { address: ip, authorization: headers.authorization, isAnonymous: connections.isAnonymous(request) };
   return apiKey === undefined ? client : { ...client, hasValidKey: () => keys?.find(apiKey.id) !== undefined };
 }

@@ -51,6 +51,7 @@ export class WsApiSession implements Session {
   private nextSubscription = 0;
   private logon: Logon | undefined;
   private usedAt = Number.NEGATIVE_INFINITY;
+  private hasSigned = false;
   private pending = 0;
   /** Requests start in order, so that one can follow `session.logon` without waiting for its response. */
   private started = Promise.resolve();
@@ -65,6 +66,10 @@ export class WsApiSession implements Session {
   get hasSubscriptions(): boolean {
     const isUsed = this.options.clock.monotonic() - this.usedAt < IN_USE_MS;
     return isUsed || this.subscriptions.size > 0 || (this.logon !== undefined && this.isValid(this.logon));
+  }
+
+  get awaitsCredentials(): boolean {
+    return this.options.auth !== undefined && this.client.authorization === undefined && !this.hasSigned;
   }
 
   message(text: string): void {
@@ -135,6 +140,7 @@ export class WsApiSession implements Session {
     if (keys === undefined || this.client.authorization !== undefined) return this.tokenIdentity();
     await keys.refresh(required(params, 'apiKey'));
     const { id, account } = verifyParams(keys, params, receivedMs);
+    this.hasSigned = true;
     return { account, keyId: id };
   }
 
@@ -161,6 +167,7 @@ export class WsApiSession implements Session {
     if (signature !== undefined) {
       if (keys.find(required(all, 'apiKey')) === undefined) await keys.refresh(apiKey);
       verifyParams(keys, all, receivedMs);
+      this.hasSigned = true;
     } else if (all.apiKey !== undefined || params.timestamp === undefined) {
       return request;
     }
