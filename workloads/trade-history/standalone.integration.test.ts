@@ -4,6 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually } from '@sluice/runtime/clock';
+import { fastify } from 'fastify';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { run } from '../../hack/local/cluster/command.ts';
 import { freePorts } from '../../hack/test/control-plane/free-ports.ts';
@@ -12,6 +13,7 @@ import { programPath } from '../../hack/test/programs.ts';
 import { startPostgres } from '../../hack/test/servers/postgres.ts';
 import { startRedis } from '../../hack/test/servers/redis.ts';
 import { LONG_TAG } from '../../hack/test/tier.ts';
+import { auth, bearer } from '../order-book/api/rest/testing/tokens.ts';
 import { ccxtBinance, installClients, load } from '../order-book-verification/clients/public-clients.ts';
 import { patience, read, startHistory, untilIngested } from './testing/drill/environment.ts';
 
@@ -49,6 +51,18 @@ async function place(account: string, order: object): Promise<string> {
   return response.headers.get('sluice-sequence') ?? '';
 }
 
+async function startProcesses(heading: string): Promise<void> {
+  const lines = commandsOf(heading).replaceAll('\\\n', '').split('\n');
+  await shell(lines.filter((line) => !line.endsWith('&')).join('\n'));
+  for (const line of lines.filter((one) => one.endsWith('&'))) {
+    const launch = () => spawn('bash', ['-c', `exec ${line.slice(0, -1)}`], { env, cwd, stdio: 'ignore' });
+    let child = launch();
+    const kill = async () => void (child.kill('SIGKILL') && (await once(child, 'exit')));
+    running.set(/ingest|serve/.exec(line)?.[0] ?? 'book', { kill, start: () => (child = launch()) });
+    cleanUp.defer(kill);
+  }
+}
+
 beforeAll(async () => {
   await installClients();
   const [postgres, redis] = [await startPostgres(), await startRedis()];
@@ -61,15 +75,7 @@ beforeAll(async () => {
     BROKER_URL: redis.url,
     SLUICE_PUBLISH_KEEP: '4096',
   };
-  const lines = commandsOf('Start the processes').replaceAll('\\\n', '').split('\n');
-  await shell(lines.filter((line) => !line.endsWith('&')).join('\n'));
-  for (const line of lines.filter((one) => one.endsWith('&'))) {
-    const launch = () => spawn('bash', ['-c', `exec ${line.slice(0, -1)}`], { env, cwd, stdio: 'ignore' });
-    let child = launch();
-    const kill = async () => void (child.kill('SIGKILL') && (await once(child, 'exit')));
-    running.set(/ingest|serve/.exec(line)?.[0] ?? 'book', { kill, start: () => (child = launch()) });
-    cleanUp.defer(kill);
-  }
+  await startProcesses('Start the processes');
   await eventually('the history is served', patience, async () => (await get('/v1/history/positions')).asOf);
 }, 600_000);
 afterAll(async () => {
@@ -178,4 +184,22 @@ test('the book reports a history that is down, and keeps trading', async () => {
   expect(await get('/v1/history/fills')).toMatchObject({ code: 'SLUICE_HISTORY_UNREACHABLE' });
   expect(await get('/api/v3/myTrades?symbol=BTCEUR')).toMatchObject({ code: -1001 });
   await place('alice', { price: '1.00' });
+});
+
+test('with authentication, a token reads its own fills and no others, also from the history itself', async () => {
+  const issuer = fastify().get('/keys', async () => auth.jwt.jwks);
+  const keys = `${await issuer.listen({ host: '127.0.0.1', port: 0 })}/keys`;
+  cleanUp.defer(() => issuer.close());
+  env = { ...env, ISSUER: auth.jwt.issuer, AUDIENCE: auth.jwt.audience, SLUICE_AUTH_JWKS_URL: keys };
+  await running.get('book')?.kill();
+  await startProcesses('Authentication');
+  const fillsOf = (sub: string) => get('/v1/history/fills', bearer({ sub })).then(({ fills }) => fills.length);
+  await expect.poll(() => fillsOf('alice'), { timeout: 90_000 }).toBeGreaterThan(0);
+  // Every request of this file names alice in a header.
+  expect(await fillsOf('mallory')).toBe(0);
+  expect(await get('/v1/history/trades?symbol=BTC-EUR')).toHaveProperty('trades');
+  const direct = await fetch(`http://127.0.0.1:${ports[1]}/v1/history/fills`, {
+    headers: { 'sluice-account': 'alice' },
+  });
+  expect(direct.status).toBe(401);
 });

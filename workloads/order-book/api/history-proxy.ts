@@ -3,6 +3,7 @@ import { Agent as TlsAgent } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { CodedError, clientTlsOptions } from '@sluice/kit';
 import type { FastifyReply, FastifyRequest } from 'fastify';
+import { accountOfCaller } from '../admission/account.ts';
 import { errors } from '../errors.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import { MIN_SEQUENCE_HEADER } from './fresh-reads.ts';
@@ -31,11 +32,16 @@ interface HistoryResponse {
   readonly body: string;
 }
 
+/** Names the authenticated caller, percent-encoded, to a history without authentication. */
+export const SUBJECT_HEADER = 'sluice-subject';
+
 /** It exceeds the history's limits for waiting for a sequence number and for a query. */
 const TIMEOUT_MS = 20_000;
-/** Limits what a history that hangs can cost the order book. */
+/** Limits what a history that hangs can cost the order book. Anonymous and authenticated clients each have this many. */
 const MAX_IN_FLIGHT = 256;
-const REQUEST_HEADERS = ['authorization', 'sluice-account', 'x-mbx-apikey', MIN_SEQUENCE_HEADER];
+/** The headers that name the account if authentication is disabled. */
+const ACCOUNT_HEADERS = ['sluice-account', 'x-mbx-apikey'];
+const REQUEST_HEADERS = ['authorization', MIN_SEQUENCE_HEADER, ...ACCOUNT_HEADERS];
 const RESPONSE_HEADER = /^(sluice-.*|content-type|cache-control|retry-after|www-authenticate)$/;
 
 /** Forwards reads to the trade history, so that clients need only the address of the order book. */
@@ -44,7 +50,7 @@ export class HistoryProxy {
   private readonly agent: Agent;
   private readonly exchange: Exchange;
   private readonly tokens: HistoryTokens | undefined;
-  private inFlight = 0;
+  private readonly inFlight = { anonymous: 0, authenticated: 0 };
 
   constructor({ url, ca }: HistoryAddress, exchange: Exchange, tokens?: HistoryTokens) {
     this.tokens = tokens;
@@ -83,33 +89,42 @@ export class HistoryProxy {
   }
 
   private async fetch(request: FastifyRequest, forwarding: Forwarding): Promise<HistoryResponse> {
-    this.inFlight++;
+    const callerHeaders = this.callerHeaders(request);
+    const kind = request.caller === undefined ? 'anonymous' : 'authenticated';
+    this.inFlight[kind]++;
     try {
-      if (this.inFlight > MAX_IN_FLIGHT) throw new Error(`${MAX_IN_FLIGHT} requests are already in flight`);
-      const response = await this.get(request, forwarding);
+      if (this.inFlight[kind] > MAX_IN_FLIGHT) throw new Error(`${MAX_IN_FLIGHT} requests are already in flight`);
+      const response = await this.get(request, { ...forwarding, headers: { ...forwarding.headers, ...callerHeaders } });
       const { statusCode: status = 502, headers } = response;
       const body = await text(response);
       return { status, headers, body: (status === 200 && forwarding.edit?.(body)) || body };
     } catch (cause) {
       throw new CodedError(errors.historyUnreachable, 'The trade history did not respond. Try again later.', { cause });
     } finally {
-      this.inFlight--;
+      this.inFlight[kind]--;
     }
   }
 
-  /** Replaces an API key with a token, and with the account's name for a history without authentication. */
-  private keyHeaders(request: FastifyRequest): IncomingHttpHeaders {
-    const { apiKey } = request;
-    if (apiKey === undefined || this.tokens === undefined) return {};
-    // A request for market data may be unsigned, so it does not act for the account.
-    const subject = isMarketData(request) ? `market data for ${storedIdOf(apiKey.id)}` : apiKey.account;
-    const name = encodeURIComponent(subject);
-    return { authorization: `Bearer ${this.tokens.issue(subject)}`, 'sluice-account': name, 'x-mbx-apikey': name };
+  /**
+   * Overwrites every header that can name an account with the authenticated caller, because a history without
+   * authentication believes them. Also replaces an API key with a token. Throws SLUICE_INVALID_ACCOUNT.
+   */
+  private callerHeaders(request: FastifyRequest): IncomingHttpHeaders {
+    const { caller, apiKey } = request;
+    if (caller === undefined) return {};
+    // A key's request for market data may be unsigned, so it does not act for the account.
+    const mayBeUnsigned = apiKey !== undefined && isMarketData(request);
+    const subject = mayBeUnsigned ? `market data for ${storedIdOf(apiKey.id)}` : accountOfCaller(caller);
+    const headers: IncomingHttpHeaders = {};
+    for (const name of [SUBJECT_HEADER, ...ACCOUNT_HEADERS]) headers[name] = encodeURIComponent(subject);
+    if (apiKey !== undefined && this.tokens !== undefined)
+      headers.authorization = `Bearer ${this.tokens.issue(subject)}`;
+    return headers;
   }
 
   private get(request: FastifyRequest, forwarding: Forwarding): Promise<IncomingMessage> {
     const given = Object.entries(request.headers).filter(([name]) => REQUEST_HEADERS.includes(name));
-    const own = { ...forwarding.headers, ...this.keyHeaders(request), 'x-forwarded-for': request.ip };
+    const own = { ...forwarding.headers, 'x-forwarded-for': request.ip };
     const url = forwarding.path ?? request.url;
     const path = request.apiKey !== undefined && isBinanceRoute(request) ? unsignedUrl(url) : url;
     const options = { agent: this.agent, path, headers: { ...Object.fromEntries(given), ...own } };

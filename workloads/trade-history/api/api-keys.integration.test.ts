@@ -27,13 +27,13 @@ beforeAll(async () => {
   const rig = new HistoryRig(database, 'redis://127.0.0.1:1', 'trade_history');
   await rig.database.create();
   await rig.book.snapshot();
-  await rig.book.append(trade());
+  await rig.book.append([...trade(), ...trade().map((order) => ({ ...order, account: `${order.account}|é@shop` }))]);
   await rig.ingest();
   await rig.close();
 }, 600_000);
 afterAll(() => postgres.stop());
 
-/** Starts a history with one trade between alice and bob, and a secured book in front of it. */
+/** Starts a history with one trade between alice and bob, and one between two other subjects, and a secured book in front of it. */
 async function start(isSecured: boolean) {
   const [port = 0] = await freePorts(1);
   const authFile = join(createRootSecret().folder, 'auth.json');
@@ -63,6 +63,39 @@ test.each([true, false])("a key reads only its account's history (secured histor
     for (const path of ['/api/v3/klines?symbol=BTCEUR&interval=1d', '/v1/history/trades?symbol=BTC-EUR'])
       expect((await send(address + path, { headers })).status, path).toBe(200);
   }
+});
+
+test("a token reads only its account's history from an anonymous history, whatever the headers name", async () => {
+  const { address } = await start(false);
+  const asAlice = { 'sluice-account': 'alice', 'x-mbx-apikey': 'alice', 'sluice-subject': 'alice' };
+  const read = (path: string, sub: string, more = {}) =>
+    send(address + path, { headers: { ...bearer({ sub }), ...more } }).then(({ body }) => body);
+  const native = ['fills', 'orders', 'positions'].map((name) => `/v1/history/${name}`);
+  for (const path of [...native, '/api/v3/myTrades?symbol=BTCEUR', '/api/v3/allOrders?symbol=BTCEUR']) {
+    const count = (body: Record<string, unknown[]>) => (body[path.split('/')[3] ?? ''] ?? body).length;
+    expect(count(await read(path, 'carol', asAlice)), path).toBe(0);
+    for (const sub of ['alice', 'alice|é@shop']) expect(count(await read(path, sub)), `${sub} ${path}`).toBe(1);
+    expect((await send(address + path, { headers: asAlice })).status, path).toBe(401);
+  }
+  const [{ id }] = (await read('/v1/history/orders', 'alice')).orders;
+  expect(await read(`/v1/history/orders/${id}`, 'carol', asAlice)).toMatchObject({ code: 'SLUICE_ORDER_NOT_FOUND' });
+});
+
+test('anonymous requests that hold all their database connections do not delay an account', async () => {
+  const rig = new HistoryRig(database, '', 'trade_history');
+  const anonymousDatabase = rig.connect(60_000);
+  onTestFinished(() => rig.close().then(() => anonymousDatabase.close()));
+  const app = rig.serve({ anonymousDatabase, admitsWithoutToken: () => true });
+  const locker = rig.connect(60_000);
+  onTestFinished(() => locker.close());
+  const requests = await locker.update(async (query) => {
+    await query('LOCK history.trades');
+    const waiting = Array.from({ length: 16 }, async () => app.inject('/v1/history/trades?symbol=BTC-EUR'));
+    await expect.poll(() => query('SELECT FROM pg_locks WHERE NOT granted')).toHaveLength(8);
+    expect((await rig.get('fills')).fills).toHaveLength(1);
+    return waiting;
+  });
+  await Promise.all(requests);
 });
 
 test("an anonymous client cannot use up an account's rate limit", async () => {

@@ -80,6 +80,7 @@ async function serve(flags: ServeFlags, version: string): Promise<void> {
   const [config, also, tls] = [await authOf(flags), await bookIssuerOf(flags), certificateFromOptions(flags)];
   warnAboutRedis(flags, log);
   const database = await openDatabase(flags, log, QUERY_TIMEOUT_MS);
+  const anonymousDatabase = await openDatabase(flags, log, QUERY_TIMEOUT_MS);
   const certificate = tls && (await openServerCertificate({ ...tls, clock, log }));
   await waitForDatabase(() => readStatus(database.query), clock, log);
   const auth = config && createTokenVerifier({ config: config.jwt, also, registry });
@@ -88,14 +89,14 @@ async function serve(flags: ServeFlags, version: string): Promise<void> {
   const monitoring = runTask(monitorTask(database, clock, metrics), { clock, log, metrics, signal: stopping.signal });
   const admitsWithoutToken = flags.publicMarketData ? isMarketData : undefined;
   const service = { version, log, accessLog, registry, health, auth, admitsWithoutToken, certificate };
-  const app = createApp({ ...service, clock, database, requestsPerSecond });
+  const app = createApp({ ...service, clock, database, anonymousDatabase, requestsPerSecond });
   const address = withScheme(await app.listen({ port, host }), certificate);
   const admin = createAdminServer({ registry, health });
   if (adminPort !== undefined) await admin.listen(adminPort, host);
   const release = async (): Promise<void> => {
     stopping.abort();
     await monitoring;
-    for (const resource of [auth, certificate, database, admin]) await resource?.close();
+    for (const resource of [auth, certificate, database, anonymousDatabase, admin]) await resource?.close();
   };
   installShutdown({
     log,

@@ -25,7 +25,7 @@ import { binanceOrder, findClosedOrder, IS_LATEST } from '../../store/orders.ts'
 import { type Condition, readPage } from '../../store/pages.ts';
 import { type Rows, storedAccount } from '../../store/schema.ts';
 import { findSymbol, listSymbols, type StoredSymbol } from '../../store/symbols.ts';
-import type { RouteContext } from '../context.ts';
+import { needsCaller, type RouteContext } from '../context.ts';
 import { archivedError, checkBoundary, storedRange } from '../listing.ts';
 import { integerOf, rangeOf, readBinancePage } from './paging.ts';
 import { aggregateView, fillView, klineView, tickerView, tradeView } from './views.ts';
@@ -93,8 +93,9 @@ async function readExecutions<Table extends 'trades' | 'fills'>(
 }
 
 function addAccountRoutes(app: FastifyInstance, context: RouteContext): void {
-  const { snapshot, secured } = context;
-  const accountOf = (request: FastifyRequest): string => storedAccount(accountOfKey(request, secured, 'x-mbx-apikey'));
+  const { snapshot } = context;
+  const accountOf = (request: FastifyRequest): string =>
+    storedAccount(accountOfKey(request, needsCaller(context, request), 'x-mbx-apikey'));
 
   app.get(
     '/myTrades',

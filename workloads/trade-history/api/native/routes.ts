@@ -11,7 +11,7 @@ import type { Condition } from '../../store/pages.ts';
 import { readPositions } from '../../store/positions.ts';
 import { storedAccount } from '../../store/schema.ts';
 import { findSymbol } from '../../store/symbols.ts';
-import type { RouteContext } from '../context.ts';
+import { needsCaller, type RouteContext } from '../context.ts';
 import { freshnessOf } from '../freshness.ts';
 import { checkBoundary } from '../listing.ts';
 import { type PageQuery, pageFields, pageParameters, rangeOf, rangeParameters, readNativePage } from './paging.ts';
@@ -62,13 +62,16 @@ function route(summary: string, parameters: Type.TProperties, response: Type.TPr
   };
 }
 
-export function addAccountRoutes(app: FastifyInstance, { snapshot, secured }: RouteContext): void {
+export function addAccountRoutes(app: FastifyInstance, context: RouteContext): void {
+  const { snapshot } = context;
+  const ownerOf = (request: FastifyRequest): string => storedAccount(accountOf(request, needsCaller(context, request)));
+
   async function conditionsOf(
     query: Query,
     request: FastifyRequest<AccountRoute>,
   ): Promise<Condition<'fills' | 'orders'>[]> {
     const { symbol, orderId } = request.query;
-    const account = storedAccount(accountOf(request, secured));
+    const account = ownerOf(request);
     if (symbol !== undefined) await findSymbol(query, symbol);
     return [
       ['account', '=', account],
@@ -129,7 +132,7 @@ export function addAccountRoutes(app: FastifyInstance, { snapshot, secured }: Ro
     '/v1/history/orders/:id',
     { ...single, schema: { ...schema, params: Type.Object({ id: orderId }), response: { 200: orderResponse } } },
     async (request, reply) => {
-      const account = storedAccount(accountOf(request, secured));
+      const account = ownerOf(request);
       await using history = await snapshot(request, reply, 'account');
       const { query, status } = history;
       checkBoundary(reply, status.archived.orders);
@@ -146,7 +149,7 @@ export function addAccountRoutes(app: FastifyInstance, { snapshot, secured }: Ro
     '/v1/history/positions',
     route("List the account's positions", {}, { positions: Type.Array(views.positionSchema) }),
     async (request, reply) => {
-      const account = storedAccount(accountOf(request, secured));
+      const account = ownerOf(request);
       await using history = await snapshot(request, reply, 'account');
       const { query, freshness } = history;
       return { positions: (await readPositions(query, account)).map(views.positionView), ...freshness };
