@@ -20,6 +20,11 @@ export const historyErrors = defineErrors({
     retryAfterSeconds: 1,
   },
   shards: { code: 'SLUICE_HISTORY_SHARDS', status: 500, title: 'The trade history has another number of shards' },
+  dependentObjects: {
+    code: 'SLUICE_HISTORY_DEPENDENT_OBJECTS',
+    status: 500,
+    title: "A user's database objects depend on tables that a migration replaces",
+  },
   gap: { code: 'SLUICE_HISTORY_GAP', status: 500, title: 'A source lacks data that the trade history has not read' },
   differs: { code: 'SLUICE_HISTORY_DIFFERS', status: 500, title: 'A source contradicts the trade history' },
   archived: {

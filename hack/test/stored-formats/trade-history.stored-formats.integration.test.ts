@@ -1,6 +1,8 @@
 import { expect, onTestFinished, test } from 'vitest';
+import { rewind } from '../../../workloads/trade-history/ingest/rewind.ts';
+import { Database } from '../../../workloads/trade-history/store/database.ts';
 import { enableFees, trade } from '../../../workloads/trade-history/testing/archived-book.ts';
-import { HistoryRig } from '../../../workloads/trade-history/testing/history-rig.ts';
+import { HistoryRig, log } from '../../../workloads/trade-history/testing/history-rig.ts';
 import { fixturesOf } from './catalog.ts';
 import { externalStores } from './external-stores.ts';
 import { fileMatching, readFixture } from './fixture-file.ts';
@@ -8,8 +10,8 @@ import { TRADE_TIMES } from './writers/archived-history.ts';
 
 type Fee = Partial<Record<'fee' | 'feeAsset', string>>;
 
-/** Restores a fixture, gives the role `reader` access to its tables, and migrates them. */
-async function open(name: string) {
+/** Restores a fixture, and gives the role `reader` access to its tables. */
+async function restore(name: string) {
   const postgres = await externalStores.postgres();
   onTestFinished(() => postgres.stop());
   const dump = fileMatching(readFixture(name).files, /dump/);
@@ -21,6 +23,13 @@ async function open(name: string) {
   for (const one of [rig, reader]) onTestFinished(() => one.close());
   await rig.database.query(`CREATE ROLE reader LOGIN; GRANT USAGE ON SCHEMA "${schema}" TO reader;
     GRANT SELECT ON ALL TABLES IN SCHEMA "${schema}" TO reader`);
+  return { rig, reader, url: postgres.url, schema: schema ?? '' };
+}
+
+/** Restores a fixture into a database that publishes all its tables for logical replication, and migrates them. */
+async function open(name: string) {
+  const { rig, reader } = await restore(name);
+  await rig.database.query('CREATE PUBLICATION everything FOR ALL TABLES');
   const files = () =>
     rig.database.query(`SELECT oid, relfilenode FROM pg_class WHERE relname LIKE 'fills%' ORDER BY 1`);
   const before = await files();
@@ -81,4 +90,46 @@ test.for(fixturesOf('history-fees'))('$name opens with its fees', async ({ name 
     ['0.050000', 'EUR'],
     [undefined, undefined],
   ]);
+});
+
+test('a published history without replica identities can be rewound before ingest has restarted', async () => {
+  const { rig } = await restore('history-fees-30f7330');
+  await rig.database.query('CREATE PUBLICATION everything FOR ALL TABLES');
+  expect(await rewind(rig.database, 4)).toEqual({ sequence: 4, trades: 1 });
+});
+
+test("the migration from format 1 names a user's objects that it would leave on the earlier tables", async () => {
+  const { rig } = await restore('archived-history-b3a4cdb');
+  await rig.database.query(`CREATE VIEW volume AS SELECT sum(quantity) FROM history.trades;
+    CREATE MATERIALIZED VIEW holders AS SELECT account FROM history.positions;
+    CREATE POLICY own ON history.fills USING (account = current_user);
+    CREATE TRIGGER quiet BEFORE UPDATE ON history.orders FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger();
+    CREATE PUBLICATION warehouse FOR TABLE history.trades;
+    CREATE TABLE notes (trade bigint CONSTRAINT noted REFERENCES history.trades);
+    CREATE ROLE analyst; GRANT SELECT ON history.trades TO analyst`);
+  const error = await rig.database.create().catch((thrown) => thrown);
+  expect(error.code).toBe('SLUICE_HISTORY_DEPENDENT_OBJECTS');
+  for (const name of ['view volume', 'view holders', 'policy own', 'trigger quiet', 'warehouse', 'constraint noted'])
+    expect(error.message).toContain(name);
+
+  await rig.database.query(`DROP VIEW volume; DROP MATERIALIZED VIEW holders; DROP POLICY own ON history.fills;
+    DROP TRIGGER quiet ON history.orders; DROP PUBLICATION warehouse; DROP TABLE notes`);
+  await rig.database.create();
+  const canRead = (table: string) => `has_table_privilege('analyst', 'history.${table}', 'SELECT') AS ${table}`;
+  expect(await rig.database.query(`SELECT ${canRead('trades')}, ${canRead('fills')}`)).toEqual([
+    { trades: true, fills: false },
+  ]);
+});
+
+test('ingest warns about a view that an earlier migration has left on the first partition', async () => {
+  const { rig, url, schema } = await restore('archived-history-b3a4cdb');
+  await rig.database.create();
+  await rig.database.query(`CREATE VIEW stale AS TABLE history.trades_first; CREATE VIEW whole AS TABLE history.trades;
+    CREATE TRIGGER quiet BEFORE UPDATE ON history.orders FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger()`);
+  const warnings: object[] = [];
+  const recording = Object.assign(log.child({}), { warn: (fields: object) => warnings.push(fields) });
+  const database = new Database({ url: async () => url, schema, log: recording, timeoutMs: 60_000 });
+  onTestFinished(() => database.close());
+  await database.create();
+  expect(warnings).toEqual([{ objects: ['view stale'] }]);
 });

@@ -18,6 +18,7 @@ export async function waitForDatabase(attempt: () => Promise<unknown>, clock: Cl
       break;
     } catch (error) {
       log.warn(
+        { code: (error as { code?: string }).code },
         `waiting for the database, whose tables "sluice-history ingest" creates and migrates: ${describeError((error as Error).cause ?? error)}`,
       );
       await pause(clock, RETRY_MS);

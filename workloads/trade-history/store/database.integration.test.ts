@@ -1,4 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
+import { rewind } from '../ingest/rewind.ts';
+import { trade } from '../testing/archived-book.ts';
 import { useHistories } from '../testing/history-rig.ts';
 
 const newHistory = useHistories();
@@ -29,4 +31,15 @@ test('a read sees no later commit, and a refused request keeps its connection us
   expect(await query('SELECT last_command FROM history.state')).toEqual([{ last_command: null }]);
   for (let count = 0; count < 20; count++)
     expect(await rig.get('trades?symbol=X')).toMatchObject({ code: 'SLUICE_UNKNOWN_SYMBOL' });
+});
+
+test('a history whose tables are all published is created and rewound, and each table has a replica identity', async () => {
+  const rig = await newHistory();
+  await rig.book.append([...trade(), ...trade()]);
+  await rig.ingest();
+  const withoutIdentity = await rig.database.query(`SELECT relname FROM pg_class
+    WHERE relnamespace = (SELECT relnamespace FROM pg_class WHERE oid = 'history.state'::regclass) AND relkind IN ('r', 'p')
+      AND relreplident <> 'f' AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = pg_class.oid AND indisprimary)`);
+  expect(withoutIdentity).toEqual([]);
+  expect(await rewind(rig.database, 4)).toEqual({ sequence: 4, trades: 1 });
 });

@@ -8,7 +8,9 @@ import { escapeIdentifier, type QueryConfig, TypeOverrides, types } from 'pg';
 import { from as copyFrom } from 'pg-copy-streams';
 import { historyErrors } from '../errors.ts';
 import { copyText } from './copy-text.ts';
+import { refuseDependents, reportStrandedDependents } from './dependents.ts';
 import { MIGRATIONS } from './migrations.ts';
+import { ensureReplicaIdentity } from './partitions.ts';
 import { COLUMNS, FORMAT, type Rows, type State } from './schema.ts';
 
 /** Runs a statement, in which the qualifier `history.` stands for the configured schema. */
@@ -45,6 +47,7 @@ const MAINTENANCE_MS = 86_400_000;
 export class Database {
   private readonly pool: PostgresPool;
   private readonly schema: string;
+  private readonly log: Logger;
   private readonly timeoutMs: number;
   private readonly shard: Shard;
 
@@ -59,6 +62,7 @@ export class Database {
     };
     this.pool = new PostgresPool(url, log, options);
     this.schema = escapeIdentifier(schema);
+    this.log = log;
     this.timeoutMs = timeoutMs;
     this.shard = shard;
   }
@@ -71,7 +75,10 @@ export class Database {
     return this.begin('REPEATABLE READ READ ONLY', this.timeoutMs);
   }
 
-  /** Creates the schema and its tables, or migrates them to the current format. Resolves to whether they are new. */
+  /**
+   * Creates the schema and its tables, or migrates them to the current format. Resolves to whether they are new. Rejects
+   * with SLUICE_HISTORY_DEPENDENT_OBJECTS.
+   */
   create(): Promise<boolean> {
     return this.transaction(async (query) => {
       await query('SELECT pg_advisory_xact_lock(hashtext($1))', this.schema);
@@ -82,8 +89,12 @@ export class Database {
       // IF NOT EXISTS would need the CREATE privilege on the database even if an administrator has created the schema.
       if (found?.schema === null) await query(`CREATE SCHEMA ${this.schema}`);
       const [{ format = 0 } = {}] = found?.state === null ? [] : await query<State>('TABLE history.state');
+      if (format > FORMAT) return false;
+      if (format === 1) await refuseDependents(query);
       for (const migration of MIGRATIONS.slice(format)) await query(migration);
       if (format < FORMAT) await query('UPDATE history.state SET format = $1', FORMAT);
+      await ensureReplicaIdentity(query);
+      await reportStrandedDependents(query, this.log);
       return format === 0;
     }, MAINTENANCE_MS);
   }
@@ -106,6 +117,8 @@ export class Database {
     return this.transaction(async (writer) => {
       const states = await writer<State>('SELECT * FROM history.state ORDER BY shard FOR UPDATE');
       checkFormat(states);
+      // An earlier release may have created the tables, or may still be adding partitions.
+      await ensureReplicaIdentity(writer);
       return body(writer, states);
     }, MAINTENANCE_MS);
   }

@@ -1,4 +1,13 @@
-/** Statement n brings the tables from format n to format n + 1. A released statement never changes. */
+/** Lets the roles that can read table `from` also read table `to`. */
+function copyReadGrants(from: string, to: string): string {
+  return `DO $$ DECLARE reader text; BEGIN
+    FOR reader IN SELECT DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END
+      FROM pg_class, aclexplode(relacl)
+      WHERE oid = 'history.${from}'::regclass AND privilege_type = 'SELECT' AND grantee <> relowner
+    LOOP EXECUTE 'GRANT SELECT ON history.${to} TO ' || reader; END LOOP; END $$`;
+}
+
+/** Statement n brings the tables from format n to format n + 1. The columns and rows of a released format never change. */
 export const MIGRATIONS: readonly string[] = [
   `CREATE TABLE history.state (
   format integer NOT NULL DEFAULT 1, id uuid PRIMARY KEY DEFAULT gen_random_uuid(),
@@ -66,12 +75,14 @@ CREATE TABLE history.archiving (name text PRIMARY KEY, first bigint NOT NULL, la
             FROM history.fills LEFT JOIN history.holdings USING (account), CAST(side = 'buy' AS integer) AS is_buy
             WHERE id > 2 * coalesce(last_trade, 0)) AS parts
       GROUP BY 1, 2;
+    ${copyReadGrants('holdings', 'positions')};
     DROP TABLE history.holdings;
     ALTER TABLE history.positions ADD PRIMARY KEY (account, symbol)`,
 
     // The archive gets a boundary. Format 1 has none, but its candles still count the archived trades.
     `CREATE TABLE history.archived (name text PRIMARY KEY, last bigint NOT NULL, before_ms bigint NOT NULL,
       last_order_id bigint NOT NULL);
+    ${copyReadGrants('state', 'archived')};
     INSERT INTO history.archived
       SELECT name, coalesce(first - 1, last), coalesce(first_ms, (SELECT max(start_ms + length_ms) FROM history.candles)),
         coalesce((SELECT min(order_id) - 1 FROM history.orders), last_command, 0)
@@ -90,7 +101,8 @@ CREATE TABLE history.archiving (name text PRIMARY KEY, first bigint NOT NULL, la
     `ALTER TABLE history.trades DROP CONSTRAINT trades_pkey, DROP CONSTRAINT trades_symbol_sequence_key;
     ALTER TABLE history.fills DROP CONSTRAINT fills_pkey, ADD command bigint NOT NULL DEFAULT 0;
     ALTER TABLE history.orders DROP CONSTRAINT orders_pkey, DROP CONSTRAINT orders_account_order_id_key,
-      ALTER binance DROP NOT NULL, ADD command bigint NOT NULL DEFAULT 0, ADD client_order_id text;
+      ALTER binance DROP NOT NULL, ADD command bigint NOT NULL DEFAULT 0, ADD client_order_id text,
+      REPLICA IDENTITY FULL;
     DROP INDEX history.orders_account_id_idx;
     UPDATE history.orders SET client_order_id = native::json->>'clientOrderId' WHERE native LIKE '%"clientOrderId"%';
     CREATE TABLE history.partitions (end_ms bigint PRIMARY KEY, start_ms bigint NOT NULL, suffix text NOT NULL);
@@ -100,6 +112,7 @@ CREATE TABLE history.archiving (name text PRIMARY KEY, first bigint NOT NULL, la
     ...['trades', 'fills', 'orders'].map(
       (table) => `ALTER TABLE history.${table} RENAME TO ${table}_first;
       CREATE TABLE history.${table} (LIKE history.${table}_first) PARTITION BY RANGE (time_ms);
+      ${copyReadGrants(`${table}_first`, table)};
       DO $$ BEGIN EXECUTE coalesce(
         (SELECT format('ALTER TABLE history.${table} ATTACH PARTITION history.${table}_first FOR VALUES FROM (0) TO (%s)', end_ms)
           FROM history.partitions),
@@ -118,13 +131,6 @@ CREATE TABLE history.archiving (name text PRIMARY KEY, first bigint NOT NULL, la
     CREATE INDEX ON history.orders (account, id) WHERE status <> 'open';
     CREATE INDEX ON history.orders (account, time_ms, id) WHERE status <> 'open';
     CREATE INDEX ON history.orders (account, client_order_id, id) WHERE status <> 'open' AND client_order_id IS NOT NULL`,
-
-    // A role that could read the tables can read the new ones.
-    `DO $$ DECLARE reader text; BEGIN
-      FOR reader IN SELECT DISTINCT grantee::regrole::text FROM pg_class, aclexplode(relacl)
-        WHERE oid = 'history.state'::regclass AND privilege_type = 'SELECT' AND grantee NOT IN (0, relowner)
-      LOOP EXECUTE 'GRANT SELECT ON history.trades, history.fills, history.orders, history.positions, history.archived TO ' || reader;
-      END LOOP; END $$`,
   ].join(';\n'),
   // Columns without a default change only the catalog, so no row is read or written.
   'ALTER TABLE history.fills ADD fee numeric, ADD fee_asset text',

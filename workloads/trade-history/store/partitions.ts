@@ -1,3 +1,4 @@
+import { escapeIdentifier } from 'pg';
 import type { Query } from './database.ts';
 
 const WEEK_MS = 7 * 86_400_000;
@@ -34,8 +35,24 @@ export async function addPartitions(query: Query, timesMs: Iterable<number>): Pr
     const suffix = new Date(week).toISOString().replace(/T.*/, '').replaceAll(/\D/g, '');
     for (const table of PARTITIONED) {
       await query(`CREATE TABLE history.${table}_${suffix} (LIKE history.${table});
+        ALTER TABLE history.${table}_${suffix} REPLICA IDENTITY FULL;
         ALTER TABLE history.${table} ATTACH PARTITION history.${table}_${suffix} FOR VALUES FROM (${week}) TO (${week + WEEK_MS})`);
     }
     await query('INSERT INTO history.partitions VALUES ($1, $2, $3)', week + WEEK_MS, week, suffix);
   }
+}
+
+/**
+ * Gives the partitioned tables and their partitions a replica identity, unless they have one. They have no primary key,
+ * and PostgreSQL refuses to update or delete the rows of a published table that has neither.
+ */
+export async function ensureReplicaIdentity(query: Query): Promise<void> {
+  const tables = await query<{ name: string }>(
+    `SELECT relname AS name
+     FROM unnest(ARRAY[${PARTITIONED.map((table) => `'history.${table}'`)}]::regclass[]) AS parent,
+       pg_partition_tree(parent) JOIN pg_class ON pg_class.oid = relid
+     WHERE relreplident = 'd' AND pg_has_role(relowner, 'USAGE')
+       AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = relid AND indisprimary)`,
+  );
+  for (const { name } of tables) await query(`ALTER TABLE history.${escapeIdentifier(name)} REPLICA IDENTITY FULL`);
 }

@@ -5,8 +5,9 @@ import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
 import { VirtualClock } from '@sluice/runtime/testing';
 import type { FastifyInstance, LightMyRequestResponse } from 'fastify';
 import { afterAll, beforeAll, onTestFinished } from 'vitest';
+import { run } from '../../../hack/local/cluster/command.ts';
 import { startPgBouncer } from '../../../hack/test/servers/pgbouncer.ts';
-import { startPostgres } from '../../../hack/test/servers/postgres.ts';
+import { postgresProgram, startPostgres } from '../../../hack/test/servers/postgres.ts';
 import { startRedis } from '../../../hack/test/servers/redis.ts';
 import type { BrokerServer } from '../../../hack/test/servers/server.ts';
 import { auth, bearer } from '../../order-book/api/rest/testing/tokens.ts';
@@ -98,11 +99,19 @@ export class HistoryRig {
   }
 }
 
-/** Starts Redis, and PostgreSQL behind PgBouncer, for a test file. Returns a function that creates an empty history. */
+/**
+ * Starts Redis, and PostgreSQL behind PgBouncer, for a test file. Returns a function that creates an empty history. The
+ * database publishes all its tables for logical replication, so every table that a test changes needs a replica identity.
+ */
 export function useHistories(): () => Promise<HistoryRig> {
   const servers: BrokerServer[] = [];
   beforeAll(async () => {
     const postgres = await startPostgres();
+    await run(postgresProgram('psql'), [
+      '-c',
+      'CREATE PUBLICATION everything FOR ALL TABLES',
+      `${postgres.url}/postgres?user=sluice`,
+    ]);
     servers.push(await startRedis(), await startPgBouncer(postgres), postgres);
   }, 600_000);
   afterAll(async () => {
