@@ -7,6 +7,7 @@ export {
 } from './auth/auth.ts';
 export { type AuthConfig, parseAuthConfig } from './auth/auth-config.ts';
 export { CodedError, type CodedErrorOptions, defineErrors, type ErrorDefinition } from './coded-error.ts';
+export { createdDirectories } from './created-directories.ts';
 export { awaitEndpointRemoval } from './endpoint-removal.ts';
 export { serviceErrors } from './errors.ts';
 export { startFaultReporter } from './fault-reporter.ts';

@@ -1,6 +1,6 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { CodedError } from '@sluice/kit';
+import { CodedError, createdDirectories } from '@sluice/kit';
 import { errors } from '../errors.ts';
 import { lockDirectory } from './journal/directory-lock.ts';
 import type { Disk } from './journal/disk.ts';
@@ -14,11 +14,12 @@ export interface DataDirectory {
 }
 
 /**
- * Locks a directory, creating it if it is missing and its parent exists. Rejects with SLUICE_DIRECTORY_UNUSABLE or
+ * Locks a directory, creating it and its parents if they are missing. Rejects with SLUICE_DIRECTORY_UNUSABLE or
  * SLUICE_DIRECTORY_IN_USE.
  */
 export async function takeDirectory(path: string, disk: Disk): Promise<DataDirectory> {
-  const isNew = await makeDirectory(path);
+  const created = await makeDirectories(path);
+  const isNew = created.length > 0;
   let release = (): void => undefined;
   const abandon = async (): Promise<void> => {
     release();
@@ -26,8 +27,8 @@ export async function takeDirectory(path: string, disk: Disk): Promise<DataDirec
   };
   try {
     release = lockDirectory(path);
-    // Sync the parent so that the directory itself survives a power failure, not only its contents.
-    if (isNew) await disk.syncDirectory(dirname(path));
+    // Sync the parents so that the directory itself survives a power failure, not only its contents.
+    for (const directory of created) await disk.syncDirectory(dirname(directory));
   } catch (error) {
     await abandon();
     throw error;
@@ -35,19 +36,14 @@ export async function takeDirectory(path: string, disk: Disk): Promise<DataDirec
   return { path, release, abandon };
 }
 
-/**
- * Resolves to whether the directory was created. Parents are not created, so that a mistyped path does not create a
- * directory tree.
- */
-async function makeDirectory(directory: string): Promise<boolean> {
+/** Resolves to the directories that were created. */
+async function makeDirectories(directory: string): Promise<string[]> {
   try {
-    await mkdir(directory);
-    return true;
+    return createdDirectories(directory, await mkdir(directory, { recursive: true }));
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    if (code === 'EEXIST') return false;
-    const why = code === 'ENOENT' ? 'its parent does not exist' : code;
-    const message = `Cannot create the data directory ${directory} (${why}). Choose a --data directory whose parent exists and is writable.`;
+    if (code === 'EEXIST') return [];
+    const message = `Cannot create the data directory ${directory} (${code}). Choose a writable location for --data.`;
     throw new CodedError(errors.directoryUnusable, message, { cause: error });
   }
 }

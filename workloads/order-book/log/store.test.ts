@@ -176,12 +176,20 @@ it('only one process can lock the directory, and a rejected start leaves it unch
   await (await open()).close();
 });
 
+it('missing parents of the directory are created and synced', async () => {
+  const memory = new MemoryDisk();
+  const synced = vi.spyOn(memory, 'syncDirectory');
+  await (await open({ directory: join(folder, 'a/b/c'), disk: memory })).close();
+  expect(readdirSync(join(folder, 'a/b'))).toEqual(['c']);
+  expect(synced.mock.calls.flat()).toEqual(expect.arrayContaining([folder, join(folder, 'a'), join(folder, 'a/b')]));
+});
+
 it('a directory that cannot be created or used is reported, and nothing is left behind', async () => {
-  await expect(open({ directory: join(folder, 'no', 'such') })).rejects.toMatchObject({
-    code: 'SLUICE_DIRECTORY_UNUSABLE',
-    message: expect.stringContaining('its parent does not exist'),
-  });
   writeFileSync(join(folder, 'file'), '');
+  await expect(open({ directory: join(folder, 'file', 'data') })).rejects.toMatchObject({
+    code: 'SLUICE_DIRECTORY_UNUSABLE',
+    message: expect.stringContaining('ENOTDIR'),
+  });
   await expect(open({ directory: join(folder, 'file') })).rejects.toMatchObject({ code: 'SLUICE_DIRECTORY_UNUSABLE' });
   const full = new MemoryDisk();
   full.fault = ({ kind }) => (kind === 'write' ? { error: diskError('ENOSPC') } : undefined);

@@ -86,7 +86,7 @@ export class Store implements BookStore {
   }
 
   /**
-   * Locks the directory, creating it if it is missing and its parent exists. Then loads the newest intact snapshot and
+   * Locks the directory, creating it and its parents if they are missing. Then loads the newest intact snapshot and
    * replays the journal after it. Rejects with the coded errors of the lock, journal and snapshots, in which case
    * nothing was modified except for an incomplete last frame.
    */

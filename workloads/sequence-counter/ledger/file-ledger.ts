@@ -11,10 +11,10 @@ import {
   statSync,
   unlinkSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { paddedValue } from '@sluice/contract';
-import { CodedError } from '@sluice/kit';
+import { CodedError, createdDirectories } from '@sluice/kit';
 import { type CounterConfig, emptyRecord, type LedgerRecord } from '../core/record.ts';
 import { parseValue } from '../core/value.ts';
 import { counterErrors } from '../errors.ts';
@@ -58,7 +58,7 @@ export function openFileLedger(
   counters: readonly CounterConfig[],
   initial: LedgerRecord = emptyRecord(counters, 0),
 ): Ledger {
-  mkdirSync(folder, { recursive: true });
+  for (const created of createdDirectories(folder, mkdirSync(folder, { recursive: true }))) sync(dirname(created));
   accessSync(folder, constants.R_OK | constants.W_OK | constants.X_OK);
   const path = join(folder, FILE_NAME);
   try {
