@@ -104,6 +104,12 @@ test.for([
   },
 );
 
+test('a file of a later version is refused, also by a follower that would replace it', async () => {
+  const file = { text: '{"formatVersion":3}', set: async () => undefined };
+  const { canceler } = member({ leads: false, leader: 'other' }, file);
+  await expect(canceler.recover()).rejects.toMatchObject({ code: 'SLUICE_LATER_VERSION' });
+});
+
 test('a member without a leader closes its streams instead of leaving them silent', async () => {
   const [clock, app] = [new VirtualClock(), fastify()];
   const peers = { keys: {}, member: () => ({ id: 'own', leads: false, leader: '', others: [] }) };

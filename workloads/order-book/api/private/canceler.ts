@@ -3,6 +3,7 @@ import type { Logger } from '@sluice/runtime/telemetry';
 import type { Exchange } from '../../exchange/exchange.ts';
 import type { MemberStatus } from '../../log/book-store.ts';
 import type { Sequencer } from '../../log/sequencer.ts';
+import { decodeArmedAccounts, encodeArmedAccounts } from './armed-file.ts';
 
 /** A follower may lag, so it takes this many ticks to decide which orders were open at the disconnect. */
 const SETTLE_TICKS = 2;
@@ -41,12 +42,16 @@ export class Canceler {
     this.options = options;
   }
 
-  /** Cancels what the previous process left, unless another member is the leader. The file may then be outdated. */
+  /**
+   * Cancels what the previous process left, unless another member is the leader. The file may then be outdated. Rejects
+   * with SLUICE_LATER_VERSION.
+   */
   async recover(): Promise<void> {
     const { armedFile, member } = this.options;
+    const accounts = armedFile?.text === undefined ? [] : decodeArmedAccounts(armedFile.text);
     const status = member?.();
     if (status !== undefined && status.leader !== '' && status.leader !== status.id) return;
-    for (const account of JSON.parse(armedFile?.text ?? '[]') as string[]) this.addDue(account);
+    for (const account of accounts) this.addDue(account);
     await this.cancelDue();
   }
 
@@ -117,7 +122,7 @@ export class Canceler {
     const { armedFile } = this.options;
     const write = (): Promise<void> | undefined => {
       const accounts = [...this.armed, ...this.due.keys()].sort();
-      return armedFile?.set(accounts.length === 0 ? undefined : JSON.stringify(accounts));
+      return armedFile?.set(accounts.length === 0 ? undefined : encodeArmedAccounts(accounts));
     };
     this.saved = this.saved.then(write, write);
     return this.saved;
