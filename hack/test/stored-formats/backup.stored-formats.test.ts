@@ -14,6 +14,7 @@ import { Store } from '../../../workloads/order-book/log/store.ts';
 import { fixturesOf } from './catalog.ts';
 import { readFixture } from './fixture-file.ts';
 import { expectBook, expectToContinue, lastSequence } from './testing/expected-book.ts';
+import { expectFundedBook } from './testing/expected-funded-book.ts';
 import { temporaryDirectory } from './testing/temporary-directory.ts';
 import { archiveKeys, keyringOf } from './writers/backup.ts';
 import { inputsThrough, orderAfterSnapshot, START_MS } from './writers/book-commands.ts';
@@ -88,5 +89,16 @@ describe.for(archives)('$name, $folder', ({ name, stage, folder, key }) => {
     expect(digest((await restore(archive, { toSequence: 13 })).exchange)).toBe(book.digests.get(13));
     keys = rotated;
     expect(digest((await restore(archive)).exchange)).toBe(digest(book.exchange));
+  });
+});
+
+describe.for(fixturesOf('funded-backup'))('$name', ({ name }) => {
+  test.for(Object.entries(archiveKeys))('%s recovers with its balances, fees and keys', async ([folder, key]) => {
+    const target = new FolderTarget(await temporaryDirectory(readFixture(name).files));
+    const directory = join(await temporaryDirectory(), 'data');
+    await recover(new Archive({ target, folder, keys: async () => keyringOf(key) }), directory, {});
+    const store = await Store.start({ directory, log, disk, segmentBytes: 65_536 });
+    await store.close();
+    expectFundedBook(store.exchange);
   });
 });

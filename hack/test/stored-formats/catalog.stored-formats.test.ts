@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { VERSION } from '@sluice/api';
 import { expect, test } from 'vitest';
+import { FORMAT as ARMED_FORMAT } from '../../../workloads/order-book/api/private/armed-file.ts';
 import { RECOVERY_FORMAT } from '../../../workloads/order-book/backup/recover.ts';
 import { FORMAT as BACKUP_FORMAT } from '../../../workloads/order-book/backup/seal.ts';
 import { FORMAT as JOURNAL_FORMAT } from '../../../workloads/order-book/log/journal/segment.ts';
@@ -12,8 +13,9 @@ import { FORMAT as OUTBOX_FORMAT } from '../../../workloads/order-book/publishin
 import { CLOSED_FORMAT, FORMAT_VERSION } from '../../../workloads/sequence-counter/core/record.ts';
 import { NUMBERS_TABLE_FORMAT } from '../../../workloads/sequence-counter/ledger/numbers-table.ts';
 import { STATE_FORMAT } from '../../../workloads/sequence-counter/standalone/state-directory.ts';
+import { FORMAT as PARQUET_FORMAT } from '../../../workloads/trade-history/archive/parquet.ts';
 import { FORMAT as HISTORY_FORMAT } from '../../../workloads/trade-history/store/schema.ts';
-import { catalog, type Format, nameOf } from './catalog.ts';
+import { catalog, type Format, fixturesOf, nameOf } from './catalog.ts';
 import { FIXTURE_DIRECTORY, readFixture } from './fixture-file.ts';
 import { workingTree } from './source-tree.ts';
 import { temporaryDirectory } from './testing/temporary-directory.ts';
@@ -27,6 +29,7 @@ const releasedVersions: Record<Format, readonly (number | string)[]> = {
   snapshot: upTo(SNAPSHOT_FORMAT),
   outbox: upTo(OUTBOX_FORMAT),
   eventOutbox: upTo(EVENT_FORMAT),
+  armedAccounts: upTo(ARMED_FORMAT),
   raftVolume: upTo(Number(/volumeFormat\s*=\s*(\d+)/.exec(identitySource)?.[1])),
   backup: upTo(BACKUP_FORMAT),
   recoveryRecord: upTo(RECOVERY_FORMAT),
@@ -34,6 +37,7 @@ const releasedVersions: Record<Format, readonly (number | string)[]> = {
   counterState: upTo(STATE_FORMAT),
   gaplessTable: upTo(NUMBERS_TABLE_FORMAT),
   tradeHistory: upTo(HISTORY_FORMAT),
+  parquetArchive: upTo(PARQUET_FORMAT),
   customResource: ['v1alpha1', VERSION],
 };
 
@@ -46,6 +50,7 @@ const storedVersions: Record<Format, (path: string, bytes: Buffer) => (number | 
   snapshot: (path, bytes) => (path.startsWith('snapshot-') ? [bytes.readUInt8(16)] : []),
   outbox: (path, bytes) => (path.startsWith('trades-') ? [bytes.readUInt32LE(4)] : []),
   eventOutbox: (path, bytes) => (path.startsWith('events-') ? [bytes.readUInt32LE(4)] : []),
+  armedAccounts: (_, bytes) => [JSON.parse(bytes.toString()).formatVersion ?? 1],
   raftVolume: (path, bytes) => (path === 'member.json' ? [JSON.parse(bytes.toString()).format] : []),
   backup: (_, bytes) => [bytes.readUInt8(4)],
   recoveryRecord: (path, bytes) => (path.endsWith('.recovery.json') ? numbersIn(bytes, /"formatVersion":(\d+)/g) : []),
@@ -60,6 +65,8 @@ const storedVersions: Record<Format, (path: string, bytes: Buffer) => (number | 
     numbersIn(bytes, /format-version=(\d+)/g)[0] ?? (bytes.includes('part integer') ? 2 : 1),
   ],
   tradeHistory: (_, bytes) => numbersIn(bytes, /\.state VALUES \((\d+)/g),
+  // In the footer, a field header and a length separate a key from its value.
+  parquetArchive: (_, bytes) => numbersIn(bytes, /sluice\.format..(\d+)/gs),
   customResource: (_, bytes) => [JSON.parse(bytes.toString()).apiVersion.split('/')[1]],
 };
 
@@ -69,6 +76,13 @@ test.for(Object.keys(releasedVersions) as Format[])('every version of format %s 
     new Set(releasedVersions[format]),
   );
 });
+
+test.for(['funded-backup', 'funded-raft-volume'] as const)(
+  'a %s fixture has the current snapshot version',
+  (writer) => {
+    expect(fixturesOf(writer).map(({ snapshot }) => snapshot)).toContain(SNAPSHOT_FORMAT);
+  },
+);
 
 test('the catalog lists exactly the fixture files', () => {
   expect(readdirSync(FIXTURE_DIRECTORY).sort()).toEqual(catalog.map((fixture) => `${nameOf(fixture)}.json`).sort());

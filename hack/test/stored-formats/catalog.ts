@@ -7,6 +7,7 @@ export type Format =
   | 'snapshot'
   | 'outbox'
   | 'eventOutbox'
+  | 'armedAccounts'
   | 'raftVolume'
   | 'backup'
   | 'recoveryRecord'
@@ -14,6 +15,7 @@ export type Format =
   | 'counterState'
   | 'gaplessTable'
   | 'tradeHistory'
+  | 'parquetArchive'
   | 'customResource';
 
 /** How a fixture is produced: the writer script, named after its file in `writers/`, and its parameters. */
@@ -24,6 +26,11 @@ type Recipe =
   | { readonly writer: 'recovery-record' }
   | { readonly writer: 'restored-in-place' }
   | { readonly writer: 'funded-book' }
+  // `snapshot` is the version of the snapshot within the backup or the volume.
+  | { readonly writer: 'funded-backup'; readonly snapshot: number }
+  | { readonly writer: 'funded-raft-volume'; readonly snapshot: number }
+  | { readonly writer: 'armed-accounts' }
+  | { readonly writer: 'parquet-archive' }
   | { readonly writer: 'sqlite-ledger' }
   | { readonly writer: 'stopped-ledger' }
   | { readonly writer: 'lease-ledger' }
@@ -72,6 +79,10 @@ export const catalog: readonly Fixture[] = [
   { writer: 'recovery-record', commit: 'ded9ca9', versions: { recoveryRecord: [1] } },
   { writer: 'restored-in-place', commit: '46b5199', versions: { snapshot: [6] } },
   { writer: 'funded-book', commit: 'd65ff7a', versions: { journal: [2], snapshot: [7], eventOutbox: [1] } },
+  { writer: 'funded-backup', commit: 'a20634b', snapshot: 7, versions: { backup: [2] } },
+  { writer: 'funded-raft-volume', commit: 'a20634b', snapshot: 7, versions: { raftVolume: [1] } },
+  { writer: 'armed-accounts', commit: 'a20634b', versions: { armedAccounts: [1] } },
+  { writer: 'armed-accounts', commit: 'fcbe5f2', versions: { armedAccounts: [2] } },
   { writer: 'sqlite-ledger', commit: '3461371', versions: { ledgerRecord: [1] } },
   { writer: 'sqlite-ledger', commit: '1c1d614', versions: { ledgerRecord: [1] } },
   // A SQLite ledger cannot migrate to another store, so it gets a closed record (format version 2) only when its
@@ -90,6 +101,8 @@ export const catalog: readonly Fixture[] = [
   { writer: 'archived-history', commit: 'b3a4cdb', versions: { tradeHistory: [1] } },
   { writer: 'archived-history', commit: '1913f9f', versions: { tradeHistory: [2] } },
   { writer: 'history-fees', commit: '30f7330', versions: { tradeHistory: [3] } },
+  { writer: 'parquet-archive', commit: 'b3a4cdb', versions: { parquetArchive: [1] } },
+  { writer: 'parquet-archive', commit: 'a20634b', versions: { parquetArchive: [2] } },
   { writer: 'event-outbox', commit: '1913f9f', versions: { eventOutbox: [1] } },
   // The first commit with generated CRDs. Their schemas are unchanged since fee58b0.
   { writer: 'custom-resources', commit: '8a0b95e', versions: { customResource: ['v1alpha1'] } },

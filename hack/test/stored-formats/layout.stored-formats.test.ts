@@ -7,6 +7,7 @@ import { fixturesOf } from './catalog.ts';
 import { type Files, fileMatching, readFixture } from './fixture-file.ts';
 import { workingTree } from './source-tree.ts';
 import { temporaryDirectory } from './testing/temporary-directory.ts';
+import { writeArmedAccounts } from './writers/armed-accounts.ts';
 import { archiveKeys, keyringOf, writeBackup } from './writers/backup.ts';
 import { inputsThrough } from './writers/book-commands.ts';
 import { writeDataDirectory } from './writers/data-directory.ts';
@@ -89,4 +90,9 @@ test('the layout of a ledger in a Lease is unchanged', async () => {
   const leaseIn = (files: Files): unknown => JSON.parse(fileMatching(files, /^lease\.json$/).toString());
   const { files } = readFixture(newest(fixturesOf('lease-ledger')).name);
   expect(leaseIn(await writeLeaseLedger(workingTree)), ADVICE).toEqual(leaseIn(files));
+});
+
+test('the layout of cancel-on-disconnect.json is unchanged', async () => {
+  const written = await writeArmedAccounts(workingTree, await temporaryDirectory());
+  expect(written, ADVICE).toEqual(readFixture(newest(fixturesOf('armed-accounts')).name).files);
 });

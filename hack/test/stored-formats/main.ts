@@ -8,15 +8,19 @@ import { externalStores } from './external-stores.ts';
 import { FIXTURE_DIRECTORY, type Files, writeFixture } from './fixture-file.ts';
 import { type SourceTree, withCommit, workingTree } from './source-tree.ts';
 import { writeArchivedHistory } from './writers/archived-history.ts';
+import { writeArmedAccounts } from './writers/armed-accounts.ts';
 import { writeBackup } from './writers/backup.ts';
 import { writeCustomResources } from './writers/custom-resources.ts';
 import { writeDataDirectory } from './writers/data-directory.ts';
 import { writeEventOutbox } from './writers/event-outbox.ts';
 import { writeExternalLedger } from './writers/external-ledger.ts';
+import { writeFundedBackup } from './writers/funded-backup.ts';
 import { writeFundedBook } from './writers/funded-book.ts';
+import { writeFundedRaftVolume } from './writers/funded-raft-volume.ts';
 import { writeGaplessTable } from './writers/gapless-table.ts';
 import { writeHistoryFees } from './writers/history-fees.ts';
 import { writeLeaseLedger } from './writers/lease-ledger.ts';
+import { writeParquetArchive } from './writers/parquet-archive.ts';
 import { writeRaftVolume } from './writers/raft-volume.ts';
 import { writeRecoveryRecord } from './writers/recovery-record.ts';
 import { writeRestoredInPlace } from './writers/restored-in-place.ts';
@@ -40,6 +44,14 @@ async function write(fixture: Fixture, tree: SourceTree, directory: string): Pro
       return writeRestoredInPlace(tree, directory);
     case 'funded-book':
       return writeFundedBook(tree, directory);
+    case 'funded-backup':
+      return writeFundedBackup(tree, directory);
+    case 'funded-raft-volume':
+      return writeFundedRaftVolume(tree, directory);
+    case 'armed-accounts':
+      return writeArmedAccounts(tree, directory);
+    case 'parquet-archive':
+      return writeParquetArchive(tree, directory);
     case 'sqlite-ledger':
       return writeSqliteLedger(tree, directory);
     case 'stopped-ledger':

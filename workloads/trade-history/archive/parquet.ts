@@ -2,7 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { parquetReadObjects } from 'hyparquet';
 import { type ColumnSource, parquetWriteBuffer } from 'hyparquet-writer';
 
-const FORMAT = 2;
+/** The version of the files' columns. A change to them needs a new version and a fixture. */
+export const FORMAT = 2;
 /** The string columns that can be null. */
 const OPTIONAL_COLUMNS = ['fee', 'fee_asset'];
 
@@ -22,9 +23,13 @@ export function encodeParquet(rows: readonly Row[]): Uint8Array {
   return new Uint8Array(parquetWriteBuffer({ columnData, kvMetadata: [{ key: 'sluice.format', value: `${FORMAT}` }] }));
 }
 
+export function decodeParquet(file: Uint8Array): Promise<Record<string, unknown>[]> {
+  return parquetReadObjects({ file: new Uint8Array(file).buffer });
+}
+
 /** Reports whether `file` is readable and holds exactly `rows`. */
 export async function holdsRows(file: Uint8Array, rows: readonly Row[]): Promise<boolean> {
-  const decoded = await parquetReadObjects({ file: new Uint8Array(file).buffer }).catch(() => []);
+  const decoded = await decodeParquet(file).catch(() => []);
   const entriesOf = (row: Row): unknown[] => Object.entries(row).map(([name, value]) => [name, storedValue(value)]);
   return (
     decoded.length === rows.length &&

@@ -24,7 +24,12 @@ export function keyringOf(secret: Uint8Array | undefined): Keyring {
  * Writes a plain and an encrypted backup archive. Each has log objects and two snapshots: one after the first group of
  * input commands, and one after the last.
  */
-export async function writeBackup(tree: SourceTree, directory: string, stage: Stage): Promise<Files> {
+export async function writeBackup(
+  tree: SourceTree,
+  directory: string,
+  stage: Stage,
+  more: readonly Input[] = [],
+): Promise<Files> {
   const { systemClock } = await tree.load<typeof Clocks>('operator/runtime/clock.ts');
   const { createLogger } = await tree.load<typeof Telemetry>('operator/runtime/telemetry/index.ts');
   const { Archive } = await tree.load<typeof Archives>(`${BACKUP}/archive.ts`);
@@ -53,7 +58,7 @@ export async function writeBackup(tree: SourceTree, directory: string, stage: St
     };
     await append(firstStage);
     await archiver.backUp();
-    await append(inputsThrough(stage).slice(firstStage.length));
+    await append([...inputsThrough(stage).slice(firstStage.length), ...more]);
     nowMs = START_MS + 99;
     await archiver.backUp();
     await append([orderAfterSnapshot]);

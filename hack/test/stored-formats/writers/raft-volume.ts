@@ -22,7 +22,12 @@ const BOOK = 'workloads/order-book';
 export const member = { book: 'fixture', name: 'book-0', flags: ['--segment-mib', '1'] } as const;
 
 /** Writes the volume of the Raft sidecar of a one-member cluster: all entries, one snapshot, and an entry after it. */
-export async function writeRaftVolume(tree: SourceTree, directory: string, stage: Stage): Promise<Files> {
+export async function writeRaftVolume(
+  tree: SourceTree,
+  directory: string,
+  stage: Stage,
+  more: readonly Input[] = [],
+): Promise<Files> {
   const { systemClock: clock } = await tree.load<typeof Clocks>('operator/runtime/clock.ts');
   const { createLogger } = await tree.load<typeof Telemetry>('operator/runtime/telemetry/index.ts');
   const { Exchange } = await tree.load<typeof Exchanges>(`${BOOK}/exchange/exchange.ts`);
@@ -47,7 +52,7 @@ export async function writeRaftVolume(tree: SourceTree, directory: string, stage
     await until('the sidecar responds', () => log.ask({ do: 'status' }).catch(ignore) as Promise<object | undefined>);
     await log.ask({ do: 'bootstrap' });
     await until('the member leads', () => log.isLeading);
-    for (const input of inputsThrough(stage)) await commit(input);
+    for (const input of [...inputsThrough(stage), ...more]) await commit(input);
     await log.ask({ do: 'snapshot' });
     await commit(orderAfterSnapshot);
     await sidecar.kill();

@@ -1,0 +1,38 @@
+import { expect } from 'vitest';
+import { balanceView } from '../../../../workloads/order-book/api/rest/views.ts';
+import type { Exchange } from '../../../../workloads/order-book/exchange/exchange.ts';
+import { START_MS } from '../writers/book-commands.ts';
+import { fundedInputs } from '../writers/funded-book.ts';
+
+/** Checks the balances, fees and keys after `fundedInputs` and the order after the snapshot. It repeats the transfers. */
+export function expectFundedBook(exchange: Exchange): void {
+  const balancesOf = (account: string) =>
+    exchange.ledger.balancesOf(account).map((balance) => Object.values(balanceView(balance)).join(' '));
+  // Alice bought 3 lots at 110 as the taker and 1 at 101 as the maker. She holds 3 × 101, and 2 × 132 for the pair.
+  expect(balancesOf('alice')).toEqual(['BTC 0.00039930 0.00000000', 'EUR 4503599.626372496 0.000567000']);
+  expect(balancesOf('frank')).toEqual(['BTC 0.00090000 0.00070000', 'EUR 0.000430950 0.000000000']);
+  expect(balancesOf('venue')).toEqual(['BTC 0.00000070 0.00000000', 'EUR 0.000000050 0.000000000']);
+  const fees = exchange.markets
+    .get('BTC-EUR')
+    ?.latestTrades(3)
+    .map(({ makerFee, takerFee }) => [makerFee, takerFee]);
+  expect(fees).toEqual([
+    [10, 50],
+    [0, 60],
+    [undefined, undefined],
+  ]);
+  expect(exchange.orders.get(3)?.status).toBe('cancelled');
+  expect(exchange.orders.get(22)).toMatchObject({ quoteQuantity: 400, quantity: 3, status: 'filled' });
+  expect([...exchange.keys.byId.values()]).toEqual([
+    {
+      id: 'kept',
+      account: 'alice',
+      publicKey: 'A'.repeat(43),
+      readOnly: true,
+      description: 'Bot ü',
+      createdMs: START_MS + 50,
+    },
+  ]);
+  for (const transfer of fundedInputs.filter(({ kind }) => kind === 'transfer'))
+    expect(exchange.apply(transfer, 1)).toMatchObject({ transferred: { repeated: true } });
+}
