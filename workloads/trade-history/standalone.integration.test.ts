@@ -187,7 +187,7 @@ test('the book reports a history that is down, and keeps trading', async () => {
 });
 
 test('with authentication, a token reads its own fills and no others, also from the history itself', async () => {
-  const issuer = fastify().get('/keys', async () => auth.jwt.jwks);
+  const issuer = fastify().get('/keys', async () => ('jwks' in auth.jwt ? auth.jwt.jwks : {}));
   const keys = `${await issuer.listen({ host: '127.0.0.1', port: 0 })}/keys`;
   cleanUp.defer(() => issuer.close());
   env = { ...env, ISSUER: auth.jwt.issuer, AUDIENCE: auth.jwt.audience, SLUICE_AUTH_JWKS_URL: keys };

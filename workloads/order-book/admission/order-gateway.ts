@@ -50,6 +50,8 @@ export interface OrderGateway {
   placeOco(account: string, body: OcoBody): Promise<{ readonly stop: Accepted; readonly limit: Accepted }>;
   replace(account: string, orderId: number, body: ReplaceBody): Promise<Accepted>;
   cancel(account: string, orderId: number): Promise<Accepted>;
+  /** Like `cancel`, but an open order is canceled without counting toward the account's rate limit. */
+  cancelDespiteRateLimit(account: string, orderId: number): Promise<Accepted>;
 }
 
 export function createOrderGateway(admission: Admission): OrderGateway {
@@ -112,6 +114,10 @@ export function createOrderGateway(admission: Admission): OrderGateway {
       return single(await submit(command, releases));
     },
     cancel: async (account, orderId) => single(await submit({ kind: 'cancel', timeMs: clock.now(), account, orderId })),
+    cancelDespiteRateLimit: async (account, orderId) => {
+      const isExempt = ownOrder(exchange, account, orderId).status === 'open';
+      return single(await submit({ kind: 'cancel', timeMs: clock.now(), account, orderId }, undefined, isExempt));
+    },
   };
 }
 
@@ -126,7 +132,9 @@ type AppliedOutcome = Exclude<Outcome, { kind: 'rejected' }>;
  * Returns a function that submits a command to the sequencer, unless trading commands are suspended or the account is
  * rate limited, and records the outcome in the metrics.
  */
-function submitter(admission: Admission): (command: OrderCommand, releases?: Releases) => Promise<AppliedOutcome> {
+function submitter(
+  admission: Admission,
+): (command: OrderCommand, releases?: Releases, isExempt?: boolean) => Promise<AppliedOutcome> {
   const { clock, sequencer, rateLimit, rejection, metrics } = admission.options;
   const observe = observeWith(metrics.acknowledgeSeconds, {});
   const countersOf = (kind: OrderCommand['kind']): Record<Result, () => void> => ({
@@ -140,10 +148,10 @@ function submitter(admission: Admission): (command: OrderCommand, releases?: Rel
     replace: countersOf('replace'),
     cancel: countersOf('cancel'),
   };
-  const submit = async (command: OrderCommand): Promise<AppliedOutcome> => {
+  const submit = async (command: OrderCommand, isExempt = false): Promise<AppliedOutcome> => {
     const suspension = command.kind === 'cancel' ? undefined : rejection();
     if (suspension !== undefined) throw suspension;
-    if (admission.limitRate(command.account, 1) === 0) {
+    if (!isExempt && admission.limitRate(command.account, 1) === 0) {
       const message = `The account exceeded its rate limit of ${rateLimit.perSecondOf(command.account)} commands per second. Retry the command later.`;
       throw new CodedError(errors.rateLimited, message);
     }
@@ -154,9 +162,9 @@ function submitter(admission: Admission): (command: OrderCommand, releases?: Rel
     if (outcome.kind === 'rejected') throw rejectionError(outcome);
     return outcome;
   };
-  return (command, releases) => {
-    if (releases === undefined || releases.length === 0) return submit(command);
-    return submit(command).finally(() => {
+  return (command, releases, isExempt) => {
+    if (releases === undefined || releases.length === 0) return submit(command, isExempt);
+    return submit(command, isExempt).finally(() => {
       for (const release of releases) release();
     });
   };

@@ -6,6 +6,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { accountOfCaller } from '../admission/account.ts';
 import { errors } from '../errors.ts';
 import type { Exchange } from '../exchange/exchange.ts';
+import type { Market } from '../exchange/market.ts';
 import { MIN_SEQUENCE_HEADER } from './fresh-reads.ts';
 import type { HistoryTokens } from './keys/history-tokens.ts';
 import { storedIdOf } from './keys/key-verifier.ts';
@@ -22,6 +23,8 @@ export interface Forwarding {
   /** The path and query to request. Defaults to those of the client's request. */
   readonly path?: string;
   readonly headers?: IncomingHttpHeaders;
+  /** The markets that the response is about. See `SYMBOLS_HEADER`. */
+  readonly markets?: readonly Market[];
   /** Rewrites the JSON of a successful response. */
   readonly edit?: (body: string) => string;
 }
@@ -34,6 +37,14 @@ interface HistoryResponse {
 
 /** Names the authenticated caller, percent-encoded, to a history without authentication. */
 export const SUBJECT_HEADER = 'sluice-subject';
+
+/**
+ * Lists symbols with the sequence numbers of their last trades, in the form of a query string. The trade stream shows
+ * neither a symbol without trades, nor that a market is quiet.
+ */
+export const SYMBOLS_HEADER = 'sluice-symbols';
+/** The history accepts 16 KiB of headers, which include a token. */
+const MAX_SYMBOLS_LENGTH = 8_000;
 
 /** It exceeds the history's limits for waiting for a sequence number and for a query. */
 const TIMEOUT_MS = 20_000;
@@ -124,7 +135,7 @@ export class HistoryProxy {
 
   private get(request: FastifyRequest, forwarding: Forwarding): Promise<IncomingMessage> {
     const given = Object.entries(request.headers).filter(([name]) => REQUEST_HEADERS.includes(name));
-    const own = { ...forwarding.headers, 'x-forwarded-for': request.ip };
+    const own = { ...forwarding.headers, ...symbolsHeader(forwarding), 'x-forwarded-for': request.ip };
     const url = forwarding.path ?? request.url;
     const path = request.apiKey !== undefined && isBinanceRoute(request) ? unsignedUrl(url) : url;
     const options = { agent: this.agent, path, headers: { ...Object.fromEntries(given), ...own } };
@@ -138,4 +149,11 @@ export class HistoryProxy {
       sent.end();
     });
   }
+}
+
+function symbolsHeader({ markets = [] }: Forwarding): IncomingHttpHeaders {
+  const text = markets
+    .map(({ config, tradeSequence }) => `${encodeURIComponent(config.name)}=${tradeSequence}`)
+    .join('&');
+  return text === '' || text.length > MAX_SYMBOLS_LENGTH ? {} : { [SYMBOLS_HEADER]: text };
 }

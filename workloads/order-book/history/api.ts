@@ -7,7 +7,7 @@ export { BinanceError, binanceRejection, sendBinanceError } from '../api/binance
 export { binanceName } from '../api/binance/symbols.ts';
 export { checkRequests } from '../api/binance/unsupported.ts';
 export { minSequenceOf, SEQUENCE_HEADER } from '../api/fresh-reads.ts';
-export { SUBJECT_HEADER } from '../api/history-proxy.ts';
+export { SUBJECT_HEADER, SYMBOLS_HEADER } from '../api/history-proxy.ts';
 export { BOOK_TOKEN, JWKS_PATH } from '../api/keys/history-tokens.ts';
 export { isMarketData } from '../api/keys/market-routes.ts';
 export { accountOf } from '../api/rest/request.ts';

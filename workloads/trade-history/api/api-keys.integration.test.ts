@@ -27,7 +27,7 @@ beforeAll(async () => {
   const rig = new HistoryRig(database, 'redis://127.0.0.1:1', 'trade_history');
   await rig.database.create();
   await rig.book.snapshot();
-  await rig.book.append([...trade(), ...trade().map((order) => ({ ...order, account: `${order.account}|é@shop` }))]);
+  await rig.book.append([...trade(), ...trade({ buyer: 'alice|é@shop', seller: 'bob|é@shop' })]);
   await rig.ingest();
   await rig.close();
 }, 600_000);

@@ -5,6 +5,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { historyErrors } from '../errors.ts';
 import type { Database, Query } from '../store/database.ts';
 import { readStatus, type Status } from '../store/status.ts';
+import { bookSymbolsOf, hasLastTrades } from './book-symbols.ts';
 
 /** Account data comes only from account events. Market data can also come from the trade stream. */
 export type Scope = 'account' | 'market';
@@ -17,10 +18,12 @@ export interface Freshness {
 }
 
 /** The history at one point in time. It holds a connection until it is disposed of. */
-interface Snapshot extends AsyncDisposable {
+export interface Snapshot extends AsyncDisposable {
   readonly query: Query;
   readonly status: Status;
   readonly freshness: Freshness;
+  /** The symbols that the order book has confirmed, although the history may have none of their trades. */
+  readonly listed: readonly string[];
 }
 
 /** Waits for the request's sequence number, if it has one, and reports the snapshot's freshness in the response headers. */
@@ -61,6 +64,7 @@ export function createSnapshots(database: Database, clock: Clock): TakeSnapshot 
     sequence >= least && stops.length === 0 && clock.now() - asOfMs <= maxLagMs;
 
   return async (request, reply, scope) => {
+    const receivedMs = clock.now();
     const [least, deadline] = [minSequenceOf(request), clock.monotonic() + WAIT_MS];
     if (least !== undefined) {
       let seen = await readStatus(database.query);
@@ -69,14 +73,18 @@ export function createSnapshots(database: Database, clock: Clock): TakeSnapshot 
     }
     await using stack = new AsyncDisposableStack();
     const query = stack.use(await database.read());
-    const status = await readStatus(query);
+    const symbols = bookSymbolsOf(request);
+    let status = await readStatus(query);
+    const readsOnlyTrades = status.sequence === undefined;
+    if (readsOnlyTrades && status.stops.length === 0 && (await hasLastTrades(query, symbols)))
+      status = { ...status, tradesAsOfMs: Math.max(status.tradesAsOfMs, receivedMs) };
     const freshness = freshnessOf(status, scope, clock.now());
     const { asOf, complete, stopped } = freshness;
     reply.headers({ [SEQUENCE_HEADER]: asOf.sequence, 'sluice-as-of': asOf.time, 'sluice-complete': `${complete}` });
     if (stopped !== undefined) reply.header('sluice-stopped', stopped);
     if (scope === 'account' && status.sequence === undefined) throw new CodedError(historyErrors.noAccounts);
     if (least === undefined || hasReached(status, least))
-      return Object.assign(stack.move(), { query, status, freshness });
+      return Object.assign(stack.move(), { query, status, freshness, listed: [...symbols.keys()] });
     const message = `The request requires command ${least}, but the history ${stopped === undefined ? 'is' : `has stopped with ${stopped}`} at command ${asOf.sequence} as of ${asOf.time}.`;
     throw new CodedError(historyErrors.behind, message);
   };

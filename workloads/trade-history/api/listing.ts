@@ -17,17 +17,20 @@ export function storedRange<Table extends keyof Rows>({ archived, last }: Status
 
 /**
  * Reports the archive boundary in a header, and returns its time. Throws SLUICE_HISTORY_ARCHIVED if the request starts
- * or ends at one of `timesMs` before it.
+ * or ends before it. A start at the epoch requests the oldest retained row.
  */
 export function checkBoundary(
   reply: FastifyReply,
   boundary: Boundary | undefined,
-  ...timesMs: (number | undefined)[]
+  startMs?: number,
+  endMs?: number,
 ): string | undefined {
   if (boundary === undefined) return undefined;
   const time = new Date(boundary.before_ms).toISOString();
   reply.header('sluice-archived-before', time);
-  if (timesMs.some((timeMs) => timeMs !== undefined && timeMs < boundary.before_ms)) throw archivedError(boundary);
+  const startsEarlier = startMs !== undefined && startMs > 0 && startMs < boundary.before_ms;
+  const endsEarlier = endMs !== undefined && endMs < boundary.before_ms;
+  if (startsEarlier || endsEarlier) throw archivedError(boundary);
   return time;
 }
 

@@ -90,7 +90,7 @@ test('a request for an archived period names the boundary', async () => {
   }
   for (const query of [
     'myTrades?fromId=1',
-    'aggTrades?fromId=0',
+    'aggTrades?startTime=5',
     'historicalTrades?endTime=5',
     'allOrders?orderId=1',
   ]) {
@@ -99,6 +99,20 @@ test('a request for an archived period names the boundary', async () => {
   }
   const retained = await rig.request('/api/v3/myTrades?symbol=BTCEUR&fromId=2');
   expect([retained.json().length, retained.headers['sluice-archived-before']]).toEqual([1, archivedBefore]);
+});
+
+test('a request from ID 0 or time 0 starts at the oldest retained row, and names the boundary', async () => {
+  const rig = await newHistory();
+  await rig.book.append([...trade(), ...trade({ time: '2026-12-01T00:00:00Z' })]);
+  await rig.ingest();
+  await archive(rig, new MemoryTarget());
+  const starts = ['myTrades', 'historicalTrades', 'aggTrades'].map((route) => `${route}?fromId=0`);
+  for (const query of [...starts, 'allOrders?orderId=0', 'myTrades?startTime=0', 'allOrders?startTime=0']) {
+    const response = await rig.request(`/api/v3/${query}&symbol=BTCEUR`);
+    expect(response.json(), query).toHaveLength(1);
+    expect(response.headers['sluice-archived-before'], query).toBe('2026-01-05T10:00:00.001Z');
+  }
+  expect((await rig.get('fills?startTime=1970-01-01T00:00:00Z')).fills).toHaveLength(1);
 });
 
 test('a rewind into a partly archived day is refused, because its candles would lose the archived trades', async () => {

@@ -28,8 +28,15 @@ export async function claimSymbols(
   return new Set(known.filter(({ id }) => (id - 1) % shards === shard).map(({ name }) => name));
 }
 
-export async function listSymbols(query: Query): Promise<string[]> {
-  return (await query<{ name: string }>('SELECT name FROM history.symbols ORDER BY id')).map(({ name }) => name);
+interface SymbolSources {
+  readonly query: Query;
+  /** Symbols that exist even if they are not stored. */
+  readonly listed: readonly string[];
+}
+
+export async function listSymbols({ query, listed }: SymbolSources): Promise<string[]> {
+  const stored = await query<{ name: string }>('SELECT name FROM history.symbols ORDER BY id');
+  return [...new Set([...stored.map(({ name }) => name), ...listed])];
 }
 
 export interface StoredSymbol {
@@ -40,12 +47,14 @@ export interface StoredSymbol {
 
 /** If a delisted symbol has the same Binance name, the later one wins. Rejects with SLUICE_UNKNOWN_SYMBOL. */
 export async function findSymbol(
-  query: Query,
+  { query, listed }: SymbolSources,
   name: string,
   by: 'name' | 'binance_name' = 'name',
 ): Promise<StoredSymbol> {
   const statement = `SELECT name, archived_sequence FROM history.symbols WHERE ${by} = $1 ORDER BY id DESC LIMIT 1`;
   const [found] = name.includes('\0') ? [] : await query<StoredSymbol>(statement, name);
   if (found !== undefined) return found;
+  const untraded = listed.find((one) => (by === 'name' ? one : binanceName(one)) === name);
+  if (untraded !== undefined) return { name: untraded, archived_sequence: 0 };
   throw new CodedError(errors.unknownSymbol, `The trade history has no symbol ${JSON.stringify(name)}.`);
 }

@@ -1,9 +1,9 @@
 import { CodedError } from '@sluice/kit';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { errors } from '../../errors.ts';
-import { decimalText } from '../../exchange/decimal.ts';
 import { accountOf } from '../streams/account.ts';
 import { padAmount } from './amount.ts';
+import { commissionView, ratesView } from './commissions.ts';
 import type { BinanceOrdersOptions } from './orders.ts';
 import { about, flagOf, parametersOf, required, symbolOf } from './parameters.ts';
 import { binanceName } from './symbols.ts';
@@ -58,21 +58,6 @@ export function addBinanceAccount(app: FastifyInstance, { exchange, symbols, sec
     const { config, number } = symbolOf(symbols, required(parametersOf(request), 'symbol'));
     const { ledger } = exchange;
     if (!ledger.isOn) throw new CodedError(errors.balancesDisabled);
-    const none = ratesView({ maker: 0, taker: 0 });
-    return {
-      symbol: binanceName(config.name),
-      standardCommission: ratesView(ledger.fees.of(accountOfRequest(request), number)),
-      specialCommission: none,
-      taxCommission: none,
-      discount: { enabledForAccount: false, enabledForSymbol: false, discountAsset: '', discount: rateText(0) },
-    };
+    return { symbol: binanceName(config.name), ...commissionView(ledger.fees.of(accountOfRequest(request), number)) };
   });
-}
-
-function ratesView({ maker, taker }: { readonly maker: number; readonly taker: number }): object {
-  return { maker: rateText(maker), taker: rateText(taker), buyer: rateText(0), seller: rateText(0) };
-}
-
-function rateText(partsPerMillion: number): string {
-  return padAmount(decimalText(partsPerMillion, 6));
 }

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import { codedErrorOf } from '@sluice/kit';
-import type { FastifyInstance } from 'fastify';
+import { codedErrorOf, reportIgnored } from '@sluice/kit';
+import type { FastifyInstance, FastifyReply } from 'fastify';
+import type { OrderGateway } from '../../admission/order-gateway.ts';
 import { type PlaceBody, parseTerms } from '../../admission/order-request.ts';
 import { rejectionError } from '../../admission/rejections.ts';
 import { isNotLeader } from '../../errors.ts';
@@ -28,6 +29,7 @@ interface OperationResult {
 
 const NOT_ATTEMPTED: OperationResult = { result: 'NOT_ATTEMPTED', response: null };
 const OUTCOME_UNKNOWN = -1007;
+const RATE_LIMITED = -1015;
 const NOT_AMENDABLE =
   'A replacement with the same client order ID can change only the price and quantity of a resting order that is not in a list. Send a different newClientOrderId.';
 
@@ -38,14 +40,15 @@ const NOT_AMENDABLE =
  */
 export function addCancelReplace(app: FastifyInstance, options: BinanceOrdersOptions): void {
   const { gateway, exchange, symbols, secured } = options;
-  const names = ['cancelOrderId', 'cancelOrigClientOrderId'] as const;
+  const names = ['cancelOrderId', 'cancelOrigClientOrderId', 'orderRateLimitExceededMode'] as const;
   app.post(
     '/order/cancelReplace',
     about('cancel an order and place a new one', [...REQUIRED, 'cancelReplaceMode'], [...OPTIONAL, ...names]),
-    async (request) => {
+    async (request, reply) => {
       const parameters = parametersOf(request);
       const account = accountOf(request, secured, 'x-mbx-apikey');
       const mayFail = modeOf(parameters);
+      const alwaysCancels = isCancelOnly(parameters, reply);
       const body = placeBody(parameters, symbols);
       const detail = detailOf(parameters);
       gateway.check(account, body);
@@ -58,22 +61,39 @@ export function addCancelReplace(app: FastifyInstance, options: BinanceOrdersOpt
       const reused =
         body.clientOrderId === undefined ? undefined : exchange.orders.byClientId(account, body.clientOrderId);
       const old = reused && findIfAny(() => findOrder(exchange, symbols, account, target, -2011));
-      if (old?.status === 'open' && reused?.id === old.id) return amend(options, old, body, detail);
+      const cancelTarget = async (): Promise<object> => {
+        const { id } = findOrder(exchange, symbols, account, target, -2011);
+        const { order } = await (alwaysCancels
+          ? gateway.cancelDespiteRateLimit(account, id)
+          : gateway.cancel(account, id));
+        return cancelledView(exchange, order);
+      };
+      // Binance responds with 429 only in this combination of modes.
+      const failure = (cancel: OperationResult, placed: OperationResult): BinanceError =>
+        failed(cancel, placed, alwaysCancels && !mayFail && isRateLimited(placed) ? 429 : undefined);
+      if (old?.status === 'open' && reused?.id === old.id) {
+        const placed = await amend(gateway, old, body, detail);
+        if (placed.result === 'SUCCESS') {
+          const response = cancelledView(exchange, { ...old, status: 'cancelled' });
+          return combinedResponse({ result: 'SUCCESS', response }, placed);
+        }
+        throw failure(
+          alwaysCancels && isRateLimited(placed) ? await runFirstOperation(cancelTarget) : NOT_ATTEMPTED,
+          placed,
+        );
+      }
       // The order book would treat a new order that reuses a closed order's client order ID as a retry, which would
       // leave the client without an open order.
       if (old?.status === 'open' && reused?.status !== 'open')
         throw failed(NOT_ATTEMPTED, await runOperation(rejectDuplicate));
-      const cancel = await runFirstOperation(async () => {
-        const { id } = findOrder(exchange, symbols, account, target, -2011);
-        return cancelledView(exchange, (await gateway.cancel(account, id)).order);
-      });
+      const cancel = await runFirstOperation(cancelTarget);
       if (cancel.result === 'FAILURE' && !mayFail) throw failed(cancel, NOT_ATTEMPTED);
       const placed = await runOperation(async () => {
         if (old !== undefined && reused?.id === old.id) return rejectDuplicate();
         const { order, trades } = await gateway.place(account, body);
         return placedView(order, trades, detail);
       });
-      if (cancel.result === 'FAILURE' || placed.result === 'FAILURE') throw failed(cancel, placed);
+      if (cancel.result === 'FAILURE' || placed.result === 'FAILURE') throw failure(cancel, placed);
       return combinedResponse(cancel, placed);
     },
   );
@@ -83,14 +103,9 @@ export function addCancelReplace(app: FastifyInstance, options: BinanceOrdersOpt
  * Replaces an open order by one with the same client order ID. A client order ID names one order for as long as the book remembers it, so
  * the order is amended in one command and keeps its order ID. On failure it stays as it was.
  */
-async function amend(
-  { gateway, exchange }: BinanceOrdersOptions,
-  old: Order,
-  body: PlaceBody,
-  detail: string,
-): Promise<object> {
+function amend(gateway: OrderGateway, old: Order, body: PlaceBody, detail: string): Promise<OperationResult> {
   const { account, id, market, filled } = old;
-  const placed = await runFirstOperation(async () => {
+  return runFirstOperation(async () => {
     const terms = parseTerms(body, market, 0);
     if (!canAmend(old, terms)) throw new BinanceError(-2010, NOT_AMENDABLE);
     // The request specifies the open quantity, but the quantity of an amendment includes the filled part.
@@ -98,11 +113,6 @@ async function amend(
     const { order, trades } = await gateway.replace(account, id, change);
     return placedView(order, trades, detail);
   });
-  if (placed.result === 'FAILURE') throw failed(NOT_ATTEMPTED, placed);
-  return combinedResponse(
-    { result: 'SUCCESS', response: cancelledView(exchange, { ...old, status: 'cancelled' }) },
-    placed,
-  );
 }
 
 /**
@@ -143,6 +153,16 @@ function modeOf(parameters: Parameters): boolean {
   return mode === 'ALLOW_FAILURE';
 }
 
+/** Returns whether the order is canceled even above the rate limit. Released versions accept any value. */
+function isCancelOnly({ orderRateLimitExceededMode: mode }: Parameters, reply: FastifyReply): boolean {
+  if (mode && mode !== 'CANCEL_ONLY' && mode !== 'DO_NOTHING') reportIgnored(reply, 'orderRateLimitExceededMode');
+  return mode === 'CANCEL_ONLY';
+}
+
+function isRateLimited({ response }: OperationResult): boolean {
+  return response !== null && 'code' in response && response.code === RATE_LIMITED;
+}
+
 /** Like `runOperation`, but throws SLUICE_NOT_LEADER: the request has had no effect yet, so it can be forwarded. */
 function runFirstOperation(run: () => Promise<object>): Promise<OperationResult> {
   return runOperation(run, isNotLeader);
@@ -172,10 +192,10 @@ function combinedResponse(cancel: OperationResult, placed: OperationResult): obj
   };
 }
 
-function failed(cancel: OperationResult, placed: OperationResult): BinanceError {
+function failed(cancel: OperationResult, placed: OperationResult, status?: number): BinanceError {
   const data = combinedResponse(cancel, placed);
   if (cancel.result === 'SUCCESS' || placed.result === 'SUCCESS') {
-    return new BinanceError(-2021, 'Order cancel-replace partially failed.', { status: 409, data });
+    return new BinanceError(-2021, 'Order cancel-replace partially failed.', { status: status ?? 409, data });
   }
   return new BinanceError(-2022, 'Order cancel-replace failed.', { data });
 }

@@ -53,6 +53,11 @@ export abstract class CandleStream extends Stream {
     return this.feed?.load(request) ?? Promise.reject(needsHistoryError(this.market, `the stream ${this.name}`));
   }
 
+  /** Whether the started stream needs earlier trades, and the book has no history to load them from. */
+  get needsMissingHistory(): boolean {
+    return this.candles === undefined && !this.feeds.hasHistory;
+  }
+
   protected get candles(): RecentCandles | undefined {
     const candles = this.feed?.candles;
     return candles !== undefined && candles.completeFromMs <= this.firstMs ? candles : undefined;

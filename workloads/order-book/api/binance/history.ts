@@ -2,7 +2,7 @@ import type { FastifyInstance } from 'fastify';
 import type { Exchange } from '../../exchange/exchange.ts';
 import { MIN_SEQUENCE_HEADER } from '../fresh-reads.ts';
 import type { HistoryProxy } from '../history-proxy.ts';
-import { bookTickerView } from './market.ts';
+import { bookTickerView, requestedMarkets } from './market.ts';
 import { about, parametersOf } from './parameters.ts';
 import type { BinanceSymbols } from './symbols.ts';
 
@@ -15,7 +15,10 @@ export function addBinanceHistory(
 ): void {
   const route = { schema: about('forwarded to the trade history').schema };
   for (const path of ['/allOrders', '/historicalTrades', '/aggTrades', '/klines', '/uiKlines'])
-    app.get(path, route, (request, reply) => history.forward(request, reply));
+    app.get(path, route, (request, reply) => {
+      const market = symbols.find(parametersOf(request).symbol ?? '');
+      return history.forward(request, reply, { markets: market === undefined ? [] : [market] });
+    });
 
   app.get('/myTrades', route, (request, reply) => {
     // A bot reads the fees of an order once, right after it has filled, so a fill that is missing stays wrong for good.
@@ -23,15 +26,20 @@ export function addBinanceHistory(
     return history.forward(request, reply, waits ? { headers: { [MIN_SEQUENCE_HEADER]: `${exchange.sequence}` } } : {});
   });
 
-  const withQuotes = (ticker: { readonly symbol: string }): object => {
-    const market = symbols.find(ticker.symbol);
-    return { ...ticker, ...(market && bookTickerView(market)) };
-  };
-  const edit = (body: string): string => {
-    const tickers = JSON.parse(body);
-    return JSON.stringify(Array.isArray(tickers) ? tickers.map(withQuotes) : withQuotes(tickers));
-  };
-  app.get('/ticker/24hr', route, (request, reply) =>
-    history.forward(request, reply, parametersOf(request).type === 'MINI' ? {} : { edit }),
-  );
+  app.get('/ticker/24hr', route, (request, reply) => {
+    const parameters = parametersOf(request);
+    const markets = requestedMarkets(symbols, parameters);
+    const complete = (ticker: { readonly symbol: string }): object[] => {
+      const market = symbols.find(ticker.symbol);
+      if (parameters.symbolStatus && (market === undefined || !markets.includes(market))) return [];
+      return [{ ...ticker, ...(market && parameters.type !== 'MINI' && bookTickerView(market)) }];
+    };
+    const edit = (body: string): string => {
+      const tickers = JSON.parse(body);
+      return JSON.stringify(Array.isArray(tickers) ? tickers.flatMap(complete) : complete(tickers)[0]);
+    };
+    // Only the book knows the status of a symbol.
+    const path = request.url.replace(/(?<=[?&])symbolStatus=[^&]*&?/, '');
+    return history.forward(request, reply, { path, markets, edit });
+  });
 }

@@ -110,7 +110,7 @@ export function addBinanceMarket(
 }
 
 /** Returns the markets specified by the `symbol` or `symbols` parameter, or all listed markets if neither is set. */
-function requestedMarkets(symbols: BinanceSymbols, parameters: Parameters): Market[] {
+export function requestedMarkets(symbols: BinanceSymbols, parameters: Parameters): Market[] {
   if (parameters.symbol !== undefined) return [requestedMarket(symbols, parameters)];
   const markets = requestedNames(parameters)?.map((name) => symbolOf(symbols, name)) ?? symbols.all();
   return markets.filter((market) => hasStatus(symbols, market, parameters));

@@ -9,7 +9,8 @@ import type { Order } from '../../exchange/order.ts';
 import type { SelfTrade } from '../../exchange/terms.ts';
 import type { HistoryProxy } from '../history-proxy.ts';
 import { accountOf } from '../streams/account.ts';
-import { about, type Parameters, parametersOf, required, symbolOf } from './parameters.ts';
+import { NO_FEES, orderCommissionView } from './commissions.ts';
+import { about, flagOf, type Parameters, parametersOf, required, symbolOf } from './parameters.ts';
 import { BinanceError } from './rejections.ts';
 import type { BinanceSymbols } from './symbols.ts';
 import { listedOrderView, PREVENTION_MODES, placedView } from './views.ts';
@@ -54,9 +55,15 @@ export function addBinanceOrders(app: FastifyInstance, options: BinanceOrdersOpt
     },
   );
 
-  app.post('/order/test', about('validate an order without placing it', REQUIRED, OPTIONAL), async (request) => {
-    gateway.check(account(request), placeBody(parametersOf(request), symbols));
-    return {};
+  const test = about('validate an order without placing it', REQUIRED, [...OPTIONAL, 'computeCommissionRates']);
+  app.post('/order/test', test, async (request) => {
+    const owner = account(request);
+    const parameters = parametersOf(request);
+    gateway.check(owner, placeBody(parameters, symbols));
+    if (flagOf(parameters, 'computeCommissionRates') !== true) return {};
+    const { ledger } = exchange;
+    const { number } = symbolOf(symbols, required(parameters, 'symbol'));
+    return orderCommissionView(ledger.isOn ? ledger.fees.of(owner, number) : NO_FEES);
   });
 
   app.get(

@@ -12,15 +12,11 @@ const UNSUPPORTED_ORDER_TERMS =
   /^((above|below|stop)?trailingDelta|(above|below)?peg(PriceType|OffsetType|OffsetValue))$/i;
 
 /** Whether the parameter would change the effect of this request at Binance and cannot be honored here. */
-function isUnsupported({ method, routeOptions }: FastifyRequest, name: string, value: string): boolean {
+function isUnsupported({ method, routeOptions }: FastifyRequest, name: string): boolean {
   const isRoute = (end: string): boolean => routeOptions.url?.endsWith(end) === true;
   switch (name.toLowerCase()) {
     case 'cancelrestrictions':
       return method === 'DELETE' || isRoute('/cancelReplace');
-    case 'orderratelimitexceededmode':
-      return isRoute('/cancelReplace') && value !== 'DO_NOTHING';
-    case 'computecommissionrates':
-      return isRoute('/order/test') && value.toLowerCase() !== 'false';
     case 'quoteorderqty':
       return method === 'POST' && (isRoute('/oco') || name !== 'quoteOrderQty');
     default:
@@ -39,7 +35,7 @@ export function parametersOf(request: FastifyRequest): Parameters {
     if (typeof source !== 'object' || source === null) continue;
     for (const [name, value] of Object.entries(source)) {
       if (typeof value !== 'string') throw new BinanceError(-1101, 'Duplicate values for a parameter detected.');
-      if (value !== '' && isUnsupported(request, name, value)) {
+      if (value !== '' && isUnsupported(request, name)) {
         throw new BinanceError(-1020, `Parameter '${name}' is not supported.`);
       }
       parameters[name] = value;
@@ -98,8 +94,8 @@ const PARAMETERS = {
   symbol: described('The symbol without separators, such as BTCEUR.'),
   symbols: described('A JSON array of symbols, such as ["BTCEUR"].'),
   limit: described('The maximum number of results.'),
-  startTime: described('The earliest time, in milliseconds since the epoch.'),
-  endTime: described('The latest time, in milliseconds since the epoch.'),
+  startTime: described('The earliest time, in milliseconds or microseconds since the epoch.'),
+  endTime: described('The latest time, in milliseconds or microseconds since the epoch.'),
   fromId: described('The ID of the first trade to return.'),
   interval: described('The length of a candle, from 1m to 1M.'),
   timeZone: described('The time zone of the candles. Only 0 (UTC) is supported.'),
@@ -136,6 +132,10 @@ const PARAMETERS = {
     'Whether the new order is still placed if the cancel fails (ALLOW_FAILURE) or not (STOP_ON_FAILURE).',
     ['STOP_ON_FAILURE', 'ALLOW_FAILURE'],
   ),
+  orderRateLimitExceededMode: described(
+    "With CANCEL_ONLY, the order is canceled even if the account's rate limit refuses the new one. The default is DO_NOTHING.",
+  ),
+  computeCommissionRates: described('If true, the response has the fee rates that the order would pay.'),
   cancelOrderId: orderId('The ID of the order to cancel.'),
   cancelOrigClientOrderId: clientId('The client order ID of the order to cancel.'),
   orderListId: orderId('The ID of the order list.'),

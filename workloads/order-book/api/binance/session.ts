@@ -1,4 +1,5 @@
 import { codedErrorOf } from '@sluice/kit';
+import type { Clock } from '@sluice/runtime/clock';
 import type { FastifyRequest } from 'fastify';
 import type { CandleFeeds } from '../streams/candles/candle-feeds.ts';
 import type { Connection } from '../streams/connection.ts';
@@ -9,11 +10,9 @@ import { BinanceError } from './rejections.ts';
 import type { Stream } from './stream.ts';
 import { createStream } from './streams.ts';
 import type { BinanceSymbols } from './symbols.ts';
-import { checkTimeUnit } from './unsupported.ts';
 
 const METHODS = ['SUBSCRIBE', 'UNSUBSCRIBE', 'LIST_SUBSCRIPTIONS', 'SET_PROPERTY', 'GET_PROPERTY'];
-/** ccxt numbers its connections in the URL, as in `/ws/0`. */
-const CONNECTION_NUMBER = /^\d{1,4}$/;
+const HISTORY_RETRY_MS = 5_000;
 
 type Response = { result: unknown } | { error: { code: number; msg: string } };
 
@@ -32,26 +31,30 @@ export class BinanceStreams {
     this.feeds = feeds;
   }
 
-  /** Rejects unless every stream in the URL of a WebSocket upgrade can be served. */
-  async check(names: readonly string[], request: FastifyRequest): Promise<void> {
-    checkTimeUnit((request.query as { timeUnit?: unknown }).timeUnit, "Parameter 'timeUnit'");
-    const wanted = [...new Set(names)].filter((name) => name !== '' && !CONNECTION_NUMBER.test(name));
-    if (wanted.length > this.maxSubscriptions)
-      throw new BinanceError(-1101, `A connection can subscribe to at most ${this.maxSubscriptions} streams.`);
-    const streams = wanted.map((name) => {
-      const stream = createStream(name, this.symbols, this.feeds);
-      if (stream === undefined) throw new BinanceError(-1020, `Unknown stream ${quoted(name)}.`);
-      return stream;
-    });
+  /**
+   * Resolves to the names in the URL of a WebSocket upgrade that will not be served. They do not prevent the others. Only
+   * if all the others are candle and ticker streams does it wait for their trades, and reject if it cannot get them.
+   */
+  async check(names: readonly string[], request: FastifyRequest): Promise<string[]> {
     const { socket } = request.raw;
-    if (socket.destroyed) return;
+    if (socket.destroyed) return [];
+    const streams = names
+      .slice(0, this.maxSubscriptions)
+      .flatMap((name) => createStream(name, this.symbols, this.feeds) ?? []);
     // These copies never publish. They keep the candles that they load for the subscriptions that follow.
     const copies = streams.filter((stream) => stream instanceof CandleStream);
     for (const stream of copies) stream.start();
     socket.once('close', () => {
       for (const stream of copies) stream.stop();
     });
-    await Promise.all(copies.map((stream) => stream.prepare(request)));
+    if (copies.length === streams.length) await Promise.all(copies.map((stream) => stream.prepare(request)));
+    const served = streams.filter((stream) => !(stream instanceof CandleStream && stream.needsMissingHistory));
+    const servedNames = new Set(served.map(({ name }) => name));
+    return names.filter((name) => !servedNames.has(name));
+  }
+
+  get clock(): Clock {
+    return this.feeds.clock;
   }
 
   /** See `CandleStream.prepare`. */
@@ -106,9 +109,11 @@ export class BinanceSession implements Session {
     this.isCombined = isCombined;
   }
 
-  /** Subscribes to the streams in the URL. They must have passed `BinanceStreams.check`. */
+  /** Subscribes to the streams in the URL, except those that `BinanceStreams.check` has named. */
   begin(names: readonly string[]): void {
-    for (const name of names) this.follow(name);
+    for (const name of names.slice(0, this.streams.maxSubscriptions)) {
+      if (this.follow(name)) this.prepareInBackground(name);
+    }
   }
 
   get hasSubscriptions(): boolean {
@@ -200,6 +205,15 @@ export class BinanceSession implements Session {
         return errorResponse(2, `Invalid request: cannot serve ${name}. ${message}`);
       },
     );
+  }
+
+  /** The URL has no response that could report a failure, so its streams start as soon as the history responds. */
+  private prepareInBackground(name: string): void {
+    if (!this.followed.has(name)) return;
+    this.streams.prepare(name, this.request)?.catch((error: unknown) => {
+      if (error instanceof BinanceError) this.unsubscribe([name]);
+      else this.streams.clock.setTimer(HISTORY_RETRY_MS, () => this.prepareInBackground(name));
+    });
   }
 
   private unsubscribe(names: readonly string[]): Response {

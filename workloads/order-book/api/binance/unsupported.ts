@@ -1,7 +1,8 @@
 import { notFoundError, reportIgnored } from '@sluice/kit';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { about } from './parameters.ts';
-import { BinanceError, sendBinanceError } from './rejections.ts';
+import { sendBinanceError } from './rejections.ts';
+import { addTimeUnitHeader } from './time-unit.ts';
 
 /** Binance's other APIs: earlier versions, wallet and margin, futures, options and portfolio margin. */
 const OTHER_APIS = ['/api', '/sapi', '/fapi', '/dapi', '/eapi', '/papi'];
@@ -34,14 +35,14 @@ export function refuseUnknownRoutes(scope: FastifyInstance): void {
 }
 
 /**
- * Rejects the headers that request another response format, and reports the parameters that a route does not describe.
- * Released versions accept those, so `parametersOf` rejects only the ones that would change the result at Binance.
+ * Honors the time unit, and reports a request for SBE and the parameters that a route does not describe. Released
+ * versions accept those, so they must not be rejected.
  */
 export function checkRequests(app: FastifyInstance): void {
+  addTimeUnitHeader(app);
   app.addHook('preHandler', (request, reply, done) => {
-    const { headers, query, body, routeOptions } = request;
-    checkTimeUnit(headers['x-mbx-time-unit'], "Header 'X-MBX-TIME-UNIT'");
-    if (acceptsOnlySbe(request)) throw new BinanceError(-1020, 'SBE responses are not supported. Accept JSON instead.');
+    const { query, body, routeOptions } = request;
+    if (acceptsOnlySbe(request)) reportIgnored(reply, 'accept');
     const described = routeOptions.config.query;
     if (described !== undefined) {
       const names = [query, body].flatMap((source) => (typeof source === 'object' ? Object.keys(source ?? {}) : []));
@@ -49,12 +50,6 @@ export function checkRequests(app: FastifyInstance): void {
     }
     done();
   });
-}
-
-/** Throws -1020 unless `unit` is absent or specifies milliseconds. */
-export function checkTimeUnit(unit: unknown, source: string): void {
-  if (unit === undefined || /^(millisecond)?$/i.test(String(unit))) return;
-  throw new BinanceError(-1020, `${source} supports only MILLISECOND.`);
 }
 
 function acceptsOnlySbe({ headers: { accept } }: FastifyRequest): boolean {

@@ -78,7 +78,10 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
   const { history } = options;
   if (history === undefined) return;
   const schema = { summary: 'Forwarded to the trade history, whose own API description has the routes' };
-  app.get('/v1/history/*', { schema }, (request, reply) => history.forward(request, reply));
+  app.get<{ Querystring: { symbol?: string } }>('/v1/history/*', { schema }, (request, reply) => {
+    const market = options.exchange.markets.get(request.query.symbol ?? '');
+    return history.forward(request, reply, { markets: market === undefined ? [] : [market] });
+  });
 }
 
 function addOrderEntry(app: FastifyInstance, { gateway, secured }: RoutesOptions): void {

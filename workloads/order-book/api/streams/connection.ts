@@ -86,6 +86,8 @@ export interface ConnectionOptions {
   readonly clock: Clock;
   readonly socket: Socket;
   readonly limits: ConnectionLimits;
+  /** Changes each message for this client. */
+  readonly rewrite?: ((message: Buffer) => Buffer) | undefined;
   readonly onSend: (bytes: number) => void;
   /** Called once, when either side closes the connection. */
   readonly onEnd: (reason: EndReason) => void;
@@ -117,13 +119,14 @@ export class Connection {
 
   send(message: Buffer): void {
     if (this.ended) return;
-    const { socket, limits, onSend } = this.options;
+    const { socket, limits, rewrite, onSend } = this.options;
     if (socket.bufferedAmount > limits.bufferedBytes) {
       this.end('slow');
       return;
     }
-    socket.send(message, TEXT);
-    onSend(message.length);
+    const sent = rewrite === undefined ? message : rewrite(message);
+    socket.send(sent, TEXT);
+    onSend(sent.length);
   }
 
   /**

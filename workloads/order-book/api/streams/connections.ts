@@ -62,6 +62,8 @@ export interface Client {
   readonly hasValidKey?: () => boolean;
   /** Whether it matters how soon an unresponsive client is noticed. */
   readonly isPingedOften?: boolean;
+  /** Changes each message for this client. */
+  readonly rewrite?: (message: Buffer) => Buffer;
   /** Replaces the limit of the same name. */
   readonly messagesPerSecond?: number;
 }
@@ -152,6 +154,7 @@ export class Connections {
       clock: this.clock,
       socket,
       limits: { ...this.limits, messagesPerSecond: client.messagesPerSecond ?? this.limits.messagesPerSecond },
+      rewrite: client.rewrite,
       onSend: (bytes) => {
         messages.inc();
         this.sentSinceCheck += bytes;

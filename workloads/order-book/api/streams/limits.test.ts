@@ -90,9 +90,7 @@ test(`a Binance URL subscribes to at most ${subscriptions} streams`, async () =>
   const streams = symbols.flatMap(({ name }) =>
     ['trade', 'depth', 'depth5', 'depth10', 'depth20'].map((stream) => `${name.toLowerCase()}@${stream}`),
   );
-  const refused = await upgrade(`${gateway.service.address}/stream?streams=${streams.join('/')}`);
-  expect(refused).toMatchObject({ status: 400, body: { code: -1101 } });
-  const ask = await connect(`/stream?streams=${streams.slice(0, subscriptions).join('/')}`, ({ id }) => id === 1);
+  const ask = await connect(`/stream?streams=${streams.join('/')}`, ({ id }) => id === 1);
   expect((await ask({ method: 'LIST_SUBSCRIPTIONS', id: 1 })).result).toEqual(streams.slice(0, subscriptions));
 });
 

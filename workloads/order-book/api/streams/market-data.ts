@@ -1,6 +1,13 @@
 import { parse as parseForm } from 'node:querystring';
 import websocket from '@fastify/websocket';
-import { type AccessLog, codedErrorOf, isWebSocket, notFoundError, type TokenVerifier } from '@sluice/kit';
+import {
+  type AccessLog,
+  codedErrorOf,
+  isWebSocket,
+  notFoundError,
+  reportIgnored,
+  type TokenVerifier,
+} from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
 import { createMetrics, type Logger } from '@sluice/runtime/telemetry';
 import type { FastifyContextConfig, FastifyInstance, FastifyRequest } from 'fastify';
@@ -13,6 +20,7 @@ import { BinanceError, binanceRejection, sendBinanceError } from '../binance/rej
 import { addAccountRoutes, addMarketRoutes } from '../binance/routes.ts';
 import { BinanceSession, BinanceStreams } from '../binance/session.ts';
 import { BinanceSymbols } from '../binance/symbols.ts';
+import { checkTimeUnit, withTimeUnit } from '../binance/time-unit.ts';
 import { addUnsupportedApis } from '../binance/unsupported.ts';
 import { addUserData } from '../binance/user-data/routes.ts';
 import { CoinbaseChannels } from '../coinbase/channels.ts';
@@ -30,7 +38,7 @@ import { CONNECTION_LIMITS, type ConnectionLimits } from './connection.ts';
 import { Connections } from './connections.ts';
 import { Hub } from './hub.ts';
 import { streamMetrics } from './metrics.ts';
-import { clientOf, webSocketRoute } from './websocket-route.ts';
+import { addIgnoredHeader, clientOf, webSocketRoute } from './websocket-route.ts';
 
 export interface MarketDataOptions extends Pick<PrivateStreamsOptions, 'peers' | 'armedFile'> {
   readonly clock: Clock;
@@ -84,6 +92,7 @@ export function addMarketData(app: FastifyInstance, options: MarketDataOptions):
       },
     });
     scope.websocketServer.on('connection', (_socket, request) => options.accessLog?.finish(request, 101));
+    scope.websocketServer.on('headers', addIgnoredHeader);
     addNativeStream(scope, { ...options, streams, connections });
     scope.register(async (binance) => {
       addBinance(binance, options, hub, connections, limits.subscriptions);
@@ -124,10 +133,13 @@ function addBinance(
   app.register(api, { prefix: '/api/v3' });
 
   const summary = 'Binance-compatible: subscribe to market data streams over WebSocket';
-  const route = webSocketRoute(summary, connections, (request) => streams.check(streamNamesOf(request), request));
+  const route = webSocketRoute(summary, connections, async (request, reply) => {
+    checkTimeUnit(request, reply);
+    reportIgnored(reply, ...(await streams.check(streamNamesOf(request), request)));
+  });
   for (const path of ['/ws', '/ws/*', '/stream']) {
     app.get(path, route, (socket, request) => {
-      connections.open('binance', socket, clientOf(request, connections, keys), (connection) => {
+      connections.open('binance', socket, withTimeUnit(clientOf(request, connections, keys), request), (connection) => {
         const session = new BinanceSession(streams, connection, path === '/stream', request);
         session.begin(streamNamesOf(request));
         return session;
@@ -139,7 +151,9 @@ function addBinance(
 function streamNamesOf({ routeOptions, params, query }: FastifyRequest): string[] {
   const names =
     routeOptions.url === '/stream' ? Reflect.get(Object(query), 'streams') : Reflect.get(Object(params), '*');
-  return typeof names === 'string' ? names.split('/').filter((name) => name !== '') : [];
+  if (typeof names !== 'string') return [];
+  // ccxt numbers its connections in the URL, as in `/ws/0`.
+  return [...new Set(names.split('/'))].filter((name) => !/^\d{0,4}$/.test(name));
 }
 
 function addCoinbase(

@@ -1,7 +1,16 @@
+import type { IncomingMessage } from 'node:http';
 import { CodedError, isWebSocket, rejectForeignPage, serviceErrors } from '@sluice/kit';
-import type { FastifyRequest } from 'fastify';
+import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { KeyVerifier } from '../keys/key-verifier.ts';
 import type { Client, Connections } from './connections.ts';
+
+const ignoredByUpgrade = new WeakMap<IncomingMessage, string>();
+
+/** Listens to the WebSocket server's `headers` event, to add the `sluice-ignored` header of a route's check. */
+export function addIgnoredHeader(headers: string[], request: IncomingMessage): void {
+  const ignored = ignoredByUpgrade.get(request);
+  if (ignored !== undefined) headers.push(`sluice-ignored: ${ignored}`);
+}
 
 /**
  * Returns WebSocket route options that reject a client before the upgrade, while an HTTP response can still report why.
@@ -10,9 +19,9 @@ import type { Client, Connections } from './connections.ts';
 export function webSocketRoute(
   summary: string,
   connections: Connections,
-  check?: (request: FastifyRequest) => Promise<void>,
+  check?: (request: FastifyRequest, reply: FastifyReply) => Promise<void>,
 ) {
-  const preHandler = async (request: FastifyRequest): Promise<void> => {
+  const preHandler = async (request: FastifyRequest, reply: FastifyReply): Promise<void> => {
     if (!isWebSocket(request.raw)) {
       throw new CodedError(
         serviceErrors.notFound,
@@ -20,7 +29,8 @@ export function webSocketRoute(
       );
     }
     rejectForeignPage(request);
-    await check?.(request);
+    await check?.(request, reply);
+    if (reply.hasHeader('sluice-ignored')) ignoredByUpgrade.set(request.raw, String(reply.getHeader('sluice-ignored')));
     connections.checkCapacity(request.ip, connections.isAnonymous(request));
   };
   const response = { 101: { description: 'The connection is upgraded to WebSocket.' } };

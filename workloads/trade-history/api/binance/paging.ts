@@ -12,14 +12,21 @@ export function integerOf(parameters: Parameters, name: string): number | undefi
   throw new BinanceError(-1100, `Illegal characters found in parameter '${name}'; legal range is '^[0-9]{1,15}$'.`);
 }
 
+/** A time with 16 digits is in microseconds. Rows have whole milliseconds, so `round` narrows the range to those. */
+function timeOf(parameters: Parameters, name: string, round: (ms: number) => number): number | undefined {
+  const text = parameters[name] ?? '';
+  if (!/^[1-9]\d{15}$/.test(text)) return integerOf(parameters, name);
+  return Number(text.slice(0, -3)) + round(Number(text.slice(-3)) / 1_000);
+}
+
 export function rangeOf(parameters: Parameters): {
   startMs: number | undefined;
   endMs: number | undefined;
   limit: number;
 } {
   return {
-    startMs: integerOf(parameters, 'startTime'),
-    endMs: integerOf(parameters, 'endTime'),
+    startMs: timeOf(parameters, 'startTime', Math.ceil),
+    endMs: timeOf(parameters, 'endTime', Math.floor),
     limit: limitOf(parameters, MAX_LIMIT, 500),
   };
 }

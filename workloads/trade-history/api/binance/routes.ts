@@ -19,13 +19,13 @@ import {
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { historyErrors } from '../../errors.ts';
 import { readTicker } from '../../store/candles.ts';
-import type { Query } from '../../store/database.ts';
 import { readAllCandles } from '../../store/empty-candles.ts';
 import { binanceOrder, findClosedOrder, IS_LATEST } from '../../store/orders.ts';
 import { type Condition, readPage } from '../../store/pages.ts';
 import { type Rows, storedAccount } from '../../store/schema.ts';
 import { findSymbol, listSymbols, type StoredSymbol } from '../../store/symbols.ts';
 import { needsCaller, type RouteContext } from '../context.ts';
+import type { Snapshot } from '../freshness.ts';
 import { archivedError, checkBoundary, storedRange } from '../listing.ts';
 import { integerOf, rangeOf, readBinancePage } from './paging.ts';
 import { aggregateView, fillView, klineView, tickerView, tradeView } from './views.ts';
@@ -65,8 +65,8 @@ export function addBinanceRoutes(app: FastifyInstance, context: RouteContext): v
   addMarketRoutes(app, context);
 }
 
-function symbolOf(query: Query, parameters: Parameters): Promise<StoredSymbol> {
-  return findSymbol(query, required(parameters, 'symbol'), 'binance_name');
+function symbolOf(history: Snapshot, parameters: Parameters): Promise<StoredSymbol> {
+  return findSymbol(history, required(parameters, 'symbol'), 'binance_name');
 }
 
 /** Reads a page of the trades of a symbol, or of the fills that also match `conditions`. */
@@ -79,15 +79,15 @@ async function readExecutions<Table extends 'trades' | 'fills'>(
   const parameters = parametersOf(request);
   await using history = await snapshot(request, reply, table === 'trades' ? 'market' : 'account');
   const { query, status } = history;
-  const { name, archived_sequence } = await symbolOf(query, parameters);
+  const { name, archived_sequence } = await symbolOf(history, parameters);
   const [fromId, { startMs, endMs }, boundary] = [
     integerOf(parameters, 'fromId'),
     rangeOf(parameters),
     status.archived[table],
   ];
   checkBoundary(reply, boundary, startMs, endMs);
-  if (boundary !== undefined && fromId !== undefined && Math.max(1, fromId) <= archived_sequence)
-    throw archivedError(boundary);
+  // No row has the ID 0, so it requests the oldest retained one.
+  if (boundary !== undefined && fromId && fromId <= archived_sequence) throw archivedError(boundary);
   const where: Condition<Table>[] = [...conditions, ['symbol', '=', name], ...storedRange(status, table)];
   return readBinancePage(query, { table, where, id: 'sequence', time: 'time_ms', fromId }, parameters);
 }
@@ -121,18 +121,13 @@ function addAccountRoutes(app: FastifyInstance, context: RouteContext): void {
       checkBoundary(reply, boundary, startMs, endMs);
       const where: Condition<'orders'>[] = [
         ['account', '=', account],
-        ['symbol', '=', (await symbolOf(query, parameters)).name],
+        ['symbol', '=', (await symbolOf(history, parameters)).name],
       ];
       const filter = `${IS_LATEST} AND (status = 'open' OR id > ${boundary?.last ?? 0})`;
       const listing = { table: 'orders', where, filter, id: 'order_id', time: 'created_ms', fromId } as const;
       const orders = await readBinancePage<'orders'>(query, listing, parameters);
       // A client may also poll from an old order that is still open.
-      if (
-        boundary !== undefined &&
-        fromId !== undefined &&
-        fromId <= boundary.last_order_id &&
-        orders[0]?.order_id !== fromId
-      )
+      if (boundary !== undefined && fromId && fromId <= boundary.last_order_id && orders[0]?.order_id !== fromId)
         throw archivedError(boundary);
       return orders.map(binanceOrder);
     },
@@ -146,7 +141,7 @@ function addAccountRoutes(app: FastifyInstance, context: RouteContext): void {
       await using history = await snapshot(request, reply, 'account');
       const { query, status } = history;
       checkBoundary(reply, status.archived.orders);
-      const [{ name }, id] = [await symbolOf(query, parameters), integerOf(parameters, 'orderId')];
+      const [{ name }, id] = [await symbolOf(history, parameters), integerOf(parameters, 'orderId')];
       const order = await (id === undefined
         ? findClosedOrder(query, account, 'client_order_id', required(parameters, 'origClientOrderId'))
         : findClosedOrder(query, account, 'order_id', `${id}`));
@@ -174,7 +169,7 @@ function addMarketRoutes(app: FastifyInstance, context: RouteContext): void {
     if ((parameters.timeZone ?? '0') !== '0') throw new BinanceError(-1020, "Parameter 'timeZone' is not supported.");
     await using history = await snapshot(request, reply, 'market');
     const { query, status } = history;
-    const { name: symbol } = await symbolOf(query, parameters);
+    const { name: symbol } = await symbolOf(history, parameters);
     return (await readAllCandles(query, { symbol, interval, ...rangeOf(parameters) }, status.tradesAsOfMs)).map(
       klineView,
     );
@@ -185,7 +180,7 @@ function addMarketRoutes(app: FastifyInstance, context: RouteContext): void {
   app.get('/avgPrice', about('get the average price of the last five minutes', ['symbol']), async (request, reply) => {
     await using history = await snapshot(request, reply, 'market');
     const { query } = history;
-    const { name } = await symbolOf(query, parametersOf(request));
+    const { name } = await symbolOf(history, parametersOf(request));
     const { average } = await readTicker(query, name, clock.now(), AVERAGE_MINUTES * MINUTE_MS);
     const where: Condition<'trades'>[] = [['symbol', '=', name]];
     const [last] = await readPage(query, { table: 'trades', where, orderBy: 'sequence', isAscending: false, limit: 1 });
@@ -198,12 +193,11 @@ function addMarketRoutes(app: FastifyInstance, context: RouteContext): void {
     async (request, reply) => {
       const parameters = parametersOf(request);
       const isMini = parameters.type === 'MINI';
-      if (parameters.symbolStatus) throw new BinanceError(-1020, "Parameter 'symbolStatus' is not supported.");
       await using history = await snapshot(request, reply, 'market');
       const { query } = history;
       const names = requestedNames(parameters);
-      const symbols = names === undefined ? await listSymbols(query) : [];
-      for (const symbol of new Set(names)) symbols.push((await symbolOf(query, { symbol })).name);
+      const symbols = names === undefined ? await listSymbols(history) : [];
+      for (const symbol of new Set(names)) symbols.push((await symbolOf(history, { symbol })).name);
       const nowMs = clock.now();
       const views: object[] = [];
       for (const symbol of symbols)

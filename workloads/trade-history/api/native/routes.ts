@@ -4,7 +4,6 @@ import type { FastifyInstance, FastifyRequest, RouteShorthandOptions } from 'fas
 import * as Type from 'typebox';
 import { historyErrors } from '../../errors.ts';
 import { readCandles, readRecentCandles, readTicker } from '../../store/candles.ts';
-import type { Query } from '../../store/database.ts';
 import { readAllCandles } from '../../store/empty-candles.ts';
 import { findClosedOrder, IS_CLOSED, nativeOrder } from '../../store/orders.ts';
 import type { Condition } from '../../store/pages.ts';
@@ -12,7 +11,7 @@ import { readPositions } from '../../store/positions.ts';
 import { storedAccount } from '../../store/schema.ts';
 import { findSymbol } from '../../store/symbols.ts';
 import { needsCaller, type RouteContext } from '../context.ts';
-import { freshnessOf } from '../freshness.ts';
+import { freshnessOf, type Snapshot } from '../freshness.ts';
 import { checkBoundary } from '../listing.ts';
 import { type PageQuery, pageFields, pageParameters, rangeOf, rangeParameters, readNativePage } from './paging.ts';
 import * as views from './views.ts';
@@ -67,12 +66,12 @@ export function addAccountRoutes(app: FastifyInstance, context: RouteContext): v
   const ownerOf = (request: FastifyRequest): string => storedAccount(accountOf(request, needsCaller(context, request)));
 
   async function conditionsOf(
-    query: Query,
+    history: Snapshot,
     request: FastifyRequest<AccountRoute>,
   ): Promise<Condition<'fills' | 'orders'>[]> {
     const { symbol, orderId } = request.query;
     const account = ownerOf(request);
-    if (symbol !== undefined) await findSymbol(query, symbol);
+    if (symbol !== undefined) await findSymbol(history, symbol);
     return [
       ['account', '=', account],
       ['symbol', '=', symbol],
@@ -86,7 +85,7 @@ export function addAccountRoutes(app: FastifyInstance, context: RouteContext): v
     async (request, reply) => {
       await using history = await snapshot(request, reply, 'account');
       const { query, status, freshness } = history;
-      const where = await conditionsOf(query, request);
+      const where = await conditionsOf(history, request);
       const orderBy = request.query.symbol === undefined ? 'id' : 'sequence';
       const { rows, ...page } = await readNativePage<'fills'>(
         query,
@@ -110,7 +109,7 @@ export function addAccountRoutes(app: FastifyInstance, context: RouteContext): v
     async (request, reply) => {
       await using history = await snapshot(request, reply, 'account');
       const { query, status, freshness } = history;
-      const where = await conditionsOf(query, request);
+      const where = await conditionsOf(history, request);
       const { rows, ...page } = await readNativePage<'orders'>(
         query,
         {
@@ -168,7 +167,7 @@ export function addMarketRoutes(app: FastifyInstance, { snapshot, clock }: Route
     async (request, reply) => {
       await using history = await snapshot(request, reply, 'market');
       const { query, status, freshness } = history;
-      const where: Condition<'trades'>[] = [['symbol', '=', (await findSymbol(query, request.query.symbol)).name]];
+      const where: Condition<'trades'>[] = [['symbol', '=', (await findSymbol(history, request.query.symbol)).name]];
       const { rows, ...page } = await readNativePage(
         query,
         { status, reply, table: 'trades', where, orderBy: 'sequence' },
@@ -190,7 +189,7 @@ export function addMarketRoutes(app: FastifyInstance, { snapshot, clock }: Route
     async (request, reply) => {
       await using history = await snapshot(request, reply, 'market');
       const { query, status, freshness } = history;
-      await findSymbol(query, request.query.symbol);
+      await findSymbol(history, request.query.symbol);
       const wanted = { ...request.query, ...rangeOf(request.query) };
       const candles = await (wanted.includeEmpty
         ? readAllCandles(query, wanted, status.tradesAsOfMs)
@@ -209,7 +208,7 @@ export function addMarketRoutes(app: FastifyInstance, { snapshot, clock }: Route
     async (request, reply) => {
       await using history = await snapshot(request, reply, 'market');
       const { query, freshness } = history;
-      const { name } = await findSymbol(query, request.query.symbol);
+      const { name } = await findSymbol(history, request.query.symbol);
       return { candles: (await readRecentCandles(query, name, clock.now())).map(views.recentCandleView), ...freshness };
     },
   );
@@ -220,7 +219,7 @@ export function addMarketRoutes(app: FastifyInstance, { snapshot, clock }: Route
     async (request, reply) => {
       await using history = await snapshot(request, reply, 'market');
       const { query, freshness } = history;
-      const { name } = await findSymbol(query, request.query.symbol);
+      const { name } = await findSymbol(history, request.query.symbol);
       return { ...views.tickerView(await readTicker(query, name, clock.now())), ...freshness };
     },
   );

@@ -1,4 +1,4 @@
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import * as Type from 'typebox';
 import { openPeerChannel, type PeerRoute } from '../../private/peers.ts';
 import type { Connection } from '../../streams/connection.ts';
@@ -6,7 +6,7 @@ import type { Connections } from '../../streams/connections.ts';
 import { webSocketRoute } from '../../streams/websocket-route.ts';
 import { about, parametersOf, required } from '../parameters.ts';
 import { BinanceError } from '../rejections.ts';
-import { checkTimeUnit } from '../unsupported.ts';
+import { checkTimeUnit, withTimeUnit } from '../time-unit.ts';
 import { userDataSubscriber } from './events.ts';
 import { LISTEN_KEY, ListenKeys, unknownListenKey } from './listen-keys.ts';
 import { type WsApiOptions, WsApiSession } from './ws-api.ts';
@@ -23,15 +23,16 @@ interface UserDataOptions extends Omit<WsApiOptions, 'app'> {
 export function addUserData(app: FastifyInstance, options: UserDataOptions): void {
   const { auth, connections } = options;
   const summary = 'Binance-compatible: send requests and subscribe to the user data stream over WebSocket';
-  const route = webSocketRoute(summary, connections, async (request) => {
-    checkFormat(request);
+  const route = webSocketRoute(summary, connections, async (request, reply) => {
+    checkFormat(request, reply);
     const { authorization } = request.headers;
     if (authorization !== undefined) await auth?.verify(authorization);
   });
-  app.get('/ws-api/v3', { ...route, config: { open: true } }, (socket, { ip, headers }) => {
+  app.get('/ws-api/v3', { ...route, config: { open: true } }, (socket, request) => {
+    const { ip, headers } = request;
     const authorization = auth && headers.authorization;
     const client = { address: ip, authorization, messagesPerSecond: WS_API_MESSAGES_PER_SECOND };
-    connections.open('binance', socket, client, (connection) => {
+    connections.open('binance', socket, withTimeUnit(client, request), (connection) => {
       return new WsApiSession({ ...options, app }, connection, client);
     });
   });
@@ -73,17 +74,22 @@ function addListenKeys(app: FastifyInstance, options: UserDataOptions): void {
 
   const listenKeyOf = ({ params }: FastifyRequest): string => (params as { listenKey: string }).listenKey;
   const owners = new WeakMap<FastifyRequest, Awaited<ReturnType<ListenKeys['resolve']>>>();
-  const route = webSocketRoute('Binance-compatible: receive the user data stream', connections, async (request) => {
-    checkFormat(request);
-    const owner = await listenKeys.resolve(listenKeyOf(request));
-    streams.feed.open(owner.account);
-    owners.set(request, owner);
-  });
+  const route = webSocketRoute(
+    'Binance-compatible: receive the user data stream',
+    connections,
+    async (request, reply) => {
+      checkFormat(request, reply);
+      const owner = await listenKeys.resolve(listenKeyOf(request));
+      streams.feed.open(owner.account);
+      owners.set(request, owner);
+    },
+  );
   const config = { open: true, secretPath: true };
   app.get(`/ws/:listenKey(${LISTEN_KEY})`, { ...route, config }, (socket, request) => {
     const { account = '', keyId } = owners.get(request) ?? {};
     const isAuthorized = (): boolean => keyId === undefined || keys?.find(keyId) !== undefined;
-    connections.open('binance', socket, { address: request.ip, authorization: undefined }, (connection) => {
+    const client = withTimeUnit({ address: request.ip, authorization: undefined }, request);
+    connections.open('binance', socket, client, (connection) => {
       const send = (event: object): void => connection.send(Buffer.from(JSON.stringify(event)));
       const stream = streams.subscribe(
         userDataSubscriber({ clock, exchange, account, connection, isAuthorized, send }),
@@ -101,8 +107,8 @@ function addListenKeys(app: FastifyInstance, options: UserDataOptions): void {
   });
 }
 
-function checkFormat({ query }: FastifyRequest): void {
-  const { timeUnit, responseFormat = 'json' } = query as Record<string, unknown>;
-  checkTimeUnit(timeUnit, "Parameter 'timeUnit'");
+function checkFormat(request: FastifyRequest, reply: FastifyReply): void {
+  const { responseFormat = 'json' } = request.query as Record<string, unknown>;
+  checkTimeUnit(request, reply);
   if (responseFormat !== 'json') throw new BinanceError(-1020, "Parameter 'responseFormat' supports only json.");
 }

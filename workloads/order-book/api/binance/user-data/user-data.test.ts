@@ -167,8 +167,10 @@ test("refuses what it does not serve in Binance's format, and stays open", async
   expect(refusal(await client.request('depth', []))).toEqual([400, -1135]);
   expect(refusal(await client.request('depth', { symbol: '\ud800' }))).toEqual([400, -1121]);
   expect(await client.request('ping', { color: 1 })).toMatchObject({ status: 200, result: {}, ignored: 'color' });
-  for (const query of ['timeUnit=MICROSECOND', 'responseFormat=sbe'])
-    expect(await upgrade(`${venue.url}/ws-api/v3?${query}`)).toMatchObject({ status: 400, body: { code: -1020 } });
+  expect(await upgrade(`${venue.url}/ws-api/v3?responseFormat=sbe`)).toMatchObject({
+    status: 400,
+    body: { code: -1020 },
+  });
 });
 
 test('a listen key opens the stream of its API key, until it is closed', async () => {

@@ -37,6 +37,10 @@ export class CandleFeeds {
     this.clock = options.clock;
   }
 
+  get hasHistory(): boolean {
+    return this.options.history !== undefined;
+  }
+
   /** Returns the feed of a market, which runs until each caller has released it. */
   acquire(market: Market): CandleFeed {
     let feed = this.feeds.get(market);
