@@ -19,6 +19,7 @@ const config: KnipConfig = {
     'workloads/order-book': startedByPath(
       '**/*-thread.ts',
       'backup/backup-program.ts',
+      'page/browser/{trading,reference}.ts',
       'matching/testing/{heap-growth,surface-load}.ts',
     ),
   },

@@ -946,6 +946,10 @@ spec:
                 publicMarketData:
                   type: boolean
                   description: Serves market data to clients without a token or an API key. Disabled if unset. Requires spec.auth.jwt.
+                webPage:
+                  type: boolean
+                  description: Serves a web page for trading at the path / of the HTTP port. The page uses the public API with the
+                    credentials of its user. Disabled if unset.
                 tls:
                   type: object
                   description: Enables TLS on all client-facing listeners (HTTP, WebSocket and the binary protocol). If unset, they use

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { dashboardQueries } from '../hack/build/generate/dashboards/index.ts';
 import { attempt, type CommandResult, run } from '../hack/local/cluster/command.ts';
 import { clusterEnv } from '../hack/local/cluster/env.ts';
-import { DEMO_NAMESPACE } from '../hack/local/demo/endpoints.ts';
+import { DEMO_NAMESPACE, urls } from '../hack/local/demo/endpoints.ts';
 import { kubectlFor } from '../hack/local/deploy/kubectl.ts';
 import { querySeries } from '../hack/local/deploy/prometheus-api.ts';
 import { LONG_TAG } from '../hack/test/tier.ts';
@@ -76,6 +76,7 @@ async function runDemoWith(fault: () => Promise<void>): Promise<CommandResult> {
 
 test('the demo passes despite kill -9 of the leading operator and of the order book', async () => {
   expectRight(await runDemoWith(killOperatorAndBook));
+  expect(await (await fetch(urls.orderBook)).text()).toContain('<title>Sluice order book</title>');
 });
 
 test('the demo passes despite docker kill of the node that runs the order book', {

@@ -21,6 +21,13 @@ patches:
         name: any
       $patch: delete
   - target:
+      kind: OrderBook
+      name: spot
+    patch: |
+      - op: add
+        path: /spec/webPage
+        value: true
+  - target:
       kind: SequenceCounter
       name: invoices
     patch: |

@@ -262,6 +262,11 @@ const spec = object(
     publicMarketData: optional(
       flag('Serves market data to clients without a token or an API key. Disabled if unset. Requires spec.auth.jwt.'),
     ),
+    webPage: optional(
+      flag(
+        'Serves a web page for trading at the path / of the HTTP port. The page uses the public API with the credentials of its user. Disabled if unset.',
+      ),
+    ),
     tls: optional(tls()),
     accessLog: optional(accessLog()),
     networkPolicy: optional(networkPolicy()),

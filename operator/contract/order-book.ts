@@ -1,5 +1,8 @@
 import type { AuthSettings } from './program.ts';
 
+/** The environment variable that enables the order book's web page. */
+export const WEB_PAGE_VARIABLE = 'SLUICE_WEB_PAGE';
+
 /** The environment variables that an order book reads in addition to the common `variables`. */
 export const bookVariables = {
   /** Path of the configuration file. See `BookSettings`. */

@@ -1,4 +1,4 @@
-import { apiKeyVariables, bookVariables, historyVariables, variables } from '@sluice/contract';
+import { apiKeyVariables, bookVariables, historyVariables, variables, WEB_PAGE_VARIABLE } from '@sluice/contract';
 import {
   accessLogOption,
   addAuthOptions,
@@ -44,6 +44,8 @@ export interface Flags extends PublishFlags, BackupFlags {
   authJwksUrl?: string;
   apiKeySecret?: string;
   publicMarketData?: boolean;
+  webPage?: boolean;
+  loopbackOnly?: boolean;
   tlsCert?: string;
   tlsKey?: string;
   historyUrl?: string;
@@ -149,6 +151,16 @@ export function bookCommand(version: string): Command {
         .preset('true')
         .argParser(trueOrFalse),
     )
+    .addOption(
+      option(
+        '--web-page [true|false]',
+        'serve a web page for trading at / (default: only for a standalone order book on loopback)',
+        WEB_PAGE_VARIABLE,
+      )
+        .preset('true')
+        .argParser(trueOrFalse),
+    )
+    .option('--loopback-only', 'reject requests whose Host header is not a loopback name, which stops DNS rebinding')
     .addOption(accessLogOption())
     .addOption(logLevelOption('warn'));
   return addAuthOptions(

@@ -21,6 +21,7 @@ import { errors } from './errors.ts';
 import { bookCommand, type Flags, historyFromOptions } from './flags.ts';
 import { inlineMore } from './matching/tuning.ts';
 import { joinMembers } from './members/join.ts';
+import { pageMode } from './page/routes.ts';
 import { publishFromOptions } from './publishing/flags.ts';
 import { type BookService, startBook } from './service/book-service.ts';
 import { DataGuard } from './service/data-guard.ts';
@@ -53,6 +54,10 @@ async function main(): Promise<void> {
   const pod = inPod(flags, log);
   const members = pod === undefined || flags.logSocket === undefined ? undefined : joinMembers(pod);
   const guard = pod && (await DataGuard.start({ ...pod, admission: podAdmission(directory) }));
+  const page = pageMode(flags.webPage, {
+    host: flags.host,
+    isStandalone: pod === undefined && flags.logSocket === undefined,
+  });
   const service = await startBook({
     version,
     clock: systemClock,
@@ -74,6 +79,8 @@ async function main(): Promise<void> {
     auth,
     apiKeySecret: flags.apiKeySecret,
     publicMarketData: flags.publicMarketData,
+    page,
+    isLoopbackOnly: flags.loopbackOnly,
     tls: certificateFromOptions(flags),
   });
   process.off('SIGTERM', end);
@@ -97,7 +104,7 @@ async function main(): Promise<void> {
     steps.push(faultReport, lease, { name: 'cluster', run: () => pod.close() });
   }
   installShutdown({ log, health: service.health, steps });
-  if (pod === undefined) process.stdout.write(startupBanner(service, directory, config, auth?.jwt));
+  if (pod === undefined) process.stdout.write(startupBanner(service, directory, config, auth?.jwt, page !== 'off'));
   else logStartup(log, service);
 }
 
@@ -150,6 +157,7 @@ function startupBanner(
   directory: string,
   { symbols }: BookConfig,
   jwt: { issuer: string; audience: string } | undefined,
+  hasPage: boolean,
 ): string {
   const [first] = symbols;
   if (first === undefined) throw new UsageError('the symbols file must list at least one symbol');
@@ -171,7 +179,7 @@ function startupBanner(
       : `  admin     curl -s --unix-socket ${adminSocket} -X PUT http://localhost/v1/symbols/${first.name}/phase -H 'content-type: application/json' -d '{"phase":"halted"}'\n`;
   const streams = address.replace('http', 'ws');
   return `sluice-orderbook ${version}
-  place     curl -s ${address}/v1/orders -H 'content-type: application/json' -d '${JSON.stringify(order)}'
+${hasPage ? `  page      ${address}/\n` : ''}  place     curl -s ${address}/v1/orders -H 'content-type: application/json' -d '${JSON.stringify(order)}'
   depth     curl -s '${address}/v1/depth?symbol=${first.name}'
   watch     npx sluice-orderbook watch --symbol ${first.name} --url ${address}
   clients   Binance-compatible: ${address}/api/v3 and ${streams}/ws

@@ -10,6 +10,7 @@ import { metricsGenerator } from './metrics-page.ts';
 import { pluginGenerator } from './plugin-page.ts';
 import { referenceGenerator } from './reference.ts';
 import { sampleGenerator } from './samples.ts';
+import { webPageGenerator } from './web-page.ts';
 
 export const generators: readonly Generator[] = [
   crdGenerator,
@@ -24,4 +25,5 @@ export const generators: readonly Generator[] = [
   dashboardGenerator,
   alertGenerator,
   drainContractGenerator,
+  webPageGenerator,
 ];

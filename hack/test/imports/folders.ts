@@ -253,6 +253,11 @@ export const folders: Readonly<Record<string, Folder>> = {
     './admission',
     './publishing',
   ),
+  'workloads/order-book/page/browser': folder('The web page runs in a browser, and uses only the public HTTP API.'),
+  'workloads/order-book/page': folder(
+    'Serves the static files of the web page, and has no access to the order book.',
+    kit,
+  ),
   'workloads/order-book/backup': folder(
     'Backup and restore run in a separate pod and do not depend on the client protocols.',
     contract,

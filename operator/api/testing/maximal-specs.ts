@@ -216,6 +216,7 @@ export const maximalOrderBook = {
   balances: { assets, feeAccount: 'auth0|venue' },
   apiKeys: { secretName: 'spot-api-keys' },
   publicMarketData: true,
+  webPage: true,
   binary: { port: 65_535 },
   auth: { jwt },
   tls: { secretName: 'spot-tls' },

@@ -26,6 +26,14 @@ it('the program accepts the largest configuration file', () => {
   expect(limits).toEqual({ maxOrdersPerAccount: 1_000_000, ordersPerSecondPerAccount: 1_000_000 });
 });
 
+it('spec.webPage enables the page, and leaves the pods of other books unchanged', () => {
+  for (const { name, value } of environment(book)) vi.stubEnv(name, value);
+  expect(bookCommand('1').parse(['--symbols', 'x'], { from: 'user' }).opts().webPage).toBe(true);
+  const { webPage: _page, ...unset } = spec;
+  expect(settingsDigest({ ...book, spec: { ...spec, webPage: false } })).toBe(settingsDigest({ ...book, spec: unset }));
+  expect(settingsDigest(book)).not.toBe(settingsDigest({ ...book, spec: unset }));
+});
+
 it('the program accepts the publishing settings', () => {
   for (const { name, value } of environment(book)) vi.stubEnv(name, value);
   const command = addPublishOptions(createCommand('test', '', '1'));

@@ -10,6 +10,7 @@ import {
   publishVariables,
   SERVICE_PORT,
   variables,
+  WEB_PAGE_VARIABLE,
 } from '@sluice/contract';
 import type { StatefulSet } from '@sluice/runtime';
 import { certificateParts } from '../children/certificate.ts';
@@ -54,7 +55,7 @@ export function configText({ spec }: OrderBook): string {
 
 /** Returns the environment variables that depend on the spec. They contain no secrets, which are mounted as files. */
 export function environment({ spec }: OrderBook) {
-  const { journal, limits, binary, publish, history, tls, accessLog, apiKeys, publicMarketData } = spec;
+  const { journal, limits, binary, publish, history, tls, accessLog, apiKeys, publicMarketData, webPage } = spec;
   const { snapshotEvery } = journal;
   const values: Record<string, string | number> = {
     [bookVariables.maxOpenOrders]: limits.maxOpenOrders,
@@ -68,6 +69,7 @@ export function environment({ spec }: OrderBook) {
     ...(accessLog === true && { [variables.accessLog]: 'true' }),
     ...(apiKeys !== undefined && { [apiKeyVariables.secret]: `${API_KEYS_FOLDER}/${API_KEYS_FILE}` }),
     ...(publicMarketData === true && { [apiKeyVariables.publicMarketData]: 'true' }),
+    ...(webPage === true && { [WEB_PAGE_VARIABLE]: 'true' }),
   };
   const own = Object.entries(values).map(([name, value]) => ({ name, value: String(value) }));
   return [...own, ...certificateParts(tls).env];

@@ -46,11 +46,11 @@ interface RouteSchema {
 export function serveOpenApi(app: FastifyInstance, api: ApiDescription): void {
   const routes: RouteOptions[] = [];
   app.addHook('onRoute', (route) => {
-    if (route.method !== 'HEAD' && route.url !== '/openapi.json' && !route.config?.peersOnly) routes.push(route);
+    if (route.method !== 'HEAD' && !route.config?.unlisted && !route.config?.peersOnly) routes.push(route);
   });
   // Built on the first request, when all routes are registered, and then cached.
   let description: Buffer | undefined;
-  app.get('/openapi.json', { config: { open: true } }, (_request, reply) => {
+  app.get('/openapi.json', { config: { open: true, unlisted: true } }, (_request, reply) => {
     description ??= Buffer.from(JSON.stringify(describe(routes, api)));
     reply.type('application/json; charset=utf-8').send(description);
   });

@@ -40,6 +40,8 @@ declare module 'fastify' {
     secretPath?: boolean;
     /** Only the peer port serves this route, and the API description omits it. */
     peersOnly?: boolean;
+    /** The route is not part of the API, so the API description omits it. */
+    unlisted?: boolean;
   }
 }
 

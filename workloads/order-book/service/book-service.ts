@@ -34,6 +34,7 @@ import type { CommandGate } from '../members/command-gate.ts';
 import { connectToLeader, type ForwardingOptions, type LeaderRoute } from '../members/forwarding.ts';
 import { LogReader } from '../members/log-reader.ts';
 import type { BookMetrics } from '../metrics.ts';
+import type { PageMode } from '../page/routes.ts';
 import { Publication, type PublicationOptions, type PublicationReport } from '../publishing/publication.ts';
 import { balanceCommands, checkBalances } from './balance-commands.ts';
 import { createBookMetrics, observeBook } from './book-metrics.ts';
@@ -83,6 +84,10 @@ export interface BookServiceOptions {
   readonly apiKeySecret?: string | undefined;
   /** Whether market data is served without credentials although `auth` is set. */
   readonly publicMarketData?: boolean | undefined;
+  /** Which requests get the web page. Default: `off`. */
+  readonly page?: PageMode | undefined;
+  /** Whether requests are rejected unless their host is a loopback name. */
+  readonly isLoopbackOnly?: boolean | undefined;
   /** The server's TLS certificate files. If absent, clients connect without TLS. */
   readonly tls?: CertificateFiles | undefined;
 }
@@ -188,10 +193,13 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
   const auth = options.auth === undefined ? undefined : createTokenVerifier({ config: options.auth.jwt, registry });
   const admission = createAdmission(options, store, sequencer, publication, metrics);
   const shared = { version, log, accessLog, auth, registry, health, certificate, store, publication };
-  const { history, apiKeySecret, publicMarketData } = options;
+  const { history, apiKeySecret, publicMarketData, page, isLoopbackOnly } = options;
   const { directory } = options.store;
   const route = leaderRoute(store, options.member?.peers, clock);
-  const app = createHttpApis({ ...shared, history, apiKeySecret, publicMarketData, route, directory }, admission);
+  const app = createHttpApis(
+    { ...shared, history, apiKeySecret, publicMarketData, page, isLoopbackOnly, route, directory },
+    admission,
+  );
   stopsWith('service', async () => {
     await closeService(app);
     auth?.close();

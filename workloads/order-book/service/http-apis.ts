@@ -18,6 +18,8 @@ import type { BookStore } from '../log/book-store.ts';
 import { addForwarding, addressOf, type LeaderRoute } from '../members/forwarding.ts';
 import { LeaderSequence } from '../members/leader-sequence.ts';
 import { VolumeFile } from '../members/volume-file.ts';
+import { rejectForeignHosts } from '../page/hosts.ts';
+import { addPageRoutes, type PageMode } from '../page/routes.ts';
 import type { Publication } from '../publishing/publication.ts';
 
 interface HttpApisOptions extends Omit<ServiceOptions, 'name'> {
@@ -28,6 +30,8 @@ interface HttpApisOptions extends Omit<ServiceOptions, 'name'> {
   readonly route: LeaderRoute | undefined;
   readonly apiKeySecret: string | undefined;
   readonly publicMarketData: boolean | undefined;
+  readonly page: PageMode | undefined;
+  readonly isLoopbackOnly: boolean | undefined;
 }
 
 /** Anonymous clients have their own WebSocket connections and waiting requests, which must fit beside the others. */
@@ -48,7 +52,9 @@ export function createHttpApis(options: HttpApisOptions, admission: Admission): 
     name: 'Sluice order book',
     admitsWithoutToken: authentication.admits,
   });
+  if (options.isLoopbackOnly === true) rejectForeignHosts(app);
   authentication.attach(app);
+  addPageRoutes(app, options.page ?? 'off');
   leaderSequence?.serve(app);
   const tokens = keys && new HistoryTokens(keys, clock);
   tokens?.servePublicKey(app);

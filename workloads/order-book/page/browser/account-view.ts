@@ -1,0 +1,42 @@
+import type { Balance, Order } from './api.ts';
+import { byId, element, note, row, show, showNotice, table } from './elements.ts';
+
+export const ORDER_ROWS = 100;
+
+/** Shows the first `ORDER_ROWS` orders, each with a button that calls `cancel`. */
+export function showOrders(orders: readonly Order[], cancel: (id: string) => void): void {
+  const rows = orders.slice(0, ORDER_ROWS).map(({ id, side, price = 'Market', remaining }) => {
+    const button = element('button', '', 'Cancel');
+    Object.assign(button, { id: `cancel-${id}`, ariaLabel: `Cancel order ${id}`, onclick: () => cancel(id) });
+    return row([side === 'buy' ? 'Buy' : 'Sell', price, remaining, button], side);
+  });
+  show(
+    'orders',
+    table(['Side', 'Price', 'Remaining', 'Action'], rows, 'This account has no open orders in this symbol.'),
+    orders.length > ORDER_ROWS ? note(`Only the oldest ${ORDER_ROWS} orders are shown.`) : '',
+  );
+}
+
+/** `balances` is undefined if the order book has no balances. */
+export function showBalances(balances: readonly Balance[] | undefined): void {
+  const rows = (balances ?? []).map(({ asset, available, held }) => row([asset, available, held]));
+  show('balances', table(['Asset', 'Available', 'Held'], rows, 'This order book does not track balances.'));
+}
+
+/** Shows why the account cannot be read, and removes the data of the previous account. */
+export function showAccountProblem(message: string): void {
+  showNotice('account-problem', message);
+  show('orders');
+  show('balances');
+}
+
+export function showOutcome(tone: 'good' | 'bad', message: string): void {
+  byId('outcome').className = `notice ${tone}`;
+  showNotice('outcome', message);
+}
+
+export function showOrderOutcome({ id, status, reason, filled, quantity }: Order): void {
+  const state = { open: 'is open', filled: 'is filled', cancelled: 'was canceled', rejected: 'was rejected' }[status];
+  const cause = reason === undefined || reason === 'ByRequest' ? '' : ` (${reason})`;
+  showOutcome(cause === '' ? 'good' : 'bad', `Order ${id} ${state}${cause}. Traded ${filled} of ${quantity}.`);
+}

@@ -1,0 +1,184 @@
+// The script of the trading page. It polls, because a browser cannot send a bearer token with a WebSocket upgrade.
+import {
+  ORDER_ROWS,
+  showAccountProblem,
+  showBalances,
+  showOrderOutcome,
+  showOrders,
+  showOutcome,
+} from './account-view.ts';
+import {
+  type Balance,
+  type Depth,
+  type Identity,
+  type Order,
+  type RequestError,
+  request,
+  type SymbolState,
+  type Trade,
+} from './api.ts';
+import { byId, showNotice } from './elements.ts';
+import { showDepth, showSymbols, showTrades } from './market-view.ts';
+
+const REFRESH_MS = 1_000;
+const DEPTH_LEVELS = 10;
+const CHART_TRADES = 100;
+const TOKEN_REQUIRED = 'This order book requires a token. Paste one to sign in.';
+
+const field = (id: string): HTMLInputElement => byId<HTMLInputElement>(id);
+
+let isSecured = false;
+/** The token exists only in this variable, so it is gone when the page is closed or reloaded. */
+let token: string | undefined;
+/** Counts refreshes, so that a slow response cannot overwrite the result of a later one. */
+let latestRefresh = 0;
+let isPlacing = false;
+/** An order whose outcome is unknown. If it is submitted again, it keeps its client order ID and is placed only once. */
+let unconfirmed: { readonly terms: string; readonly clientOrderId: string } | undefined;
+
+function identity(): Identity | undefined {
+  if (!isSecured) return { account: field('account').value.trim() };
+  return token === undefined ? undefined : { token };
+}
+
+function askForToken(message: string): void {
+  isSecured = true;
+  token = undefined;
+  byId('account-field').hidden = true;
+  byId('token-field').hidden = false;
+  byId('sign-in').hidden = false;
+  field('account').disabled = true;
+  showAccountProblem(message);
+}
+
+async function readMarket() {
+  const viewer = token === undefined ? undefined : { token };
+  const { symbols } = await request<{ symbols: SymbolState[] }>('GET', 'v1/symbols', viewer);
+  const chosen = symbols.find(({ name }) => name === field('symbol').value);
+  const symbol = chosen ?? symbols.find(({ trading }) => trading) ?? symbols[0];
+  if (symbol === undefined) throw new Error('The order book has no symbols yet.');
+  const query = `symbol=${encodeURIComponent(symbol.name)}`;
+  const [depth, { trades }] = await Promise.all([
+    request<Depth>('GET', `v1/depth?${query}&limit=${DEPTH_LEVELS}`, viewer),
+    request<{ trades: Trade[] }>('GET', `v1/trades?${query}&limit=${CHART_TRADES}`, viewer),
+  ]);
+  return { symbols, symbol, depth, trades };
+}
+
+async function readAccount(owner: Identity) {
+  const path = `v1/orders?symbol=${encodeURIComponent(field('symbol').value)}&limit=${ORDER_ROWS + 1}`;
+  const [{ orders }, ledger] = await Promise.all([
+    request<{ orders: Order[] }>('GET', path, owner),
+    request<{ balances: Balance[] }>('GET', 'v1/balances', owner).catch((error: RequestError) => {
+      if (error.code !== 'SLUICE_BALANCES_DISABLED') throw error;
+    }),
+  ]);
+  return { orders, balances: ledger?.balances };
+}
+
+async function refresh(): Promise<void> {
+  const current = ++latestRefresh;
+  const market = await readMarket().catch((error: RequestError) => error);
+  if (current !== latestRefresh) return;
+  if (market instanceof Error) {
+    if (market.status === 401) reportUnauthenticated(market);
+    showNotice(
+      'market-problem',
+      market.status === 401 ? 'Sign in to see market data.' : `${market.message} This page is out of date.`,
+    );
+    return;
+  }
+  showNotice('market-problem', undefined);
+  showSymbols(market.symbols, market.symbol);
+  showDepth(market.depth);
+  showTrades(market.trades);
+
+  const owner = identity();
+  if (owner === undefined) return;
+  const account = await readAccount(owner).catch((error: RequestError) => error);
+  if (current !== latestRefresh) return;
+  if (account instanceof Error) {
+    if (account.status === 401) reportUnauthenticated(account);
+    else showAccountProblem(account.message);
+    return;
+  }
+  showNotice('account-problem', undefined);
+  showOrders(account.orders, cancelOrder);
+  showBalances(account.balances);
+}
+
+function reportUnauthenticated({ message }: RequestError): void {
+  if (token !== undefined) askForToken(`${message} Paste another token to sign in.`);
+  else if (!isSecured) askForToken(TOKEN_REQUIRED);
+}
+
+async function placeOrder(): Promise<void> {
+  const owner = identity();
+  if (owner === undefined) return showOutcome('bad', TOKEN_REQUIRED);
+  const value = (id: string): string => field(id).value.trim();
+  const order = {
+    symbol: value('symbol'),
+    side: value('side'),
+    type: value('type'),
+    quantity: value('quantity'),
+    ...(value('type') === 'limit' && { price: value('price') }),
+  };
+  const terms = JSON.stringify(order);
+  if (unconfirmed?.terms !== terms)
+    unconfirmed = { terms, clientOrderId: `page-${crypto.getRandomValues(new BigUint64Array(1))[0]}` };
+  try {
+    showOrderOutcome(
+      await request<Order>('POST', 'v1/orders', owner, { ...order, clientOrderId: unconfirmed.clientOrderId }),
+    );
+    unconfirmed = undefined;
+  } catch (error) {
+    const { status, message } = error as RequestError;
+    const isUnknown = status === 0 || status >= 500;
+    showOutcome('bad', isUnknown ? `${message} Submit the same order again: it is placed only once.` : message);
+  }
+  await refresh();
+}
+
+async function cancelOrder(id: string): Promise<void> {
+  await request<Order>('DELETE', `v1/orders/${encodeURIComponent(id)}`, identity()).then(
+    showOrderOutcome,
+    ({ message }: RequestError) => showOutcome('bad', message),
+  );
+  await refresh();
+}
+
+async function poll(): Promise<void> {
+  try {
+    if (!document.hidden && field('live').checked) await refresh();
+  } finally {
+    setTimeout(poll, REFRESH_MS);
+  }
+}
+
+byId('order').onsubmit = async (event) => {
+  event.preventDefault();
+  // The second click of a double click can arrive before or after the response to the first.
+  if (isPlacing) return;
+  isPlacing = true;
+  await placeOrder().finally(() => {
+    isPlacing = false;
+  });
+};
+byId('place').onclick = (event) => {
+  if (event.detail > 1) event.preventDefault();
+};
+byId('identity').onsubmit = (event) => {
+  event.preventDefault();
+  const pasted = field('token')
+    .value.trim()
+    .replace(/^Bearer\s+/i, '');
+  field('token').value = '';
+  if (pasted !== '') token = pasted;
+  void refresh();
+};
+byId('type').onchange = () => {
+  field('price').disabled = field('type').value === 'market';
+};
+byId('account').oninput = refresh;
+byId('symbol').onchange = refresh;
+void refresh().finally(() => setTimeout(poll, REFRESH_MS));

@@ -1,0 +1,170 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import axe from 'axe-core';
+import type { Browser, Page } from 'playwright-core';
+import { beforeAll, expect, onTestFinished, test } from 'vitest';
+import { launchChromium } from '../../../hack/test/servers/chromium.ts';
+import { ADMIN_SCOPE } from '../api/rest/admin-routes.ts';
+import { auth, bearer } from '../api/rest/testing/tokens.ts';
+import { BookProcess } from '../testing/book-process.ts';
+
+const symbols = [{ name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.0001' }];
+const balances = {
+  assets: [
+    { name: 'BTC', decimals: 8 },
+    { name: 'EUR', decimals: 6 },
+  ],
+};
+const IN_AN_HOUR = Math.floor(Date.now() / 1_000) + 3_600;
+
+let browser: Browser;
+// The first run downloads the browser.
+beforeAll(async () => {
+  browser = await launchChromium();
+  return () => browser.close();
+}, 600_000);
+
+async function openBook(settings: object = {}) {
+  const book = new BookProcess({ symbols: JSON.stringify({ symbols, ...settings }) });
+  onTestFinished(() => book.remove());
+  await book.start();
+  const page = await browser.newPage();
+  onTestFinished(() => page.close());
+  page.setDefaultTimeout(60_000);
+  const origins = new Set<string>();
+  const faults: string[] = [];
+  page.on('request', (request) => origins.add(new URL(request.url()).origin));
+  page.on('pageerror', ({ message }) => faults.push(message));
+  await page.goto(book.url);
+  return { book, page, origins, faults };
+}
+
+const textOf = (page: Page, region: string) => async () =>
+  (await page.getByRole('region', { name: region }).innerText()).replace(/\s+/g, ' ');
+
+async function fillOrder(page: Page, side: string, price: string, quantity: string) {
+  await page.getByText('Trading', { exact: true }).waitFor();
+  await page.getByLabel('Side').selectOption(side);
+  await page.getByLabel('Price', { exact: true }).fill(price);
+  await page.getByLabel('Quantity').fill(quantity);
+  return page.getByRole('button', { name: 'Place order' });
+}
+
+async function expectAccessible(page: Page): Promise<void> {
+  await page.evaluate(axe.source);
+  for (const [colorScheme, width] of [
+    ['light', 1280],
+    ['dark', 360],
+  ] as const) {
+    await page.emulateMedia({ colorScheme });
+    await page.setViewportSize({ width, height: 800 });
+    const { violations, passes } = await page.evaluate<axe.AxeResults>('axe.run({ preload: false })');
+    expect(violations).toEqual([]);
+    expect(passes.map(({ id }) => id)).toContain('color-contrast');
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width);
+  }
+}
+
+test('two orders on the page make a trade, and the page and its API reference pass axe', async () => {
+  const { book, page, origins, faults } = await openBook();
+  const account = textOf(page, 'Account');
+  await page.getByLabel('Name').fill('seller');
+  await (await fillOrder(page, 'Sell', '100.00', '0.5')).dblclick();
+  await expect.poll(account).toContain('Sell 100.00 0.5000 Cancel');
+  await page.getByLabel('Name').fill('buyer');
+  await (await fillOrder(page, 'Buy', '101', '0.2')).click();
+  await expect.poll(account).toMatch(/is filled\. Traded 0\.2000 of 0\.2000.*no open orders.*does not track balances/);
+  await expect.poll(textOf(page, 'Trades')).toMatch(/last price 100\.00 One trade.* Buy 100\.00 0\.2000/);
+  await expect.poll(textOf(page, 'Depth')).toContain('Ask 100.00 0.3000');
+  await page.getByRole('img', { name: 'Price chart' }).waitFor();
+
+  await page.getByLabel('Name').fill('seller');
+  const cancel = page.getByRole('button', { name: /Cancel order/ });
+  await cancel.waitFor();
+  await expectAccessible(page);
+  await cancel.click();
+  await expect.poll(textOf(page, 'Depth')).toContain('no open orders');
+
+  await page.getByRole('link', { name: 'API reference' }).click();
+  await page.getByText('Place an order', { exact: true }).first().click();
+  await page.getByRole('cell', { name: 'The symbol to trade, such as BTC-EUR.' }).first().waitFor();
+  await expectAccessible(page);
+  expect({ origins: [...origins], faults }).toEqual({ origins: [book.url], faults: [] });
+});
+
+test('with authentication, the page asks for a token, shows its balances, and keeps text as text', async () => {
+  const { book, page, faults } = await openBook({ auth, balances });
+  const account = textOf(page, 'Account');
+  const signIn = async (token = '') => {
+    await page.getByLabel('Token').fill(token);
+    await page.getByRole('button', { name: 'Sign in' }).click();
+  };
+  const deposit = await fetch(`${book.url}/v1/transfers`, {
+    method: 'POST',
+    headers: { ...bearer({ sub: 'admin', scope: ADMIN_SCOPE }), 'content-type': 'application/json' },
+    body: JSON.stringify({ id: 'one', type: 'deposit', account: 'alice', asset: 'EUR', amount: '1000' }),
+  });
+  expect(deposit.status).toBe(201);
+  await expect.poll(account).toContain('requires a token');
+  await signIn('wröng ✓');
+  await expect.poll(account).toContain('Paste another token');
+
+  await signIn(bearer({ sub: 'alice', exp: IN_AN_HOUR }).authorization);
+  await (await fillOrder(page, 'Buy', '100', '1')).click();
+  await expect.poll(account).toContain('EUR 900.000000 100.000000');
+  expect(await page.evaluate('[location.href, document.cookie, localStorage.length, sessionStorage.length]')).toEqual([
+    `${book.url}/`,
+    '',
+    0,
+    0,
+  ]);
+
+  const markup = '<b id="markup">bold</b>';
+  await page.route('**/v1/orders', (route) => route.fulfill({ status: 400, json: { detail: markup } }));
+  await (await fillOrder(page, 'Buy', markup, '1')).click();
+  await expect.poll(account).toContain(markup);
+  expect({ elements: await page.locator('#markup').count(), faults }).toEqual({ elements: 0, faults: [] });
+});
+
+test('an order whose response was lost is placed once, and the page recovers from a restart', async () => {
+  const { book, page } = await openBook();
+  const account = textOf(page, 'Account');
+  await page.route('**/v1/orders', (route) => route.fetch().then(() => route.abort()), { times: 1 });
+  const place = await fillOrder(page, 'Buy', '100', '1');
+  await place.click();
+  await expect.poll(account).toContain('Submit the same order again');
+
+  await book.end('SIGKILL');
+  await page.getByText('This page is out of date').waitFor();
+  await book.start();
+  await page.getByRole('alert').waitFor({ state: 'hidden' });
+  await place.click();
+  await expect.poll(account).toContain('is open');
+  expect((await book.get('/v1/orders'))?.orders).toHaveLength(1);
+});
+
+test('another site can neither frame the page nor place an order', async () => {
+  const { book, page } = await openBook();
+  const site = createServer((_request, response) =>
+    response.setHeader('content-type', 'text/html').end(`<iframe src="${book.url}/"></iframe>`),
+  );
+  await once(site.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => site.close().closeAllConnections());
+  await page.goto(`http://127.0.0.1:${(site.address() as AddressInfo).port}/`);
+  expect(await page.frameLocator('iframe').locator('#order').count()).toBe(0);
+
+  const body = JSON.stringify({ symbol: 'BTC-EUR', side: 'buy', price: '100', quantity: '1' });
+  const attempts = [
+    ['/v1/orders', { body, headers: { 'content-type': 'application/json' } }],
+    ['/v1/orders', { body, mode: 'no-cors' }],
+    ['/api/v3/order?symbol=BTCEUR&side=BUY&type=LIMIT&timeInForce=GTC&price=100&quantity=1', { mode: 'no-cors' }],
+  ] as const;
+  const outcomes = [];
+  for (const [path, options] of attempts) {
+    const send = `fetch('${book.url}${path}', ${JSON.stringify({ method: 'POST', ...options })})`;
+    outcomes.push(await page.evaluate(`${send}.then(({ type }) => type, () => 'blocked')`));
+  }
+  expect(outcomes).toEqual(['blocked', 'opaque', 'opaque']);
+  expect(await book.get('/v1/status')).toMatchObject({ openOrders: 0 });
+});
