@@ -10,9 +10,8 @@ DRILL := $(NODE) test-e2e/run-drill.ts
 READY := node_modules/.package-lock.json
 
 $(READY): package-lock.json
-	@command -v npm >/dev/null || { echo "npm was not found: install Node.js 20 or later with npm (Sluice then installs Node.js 24 for its own use)" >&2; exit 1; }
-	npm ci --no-fund --no-audit --loglevel=error
-	@touch $@
+	@command -v node >/dev/null || { echo "node was not found: install Node.js 20 or later with npm (Sluice then installs Node.js 24 for its own use)" >&2; exit 1; }
+	@node hack/local/install/install.js
 
 include make/demo.mk
 include make/build.mk

@@ -1,0 +1,67 @@
+import { execFile } from 'node:child_process';
+import { cp, mkdir, mkdtemp, readFile, rm, utimes, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, onTestFinished, test } from 'vitest';
+import repository from '../../../package.json' with { type: 'json' };
+
+const root = resolve(import.meta.dirname, '../../..');
+const INSTALLING = 'Installing the dependencies';
+
+/**
+ * Creates a clone with the repository's scripts and npm settings. Its only dependency stands in for the pinned Node.js,
+ * and requires a newer version than any host has.
+ */
+async function freshClone() {
+  const folder = await mkdtemp(join(tmpdir(), 'sluice-clone-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  for (const path of ['.npmrc', 'hack/local/install/install.js']) await cp(join(root, path), join(folder, path));
+  const node = { name: 'node', version: '1.0.0', bin: { node: 'node.sh' }, engines: { node: '>=1000' } };
+  const { start, test } = repository.scripts;
+  const manifest = {
+    name: 'clone',
+    type: 'module',
+    scripts: { start, test },
+    devDependencies: { node: 'file:pinned' },
+  };
+  const packages = { '': manifest, pinned: node, 'node_modules/node': { resolved: 'pinned', link: true } };
+  await mkdir(join(folder, 'pinned'));
+  await writeFile(join(folder, 'pinned/package.json'), JSON.stringify(node));
+  const script = `#!/bin/sh\ncase $1 in *.js) exec '${process.execPath}' "$@";; esac\necho "pinned Node.js runs $*"\n`;
+  await writeFile(join(folder, 'pinned/node.sh'), script, { mode: 0o755 });
+  await writeFile(join(folder, 'package.json'), JSON.stringify(manifest));
+  await writeFile(join(folder, 'package-lock.json'), JSON.stringify({ lockfileVersion: 3, packages }));
+  // Under `npm test`, the environment has the settings and the directory of the outer project.
+  const env = { PATH: process.env.PATH, HOME: folder, npm_config_offline: 'true' };
+  const npm = (...args: string[]) => promisify(execFile)('npm', args, { cwd: folder, env });
+  return { folder, npm };
+}
+
+test('npm test before npm ci installs, then tests, and installs again only when the lock file changes', async () => {
+  const { folder, npm } = await freshClone();
+  expect(await npm('test', '--', '--list')).toEqual({
+    stderr: expect.stringContaining(INSTALLING),
+    stdout: expect.stringContaining('pinned Node.js runs hack/test/runner/main.ts --list'),
+  });
+  expect(await npm('start')).toEqual({ stderr: '', stdout: expect.stringContaining('runs hack/local/start/main.ts') });
+
+  await utimes(join(folder, 'node_modules/.package-lock.json'), 0, 0);
+  expect((await npm('start')).stderr).toContain(INSTALLING);
+});
+
+test('npm ci on an older Node.js prints no warning to ignore', async () => {
+  const { npm } = await freshClone();
+  expect((await npm('ci')).stderr).toBe('');
+  expect((await npm('ci', '--loglevel=warn')).stderr).toContain('EBADENGINE');
+});
+
+test('a failed installation names the cause and starts nothing', async () => {
+  const { folder, npm } = await freshClone();
+  const lock = join(folder, 'package-lock.json');
+  await writeFile(lock, (await readFile(lock, 'utf8')).slice(1));
+  await expect(npm('start')).rejects.toMatchObject({
+    stderr: expect.stringMatching(/package-lock\.json.*`npm ci` failed/s),
+    stdout: expect.not.stringContaining('pinned Node.js'),
+  });
+});

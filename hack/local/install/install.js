@@ -1,0 +1,66 @@
+// Installs the dependencies and the pinned Node.js version, unless they are up to date. `npm start`, `npm test` and make
+// run this first. It is JavaScript without dependencies, because it runs on the host's Node.js in a fresh clone.
+import { spawn } from 'node:child_process';
+import { existsSync, statSync, utimesSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+
+const OLDEST_NODE = 20;
+const PROGRESS_MS = 15_000;
+const NODE = 'node_modules/.bin/node';
+/** npm writes this file when it has finished. The Makefile uses it as its target. */
+const INSTALLED = 'node_modules/.package-lock.json';
+
+function isUpToDate() {
+  return (
+    existsSync(NODE) && existsSync(INSTALLED) && statSync(INSTALLED).mtimeMs >= statSync('package-lock.json').mtimeMs
+  );
+}
+
+/** @param {string} message */
+function fail(message) {
+  console.error(message);
+  process.exit(1);
+}
+
+/** @returns {Promise<number | null>} The exit code of `npm ci`. */
+function runNpm() {
+  // `npm ci` deletes node_modules, so it must not run on the Node.js that is installed there.
+  const own = join(process.cwd(), 'node_modules/.bin');
+  const PATH = (process.env.PATH ?? '')
+    .split(delimiter)
+    .filter((folder) => folder !== own)
+    .join(delimiter);
+  // The tools are development dependencies, which NODE_ENV=production would omit.
+  const npm = spawn('npm', ['ci', '--include=dev', '--no-progress'], {
+    env: { ...process.env, PATH },
+    stdio: ['ignore', 'ignore', 'inherit'],
+  });
+  return new Promise((resolve) => {
+    npm.once('error', () => fail(`npm was not found: install Node.js ${OLDEST_NODE} or later with npm.`));
+    npm.once('close', resolve);
+  });
+}
+
+async function install() {
+  if (Number.parseInt(process.versions.node, 10) < OLDEST_NODE)
+    fail(
+      `Sluice requires Node.js ${OLDEST_NODE} or later, but this is ${process.versions.node}. Install a newer version.`,
+    );
+  console.error('Installing the dependencies and Node.js 24 into node_modules. This takes about a minute.');
+  const started = Date.now();
+  const progress = setInterval(
+    () => console.error(`  still installing (${Math.round((Date.now() - started) / 1000)} s)`),
+    PROGRESS_MS,
+  );
+  const code = await runNpm();
+  clearInterval(progress);
+  if (code !== 0) fail('`npm ci` failed. Fix the error above, and run this command again.');
+  if (!existsSync(NODE))
+    fail(
+      'Node.js 24 was not installed, because npm did not run its install script. Run `npm rebuild node --ignore-scripts=false`, and then this command again.',
+    );
+  const now = new Date();
+  utimesSync(INSTALLED, now, now);
+}
+
+if (!isUpToDate()) void install();
