@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { SlowFilesFirst } from './hack/test/slow-files-first.ts';
+import { STANDALONE_TESTS } from './hack/test/standalone-tests.ts';
 import { byTier, LONG_TAG, TAGS, tier } from './hack/test/tier.ts';
 
 // Disable V8's memory protection keys. V8 can lose track of the code pages that it guards with them, and then aborts:
@@ -30,6 +31,18 @@ const shared = {
 const isolate = false;
 const seedProperties = 'hack/test/seed-properties.ts';
 
+const withProcesses = {
+  ...shared,
+  isolate,
+  setupFiles: [seedProperties],
+  // Keeps the state files of standalone counters out of the home directory.
+  env: { XDG_STATE_HOME: join(import.meta.dirname, '.cache/state') },
+  testTimeout: 120_000,
+  hookTimeout: 120_000,
+  // Many of these tests wait for a lease or a retry, so additional workers can use the idle time.
+  maxWorkers: byTier({ short: 4, long: 3 }),
+};
+
 const onCluster = {
   ...shared,
   globalSetup: ['test-e2e/vitest-global-setup.ts'],
@@ -37,8 +50,8 @@ const onCluster = {
   hookTimeout: 600_000,
 };
 
-// There is one project per environment: unit tests, a real API server, a real cluster, and disruptive tests on that
-// cluster. `npm test` (hack/test/runner) runs them all, after checking lint, types and generated files.
+// There is one project per environment: unit tests, real processes, a real API server, a real cluster, and disruptive
+// tests on that cluster. `npm test` (hack/test/runner) runs them all, after checking lint, types and generated files.
 export default defineConfig({
   test: {
     ...(tier === 'short' && { tagsFilter: [`!${LONG_TAG}`] }),
@@ -80,12 +93,16 @@ export default defineConfig({
       },
       {
         test: {
-          ...shared,
+          ...withProcesses,
+          name: 'standalone',
+          include: [...STANDALONE_TESTS],
+          globalSetup: ['hack/test/bundle-programs.ts'],
+        },
+      },
+      {
+        test: {
+          ...withProcesses,
           name: 'integration',
-          isolate,
-          setupFiles: [seedProperties],
-          // Keeps the state files of standalone counters out of the home directory.
-          env: { XDG_STATE_HOME: join(import.meta.dirname, '.cache/state') },
           include: ['{operator,workloads,cli,hack,test-e2e}/**/*.integration.test.ts'],
           exclude: ['**/node_modules/**'],
           globalSetup: [
@@ -93,10 +110,6 @@ export default defineConfig({
             'hack/test/bundle-programs.ts',
             'hack/build/chart/vitest-global-setup.ts',
           ],
-          testTimeout: 120_000,
-          hookTimeout: 120_000,
-          // Many of these tests wait for a lease or a retry, so additional workers can use the idle time.
-          maxWorkers: byTier({ short: 4, long: 3 }),
         },
       },
       {

@@ -8,18 +8,18 @@ watch: $(READY) ## Rerun the affected unit tests whenever a file changes
 	@$(NODE) node_modules/vitest/vitest.mjs watch --project unit --changed main
 
 lint: $(READY) ## Check lint rules, formatting, imports, types and unused code
-	@$(SHORT_TESTS) --only lint,imports,types,unused
+	@$(SHORT_TESTS) --only lint,imports,types,page-types,unused
 
 unit: $(READY) ## Run the unit and property tests; needs only Node.js
 	@$(SHORT_TESTS) --only unit
 
 integration: $(READY) ## Run the tests against real processes and servers on loopback
-	@$(SHORT_TESTS) --only integration
+	@$(SHORT_TESTS) --only standalone,integration
 
 kind-e2e: $(READY) ## Run the end-to-end tests, creating the kind cluster if needed
 	@$(SHORT_TESTS) --only e2e
 
-test: $(READY) ## Run every suite in its short form [STAGES=unit,e2e]
+test: $(READY) ## Run the short form of every suite whose prerequisites exist [STAGES=unit,e2e]
 	@$(SHORT_TESTS) $(if $(STAGES),--only $(STAGES))
 
 test-long: $(READY) ## Run every suite in its full form, plus fault campaigns and fuzzing [STAGES=unit,e2e]

@@ -17,7 +17,7 @@ jobs:
       matrix:
         # Together these are the slow stages of `make test-long`; hack/test/runner/stages.test.ts checks that none is missing.
         stages:
-          - unit,model
+          - unit,standalone,model
           - campaign,fleet,book-logsim,fuzz,history
           - integration
           - k8s-1.30
@@ -54,7 +54,7 @@ jobs:
             ~/.cache/sluice/bin
             ~/.cache/sluice/stamps
           key: programs-${{ hashFiles('hack/go/**', 'hack/local/cluster/**/*.ts') }}
-      - if: matrix.stages == 'k8s-1.30'
+      - if: matrix.stages == 'k8s-1.30' || matrix.stages == 'drain-injection'
         run: |
           "$CONDA/bin/conda" create --yes --prefix "$RUNNER_TEMP/mamba" --override-channels --channel conda-forge micromamba=2.9.0
           echo "$RUNNER_TEMP/mamba/bin" >> "$GITHUB_PATH"

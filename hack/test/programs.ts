@@ -7,7 +7,7 @@ export const BUNDLED_PROGRAMS = ['order-book', 'sequence-counter', 'trade-histor
 export const BUNDLES_VARIABLE = 'SLUICE_TEST_BUNDLES';
 
 /**
- * The entry module of a program. Within the integration project this is the bundle that its image would hold, which starts several times
+ * The entry module of a program. Within the standalone and integration projects this is the bundle that its image would hold, which starts several times
  * faster than the sources. Elsewhere it is the source file.
  */
 export function programPath(name: (typeof BUNDLED_PROGRAMS)[number]): string {

@@ -1,17 +1,22 @@
 /**
  * `make test` and `make test-long`: runs the stages of the tier that SLUICE_TEST_TIER selects. Prints the ten slowest files, the time of
- * each stage, and a machine-readable total: `N passed, N failed`. `--only a,b` selects stages, and `--list` lists them.
+ * each stage, the stages that lack a prerequisite, and a machine-readable total: `N passed, N failed`. `--only a,b` selects stages, and
+ * `--list` lists them.
  */
 import { mkdirSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { ClusterError } from '../../local/cluster/errors.ts';
 import { tier } from '../tier.ts';
 import { describeFailures } from './failures.ts';
-import { preflight } from './preflight.ts';
+import { findMissing } from './preflight.ts';
 import { reports, runStage } from './run-stage.ts';
+import { describeBlocked, requiresEveryStage, selectStages } from './selection.ts';
 import { line, runSideBySide } from './side-by-side.ts';
 import { budgetWarnings, describeSlowest } from './slowest.ts';
 import { stages } from './stages.ts';
+
+/** From docs/performance/tests.md. */
+const DURATION = 'On two cores, the tests take about 25 minutes, and 15 to 30 more while the caches are empty.';
 
 async function main(): Promise<void> {
   const { values } = parseArgs({ options: { only: { type: 'string' }, list: { type: 'boolean' } } });
@@ -29,13 +34,21 @@ async function main(): Promise<void> {
     process.exit(2);
   }
   const chosen = all.filter((stage) => wanted === undefined || wanted.includes(stage.name));
-  const isMakeTest = wanted === undefined && tier === 'short';
-  await preflight(chosen, isMakeTest, console.log).catch((error) => {
+  const missing = await findMissing(chosen, console.log).catch((error) => {
     console.error(error instanceof ClusterError ? error.message : error);
     process.exit(1);
   });
-  const quick = chosen.filter((stage) => stage.quick === true);
-  const slow = chosen.filter((stage) => stage.quick !== true);
+  const selection = selectStages(chosen, missing);
+  const isComplete = selection.blocked.length === 0;
+  if (!isComplete && requiresEveryStage(process.env, wanted !== undefined)) {
+    console.error(['No test ran, because prerequisites are missing:', ...selection.remedies].join('\n'));
+    process.exit(1);
+  }
+  if (!isComplete) console.log(`${selection.blocked.length} stages lack prerequisites. The summary lists them.`);
+  const isMakeTest = wanted === undefined && tier === 'short' && isComplete;
+  if (isMakeTest) console.log(DURATION);
+  const quick = selection.runnable.filter((stage) => stage.quick === true);
+  const slow = selection.runnable.filter((stage) => stage.quick !== true);
   mkdirSync(reports, { recursive: true });
   const started = performance.now();
   const outcomes = await runSideBySide(quick);
@@ -56,6 +69,7 @@ async function main(): Promise<void> {
   if (slow.length > 0) summary.push(...[...outcomes].map(([stage, outcome]) => line(stage, outcome)));
   summary.push(`  total (${tier} tier) ${Math.round((performance.now() - started) / 1000)} s`);
   summary.push(
+    ...describeBlocked(selection),
     ...describeFailures(
       [...outcomes].flatMap(([{ name }, { failures }]) => failures.map((failure) => `${name}: ${failure}`)),
     ),

@@ -1,38 +1,25 @@
-import { ClusterError } from '../../local/cluster/errors.ts';
-import { clusterPreflight, type Mode, modes } from '../../local/cluster/preflight.ts';
-import { goProblems, requireNone } from '../../local/cluster/requirements.ts';
+import { hasMicromamba } from '../../local/cluster/from-source/conda.ts';
+import { clusterPreflight, modes } from '../../local/cluster/preflight.ts';
+import { goProblems } from '../../local/cluster/requirements.ts';
 import { testHostProblems, thisTestHost } from '../servers/prerequisites.ts';
-import { tier } from '../tier.ts';
+import type { Missing } from './selection.ts';
 import type { Stage } from './stages.ts';
 
-/** Minutes that `make test` takes on two cores, and that empty caches add, estimated from docs/performance/tests.md. */
-const MINUTES = 23;
-const BUILD_MINUTES: Readonly<Record<Mode, number>> = { docker: 15, prebuilt: 20, source: 32 };
+const MICROMAMBA_MISSING =
+  'micromamba, which downloads programs from conda-forge, was not found: put it on the PATH (https://mamba.readthedocs.io)';
 
-/**
- * Reports the mode of the cluster if one of the stages needs it, and the expected duration if `isMakeTest` is set.
- * Rejects with a list of all prerequisites that the stages lack.
- */
-export async function preflight(
-  stages: readonly Stage[],
-  isMakeTest: boolean,
-  report: (line: string) => void,
-): Promise<void> {
+/** Checks the prerequisites that `stages` need, and reports the mode of the cluster if it can be created. Changes nothing. */
+export async function findMissing(stages: readonly Stage[], report: (line: string) => void): Promise<Missing> {
   const needs = new Set(stages.flatMap(({ needs }) => needs ?? []));
-  const problems = [
-    ...(needs.size > 0 ? await goProblems() : []),
-    ...(needs.has('servers') ? testHostProblems(thisTestHost()) : []),
-  ];
-  if (needs.has('cluster')) {
-    const cluster = await clusterPreflight(report);
-    const duration = ` On two cores, the tests take about ${MINUTES} minutes, and up to ${BUILD_MINUTES[cluster.mode]} more while the caches are empty.`;
-    report(`Mode: ${modes[cluster.mode]}.${isMakeTest ? duration : ''}`);
-    problems.push(...cluster.problems);
-    if (cluster.mode === 'source' && tier === 'long' && stages.some(({ name }) => name === 'e2e')) {
-      const message =
-        'without a registry, the Gateway tests download Traefik from conda-forge: put micromamba on the PATH (https://mamba.readthedocs.io), or leave out the e2e stage with STAGES';
-      problems.push(new ClusterError('SLUICE_TOOL_MISSING', message));
-    }
-  }
-  requireNone(problems);
+  const messages = (problems: readonly Error[]): string[] => problems.map(({ message }) => message);
+  const cluster = needs.has('cluster') ? await clusterPreflight(report) : undefined;
+  if (cluster?.problems.length === 0) report(`Cluster mode: ${modes[cluster.mode]}.`);
+  const micromamba = hasMicromamba() ? [] : [MICROMAMBA_MISSING];
+  return {
+    go: needs.has('go') ? messages(await goProblems()) : [],
+    servers: needs.has('servers') ? messages(testHostProblems(thisTestHost())) : [],
+    cluster: messages(cluster?.problems ?? []),
+    micromamba,
+    traefik: cluster?.mode === 'docker' ? [] : micromamba,
+  };
 }

@@ -1,6 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { STANDALONE_TESTS } from '../standalone-tests.ts';
 import { parseTier } from '../tier.ts';
 import { sources, stages, withApiServer } from './stages.ts';
 
@@ -39,9 +40,25 @@ test('only the short tier samples the seeded bugs', () => {
   expect(ofLong).not.toContain('--sample');
 });
 
+const nightly = parse(readFileSync(new URL('../../../.github/workflows/nightly.yml', import.meta.url), 'utf8')).jobs[
+  'test-long'
+];
+
+test('the nightly workflow installs micromamba for drain-injection, and for every other stage that needs it', () => {
+  const step = nightly.steps.find(({ run = '' }) => run.includes('micromamba'));
+  const needing = long.filter(({ needs }) => needs?.includes('micromamba'));
+  expect(step.if).toBe(needing.map(({ name }) => `matrix.stages == '${name}'`).join(' || '));
+  expect(step.if).toContain('drain-injection');
+});
+
+test('every standalone test exists', () => {
+  expect(globSync([...STANDALONE_TESTS], { cwd: new URL('../../../', import.meta.url) }).sort()).toEqual(
+    STANDALONE_TESTS.toSorted(),
+  );
+});
+
 test('the nightly workflow runs every slow stage of the long tier exactly once', () => {
-  const workflow = parse(readFileSync(new URL('../../../.github/workflows/nightly.yml', import.meta.url), 'utf8'));
-  const scheduled = workflow.jobs['test-long'].strategy.matrix.stages.flatMap((job: string) => job.split(','));
+  const scheduled = nightly.strategy.matrix.stages.flatMap((job: string) => job.split(','));
   const slow = long.filter(({ quick }) => quick !== true).map(({ name }) => name);
   expect(scheduled.toSorted()).toEqual(slow.toSorted());
 });

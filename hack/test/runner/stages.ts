@@ -1,4 +1,11 @@
+import { STANDALONE_TESTS } from '../standalone-tests.ts';
 import { LONG_TAG, NEWER_KUBERNETES_TAG, TIER_VARIABLE, type Tier } from '../tier.ts';
+
+/**
+ * A prerequisite besides Node.js. `servers` are the host programs of the integration tests, and `cluster` is a host that
+ * can run kind. `traefik` comes from an image registry, or else through micromamba.
+ */
+export type Need = 'go' | 'servers' | 'cluster' | 'micromamba' | 'traefik';
 
 /** One stage of `make test`: a command and the way its result is counted. */
 export interface Stage {
@@ -16,8 +23,8 @@ export interface Stage {
   /** The Vitest tags of the tests that this stage is expected to skip. Those tests do not count as failed. */
   readonly excludedTags?: readonly string[];
   readonly cwd?: string;
-  /** What the preflight checks for this stage. `servers` and `cluster` include Go. Default: only Node.js. */
-  readonly needs?: 'go' | 'servers' | 'cluster';
+  /** What the preflight checks for this stage. Default: only Node.js. */
+  readonly needs?: readonly Need[];
   /** The command is killed and counted as failed after this many minutes. */
   readonly limitMinutes: number;
   /** The stage takes only seconds. It runs in parallel with other quick stages and prints output only on failure. */
@@ -65,13 +72,16 @@ function stageWith(defaults: StageOptions) {
   });
 }
 
+const SERVERS: readonly Need[] = ['go', 'servers'];
+const CLUSTER: readonly Need[] = ['go', 'cluster'];
+
 const check = stageWith({ quick: true, limitMinutes: 10 });
 const suite = stageWith({ counts: 'vitest' });
 const campaign = stageWith({ longOnly: true, limitMinutes: 30 });
 const bin = (name: string, ...args: readonly string[]): Stage['command'] => [`node_modules/.bin/${name}`, ...args];
 
 function goTests(name: string, about: string, cwd: string): Stage {
-  const options = { needs: 'go', counts: 'go', cwd, looksAt: [`${cwd}/`] } as const;
+  const options = { needs: ['go'], counts: 'go', cwd, looksAt: [`${cwd}/`] } as const;
   return check(name, about, ['go', 'test', '-vet=all', '-json', './...'], options);
 }
 
@@ -88,8 +98,8 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     ...projects.flatMap((project) => ['--project', project]),
   ];
   const drill = (name: string, about: string, file = name): Stage =>
-    suite(name, about, [...vitest('drills'), `test-e2e/drills/${file}.test.ts`], { needs: 'cluster', longOnly: true });
-  const onKubernetes = (version: string, excludedTags: readonly string[] = []): Stage =>
+    suite(name, about, [...vitest('drills'), `test-e2e/drills/${file}.test.ts`], { needs: CLUSTER, longOnly: true });
+  const onKubernetes = (version: string, options?: StageOptions): Stage =>
     suite(
       `k8s-${version}`,
       `the integration tests that use an API server, on Kubernetes ${version}`,
@@ -102,7 +112,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
         `--tags-filter=${LONG_TAG} || !${LONG_TAG}`,
         ...withApiServer,
       ],
-      { needs: 'servers', longOnly: true, excludedTags },
+      { needs: SERVERS, longOnly: true, ...options },
     );
   // On two cores, the long form of these suites takes over an hour, in addition to building what they need.
   const largeSuite = tier === 'long' ? { limitMinutes: 110 } : {};
@@ -110,10 +120,15 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
   const actionlint = [...workflows, 'docs/pipelines/github.yml'].map((path) => `../../../${path}`);
   const depcruise = ['--config', 'dependency-cruiser.config.ts', '--output-type', 'err-long', ...sources];
   const counterModels = ['core/allocator.model', 'ledger/gapless', 'ledger/movable-ledger'];
+  const page = 'workloads/order-book/page/browser';
+  const notStandalone = STANDALONE_TESTS.map((file) => `--exclude=${file}`);
   const verification = 'workloads/order-book-verification';
   return [
     check('lint', 'Biome: lint and format', bin('biome', 'check', '.')),
     check('types', 'TypeScript type check', bin('tsc', '-p', '.')),
+    check('page-types', "TypeScript type check of the order book's web page", bin('tsc', '-p', page), {
+      looksAt: [page],
+    }),
     check('imports', 'import rules and import cycles (hack/test/imports/folders.ts)', bin('depcruise', ...depcruise)),
     check('unused', 'knip: unused files, exports and dependencies', bin('knip', '--no-progress')),
     check('generated', 'generated files match their source', [node, 'hack/build/generate/main.ts', '--check']),
@@ -122,13 +137,14 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     goTests('go-log', 'Raft sidecar of the order book', 'workloads/order-book-log'),
     goTests('go-app', 'Go sample app', 'workloads/go-app'),
     check('github', 'actionlint: GitHub Actions workflows', ['go', 'tool', 'actionlint', ...actionlint], {
-      needs: 'go',
+      needs: ['go'],
       cwd: 'hack/go/actionlint',
       looksAt: ['.github/', 'hack/go/actionlint/', 'docs/pipelines/'],
     }),
     gitlabSchema('gitlab', 'schema of the GitLab CI pipeline', '.gitlab-ci.yml'),
     gitlabSchema('gitlab-docs', 'schema of the example GitLab CI pipeline', 'docs/pipelines/gitlab-ci.yml'),
     suite('unit', 'unit and property tests, without child processes', vitest('unit'), { limitMinutes: 25 }),
+    suite('standalone', 'real order book and counter processes, without other servers', vitest('standalone')),
     campaign(
       'model',
       '102,000 fault schedules against the four ordering modes of the counter and its ledger migration',
@@ -163,26 +179,34 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
       'history',
       '200,000 trades through the trade history, while its parts are killed',
       [node, 'workloads/trade-history/testing/drill/main.ts'],
-      { needs: 'servers' },
+      { needs: SERVERS },
     ),
-    suite('integration', 'real processes and servers on loopback (built on first use)', vitest('integration'), {
-      needs: 'servers',
-      ...largeSuite,
-    }),
-    onKubernetes('1.30', [NEWER_KUBERNETES_TAG]),
+    suite(
+      'integration',
+      'real processes and servers on loopback (built on first use)',
+      [...vitest('integration'), ...notStandalone],
+      {
+        needs: SERVERS,
+        ...largeSuite,
+      },
+    ),
+    onKubernetes('1.30', { needs: [...SERVERS, 'micromamba'], excludedTags: [NEWER_KUBERNETES_TAG] }),
     onKubernetes('1.37'),
     suite(
       'seeded-bugs',
       `${tier === 'long' ? 'every seeded bug' : 'one seeded bug per guarantee'} makes its test fail`,
       [node, 'hack/test/seeded-bugs/main.ts', ...(tier === 'long' ? [] : ['--sample'])],
-      { needs: 'servers', whenGreen: ['--tests-pass'], counts: 'one' },
+      { needs: SERVERS, whenGreen: ['--tests-pass'], counts: 'one' },
     ),
     suite('e2e', 'end-to-end tests on a kind cluster (created on first use)', vitest('e2e', 'e2e-faults'), {
-      needs: 'cluster',
+      needs: tier === 'long' ? [...CLUSTER, 'traefik'] : CLUSTER,
       ...largeSuite,
     }),
     drill('alert-drill', 'faults on the kind cluster, each followed from its alert to its remedy'),
-    drill('drain-injection', 'nginx, Redis and Argo Rollouts with and without the drain agent'),
+    {
+      ...drill('drain-injection', 'nginx, Redis and Argo Rollouts with and without the drain agent'),
+      needs: [...CLUSTER, 'micromamba'],
+    },
     drill('release-gates', 'migrations, smoke tests and configuration changes, with PostgreSQL and Reloader'),
     drill('velero', 'a namespace with all three resources, backed up and restored by Velero'),
     drill('cert-manager', 'a certificate that cert-manager issues and renews, under load'),

@@ -26,6 +26,8 @@ test('stock Ubuntu: every missing prerequisite is listed with its command', () =
   ]);
 });
 
-test('macOS is pointed to the tests that it can run', () => {
-  expect(remedies({ platform: 'darwin' })).toEqual(['make unit']);
+test('macOS is pointed to a virtual machine', () => {
+  expect(testHostProblems({ ...debianRoot, platform: 'darwin' })).toMatchObject([
+    { message: expect.stringContaining('use a virtual machine') },
+  ]);
 });

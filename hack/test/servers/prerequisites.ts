@@ -51,7 +51,7 @@ export function testHostProblems({
   installed,
 }: TestHost): ClusterError[] {
   if (platform !== 'linux') {
-    const message = `the integration tests require Linux, but this is ${platform}: use a virtual machine, or run \`make unit\``;
+    const message = `the integration tests require Linux, but this is ${platform}: use a virtual machine`;
     return [new ClusterError('SLUICE_NOT_SUPPORTED', message)];
   }
   const required = [...TOOLS, ...(isRoot ? [] : ['postgresql']), ...(debian ? [] : SERVERS)];
