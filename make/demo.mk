@@ -1,8 +1,8 @@
 ## Demo
 .PHONY: demo demo-clean gateway dashboard-images
 
-demo: $(READY) ## Run all three resources under load on a local kind cluster, and print the results
-	@$(NODE) hack/local/demo/main.ts
+demo: $(READY) ## Run all three resources under load on a local kind cluster, and print the results [COMPILE_PROMETHEUS=1]
+	@$(NODE) hack/local/demo/main.ts $(if $(COMPILE_PROMETHEUS),--compile-prometheus)
 
 demo-clean: $(READY) ## Delete the demo's resources; the cluster stays
 	@$(NODE) hack/local/demo/main.ts clean

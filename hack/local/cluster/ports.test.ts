@@ -1,8 +1,8 @@
 import { once } from 'node:events';
-import { createServer } from 'node:net';
-import { expect, test } from 'vitest';
+import { type AddressInfo, createServer } from 'node:net';
+import { expect, onTestFinished, test } from 'vitest';
 import { ClusterError } from './errors.ts';
-import { checkPortsFree, listenersIn } from './ports.ts';
+import { checkPortsFree, listenersIn, portProblems } from './ports.ts';
 
 const header = '  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode';
 const line = (address: string, port: number, state: string): string => {
@@ -38,4 +38,14 @@ test('the error for a port in use names the port and the process', async () => {
   }
   await once(server, 'close');
   expect(() => checkPortsFree([port])).not.toThrow();
+});
+
+test('several ports in use are reported in one line', async () => {
+  const servers = [createServer(), createServer()];
+  await Promise.all(servers.map((server) => once(server.listen(0, '127.0.0.1'), 'listening')));
+  for (const server of servers) onTestFinished(() => void server.close());
+  const ports = servers.map((server) => (server.address() as AddressInfo).port);
+  expect(portProblems(ports)).toMatchObject([
+    { message: expect.stringContaining(`ports ${ports.join(', ')} on 127.0.0.1 are in use by node`) },
+  ]);
 });

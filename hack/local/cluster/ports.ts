@@ -29,7 +29,7 @@ export function checkPortsFree(ports: readonly number[]): void {
   if (problem !== undefined) throw problem;
 }
 
-/** Returns a problem for each of `ports` that is in use. The message names the port and, if known, the process. */
+/** Returns one problem if any of `ports` is in use. The message names those ports and, if known, their processes. */
 export function portProblems(ports: readonly number[]): ClusterError[] {
   const listeners = ['/proc/net/tcp', '/proc/net/tcp6'].flatMap((file) => {
     try {
@@ -38,14 +38,17 @@ export function portProblems(ports: readonly number[]): ClusterError[] {
       return [];
     }
   });
-  return ports.flatMap((port) => {
-    const taken = listeners.find((listener) => listener.port === port);
-    if (taken === undefined) return [];
-    const owner = processOf(taken.inode);
-    const who = owner === undefined ? 'another program' : `${owner.name} (process ${owner.pid})`;
-    const message = `port ${port} on 127.0.0.1 is in use by ${who}: free it, because the kind cluster needs ports ${ports.at(0)} to ${ports.at(-1)}`;
-    return [new ClusterError('SLUICE_PORT_TAKEN', message)];
+  const taken = ports.flatMap((port) => listeners.find((listener) => listener.port === port) ?? []);
+  if (taken.length === 0) return [];
+  const owners = taken.map(({ inode }) => {
+    const owner = processOf(inode);
+    return owner === undefined ? 'another program' : `${owner.name} (process ${owner.pid})`;
   });
+  const numbers = taken.map(({ port }) => port).join(', ');
+  const [subject, pronoun] =
+    taken.length === 1 ? [`port ${numbers} on 127.0.0.1 is`, 'it'] : [`ports ${numbers} on 127.0.0.1 are`, 'them'];
+  const message = `${subject} in use by ${[...new Set(owners)].join(', ')}: free ${pronoun}, because the kind cluster needs ports ${ports.at(0)} to ${ports.at(-1)}`;
+  return [new ClusterError('SLUICE_PORT_TAKEN', message)];
 }
 
 /** Returns the process that has the socket open, or undefined if it belongs to another user. */

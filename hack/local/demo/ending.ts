@@ -4,11 +4,12 @@ import { AUDIENCE, DEMO_NAMESPACE, urls } from './endpoints.ts';
 
 const host = (url: string): string => url.replace('http://', '');
 
-/** Returns the commands to try after the demo, and to clean up. Each can be pasted into a shell that has curl. */
+/** Returns the commands to try after the demo, and to clean up. Each command can be pasted into a shell that has curl. */
 export function addresses(): string[] {
   const json = "-H 'content-type: application/json'";
   return [
     'Try it:',
+    `  ${urls.orderBook}/          # the order book's page, in a browser`,
     `  curl -s ${host(urls.goApp)}/          # the Go app; ${host(urls.nodeApp)} is the Node.js app; also try /slow, /events and /ws`,
     `  curl -s ${host(urls.orderBook)}/v1/orders ${json} -d '{"symbol":"BTC-EUR","side":"buy","price":"100.00","quantity":"0.0010"}'`,
     `  curl -s '${host(urls.orderBook)}/v1/depth?symbol=BTC-EUR'`,

@@ -2,13 +2,14 @@
 import { systemClock } from '@sluice/runtime';
 import { createScreen, during, type Screen, timingTable } from '../../../cli/screen/screen.ts';
 import { up } from '../cluster/env.ts';
+import { hasMicromamba } from '../cluster/from-source/conda.ts';
 import { kubectlFor } from '../deploy/kubectl.ts';
 import { mustBuildPrometheus } from '../deploy/prometheus.ts';
 import { bringUp } from './bring-up.ts';
 import { addresses, cleanDemo, monitoringAddresses } from './ending.ts';
 import { DEMO_NAMESPACE } from './endpoints.ts';
 import { type Figure, figureTable } from './figures.ts';
-import { installMonitoring, monitoringFigures } from './monitoring.ts';
+import { choosePrometheus, installMonitoring, monitoringFigures, NO_MONITORING } from './monitoring.ts';
 import { watchNodes } from './nodes.ts';
 import { takeNumbers } from './numbers.ts';
 import { matchOrders } from './orders.ts';
@@ -18,14 +19,19 @@ import { measureThroughput } from './throughput.ts';
 
 const kubectl = kubectlFor();
 
-async function demo(): Promise<boolean> {
+async function demo(mayCompile: boolean): Promise<boolean> {
   const started = performance.now();
   const screen = createScreen(systemClock, process.stdout);
   await preflight(screen.line);
   await during(screen, 'cluster', (step) => up((line) => step.update(line)));
-  const startMonitoring = (): Promise<Figure> => installMonitoring(screen, kubectl).catch(failure);
+  const source = choosePrometheus({
+    mustCompile: await mustBuildPrometheus(),
+    mayCompile,
+    canDownload: hasMicromamba(),
+  });
+  const startMonitoring = (): Promise<Figure> => installMonitoring(screen, kubectl, source).catch(failure);
   // The scenarios never wait for monitoring. It starts beside them, unless compiling it would slow them down.
-  const early = (await mustBuildPrometheus()) ? undefined : startMonitoring();
+  const early = source === 'ready' || source === 'prebuilt' ? startMonitoring() : undefined;
   const { client, close } = await bringUp(screen, kubectl);
   const nodes = watchNodes(client, DEMO_NAMESPACE, screen.line);
   const scenarios = await Promise.allSettled([
@@ -40,14 +46,23 @@ async function demo(): Promise<boolean> {
   );
   await printResults(screen, measured, performance.now() - started);
 
-  if (early === undefined)
+  if (source === 'none') {
+    close();
+    screen.line(NO_MONITORING);
+    return allPassed(measured);
+  }
+  if (source === 'compile')
     screen.line('Compiling Prometheus takes a few minutes, once. Press Ctrl-C to skip monitoring.');
   const installed = await (early ?? startMonitoring());
   const scraped = installed.passed === false ? [] : await monitoringFigures(client).catch((error) => [failure(error)]);
   close();
   const monitoring = [...scraped, installed];
   printBlocks(screen, [['Monitoring:', ...figureTable(monitoring)], monitoringAddresses()]);
-  return [...measured, ...monitoring].every(({ passed }) => passed !== false);
+  return allPassed([...measured, ...monitoring]);
+}
+
+function allPassed(figures: readonly Figure[]): boolean {
+  return figures.every(({ passed }) => passed !== false);
 }
 
 function failure(reason: unknown): Figure {
@@ -83,12 +98,12 @@ async function clean(): Promise<boolean> {
 }
 
 const [verb, ...rest] = process.argv.slice(2);
-if ((verb !== undefined && verb !== 'clean') || rest.length > 0) {
-  console.error('usage: demo [clean]');
+if (![undefined, 'clean', '--compile-prometheus'].includes(verb) || rest.length > 0) {
+  console.error('usage: demo [clean | --compile-prometheus]');
   process.exit(2);
 }
 try {
-  const passed = await (verb === 'clean' ? clean() : demo());
+  const passed = await (verb === 'clean' ? clean() : demo(verb === '--compile-prometheus'));
   process.exit(passed ? 0 : 1);
 } catch (error) {
   console.error(error instanceof Error ? error.message : String(error));

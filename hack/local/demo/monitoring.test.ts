@@ -1,7 +1,7 @@
 import type { Pod } from '@sluice/runtime';
 import { expect, test } from 'vitest';
 import type { Target } from '../deploy/prometheus-api.ts';
-import { targetsFigure } from './monitoring.ts';
+import { choosePrometheus, targetsFigure } from './monitoring.ts';
 
 function pod(name: string, phase = 'Running', metadata = {}, port = 'metrics'): Pod {
   const containers = [{ name: 'main', ports: [{ name: port, containerPort: 9090 }] }];
@@ -32,4 +32,12 @@ test('pods that are starting, terminating, deleted or without metrics are not co
 
 test('the check fails without any target', () => {
   expect(targetsFigure([], []).passed).toBe(false);
+});
+
+test('make demo compiles Prometheus only on request', () => {
+  const firstRun = { mustCompile: true, mayCompile: false, canDownload: true };
+  expect(choosePrometheus(firstRun)).toBe('prebuilt');
+  expect(choosePrometheus({ ...firstRun, canDownload: false })).toBe('none');
+  expect(choosePrometheus({ ...firstRun, mayCompile: true })).toBe('compile');
+  expect(choosePrometheus({ ...firstRun, mustCompile: false })).toBe('ready');
 });

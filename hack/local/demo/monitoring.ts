@@ -4,18 +4,36 @@ import { hasRegistry } from '../cluster/env.ts';
 import { installAlertmanager } from '../deploy/alertmanager.ts';
 import { GRAFANA_URL, installGrafana } from '../deploy/grafana.ts';
 import type { Kubectl } from '../deploy/kubectl.ts';
-import { installPrometheus } from '../deploy/prometheus.ts';
+import { installPrometheus, prebuiltPrometheusImage } from '../deploy/prometheus.ts';
 import { activeTargets, loadedRules, type Target } from '../deploy/prometheus-api.ts';
 import { type Figure, informational } from './figures.ts';
 import { OUTAGE_PATIENCE } from './request.ts';
+
+/** Where the demo's Prometheus comes from. `ready` is the published image, or one that has already been compiled. */
+export type PrometheusSource = 'ready' | 'prebuilt' | 'compile' | 'none';
+
+export const NO_MONITORING =
+  'Monitoring was not started, because Prometheus would have to be compiled. To add it, which takes about 8 minutes once, run:\n  make demo COMPILE_PROMETHEUS=1';
+
+/** Chooses the source of Prometheus. The demo compiles it only on request. */
+export function choosePrometheus(host: {
+  readonly mustCompile: boolean;
+  readonly mayCompile: boolean;
+  readonly canDownload: boolean;
+}): PrometheusSource {
+  if (!host.mustCompile) return 'ready';
+  if (host.mayCompile) return 'compile';
+  return host.canDownload ? 'prebuilt' : 'none';
+}
 
 /**
  * Installs Prometheus, Alertmanager and, if a registry is reachable, Grafana. Returns Grafana's address, or the reason
  * why it is not running, which does not fail the demo.
  */
-export async function installMonitoring(screen: Screen, kubectl: Kubectl): Promise<Figure> {
+export async function installMonitoring(screen: Screen, kubectl: Kubectl, source: PrometheusSource): Promise<Figure> {
   await during(screen, 'Prometheus', async (step) => {
-    await installPrometheus(kubectl, step);
+    const image = source === 'prebuilt' ? await prebuiltPrometheusImage(step) : undefined;
+    await installPrometheus(kubectl, step, {}, image);
     await installAlertmanager(kubectl, step);
   });
   if (!(await hasRegistry())) return informational('Grafana', 'not started, because it needs an image registry');

@@ -1,10 +1,12 @@
+import { copyFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Step } from '../../../cli/screen/screen.ts';
-import { clusterEnv, hasRegistry } from '../cluster/env.ts';
+import { clusterEnv, hasRegistry, loadImages } from '../cluster/env.ts';
 import { contentDigest } from '../cluster/files.ts';
 import { imageId } from '../cluster/from-source/engine.ts';
 import { goPrograms } from '../cluster/from-source/go-programs.ts';
-import { loadProgramImage, programImage } from '../cluster/from-source/program-image.ts';
+import { PREBUILT_PROMETHEUS_VERSION, prebuiltPrometheus } from '../cluster/from-source/prebuilt-prometheus.ts';
+import { buildProgramImage, loadProgramImage, programImage } from '../cluster/from-source/program-image.ts';
 import { publishedImages } from '../cluster/published-images.ts';
 import type { Kubectl } from './kubectl.ts';
 import { type OverlayChanges, writeOverlay } from './overlay.ts';
@@ -16,15 +18,22 @@ export const PROMETHEUS_URL = 'http://127.0.0.1:30084';
 
 const RULES = resolve(import.meta.dirname, '../../../config/alerts/rules');
 
-/** Installs the Prometheus that the operator on the kind cluster queries. It scrapes every port named `metrics`. */
-export async function installPrometheus(kubectl: Kubectl, step: Step, changes: OverlayChanges = {}): Promise<void> {
+/**
+ * Installs the Prometheus that the operator on the kind cluster queries. It scrapes every port named `metrics`. `image`
+ * defaults to `prometheusImage`.
+ */
+export async function installPrometheus(
+  kubectl: Kubectl,
+  step: Step,
+  changes: OverlayChanges = {},
+  image?: string,
+): Promise<void> {
   step.update('config/prometheus');
-  const image = await prometheusImage(step);
   const folder = await writeOverlay({
     ...changes,
     name: 'prometheus',
     base: 'config/prometheus',
-    images: { 'prom/prometheus': image },
+    images: { 'prom/prometheus': image ?? (await prometheusImage(step)) },
     // The ConfigMap of the rules has a fixed name, so this annotation restarts Prometheus when they change.
     podTemplate: { ...changes.podTemplate, metadata: { annotations: { 'checksum/rules': contentDigest(RULES) } } },
   });
@@ -38,7 +47,16 @@ export async function prometheusImage(step: Step): Promise<string> {
   return loadProgramImage(goPrograms.prometheus, (line) => step.update(line));
 }
 
-/** Reports whether `installPrometheus` would first compile Prometheus, which takes minutes. */
+/** Builds an image with conda-forge's older Prometheus unless it exists, loads it into the nodes, and returns its reference. */
+export async function prebuiltPrometheusImage(step: Step): Promise<string> {
+  const ref = `sluice/prometheus:${PREBUILT_PROMETHEUS_VERSION}`;
+  await buildProgramImage(ref, async (path) => copyFile(await prebuiltPrometheus((line) => step.update(line)), path));
+  step.update(`loading ${ref} into the nodes`);
+  await loadImages([ref]);
+  return ref;
+}
+
+/** Reports whether `prometheusImage` would first compile Prometheus, which takes minutes. */
 export async function mustBuildPrometheus(): Promise<boolean> {
   if (await hasRegistry()) return false;
   return (await imageId(programImage(goPrograms.prometheus), (await clusterEnv()).env)) === undefined;

@@ -7,13 +7,17 @@ import { type BrokerServer, startBroker } from './server.ts';
 
 /**
  * Starts a Prometheus server that scrapes `/metrics` from `targets` (`host:port`) every second. Resolves when it is
- * ready for queries.
+ * ready for queries. `program` defaults to the current version.
  */
-export async function startPrometheus(targets: readonly string[]): Promise<BrokerServer> {
-  const program = join(await ensureBinaries(['prometheus']), 'prometheus');
+export async function startPrometheus(
+  targets: readonly string[],
+  options: { readonly program?: string; readonly ruleFiles?: readonly string[] } = {},
+): Promise<BrokerServer> {
+  const program = options.program ?? join(await ensureBinaries(['prometheus']), 'prometheus');
   const [port = 0] = await freePorts(1);
   const config = {
-    global: { scrape_interval: '1s', scrape_timeout: '1s' },
+    global: { scrape_interval: '1s', scrape_timeout: '1s', evaluation_interval: '1s' },
+    rule_files: options.ruleFiles ?? [],
     scrape_configs: [{ job_name: 'test', static_configs: [{ targets }] }],
   };
   return startBroker({
