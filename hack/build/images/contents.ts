@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { attempt } from '../../local/cluster/command.ts';
+import { goEnvironment } from '../../local/cluster/from-source/go-programs.ts';
 import { bundle, optionalAddons } from './bundle.ts';
 import type { GoBinary, ImageSource, NodeProgram } from './sources.ts';
 
@@ -74,10 +75,10 @@ export async function goBinary(
 ): Promise<ContextFile> {
   await mkdir(scratch, { recursive: true });
   const output = join(scratch, `${name}-${process.pid}`);
-  const flags = ['build', '-trimpath', '-buildvcs=false', '-ldflags=-s -w -buildid=', '-o', output, program];
+  const flags = ['build', '-ldflags=-s -w -buildid=', '-o', output, program];
   const { code, stderr } = await attempt('go', flags, {
     cwd: join(root, module),
-    env: { ...process.env, CGO_ENABLED: '0', GOOS: 'linux', ...(architecture && { GOARCH: architecture }) },
+    env: { ...goEnvironment(), GOOS: 'linux', ...(architecture && { GOARCH: architecture }) },
   });
   if (code !== 0) throw new Error(`cannot build image ${name}:\n${stderr}`);
   const bytes = await readFile(output);

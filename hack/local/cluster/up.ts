@@ -10,6 +10,7 @@ import { kubernetesStep } from './from-source/kubernetes.ts';
 import { builtNodeImage, nodeImagePrograms, nodeImageStep } from './from-source/node-image.ts';
 import { nodeRootfsStep } from './from-source/node-rootfs.ts';
 import { programStep } from './from-source/programs.ts';
+import { warmCacheStep } from './from-source/warm-cache.ts';
 import { type ClusterRelease, clusterRelease } from './kubernetes-release.ts';
 import { type Layout, layout } from './layout.ts';
 import { takeLock } from './lock.ts';
@@ -81,6 +82,7 @@ function builtPlan(path: Path, paths: Layout, release: ClusterRelease, access: C
     path.engine === 'private' ? engineStep(paths, env) : runningEngineStep(env),
     kubernetesStep(paths, release),
     ...[goPrograms.kind, ...nodeImagePrograms].map((program) => programStep(program, paths.bin)),
+    warmCacheStep(nodeImagePrograms.map(({ name }) => name)),
     nodeRootfsStep(paths),
     node.step,
     nodeImageStep(paths, release, env),
