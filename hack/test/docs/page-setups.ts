@@ -40,19 +40,7 @@ const BACKUP = { backup: { schedule: '0 * * * *', target: { s3: { bucket: 'books
 
 /** Every snippet of a task page is run, unless it is listed here under `notRun`. */
 export const pageSetups: Readonly<Record<string, PageSetup>> = {
-  'quickstart.md': {
-    replace: WATCH_ONCE,
-    notRun: {
-      'make deploy': NEEDS_KIND,
-      'eval "$(make -s kind-env)"': NEEDS_KIND,
-      'kubectl wait': NEEDS_PODS,
-      'kubectl port-forward': NEEDS_PODS,
-      'curl -s --retry': NEEDS_PODS,
-      'kubectl -n sluice-system delete pod': NEEDS_KIND,
-      'kubectl -n sluice-demo delete pod': NEEDS_KIND,
-      'docker kill': NEEDS_KIND,
-    },
-  },
+  'quickstart.md': { notRun: { '': 'Run by readme.integration.test.ts and test-e2e/quickstart.test.ts.' } },
 
   'operations/adoption.md': { before: ['kubectl create service clusterip shop --tcp=80'] },
   'operations/authentication.md': {

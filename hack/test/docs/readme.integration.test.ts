@@ -1,31 +1,50 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, inject, onTestFinished, test } from 'vitest';
-import { readSnippets } from './blocks.ts';
+import { readSnippets, root } from './blocks.ts';
 import { isContained, Terminal } from './terminal.ts';
-import { createWorkspace, installTools } from './workspace.ts';
+import { createWorkspace } from './workspace.ts';
 
-test('the first commands of the README make the trade that it describes', async () => {
+test('the first command of the README and the quick start leads to the trade that they describe', async () => {
+  const [start, ...commands] = readSnippets('quickstart.md')
+    .filter(({ section }) => section === 'Run without a cluster')
+    .map(({ text }) => text);
+  expect([readSnippets('../README.md')[0]?.text.split(/ +#/)[0], start]).toEqual(['npm start', 'npm start']);
+
   const parent = await mkdtemp(join(tmpdir(), 'sluice-readme-'));
-  // Without bundles, the order book starts from its sources, as it does in a fresh clone.
-  await installTools(parent, {});
-  const terminal = new Terminal(await createWorkspace(parent, inject('kubeconfig'), 'readme'));
-  onTestFinished(async () => {
-    await terminal.close();
-    await rm(parent, { recursive: true });
+  onTestFinished(() => rm(parent, { recursive: true }));
+  const workspace = await createWorkspace(parent, inject('kubeconfig'), 'readme');
+  const { directory, ports } = workspace;
+  const flags = [`--data=${directory}/data`, `--book-port=${ports.get('8080')}`, `--counter-port=${ports.get('8081')}`];
+  // Without bundles, the programs start from their sources, as they do in a fresh clone.
+  const npm = spawn('npm', ['start', '--', ...flags], {
+    cwd: root,
+    env: workspace.env,
+    stdio: ['ignore', 'pipe', 'inherit'],
   });
-  const all = readSnippets('../README.md').map(({ text }) => text);
-  const [install, ...commands] = all.slice(
-    0,
-    all.findIndex((text) => text.startsWith('make ')),
-  );
-  // The make target has already run this one.
-  expect(install).toBe('npm ci');
-  let output = '';
+  const exited = once(npm, 'close');
+  onTestFinished(async () => {
+    npm.kill('SIGTERM');
+    await exited;
+  });
+  let printed = '';
+  npm.stdout.on('data', (chunk) => {
+    printed += chunk;
+  });
+  await expect.poll(() => printed, { timeout: 100_000 }).toContain('First sample trade');
+
+  const terminal = new Terminal(workspace);
+  const responses = [];
   for (const command of commands) {
     expect(isContained(command), command).toBe(true);
-    output = await terminal.run(command);
+    responses.push(JSON.parse(await terminal.run(command)));
   }
-  expect(JSON.parse(output)).toMatchObject({ status: 'filled', fills: [{ price: '100.00', quantity: '0.2000' }] });
+  expect(responses).toMatchObject([
+    { value: '1' },
+    { status: 'open' },
+    { status: 'filled', fills: [{ price: '100.00', quantity: '0.2000' }] },
+  ]);
 });
