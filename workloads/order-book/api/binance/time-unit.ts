@@ -14,7 +14,7 @@ const CANDLES = [/("k":\{"t":\d{1,13})(,"T":\d{1,13})(?=,)/g, /(\[[1-9]\d{0,12})
 const BALANCE_TIME = /"e":"outboundAccountPosition","E":\d+,"u":[1-9]\d{0,12}(?=,)/;
 
 /** Converts the times in the JSON text of a response or a message from milliseconds to microseconds. */
-export function toMicroseconds(json: string): string {
+function toMicroseconds(json: string): string {
   let text = json;
   for (const candle of CANDLES) text = text.replace(candle, (_, start, end) => `${start}000${end}999`);
   return text.replace(BALANCE_TIME, '$&000').replace(TIME_FIELD, '$&000');
