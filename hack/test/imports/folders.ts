@@ -250,6 +250,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   'workloads/order-book/api': folder(
     'The client protocols are the top layer of the order book.',
     ...book,
+    './later-version.ts',
     './admission',
     './publishing',
   ),

@@ -5,7 +5,7 @@ import { NO_EXTRA } from '../../order-book/exchange/command.ts';
 import { place } from '../../order-book/exchange/testing/command-flow.ts';
 import { historyMetrics } from '../metrics.ts';
 import { monitorTask } from '../monitor-task.ts';
-import type { Query } from '../store/database.ts';
+import type { Query } from '../store/query.ts';
 import { trade } from '../testing/archived-book.ts';
 import { type HistoryRig, useHistories } from '../testing/history-rig.ts';
 

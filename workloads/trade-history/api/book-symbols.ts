@@ -1,6 +1,6 @@
 import { DAY_MS, SYMBOLS_HEADER } from '@sluice/order-book/api';
 import type { FastifyRequest } from 'fastify';
-import type { Query } from '../store/database.ts';
+import type { Query } from '../store/query.ts';
 
 /** The symbols that a request is about, each with the sequence number of its last trade in the order book. */
 export type BookSymbols = ReadonlyMap<string, number>;

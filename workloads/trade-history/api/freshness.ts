@@ -3,7 +3,8 @@ import { minSequenceOf, SEQUENCE_HEADER } from '@sluice/order-book/api';
 import { type Clock, pause } from '@sluice/runtime/clock';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { historyErrors } from '../errors.ts';
-import type { Database, Query } from '../store/database.ts';
+import type { Database } from '../store/database.ts';
+import type { Query } from '../store/query.ts';
 import { readStatus, type Status } from '../store/status.ts';
 import { bookSymbolsOf, hasLastTrades } from './book-symbols.ts';
 

@@ -1,6 +1,6 @@
-import type { Query } from '../store/database.ts';
 import { IS_CLOSED } from '../store/orders.ts';
 import { addPartitions, PARTITIONED, type Partition } from '../store/partitions.ts';
+import type { Query } from '../store/query.ts';
 import { readStatus } from '../store/status.ts';
 
 /** Dropping a partition waits for the queries on its table, and new ones wait behind it. */

@@ -1,8 +1,9 @@
 import { CodedError } from '@sluice/kit';
 import { historyErrors } from '../errors.ts';
 import { countUnstoredTradesSince, rebuildCandlesSince } from '../store/candles.ts';
-import { type Database, type Query, saveState } from '../store/database.ts';
+import { type Database, saveState } from '../store/database.ts';
 import { applyFills } from '../store/positions.ts';
+import type { Query } from '../store/query.ts';
 import { type Restore, type State, tradeOfFill } from '../store/schema.ts';
 import { readStatus } from '../store/status.ts';
 import { AWAITING_EVENTS } from './append.ts';

@@ -1,5 +1,5 @@
 import { DAY_MS, HOUR_MS, type Interval, MINUTE_MS, recentCandleBounds, rollingPeriod } from '@sluice/order-book/api';
-import type { Query } from './database.ts';
+import type { Query } from './query.ts';
 
 /** Candles of these lengths are stored. The others are merged from them when they are read. */
 const STORED_MS = [MINUTE_MS, HOUR_MS, DAY_MS] as const;

@@ -11,10 +11,8 @@ import { copyText } from './copy-text.ts';
 import { refuseDependents, reportStrandedDependents } from './dependents.ts';
 import { MIGRATIONS } from './migrations.ts';
 import { ensureReplicaIdentity } from './partitions.ts';
+import type { Query } from './query.ts';
 import { COLUMNS, FORMAT, type Rows, type State } from './schema.ts';
-
-/** Runs a statement, in which the qualifier `history.` stands for the configured schema. */
-export type Query = <Row = never>(statement: string, ...values: readonly unknown[]) => Promise<Row[]>;
 
 export interface Writer extends Query {
   /** Loads rows with COPY. */

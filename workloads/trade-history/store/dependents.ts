@@ -1,8 +1,8 @@
 import { CodedError } from '@sluice/kit';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { historyErrors } from '../errors.ts';
-import type { Query } from './database.ts';
 import { PARTITIONED } from './partitions.ts';
+import type { Query } from './query.ts';
 
 // The migration from format 1 replaces tables. PostgreSQL binds an object to a table and not to its name, so a user's
 // view, trigger, policy or publication would stay with the earlier table and miss the later rows.

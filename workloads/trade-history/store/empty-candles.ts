@@ -1,6 +1,6 @@
 import { startOf } from '@sluice/order-book/api';
 import { type CandleRequest, emptyCandle, readCandles, type Summary } from './candles.ts';
-import type { Query } from './database.ts';
+import type { Query } from './query.ts';
 
 /**
  * Like `readCandles`, but a period without trades gets a candle at the last price, from the symbol's first trade until

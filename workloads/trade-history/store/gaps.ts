@@ -1,6 +1,6 @@
 import { CodedError } from '@sluice/kit';
 import { historyErrors } from '../errors.ts';
-import type { Query } from './database.ts';
+import type { Query } from './query.ts';
 
 /** A range of trade numbers or command sequence numbers that the history lacks. */
 export interface Gap {

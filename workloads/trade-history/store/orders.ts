@@ -1,6 +1,6 @@
 import { binanceOrderOf } from '@sluice/order-book/api';
 import type { EventOrder } from '@sluice/order-book/streams';
-import type { Query } from './database.ts';
+import type { Query } from './query.ts';
 import type { OrderRow } from './schema.ts';
 
 export const IS_CLOSED = "status <> 'open'";

@@ -1,4 +1,4 @@
-import type { Query } from './database.ts';
+import type { Query } from './query.ts';
 import type { Rows } from './schema.ts';
 
 export type Column<Table extends keyof Rows> = keyof Rows[Table] & string;

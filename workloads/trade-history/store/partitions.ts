@@ -1,5 +1,5 @@
 import { escapeIdentifier } from 'pg';
-import type { Query } from './database.ts';
+import type { Query } from './query.ts';
 
 const WEEK_MS = 7 * 86_400_000;
 export const PARTITIONED = ['trades', 'fills', 'orders'] as const;

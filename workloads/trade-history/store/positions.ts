@@ -1,4 +1,4 @@
-import type { Query } from './database.ts';
+import type { Query } from './query.ts';
 
 /** The totals of one account in one symbol, as decimal strings. Values are in the quote asset. */
 export type Position = Readonly<Record<'symbol' | 'bought' | 'sold' | 'bought_value' | 'sold_value', string>>;

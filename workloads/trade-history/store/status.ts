@@ -1,5 +1,6 @@
-import { checkFormat, type Query } from './database.ts';
+import { checkFormat } from './database.ts';
 import type { Gap } from './gaps.ts';
+import type { Query } from './query.ts';
 import { lastFillOf, type Restore, type Rows, type State, type Stop } from './schema.ts';
 
 /** The rows of a table up to ID `last`, which are all before `before_ms`, are in the archive. */

@@ -1,7 +1,7 @@
 import { CodedError } from '@sluice/kit';
 import { binanceName, errors } from '@sluice/order-book/api';
-import type { Query } from './database.ts';
 import { lockCatalog } from './partitions.ts';
+import type { Query } from './query.ts';
 import type { State } from './schema.ts';
 
 /** Records the symbols that are new, and returns those of `symbols` that belong to the shard. Shards take turns. */

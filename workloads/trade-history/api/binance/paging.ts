@@ -1,6 +1,6 @@
 import { BinanceError, limitOf, type Parameters } from '@sluice/order-book/api';
-import type { Query } from '../../store/database.ts';
 import { type Column, type PageRequest, readPage } from '../../store/pages.ts';
+import type { Query } from '../../store/query.ts';
 import type { Rows } from '../../store/schema.ts';
 import { MAX_LIMIT } from '../context.ts';
 

@@ -1,8 +1,8 @@
 import { CodedError, serviceErrors } from '@sluice/kit';
 import type { FastifyReply } from 'fastify';
 import * as Type from 'typebox';
-import type { Query } from '../../store/database.ts';
 import { type PageRequest, readPage } from '../../store/pages.ts';
+import type { Query } from '../../store/query.ts';
 import type { Rows } from '../../store/schema.ts';
 import type { Status } from '../../store/status.ts';
 import { MAX_LIMIT } from '../context.ts';
