@@ -24,31 +24,48 @@ export interface Inputs {
   readonly budgets: readonly PodDisruptionBudget[];
 }
 
-/** The type of a value: a list of one item shape, or an object whose fields are required if they end with `!`. */
-type Shape = 'string' | readonly [Shape] | { readonly [field: string]: Shape };
+const scalars = {
+  string: { name: 'a string', matches: (value: unknown) => typeof value === 'string' },
+  integer: { name: 'an integer', matches: Number.isInteger },
+  boolean: { name: 'true or false', matches: (value: unknown) => typeof value === 'boolean' },
+};
+
+/** The type of a value: a scalar, a list of one item shape, or an object whose fields are required if they end with `!`. */
+type Shape = keyof typeof scalars | readonly [Shape] | { readonly [field: string]: Shape };
 
 const metadata = { labels: {}, annotations: {} };
 const named = { 'metadata!': { ...metadata, 'name!': 'string', namespace: 'string', ownerReferences: [{}] } } as const;
+const probe = { terminationGracePeriodSeconds: 'integer' } as const;
 const container = {
   'name!': 'string',
   'image!': 'string',
-  ports: [{ name: 'string' }],
+  ports: [{ name: 'string', containerPort: 'integer', protocol: 'string' }],
+  terminationMessagePath: 'string',
   env: [{}],
   lifecycle: { preStop: {} },
   resources: {},
   securityContext: {},
   readinessProbe: {},
-  livenessProbe: {},
-  startupProbe: {},
+  livenessProbe: probe,
+  startupProbe: probe,
   volumeMounts: [{}],
 } as const;
-const pod = { 'containers!': [container], initContainers: [container], volumes: [{}], securityContext: {} } as const;
+const pod = {
+  'containers!': [container],
+  initContainers: [container],
+  volumes: [{}],
+  securityContext: { runAsUser: 'integer', runAsNonRoot: 'boolean' },
+  terminationGracePeriodSeconds: 'integer',
+  hostNetwork: 'boolean',
+  hostPID: 'boolean',
+  shareProcessNamespace: 'boolean',
+} as const;
 const selector = { matchLabels: {}, matchExpressions: [{ values: ['string'] }] } as const;
 
 /** The fields that the conversion reads. The API server validates the others when it creates the pods. */
 const shapes = {
   deployment: { ...named, 'spec!': { strategy: { rollingUpdate: {} }, 'template!': { metadata, 'spec!': pod } } },
-  service: { ...named, spec: { selector: {}, ports: [{ name: 'string' }] } },
+  service: { ...named, spec: { selector: {}, ports: [{ name: 'string', port: 'integer' }] } },
   autoscaler: named,
   budget: { ...named, spec: { selector } },
 } as const satisfies Record<string, Shape>;
@@ -92,7 +109,11 @@ export function typeOf({ apiVersion, kind }: Manifest): string {
 }
 
 function shapeProblems(value: unknown, shape: Shape, path: string): string[] {
-  if (shape === 'string') return typeof value === 'string' ? [] : [`${path} must be a string`];
+  if (typeof shape === 'string') {
+    const { name, matches } = scalars[shape];
+    if (matches(value)) return [];
+    return [`${path} must be ${name}${typeof value === 'string' ? `, not the string ${JSON.stringify(value)}` : ''}`];
+  }
   if (Array.isArray(shape)) {
     if (!Array.isArray(value)) return [`${path} must be a list`];
     return value.flatMap((item, index) => shapeProblems(item, shape[0], `${path}[${index}]`));

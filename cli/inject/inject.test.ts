@@ -92,6 +92,30 @@ test('the items of a List are injected', async () => {
   expect(drainImageOf(templateOf(stdout))).toBe('drain:1');
 });
 
+const { apiVersion, kind, ...untyped } = workload();
+
+test.each([
+  ['concatenated files that each have a byte order mark', `\ufeff${formatManifest(workload())}`.repeat(2)],
+  ['a DeploymentList', JSON.stringify({ apiVersion, kind: `${kind}List`, items: [untyped, workload()] })],
+  ['a stream of JSON objects', `${JSON.stringify(workload(), undefined, 2)}\n`.repeat(2)],
+  ['a JSON array', JSON.stringify([workload(), workload()])],
+])('both Deployments of %s get the agent', async (_, input) => {
+  const objects = objectsOf((await inject(input)).stdout) as unknown as Workload[];
+  expect(objects.map(({ spec }) => drainImageOf(spec.template))).toEqual(['drain:1', 'drain:1']);
+});
+
+test.each([
+  [{ terminationGracePeriodSeconds: '60' }, 'terminationGracePeriodSeconds must be an integer, not the string "60"'],
+  [{ hostNetwork: 'true' }, 'hostNetwork must be true or false'],
+  [{ containers: [{ name: 'a', image: 'a', ports: [{ containerPort: '80' }] }] }, 'containerPort must be an integer'],
+])('a field of the wrong type is an error that names the type: %j', async (pod, message) => {
+  expect(await inject(formatManifest(workload('Deployment', { pod })))).toEqual({
+    code: 1,
+    stdout: '',
+    stderr: expect.stringContaining(message),
+  });
+});
+
 test.each([
   [workload('Deployment', { annotations: { 'sluice.dev/drain': 'false' } }), 'is "false"'],
   [workload('DaemonSet', { pod: { hostNetwork: true } }), 'hostNetwork'],

@@ -3,7 +3,14 @@ import { DRAIN_ANNOTATION, inject, type Template, uninject } from '@sluice/drain
 import { canonicalJson } from '@sluice/runtime';
 import { templateProblems, typeOf } from '../convert/inputs.ts';
 import { DeployError } from '../errors.ts';
-import { formatManifest, isObject, type ManifestDocument, withoutNulls } from '../manifests/manifest-files.ts';
+import {
+  formatManifest,
+  isObject,
+  type Manifest,
+  type ManifestDocument,
+  mapObjects,
+  withoutNulls,
+} from '../manifests/manifest-files.ts';
 
 const workloadTypes = ['apps/Deployment', 'apps/StatefulSet', 'apps/DaemonSet', 'argoproj.io/Rollout'];
 
@@ -30,16 +37,17 @@ export function rewriteDocuments(
   edit: Edit,
 ): { yaml: string; report: string[] } {
   const [report, problems]: [string[], string[]] = [[], []];
-  const rewrite = (value: unknown): unknown => {
-    if (!isObject(value)) return value;
-    if (value.kind === 'List' && Array.isArray(value.items)) return { ...value, items: value.items.map(rewrite) };
+  let edits = 0;
+  const rewrite = (value: Manifest): Manifest => {
     const { kind, metadata, spec } = value;
-    if (typeof kind !== 'string' || !workloadTypes.includes(typeOf({ ...value, kind }))) return value;
+    if (!workloadTypes.includes(typeOf(value))) return value;
     const title = `${kind} ${isObject(metadata) ? metadata.name : '(unnamed)'}`;
     try {
       const { template, message } = editWorkload(metadata, spec, edit);
       report.push(`${title}: ${message}`);
-      return template === undefined ? value : { ...value, spec: { ...(spec as object), template } };
+      if (template === undefined) return value;
+      edits++;
+      return { ...value, spec: { ...(spec as object), template } };
     } catch (error) {
       if (!(error instanceof DeployError)) throw error;
       problems.push(`${title}: ${error.message}`);
@@ -47,8 +55,9 @@ export function rewriteDocuments(
     }
   };
   const texts = documents.map(({ text, value }) => {
-    const rewritten = rewrite(value);
-    return isObject(rewritten) && !isSame(rewritten, value) ? formatManifest(rewritten) : text;
+    const editsBefore = edits;
+    const rewritten = mapObjects(value, rewrite);
+    return edits > editsBefore ? formatManifest(rewritten as object) : text;
   });
   if (problems.length > 0)
     throw new DeployError(['nothing was printed, because the input has problems:', ...problems].join('\n  '));

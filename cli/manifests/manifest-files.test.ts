@@ -35,7 +35,9 @@ test('strings that look like other types are written in quotes', () => {
 test.each([
   ['kind: A\nname: {{ .Release.Name }}\n', /in.yaml, line 2: invalid YAML: .*helm template/],
   ['kind: A\n---\nkind: B\nspec:\n\tname: b\n', /in.yaml, line 5: invalid YAML: Tabs/],
-  ['kind: A\nspec: *missing\n', /in.yaml: invalid YAML: .*missing/],
+  ['kind: A\nspec: *missing\n', /in.yaml, line 2: invalid YAML: .*missing/],
+  ['{"kind": "A"}\n{"kind": "B"}\n{"kind" "C"}', /in.yaml, line 3: invalid YAML/],
+  ['kind: Service\nspec:\n\u00a0\u00a0type: NodePort', /in.yaml, line 3: .*no-break space/],
   [Buffer.from('kind: é', 'latin1'), /in.yaml is not valid UTF-8/],
 ])('rejects %j', (text, message) => {
   expect(() => read(text)).toThrow(message);
@@ -61,4 +63,28 @@ test('an empty value neither widens a selector nor shifts arguments', () => {
   expect(read('kind: A\nselector: { app: , matchLabels: }\nargs: [--prefix, ~, -v]')).toEqual([
     { kind: 'A', selector: { app: '' }, args: ['--prefix', '', '-v'] },
   ]);
+});
+
+test.each([
+  ['a stream of JSON objects from jq', '{\n  "kind": "A",\n  "status": null\n}\n{"kind":"B"}\n'],
+  ['JSON files with byte order marks', '\ufeff{"kind":"A"}\ufeff{"kind":"B"}'],
+  ['files with a byte order mark after the separator', '\ufeffkind: A\n---\n\ufeffkind: B\n'],
+  ['files with a byte order mark before the separator', '\ufeff---\nkind: A\n\ufeff---\nkind: B\n'],
+  ['files with byte order marks and no separator', '\ufeffkind: A\n\ufeffkind: B\n'],
+])('reads every object of %s', (_, text) => {
+  expect(read(text)).toEqual([{ kind: 'A' }, { kind: 'B' }]);
+});
+
+test.each([
+  ['\tindented\nline\n', '"\\tindented\\nline\\n"'],
+  ['\n\tindented', '"\\n\\tindented"'],
+  ['a\u2028b', '"a\\u2028b"'],
+  ['0X1F', '"0X1F"'],
+])('the string %j is written in a form that kubectl reads', (text, written) => {
+  expect(formatManifest({ text })).toBe(`---\ntext: ${written}\n`);
+});
+
+test('an object at the nesting limit can be read and written', () => {
+  const objects = read(`kind: A\nspec: ${'{ a: '.repeat(398)}1${' }'.repeat(398)}`);
+  expect(read(objects.map(formatManifest).join(''))).toEqual(objects);
 });

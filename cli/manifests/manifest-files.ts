@@ -1,17 +1,9 @@
 /** Reads and writes Kubernetes manifests with the YAML rules of kubectl. */
-import { missingValueTypo } from '@sluice/kit/yaml';
-import {
-  type Document,
-  isMap,
-  isPair,
-  isScalar,
-  LineCounter,
-  parseAllDocuments,
-  type ScalarTag,
-  stringify,
-  visit,
-} from 'yaml';
+import { keyTypo, readDocuments, YamlError } from '@sluice/kit/yaml';
+import { type Document, isMap, isPair, isScalar, visit } from 'yaml';
 import { DeployError } from '../errors.ts';
+import { formatYaml, jsonAsYaml, kubectlScalars, toKubectlValue } from './kubectl-yaml.ts';
+import { splitConcatenated } from './split-concatenated.ts';
 
 /** A Kubernetes object from a file. Only its `kind` has been checked. */
 export interface Manifest {
@@ -23,16 +15,6 @@ export interface Manifest {
 export function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
-
-/**
- * The YAML 1.1 scalars that kubectl supports, such as `defaultMode: 0644` and `readOnly: yes`. The library's own 1.1
- * schema does not fit, because it also converts dates, `1:30` and `.`, which kubectl reads as strings.
- */
-const kubectlScalars: ScalarTag[] = [
-  { tag: 'tag:yaml.org,2002:bool', default: true, test: /^(?:[Yy]|[Yy]es|YES|[Oo]n|ON)$/, resolve: () => true },
-  { tag: 'tag:yaml.org,2002:bool', default: true, test: /^(?:[Nn]|[Nn]o|NO|[Oo]ff|OFF)$/, resolve: () => false },
-  { tag: 'tag:yaml.org,2002:int', default: true, test: /^0[0-7]+$/, resolve: (text) => Number.parseInt(text, 8) },
-];
 
 /**
  * Returns the objects in a YAML or JSON file, with the items of lists in place of the lists. Documents that are not
@@ -51,61 +33,44 @@ export interface ManifestDocument {
 
 /** Like `parseManifests`, but returns every document as it is. */
 export function parseDocuments(bytes: Uint8Array, source: string): ManifestDocument[] {
-  const text = decode(bytes, source);
-  const lineCounter = new LineCounter();
-  const documents = parseAllDocuments(text, {
-    customTags: (tags) => [...kubectlScalars, ...tags],
-    merge: true,
-    // Charts often repeat a label. As in kubectl, the last value wins.
-    uniqueKeys: false,
-    // Reject an unrendered `{{ value }}`, which is a map whose key is a map.
-    stringKeys: true,
-    prettyErrors: false,
-    lineCounter,
-  });
-  return documents.map((document) => {
-    const [error] = document.errors;
-    if (error !== undefined) {
-      const remedy = text.includes('{{') ? '. If it is a Helm template, render it with "helm template" first' : '';
-      const { line } = lineCounter.linePos(error.pos[0]);
-      throw new DeployError(`${source}, line ${line}: invalid YAML: ${error.message}${remedy}`);
+  const parts = splitConcatenated(decode(bytes, source));
+  return parts.flatMap((part, index) => {
+    try {
+      return documentsIn(part);
+    } catch (error) {
+      if (!(error instanceof YamlError)) throw new DeployError(`${source}: invalid YAML: ${(error as Error).message}`);
+      const linesBefore = parts.slice(0, index).join('').split('\n').length - 1;
+      throw new DeployError(`${source}, line ${linesBefore + error.line}: ${error.reason}`);
     }
-    const value = toValue(document, source);
-    const typo = objectsIn(value).some(({ kind }) => INTERPRETED_KIND.test(kind)) ? findTypo(document) : undefined;
-    if (typo !== undefined)
-      throw new DeployError(`${source}, line ${lineCounter.linePos(typo.offset).line}: ${typo.message}`);
-    const own = text.slice(document.range[0], document.range[2]).replace(/^(?!---\s)/, '---\n');
-    return { text: own.replace(/(?<!\n)$/, '\n'), value };
   });
 }
 
-function toValue(document: Document, source: string): unknown {
-  try {
-    return document.toJS();
-  } catch (failure) {
-    throw new DeployError(`${source}: invalid YAML: ${(failure as Error).message}`);
-  }
+function documentsIn(text: string): ManifestDocument[] {
+  // `stringKeys` rejects an unrendered `{{ value }}`, which is a map whose key is a map.
+  const documents = readDocuments(text, { customTags: (tags) => [...kubectlScalars, ...tags], stringKeys: true });
+  return Array.from(documents, (document) => {
+    const value = toKubectlValue(document);
+    if (objectsIn(value).some(({ kind }) => INTERPRETED_KIND.test(kind))) rejectTypos(document, text);
+    const own = jsonAsYaml(text.slice(document.range[0], document.range[2])).replace(/^(?!---\s)/, '---\n');
+    return { text: own.replace(/(?<!\n)$/, '\n'), value };
+  });
 }
 
 /** The kinds whose fields a command reads. Other objects are only copied, so kubectl still sees their typos. */
 const INTERPRETED_KIND =
   /^((App)?Deployment|StatefulSet|DaemonSet|Rollout|Service|\w+PodAutoscaler|ScaledObject|PodDisruptionBudget)$/;
 
-/** Finds a key without a colon, which `withoutNulls` would remove before the API server could reject it. */
-function findTypo(document: Document): { offset: number; message: string } | undefined {
-  let typo: ReturnType<typeof findTypo>;
+/** `withoutNulls` would remove a key without a colon before the API server could reject it. */
+function rejectTypos(document: Document, text: string): void {
   visit(document, {
     Pair(_, pair, path) {
       const [field, map] = path.slice(-2);
-      if (!isMap(map) || !isScalar(pair.key)) return undefined;
+      if (!isMap(map) || !isScalar(pair.key)) return;
       const isLabel = isPair(field) && stringMaps.includes(String(field.key)) && /^[\w./-]+$/.test(String(pair.key));
-      const message = isLabel ? undefined : missingValueTypo(pair, map);
-      if (message === undefined) return undefined;
-      typo = { offset: pair.key.range?.[0] ?? 0, message };
-      return visit.BREAK;
+      const typo = isLabel ? undefined : keyTypo(pair, map);
+      if (typo !== undefined) throw new YamlError(text, pair.key.range?.[0] ?? 0, typo);
     },
   });
-  return typo;
 }
 
 /** Decodes UTF-8, or UTF-16 with a byte order mark, which is what `>` writes in Windows PowerShell. */
@@ -120,13 +85,26 @@ function decode(bytes: Uint8Array, source: string): string {
 }
 
 function objectsIn(value: unknown): Manifest[] {
-  if (Array.isArray(value)) return value.flatMap(objectsIn);
-  if (!isObject(value) || typeof value.kind !== 'string') return [];
+  const objects: Manifest[] = [];
+  mapObjects(value, (object) => {
+    objects.push(object);
+    return object;
+  });
+  return objects;
+}
+
+/** Replaces each Kubernetes object in the value of a document, including the items of lists. */
+export function mapObjects(value: unknown, replace: (object: Manifest) => Manifest): unknown {
+  if (Array.isArray(value)) return value.map((item) => mapObjects(item, replace));
+  if (!isObject(value) || typeof value.kind !== 'string') return value;
   const { kind, apiVersion, items } = value;
-  if (!kind.endsWith('List') || !Array.isArray(items)) return [{ ...value, kind }];
+  if (!kind.endsWith('List') || !Array.isArray(items)) return replace({ ...value, kind });
   // The API server omits the type from the items of a typed list, such as a DeploymentList.
   const itemType = kind === 'List' ? {} : { apiVersion, kind: kind.slice(0, -'List'.length) };
-  return items.filter(isObject).flatMap((item) => objectsIn({ ...itemType, ...item }));
+  return {
+    ...value,
+    items: items.map((item) => (isObject(item) ? mapObjects({ ...itemType, ...item }, replace) : item)),
+  };
 }
 
 /** Maps in which the API server reads a null value as an empty string. */
@@ -149,7 +127,7 @@ export function withoutNulls(value: unknown, field = ''): unknown {
   return Object.fromEntries(entries);
 }
 
-/** Formats an object as a YAML document. Strings that kubectl would read as another type, such as "on", are quoted. */
+/** Formats an object as a YAML document that kubectl reads as the same object. */
 export function formatManifest(object: object): string {
-  return `---\n${stringify(object, { compat: 'yaml-1.1', aliasDuplicateObjects: false, lineWidth: 0 })}`;
+  return `---\n${formatYaml(object)}`;
 }

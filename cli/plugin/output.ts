@@ -1,4 +1,4 @@
-import { stringify } from 'yaml';
+import { formatYaml } from '../manifests/kubectl-yaml.ts';
 import type { OutputFormat } from './flags.ts';
 
 /** Escapes control characters other than tabs and line feeds, so that text from a cluster cannot control a terminal. */
@@ -25,5 +25,5 @@ export function formatTable(header: readonly string[], rows: readonly (readonly 
 /** Serializes data for `-o`. YAML is quoted so that YAML 1.1 parsers, such as kubectl's, read the same values. */
 export function formatData(data: unknown, format: OutputFormat): string {
   if (format === 'json') return JSON.stringify(data, undefined, 2);
-  return stringify(data, { aliasDuplicateObjects: false, lineWidth: 0, version: '1.1' }).replace(/\n$/, '');
+  return formatYaml(data).replace(/\n$/, '');
 }

@@ -19,6 +19,10 @@ test.each(['\nname: Müller', '\nMüller: 1', '{\n"name": "Müller"}', '\nname: 
   },
 );
 
+test('concatenated files may each have a byte order mark', async () => {
+  expect(await read('\ufeffa: 1\r\n\ufeffb: 2\r\n', 'utf8')).toEqual({ a: 1, b: 2 });
+});
+
 test('a comment may have any encoding, and valid text may contain the replacement character', async () => {
   expect(await read('# für Müller\nname: a # groß', 'latin1')).toEqual({ name: 'a' });
   expect(await read('name: Müller\ufffd', 'utf8')).toEqual({ name: 'Müller\ufffd' });
@@ -28,6 +32,10 @@ test.each([
   ['{"risk":{"maxQuantity":"5"},"risk":{}}', 'keys must be unique'],
   ['{"a":[{"b":1,\n\t"\\u0062" : 2}]}', 'keys must be unique'],
   ['a: 1\na: 2', 'keys must be unique'],
+  ['\nstart: 10.000', 'line 2: 10.000 is ambiguous, because the point could separate thousands. Write 10 or 10000'],
+  ['\nname: alice\u00a0', 'line 2: the line has a no-break space'],
+  ['\nname: “alice”', 'line 2: “alice” has typographic quotes'],
+  ['\nstart: {{ .Values.start }}', 'line 2: the file has a {{ placeholder }}'],
   ['a: 1\n---\na: 2', 'the file has 2 YAML documents'],
   ['\nstart: 001000', 'line 2: 001000 is ambiguous, because kubectl reads it as an octal number. Write 1000 or 512'],
 ])('%j is refused', (text, message) => {

@@ -5,17 +5,15 @@ import {
   isNode,
   isScalar,
   isSeq,
-  LineCounter,
   type Node,
   type Pair,
-  parseAllDocuments,
   type Scalar,
   type YAMLMap,
 } from 'yaml';
 import { OPTIONAL_AUTH_FIELDS } from './auth/auth-config.ts';
-import { missingValueTypo } from './yaml/index.ts';
+import { keyTypo, pastedTextTypo, type ReadOptions, readDocuments, YamlError } from './yaml/index.ts';
 
-export interface YamlOptions {
+export interface YamlOptions extends Pick<ReadOptions, 'maxItems'> {
   /** Converts an unquoted number, given its value and its text. Default: `unambiguousNumber`. */
   readonly number?: (value: number, text: string) => unknown;
   /** The fields in which `yes`, `no`, `on` and `off` are booleans. Elsewhere they are text, such as the symbol `ON`. */
@@ -29,7 +27,7 @@ export interface YamlOptions {
   readonly uncheckedFields?: readonly string[];
 }
 
-type Rules = Required<YamlOptions>;
+type Rules = Required<Omit<YamlOptions, 'maxItems'>>;
 
 /** Allows 10,000 accounts to share nested anchors, and still stops a document that expands exponentially. */
 const MAX_ALIAS_COUNT = 1_000_000;
@@ -54,18 +52,19 @@ export function parseYaml(text: string, options: YamlOptions = {}): unknown {
   // The operator writes JSON, for which `JSON.parse` is many times faster.
   const json = parsePlainJson(text, rules);
   if (json !== undefined) return json;
-  const lineCounter = new LineCounter();
-  const document = onlyDocument(parseAllDocuments(text, { merge: true, uniqueKeys: false, lineCounter }));
+  const document = onlyDocument([...readDocuments(text, { maxItems: options.maxItems ?? {} })]);
   if (document === undefined) return undefined;
-  new RuleCheck(rules, (offset) => lineCounter.linePos(offset).line).node(document.contents, '', true);
+  new RuleCheck(rules, text).node(document.contents, '', true);
   return document.toJS({
     maxAliasCount: MAX_ALIAS_COUNT,
     reviver: (_key, value) => (value === ABSENT ? undefined : value),
   });
 }
 
-/** Returns `value`. Throws if `text` has a leading zero that makes kubectl read another number. */
+/** Returns the whole number `value`. Throws if `text` has a leading zero or a point that could mean another number. */
 export function unambiguousNumber(value: number, text: string): number {
+  if (/^[1-9]\d{0,2}\.000$/.test(text))
+    throw new Error(`${text} is ambiguous, because the point could separate thousands. Write ${value} or ${value}000`);
   const octal = /^[-+]?0[0-7]+$/.test(text) ? Number.parseInt(text, 8) : value;
   if (octal === value) return value;
   throw new Error(`${text} is ambiguous, because kubectl reads it as an octal number. Write ${value} or ${octal}`);
@@ -94,8 +93,6 @@ function parsePlainJson(text: string, { number, optionalFields }: Rules): unknow
 }
 
 function onlyDocument(documents: readonly Document.Parsed[]): Document.Parsed | undefined {
-  const [error] = documents.flatMap(({ errors }) => errors);
-  if (error !== undefined) throw error;
   const filled = documents.filter(({ contents }) => (isScalar(contents) ? contents.value : contents) !== null);
   if (filled.length > 1) throw new Error(`the file has ${filled.length} YAML documents. Keep only one`);
   return filled[0];
@@ -105,11 +102,11 @@ function onlyDocument(documents: readonly Document.Parsed[]): Document.Parsed | 
 class RuleCheck {
   private readonly anchors = new Map<string, Node>();
   private readonly rules: Rules;
-  private readonly lineAt: (offset: number) => number;
+  private readonly text: string;
 
-  constructor(rules: Rules, lineAt: (offset: number) => number) {
+  constructor(rules: Rules, text: string) {
     this.rules = rules;
-    this.lineAt = lineAt;
+    this.text = text;
   }
 
   node(node: unknown, path: string, isInCheckedField: boolean): void {
@@ -126,7 +123,7 @@ class RuleCheck {
   private map(map: YAMLMap, path: string, isChecked: boolean): void {
     const seen = new Set<unknown>();
     for (const pair of map.items) {
-      const typo = isChecked ? missingValueTypo(pair, map) : undefined;
+      const typo = isChecked ? keyTypo(pair, map) : undefined;
       if (typo !== undefined) this.fail(pair.key, typo);
       const key = isScalar(pair.key) ? pair.key.value : pair.key;
       if (seen.has(key)) this.fail(pair.key, `map keys must be unique, but "${String(key)}" is repeated`);
@@ -150,6 +147,8 @@ class RuleCheck {
 
   private scalar(node: Scalar): void {
     this.checkText(node);
+    const typo = pastedTextTypo(node);
+    if (typo !== undefined) this.fail(node, typo);
     try {
       if (typeof node.value === 'number') node.value = this.rules.number(node.value, node.source ?? '');
     } catch (error) {
@@ -163,7 +162,7 @@ class RuleCheck {
   }
 
   private fail(node: unknown, message: string): never {
-    throw new Error(`line ${this.lineAt((isNode(node) && node.range?.[0]) || 0)}: ${message}`);
+    throw new YamlError(this.text, (isNode(node) && node.range?.[0]) || 0, message);
   }
 }
 

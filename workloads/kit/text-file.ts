@@ -8,6 +8,10 @@ import { readFile } from 'node:fs/promises';
 export async function readTextFile(path: string): Promise<string> {
   const bytes = await readFile(path);
   const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)];
-  const text = new TextDecoder(encoding).decode(bytes).replaceAll(/\r\n?/g, '\n');
+  // Concatenated files have a byte order mark at the start of each part.
+  const text = new TextDecoder(encoding)
+    .decode(bytes)
+    .replaceAll(/\r\n?/g, '\n')
+    .replaceAll(/(?<=^|\n)\ufeff+/g, '');
   return encoding !== undefined || isUtf8(bytes) ? text : text.replaceAll('\ufffd', '\udc80');
 }

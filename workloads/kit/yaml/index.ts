@@ -1,1 +1,3 @@
-export { missingValueTypo } from './typos.ts';
+export { type ReadOptions, readDocuments } from './read-documents.ts';
+export { keyTypo, pastedTextTypo } from './typos.ts';
+export { YamlError } from './yaml-error.ts';

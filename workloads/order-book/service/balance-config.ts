@@ -4,7 +4,7 @@ import type { SymbolConfig } from '../exchange/command.ts';
 import { DecimalStep } from '../exchange/decimal.ts';
 import { unitOf } from '../exchange/ledger/asset.ts';
 import type { FeeRates } from '../exchange/ledger/fees.ts';
-import { accountName, fields } from './config-fields.ts';
+import { accountName, fields, quotesRemedy } from './config-fields.ts';
 import { asText, Numeral } from './exact-yaml.ts';
 
 export interface BalanceConfig {
@@ -80,7 +80,9 @@ function assetsOf(value: unknown): Map<string, number> {
     const decimals =
       given.decimals instanceof Numeral ? unambiguousNumber(given.decimals.value, given.decimals.text) : -1;
     if (!Number.isInteger(decimals) || decimals < 0 || decimals > MAX_DECIMALS)
-      throw new Error(`${where}.decimals must be a whole number from 0 to ${MAX_DECIMALS}`);
+      throw new Error(
+        `${where}.decimals must be a whole number from 0 to ${MAX_DECIMALS}${quotesRemedy(given.decimals)}`,
+      );
     assets.set(name, decimals);
   }
   return assets;

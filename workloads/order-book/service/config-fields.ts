@@ -23,3 +23,8 @@ export function accountName(value: unknown, where: string): string {
   if (typeof name === 'string' && name !== '' && name.length <= 256 && name.isWellFormed()) return name;
   throw new Error(`${where} must be an account name of 1 to 256 characters`);
 }
+
+/** Completes the message for a field that must be a number. */
+export function quotesRemedy(value: unknown): string {
+  return typeof value === 'string' && /^\d+$/.test(value) ? ': remove the quotes' : '';
+}

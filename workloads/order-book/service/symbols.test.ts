@@ -63,6 +63,7 @@ describe('an invalid file is reported with its first invalid field', () => {
     ['an account without a name', accounts('[{ maxOrders: 1 }]'), 'accounts[0].name'],
     ['an account twice', accounts('[{ name: a }, { name: a }]'), 'account a is listed twice'],
     ['a fractional number', accounts('[{ name: a, maxOrders: 1.5 }]'), 'accounts[0].maxOrders must be a whole number'],
+    ['a number in quotes', accounts('[{ name: a, maxOrders: "5" }]'), 'remove the quotes'],
     ['an unknown symbol', accounts('[{ name: a, risk: [{ symbol: X }] }]'), 'accounts[0].risk[0].symbol'],
     [
       'a symbol twice',
@@ -72,6 +73,12 @@ describe('an invalid file is reported with its first invalid field', () => {
   ])('%s', (_name, text, message) => {
     expect(() => parseSymbols(text)).toThrow(message);
   });
+});
+
+it('a file with 100,000 accounts is refused at the first accounts past the limit', () => {
+  expect(() => parseSymbols(accounts(`\n${'- name: a\n'.repeat(100_000)}`))).toThrow(
+    'line 10004: accounts must be a list of at most 10000 entries',
+  );
 });
 
 describe('ordinary YAML', () => {

@@ -1,9 +1,16 @@
 import type { AccountSettings, BookSettings, RiskSettings, SymbolSettings } from '@sluice/contract';
-import { type AuthConfig, parseAuthConfig, readTextFile, UsageError, unambiguousNumber } from '@sluice/kit';
+import {
+  type AuthConfig,
+  parseAuthConfig,
+  readTextFile,
+  UsageError,
+  unambiguousNumber,
+  type YamlOptions,
+} from '@sluice/kit';
 import type { SymbolConfig } from '../exchange/command.ts';
 import { DecimalStep } from '../exchange/decimal.ts';
 import { type BalanceConfig, parseBalances } from './balance-config.ts';
-import { accountName, fields } from './config-fields.ts';
+import { accountName, fields, quotesRemedy } from './config-fields.ts';
 import { asDecimal, asText, Numeral, parseExactYaml } from './exact-yaml.ts';
 import { parseRisk, RISK_FIELDS, type RiskRule } from './risk-config.ts';
 
@@ -43,11 +50,15 @@ const MAX_SYMBOLS = 256;
 const MAX_ACCOUNTS = 10_000;
 const NAME = /^[A-Z0-9]+([._-][A-Z0-9]+)*$/;
 const STEP = /^(0|[1-9]\d{0,8})(\.\d{1,9})?$/;
-/** Sections, and fields that have a default. An empty risk limit or `balances` would turn off a check. */
-const OPTIONAL_FIELDS = [
-  ...['limits', 'accounts', 'delistedSymbols', 'risk', 'fees', 'baseAsset', 'quoteAsset', 'feeAccount'],
-  ...['maxOrdersPerAccount', 'ordersPerSecondPerAccount', 'maxOrders', 'ordersPerSecond'],
-];
+
+const yamlOptions: YamlOptions = {
+  maxItems: { symbols: MAX_SYMBOLS, accounts: MAX_ACCOUNTS },
+  // Sections, and fields that have a default. An empty risk limit or `balances` would turn off a check.
+  optionalFields: [
+    ...['limits', 'accounts', 'delistedSymbols', 'risk', 'fees', 'baseAsset', 'quoteAsset', 'feeAccount'],
+    ...['maxOrdersPerAccount', 'ordersPerSecondPerAccount', 'maxOrders', 'ordersPerSecond'],
+  ],
+};
 
 /** Reads and validates the file. Throws a UsageError that names the first invalid field. */
 export async function readSymbols(path: string): Promise<BookConfig> {
@@ -61,15 +72,13 @@ export async function readSymbols(path: string): Promise<BookConfig> {
   try {
     return parseSymbols(text);
   } catch (error) {
-    // Keep only the first line. The YAML parser appends a source excerpt, which the user can see in the file.
-    const [reason = ''] = (error instanceof Error ? error.message : String(error)).split(/:?\n/);
-    throw new UsageError(`--symbols ${path}: ${reason}`);
+    throw new UsageError(`--symbols ${path}: ${(error as Error).message}`);
   }
 }
 
 /** Exported for tests. Throws an Error that names the first invalid field. */
 export function parseSymbols(text: string): BookConfig {
-  const document = fields<BookSettings>(parseExactYaml(text, { optionalFields: OPTIONAL_FIELDS }), 'the file', [
+  const document = fields<BookSettings>(parseExactYaml(text, yamlOptions), 'the file', [
     'symbols',
     'limits',
     'accounts',
@@ -209,5 +218,5 @@ function optionalWhole(value: unknown, where: string): number | undefined {
   if (value === undefined) return undefined;
   const number = value instanceof Numeral ? unambiguousNumber(value.value, value.text) : 0;
   if (Number.isInteger(number) && number >= 1 && number <= 1_000_000) return number;
-  throw new Error(`${where} must be a whole number from 1 to 1000000`);
+  throw new Error(`${where} must be a whole number from 1 to 1000000${quotesRemedy(value)}`);
 }

@@ -13,6 +13,7 @@ test.each([
   ['spec: { counters: [{ name: a, strat: 5 }] }', 'spec.counters[0] has the unknown field "strat"'],
   ['spec: { counters: [{ name: a, start: 9007199254740993 }] }', 'spec.counters[0].start must be <='],
   ['spec: { counters: [{ name: a, start: 001000 }] }', 'Write 1000 or 512'],
+  ['spec: { counters: [{ name: a, start: "5" }] }', 'start must be integer, not the string "5"'],
   ['spec: { auth: { jwt: } }', 'auth.jwt must be'],
   ['spec: { counters: [{ name: a }, { name: a }] }', 'listed twice'],
   ['spec: { counters: [{ name: a, cycle: true }] }', 'cycle requires max'],

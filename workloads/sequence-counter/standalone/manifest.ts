@@ -89,14 +89,13 @@ export async function readManifest(file: string): Promise<Manifest> {
   try {
     return parseManifest(await readTextFile(file));
   } catch (error) {
-    // The YAML parser appends an excerpt of the file.
-    throw new UsageError(`--manifest ${file}: ${(error as Error).message.split(/:?\n/)[0]}`);
+    throw new UsageError(`--manifest ${file}: ${(error as Error).message}`);
   }
 }
 
 export function parseManifest(text: string): Manifest {
   const value = parseYaml(text, yamlOptions);
-  const isValid = new Ajv({ useDefaults: true }).compile<Type.Static<typeof resource>>(resource);
+  const isValid = new Ajv({ useDefaults: true, verbose: true }).compile<Type.Static<typeof resource>>(resource);
   if (!isValid(value)) throw new Error(isValid.errors?.map(describe).join());
   const { ordering, counters, auth, limits, accessLog = false, tls } = value.spec;
   for (const entry of counters) {
@@ -130,13 +129,15 @@ function problemOf(
   return readers !== undefined && subjects === undefined ? 'readers requires subjects' : undefined;
 }
 
-function describe({ instancePath, message, params }: ErrorObject): string {
+function describe({ instancePath, message, params, data }: ErrorObject): string {
   const path =
     instancePath
       .slice(1)
       .replaceAll(/\/(\d+)/g, '[$1]')
       .replaceAll('/', '.') || 'the file';
   if (params.additionalProperty !== undefined) return `${path} has the unknown field "${params.additionalProperty}"`;
+  if (params.type !== undefined && typeof data === 'string')
+    return `${path} ${message}, not the string ${JSON.stringify(data.slice(0, 40))}`;
   return params.allowedValues === undefined
     ? `${path} ${message}`
     : `${path} must be ${params.allowedValues.join(' or ')}`;
