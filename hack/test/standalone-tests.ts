@@ -10,7 +10,6 @@ export const STANDALONE_TESTS: readonly string[] = [
   'workloads/order-book-client/client',
   'workloads/order-book-verification/bad-input/bad-input',
   'workloads/order-book-verification/kills/binary-orders',
-  'workloads/sequence-counter/embedded',
   'workloads/sequence-counter/repeated-flag',
   'workloads/sequence-counter/standalone/manifest',
   'workloads/sequence-counter-client/client',

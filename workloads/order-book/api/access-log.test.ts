@@ -3,7 +3,7 @@ import { entraAuth, entraToken } from '../../kit/testing/entra-issuer.ts';
 import { recordAccess } from '../../kit/testing/record-access.ts';
 import { connectOrders } from './binary/client.ts';
 import { Gateway, good } from './rest/testing/gateway.ts';
-import { opened, upgrade } from './streams/testing/upgrade.ts';
+import { opened } from './streams/testing/upgrade.ts';
 
 const gateway = new Gateway();
 const { accessLog, lines } = recordAccess();
@@ -53,14 +53,14 @@ test('no credential is logged, wherever the client puts it', async () => {
   await gateway.call('GET', '/v1/status?access_token=SECRET', undefined, { authorization: 'Bearer SECRET' });
   await gateway.call('GET', '/SECRET?listenKey=SECRET', undefined, headers);
   await gateway.call('GET', '/orders/%E0SECRET', undefined, headers);
-  await upgrade(`${gateway.service.address}/ws/SECRET`, headers);
+  (await opened(`${gateway.service.address}/ws/SECRET`, headers)).terminate();
   (await opened(`${gateway.service.address}/ws/big@trade?listenKey=SECRET`, headers)).terminate();
   expect(lines).toMatchObject([
     { route: '/api/v3/order', status: 200, sequence: expect.any(String) },
     { route: '/v1/status', status: 401, code: 'SLUICE_UNAUTHENTICATED' },
     { route: 'unmatched', status: 404 },
     { route: 'unmatched', status: 400 },
-    { route: '/ws/*', status: 400 },
+    { route: '/ws/*', status: 101 },
     { route: '/ws/*', status: 101, subject: 'alice' },
   ]);
   expect(JSON.stringify(lines)).not.toMatch(/SECRET|eyJ/);
