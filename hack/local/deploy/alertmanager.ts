@@ -1,9 +1,10 @@
 import type { Step } from '../../../cli/screen/screen.ts';
 import { run } from '../cluster/command.ts';
-import { baseImage, clusterEnv, hasRegistry, loadImages } from '../cluster/env.ts';
+import { clusterEnv, hasRegistry, loadImages } from '../cluster/env.ts';
 import { ALERTMANAGER_PROGRAM, ALERTMANAGER_VERSION } from '../cluster/from-source/alertmanager.ts';
 import { ensureBinaries } from '../cluster/from-source/binaries.ts';
 import { imageId } from '../cluster/from-source/engine.ts';
+import { ownImages } from '../cluster/from-source/system-images.ts';
 import { layout } from '../cluster/layout.ts';
 import { publishedImages } from '../cluster/published-images.ts';
 import type { Kubectl } from './kubectl.ts';
@@ -31,7 +32,8 @@ async function ownImage(step: Step): Promise<string> {
   const { env } = await clusterEnv();
   if ((await imageId(ref, env)) === undefined) {
     await ensureBinaries(['alertmanager'], (line) => step.update(line));
-    const input = `FROM ${await baseImage()}\nCOPY usr /usr\nENTRYPOINT ["${ALERTMANAGER_PROGRAM}"]\n`;
+    // The BusyBox image has the C library, and loads into the nodes much faster than one with Node.js.
+    const input = `FROM ${ownImages.localPathHelper}\nCOPY usr /usr\nENTRYPOINT ["${ALERTMANAGER_PROGRAM}"]\n`;
     await run('docker', ['build', '--quiet', '--tag', ref, '--file', '-', layout().alertmanager], { env, input });
   }
   step.update(`loading ${ref} into the nodes`);

@@ -1,12 +1,12 @@
-import { copyFile } from 'node:fs/promises';
-import { resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import type { Step } from '../../../cli/screen/screen.ts';
+import { run } from '../cluster/command.ts';
 import { clusterEnv, hasRegistry, loadImages } from '../cluster/env.ts';
 import { contentDigest } from '../cluster/files.ts';
 import { imageId } from '../cluster/from-source/engine.ts';
 import { goPrograms } from '../cluster/from-source/go-programs.ts';
 import { PREBUILT_PROMETHEUS_VERSION, prebuiltPrometheus } from '../cluster/from-source/prebuilt-prometheus.ts';
-import { buildProgramImage, loadProgramImage, programImage } from '../cluster/from-source/program-image.ts';
+import { loadProgramImage, programImage } from '../cluster/from-source/program-image.ts';
 import { publishedImages } from '../cluster/published-images.ts';
 import type { Kubectl } from './kubectl.ts';
 import { type OverlayChanges, writeOverlay } from './overlay.ts';
@@ -50,7 +50,12 @@ export async function prometheusImage(step: Step): Promise<string> {
 /** Builds an image with conda-forge's older Prometheus unless it exists, loads it into the nodes, and returns its reference. */
 export async function prebuiltPrometheusImage(step: Step): Promise<string> {
   const ref = `sluice/prometheus:${PREBUILT_PROMETHEUS_VERSION}`;
-  await buildProgramImage(ref, async (path) => copyFile(await prebuiltPrometheus((line) => step.update(line)), path));
+  const { env } = await clusterEnv();
+  if ((await imageId(ref, env)) === undefined) {
+    const folder = dirname(await prebuiltPrometheus((line) => step.update(line)));
+    const input = 'FROM scratch\nCOPY prometheus /\nENTRYPOINT ["/prometheus"]\n';
+    await run('docker', ['build', '--quiet', '--tag', ref, '--file', '-', folder], { env, input });
+  }
   step.update(`loading ${ref} into the nodes`);
   await loadImages([ref]);
   return ref;
