@@ -3,7 +3,7 @@ import { clusterPreflight, type Mode, modes } from '../cluster/preflight.ts';
 import { goProblems, requireNone } from '../cluster/requirements.ts';
 
 /** Minutes until the results of a first run on two cores, from docs/performance/tests.md. */
-const FIRST_RUN_MINUTES: Readonly<Record<Mode, number>> = { docker: 7, prebuilt: 11, source: 24 };
+const FIRST_RUN_MINUTES: Readonly<Record<Mode, number>> = { docker: 7, prebuilt: 13, source: 24 };
 
 /** Reports the mode and the expected duration of the demo. Rejects with a list of all missing prerequisites. */
 export async function preflight(report: (line: string) => void): Promise<void> {

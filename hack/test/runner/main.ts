@@ -16,7 +16,7 @@ import { budgetWarnings, describeSlowest } from './slowest.ts';
 import { stages } from './stages.ts';
 
 /** From docs/performance/tests.md. */
-const DURATION = 'On two cores, the tests take about 25 minutes, and 15 to 30 more while the caches are empty.';
+const DURATION = 'On two cores, the tests take about 23 minutes, and 15 to 30 more while the caches are empty.';
 
 async function main(): Promise<void> {
   const { values } = parseArgs({ options: { only: { type: 'string' }, list: { type: 'boolean' } } });
