@@ -65,3 +65,13 @@ test('a failed installation names the cause and starts nothing', async () => {
     stdout: expect.not.stringContaining('pinned Node.js'),
   });
 });
+
+test('two commands in a fresh clone install once, also after an installation was killed', async () => {
+  const { folder, npm } = await freshClone();
+  const exited = await promisify(execFile)(process.execPath, ['--print', 'process.pid']);
+  await mkdir(join(folder, '.cache'));
+  await writeFile(join(folder, '.cache/install.lock'), exited.stdout);
+  const runs = await Promise.all([npm('start'), npm('test')]);
+  expect(runs.filter(({ stderr }) => stderr.includes(INSTALLING))).toHaveLength(1);
+  expect(runs.filter(({ stdout }) => stdout.includes('pinned Node.js runs'))).toHaveLength(2);
+});

@@ -1,14 +1,17 @@
 // Installs the dependencies and the pinned Node.js version, unless they are up to date. `npm start`, `npm test` and make
 // run this first. It is JavaScript without dependencies, because it runs on the host's Node.js in a fresh clone.
 import { spawn } from 'node:child_process';
-import { existsSync, statSync, utimesSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { delimiter, dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 const OLDEST_NODE = 20;
 const PROGRESS_MS = 15_000;
 const NODE = 'node_modules/.bin/node';
 /** npm writes this file when it has finished. The Makefile uses it as its target. */
 const INSTALLED = 'node_modules/.package-lock.json';
+/** Holds the ID of the process that is installing. */
+const LOCK = '.cache/install.lock';
 
 function isUpToDate() {
   return (
@@ -20,6 +23,30 @@ function isUpToDate() {
 function fail(message) {
   console.error(message);
   process.exit(1);
+}
+
+function isLockHeld() {
+  try {
+    // An empty file belongs to a process that is about to write it.
+    return process.kill(Number(readFileSync(LOCK, 'utf8')), 0);
+  } catch {
+    return false;
+  }
+}
+
+/** Waits for any other installation in this clone, because each would delete the files of the other. */
+async function lock() {
+  mkdirSync(dirname(LOCK), { recursive: true });
+  for (let attempt = 0; ; attempt++) {
+    try {
+      return writeFileSync(LOCK, String(process.pid), { flag: 'wx' });
+    } catch (error) {
+      if (error.code !== 'EEXIST') throw error;
+    }
+    if (!isLockHeld()) rmSync(LOCK, { force: true });
+    else if (attempt % 30 === 0) console.error(`Waiting for another installation. If none is running, delete ${LOCK}.`);
+    await sleep(500);
+  }
 }
 
 /** @returns {Promise<number | null>} The exit code of `npm ci`. */
@@ -35,6 +62,8 @@ function runNpm() {
     env: { ...process.env, PATH },
     stdio: ['ignore', 'ignore', 'inherit'],
   });
+  // npm can outlive this process after Ctrl-C, so it holds the lock.
+  if (npm.pid !== undefined) writeFileSync(LOCK, String(npm.pid));
   return new Promise((resolve) => {
     npm.once('error', () => fail(`npm was not found: install Node.js ${OLDEST_NODE} or later with npm.`));
     npm.once('close', resolve);
@@ -46,6 +75,8 @@ async function install() {
     fail(
       `Sluice requires Node.js ${OLDEST_NODE} or later, but this is ${process.versions.node}. Install a newer version.`,
     );
+  await lock();
+  if (isUpToDate()) return rmSync(LOCK);
   console.error('Installing the dependencies and Node.js 24 into node_modules. This takes about a minute.');
   const started = Date.now();
   const progress = setInterval(
@@ -54,6 +85,7 @@ async function install() {
   );
   const code = await runNpm();
   clearInterval(progress);
+  rmSync(LOCK, { force: true });
   if (code !== 0) fail('`npm ci` failed. Fix the error above, and run this command again.');
   if (!existsSync(NODE))
     fail(
@@ -63,4 +95,4 @@ async function install() {
   utimesSync(INSTALLED, now, now);
 }
 
-if (!isUpToDate()) void install();
+if (!isUpToDate() || isLockHeld()) void install();

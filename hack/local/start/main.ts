@@ -6,6 +6,7 @@ import { parse, stringify } from 'yaml';
 import repository from '../../../package.json' with { type: 'json' };
 import { createCommand, integer, runProgram } from '../../../workloads/kit/index.ts';
 import { programPath } from '../../test/programs.ts';
+import { rejectFlagsTakenByNpm } from '../install/npm-flags.ts';
 import { placeOrders, SAMPLE_SYMBOL, sampleRound } from './sample-traffic.ts';
 import { startServer } from './server.ts';
 
@@ -21,8 +22,9 @@ interface Flags {
 
 function parseFlags(): Flags {
   const port = integer(0, 65_535);
+  rejectFlagsTakenByNpm('npm start', ['data', 'book-port', 'counter-port', 'sample-traffic'], process.env);
   return createCommand('npm start --', 'Runs a standalone order book and counter on loopback.', repository.version)
-    .option('--data <folder>', 'directory for the data of both', './data')
+    .option('--data <folder>', 'directory for the data of both', (path: string) => resolve(path), './data')
     .option('--book-port <number>', 'port of the order book', port, 8080)
     .option('--counter-port <number>', 'port of the counter', port, 8081)
     .option('--no-sample-traffic', `place no sample orders in ${SAMPLE_SYMBOL.name}`)
@@ -66,9 +68,10 @@ async function sendSampleTraffic(book: string, signal: AbortSignal): Promise<voi
 async function main(): Promise<void> {
   const flags = parseFlags();
   await mkdir(flags.data, { recursive: true });
-  const bookFlags = ['--symbols', await symbolsFile(flags), '--data', join(flags.data, 'book'), '--loopback-only'];
+  // Both programs use the directory itself, so that they have the same data when the user starts them directly.
+  const bookFlags = ['--symbols', await symbolsFile(flags), '--data', flags.data, '--loopback-only'];
   const book = await startServer(programPath('order-book'), flags.bookPort, bookFlags);
-  const counterFlags = ['--data', join(flags.data, 'counter')];
+  const counterFlags = ['--data', flags.data];
   const counter = await startServer(programPath('sequence-counter'), flags.counterPort, counterFlags);
   const servers = [book, counter];
 

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -51,6 +51,9 @@ test('npm start shows a labeled trade, serves both programs, and keeps their dat
   expect(second).toMatchObject({ code: 1, stderr: expect.stringMatching(/in use.*so npm start stops/is) });
   expect(await first.stop()).toMatchObject({ code: 0, stderr: '' });
   await expect(fetch(book)).rejects.toThrow();
+
+  // The manual starts each program with the same --data.
+  expect(await readdir(data)).toEqual(expect.arrayContaining(['ledger.sqlite', expect.stringMatching(/^journal-/)]));
 
   const occupant = createServer().listen(0, '127.0.0.1');
   await once(occupant, 'listening');

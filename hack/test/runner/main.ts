@@ -1,11 +1,13 @@
 /**
  * `make test` and `make test-long`: runs the stages of the tier that SLUICE_TEST_TIER selects. Prints the ten slowest files, the time of
- * each stage, the stages that lack a prerequisite, and a machine-readable total: `N passed, N failed`. `--only a,b` selects stages, and
- * `--list` lists them.
+ * each stage, the stages that lack a prerequisite, and a machine-readable total: `N passed, N failed`.
  */
 import { mkdirSync } from 'node:fs';
-import { parseArgs } from 'node:util';
+import repository from '../../../package.json' with { type: 'json' };
+import { createCommand } from '../../../workloads/kit/flags.ts';
+import { runProgram } from '../../../workloads/kit/program.ts';
 import { ClusterError } from '../../local/cluster/errors.ts';
+import { rejectFlagsTakenByNpm } from '../../local/install/npm-flags.ts';
 import { tier } from '../tier.ts';
 import { describeFailures } from './failures.ts';
 import { findMissing } from './preflight.ts';
@@ -19,13 +21,19 @@ import { stages } from './stages.ts';
 const DURATION = 'On two cores, the tests take about 23 minutes, and 15 to 30 more while the caches are empty.';
 
 async function main(): Promise<void> {
-  const { values } = parseArgs({ options: { only: { type: 'string' }, list: { type: 'boolean' } } });
+  rejectFlagsTakenByNpm('npm test', ['stages', 'list'], process.env);
+  const values = createCommand('npm test --', 'Runs the test stages whose prerequisites exist.', repository.version)
+    .option('--stages <names>', 'run only these comma-separated stages, and fail if one lacks a prerequisite')
+    .option('--only <names>', 'the same as --stages')
+    .option('--list', 'list the stages')
+    .parse()
+    .opts<{ stages?: string; only?: string; list?: boolean }>();
   const all = stages(process.execPath, tier);
   if (values.list === true) {
     for (const stage of all) console.log(`${stage.name.padEnd(12)} ${stage.about}`);
     return;
   }
-  const wanted = values.only?.split(',');
+  const wanted = (values.stages ?? values.only)?.split(',');
   const unknown = wanted?.filter((name) => !all.some((stage) => stage.name === name)) ?? [];
   if (unknown.length > 0) {
     console.error(
@@ -78,4 +86,4 @@ async function main(): Promise<void> {
   process.exitCode = total.failed === 0 ? 0 : 1;
 }
 
-await main();
+await runProgram(main);
