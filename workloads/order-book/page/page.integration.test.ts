@@ -124,6 +124,12 @@ test('with authentication, the page asks for a token, shows its balances, and ke
   await page.route('**/v1/orders', (route) => route.fulfill({ status: 400, json: { detail: markup } }));
   await (await fillOrder(page, 'Buy', markup, '1')).click();
   await expect.poll(account).toContain(markup);
+
+  await page.getByText('Signed in as alice').waitFor();
+  await page.getByRole('button', { name: 'Sign out' }).click();
+  expect(await account()).not.toMatch(/EUR|markup/);
+  await signIn(bearer({ sub: markup, exp: IN_AN_HOUR }).authorization);
+  await expect.poll(account).toContain(`Signed in as ${markup}`);
   expect({ elements: await page.locator('#markup').count(), faults }).toEqual({ elements: 0, faults: [] });
 });
 

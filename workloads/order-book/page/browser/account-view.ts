@@ -30,6 +30,21 @@ export function showAccountProblem(message: string): void {
   show('balances');
 }
 
+/** Shows the subject of a token that the order book has accepted, or else the field for a token. */
+export function showSignIn(token: string | undefined): void {
+  byId('account-field').hidden = true;
+  byId<HTMLInputElement>('account').disabled = true;
+  byId('token-field').hidden = token !== undefined;
+  byId('sign-in').hidden = token !== undefined;
+  byId('sign-out').hidden = token === undefined;
+  showNotice('subject', token === undefined ? undefined : `Signed in as ${subjectOf(token)}`);
+}
+
+function subjectOf(token: string): string {
+  const claims = atob((token.split('.')[1] ?? '').replaceAll('-', '+').replaceAll('_', '/'));
+  return JSON.parse(new TextDecoder().decode(Uint8Array.from(claims, (byte) => byte.charCodeAt(0)))).sub;
+}
+
 export function showOutcome(tone: 'good' | 'bad', message: string): void {
   byId('outcome').className = `notice ${tone}`;
   showNotice('outcome', message);
@@ -37,6 +52,7 @@ export function showOutcome(tone: 'good' | 'bad', message: string): void {
 
 export function showOrderOutcome({ id, status, reason, filled, quantity }: Order): void {
   const state = { open: 'is open', filled: 'is filled', cancelled: 'was canceled', rejected: 'was rejected' }[status];
-  const cause = reason === undefined || reason === 'ByRequest' ? '' : ` (${reason})`;
+  const words = reason?.replace(/(?<=[a-z])[A-Z]/g, ' $&').toLowerCase();
+  const cause = words === undefined || reason === 'ByRequest' ? '' : ` (${words})`;
   showOutcome(cause === '' ? 'good' : 'bad', `Order ${id} ${state}${cause}. Traded ${filled} of ${quantity}.`);
 }

@@ -6,6 +6,7 @@ import {
   showOrderOutcome,
   showOrders,
   showOutcome,
+  showSignIn,
 } from './account-view.ts';
 import {
   type Balance,
@@ -44,10 +45,7 @@ function identity(): Identity | undefined {
 function askForToken(message: string): void {
   isSecured = true;
   token = undefined;
-  byId('account-field').hidden = true;
-  byId('token-field').hidden = false;
-  byId('sign-in').hidden = false;
-  field('account').disabled = true;
+  showSignIn(undefined);
   showAccountProblem(message);
 }
 
@@ -102,6 +100,7 @@ async function refresh(): Promise<void> {
     else showAccountProblem(account.message);
     return;
   }
+  if (token !== undefined) showSignIn(token);
   showNotice('account-problem', undefined);
   showOrders(account.orders, cancelOrder);
   showBalances(account.balances);
@@ -174,11 +173,20 @@ byId('identity').onsubmit = (event) => {
     .replace(/^Bearer\s+/i, '');
   field('token').value = '';
   if (pasted !== '') token = pasted;
+  showNotice('outcome', undefined);
   void refresh();
 };
 byId('type').onchange = () => {
   field('price').disabled = field('type').value === 'market';
 };
-byId('account').oninput = refresh;
+byId('sign-out').onclick = () => {
+  askForToken(TOKEN_REQUIRED);
+  showNotice('outcome', undefined);
+  void refresh();
+};
+byId('account').oninput = () => {
+  showNotice('outcome', undefined);
+  void refresh();
+};
 byId('symbol').onchange = refresh;
 void refresh().finally(() => setTimeout(poll, REFRESH_MS));
