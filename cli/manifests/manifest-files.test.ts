@@ -88,3 +88,8 @@ test('an object at the nesting limit can be read and written', () => {
   const objects = read(`kind: A\nspec: ${'{ a: '.repeat(398)}1${' }'.repeat(398)}`);
   expect(read(objects.map(formatManifest).join(''))).toEqual(objects);
 });
+
+test('files that are concatenated without --- are refused, because the last object would replace the first', () => {
+  const object = (name: string) => `apiVersion: apps/v1\nkind: Deployment\nmetadata: { name: ${name} }\n`;
+  expect(() => read(object('a') + object('b'))).toThrow('in.yaml, line 4: a second object starts here');
+});

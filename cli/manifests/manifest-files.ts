@@ -49,6 +49,7 @@ function documentsIn(text: string): ManifestDocument[] {
   // `stringKeys` rejects an unrendered `{{ value }}`, which is a map whose key is a map.
   const documents = readDocuments(text, { customTags: (tags) => [...kubectlScalars, ...tags], stringKeys: true });
   return Array.from(documents, (document) => {
+    rejectJoinedObjects(document, text);
     const value = toKubectlValue(document);
     if (objectsIn(value).some(({ kind }) => INTERPRETED_KIND.test(kind))) rejectTypos(document, text);
     const own = jsonAsYaml(text.slice(document.range[0], document.range[2])).replace(/^(?!---\s)/, '---\n');
@@ -59,6 +60,15 @@ function documentsIn(text: string): ManifestDocument[] {
 /** The kinds whose fields a command reads. Other objects are only copied, so kubectl still sees their typos. */
 const INTERPRETED_KIND =
   /^((App)?Deployment|StatefulSet|DaemonSet|Rollout|Service|\w+PodAutoscaler|ScaledObject|PodDisruptionBudget)$/;
+
+/** Files that were concatenated without `---` are one document, in which the last object would replace the others. */
+function rejectJoinedObjects({ contents }: Document, text: string): void {
+  const keys = isMap(contents) ? contents.items.map(({ key }) => key).filter(isScalar) : [];
+  const repeated = ['apiVersion', 'kind', 'metadata'].map((name) => keys.filter(({ value }) => value === name)[1]);
+  if (repeated.includes(undefined)) return;
+  const start = Math.min(...repeated.map((key) => key?.range?.[0] ?? 0));
+  throw new YamlError(text, start, 'a second object starts here. Put a line with --- before it');
+}
 
 /** `withoutNulls` would remove a key without a colon before the API server could reject it. */
 function rejectTypos(document: Document, text: string): void {

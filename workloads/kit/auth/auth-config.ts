@@ -30,8 +30,8 @@ export interface AuthConfig {
 /** Parses `spec.auth` as it arrives in a program's configuration. Throws an Error whose message names the field. */
 export function parseAuthConfig(value: unknown): AuthConfig {
   const jwt = object(object(value, 'auth').jwt, 'auth.jwt');
-  rejectStrayRevocation(object(value, 'auth'), 'auth', []);
-  rejectStrayRevocation(jwt, 'auth.jwt', ['revoked']);
+  rejectStrayRevocation(object(value, 'auth'), 'auth', (key) => REVOCATION.test(key));
+  rejectStrayRevocation(jwt, 'auth.jwt', (key) => key !== 'revoked' && REVOCATION.test(key));
   const issuer = text(jwt.issuer, 'auth.jwt.issuer');
   const audience = text(jwt.audience, 'auth.jwt.audience');
   const common = { issuer, audience, ...(jwt.revoked !== undefined && { revoked: parseRevoked(jwt.revoked) }) };
@@ -75,12 +75,14 @@ export function checkJwksUrl(url: string, name = 'auth.jwt.jwksURL'): string {
   throw new Error(`${name} must be an https URL, or http to a *.svc host of this cluster, not "${url}"`);
 }
 
+const REVOCATION = /^(revo|(id|jti)s?$|issued)/i;
+
 /**
  * Unknown fields are ignored, because a later operator may add some. A misspelled or misplaced revocation is not,
  * because it would leave the revoked tokens valid.
  */
-function rejectStrayRevocation(fields: object, name: string, known: readonly string[]): void {
-  const stray = Object.keys(fields).find((key) => /^(revo|(id|jti)s?$|issued)/i.test(key) && !known.includes(key));
+function rejectStrayRevocation(fields: object, name: string, isStray: (key: string) => boolean): void {
+  const stray = Object.keys(fields).find(isStray);
   if (stray === undefined) return;
   throw new Error(
     `${name} has the unknown field "${stray}": use auth.jwt.revoked.ids or auth.jwt.revoked.issuedBefore`,
@@ -89,14 +91,16 @@ function rejectStrayRevocation(fields: object, name: string, known: readonly str
 
 function parseRevoked(value: unknown): Revoked {
   const revoked = object(value, 'auth.jwt.revoked');
-  rejectStrayRevocation(revoked, 'auth.jwt.revoked', ['ids', 'issuedBefore']);
+  rejectStrayRevocation(revoked, 'auth.jwt.revoked', (key) => key !== 'ids' && key !== 'issuedBefore');
   const { ids = [], issuedBefore } = revoked;
   if (!Array.isArray(ids)) throw new Error('auth.jwt.revoked.ids must be a list');
   const byId = { ids: ids.map((id) => text(id, 'each of auth.jwt.revoked.ids')) };
   if (issuedBefore === undefined) return byId;
-  // `Date.parse` would guess that 01/02/2026 is in January.
+  // `Date.parse` would guess that 01/02/2026 is in January, and that "Jan 2" is in 2001.
   const isTime =
-    typeof issuedBefore === 'string' && !/^\d\d?[./-]/.test(issuedBefore) && !Number.isNaN(Date.parse(issuedBefore));
+    typeof issuedBefore === 'string' &&
+    /^(?!\d\d?[./-]).*\d{4}/.test(issuedBefore) &&
+    !Number.isNaN(Date.parse(issuedBefore));
   if (isTime) return { ...byId, issuedBefore };
   throw new Error('auth.jwt.revoked.issuedBefore must be an RFC 3339 timestamp, such as 2026-12-24T18:00:00Z');
 }

@@ -410,6 +410,7 @@ describe('the authentication configuration', () => {
     [{ jwt: { issuer, audience, revoke: { ids: ['a'] } } }, 'auth.jwt has the unknown field "revoke"'],
     [{ jwt: { issuer, audience, ids: ['a'] } }, 'auth.jwt has the unknown field "ids"'],
     [{ jwt: { issuer, audience, revoked: { id: ['a'] } } }, 'auth.jwt.revoked has the unknown field "id"'],
+    [{ jwt: { issuer, audience, revoked: { subjects: ['a'] } } }, 'auth.jwt.revoked has the unknown field "subjects"'],
     [{ jwt: { issuer, audience }, revoked: { ids: ['a'] } }, 'auth has the unknown field "revoked"'],
   ])('refuses a revocation that it would ignore (%#)', (auth, message) => {
     expect(() => parseAuthConfig(auth)).toThrow(message);
@@ -423,6 +424,7 @@ describe('the authentication configuration', () => {
     const revoking = (revoked: object) => parseAuthConfig({ jwt: { issuer, audience, revoked } }).jwt.revoked;
     expect(() => revoking({ issuedBefore: 'noon' })).toThrow('auth.jwt.revoked.issuedBefore');
     expect(() => revoking({ issuedBefore: '01/02/2026' })).toThrow('RFC 3339');
+    expect(() => revoking({ issuedBefore: 'Jan 2' })).toThrow('RFC 3339');
     expect(() => revoking({ ids: [7] })).toThrow('auth.jwt.revoked.ids');
     const revoked = { ids: ['a'], issuedBefore: '2026-01-01T00:00:00Z' };
     expect(revoking(revoked)).toEqual(revoked);

@@ -17,7 +17,8 @@ export function keyTypo(pair: Pair, map: YAMLMap): string | undefined {
 export function pastedTextTypo(node: unknown): string | undefined {
   if (!isScalar(node) || node.type !== 'PLAIN') return undefined;
   const text = node.source ?? '';
-  if (/^[‘“„].*[’”“]$/.test(text)) return `${text} has typographic quotes. Replace them with straight quotes (")`;
+  if (/^[‘’“”„«»].*[‘’“”«»"']$/.test(text))
+    return `${text} has typographic quotes. Replace them with straight quotes (")`;
   return unusualSpace(text.slice(0, 1) + text.slice(-1));
 }
 

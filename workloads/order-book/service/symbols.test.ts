@@ -136,3 +136,8 @@ it('a restart reads each risk rule a constant number of times', () => {
   ).toEqual([]);
   expect(get.mock.calls.length).toBeLessThan(10 * list.length);
 });
+
+it('auth may be that of the sample OrderBook, but allowAnonymous: false needs jwt', () => {
+  expect(parseSymbols(`symbols: [${btc}]\nauth: { allowAnonymous: true }`).auth).toBeUndefined();
+  expect(() => parseSymbols(`symbols: [${btc}]\nauth: { allowAnonymous: false }`)).toThrow('auth.jwt');
+});

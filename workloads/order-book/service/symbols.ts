@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { AccountSettings, BookSettings, RiskSettings, SymbolSettings } from '@sluice/contract';
 import {
   type AuthConfig,
@@ -105,7 +106,10 @@ export function parseSymbols(text: string): BookConfig {
     risk: [...defaultRules, ...rules],
     accounts,
     limits: document.limits === undefined ? DEFAULT_LIMITS : limits(document.limits),
-    auth: document.auth === undefined ? undefined : parseAuthConfig(document.auth),
+    auth:
+      document.auth === undefined || isDeepStrictEqual(document.auth, { allowAnonymous: true })
+        ? undefined
+        : parseAuthConfig(document.auth),
     ...(document.delistedSymbols !== undefined && { delistedSymbols: delisted(document.delistedSymbols, symbols) }),
   };
 }
