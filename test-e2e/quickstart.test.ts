@@ -43,7 +43,11 @@ test("the quick start shows the operator's three jobs", async () => {
   await withNamespace(cluster, async (namespace) => {
     const env = await shellIn(namespace);
     const bash = (...commands: string[]) =>
-      run('bash', ['-eo', 'pipefail', '-c', commands.join('\n')], { env, cwd: root });
+      run(
+        'bash',
+        ['-eo', 'pipefail', '-c', commands.join('\n').replace('--namespace default', `--namespace ${namespace}`)],
+        { env, cwd: root },
+      );
     const [stopForwards, deleteResources = ''] = commandsOf('Clean up');
     const section = (heading: string) => bash(`trap '${stopForwards}' EXIT`, ...commandsOf(heading));
 
