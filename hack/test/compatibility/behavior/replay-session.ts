@@ -43,7 +43,7 @@ async function startBook(tree: SourceTree, { config, timeMs }: Server, folder: s
   const { MemoryDisk } = await tree.load<typeof Disk>('workloads/order-book/log/journal/testing/memory-disk.ts');
   return book.startBook({
     version: 'replay',
-    // Timers run, but time stands still, so that no deadline or rate limit depends on the speed of the machine.
+    // Timers run, but the clock is fixed, so that no deadline or rate limit depends on the speed of the machine.
     clock: { ...systemClock, now: () => timeMs, monotonic: () => 0 },
     log,
     config: config as Book.BookServiceOptions['config'],
