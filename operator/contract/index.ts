@@ -7,6 +7,7 @@ export * from './failure-line.ts';
 export * from './faults.ts';
 export * from './order-book.ts';
 export * from './program.ts';
+export * from './protocol/index.ts';
 export * from './publishing.ts';
 export * from './sequence-counter.ts';
 export * from './standby.ts';

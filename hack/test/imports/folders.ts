@@ -43,7 +43,7 @@ const book = [
  */
 export const folders: Readonly<Record<string, Folder>> = {
   [contract]: folder(
-    'The contract between the operator and the workloads contains only names and types, and no logic.',
+    'The contract between the operator and the workloads contains names, types and annotation codecs, and performs no I/O.',
   ),
   'operator/runtime/clock.ts': folder(
     'The clock and the random source are injected everywhere, so they have no dependencies.',

@@ -1,0 +1,103 @@
+import {
+  backupKeys,
+  MAX_BACKUP_REQUESTS,
+  REPORTED_SNAPSHOTS,
+  type RestorableRange,
+  type SnapshotRecord,
+} from '../backup.ts';
+import { PIN_KEY } from '../sequence-counter.ts';
+import { type FenceCheck, fenceKeys, parseFenceCheck } from '../standby.ts';
+import { isHistoryFolder, type RestoreCheck, type RestoreCheckResult, transitionKeys } from '../transition.ts';
+import { codec, type FieldType, field, volatileField } from './codec.ts';
+import * as type from './field-types.ts';
+import { isCount, isIdentifier, isTime, problemIn, propertiesOf, recoveryResultIn } from './json.ts';
+
+// The Lease `<book>-backup`. The key tables document the meaning of each field.
+
+/** Any text other than `false` reports a fence, so that a malformed value stops the order book. */
+const fencePresence: FieldType<boolean> = {
+  decode: (text) => (text === '' ? undefined : text !== 'false'),
+  encode: String,
+};
+
+const fenceCheck: FieldType<FenceCheck> = { decode: parseFenceCheck, encode: (check) => JSON.stringify(check) };
+
+const requestUids: FieldType<readonly string[]> = {
+  ...type.list,
+  decode: (text) =>
+    text
+      .split(',', MAX_BACKUP_REQUESTS)
+      .map((uid) => uid.trim())
+      .filter(isIdentifier),
+};
+
+/** What the backup pod reports in its Lease. */
+export const backupReport = codec({
+  pin: field(PIN_KEY, type.anyText),
+  state: field(backupKeys.state, type.stateCode),
+  message: field(backupKeys.sentence, type.message),
+  uid: field(backupKeys.uid, type.identifier),
+  sequence: volatileField(backupKeys.sequence, type.count()),
+  backedUpAtMs: field(backupKeys.backedUpAt, type.utcTime),
+  keyId: field(backupKeys.keyId, type.anyText),
+  restoredAtMs: field(backupKeys.restoredAt, type.utcTime),
+  restoreMs: field(backupKeys.restoreMs, type.milliseconds),
+  verifyState: field(backupKeys.verifyState, type.stateCode),
+  verifyMessage: field(backupKeys.verifyMessage, type.message),
+  range: field(backupKeys.range, type.json(rangeIn)),
+  snapshots: field(backupKeys.snapshots, type.json(snapshotsIn)),
+  isFenced: field(fenceKeys.isPresent, fencePresence),
+  fenceLocation: field(fenceKeys.location, type.nonEmptyText),
+  fenceCheck: field(fenceKeys.check, fenceCheck),
+  restoreChecked: field(transitionKeys.checked, type.json(restoreCheckResultIn)),
+});
+
+/** What the operator tells the backup pod in its Lease. */
+export const backupDirectives = codec({
+  requests: field(backupKeys.requests, requestUids),
+  restoreCheck: field(transitionKeys.check, type.json(restoreCheckIn)),
+});
+
+function rangeIn(value: unknown): RestorableRange | undefined {
+  const { fromSequence, fromTime, toSequence, toTime, gaps } = propertiesOf(value);
+  if (!isCount(fromSequence) || !isCount(toSequence) || !isCount(gaps) || !isTime(fromTime) || !isTime(toTime)) {
+    return undefined;
+  }
+  return { fromSequence, fromTime, toSequence, toTime, gaps: Math.min(gaps, 1_000_000) };
+}
+
+function snapshotsIn(value: unknown): readonly SnapshotRecord[] | undefined {
+  return Array.isArray(value) ? value.slice(-REPORTED_SNAPSHOTS).filter(isSnapshot) : undefined;
+}
+
+function isSnapshot(value: unknown): value is SnapshotRecord {
+  const { name, sequence, takenAt, bytes, verified, keyId, requests } = propertiesOf(value);
+  return (
+    typeof name === 'string' &&
+    /^[\w./-]{1,253}$/.test(name) &&
+    isCount(sequence) &&
+    isTime(takenAt) &&
+    isCount(bytes) &&
+    typeof verified === 'boolean' &&
+    (keyId === undefined || isIdentifier(keyId)) &&
+    Array.isArray(requests)
+  );
+}
+
+function restoreCheckIn(value: unknown): RestoreCheck | undefined {
+  const { id, folder, toSequence, toTime } = propertiesOf(value);
+  if (typeof id !== 'string' || !isHistoryFolder(folder)) return undefined;
+  return isOptionalText(toSequence) && isOptionalText(toTime) ? { id, folder, toSequence, toTime } : undefined;
+}
+
+function isOptionalText(value: unknown): value is string | undefined {
+  return value === undefined || typeof value === 'string';
+}
+
+function restoreCheckResultIn(value: unknown): RestoreCheckResult | undefined {
+  const given = propertiesOf(value);
+  if (typeof given.id !== 'string') return undefined;
+  const restored = recoveryResultIn(given.restored);
+  const problem = problemIn(given.problem);
+  return { id: given.id, ...(restored && { restored }), ...(problem && { problem }), isFinal: given.isFinal === true };
+}

@@ -1,0 +1,54 @@
+import { bookRequestKeys } from '../order-book.ts';
+import { standbyKeys } from '../standby.ts';
+import { TRADING_ACCOUNTS_ANNOTATION } from '../trading.ts';
+import { type RestoreRequest, transitionKeys } from '../transition.ts';
+import { codec, type FieldType, field } from './codec.ts';
+import * as type from './field-types.ts';
+import { isIdentifier, isTime, propertiesOf } from './json.ts';
+
+// Annotations on an OrderBook and its pods. The key tables document the meaning of the fields without a comment.
+
+/** What a user requests on the OrderBook. */
+export const bookRequests = codec({
+  hibernate: field(bookRequestKeys.hibernate, type.marker),
+  wakeAtMs: field(bookRequestKeys.wake, type.timeInSeconds),
+  promote: field(standbyKeys.promote, type.anyText),
+  demote: field(transitionKeys.demote, type.anyText),
+  restore: field(transitionKeys.restore, type.json(restoreRequestIn)),
+  /** Accepts one data loss. The value names the incident, so the annotation cannot accept a later one. */
+  acceptDataLoss: field('sluice.dev/accept-data-loss', type.anyText),
+  /** Confirms that the volumes of a restored order book are complete. The value names the incident. */
+  confirmRestore: field('sluice.dev/confirm-restore', type.anyText),
+});
+
+const presence: FieldType<true> = { decode: () => true, encode: () => '' };
+
+/** What a user requests on a member's pod. */
+export const podRequests = codec({
+  reclone: field(bookRequestKeys.reclone, presence),
+});
+
+/** What the operator records on the members' pod template. */
+export const templateRecords = codec({
+  usesTradingAccounts: field(TRADING_ACCOUNTS_ANNOTATION, type.marker),
+});
+
+function restoreRequestIn(value: unknown): RestoreRequest | undefined {
+  const { replaces, uid, toSequence, toTime, ...unknownFields } = propertiesOf(value);
+  const target = recoveryTargetIn(toSequence, toTime);
+  if (typeof replaces !== 'string' || target === undefined || Object.keys(unknownFields).length > 0) return undefined;
+  if (uid === undefined) return { replaces, ...target };
+  return isIdentifier(uid) ? { replaces, uid, ...target } : undefined;
+}
+
+function recoveryTargetIn(
+  toSequence: unknown,
+  toTime: unknown,
+): Pick<RestoreRequest, 'toSequence' | 'toTime'> | undefined {
+  if (toTime === undefined) {
+    const text = typeof toSequence === 'number' ? String(toSequence) : toSequence;
+    return typeof text === 'string' && /^[1-9]\d{0,14}$/.test(text) ? { toSequence: text } : undefined;
+  }
+  const isValid = typeof toTime === 'string' && isTime(toTime.replace(/[+-]([01]\d|2[0-3]):[0-5]\d$/, 'Z'));
+  return isValid && toSequence === undefined ? { toTime } : undefined;
+}

@@ -1,0 +1,168 @@
+import { describe, expect, it } from 'vitest';
+import { backupDirectives, backupReport } from './backup-lease.ts';
+import { bookRequests, podRequests, templateRecords } from './book-annotations.ts';
+import type { Codec } from './codec.ts';
+import { leaderDirectives, leaderReport, leaderRequests } from './leader-lease.ts';
+import { memberReport } from './member-lease.ts';
+
+// Earlier releases read and write these texts, so an existing row must not change.
+
+type Format<T> = readonly [key: string, value: T, text: string];
+
+function hasFormats<T>(
+  name: string,
+  codec: Codec<T>,
+  formats: { readonly [Name in keyof T]: Format<NoInfer<T[Name]>> },
+): void {
+  it.each(Object.keys(formats) as (keyof T & string)[])(`${name}.%s`, (field) => {
+    const [key, value, text] = formats[field];
+    const annotations = { [`sluice.dev/${key}`]: text };
+    expect(codec.write({ [field]: value } as Partial<T>)).toEqual(annotations);
+    expect(codec.decode(annotations)).toEqual({ [field]: value });
+  });
+}
+
+const TIME = '2026-03-04T05:06:07.089Z';
+const timeMs = Date.parse(TIME);
+const position = { uid: 'u', sequence: 7, time: TIME };
+const POSITION = `{"uid":"u","sequence":7,"time":"${TIME}"}`;
+
+describe('the released format of', () => {
+  hasFormats('leaderReport', leaderReport, {
+    sequence: ['sequence', 42n, '00000000000000000042'],
+    epoch: ['epoch', 3n, '00000000000000000003'],
+    version: ['version', '1.0.0', '1.0.0'],
+    activeAtMs: ['active-at', timeMs, TIME],
+    supportsTradingAccounts: ['trading-accounts', true, 'true'],
+    publishState: ['publish-state', 'ok', 'ok'],
+    publishMessage: ['publish-sentence', 'No broker.', 'No broker.'],
+    tradesWaiting: ['trades-waiting', 0n, '00000000000000000000'],
+    eventsAcknowledged: ['events-acknowledged', 41n, '41'],
+    isVolumeFull: ['volume-full', true, 'true'],
+    volumeBytes: ['volume-bytes', 2 ** 40, '1099511627776'],
+    diskUsed: ['disk-used', 100, '100'],
+    first: ['first-member', 'spot-0.a', 'spot-0.a'],
+    members: ['quorum', ['spot-0', 'spot-1'], 'spot-0,spot-1'],
+    voters: ['voters', ['spot-0'], 'spot-0'],
+    voterIds: ['voter-ids', { timeline: 2, ids: ['spot-0.a', 'spot-1.b'] }, '2:spot-0.a,spot-1.b'],
+    timeline: ['timeline', 2, '2'],
+    leaseUid: ['lease-uid', 'u', 'u'],
+    found: ['data-found', { pod: 'spot-0', sequence: 0n }, 'spot-0/0'],
+    fencedLocation: ['fenced', 's3://books/ns', 's3://books/ns'],
+    standby: [
+      'standby',
+      { recoveryId: 'r', position, problem: { code: 'C', message: 'M' } },
+      `{"recoveryId":"r","position":${POSITION},"problem":{"code":"C","message":"M"}}`,
+    ],
+  });
+  hasFormats('leaderDirectives', leaderDirectives, {
+    wanted: ['members', 3, '3'],
+    backupLease: ['backup', 'spot-backup', 'spot-backup'],
+    suspects: ['suspect-members', ['spot-1', 'spot-2'], 'spot-1,spot-2'],
+    expectedSequence: ['expected-sequence', 42n, '42'],
+    acceptedTimeline: ['accepted-timeline', 2, '2'],
+    survivor: ['recover-from', 'spot-1.b', 'spot-1.b'],
+    isRestored: ['restored', true, 'true'],
+    confirmedRestore: ['confirmed-restore', 'u', 'u'],
+    history: ['backup-history', 'u-2', 'u-2'],
+    promote: ['promote', 'u', 'u'],
+    pause: ['pause', 't', 't'],
+  });
+  hasFormats('leaderRequests', leaderRequests, { switchover: ['switchover', '', ''] });
+  hasFormats('memberReport', memberReport, {
+    pin: ['pin', 'p', 'p'],
+    id: ['member', 'spot-0.a', 'spot-0.a'],
+    hasLog: ['has-log', false, 'false'],
+    follows: ['follows', true, 'true'],
+    logPosition: ['log-position', { term: 2, index: 90 }, '2/90'],
+    region: ['region', 'eu', 'eu'],
+    diskUsed: ['disk-used', 0, '0'],
+    fsyncMs: ['fsync-ms', 4, '4'],
+    fingerprints: ['fingerprints', '512:0f3c', '512:0f3c'],
+    divergedAt: ['diverged-at', '512', '512'],
+    sequence: ['sequence', 2n ** 64n - 1n, '18446744073709551615'],
+    version: ['version', '1.0.0', '1.0.0'],
+    lineage: ['lineage', ['ns/spot/u', 'ns/spot/v'], 'ns/spot/u,ns/spot/v'],
+    checkRequest: ['fence-check-request', 'n', 'n'],
+    paused: ['paused', { id: 't', sequence: 42n }, 't/42'],
+  });
+  hasFormats('backupReport', backupReport, {
+    pin: ['pin', 'p', 'p'],
+    state: ['backup-state', 'SLUICE_BACKUP_GAP', 'SLUICE_BACKUP_GAP'],
+    message: ['backup-sentence', '', ''],
+    uid: ['backup-uid', 'u', 'u'],
+    sequence: ['backup-sequence', 42, '42'],
+    backedUpAtMs: ['backed-up-at', timeMs, TIME],
+    keyId: ['backup-key-id', 'k', 'k'],
+    restoredAtMs: ['restored-at', timeMs, TIME],
+    restoreMs: ['restore-ms', 12, '12'],
+    verifyState: ['backup-verify-state', 'ok', 'ok'],
+    verifyMessage: ['backup-verify-message', '', ''],
+    range: [
+      'backup-range',
+      { fromSequence: 1, fromTime: TIME, toSequence: 7, toTime: TIME, gaps: 0 },
+      `{"fromSequence":1,"fromTime":"${TIME}","toSequence":7,"toTime":"${TIME}","gaps":0}`,
+    ],
+    snapshots: [
+      'backup-snapshots',
+      [{ name: 's', sequence: 7, takenAt: TIME, bytes: 9, verified: true, requests: [] }],
+      `[{"name":"s","sequence":7,"takenAt":"${TIME}","bytes":9,"verified":true,"requests":[]}]`,
+    ],
+    isFenced: ['fence-present', false, 'false'],
+    fenceLocation: ['fence-location', 's3://books/ns', 's3://books/ns'],
+    fenceCheck: [
+      'fence-check',
+      { folders: ['ns/spot/u'], unfenced: [], hasStandby: true, requests: ['n'] },
+      '{"folders":["ns/spot/u"],"unfenced":[],"hasStandby":true,"requests":["n"]}',
+    ],
+    restoreChecked: [
+      'restore-checked',
+      { id: 't', restored: position, isFinal: true },
+      `{"id":"t","restored":${POSITION},"isFinal":true}`,
+    ],
+  });
+  hasFormats('backupDirectives', backupDirectives, {
+    requests: ['backup-requests', ['a', 'b'], 'a,b'],
+    restoreCheck: [
+      'restore-check',
+      { id: 't', folder: 'ns/spot/u', toSequence: '7' },
+      '{"id":"t","folder":"ns/spot/u","toSequence":"7"}',
+    ],
+  });
+  hasFormats('bookRequests', bookRequests, {
+    hibernate: ['hibernate', true, 'true'],
+    wakeAtMs: ['wake', timeMs - 89, '2026-03-04T05:06:07Z'],
+    promote: ['promote', 'u', 'u'],
+    demote: ['demote', 'u', 'u'],
+    restore: ['restore', { replaces: 'u', toSequence: '7' }, '{"replaces":"u","toSequence":"7"}'],
+    acceptDataLoss: ['accept-data-loss', '1-42', '1-42'],
+    confirmRestore: ['confirm-restore', '1-42-u', '1-42-u'],
+  });
+  hasFormats('podRequests', podRequests, { reclone: ['reclone', true, ''] });
+  hasFormats('templateRecords', templateRecords, { usesTradingAccounts: ['trading-accounts', true, 'true'] });
+});
+
+it('a member writes the empty string for a value that it does not have', () => {
+  const unset = Object.fromEntries(Object.keys(memberReport.fields).map((name) => [name, undefined]));
+  expect(memberReport.write(unset)).toEqual({
+    'sluice.dev/log-position': '',
+    'sluice.dev/region': '',
+    'sluice.dev/fsync-ms': '',
+    'sluice.dev/diverged-at': '',
+    'sluice.dev/lineage': '',
+    'sluice.dev/fence-check-request': '',
+    'sluice.dev/paused': '',
+  });
+});
+
+it('a malformed value never lifts a stop', () => {
+  expect(backupReport.decode({ 'sluice.dev/fence-present': 'no' }).isFenced).toBe(true);
+  expect(memberReport.decode({ 'sluice.dev/fence-check-request': '?' }).checkRequest).toBe('?');
+  expect(leaderDirectives.decode({ 'sluice.dev/recover-from': '' }).survivor).toBe('');
+  expect(leaderReport.decode({ 'sluice.dev/first-member': '' }).first).toBe('');
+});
+
+it('a restore check outside the backup histories is malformed', () => {
+  const annotations = { 'sluice.dev/restore-check': '{"id":"t","folder":"../other"}' };
+  expect(backupDirectives.decode(annotations).restoreCheck).toBeUndefined();
+});

@@ -1,0 +1,15 @@
+export * from './backup-lease.ts';
+export * from './book-annotations.ts';
+export {
+  type Annotated,
+  type AnnotationPatch,
+  type Annotations,
+  type Codec,
+  isPatchApplied,
+  patchAnnotations,
+  type ValuesOf,
+} from './codec.ts';
+export { isIdentifier, parseJson, recoveryResultIn } from './json.ts';
+export * from './leader-lease.ts';
+export * from './member-lease.ts';
+export * from './timeline.ts';

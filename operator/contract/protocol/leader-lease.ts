@@ -1,0 +1,72 @@
+import { dataLossKeys } from '../data-loss.ts';
+import { bookRequestKeys, quorumKeys, reportKeys } from '../order-book.ts';
+import { fenceKeys, type StandbyReport, standbyKeys } from '../standby.ts';
+import { TRADING_ACCOUNTS_ANNOTATION } from '../trading.ts';
+import { transitionKeys } from '../transition.ts';
+import { codec, type FieldType, field, volatileField } from './codec.ts';
+import * as type from './field-types.ts';
+import { problemIn, propertiesOf, recoveryResultIn } from './json.ts';
+
+// The Lease `<book>-leader`. The key tables document the meaning of each field.
+
+const voterIds: FieldType<{ readonly timeline: number; readonly ids: readonly string[] }> = {
+  decode(text) {
+    const [, timeline, ids] = /^(\d{1,6}):(.{1,2048})$/.exec(text) ?? [];
+    return ids === undefined ? undefined : { timeline: Number(timeline), ids: ids.split(',') };
+  },
+  encode: ({ timeline, ids }) => `${timeline}:${ids.join()}`,
+};
+
+/** What the members, and a standby, report in the leader Lease. */
+export const leaderReport = codec({
+  sequence: volatileField(reportKeys.sequence, type.paddedDecimal),
+  epoch: field(reportKeys.epoch, type.paddedDecimal),
+  version: field(reportKeys.version, type.version),
+  activeAtMs: volatileField(reportKeys.activeAt, type.time),
+  supportsTradingAccounts: field(TRADING_ACCOUNTS_ANNOTATION, type.marker),
+  publishState: field(reportKeys.publishState, type.stateCode),
+  publishMessage: field(reportKeys.publishSentence, type.message),
+  tradesWaiting: field(reportKeys.tradesWaiting, type.paddedDecimal),
+  eventsAcknowledged: field(reportKeys.eventsAcknowledged, type.decimal),
+  isVolumeFull: field(reportKeys.volumeFull, type.marker),
+  volumeBytes: volatileField(reportKeys.volumeBytes, type.count()),
+  diskUsed: field(quorumKeys.diskUsed, type.percentage),
+  // Not validated, because a member may bootstrap a new log if this is undefined.
+  first: field(quorumKeys.first, type.anyText),
+  members: field(quorumKeys.members, type.list),
+  voters: field(quorumKeys.voters, type.list),
+  voterIds: field(quorumKeys.voterIds, voterIds),
+  timeline: field(dataLossKeys.timeline, type.timeline),
+  leaseUid: field(dataLossKeys.leaseUid, type.anyText),
+  found: field(dataLossKeys.found, type.sequenceOf('pod')),
+  fencedLocation: field(fenceKeys.enforced, type.anyText),
+  standby: field(standbyKeys.report, type.json(standbyReportIn)),
+});
+
+/** What the operator tells the members, and a standby, in the leader Lease. */
+export const leaderDirectives = codec({
+  wanted: field(quorumKeys.wanted, type.count()),
+  backupLease: field(quorumKeys.backup, type.nonEmptyText),
+  suspects: field(quorumKeys.suspects, type.list),
+  expectedSequence: field(dataLossKeys.expectedSequence, type.decimal),
+  acceptedTimeline: field(dataLossKeys.acceptedTimeline, type.timeline),
+  // Not validated, because an accepted loss without a survivor starts an empty order book.
+  survivor: field(dataLossKeys.survivor, type.anyText),
+  isRestored: field(dataLossKeys.restored, type.marker),
+  confirmedRestore: field(dataLossKeys.confirmedRestore, type.anyText),
+  history: field(dataLossKeys.history, type.identifier),
+  promote: field(standbyKeys.promote, type.anyText),
+  pause: field(transitionKeys.pause, type.nonEmptyText),
+});
+
+/** What a user requests from the leader in the leader Lease. */
+export const leaderRequests = codec({
+  /** The leader takes the request by writing the empty string. */
+  switchover: field(bookRequestKeys.switchover, type.anyText),
+});
+
+function standbyReportIn(value: unknown): StandbyReport | undefined {
+  const { recoveryId, position, problem } = propertiesOf(value);
+  if (typeof recoveryId !== 'string') return undefined;
+  return { recoveryId, position: recoveryResultIn(position), problem: problemIn(problem) };
+}

@@ -1,0 +1,43 @@
+import { quorumKeys, reportKeys } from '../order-book.ts';
+import { PIN_KEY } from '../sequence-counter.ts';
+import { fenceKeys } from '../standby.ts';
+import { transitionKeys } from '../transition.ts';
+import { codec, type FieldType, field, volatileField } from './codec.ts';
+import * as type from './field-types.ts';
+
+// The Lease `<book>-<ordinal>`. The key tables document the meaning of each field.
+
+/** The position of an entry in the replicated log. */
+export interface LogPosition {
+  readonly term: number;
+  readonly index: number;
+}
+
+const logPosition: FieldType<LogPosition> = {
+  decode(text) {
+    const [, term, index] = /^(\d{1,15})\/(\d{1,15})$/.exec(text) ?? [];
+    return term === undefined ? undefined : { term: Number(term), index: Number(index) };
+  },
+  encode: ({ term, index }) => `${term}/${index}`,
+};
+
+/** What a member of a replicated order book reports in its own Lease. */
+export const memberReport = codec({
+  pin: field(PIN_KEY, type.anyText),
+  id: field(quorumKeys.id, type.textMatching(/^[\w.-]{1,80}$/)),
+  hasLog: field(quorumKeys.hasLog, type.flag),
+  follows: field(quorumKeys.follows, type.flag),
+  logPosition: field(quorumKeys.logPosition, type.orEmpty(logPosition)),
+  region: field(quorumKeys.region, type.orEmpty(type.nonEmptyText)),
+  diskUsed: field(quorumKeys.diskUsed, type.percentage),
+  fsyncMs: volatileField(quorumKeys.fsyncMs, type.orEmpty(type.milliseconds)),
+  /** Only the order book's own programs interpret this text. */
+  fingerprints: volatileField(quorumKeys.fingerprints, type.anyText),
+  divergedAt: field(quorumKeys.divergedAt, type.orEmpty(type.textMatching(/^\d{1,16}$/))),
+  sequence: volatileField(reportKeys.sequence, type.paddedDecimal),
+  version: field(reportKeys.version, type.version),
+  lineage: field(fenceKeys.lineage, type.orEmpty(type.list)),
+  // Not validated, because a member without a request counts as cleared to accept commands.
+  checkRequest: field(fenceKeys.checkRequest, type.orEmpty(type.nonEmptyText)),
+  paused: field(transitionKeys.paused, type.orEmpty(type.sequenceOf('id'))),
+});
