@@ -40,5 +40,10 @@ export function unreportedIdleState(activity: Activity | undefined, message: str
  */
 export function reportedTimeMs(text: string | undefined, nowMs: number): number | undefined {
   const timeMs = /^\d{4}-\d\d-\d\dT/.test(text ?? '') ? Date.parse(text ?? '') : Number.NaN;
-  return timeMs >= 0 && timeMs <= nowMs + ACTIVITY_INTERVAL_MS ? timeMs : undefined;
+  return plausibleTimeMs(timeMs, nowMs);
+}
+
+/** Returns `timeMs`, unless it is before the epoch or too far in the future to be a reported time. */
+export function plausibleTimeMs(timeMs: number | undefined, nowMs: number): number | undefined {
+  return timeMs !== undefined && timeMs >= 0 && timeMs <= nowMs + ACTIVITY_INTERVAL_MS ? timeMs : undefined;
 }

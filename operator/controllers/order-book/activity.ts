@@ -1,7 +1,13 @@
 import type { Activity } from '@sluice/api';
-import { ACTIVITY_EXPIRY_MS, reportKeys } from '@sluice/contract';
+import { ACTIVITY_EXPIRY_MS, leaderReport } from '@sluice/contract';
 import { rfc3339 } from '@sluice/runtime';
-import { type IdleState, observedIdleState, reportedTimeMs, unreportedIdleState } from '../framework/idle.ts';
+import {
+  type IdleState,
+  observedIdleState,
+  plausibleTimeMs,
+  reportedTimeMs,
+  unreportedIdleState,
+} from '../framework/idle.ts';
 import type { Model } from './assess.ts';
 import type { Observed } from './observed.ts';
 
@@ -19,7 +25,7 @@ export function idleStateOf(
 ): IdleState {
   const { activity: stored, sequence } = book.status ?? {};
   if (report === undefined) return unreportedIdleState(stored, NOT_REPORTED);
-  const activeAt = rfc3339(reportedTimeMs(lease?.metadata.annotations?.[reportKeys.activeAt], nowMs) ?? nowMs);
+  const activeAt = rfc3339(plausibleTimeMs(leaderReport.read(lease).activeAtMs, nowMs) ?? nowMs);
   const hasMoved = sequence !== undefined && throttled.status.sequence !== sequence;
   const activity: Activity = { observedSince: activeAt, ...stored, ...(hasMoved && { lastTime: activeAt }) };
   // A leader that cannot reach the API server still accepts orders.

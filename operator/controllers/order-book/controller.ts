@@ -16,8 +16,7 @@ import {
   ServiceAccount,
   StatefulSet,
 } from '@sluice/runtime';
-import { isPendingRequest, readBackup } from '../children/backup-report.ts';
-import { readFaults } from '../children/degraded.ts';
+import { isPendingRequest } from '../children/backup-report.ts';
 import { childrenOfKind, ourChildren, ownerByLabels } from '../children/labels.ts';
 import type { PodSecurityIds } from '../children/pod-security.ts';
 import { createFleet } from '../framework/fleet-permit.ts';
@@ -25,12 +24,8 @@ import { type Kind, reconcileKind } from '../framework/reconcile-kind.ts';
 import { releaseOversized } from '../framework/release-oversized.ts';
 import { createHighWaterThrottle, reportChanged } from '../framework/status-throttle.ts';
 import { BY_ORDER_BOOK } from './backup/observe-backup.ts';
-import { readFailover } from './backup/standby.ts';
 import { type BookEffect, perform } from './effects.ts';
-import { readDataLoss } from './members/data-loss.ts';
-import { readReport } from './members/members.ts';
-import { readQuorum } from './members/replication.ts';
-import { readNodeSignals } from './nodes/signals.ts';
+import { leaseContent } from './lease-content.ts';
 import { observe } from './observe.ts';
 import type { Observed } from './observed.ts';
 import { plan } from './plan.ts';
@@ -76,18 +71,7 @@ export function orderBookController({
   };
   const sources = controller(OrderBook, { release: (key, ctx) => releaseOversized(ctx, OrderBook, key) })
     .owns(StatefulSet, ourChildren)
-    .owns(Lease, {
-      ...ourChildren,
-      predicate: reportChanged((lease) => [
-        readReport(lease),
-        readQuorum(lease),
-        readBackup(lease),
-        readDataLoss(lease),
-        readFailover(lease),
-        readNodeSignals(lease),
-        readFaults(lease),
-      ]),
-    })
+    .owns(Lease, { ...ourChildren, predicate: reportChanged(leaseContent) })
     .owns(Service, ourChildren)
     .owns(NetworkPolicy, ourChildren)
     .owns(PodDisruptionBudget, ourChildren)

@@ -8,7 +8,7 @@ import {
   PEER_PORT,
   paths,
   SERVICE_PORT,
-  TRADING_ACCOUNTS_ANNOTATION,
+  templateRecords,
   variables,
 } from '@sluice/contract';
 import {
@@ -290,7 +290,7 @@ function podTemplate(book: OrderBook, input: ChildrenInput): PodTemplate {
     // The digest makes a configuration change replace the pods.
     [CONFIG_ANNOTATION]: settingsDigest(book),
     ...roleAnnotation(input.recovery?.place),
-    ...(usesTradingAccounts(book) && { [TRADING_ACCOUNTS_ANNOTATION]: 'true' }),
+    ...(usesTradingAccounts(book) && templateRecords.write({ usesTradingAccounts: true })),
     ...(!isEarlier && { ...settingsAnnotations(pod, platform), ...evictableVolumes(spec) }),
   };
   const labels = bookLabels(book.metadata.name);

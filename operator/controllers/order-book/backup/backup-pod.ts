@@ -1,5 +1,5 @@
 import type { OrderBook, PodSettings } from '@sluice/api';
-import { backupKeys, backupName, backupVariables, METRICS_PORT, paths, variables } from '@sluice/contract';
+import { backupDirectives, backupName, backupVariables, METRICS_PORT, paths, variables } from '@sluice/contract';
 import { controllerOf, type PlannedApply, type PlannedDelete, Pod, StatefulSet } from '@sluice/runtime';
 import { Cron } from 'croner';
 import { emptyLease, leaseRule, podIdentity, readLeases } from '../../children/identity.ts';
@@ -64,7 +64,7 @@ export function backupChildren(book: OrderBook, input: BackupInput): PlannedAppl
   if (book.spec.backup === undefined) return live === undefined ? [] : [stopped(book, input)];
   const name = backupName(book.metadata.name);
   const metadata = bookChild(book, name);
-  const annotations = { ...input.annotations, ...(requests.length > 0 && { [backupKeys.requests]: requests.join() }) };
+  const annotations = { ...input.annotations, ...(requests.length > 0 && backupDirectives.write({ requests })) };
   const policy = networkPolicy({
     metadata,
     name,

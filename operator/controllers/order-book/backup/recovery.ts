@@ -1,8 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { BackupPlace, OrderBook, OrderBookStatus } from '@sluice/api';
-import { currentHistory, memberName } from '@sluice/contract';
+import { currentHistory, memberName, parseJson, recoveryResultIn } from '@sluice/contract';
 import type { PersistentVolumeClaim, Pod, StatefulSet } from '@sluice/runtime';
-import { isCount, isTime, parseJson } from '../../children/backup-report.ts';
 import type { Rejection } from '../../framework/acceptance.ts';
 import type { Report } from '../members/members.ts';
 import type { Observed } from '../observed.ts';
@@ -113,17 +112,18 @@ function recoverContainerOf({ metadata }: OrderBook, pods: readonly Pod[]) {
 
 /** Returns the restore result recorded on the claim, if it matches the restore request in `book`. */
 function stampOf(book: OrderBook, { metadata }: PersistentVolumeClaim): Restored | undefined {
-  const stamp = parseJson(metadata.annotations?.[RESTORED_ANNOTATION]) as { readonly request?: unknown } | null;
+  const stamp = parseJson(metadata.annotations?.[RESTORED_ANNOTATION]) as
+    | { readonly request?: unknown }
+    | null
+    | undefined;
   if (metadata.deletionTimestamp !== undefined || stamp?.request !== requestDigest(book)) return undefined;
   return restoredIn(stamp) ?? {};
 }
 
 /** Validates a `RecoveryResult` or a `RESTORED_ANNOTATION` value, which has the sequence number as a string. */
 export function restoredIn(value: unknown): Restored | undefined {
-  const { uid, sequence, time } = (value ?? {}) as Record<string, unknown>;
-  const isValid = typeof uid === 'string' && /^[\w-]{1,64}$/.test(uid) && isTime(time);
-  const count = typeof sequence === 'string' ? Number(sequence) : sequence;
-  return isValid && isCount(count) ? { uid, sequence: String(count), time } : undefined;
+  const result = recoveryResultIn(value);
+  return result && { ...result, sequence: String(result.sequence) };
 }
 
 function volumeInUse({ metadata }: OrderBook, claims: readonly PersistentVolumeClaim[]): Rejection | undefined {

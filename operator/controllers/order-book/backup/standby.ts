@@ -1,14 +1,14 @@
 import type { OrderBook } from '@sluice/api';
 import {
   backupErrors,
+  bookRequests,
   currentHistory,
-  fenceKeys,
-  type StandbyReport,
-  standbyKeys,
-  transitionKeys,
+  leaderDirectives,
+  leaderReport,
+  memberReport,
 } from '@sluice/contract';
 import type { Lease } from '@sluice/runtime';
-import { describeProblem, parseJson } from '../../children/backup-report.ts';
+import { describeProblem } from '../../children/backup-report.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { Observed } from '../observed.ts';
 import { type Recovery, type Restored, recoveryId, restoredIn } from './recovery.ts';
@@ -35,13 +35,13 @@ export interface StandbyState extends NotReady {
 export function assessStandby({ book, lease }: Observed, recovery: Recovery, nowMs: number): StandbyState | undefined {
   if (book.spec.bootstrap?.recovery.standby !== true || recovery.status?.phase === 'Completed') return undefined;
   const uid = currentHistory(book);
-  const isRequested = book.metadata.annotations?.[standbyKeys.promote] === uid;
+  const isRequested = bookRequests.read(book).promote === uid;
   const { position, problem } = readStandby(book, lease);
   const state = ({ reason, message }: NotReady): StandbyState => ({
     reason,
     message,
     position,
-    annotations: isRequested ? { [standbyKeys.promote]: uid } : {},
+    annotations: isRequested ? leaderDirectives.write({ promote: uid }) : {},
   });
   if (problem?.code === backupErrors.fenced)
     return state({ reason: 'AlreadyPromoted', message: describeProblem(problem) });
@@ -59,7 +59,7 @@ export function assessStandby({ book, lease }: Observed, recovery: Recovery, now
 
 /** Returns why the order book rejects commands, if its leader enforces a fence. */
 export function fenced(lease: Lease | undefined): NotReady | undefined {
-  const location = lease?.metadata.annotations?.[fenceKeys.enforced];
+  const location = leaderReport.read(lease).fencedLocation;
   if (location === undefined) return undefined;
   const message = `The order book rejects all commands, because a standby was promoted from its backups, ${location}.`;
   return { reason: 'Fenced', message: truncateMessage(message) };
@@ -68,31 +68,15 @@ export function fenced(lease: Lease | undefined): NotReady | undefined {
 /** Returns why the order book rejects commands, if its leader waits for a check of the fences. */
 export function checkingFence({ members }: Observed, leader: string): NotReady | undefined {
   const own = members.find(({ metadata }) => metadata.name === leader);
-  if (!own?.metadata.annotations?.[fenceKeys.checkRequest]) return undefined;
+  if (memberReport.read(own).checkRequest === undefined) return undefined;
   const message =
     'The order book rejects commands until its backup pod has checked that no standby was promoted while it was down.';
   return { reason: 'CheckingFence', message };
 }
 
-/** Returns the Lease annotations about standbys, fences and transitions. */
-export function readFailover({ metadata: { annotations = {} } }: Lease): readonly (string | undefined)[] {
-  const { enforced, check, checkRequest } = fenceKeys;
-  return [
-    standbyKeys.report,
-    standbyKeys.promote,
-    enforced,
-    check,
-    checkRequest,
-    transitionKeys.paused,
-    transitionKeys.checked,
-  ].map((key) => annotations[key]);
-}
-
-/** Validates the standby's report, and ignores one about an earlier `spec.bootstrap`. */
+/** Returns the standby's report, and ignores one about an earlier `spec.bootstrap`. */
 function readStandby(book: OrderBook, lease: Lease | undefined) {
-  const parsed = parseJson(lease?.metadata.annotations?.[standbyKeys.report]) as Partial<StandbyReport> | null;
-  const report = parsed?.recoveryId === recoveryId(book) ? parsed : {};
-  const { code, message } = report.problem ?? {};
-  const problem = typeof code === 'string' && typeof message === 'string' ? { code, message } : undefined;
-  return { position: restoredIn(report.position), problem };
+  const { standby } = leaderReport.read(lease);
+  const report = standby?.recoveryId === recoveryId(book) ? standby : undefined;
+  return { position: restoredIn(report?.position), problem: report?.problem };
 }

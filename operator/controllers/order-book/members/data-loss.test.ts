@@ -1,11 +1,10 @@
 import type { OrderBook } from '@sluice/api';
-import { dataLossKeys, quorumKeys, reportKeys } from '@sluice/contract';
+import { bookRequests, dataLossKeys, quorumKeys, reportKeys } from '@sluice/contract';
 import type { Lease, StatefulSet } from '@sluice/runtime';
 import { describe, expect, test } from 'vitest';
 import { backup, bookWith, leaderLease, leaseWith, observedWith, planned } from '../testing/plans.ts';
-import { ACCEPT_ANNOTATION, CONFIRM_ANNOTATION } from './data-loss.ts';
 
-const accepting = (book: OrderBook, value: string, key = ACCEPT_ANNOTATION): OrderBook => ({
+const accepting = (book: OrderBook, value: string, key = bookRequests.keyOf('acceptDataLoss')): OrderBook => ({
   ...book,
   metadata: { ...book.metadata, annotations: { [key]: value } },
 });
@@ -189,7 +188,7 @@ describe('after a cluster restore', () => {
     ['1-6-earlier', 9, undefined],
     ['1-6-copy', 5, undefined],
   ] as const)('the confirmation %s of a volume with %i commands confirms %s', ([value, found, uid]) => {
-    const { told, status } = seen(accepting(book, value, CONFIRM_ANNOTATION), leaseAt(found));
+    const { told, status } = seen(accepting(book, value, bookRequests.keyOf('confirmRestore')), leaseAt(found));
     expect([told[dataLossKeys.confirmedRestore], status?.timeline]).toEqual([uid, undefined]);
   });
 

@@ -1,5 +1,5 @@
 import type { OrderBook, OrderBookMember } from '@sluice/api';
-import { failureLine, quorumKeys, reportKeys } from '@sluice/contract';
+import { failureLine, leaderReport, memberReport } from '@sluice/contract';
 import type { Lease, Pod, StatefulSet } from '@sluice/runtime';
 import { isReady } from '../../children/pod-ready.ts';
 import { isValidText, reasonFrom, truncateMessage } from '../../sanitize-text.ts';
@@ -30,31 +30,30 @@ interface Publication {
 
 /** Parses the leader's Lease. Returns undefined if no member has reported yet, or if the report is invalid. */
 export function readReport(lease: Lease | undefined): Report | undefined {
-  const annotations = lease?.metadata.annotations ?? {};
-  const epoch = annotations[reportKeys.epoch];
-  const sequence = annotations[reportKeys.sequence];
-  const version = annotations[reportKeys.version];
+  const { epoch, sequence, version, isVolumeFull } = leaderReport.read(lease);
   const holder = lease?.spec?.holderIdentity ?? '';
-  if (version === undefined || !isNumber(epoch) || !isNumber(sequence)) return undefined;
-  // Ignore values that would not fit in the status. A real member never writes them.
-  if (!isValidText(version, 63) || (holder !== '' && !isValidText(holder, 253))) return undefined;
+  if (version === undefined || epoch === undefined || sequence === undefined) return undefined;
+  // Ignore a holder that would not fit in the status. A real member never writes one.
+  if (holder !== '' && !isValidText(holder, 253)) return undefined;
   return {
     holder,
-    epoch: String(BigInt(epoch)),
-    sequence: String(BigInt(sequence)),
+    epoch: String(epoch),
+    sequence: String(sequence),
     version,
-    publication: readPublication(annotations),
-    ...(annotations[reportKeys.volumeFull] === 'true' && { isVolumeFull: true }),
+    publication: readPublication(lease),
+    ...(isVolumeFull && { isVolumeFull }),
   };
 }
 
-function readPublication(annotations: Readonly<Record<string, string>>): Publication | undefined {
-  const state = annotations[reportKeys.publishState];
-  const waiting = annotations[reportKeys.tradesWaiting];
-  if (state === undefined || !/^\w{1,64}$/.test(state) || !isNumber(waiting)) return undefined;
-  const sentence = truncateMessage(annotations[reportKeys.publishSentence] ?? '');
-  const events = annotations[reportKeys.eventsAcknowledged];
-  return { state, waiting: String(BigInt(waiting)), sentence, ...(isNumber(events) && { eventsAcknowledged: events }) };
+function readPublication(lease: Lease | undefined): Publication | undefined {
+  const { publishState: state, tradesWaiting, publishMessage = '', eventsAcknowledged } = leaderReport.read(lease);
+  if (state === undefined || tradesWaiting === undefined) return undefined;
+  return {
+    state,
+    waiting: String(tradesWaiting),
+    sentence: truncateMessage(publishMessage),
+    ...(eventsAcknowledged !== undefined && { eventsAcknowledged: String(eventsAcknowledged) }),
+  };
 }
 
 export function isNumber(text: string | undefined): text is string {
@@ -88,20 +87,16 @@ function topologyOf({ metadata: { labels = {} }, spec }: Pod): Pick<OrderBookMem
 }
 
 /** Parses a follower's Lease. Returns undefined if the member has not reported yet, or if the report is invalid. */
-export function readFollower(
-  { metadata: { annotations = {} } }: Lease,
-  leader: Report | undefined,
-): Follower | undefined {
-  const sequence = annotations[reportKeys.sequence];
-  const version = annotations[reportKeys.version];
-  if (version === undefined || !isValidText(version, 63) || !isNumber(sequence)) return undefined;
-  const behind = BigInt(leader?.sequence ?? '0') - BigInt(sequence);
-  return { version, sequence: String(BigInt(sequence)), lag: String(behind > 0n ? behind : 0n) };
+export function readFollower(lease: Lease, leader: Report | undefined): Follower | undefined {
+  const { sequence, version } = memberReport.read(lease);
+  if (version === undefined || sequence === undefined) return undefined;
+  const behind = BigInt(leader?.sequence ?? '0') - sequence;
+  return { version, sequence: String(sequence), lag: String(behind > 0n ? behind : 0n) };
 }
 
 function diskOf(lease: Lease | undefined): Pick<OrderBookMember, 'diskUsed'> {
-  const reported = lease?.metadata.annotations?.[quorumKeys.diskUsed];
-  return reported !== undefined && /^(\d{1,2}|100)$/.test(reported) ? { diskUsed: Number(reported) } : {};
+  const { diskUsed } = memberReport.read(lease);
+  return diskUsed === undefined ? {} : { diskUsed };
 }
 
 /**

@@ -4,10 +4,12 @@ import {
   bookVariables,
   keyFiles,
   LOG_PORT,
+  leaderDirectives,
+  leaderReport,
   memberName,
+  memberReport,
   ordinalOf,
   PEER_PORT,
-  quorumKeys,
   variables,
 } from '@sluice/contract';
 import type { ConditionInput, Lease, StatefulSet } from '@sluice/runtime';
@@ -60,7 +62,7 @@ export function sizeOf(
   statefulSet: StatefulSet | undefined,
   leaderLease: Lease | undefined,
 ): Size {
-  const known = leaderLease?.metadata.annotations?.[quorumKeys.members]?.split(',') ?? [];
+  const known = leaderReport.read(leaderLease).members ?? [];
   const ordinals = known.map((pod) => ordinalOf(name, pod)).filter((ordinal) => ordinal !== undefined);
   // A single-member OrderBook first imports its journal into the replicated log. New members cannot join before that,
   // so the OrderBook stays at one member.
@@ -69,15 +71,9 @@ export function sizeOf(
   return { members, pods: Math.max(members, ...ordinals.map((ordinal) => ordinal + 1)) };
 }
 
-/** Returns the values of the Lease annotations that describe Raft membership and member state. */
-export function readQuorum({ metadata: { annotations = {} } }: Lease): readonly (string | undefined)[] {
-  const { members, voters, id, follows, divergedAt, diskUsed } = quorumKeys;
-  return [members, voters, id, follows, divergedAt, diskUsed].map((key) => annotations[key]);
-}
-
 /** Returns the names of the pods that are Raft voters, or an empty list if they are not known. */
 export function votersOf(leaderLease: Lease | undefined): readonly string[] {
-  return leaderLease?.metadata.annotations?.[quorumKeys.voters]?.split(',') ?? [];
+  return leaderReport.read(leaderLease).voters ?? [];
 }
 
 /**
@@ -86,11 +82,9 @@ export function votersOf(leaderLease: Lease | undefined): readonly string[] {
  */
 export function diverged(members: readonly Lease[]): ConditionInput | undefined {
   const type = 'Diverged';
-  const reported = members.filter(({ metadata }) => metadata.annotations?.[quorumKeys.divergedAt] !== undefined);
+  const reported = members.filter((member) => memberReport.has(member, 'divergedAt'));
   if (reported.length === 0) return undefined;
-  const divergent = reported.filter(({ metadata }) =>
-    /^\d{1,16}$/.test(metadata.annotations?.[quorumKeys.divergedAt] ?? ''),
-  );
+  const divergent = reported.filter((member) => memberReport.read(member).divergedAt !== undefined);
   if (divergent.length === 0) {
     return {
       type,
@@ -113,10 +107,8 @@ export function memberLeases(name: string, count: number): string[] {
  * Returns the annotations that give the leader the desired member count and the name of the backup follower, if any.
  */
 export function wantedMembers({ metadata, spec }: OrderBook, { members }: Size): Record<string, string> {
-  return {
-    [quorumKeys.wanted]: String(members),
-    ...(spec.backup !== undefined && { [quorumKeys.backup]: backupName(metadata.name) }),
-  };
+  const backupLease = spec.backup === undefined ? undefined : backupName(metadata.name);
+  return leaderDirectives.write({ wanted: members, backupLease });
 }
 
 /** Returns the DNS domain of the headless Service that gives each pod a hostname. */

@@ -1,4 +1,4 @@
-import { bookRequestKeys, ordinalOf } from '@sluice/contract';
+import { ordinalOf, podRequests } from '@sluice/contract';
 import { PersistentVolumeClaim, type PlannedDelete, Pod } from '@sluice/runtime';
 import { readySinceMs } from '../../children/pod-ready.ts';
 import { outdatedPods } from '../../children/stateful-set-update.ts';
@@ -42,7 +42,7 @@ export function nextReplacement(
   if (stuck !== undefined) return [remove(stuck)];
   if (pods.length < (statefulSet.spec?.replicas ?? 0)) return [];
   const unavailable = pods.filter((pod) => !isServing(pod));
-  const requested = pods.find(({ metadata }) => metadata.annotations?.[bookRequestKeys.reclone] !== undefined);
+  const requested = pods.find((pod) => podRequests.read(pod).reclone);
   const toReclone = requested ?? nextToReplace(observed, leader, nowMs);
   if (toReclone !== undefined && pods.length > 1 && unavailable.every((pod) => pod === toReclone)) {
     const volume = claimName(name, ordinalOf(name, toReclone.metadata.name) ?? 0);

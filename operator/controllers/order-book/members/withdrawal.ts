@@ -1,4 +1,4 @@
-import { quorumKeys, transitionKeys } from '@sluice/contract';
+import { memberReport } from '@sluice/contract';
 import { type Pod, rfc3339 } from '@sluice/runtime';
 import type { Observed } from '../observed.ts';
 
@@ -29,9 +29,9 @@ export function withdrawalOf(
   const pod = next ?? pods.find((one) => one.metadata.deletionTimestamp !== undefined && isWithdrawn(one));
   // The Service needs the role labels, and a follower that stays one when the leader has gone.
   if (pod === undefined || pods.length < 3 || (leader === '' && !isWithdrawn(pod))) return undefined;
-  const reported = members.find(({ metadata }) => metadata.name === pod.metadata.name)?.metadata.annotations ?? {};
+  const lease = members.find(({ metadata }) => metadata.name === pod.metadata.name);
   // Every later image writes the annotation `paused`, if only with an empty value.
-  if (reported[quorumKeys.id] === undefined || reported[transitionKeys.paused] !== undefined) return undefined;
+  if (!memberReport.has(lease, 'id') || memberReport.has(lease, 'paused')) return undefined;
   const recordedMs = Date.parse(pod.metadata.annotations?.[WITHDRAWN_ANNOTATION] ?? '');
   const sinceMs = recordedMs <= nowMs ? recordedMs : nowMs;
   return { pod, since: rfc3339(sinceMs), leftMs: Math.max(0, sinceMs + WITHDRAWAL_MS - nowMs) };

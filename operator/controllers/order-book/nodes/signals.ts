@@ -1,5 +1,5 @@
 import { type OrderBookMember, SUSPECT_READINESS_LOSSES, type SuspectNode } from '@sluice/api';
-import { quorumKeys } from '@sluice/contract';
+import { memberReport } from '@sluice/contract';
 import type { Lease, Pod } from '@sluice/runtime';
 import { isServing } from '../members/members.ts';
 
@@ -55,14 +55,9 @@ const readinessFlapping: Signal = ({ pod, readinessLosses }, others) => {
 
 export const signals: readonly Signal[] = [diskErrors, slowDisk, readinessFlapping];
 
-export function readFsyncMs(lease: Lease | undefined): number | undefined {
-  const text = lease?.metadata.annotations?.[quorumKeys.fsyncMs] ?? '';
-  return /^\d{1,9}$/.test(text) ? Number(text) : undefined;
-}
-
-/** Returns the Lease content that can change a verdict. The latency of a healthy disk causes no reconciles. */
-export function readNodeSignals(lease: Lease): readonly unknown[] {
-  return [Math.max(readFsyncMs(lease) ?? 0, SLOW_FSYNC_MS - 1), lease.metadata.annotations?.[quorumKeys.suspects]];
+/** Returns the latency as far as it can change a verdict. The latency of a healthy disk causes no reconciles. */
+export function readNodeSignals(lease: Lease): number {
+  return Math.max(memberReport.read(lease).fsyncMs ?? 0, SLOW_FSYNC_MS - 1);
 }
 
 /** Updates the readiness losses in the `stored` status of a member, because a pod records only its last transition. */

@@ -1,10 +1,10 @@
 import type { OrderBookMember, SuspectNode } from '@sluice/api';
-import { quorumKeys } from '@sluice/contract';
+import { leaderDirectives, memberReport } from '@sluice/contract';
 import { type ConditionInput, rfc3339 } from '@sluice/runtime';
 import { isValidText, truncateMessage } from '../../sanitize-text.ts';
 import { isServing } from '../members/members.ts';
 import type { Observed } from '../observed.ts';
-import { EVIDENCE_MS, type Member, readFsyncMs, readinessLossesOf, signals } from './signals.ts';
+import { EVIDENCE_MS, type Member, readinessLossesOf, signals } from './signals.ts';
 
 // An OrderBook acts only on the evidence of its own members, so one namespace cannot move the leaders of another.
 
@@ -37,7 +37,7 @@ export function assessNodes(observed: Pick<Observed, 'book' | 'pods' | 'members'
     suspects,
     condition: nodeSuspect(suspects.filter(({ node }) => affected.some((member) => member.node === node))),
     annotations:
-      affected.length === 0 ? {} : { [quorumKeys.suspects]: affected.map(({ pod }) => pod.metadata.name).join() },
+      affected.length === 0 ? {} : leaderDirectives.write({ suspects: affected.map(({ pod }) => pod.metadata.name) }),
     recheckMs: canExpire ? REFRESH_MS : undefined,
   };
 }
@@ -59,7 +59,12 @@ function scheduledMembers(
     // Until a pod is ready, its Lease may hold the report of its predecessor on another node.
     const lease = isServing(pod) ? members.find(({ metadata }) => metadata.name === name) : undefined;
     const stored = book.status?.members?.find((member) => member.name === name);
-    return { pod, node, fsyncMs: readFsyncMs(lease), readinessLosses: readinessLossesOf(pod, pods, stored, nowMs) };
+    return {
+      pod,
+      node,
+      fsyncMs: memberReport.read(lease).fsyncMs,
+      readinessLosses: readinessLossesOf(pod, pods, stored, nowMs),
+    };
   });
 }
 

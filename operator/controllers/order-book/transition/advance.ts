@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { currentHistory, fenceKeys, MAX_TIMELINE, parseFenceCheck, preRestoreBackupName } from '@sluice/contract';
+import { backupReport, currentHistory, MAX_TIMELINE, preRestoreBackupName } from '@sluice/contract';
 import { rfc3339 } from '@sluice/runtime';
 import type { Rejection } from '../../framework/acceptance.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
@@ -83,7 +83,7 @@ function advanceRestore(observed: Observed, current: Transition, toSequence: str
 function advanceDemotion(observed: Observed, current: Transition): Step {
   const last = finalSequence(observed, current);
   if ('waiting' in last) return at(current, last.waiting);
-  const { successor } = parseFenceCheck(observed.backup.lease?.metadata.annotations?.[fenceKeys.check]) ?? {};
+  const { successor } = backupReport.read(observed.backup.lease).fenceCheck ?? {};
   if (successor === undefined) {
     if (!isArchived(observed, current, last.done))
       return at(current, `Waiting for the backups to reach command ${last.done}.`);

@@ -1,5 +1,5 @@
 import { Backup, type OrderBook } from '@sluice/api';
-import { preRestoreBackupName, type RestoreCheck, transitionKeys } from '@sluice/contract';
+import { backupDirectives, leaderDirectives, preRestoreBackupName } from '@sluice/contract';
 import { type ConditionInput, Lease, PersistentVolumeClaim, type PlannedDelete } from '@sluice/runtime';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { SyncBackupRecords } from '../backup/backup-records.ts';
@@ -36,10 +36,9 @@ export function transitionAnnotations({ status }: OrderBook): Record<'leader' | 
   const { transition } = status ?? {};
   if (transition === undefined || isCommitted(transition)) return { leader: {}, backup: {} };
   const { id, phase, source } = transition;
-  const check: RestoreCheck | undefined = source && { id, ...source };
   return {
-    leader: phase === 'Checking' ? {} : { [transitionKeys.pause]: id },
-    backup: check === undefined ? {} : { [transitionKeys.check]: JSON.stringify(check) },
+    leader: phase === 'Checking' ? {} : leaderDirectives.write({ pause: id }),
+    backup: backupDirectives.write({ restoreCheck: source && { id, ...source } }),
   };
 }
 

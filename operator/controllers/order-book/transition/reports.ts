@@ -1,28 +1,21 @@
-import { memberName, type RestoreCheckResult, transitionKeys } from '@sluice/contract';
-import { describeProblem, parseJson, readBackup } from '../../children/backup-report.ts';
-import { restoredIn } from '../backup/recovery.ts';
+import { backupReport, memberName, memberReport } from '@sluice/contract';
+import { describeProblem, readBackup } from '../../children/backup-report.ts';
 import { readReport } from '../members/members.ts';
 import type { Observed } from '../observed.ts';
 import type { Transition } from './request.ts';
 
-// What the pods report about a transition. Every value is validated, because anyone who may update a Lease could have written it.
+// What the pods report about a transition.
 
 /** Either a result, or a sentence that says what is missing. */
 export type Awaited<T> = { readonly done: T } | { readonly waiting: string; readonly isRefused?: boolean };
 
 /** Returns the last command that the backup pod's trial restore reached. */
 export function checkedSequence({ backup }: Observed, { id }: Transition): Awaited<string> {
-  const parsed = parseJson(
-    backup.lease?.metadata.annotations?.[transitionKeys.checked],
-  ) as Partial<RestoreCheckResult> | null;
-  const { restored, problem, isFinal } = parsed?.id === id ? parsed : {};
-  const sequence = restoredIn(restored)?.sequence;
-  if (sequence !== undefined) return { done: sequence };
+  const { restoreChecked } = backupReport.read(backup.lease);
+  const { restored, problem, isFinal } = restoreChecked?.id === id ? restoreChecked : {};
+  if (restored !== undefined) return { done: String(restored.sequence) };
   if (problem === undefined) return { waiting: 'Waiting for the backup pod to try the restore.' };
-  return {
-    waiting: describeProblem({ code: String(problem?.code), message: String(problem?.message) }),
-    isRefused: isFinal === true,
-  };
+  return { waiting: describeProblem(problem), isRefused: isFinal === true };
 }
 
 /**
@@ -33,9 +26,8 @@ export function finalSequence({ book, statefulSet, members, lease }: Observed, {
   const count = Math.max(book.spec.replicas, statefulSet?.spec?.replicas ?? 0);
   const names = Array.from({ length: count }, (_, ordinal) => memberName(book.metadata.name, ordinal));
   const sequenceOf = (name: string): bigint | undefined => {
-    const text = members.find(({ metadata }) => metadata.name === name)?.metadata.annotations?.[transitionKeys.paused];
-    const [, reported, sequence] = /^(.+)\/(\d{1,20})$/.exec(text ?? '') ?? [];
-    return reported === id ? BigInt(sequence ?? 0) : undefined;
+    const { paused } = memberReport.read(members.find(({ metadata }) => metadata.name === name));
+    return paused?.id === id ? paused.sequence : undefined;
   };
   const missing = names.filter((name) => sequenceOf(name) === undefined);
   if (missing.length > 0) return { waiting: `Waiting for ${missing.join(', ')} to stop accepting commands.` };
