@@ -1,16 +1,16 @@
-import { isHistoryFolder, type RestoreCheck, type RestoreCheckResult } from '@sluice/contract';
+import type { RestoreCheck, RestoreCheckResult } from '@sluice/contract';
 import { errors, hasCode } from '../errors.ts';
 import type { Archive } from './archive.ts';
 import { resultOf } from './recover.ts';
 import { restore } from './restore.ts';
-import { parseJson, problemOf } from './service/lease-report.ts';
+import { problemOf } from './service/lease-report.ts';
 
-/** Returns the operator's request in the backup Lease, unless it is invalid or has a final result. */
-export function pendingCheck(request: string | undefined, result: string | undefined): RestoreCheck | undefined {
-  const check = parseJson(request) as Partial<RestoreCheck> | undefined;
-  const known = parseJson(result) as Partial<RestoreCheckResult> | undefined;
-  if (typeof check?.id !== 'string' || !isHistoryFolder(check.folder)) return undefined;
-  return known?.id === check.id && known.isFinal === true ? undefined : (check as RestoreCheck);
+/** Returns the operator's request in the backup Lease, unless it has a final result. */
+export function pendingCheck(
+  check: RestoreCheck | undefined,
+  result: RestoreCheckResult | undefined,
+): RestoreCheck | undefined {
+  return result?.id === check?.id && result?.isFinal ? undefined : check;
 }
 
 /**

@@ -159,9 +159,9 @@ test.each([
     return new MemberRegistry({ ...where, clock, pod, addressOf: (name) => name });
   });
   const report = async () => {
-    const state = { pin: '', hasLog: true, follows: true, logPosition: '', sequence: '', version: '', region: '' };
+    const state = { pin: '', hasLog: true, follows: true, sequence: 0n, version: '', region: '' };
     for (const [index, other] of others.entries())
-      await other.publish({ ...state, id: `spot-${index + 1}.a`, diskUsed: 0, fingerprints: '', divergedAt: '' });
+      await other.publish({ ...state, id: `spot-${index + 1}.a`, diskUsed: 0, fingerprints: '' });
   };
   const votes = new Map([0, 1, 2].map((ordinal) => [`spot-${ordinal}.a`, true]));
   const ask = async (request: AdminRequest) => {

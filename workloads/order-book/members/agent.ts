@@ -1,4 +1,3 @@
-import { paddedValue } from '@sluice/contract';
 import { type Clock, pause, until } from '@sluice/runtime/clock';
 import { isConflict } from '@sluice/runtime/kube';
 import type { Logger } from '@sluice/runtime/telemetry';
@@ -134,14 +133,13 @@ export class MemberAgent {
       id,
       hasLog: last > 0,
       follows: isOpen && leader !== '' && committed - told < LATE_ENTRIES,
-      logPosition: leader === '' && last > 0 ? `${status.lastTerm ?? 0}/${last}` : '',
-      sequence: paddedValue(BigInt(quorum.lastSequence)),
+      logPosition: leader === '' && last > 0 ? { term: status.lastTerm ?? 0, index: last } : undefined,
+      sequence: BigInt(quorum.lastSequence),
       version,
       region,
       diskUsed: await keys.diskUsed(),
       fsyncMs: this.fsync.medianMs,
       fingerprints: String(store.fingerprints),
-      divergedAt: '',
       gate: gate?.report(store.exchange.sequence),
     };
     const found = await registry
@@ -153,10 +151,12 @@ export class MemberAgent {
       });
     if (found.gate !== undefined) await gate?.observe(found.gate);
     // A member that waits for the backup pod, or whose pause the operator has yet to see, must keep polling.
-    const isPaused = own.gate?.paused.startsWith(`${found.gate?.pause}/`) === true;
+    const isPaused = own.gate?.paused !== undefined && own.gate.paused.id === found.gate?.pause;
     this.isGateSettled =
       gate === undefined ||
-      (gate.lineage.isCleared && own.gate?.checkRequest === '' && isPaused === (found.gate?.pause !== undefined));
+      (gate.lineage.isCleared &&
+        own.gate?.checkRequest === undefined &&
+        isPaused === (found.gate?.pause !== undefined));
     if (found.isPartial === true) keys.add(found.pins, found.readers);
     else keys.use(found.pins, found.readers);
     this.composition = composition;

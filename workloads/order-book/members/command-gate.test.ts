@@ -38,7 +38,7 @@ test.for<[string, Partial<GateView>, string | undefined]>([
   const gate = (await volumeAfter())();
   expect(gate.rejection()?.code).toBe('SLUICE_STOPPING');
   await gate.observe({ ...view, ownerUid: 'new' });
-  expect(gate.report(0)).toMatchObject({ lineage: 'ns/spot/old', checkRequest: 'nonce' });
+  expect(gate.report(0)).toMatchObject({ lineage: ['ns/spot/old'], checkRequest: 'nonce' });
   await gate.observe({ ...view, ownerUid: 'new', ...found });
   expect(gate.rejection()?.code).toBe(code);
 });
@@ -57,9 +57,9 @@ test('a pause survives a restart, and is confirmed only when no command is in fl
   gate.attach(sequencer);
   gate.lineage.observeOutage();
   expect(gate.rejection()?.message).toContain('stopping for a restore or a switchover');
-  expect(gate.report(7).paused).toBe('');
+  expect(gate.report(7).paused).toBeUndefined();
   sequencer.pending = 0;
-  expect(gate.report(8).paused).toBe('id/8');
+  expect(gate.report(8).paused).toEqual({ id: 'id', sequence: 8n });
   await gate.observe(view);
   expect(gate.rejection()).toBeUndefined();
 });

@@ -16,9 +16,11 @@ export interface GateView extends LineageView {
 
 /** The gate's part of the member's Lease. */
 export interface GateReport {
-  readonly lineage: string;
-  readonly checkRequest: string;
-  readonly paused: string;
+  readonly lineage: readonly string[];
+  /** Set while this member waits for a check of the fences. */
+  readonly checkRequest: string | undefined;
+  /** The transition and the last command, once this member rejects commands and has none in flight. */
+  readonly paused: { readonly id: string; readonly sequence: bigint } | undefined;
 }
 
 /** Decides whether this member may accept commands. Every reason to reject them survives a restart. */
@@ -52,12 +54,12 @@ export class CommandGate {
 
   /** `sequence` is the last command that this member has applied. */
   report(sequence: number): GateReport {
-    const isPaused =
-      this.storedPause !== undefined && this.storedPause === this.pause.text && this.sequencer?.pending === 0;
+    const id = this.storedPause;
+    const isPaused = id !== undefined && id === this.pause.text && this.sequencer?.pending === 0;
     return {
-      lineage: this.lineage.folders.join(),
-      checkRequest: this.lineage.request,
-      paused: isPaused ? `${this.storedPause}/${sequence}` : '',
+      lineage: [...this.lineage.folders],
+      checkRequest: this.lineage.request || undefined,
+      paused: isPaused ? { id, sequence: BigInt(sequence) } : undefined,
     };
   }
 

@@ -1,4 +1,4 @@
-import { fenceKeys, parseFenceCheck, quorumKeys, transitionKeys } from '@sluice/contract';
+import { backupReport, leaderDirectives, memberReport } from '@sluice/contract';
 import type { Lease } from '@sluice/runtime/kube';
 import type { GateView } from './command-gate.ts';
 
@@ -11,22 +11,21 @@ export interface GateLeases {
 }
 
 export function gateView({ leader, backup, peers, runningPeers }: GateLeases): GateView {
-  const of = (lease: Lease | undefined, key: string): string => lease?.metadata.annotations?.[key] ?? '';
-  const check = parseFenceCheck(of(backup, fenceKeys.check));
-  const [isPresent, location] = [of(backup, fenceKeys.isPresent), of(backup, fenceKeys.location)];
-  const isWaiting = (peer: Lease): boolean => of(peer, fenceKeys.checkRequest) !== '';
+  const { backupLease, pause } = leaderDirectives.read(leader);
+  const { fenceCheck: check, isFenced: isPresent, fenceLocation: location } = backupReport.read(backup);
+  const isWaiting = (peer: Lease): boolean => memberReport.read(peer).checkRequest !== undefined;
+  const hasLineage = (peer: Lease): boolean => (memberReport.read(peer).lineage ?? []).length > 0;
   return {
     ownerUid: leader.metadata.ownerReferences?.find(({ controller }) => controller === true)?.uid,
-    hasBackups: of(leader, quorumKeys.backup) !== '',
+    hasBackups: backupLease !== undefined,
     check,
     isPeerWaiting: peers.some(isWaiting),
     // A peer that a fence has stopped needs no check either, but the same report then stops this member too.
-    isPeerCleared:
-      backup !== undefined && runningPeers.some((peer) => of(peer, fenceKeys.lineage) !== '' && !isWaiting(peer)),
+    isPeerCleared: backup !== undefined && runningPeers.some((peer) => hasLineage(peer) && !isWaiting(peer)),
     fence:
-      isPresent && location
-        ? { isPresent: isPresent !== 'false', location, unfenced: check?.unfenced ?? [] }
+      isPresent !== undefined && location !== undefined
+        ? { isPresent, location, unfenced: check?.unfenced ?? [] }
         : undefined,
-    pause: of(leader, transitionKeys.pause) || undefined,
+    pause,
   };
 }

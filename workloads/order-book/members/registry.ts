@@ -1,15 +1,15 @@
+import { isDeepStrictEqual } from 'node:util';
 import {
-  bookRequestKeys,
   currentTimeline,
-  dataLossKeys,
-  fenceKeys,
   isLossAccepted,
+  isPatchApplied,
+  type LogPosition,
+  leaderDirectives,
+  leaderReport,
+  leaderRequests,
   memberName,
+  memberReport,
   ordinalOf,
-  PIN_KEY,
-  quorumKeys,
-  reportKeys,
-  transitionKeys,
 } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import { type KubeClient, Lease } from '@sluice/runtime/kube';
@@ -37,9 +37,9 @@ export interface MemberReport {
   readonly id: string;
   readonly hasLog: boolean;
   readonly follows: boolean;
-  /** `<term>/<index>` of the member's last Raft log entry while it knows of no leader, and empty otherwise. */
-  readonly logPosition: string;
-  readonly sequence: string;
+  /** The member's last Raft log entry, while it knows of no leader. */
+  readonly logPosition?: LogPosition | undefined;
+  readonly sequence: bigint;
   readonly version: string;
   /** The region of the member's node, or empty if unknown. */
   readonly region: string;
@@ -48,8 +48,8 @@ export interface MemberReport {
   /** The latency of the member's recent log writes, if it is known. */
   readonly fsyncMs?: number | undefined;
   readonly fingerprints: string;
-  /** The log entry at which this member's state diverged from the others, or empty if it has not diverged. */
-  readonly divergedAt: string;
+  /** The log entry at which this member's state diverged from the others, if it has. */
+  readonly divergedAt?: string | undefined;
   readonly gate?: GateReport | undefined;
 }
 
@@ -75,7 +75,6 @@ const FRESH_MS = 20_000;
 const LOST_MS = 60_000;
 /** How often values that change with every order are reported. Other changes are reported immediately. */
 const REPORT_INTERVAL_MS = 9_000;
-const VOLATILE_KEYS: readonly string[] = [reportKeys.sequence, quorumKeys.fingerprints, quorumKeys.fsyncMs];
 
 /** Lets the members of an order book discover each other through Leases that the operator creates. */
 export class MemberRegistry {
@@ -105,8 +104,8 @@ export class MemberRegistry {
     const { book, lease } = this.options;
     this.known.delete(lease);
     const leader = await this.latest(lease);
-    const { annotations = {} } = leader.metadata;
-    const wanted = Math.min(9, Math.max(1, Number(annotations[quorumKeys.wanted] ?? 1)));
+    const directives = leaderDirectives.read(leader);
+    const wanted = Math.min(9, Math.max(1, directives.wanted ?? 1));
     const names = new Set(Array.from({ length: wanted }, (_, ordinal) => memberName(book, ordinal)));
     for (const id of others) {
       const pod = podOf(id);
@@ -122,7 +121,7 @@ export class MemberRegistry {
         return undefined;
       });
     const found = (await Promise.all([...names].map(readOther))).filter((one) => one !== undefined);
-    const backup = annotations[quorumKeys.backup];
+    const backup = directives.backupLease;
     const reader = backup === undefined ? undefined : await readOther(backup);
     const members = found.map((one) => this.registered(one)).filter((one) => one !== undefined);
     const peers = found.filter(({ metadata }) => metadata.name !== this.options.pod);
@@ -133,10 +132,10 @@ export class MemberRegistry {
       wanted,
       isPartial,
       isWanted: (ordinalOf(book, this.options.pod) ?? 0) < wanted,
-      first: firstMember(annotations),
-      survivor: isLossAccepted(annotations) ? annotations[dataLossKeys.survivor] : undefined,
-      switchover: annotations[bookRequestKeys.switchover],
-      suspects: annotations[quorumKeys.suspects]?.split(','),
+      first: firstMember(leader),
+      survivor: isLossAccepted(leader.metadata.annotations) ? directives.survivor : undefined,
+      switchover: leaderRequests.read(leader).switchover,
+      suspects: directives.suspects,
       gate: gateView({ leader, backup: reader, peers, runningPeers }),
       members,
       pins: pinsOf(found),
@@ -150,26 +149,20 @@ export class MemberRegistry {
   async publish(own: MemberReport): Promise<void> {
     const { pod, clock } = this.options;
     const read = await this.latest(pod);
-    const annotations = {
-      [PIN_KEY]: own.pin,
-      [quorumKeys.id]: own.id,
-      [quorumKeys.hasLog]: String(own.hasLog),
-      [quorumKeys.follows]: String(own.follows),
-      [quorumKeys.logPosition]: own.logPosition,
-      [quorumKeys.region]: own.region,
-      [quorumKeys.diskUsed]: String(own.diskUsed),
-      [quorumKeys.fsyncMs]: String(own.fsyncMs ?? ''),
-      [quorumKeys.fingerprints]: own.fingerprints,
-      [quorumKeys.divergedAt]: own.divergedAt,
-      [reportKeys.sequence]: own.sequence,
-      [reportKeys.version]: own.version,
-      [fenceKeys.lineage]: own.gate?.lineage ?? '',
-      [fenceKeys.checkRequest]: own.gate?.checkRequest ?? '',
-      [transitionKeys.paused]: own.gate?.paused ?? '',
-    };
-    const hasChanged = Object.entries(annotations).some(
-      ([key, value]) => !VOLATILE_KEYS.includes(key) && read.metadata.annotations?.[key] !== value,
-    );
+    const { gate, logPosition, fsyncMs, divergedAt, ...others } = own;
+    const { lineage, checkRequest, paused } = gate ?? {};
+    // Name every optional field, so that an undefined one clears the value that was reported before.
+    const annotations = memberReport.write({
+      ...others,
+      logPosition,
+      fsyncMs,
+      divergedAt,
+      lineage,
+      checkRequest,
+      paused,
+    });
+    const next = { metadata: { annotations: { ...read.metadata.annotations, ...annotations } } };
+    const hasChanged = !isDeepStrictEqual(memberReport.stableContent(read), memberReport.stableContent(next));
     if (!hasChanged && clock.monotonic() - this.publishedAt < REPORT_INTERVAL_MS) return;
     await this.replace(read, annotations);
     this.publishedAt = clock.monotonic();
@@ -186,43 +179,41 @@ export class MemberRegistry {
   /** Records `id` as the member that bootstraps the replicated log. Rejects if another member did so first. */
   async bootstrap(id: string): Promise<void> {
     const read = await this.latest(this.options.lease);
-    const first = firstMember(read.metadata.annotations ?? {});
+    const first = firstMember(read);
     if (first === id) return;
     if (first !== undefined) throw new Error(`member ${first} has already bootstrapped the replicated log`);
-    await this.replace(read, { [quorumKeys.first]: id });
+    await this.replace(read, leaderReport.write({ first: id }));
   }
 
   /** Clears the switchover request. Rejects if the leader Lease has changed since `read`. */
   async clearSwitchover(): Promise<void> {
-    await this.replace(await this.latest(this.options.lease), { [bookRequestKeys.switchover]: '' });
+    await this.replace(await this.latest(this.options.lease), leaderRequests.write({ switchover: '' }));
   }
 
   /** Records on the leader Lease which pods are Raft members and which of them are voters. */
   async publishQuorum(members: readonly { readonly member: string; readonly votes: boolean }[]): Promise<void> {
     const read = await this.latest(this.options.lease);
-    const podsOf = (some: typeof members): string =>
-      [...new Set(some.map(({ member }) => podOf(member)))].toSorted().join(',');
+    const podsOf = (some: typeof members): string[] => [...new Set(some.map(({ member }) => podOf(member)))].toSorted();
     const voters = members.filter(({ votes }) => votes);
-    const timeline = currentTimeline(read.metadata.annotations ?? {});
-    const changes = {
-      [quorumKeys.members]: podsOf(members),
-      [quorumKeys.voters]: podsOf(voters),
-      [quorumKeys.voterIds]: `${timeline}:${voters.map(({ member }) => member).toSorted()}`,
-    };
-    if (Object.entries(changes).every(([key, pods]) => read.metadata.annotations?.[key] === pods)) return;
+    const timeline = currentTimeline(read.metadata.annotations);
+    const changes = leaderReport.write({
+      members: podsOf(members),
+      voters: podsOf(voters),
+      voterIds: { timeline, ids: voters.map(({ member }) => member).toSorted() },
+    });
+    if (isPatchApplied(read.metadata.annotations, changes)) return;
     await this.replace(read, changes);
   }
 
-  private registered({ metadata, spec }: Lease): RegisteredMember | undefined {
-    const { name, annotations = {} } = metadata;
+  private registered(lease: Lease): RegisteredMember | undefined {
+    const { name } = lease.metadata;
     const ordinal = ordinalOf(this.options.book, name);
-    const id = annotations[quorumKeys.id];
+    const report = memberReport.read(lease);
+    const { id, hasLog = false, region = '' } = report;
     if (ordinal === undefined || id === undefined || podOf(id) !== name) return undefined;
     const address = this.options.addressOf(name);
-    const follows = annotations[quorumKeys.follows] === 'true' && this.isFresh(name, spec?.renewTime ?? '');
-    const hasLog = annotations[quorumKeys.hasLog] === 'true';
-    const fingerprints = parseFingerprints(annotations[quorumKeys.fingerprints] ?? '');
-    const region = annotations[quorumKeys.region] ?? '';
+    const follows = report.follows === true && this.isFresh(name, lease.spec?.renewTime ?? '');
+    const fingerprints = parseFingerprints(report.fingerprints ?? '');
     const isLost = this.isLost(name, follows);
     return { ordinal, id, address, hasLog, follows, isLost, region, fingerprints };
   }
@@ -277,11 +268,12 @@ export class MemberRegistry {
  * Returns the ID of the member that bootstrapped the replicated log. Returns undefined after a user has accepted the
  * loss of all data, so that a new log can start.
  */
-function firstMember(annotations: Readonly<Record<string, string>>): string | undefined {
-  const startsOver = isLossAccepted(annotations) && annotations[dataLossKeys.survivor] === undefined;
-  return startsOver ? undefined : annotations[quorumKeys.first];
+function firstMember(leader: Lease): string | undefined {
+  const startsOver =
+    isLossAccepted(leader.metadata.annotations) && leaderDirectives.read(leader).survivor === undefined;
+  return startsOver ? undefined : leaderReport.read(leader).first;
 }
 
 function pinsOf(leases: readonly Lease[]): string[] {
-  return leases.map(({ metadata }) => metadata.annotations?.[PIN_KEY]).filter((pin) => pin !== undefined);
+  return leases.flatMap((lease) => memberReport.read(lease).pin ?? []);
 }

@@ -1,4 +1,4 @@
-import { dataLossKeys, isLossAccepted, isRestoreUnverified, reportKeys } from '@sluice/contract';
+import { isLossAccepted, isPatchApplied, isRestoreUnverified, leaderDirectives, leaderReport } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { type Clock, pause } from '@sluice/runtime/clock';
 import { type KubeClient, Lease } from '@sluice/runtime/kube';
@@ -33,12 +33,11 @@ const CATCH_UP_MS = 50;
 const UNKNOWN = Number.POSITIVE_INFINITY;
 
 /** The sequence number that the data must reach, according to the leader Lease. */
-function requiredSequence({ metadata }: Lease): number {
-  const { annotations = {} } = metadata;
-  if (isRestoreUnverified(metadata)) return UNKNOWN;
-  if (isLossAccepted(annotations)) return 0;
-  const text = annotations[reportKeys.sequence] ?? annotations[dataLossKeys.expectedSequence] ?? '';
-  return /^\d{1,20}$/.test(text) ? Number(text) : 0;
+function requiredSequence(lease: Lease): number {
+  if (isRestoreUnverified(lease.metadata)) return UNKNOWN;
+  if (isLossAccepted(lease.metadata.annotations)) return 0;
+  if (leaderReport.has(lease, 'sequence')) return Number(leaderReport.read(lease).sequence ?? 0);
+  return Number(leaderDirectives.read(lease).expectedSequence ?? 0);
 }
 
 /** Keeps a member from serving with fewer commands than its order book has acknowledged, for example on a replaced volume. */
@@ -120,9 +119,9 @@ export class DataGuard {
    */
   private async report(lease: Lease, sequence: number): Promise<void> {
     const { client, log, pod } = this.options;
-    const found = `${pod}/${sequence}`;
-    if (lease.metadata.annotations?.[dataLossKeys.found] === found) return;
-    const annotations = { ...lease.metadata.annotations, [dataLossKeys.found]: found };
+    const found = leaderReport.write({ found: { pod, sequence: BigInt(sequence) } });
+    if (isPatchApplied(lease.metadata.annotations, found)) return;
+    const annotations = { ...lease.metadata.annotations, ...found };
     await client
       .replace(Lease, { ...lease, metadata: { ...lease.metadata, annotations } }, { timeoutMs: TIMEOUT_MS })
       .catch((error: unknown) => log.warn({ err: error }, 'cannot report the data loss in the leader Lease'));

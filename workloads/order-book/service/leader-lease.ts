@@ -1,14 +1,4 @@
-import {
-  currentTimeline,
-  dataLossKeys,
-  fenceKeys,
-  isLossAccepted,
-  paddedValue,
-  quorumKeys,
-  reportKeys,
-  standbyKeys,
-  TRADING_ACCOUNTS_ANNOTATION,
-} from '@sluice/contract';
+import { currentTimeline, isLossAccepted, leaderReport, patchAnnotations, type ValuesOf } from '@sluice/contract';
 import type { ShutdownStep } from '@sluice/kit';
 import { type Clock, systemClock } from '@sluice/runtime/clock';
 import { isConflict, type KubeClient, Lease } from '@sluice/runtime/kube';
@@ -106,30 +96,26 @@ export class LeaderLease {
     const takesOver = read.spec?.holderIdentity !== identity && holder !== '';
     // metav1.MicroTime requires six fractional digits.
     const now = new Date(nowMs).toISOString().replace('Z', '000Z');
-    const { uid, annotations = {} } = read.metadata;
-    const others = Object.entries(annotations).filter(([key]) => !PREDECESSOR_KEYS.has(key));
+    const { uid, annotations } = read.metadata;
+    const report = leaderReport.patch({
+      sequence: BigInt(sequence),
+      epoch: BigInt(epoch),
+      version,
+      ...(uid !== undefined && { leaseUid: uid }),
+      supportsTradingAccounts: true,
+      activeAtMs: this.active?.atMs ?? nowMs,
+      ...(isLossAccepted(annotations) && { timeline: currentTimeline(annotations) }),
+      ...(volume !== undefined && { volumeBytes: volume.bytes, diskUsed: Math.round(100 * volume.used) }),
+      // An undefined value removes the annotation, which may describe an earlier process.
+      found: undefined,
+      standby: undefined,
+      fencedLocation: fence?.location,
+      isVolumeFull: isVolumeFull || undefined,
+      ...publicationFields(publication),
+    });
     return {
       ...read,
-      metadata: {
-        ...read.metadata,
-        annotations: {
-          ...Object.fromEntries(others),
-          [reportKeys.sequence]: paddedValue(BigInt(sequence)),
-          [reportKeys.epoch]: paddedValue(BigInt(epoch)),
-          [reportKeys.version]: version,
-          ...(uid !== undefined && { [dataLossKeys.leaseUid]: uid }),
-          [TRADING_ACCOUNTS_ANNOTATION]: 'true',
-          [reportKeys.activeAt]: new Date(this.active?.atMs ?? nowMs).toISOString(),
-          ...(isLossAccepted(annotations) && { [dataLossKeys.timeline]: String(currentTimeline(annotations)) }),
-          ...(fence?.location !== undefined && { [fenceKeys.enforced]: fence.location }),
-          ...(isVolumeFull === true && { [reportKeys.volumeFull]: 'true' }),
-          ...(volume !== undefined && {
-            [reportKeys.volumeBytes]: String(volume.bytes),
-            [quorumKeys.diskUsed]: String(Math.round(100 * volume.used)),
-          }),
-          ...publicationAnnotations(publication),
-        },
-      },
+      metadata: { ...read.metadata, annotations: patchAnnotations(annotations, report) },
       spec: {
         ...read.spec,
         holderIdentity: holder,
@@ -142,27 +128,13 @@ export class LeaderLease {
   }
 }
 
-/** Annotations that describe an earlier process and do not apply to this one. */
-const PREDECESSOR_KEYS: ReadonlySet<string> = new Set([
-  dataLossKeys.found,
-  fenceKeys.enforced,
-  standbyKeys.report,
-  reportKeys.publishState,
-  reportKeys.tradesWaiting,
-  reportKeys.eventsAcknowledged,
-  reportKeys.publishSentence,
-  reportKeys.volumeFull,
-]);
-const MAX_MESSAGE_LENGTH = 1_024;
-
-function publicationAnnotations(publication: PublicationReport | undefined): Record<string, string> {
-  if (publication === undefined) return {};
-  const { state, waiting, errorMessage, eventsAcknowledged } = publication;
+function publicationFields(publication: PublicationReport | undefined): ValuesOf<typeof leaderReport> {
+  const { state, waiting, errorMessage, eventsAcknowledged } = publication ?? {};
   return {
-    [reportKeys.publishState]: state,
-    [reportKeys.tradesWaiting]: paddedValue(BigInt(waiting)),
-    ...(eventsAcknowledged !== undefined && { [reportKeys.eventsAcknowledged]: eventsAcknowledged }),
-    ...(errorMessage !== undefined && { [reportKeys.publishSentence]: errorMessage.slice(0, MAX_MESSAGE_LENGTH) }),
+    publishState: state,
+    tradesWaiting: waiting === undefined ? undefined : BigInt(waiting),
+    eventsAcknowledged: eventsAcknowledged === undefined ? undefined : BigInt(eventsAcknowledged),
+    publishMessage: errorMessage,
   };
 }
 

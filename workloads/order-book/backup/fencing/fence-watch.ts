@@ -1,4 +1,4 @@
-import { type FenceCheck, fenceKeys, isHistoryFolder, MAX_LINEAGE } from '@sluice/contract';
+import { backupReport, type FenceCheck, isHistoryFolder, MAX_LINEAGE } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import type { Archive } from '../archive.ts';
 
@@ -33,11 +33,7 @@ export class FenceWatch {
     const { check, fenced } = this.result ?? {};
     const isPresent = fenced !== undefined || fence.isPresent;
     if (isPresent === undefined || (!isPresent && check === undefined)) return {};
-    return {
-      [fenceKeys.isPresent]: String(isPresent),
-      [fenceKeys.location]: fenced ?? description,
-      ...(check !== undefined && { [fenceKeys.check]: JSON.stringify(check) }),
-    };
+    return backupReport.write({ isFenced: isPresent, fenceLocation: fenced ?? description, fenceCheck: check });
   }
 
   /** The caller must have read the questions before the call. */

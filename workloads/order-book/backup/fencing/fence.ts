@@ -1,7 +1,6 @@
-import { isSuccessor, type Successor } from '@sluice/contract';
+import { isSuccessor, parseJson, type Successor } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { errors } from '../../errors.ts';
-import { parseJson } from '../service/lease-report.ts';
 import type { Target } from '../target.ts';
 
 const FENCE_NAME = 'fenced';

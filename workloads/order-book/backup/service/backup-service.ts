@@ -1,4 +1,10 @@
-import { backupErrors, type RestoreCheck, transitionKeys } from '@sluice/contract';
+import {
+  backupDirectives,
+  backupErrors,
+  backupReport,
+  type RestoreCheck,
+  type RestoreCheckResult,
+} from '@sluice/contract';
 import type { ShutdownStep } from '@sluice/kit';
 import { pause } from '@sluice/runtime/clock';
 import type { Metrics } from '@sluice/runtime/telemetry';
@@ -15,7 +21,6 @@ import {
   healthAnnotations,
   type Problem,
   parseBackups,
-  parseRequests,
   problemOf,
 } from './lease-report.ts';
 
@@ -64,7 +69,7 @@ export class BackupService {
   private readonly fences: FenceWatch;
   private restoreCheck: RestoreCheck | undefined;
   /** The `RestoreCheckResult` as JSON. */
-  private restoreChecked: string | undefined;
+  private restoreChecked: RestoreCheckResult | undefined;
   private archiver: Archiver | undefined;
   /** The backup state that the Lease held when this process started. */
   private inherited: Backups | undefined;
@@ -210,16 +215,17 @@ export class BackupService {
     const health = this.health();
     const annotations = await leases.report({
       ...this.fences.annotations(),
-      ...(this.restoreChecked !== undefined && { [transitionKeys.checked]: this.restoreChecked }),
+      ...backupReport.write({ restoreChecked: this.restoreChecked }),
       ...(health !== undefined && healthAnnotations(health)),
       ...(this.archiver !== undefined && backupAnnotations(this.options.archive.history, this.archiver.backups)),
     });
     this.members = await leases.members();
     this.reportedMs = clock.monotonic();
-    this.leader.observe(this.members, parseRequests(annotations));
+    const { requests = [], restoreCheck } = backupDirectives.decode(annotations);
+    this.leader.observe(this.members, requests);
     if (this.archiver !== undefined) this.compare(this.archiver);
-    this.restoreChecked ??= annotations[transitionKeys.checked];
-    this.restoreCheck = pendingCheck(annotations[transitionKeys.check], this.restoreChecked);
+    this.restoreChecked ??= backupReport.decode(annotations).restoreChecked;
+    this.restoreCheck = pendingCheck(restoreCheck, this.restoreChecked);
     if (this.inherited !== undefined) return;
     this.inherited = parseBackups(annotations);
     this.repeat('ship', STEP_MS, () => this.ship());
@@ -230,7 +236,7 @@ export class BackupService {
   private async checkRestore(): Promise<void> {
     const { restoreCheck: check } = this;
     if (check === undefined) return;
-    this.restoreChecked = JSON.stringify(await checkRestore(this.options.archive, check));
+    this.restoreChecked = await checkRestore(this.options.archive, check);
     this.restoreCheck = undefined;
   }
 

@@ -1,4 +1,16 @@
-import { backupName, fenceKeys, memberName, PIN_KEY, quorumKeys, reportKeys } from '@sluice/contract';
+import {
+  type AnnotationPatch,
+  type Annotations,
+  backupName,
+  backupReport,
+  isIdentifier,
+  isPatchApplied,
+  leaderDirectives,
+  leaderReport,
+  memberName,
+  memberReport,
+  patchAnnotations,
+} from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import { isConflict, type KubeClient, Lease } from '@sluice/runtime/kube';
 import type { FenceQuestions } from '../fencing/fence-watch.ts';
@@ -38,44 +50,37 @@ export class BookLeases {
   async members(): Promise<BookMembers> {
     const { book } = this.options;
     const leader = await this.read(`${book}-leader`);
-    const { annotations = {} } = leader?.metadata ?? {};
+    const { members, sequence } = leaderReport.read(leader);
     // Before the leader has listed the members, as in a recreated Lease, any of the desired ones may hold data.
-    const wanted = Math.min(9, Number(annotations[quorumKeys.wanted]) || 1);
-    const known =
-      annotations[quorumKeys.members]?.split(',') ??
-      Array.from({ length: wanted }, (_, ordinal) => memberName(book, ordinal));
+    const wanted = Math.min(9, leaderDirectives.read(leader).wanted || 1);
+    const known = members ?? Array.from({ length: wanted }, (_, ordinal) => memberName(book, ordinal));
     const { holderIdentity: holder, renewTime } = leader?.spec ?? {};
     const pods = [...known.filter((pod) => pod !== holder), ...known.filter((pod) => pod === holder)];
     const leases = await Promise.all(pods.map((pod) => this.read(pod)));
-    const all = (key: string): string[] => leases.flatMap((lease) => lease?.metadata.annotations?.[key] ?? []);
-    const sequence = Number(annotations[reportKeys.sequence]);
+    const reports = leases.map((lease) => memberReport.read(lease));
     return {
       pods,
-      pins: new Set(all(PIN_KEY)),
-      fingerprints: all(quorumKeys.fingerprints),
-      lineage: all(fenceKeys.lineage).flatMap((folders) => folders.split(',')),
-      checkRequests: all(fenceKeys.checkRequest).filter((request) => /^[\w-]{1,64}$/.test(request)),
-      sequence: sequence || 0,
-      renewedMs: Number.isNaN(sequence) ? undefined : Date.parse(renewTime ?? '') || undefined,
+      pins: new Set(reports.flatMap(({ pin }) => pin ?? [])),
+      fingerprints: reports.flatMap(({ fingerprints }) => fingerprints ?? []),
+      lineage: reports.flatMap(({ lineage }) => lineage ?? []),
+      checkRequests: reports.map(({ checkRequest }) => checkRequest).filter(isIdentifier),
+      sequence: Number(sequence ?? 0),
+      renewedMs: sequence === undefined ? undefined : Date.parse(renewTime ?? '') || undefined,
     };
   }
 
   /**
-   * Writes this process's key pin and `changes` to the annotations of the backup Lease. An undefined value removes the
-   * annotation. Resolves to the previous annotations.
+   * Writes this process's key pin and `changes` to the annotations of the backup Lease. Resolves
+   * to the previous annotations.
    */
-  async report(changes: Readonly<Record<string, string | undefined>>): Promise<Readonly<Record<string, string>>> {
+  async report(changes: AnnotationPatch): Promise<Annotations> {
     const { client, clock, book, pod, pin } = this.options;
     const lease = await this.read(backupName(book));
     if (lease === undefined) throw new Error(`The operator has not created the Lease ${backupName(book)} yet.`);
     const { annotations: before = {} } = lease.metadata;
-    const own = Object.entries({ ...changes, [PIN_KEY]: pin });
-    if (own.every(([key, value]) => before[key] === value)) return before;
-    const annotations = { ...before };
-    for (const [key, value] of own) {
-      if (value === undefined) delete annotations[key];
-      else annotations[key] = value;
-    }
+    const patch = { ...changes, ...backupReport.write({ pin }) };
+    if (isPatchApplied(before, patch)) return before;
+    const annotations = patchAnnotations(before, patch);
     // metav1.MicroTime requires six fractional digits.
     const spec = { ...lease.spec, holderIdentity: pod, renewTime: isoOf(clock.now()).replace('Z', '000Z') };
     try {

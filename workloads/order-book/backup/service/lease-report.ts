@@ -1,6 +1,11 @@
-import { backupKeys, MAX_BACKUP_REQUESTS, type RestorableRange, type SnapshotRecord } from '@sluice/contract';
+import {
+  type AnnotationPatch,
+  type Annotations,
+  backupReport,
+  type RestorableRange,
+  type SnapshotRecord,
+} from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
-import { isoOf } from '../range.ts';
 
 // Translates between the state of the backups and the annotations of the Lease `<book>-backup`.
 
@@ -25,69 +30,44 @@ export interface Backups {
   readonly snapshots: readonly SnapshotRecord[];
 }
 
-type Annotations = Readonly<Record<string, string | undefined>>;
-
-const MAX_MESSAGE_LENGTH = 1_024;
-
 export function problemOf(error: Error): Problem {
   return { code: error instanceof CodedError ? error.code : 'SLUICE_INTERNAL', message: error.message };
 }
 
-export function healthAnnotations(health: Problem | 'ok'): Annotations {
-  return {
-    [backupKeys.state]: health === 'ok' ? health : health.code,
-    [backupKeys.sentence]: health === 'ok' ? '' : health.message.slice(0, MAX_MESSAGE_LENGTH),
-  };
+export function healthAnnotations(health: Problem | 'ok'): AnnotationPatch {
+  if (health === 'ok') return backupReport.patch({ state: health, message: '' });
+  return backupReport.patch({ state: health.code, message: health.message });
 }
 
-/** Converts the state of the backups to Lease annotations. An undefined value means that the annotation is removed. */
-export function backupAnnotations(uid: string, backups: Backups): Annotations {
+/** Converts the state of the backups to Lease annotations, and removes those without a value. */
+export function backupAnnotations(uid: string, backups: Backups): AnnotationPatch {
   const { sequence, takenMs, keyId, verifiedMs, restoreMs, verification, range, snapshots } = backups;
-  return {
-    [backupKeys.uid]: uid,
-    [backupKeys.sequence]: String(sequence),
-    [backupKeys.backedUpAt]: takenMs === undefined ? undefined : isoOf(takenMs),
-    [backupKeys.keyId]: keyId,
-    [backupKeys.restoredAt]: verifiedMs === undefined ? undefined : isoOf(verifiedMs),
-    [backupKeys.restoreMs]: restoreMs === undefined ? undefined : String(Math.ceil(restoreMs)),
-    [backupKeys.verifyState]: verification === 'ok' ? verification : verification?.code,
-    [backupKeys.verifyMessage]: verification === 'ok' ? '' : verification?.message.slice(0, MAX_MESSAGE_LENGTH),
-    [backupKeys.range]: range && JSON.stringify(range),
-    [backupKeys.snapshots]: JSON.stringify(snapshots),
-  };
+  return backupReport.patch({
+    uid,
+    sequence,
+    backedUpAtMs: takenMs,
+    keyId,
+    restoredAtMs: verifiedMs,
+    restoreMs: restoreMs === undefined ? undefined : Math.ceil(restoreMs),
+    verifyState: verification === 'ok' ? verification : verification?.code,
+    verifyMessage: verification === 'ok' ? '' : verification?.message,
+    range,
+    snapshots,
+  });
 }
 
 /** Parses the backup state that an earlier backup process wrote to the Lease. Malformed values count as absent. */
 export function parseBackups(annotations: Annotations): Backups {
-  const finite = (value: number): number | undefined => (Number.isFinite(value) ? value : undefined);
-  const code = annotations[backupKeys.verifyState];
-  const message = annotations[backupKeys.verifyMessage] ?? '';
-  const snapshots = parseJson(annotations[backupKeys.snapshots]);
+  const report = backupReport.decode(annotations);
+  const { verifyState: code, verifyMessage: message = '' } = report;
   return {
-    sequence: finite(Number(annotations[backupKeys.sequence])) ?? 0,
-    takenMs: finite(Date.parse(annotations[backupKeys.backedUpAt] ?? '')),
-    keyId: annotations[backupKeys.keyId],
-    verifiedMs: finite(Date.parse(annotations[backupKeys.restoredAt] ?? '')),
-    restoreMs: finite(Number(annotations[backupKeys.restoreMs])),
+    sequence: report.sequence ?? 0,
+    takenMs: report.backedUpAtMs,
+    keyId: report.keyId,
+    verifiedMs: report.restoredAtMs,
+    restoreMs: report.restoreMs,
     verification: code === undefined || code === 'ok' ? code : { code, message },
-    range: (parseJson(annotations[backupKeys.range]) ?? undefined) as RestorableRange | undefined,
-    snapshots: Array.isArray(snapshots) ? snapshots.filter(isRecord) : [],
+    range: report.range,
+    snapshots: report.snapshots ?? [],
   };
-}
-
-export function parseRequests(annotations: Annotations): string[] {
-  const uids = annotations[backupKeys.requests]?.split(',', MAX_BACKUP_REQUESTS) ?? [];
-  return uids.map((uid) => uid.trim()).filter((uid) => /^[\w-]{1,64}$/.test(uid));
-}
-
-function isRecord(value: Partial<SnapshotRecord> | null): value is SnapshotRecord {
-  return typeof value?.name === 'string' && Array.isArray(value.requests);
-}
-
-export function parseJson(text: string | undefined): unknown {
-  try {
-    return text === undefined ? undefined : JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

@@ -1,4 +1,4 @@
-import { type StandbyReport, standbyKeys } from '@sluice/contract';
+import { isPatchApplied, leaderDirectives, leaderReport, type StandbyReport } from '@sluice/contract';
 import { type KubeClient, Lease } from '@sluice/runtime/kube';
 
 /** Publishes the standby's state, and resolves to whether its promotion is requested. */
@@ -16,12 +16,13 @@ export function reportToLease(
     const lease = await client.get(Lease, { namespace, name }, timeout);
     if (lease === undefined) throw new Error(`The operator has not created the Lease ${name} yet.`);
     const { annotations = {} } = lease.metadata;
-    const text = JSON.stringify(report);
-    if (annotations[standbyKeys.report] !== text) {
-      const metadata = { ...lease.metadata, annotations: { ...annotations, [standbyKeys.report]: text } };
+    const changes = leaderReport.write({ standby: report });
+    if (!isPatchApplied(annotations, changes)) {
+      const metadata = { ...lease.metadata, annotations: { ...annotations, ...changes } };
       await client.replace(Lease, { ...lease, metadata }, timeout);
     }
     // The recovery ID starts with the OrderBook's UID. A Lease from a cluster backup names an earlier UID.
-    return report.recoveryId.startsWith(`${annotations[standbyKeys.promote]}-`);
+    const { promote } = leaderDirectives.read(lease);
+    return promote !== undefined && report.recoveryId.startsWith(`${promote}-`);
   };
 }

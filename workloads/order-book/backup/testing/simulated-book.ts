@@ -1,3 +1,4 @@
+import { patchAnnotations } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import { ByteWriter } from '../../exchange/bytes.ts';
 import { type Command, writeCommand } from '../../exchange/command.ts';
@@ -66,11 +67,7 @@ export class SimulatedBook {
     members: async () => ({ pods: ['spot-0'], pins: new Set(), fingerprints: [], ...this.renew() }),
     report: async (changes) => {
       const before = this.annotations;
-      this.annotations = { ...before };
-      for (const [key, value] of Object.entries(changes)) {
-        if (value === undefined) delete this.annotations[key];
-        else this.annotations[key] = value;
-      }
+      this.annotations = patchAnnotations(before, changes);
       return before;
     },
   };
