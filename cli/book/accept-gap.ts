@@ -1,5 +1,5 @@
 import { OrderBook } from '@sluice/api';
-import { publishErrors, reportKeys } from '@sluice/contract';
+import { leaderReport, publishErrors } from '@sluice/contract';
 import { keyOf } from '@sluice/runtime';
 import { UsageError } from '../plugin/errors.ts';
 import { currentCondition, readiness, rejectStalled, waitingOn } from '../plugin/readiness.ts';
@@ -21,7 +21,7 @@ export function checkGap(live: LiveBook, subject: string, eventsSubject?: string
   rejectStalled(book);
   requireLeader(live);
   const refusal = (reason: string): Error => new Error(`refusing to delete the outbox: ${reason}`);
-  if (leaderLease?.metadata.annotations?.[reportKeys.publishState] !== publishErrors.gap) {
+  if (leaderReport.read(leaderLease).publishState !== publishErrors.gap) {
     throw refusal(`OrderBook ${book.metadata.name} does not report a gap in its stream (StreamGap)`);
   }
   if (subject === book.spec.publish?.subject) throw new UsageError(`--subject must differ from the current ${subject}`);

@@ -1,5 +1,5 @@
 import { OrderBook } from '@sluice/api';
-import { currentHistory, transitionKeys } from '@sluice/contract';
+import { bookRequests, currentHistory } from '@sluice/contract';
 import { currentCondition } from '../plugin/readiness.ts';
 import { getNamed } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
@@ -14,13 +14,14 @@ export async function demote(
   const { name, namespace } = book.metadata;
   if (book.status?.recovery?.phase === 'Standby')
     throw new Error(`OrderBook ${name} is already a standby. Check that the context selects the primary's cluster`);
+  const key = bookRequests.keyOf('demote');
   const demoted = await requestTransition(session, book, {
-    key: transitionKeys.demote,
+    key,
     value: currentHistory(book),
     what: 'to be demoted',
     timeoutSeconds: timeout,
     isDone: ({ status }) => status?.transition?.type === 'Demotion' && status.transition.phase !== 'Pausing',
   });
   session.print(`OrderBook ${name} accepts no more orders. ${currentCondition(demoted, 'Transitioning')?.message}`);
-  session.print(`To resume here instead, run: kubectl annotate ob/${name} -n ${namespace} ${transitionKeys.demote}-`);
+  session.print(`To resume here instead, run: kubectl annotate ob/${name} -n ${namespace} ${key}-`);
 }

@@ -1,6 +1,6 @@
 import { OrderBook } from '@sluice/api';
-import { bookRequestKeys } from '@sluice/contract';
-import { keyOf, rfc3339 } from '@sluice/runtime';
+import { bookRequests } from '@sluice/contract';
+import { keyOf } from '@sluice/runtime';
 import { currentCondition, readiness, rejectStalled, waitingOn } from '../plugin/readiness.ts';
 import { getNamed } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
@@ -30,7 +30,7 @@ export async function hibernate(session: Session, reference: string, { timeout }
   const live = await readLiveBook(session, reference);
   const { name } = live.book.metadata;
   checkHibernation(live);
-  const annotations = { [bookRequestKeys.hibernate]: 'true' };
+  const annotations = bookRequests.patch({ hibernate: true });
   await session.client.mergePatch(OrderBook, keyOf(live.book), { metadata: { annotations } });
   const book = await waitFor(session, { what: `ob/${name} to hibernate`, timeoutSeconds: timeout }, async () =>
     hibernationProgress(await readLiveBook(session, name)),
@@ -43,7 +43,7 @@ export async function hibernate(session: Session, reference: string, { timeout }
 
 export async function wake(session: Session, reference: string, { timeout }: Flags): Promise<void> {
   const key = keyOf(await getNamed(session, OrderBook, reference));
-  const annotations = { [bookRequestKeys.hibernate]: null, [bookRequestKeys.wake]: rfc3339(session.clock.now()) };
+  const annotations = bookRequests.patch({ hibernate: undefined, wakeAtMs: session.clock.now() });
   await session.client.mergePatch(OrderBook, key, { metadata: { annotations } });
   await waitFor(session, { what: `ob/${key.name} to be ready`, timeoutSeconds: timeout }, async () => {
     const book = await getNamed(session, OrderBook, key.name);

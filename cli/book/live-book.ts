@@ -1,5 +1,5 @@
 import { OrderBook } from '@sluice/api';
-import { memberName, ordinalOf, quorumKeys, reportKeys } from '@sluice/contract';
+import { leaderReport, memberName, memberReport, ordinalOf } from '@sluice/contract';
 import { Lease, type ObjectKey, Pod } from '@sluice/runtime';
 import { isServing } from '../inventory/pods.ts';
 import { currentCondition } from '../plugin/readiness.ts';
@@ -51,10 +51,10 @@ export async function readLiveBook(session: Session, reference: string): Promise
 export function liveBookOf(book: OrderBook, pods: readonly Pod[], leases: readonly Lease[]): LiveBook {
   const { name: bookName } = book.metadata;
   const leaderLease = leases.find(({ metadata }) => metadata.name === leaderLeaseKey(book).name);
-  const quorum = leaderLease?.metadata.annotations ?? {};
-  const voterIds = quorum[quorumKeys.voterIds]?.replace(/^\d+:/, '').split(',');
+  const quorum = leaderReport.read(leaderLease);
+  const voterIds = quorum.voterIds?.ids;
   // Earlier releases report the voters only by pod name.
-  const voterPods = quorum[quorumKeys.voters]?.split(',') ?? [];
+  const voterPods = quorum.voters ?? [];
   const names = new Set([
     ...Array.from({ length: book.spec.replicas }, (_, ordinal) => memberName(bookName, ordinal)),
     ...pods.map(({ metadata }) => metadata.name).filter((name) => ordinalOf(bookName, name) !== undefined),
@@ -62,16 +62,15 @@ export function liveBookOf(book: OrderBook, pods: readonly Pod[], leases: readon
   const members = [...names].map((name): LiveMember => {
     const pod = pods.find(({ metadata }) => metadata.name === name);
     const lease = leases.find(({ metadata }) => metadata.name === name);
-    const report = lease?.metadata.annotations ?? {};
-    const id = report[quorumKeys.id];
+    const { id, follows = false, sequence = 0n } = memberReport.read(lease);
     return {
       name,
       pod,
       id,
       isReady: pod !== undefined && isServing(pod),
-      isCaughtUp: report[quorumKeys.follows] === 'true',
+      isCaughtUp: follows,
       votes: voterIds?.includes(id ?? '') ?? voterPods.includes(name),
-      sequence: Number(report[reportKeys.sequence] ?? 0),
+      sequence: Number(sequence),
       renewTime: lease?.spec?.renewTime,
     };
   });

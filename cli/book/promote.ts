@@ -1,11 +1,11 @@
 import { OrderBook } from '@sluice/api';
-import { currentHistory, standbyKeys } from '@sluice/contract';
+import { bookRequests, currentHistory } from '@sluice/contract';
+import { keyOf } from '@sluice/runtime';
 import { PendingError } from '../plugin/errors.ts';
 import { currentCondition, rejectStalled, waitingOn } from '../plugin/readiness.ts';
 import { getNamed } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
 import { type Progress, waitFor } from '../plugin/wait.ts';
-import { annotate } from './transition.ts';
 
 /** Throws if the promotion would not start now, and could then take effect unexpectedly later. */
 export function checkPromotion(book: OrderBook): void {
@@ -35,19 +35,22 @@ export async function promote(
   const book = await getNamed(session, OrderBook, reference);
   const { name, namespace } = book.metadata;
   checkPromotion(book);
-  const request = (value: string | null): Promise<void> => annotate(session, book, standbyKeys.promote, value);
+  const request = (history: string | undefined): Promise<OrderBook> =>
+    session.client.mergePatch(OrderBook, keyOf(book), {
+      metadata: { annotations: bookRequests.patch({ promote: history }) },
+    });
   await request(currentHistory(book));
   const { status } = await waitFor(
     session,
     { what: `ob/${name} to be promoted`, timeoutSeconds: timeout },
     async () => {
       const latest = await getNamed(session, OrderBook, name);
-      if (currentCondition(latest, 'Stalled')?.status === 'True') await request(null);
+      if (currentCondition(latest, 'Stalled')?.status === 'True') await request(undefined);
       return promotionProgress(latest);
     },
   ).catch((error: unknown) => {
     if (!(error instanceof PendingError)) throw error;
-    const withdraw = `kubectl annotate ob/${name} -n ${namespace} ${standbyKeys.promote}-`;
+    const withdraw = `kubectl annotate ob/${name} -n ${namespace} ${bookRequests.keyOf('promote')}-`;
     throw new PendingError(
       `${error.message}\nThe promotion continues. To withdraw it unless the primary is already fenced, run: ${withdraw}`,
     );

@@ -1,4 +1,4 @@
-import { bookRequestKeys, MAX_VOTERS } from '@sluice/contract';
+import { MAX_VOTERS, podRequests } from '@sluice/contract';
 import { keyOf, Pod } from '@sluice/runtime';
 import { PendingError } from '../plugin/errors.ts';
 import { rejectStalled } from '../plugin/readiness.ts';
@@ -28,7 +28,7 @@ export function planReclone(live: LiveBook, reference: string): Target {
     throw refusal(`it is the leader. First run: kubectl sluice book switchover ${book} -n ${namespace}`);
   }
   for (const other of others) {
-    const isRequested = other.pod?.metadata.annotations?.[bookRequestKeys.reclone] !== undefined;
+    const isRequested = podRequests.read(other.pod).reclone;
     const problem = isRequested ? `${other.name} is being recloned` : memberProblem(other);
     if (problem !== undefined) throw refusal(`${problem}. Try again when all other members are healthy`);
   }
@@ -59,7 +59,7 @@ export async function reclone(
   const { client, clock, print } = session;
   const startMs = clock.monotonic();
   const target = await confirmPlan(session, book, pod, timeout);
-  const metadata = { uid: target.pod.metadata.uid, annotations: { [bookRequestKeys.reclone]: '' } };
+  const metadata = { uid: target.pod.metadata.uid, annotations: podRequests.patch({ reclone: true }) };
   await client.mergePatch(Pod, keyOf(target.pod), { metadata });
   const wait = {
     what: `${target.name} to be recloned`,

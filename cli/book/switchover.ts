@@ -1,4 +1,4 @@
-import { bookRequestKeys } from '@sluice/contract';
+import { leaderRequests, podRequests } from '@sluice/contract';
 import { Lease } from '@sluice/runtime';
 import { PendingError } from '../plugin/errors.ts';
 import type { Session } from '../plugin/session.ts';
@@ -38,7 +38,7 @@ export function planSwitchover(live: LiveBook, requested: string | undefined): L
 function ineligibility({ book, members }: LiveBook, member: LiveMember): string | undefined {
   const { name, pod, votes } = member;
   if (members.indexOf(member) >= book.spec.replicas) return `${name} is being removed`;
-  if (pod?.metadata.annotations?.[bookRequestKeys.reclone] !== undefined) return `${name} is about to be recloned`;
+  if (podRequests.read(pod).reclone) return `${name} is about to be recloned`;
   if (book.status?.suspectNodes?.some(({ node }) => node === pod?.spec?.nodeName))
     return `${name} runs on a suspect node`;
   return memberProblem(member) ?? (votes ? undefined : `${name} is not a voter`);
@@ -51,15 +51,15 @@ export async function switchover(session: Session, reference: string, { to, time
   const previous = requireLeader(live).name;
   if (successor === previous) return print(`${successor} is already the leader.`);
   const key = leaderLeaseKey(live.book);
-  const request = (pod: string | null): Promise<Lease> =>
-    client.mergePatch(Lease, key, { metadata: { annotations: { [bookRequestKeys.switchover]: pod } } });
+  const request = (pod: string | undefined): Promise<Lease> =>
+    client.mergePatch(Lease, key, { metadata: { annotations: leaderRequests.patch({ switchover: pod }) } });
   await request(successor);
   let takenAtMs: number | undefined;
   try {
     await waitFor(session, { what: `${successor} to become the leader`, timeoutSeconds: timeout }, async () => {
       const lease = await client.get(Lease, key);
       if (lease?.spec?.holderIdentity === successor) return { done: true };
-      if (lease?.metadata.annotations?.[bookRequestKeys.switchover] === successor) {
+      if (leaderRequests.read(lease).switchover === successor) {
         return { waiting: `${previous} has not started the transfer` };
       }
       takenAtMs ??= clock.monotonic();
@@ -68,7 +68,7 @@ export async function switchover(session: Session, reference: string, { to, time
     });
   } catch (error) {
     if (!(error instanceof PendingError) || takenAtMs !== undefined) throw error;
-    await request(null);
+    await request(undefined);
     throw new Error(
       `${error.message}, so the request was withdrawn. If its version does not support switchovers, delete pod ${previous}, which transfers leadership before it exits`,
     );
