@@ -1,6 +1,6 @@
 import { OrderBook } from '@sluice/api';
 import { executePlan, keyOf, PersistentVolumeClaim, type ReconcileContext, StatefulSet } from '@sluice/runtime';
-import { systemClock, until } from '@sluice/runtime/clock';
+import { type Clock, until } from '@sluice/runtime/clock';
 import { planSettings, rejectionBy } from '../framework/failure-reporting.ts';
 import type { HighWaterThrottle, HighWaterWritten } from '../framework/status-throttle.ts';
 import type { SyncBackupRecords } from './backup/backup-records.ts';
@@ -14,13 +14,13 @@ export async function perform(
   ctx: ReconcileContext,
   book: OrderBook,
   effect: BookEffect,
-  throttle: HighWaterThrottle,
+  { throttle, clock }: { readonly throttle: HighWaterThrottle; readonly clock: Clock },
 ): Promise<void> {
   switch (effect.kind) {
     case 'HighWaterWritten':
       return throttle.written(book, ctx.nowMs);
     case 'OrphanStatefulSet':
-      return orphan(ctx, effect);
+      return orphan(ctx, clock, effect);
     case 'ReleaseClaim':
       return releaseClaim(ctx, effect);
     case 'SyncBackupRecords':
@@ -29,12 +29,16 @@ export async function perform(
 }
 
 /** Waits for the deletion, because only this reconcile's plan still knows which settings the pod template must keep. */
-async function orphan({ client, signal }: ReconcileContext, { statefulSet }: OrphanStatefulSet): Promise<void> {
+async function orphan(
+  { client, signal }: ReconcileContext,
+  clock: Clock,
+  { statefulSet }: OrphanStatefulSet,
+): Promise<void> {
   const key = keyOf(statefulSet);
   const { uid = '' } = statefulSet.metadata;
   await client.delete(StatefulSet, key, { preconditions: { uid }, propagationPolicy: 'Orphan', signal });
   const isGone = async (): Promise<boolean> => (await client.get(StatefulSet, key, { signal }))?.metadata.uid !== uid;
-  if (!(await until(systemClock, { limitMs: 20_000, everyMs: 100 }, isGone)))
+  if (!(await until(clock, { limitMs: 20_000, everyMs: 100 }, isGone)))
     throw new Error(`the garbage collector has not released the pods of StatefulSet ${key.name} yet`);
 }
 

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { expect, onTestFinished, test } from 'vitest';
 import { CommandGate, type GateView } from './command-gate.ts';
+import { textsIn } from './volume-file.ts';
 
 const check = { folders: ['ns/spot/old'], unfenced: [], hasStandby: false, requests: [] };
 const view: GateView = {
@@ -20,7 +21,7 @@ const view: GateView = {
 async function volumeAfter(last: Partial<GateView> = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'sluice-gate-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const start = () => new CommandGate(folder, createLogger('test', 'silent'), 'nonce');
+  const start = () => new CommandGate(textsIn(folder), createLogger('test', 'silent'), 'nonce');
   await start().observe({ ...view, ...last });
   return start;
 }

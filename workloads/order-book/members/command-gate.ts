@@ -1,11 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import { join } from 'node:path';
 import { CodedError } from '@sluice/kit';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { errors } from '../errors.ts';
 import { FenceLatch, type FenceReport } from './fence-latch.ts';
 import { Lineage, type LineageView } from './lineage.ts';
-import { VolumeFile } from './volume-file.ts';
+import type { OpenText, StoredText } from './volume-file.ts';
 
 /** What the Leases require of the gate. */
 export interface GateView extends LineageView {
@@ -27,14 +26,14 @@ export interface GateReport {
 export class CommandGate {
   readonly fence: FenceLatch;
   readonly lineage: Lineage;
-  private readonly pause: VolumeFile;
+  private readonly pause: StoredText;
   private storedPause: string | undefined;
   private sequencer: { readonly pending: number } | undefined;
 
-  constructor(folder: string, log: Logger, nonce: string = randomUUID()) {
-    this.fence = new FenceLatch(join(folder, 'fenced'), log);
-    this.lineage = new Lineage(join(folder, 'lineage'), nonce);
-    this.pause = new VolumeFile(join(folder, 'paused'));
+  constructor(open: OpenText, log: Logger, nonce: string = randomUUID()) {
+    this.fence = new FenceLatch(open('fenced'), log);
+    this.lineage = new Lineage(open('lineage'), nonce);
+    this.pause = open('paused');
     this.storedPause = this.pause.text;
   }
 

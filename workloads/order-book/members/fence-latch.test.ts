@@ -4,13 +4,14 @@ import { join } from 'node:path';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { FenceLatch } from './fence-latch.ts';
+import { textsIn } from './volume-file.ts';
 
 let folder: string;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'sluice-fence-'));
 });
 afterEach(() => rmSync(folder, { recursive: true }));
-const start = () => new FenceLatch(join(folder, 'fenced'), createLogger('test', 'silent'));
+const start = () => new FenceLatch(textsIn(folder)('fenced'), createLogger('test', 'silent'));
 
 test('a fence survives restarts, a missing report and another backup target, until it is deleted', async () => {
   expect(start().rejection()).toBeUndefined();

@@ -1,7 +1,7 @@
 import { CodedError } from '@sluice/kit';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { errors } from '../errors.ts';
-import { VolumeFile } from './volume-file.ts';
+import type { StoredText } from './volume-file.ts';
 
 /** The result of the backup pod's last check for a fence. */
 export interface FenceReport {
@@ -17,11 +17,11 @@ export interface FenceReport {
  * deleted clears it, so restarts, outages and changes to `spec.backup` leave the order book stopped.
  */
 export class FenceLatch {
-  private readonly file: VolumeFile;
+  private readonly file: StoredText;
   private readonly log: Logger;
 
-  constructor(path: string, log: Logger) {
-    this.file = new VolumeFile(path);
+  constructor(file: StoredText, log: Logger) {
+    this.file = file;
     this.log = log;
   }
 

@@ -1,5 +1,5 @@
 import type { FenceCheck } from '@sluice/contract';
-import { VolumeFile } from './volume-file.ts';
+import type { StoredText } from './volume-file.ts';
 
 /** What the Leases show about the order book's fences. */
 export interface LineageView {
@@ -20,14 +20,14 @@ const STANDBY_LINE = 'standby';
  * the data has a standby, or if it now runs under another UID, as after a cluster restore.
  */
 export class Lineage {
-  private readonly file: VolumeFile;
+  private readonly file: StoredText;
   private readonly nonce: string;
   private state: 'undecided' | 'waiting' | 'cleared';
   private hasObserved = false;
 
   /** `nonce` distinguishes the check that this process requests from earlier ones. */
-  constructor(path: string, nonce: string) {
-    this.file = new VolumeFile(path);
+  constructor(file: StoredText, nonce: string) {
+    this.file = file;
     this.nonce = nonce;
     const lines = this.file.text?.split('\n');
     this.state = lines === undefined ? 'cleared' : lines.includes(STANDBY_LINE) ? 'waiting' : 'undecided';

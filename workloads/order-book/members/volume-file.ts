@@ -1,10 +1,23 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { rename, rm, writeFile } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import { disk } from '../log/journal/disk.ts';
 
 /** An optional text on the member's volume, which survives a crash. */
-export class VolumeFile {
+export interface StoredText {
+  readonly text: string | undefined;
+  /** Changes `text` at once. Rejects if the volume cannot be written, and then retries the write at the next call. */
+  set(text: string | undefined): Promise<void>;
+}
+
+/** Opens a text on the member's volume by its name. */
+export type OpenText = (name: string) => StoredText;
+
+export function textsIn(folder: string): OpenText {
+  return (name) => new VolumeFile(join(folder, name));
+}
+
+export class VolumeFile implements StoredText {
   text: string | undefined;
   private stored: string | undefined;
   private readonly path: string;
@@ -15,7 +28,6 @@ export class VolumeFile {
     this.stored = this.text;
   }
 
-  /** Changes `text` at once. Rejects if the volume cannot be written, and then retries the write at the next call. */
   async set(text: string | undefined): Promise<void> {
     const { path } = this;
     this.text = text;

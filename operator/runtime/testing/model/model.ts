@@ -33,6 +33,8 @@ export interface ModelOptions {
   readonly historyLimit?: number;
   /** Whether single-object responses include `managedFields`. Defaults to false, as the runtime never reads them. */
   readonly showManagedFields?: boolean;
+  /** The first eight digits of every UID, which distinguish the objects of several models. Defaults to zeros. */
+  readonly uidPrefix?: string;
   /** Mutating admission for creates and updates of whole objects. It must not modify its argument. */
   readonly admit?: ((object: KubeObject) => KubeObject) | undefined;
 }
@@ -65,7 +67,7 @@ export class ApiServerModel {
     this.admit = options.admit;
     this.clock = clock;
     this.random = random;
-    this.store = new Store({ clock, random, historyLimit });
+    this.store = new Store({ clock, random, historyLimit, uidPrefix: options.uidPrefix });
     for (const kind of builtInKinds()) this.store.serve(kind);
     for (const resource of options.resources ?? []) {
       if (this.store.kind(resource.group, resource.version, resource.plural) === undefined) {

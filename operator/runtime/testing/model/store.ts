@@ -30,6 +30,7 @@ export interface StoreOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly historyLimit: number;
+  readonly uidPrefix?: string | undefined;
 }
 
 /** Holds all objects of the model, their shared resourceVersion counter and the change listeners. */
@@ -42,9 +43,11 @@ export class Store {
   private readonly kinds = new Map<string, Kind>();
   private readonly changeListeners: ((collection: Collection, change: Change) => void)[] = [];
   private readonly writeListeners = new Set<(write: Write) => void>();
+  private readonly uidPrefix: string;
   private uids = 0;
 
-  constructor({ clock, random, historyLimit }: StoreOptions) {
+  constructor({ clock, random, historyLimit, uidPrefix = '00000000' }: StoreOptions) {
+    this.uidPrefix = uidPrefix;
     this.clock = clock;
     this.random = random;
     this.historyLimit = historyLimit;
@@ -95,7 +98,7 @@ export class Store {
 
   newUid(): string {
     this.uids++;
-    return `00000000-0000-4000-8000-${this.uids.toString(16).padStart(12, '0')}`;
+    return `${this.uidPrefix}-0000-4000-8000-${this.uids.toString(16).padStart(12, '0')}`;
   }
 
   /** Stores an object, unless it and its field owners are unchanged. Returns the stored entry. */

@@ -14,6 +14,7 @@ import { MemberAgent } from '../agent.ts';
 import { CommandGate } from '../command-gate.ts';
 import { MemberKeys } from '../keys.ts';
 import { MemberRegistry } from '../registry.ts';
+import { textsIn } from '../volume-file.ts';
 import { Leases } from './leases.ts';
 
 // Simulates the pods of one OrderBook with real Raft sidecars that communicate over TLS, real order books, and
@@ -59,7 +60,7 @@ export class Member {
     const where = { client: leases.client, clock: systemClock, namespace: 'ns', book: 'spot', lease: 'spot-leader' };
     const addressOf = (pod: string): string => addresses.get(pod) ?? '';
     const registry = new MemberRegistry({ ...where, pod: this.name, addressOf });
-    const gate = new CommandGate(this.directory, log);
+    const gate = new CommandGate(textsIn(this.directory), log);
     this.agent = new MemberAgent({
       clock: systemClock,
       log,

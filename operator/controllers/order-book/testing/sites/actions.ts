@@ -1,0 +1,104 @@
+import { OrderBook } from '@sluice/api';
+import { bookRequestKeys, standbyKeys, transitionKeys } from '@sluice/contract';
+import { type KubeObject, keyOf, Lease, PersistentVolumeClaim, Pod, type Resource } from '@sluice/runtime';
+import type { Outage, Site } from './site.ts';
+import { BALANCES, SYMBOLS, type User } from './user.ts';
+
+/** Something that the user does or that happens to a site. `amount`, from 0 to 1, selects a variant. */
+type Action = (user: User, site: Site, amount: number) => Promise<unknown>;
+
+function choose<T>(from: readonly T[], amount: number): T | undefined {
+  return from[Math.min(from.length - 1, Math.floor(amount * from.length))];
+}
+
+async function remove(site: Site, resource: Resource, object: KubeObject | undefined): Promise<void> {
+  if (object === undefined || site.model.peek(resource, keyOf(object)) === undefined) return;
+  await site.userClient.delete(resource, keyOf(object), { preconditions: { uid: object.metadata.uid ?? '' } });
+}
+
+async function loseVolume(site: Site, claim: KubeObject | undefined): Promise<void> {
+  if (claim === undefined) return;
+  const pod = claim.metadata.name.replace('data-', '');
+  site.kubelet.kill((name) => name === pod);
+  site.kubelet.volumes.delete(claim.metadata.uid ?? '');
+  await remove(site, PersistentVolumeClaim, claim);
+  await remove(site, Pod, site.model.peek(Pod, { ...site.key, name: pod }));
+}
+
+const outage =
+  (what: Outage): Action =>
+  async (_, site, amount) =>
+    site.startOutage(what, 1_000 + 150_000 * amount);
+
+const storage =
+  (change: object): Action =>
+  (user, site) =>
+    user.edit(site, (spec) => ({ ...spec, storage: { ...spec.storage, ...change } }));
+
+/** The actions by name. One that does not apply to the state of the site does nothing, so any sequence is valid. */
+export const actions = {
+  'restore in place': (user, site, amount) => {
+    const { firstSequence = 1, lastSequence = 1 } = site.book?.status?.backup ?? {};
+    return user.restore(
+      site,
+      Number(firstSequence) + Math.floor(amount * (Number(lastSequence) - Number(firstSequence))),
+    );
+  },
+  'restore to a mistyped sequence number': (user, site) => user.restore(site, 99_999_999_999_999),
+  promote: (user, site) => user.request(site, standbyKeys.promote),
+  demote: (user, site) => user.request(site, transitionKeys.demote),
+  'switch over': async (user, site) => {
+    await user.request(site, transitionKeys.demote);
+    await user.world.until(() => site.condition('Ready')?.reason === 'Demoted', 60);
+    await user.request(user.world.other(site), standbyKeys.promote);
+  },
+  'withdraw all requests': (user, site) =>
+    user.annotate(site, { [transitionKeys.restore]: null, [transitionKeys.demote]: null, [standbyKeys.promote]: null }),
+  hibernate: (user, site) => user.annotate(site, { [bookRequestKeys.hibernate]: 'true' }),
+  wake: (user, site) => user.annotate(site, { [bookRequestKeys.hibernate]: null }),
+  scale: (user, site) => user.edit(site, (spec) => ({ ...spec, replicas: 4 - spec.replicas })),
+  'mistype the storage class': storage({ storageClassName: 'typo' }),
+  'change the storage class': storage({ storageClassName: 'fixed' }),
+  'expand the volumes': storage({ size: '2Gi' }),
+  'mistype the size': storage({ size: '50Ti' }),
+  'enable balances': async (user, site) => {
+    if (await user.edit(site, (spec) => ({ ...spec, balances: BALANCES }))) user.wantsBalances = true;
+  },
+  'list a symbol again with another tick': async (user, site, amount) => {
+    const kept = SYMBOLS.slice(0, 1);
+    const changed = SYMBOLS.slice(1).map((symbol) => ({ ...symbol, tickSize: '0.1' }));
+    await user.edit(site, (spec) => ({ ...spec, symbols: kept, delistedSymbols: changed.map(({ name }) => name) }));
+    await user.world.until(() => false, 40 * amount);
+    await user.edit(site, ({ delistedSymbols: _, ...spec }) => ({ ...spec, symbols: [...kept, ...changed] }));
+  },
+  'correct the spec': (user, site) => user.correct(site),
+  'delete and reapply': async (user, site) => {
+    const { book, kubelet } = site;
+    const hasData = [...kubelet.volumes.values()].some(({ log }) => log !== undefined && log.length > 0);
+    // Without its resource and its volumes, an order book is gone, and the same manifest creates a new one.
+    if (!hasData && book?.status?.recovery === undefined && book?.status?.transition === undefined) return;
+    if (await user.remove(site)) await user.reapply(site);
+  },
+  'create the standby': (user, site) => user.createStandby(site),
+  'delete a pod': (_, site, amount) => remove(site, Pod, choose(site.model.objects(Pod), amount)),
+  'crash a container': async (_, site, amount) => {
+    const pod = choose(site.model.objects(Pod), amount);
+    site.kubelet.kill((name) => name === pod?.metadata.name);
+  },
+  'lose a volume': (_, site, amount) => loseVolume(site, choose(site.model.objects(PersistentVolumeClaim), amount)),
+  'lose two volumes': async (_, site) => {
+    for (const claim of site.model.objects(PersistentVolumeClaim).slice(0, 2)) await loseVolume(site, claim);
+  },
+  'lose a Lease': (_, site, amount) => remove(site, Lease, choose(site.model.objects(Lease), amount)),
+  'lose the status': async (_, site) => {
+    const { status: _status, ...book } = site.book ?? {};
+    if (site.book !== undefined) await site.userClient.replace(OrderBook, book as OrderBook, { subresource: 'status' });
+  },
+  'cut off the backup target': outage('target'),
+  'cut off the API server': outage('api'),
+  'stop the broker': outage('broker'),
+  'stop the operator': outage('operator'),
+  'power off': outage('power'),
+} satisfies Record<string, Action>;
+
+export type ActionName = keyof typeof actions;

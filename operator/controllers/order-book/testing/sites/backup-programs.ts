@@ -1,0 +1,85 @@
+import { backupVariables, type RecoveryResult } from '@sluice/contract';
+import { CodedError } from '@sluice/kit';
+import { createMetrics } from '@sluice/runtime/telemetry';
+import { Registry } from 'prom-client';
+import type { Archive } from '../../../../../workloads/order-book/backup/archive.ts';
+import { backupMetrics } from '../../../../../workloads/order-book/backup/metrics.ts';
+import { resultOf } from '../../../../../workloads/order-book/backup/recover.ts';
+import { type Restored, restore } from '../../../../../workloads/order-book/backup/restore.ts';
+import { restoreInPlace } from '../../../../../workloads/order-book/backup/restore-in-place.ts';
+import { BackupService } from '../../../../../workloads/order-book/backup/service/backup-service.ts';
+import { BookLeases } from '../../../../../workloads/order-book/backup/service/book-leases.ts';
+import { Standby } from '../../../../../workloads/order-book/backup/standby/standby.ts';
+import { reportToLease } from '../../../../../workloads/order-book/backup/standby/standby-lease.ts';
+import { errors } from '../../../../../workloads/order-book/errors.ts';
+import { encodeExchange } from '../../../../../workloads/order-book/log/snapshot.ts';
+import { silentLog as log, type Process, type Program } from './process.ts';
+import type { Volume } from './raft.ts';
+import { BOOK } from './site.ts';
+
+// The commands of the backup program, composed as in `backup-program.ts`, with volumes and a backup target in memory.
+
+const HOUR_MS = 3_600_000;
+const metrics = createMetrics(backupMetrics, new Registry());
+
+function archiveOf(process: Process, uid = process.variable(backupVariables.uid)): Archive {
+  const { namespace, book } = backupVariables;
+  return process.archive(`${process.variable(namespace)}/${process.variable(book)}/${uid}`);
+}
+
+export function backupProgram(process: Process): Program {
+  const { site, client, pod } = process;
+  const archive = archiveOf(process);
+  const service = BackupService.start({
+    clock: process,
+    log,
+    archive,
+    metrics,
+    retentionMs: 24 * HOUR_MS,
+    verifies: false,
+    dueAfter: (timeMs) => timeMs + HOUR_MS,
+    leases: new BookLeases({ client, clock: process, namespace: site.name, book: BOOK, pod, pin: 'backup' }),
+    async connect(name, entry) {
+      const member = site.kubelet.member(name);
+      const replicated = member?.volume.log;
+      if (replicated === undefined || member?.isReady() !== true) throw new Error('connection refused');
+      site.world.record.backsUp(replicated, archive.path);
+      return replicated.read(entry, () => process.isAlive && site.kubelet.member(name) === member);
+    },
+  });
+  return {
+    isReady: () => service.readinessProblem === undefined,
+    stop: async () => service.stopStep.run(),
+    release: () => undefined,
+  };
+}
+
+/** The init container of a restore or a standby. */
+export async function recoverProgram(process: Process, volume: Volume, isStandby: boolean): Promise<RecoveryResult> {
+  const recoveryId = process.variable(backupVariables.recoveryId) ?? '';
+  if (volume.restored?.recoveryId === recoveryId) return volume.restored.result;
+  if (volume.restored !== undefined || volume.log !== undefined)
+    throw new CodedError(errors.backupVolumeInUse, 'The volume already holds an order book.');
+  const archive = archiveOf(process);
+  const restored = await (isStandby ? promote(process, archive, recoveryId) : restoreFrom(process, archive));
+  const result = resultOf(archive, restored);
+  volume.restored = { recoveryId, result, snapshot: encodeExchange(restored.exchange) };
+  if (isStandby) process.site.world.record.promoted(process.site);
+  return result;
+}
+
+function promote(process: Process, archive: Archive, recoveryId: string): Promise<Restored> {
+  const { site, client } = process;
+  const ownFolder = `${site.name}/${BOOK}/${recoveryId.replace(/-[^-]*$/, '')}`;
+  const report = reportToLease(client, site.name, `${BOOK}-leader`);
+  return new Standby({ clock: process, log, archive, recoveryId, ownFolder, report }).untilPromoted();
+}
+
+function restoreFrom(process: Process, archive: Archive): Promise<Restored> {
+  const toSequence = process.variable(backupVariables.toSequence);
+  const limit = { toSequence: toSequence === undefined ? undefined : Number(toSequence) };
+  const replaces = process.variable(backupVariables.replaces);
+  return replaces === undefined
+    ? restore(archive, limit)
+    : restoreInPlace(archive, limit, archiveOf(process, replaces));
+}

@@ -1,0 +1,116 @@
+import { standbyKeys } from '@sluice/contract';
+import { StorageClass } from '../../observe.ts';
+import { actions } from './actions.ts';
+import { followRemedy } from './remedies.ts';
+import type { Script } from './script.ts';
+import type { Site } from './site.ts';
+import { User } from './user.ts';
+import { World } from './world.ts';
+
+const storageClasses = [
+  { metadata: { name: 'expandable' }, allowVolumeExpansion: true },
+  { metadata: { name: 'fixed' } },
+];
+
+/** The user acts on a status that has not changed for this many seconds, and gives up after `PATIENCE_S` without a remedy. */
+const READ_AFTER_S = 12;
+const PATIENCE_S = 400;
+const MAX_REMEDIES = 12;
+
+/** Starts a primary in the east, and performs the steps of `script`. */
+export async function perform({ setup, steps }: Script): Promise<User> {
+  const world = new World();
+  const { east, record } = world;
+  const user = new User(world, setup);
+  for (const { client } of world.sites) {
+    for (const storageClass of storageClasses)
+      await client.create(StorageClass, { apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', ...storageClass });
+  }
+  await user.createPrimary(east);
+  if (!(await world.until(() => isPrimary(east) && east.book?.status?.backup !== undefined, 120)))
+    record.fail('the primary did not start');
+  for (const { action, at, amount = 0, waitS } of steps) {
+    if (record.failure !== undefined) break;
+    const primary = record.lastWriter ?? east;
+    const site = at === 'primary' ? primary : world.other(primary);
+    record.note(`> ${site.name}: ${action}`);
+    await actions[action](user, site, amount);
+    await world.until(() => false, waitS);
+  }
+  return user;
+}
+
+/**
+ * Performs `script`, ends all outages, and lets the user follow the status until one site serves and the other is a
+ * healthy standby. Finally, the user promotes that standby.
+ */
+export async function play(script: Script): Promise<World> {
+  const user = await perform(script);
+  const { world } = user;
+  world.record.note('> all outages end');
+  for (const site of world.sites) site.endOutages();
+  await recover(user);
+  if (world.record.failure === undefined) await promoteStandby(user);
+  return world;
+}
+
+function isPrimary(site: Site): boolean {
+  const isTransitioning = site.condition('Transitioning')?.status === 'True';
+  return site.world.record.isServing(site) && site.condition('Ready')?.status === 'True' && !isTransitioning;
+}
+
+function isStandby(site: Site): boolean {
+  return site.condition('Ready')?.reason === 'Standby';
+}
+
+function isSettled(world: World): boolean {
+  const isSecondary = (site: Site): boolean => site.book === undefined || isStandby(site);
+  return world.sites.some((site) => isPrimary(site) && isSecondary(world.other(site)));
+}
+
+function statusText({ sites }: World): string {
+  const conditions = (site: Site): string[] =>
+    ['Ready', 'Transitioning'].flatMap((type) => {
+      const { reason, message } = site.condition(type) ?? {};
+      return reason === undefined ? [] : `${reason} (${message})`;
+    });
+  return sites.map((site) => `${site.name}: ${conditions(site).join(' | ')}`).join('; ');
+}
+
+/** Resolves when the status has not changed for `seconds`, or after `PATIENCE_S`. */
+async function untilSteady(world: World, seconds: number): Promise<void> {
+  let last = { text: '', sinceMs: 0 };
+  await world.until(() => {
+    const text = statusText(world);
+    if (text !== last.text) last = { text, sinceMs: world.clock.monotonic() };
+    return world.clock.monotonic() - last.sinceMs >= 1_000 * seconds;
+  }, PATIENCE_S);
+}
+
+async function recover(user: User): Promise<void> {
+  const { world } = user;
+  const { record, clock } = world;
+  let actedMs = clock.monotonic();
+  for (let remedies = 0; record.failure === undefined; ) {
+    await untilSteady(world, READ_AFTER_S);
+    if (isSettled(world)) return;
+    if (remedies === MAX_REMEDIES || clock.monotonic() - actedMs > 1_000 * PATIENCE_S)
+      return record.fail(`no way out: ${statusText(world)}`);
+    const primary = record.lastWriter ?? world.east;
+    if ((await followRemedy(user, primary)) || (await followRemedy(user, world.other(primary)))) {
+      remedies++;
+      actedMs = clock.monotonic();
+    }
+  }
+}
+
+/** A standby may turn out to be unhealthy before it writes the fence, but must not fail after that. */
+async function promoteStandby(user: User): Promise<void> {
+  const { world } = user;
+  const standby = world.sites.find(isStandby);
+  if (standby === undefined) return;
+  world.record.note(`> ${standby.name}: promote the healthy standby`);
+  await user.request(standby, standbyKeys.promote);
+  if (!(await world.until(() => world.record.isServing(standby), 150)))
+    world.record.fail(`a healthy standby could not be promoted: ${statusText(world)}`);
+}

@@ -1,0 +1,215 @@
+import { OrderBook } from '@sluice/api';
+import { transitionKeys } from '@sluice/contract';
+import { Lease, PersistentVolumeClaim } from '@sluice/runtime';
+import type { ModelWrite } from '@sluice/runtime/testing';
+import { StorageClass } from '../../observe.ts';
+import type { Log, Volume } from './raft.ts';
+import { OPERATOR, OUTAGES, type Site } from './site.ts';
+import type { World } from './world.ts';
+
+/** The documented time in which a primary that can reach the backup target learns of a fence. */
+const FENCE_DELAY_MS = 40_000;
+/** How long the status may lag behind the members. */
+const STATUS_DELAY_MS = 30_000;
+/** A primary checks for a standby this often. */
+const DISCOVERY_MS = 30_000;
+
+/** What the record knows about one site. All times are monotonic. */
+interface SiteRecord {
+  /** When the other site was promoted, unless this one has been promoted since. */
+  replacedAt?: number | undefined;
+  /** Since when at least one member has been willing to accept commands without interruption. */
+  openSince?: number | undefined;
+  /** Since when the backup pod has been able to reach both the backup target and the API server. */
+  connectedSince?: number | undefined;
+  /** Whether the site was connected for long enough to have noticed its standby. */
+  knowsStandby?: boolean;
+  /** Whether the members opened while the site was disconnected and did not know of its standby. */
+  openedBlind?: boolean;
+  readySince?: number | undefined;
+  acceptedAt?: number;
+  brokerDownSince?: number | undefined;
+}
+
+/** Judges a run by what the client saw and by what the volumes and the backup target hold, never by the status alone. */
+export class ClientRecord {
+  /** The first assertion that failed. */
+  failure: string | undefined;
+  readonly trace: string[] = [];
+  /** The changes of phase that occurred, as `from>to`. */
+  readonly transitions = new Set<string>();
+  /** The site that acknowledged the latest order. */
+  lastWriter: Site | undefined;
+  private readonly world: World;
+  private readonly sites = new Map<Site, SiteRecord>();
+  private readonly issued = new Map<number, Site>();
+  /** The last order that each log has acknowledged, and the histories to which it is backed up. */
+  private readonly acknowledged = new Map<Log, number>();
+  private readonly histories = new Map<Log, Set<string>>();
+  private readonly acceptedLosses = new Set<Site>();
+  private standbySince: number | undefined;
+
+  constructor(world: World) {
+    this.world = world;
+  }
+
+  note(text: string): void {
+    this.trace.push(`${(this.now / 1_000).toFixed(1).padStart(7)} s  ${text}`);
+  }
+
+  fail(message: string): void {
+    if (this.failure === undefined) this.note(`FAILED: ${message}`);
+    this.failure ??= message;
+  }
+
+  /** Whether the site acknowledged the client's latest order. */
+  isServing(site: Site): boolean {
+    return this.now - (this.of(site).acceptedAt ?? Number.NEGATIVE_INFINITY) <= 2_000;
+  }
+
+  backsUp(log: Log, folder: string): void {
+    this.histories.set(log, (this.histories.get(log) ?? new Set<string>()).add(folder));
+  }
+
+  acceptedLoss(site: Site): void {
+    this.acceptedLosses.add(site);
+  }
+
+  /** A log that continues from less data reuses order IDs, which the user accepts with the loss. */
+  startedLog(site: Site, log: Log): void {
+    this.note(`${site.name} starts a log at command ${log.exchange.sequence}`);
+    site.unpublished = 0;
+    if (!this.acceptedLosses.delete(site)) return;
+    for (const id of this.issued.keys()) if (id > log.exchange.sequence) this.issued.delete(id);
+    this.acknowledged.delete(log);
+  }
+
+  promoted(site: Site): void {
+    this.note(`${site.name} is promoted`);
+    this.of(site).replacedAt = undefined;
+    this.of(site).knowsStandby = false;
+    this.of(this.world.other(site)).replacedAt ??= this.now;
+    this.standbySince = undefined;
+  }
+
+  /** Records the outcome of one order. `log` is undefined if the site did not acknowledge it. */
+  ordered(site: Site, log: Log | undefined): void {
+    const state = this.sample(site);
+    if (log === undefined) {
+      this.checkReady(site, state);
+      return;
+    }
+    const id = log.exchange.sequence;
+    if (!this.isServing(site)) this.note(`${site.name} acknowledges orders from ID ${id}`);
+    this.checkOneWriter(site, state);
+    const issuer = this.issued.get(id);
+    if (issuer !== undefined) this.fail(`an order ID was issued twice: ${id}, by ${issuer.name} and ${site.name}`);
+    this.issued.set(id, site);
+    this.acknowledged.set(log, id);
+    state.acceptedAt = this.now;
+    if (state.replacedAt === undefined) this.lastWriter = site;
+  }
+
+  written(site: Site, { resource, before, after, user }: ModelWrite): void {
+    if (resource.plural === OrderBook.plural) this.noteStatus(site, before as OrderBook, after as OrderBook);
+    if (user !== OPERATOR || before === undefined) return;
+    const isDeleted =
+      before.metadata.deletionTimestamp === undefined && after?.metadata.deletionTimestamp !== undefined;
+    if (resource.plural === PersistentVolumeClaim.plural && isDeleted)
+      this.checkDeletion(site, before.metadata.uid ?? '');
+    const isPaused = (lease: typeof after): boolean =>
+      lease?.metadata.annotations?.[transitionKeys.pause] !== undefined;
+    if (resource.plural === Lease.plural && !isPaused(before) && isPaused(after)) this.checkPause(site);
+  }
+
+  private sample(site: Site): SiteRecord {
+    const { now } = this;
+    const state = this.of(site);
+    const isConnected = site.kubelet.isBackupRunning && !site.isDown('target') && !site.isDown('api');
+    const isOpen = site.kubelet.members.some((member) => member.isOpen);
+    const isCalm = OUTAGES.every((outage) => !site.isDown(outage));
+    if (this.world.other(site).book?.status?.recovery?.uid !== undefined && state.replacedAt === undefined && isOpen)
+      this.standbySince ??= now;
+    const connectedMs = now - (state.connectedSince ?? now);
+    if (isOpen && Math.min(connectedMs, now - (this.standbySince ?? now)) > DISCOVERY_MS) state.knowsStandby = true;
+    if (isOpen && state.openSince === undefined) {
+      const wasCutOff =
+        !site.kubelet.isBackupRunning || Math.min(site.upForMs('target'), site.upForMs('api')) < DISCOVERY_MS;
+      const isPowerCycle =
+        site.upForMs('target') === site.upForMs('power') && site.upForMs('api') === site.upForMs('power');
+      state.openedBlind = state.knowsStandby !== true && wasCutOff && !isPowerCycle;
+    }
+    state.connectedSince = isConnected ? (state.connectedSince ?? now) : undefined;
+    state.openSince = isOpen ? (state.openSince ?? now) : undefined;
+    state.readySince = isCalm && site.condition('Ready')?.status === 'True' ? (state.readySince ?? now) : undefined;
+    const isBrokerKnownDown = site.isDown('broker') && !site.isDown('api') && isOpen;
+    state.brokerDownSince = isBrokerKnownDown ? (state.brokerDownSince ?? now) : undefined;
+    return state;
+  }
+
+  private checkOneWriter(
+    site: Site,
+    { replacedAt, openSince = this.now, connectedSince, openedBlind }: SiteRecord,
+  ): void {
+    if (replacedAt === undefined) return;
+    const connectedMs = this.now - Math.max(connectedSince ?? this.now, replacedAt);
+    if (connectedMs > FENCE_DELAY_MS) this.fail(`two writers: ${site.name} ignores a fence that it can read`);
+    if (openSince > replacedAt + FENCE_DELAY_MS && openedBlind !== true)
+      this.fail(`two writers: ${site.name} started to accept orders after the other site was promoted`);
+  }
+
+  private checkReady(site: Site, { readySince = this.now, acceptedAt = 0 }: SiteRecord): void {
+    if (this.now - Math.max(readySince, acceptedAt) > STATUS_DELAY_MS)
+      this.fail(`Ready is not true to the facts: ${site.name} rejects orders`);
+  }
+
+  private checkPause(site: Site): void {
+    if (this.now - (this.of(site).brokerDownSince ?? this.now) > STATUS_DELAY_MS / 2)
+      this.fail(`an unchecked step: ${site.name} was paused while its broker was down`);
+  }
+
+  private checkDeletion(site: Site, claimUid: string): void {
+    const volume = site.kubelet.volumes.get(claimUid);
+    this.note(`the operator deletes the volume of ${site.name}/${volume?.memberId}`);
+    if (volume?.log === undefined) return;
+    const { log } = volume;
+    const last = Math.min(this.acknowledged.get(log) ?? 0, log.base + volume.length);
+    const others = site.model
+      .objects(PersistentVolumeClaim)
+      .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+      .map(({ metadata }) => site.kubelet.volumes.get(metadata.uid ?? ''));
+    const holds = (other: Volume | undefined): boolean => other?.log === log && log.base + other.length >= last;
+    if (others.some(holds)) return;
+    if (this.archived(log) < last) this.fail(`data loss: the operator deleted the last copy of command ${last}`);
+    if (site.unpublished > 0) this.fail('data loss: the operator deleted trades that the broker has not received');
+    const name = site.book?.spec.storage.storageClassName ?? '';
+    if (site.model.peek(StorageClass, { namespace: '', name }) === undefined)
+      this.fail(`an unchecked step: the last volume was deleted although StorageClass ${name} does not exist`);
+  }
+
+  /** Returns the last command of `log` in the backup target, judged by the names of the objects. */
+  private archived(log: Log): number {
+    const names = [...(this.histories.get(log) ?? [])].flatMap((folder) => this.world.target.names(`${folder}/`));
+    return Math.max(0, ...names.map((name) => Number(/\/(?:snapshot|log-\d+)-(\d+)/.exec(name)?.[1] ?? 0)));
+  }
+
+  private noteStatus(site: Site, before: OrderBook | undefined, after: OrderBook | undefined): void {
+    const describe = (book: OrderBook | undefined): string =>
+      (book?.status?.conditions ?? [])
+        .filter(({ type, reason }) => ['Ready', 'Transitioning'].includes(type) && reason !== 'Progressing')
+        .map(({ reason, message }) => `${reason} (${message})`)
+        .join(' | ');
+    const text = describe(after);
+    if (text !== describe(before)) this.note(`${site.name}: ${text}`);
+  }
+
+  private of(site: Site): SiteRecord {
+    const state = this.sites.get(site) ?? {};
+    this.sites.set(site, state);
+    return state;
+  }
+
+  private get now(): number {
+    return this.world.clock.monotonic();
+  }
+}

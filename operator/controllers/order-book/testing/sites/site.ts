@@ -1,0 +1,177 @@
+import { OrderBook } from '@sluice/api';
+import {
+  type Condition,
+  isConflict,
+  KubeApiError,
+  type KubeClient,
+  type KubeObject,
+  type ObjectKey,
+  PersistentVolumeClaim,
+  Pod,
+  runManager,
+  StatefulSet,
+} from '@sluice/runtime';
+import type { Clock } from '@sluice/runtime/clock';
+import { ApiServerModel, createModelCluster, type Stage } from '@sluice/runtime/testing';
+import { Registry } from 'prom-client';
+import { backupController } from '../../../backup/controller.ts';
+import type { Part } from '../../../testing/cluster/part.ts';
+import { statefulSets } from '../../../testing/cluster/stateful-sets.ts';
+import { volumes } from '../../../testing/cluster/volumes.ts';
+import { catalog } from '../../../testing/scenarios/catalog.ts';
+import { definitions } from '../../../testing/scenarios/definitions.ts';
+import { orderBookController } from '../../controller.ts';
+import { StorageClass } from '../../observe.ts';
+import { CLAIM_PROTECTION, Kubelet } from './kubelet.ts';
+import { silentLog } from './process.ts';
+import { Sidecars } from './raft.ts';
+import type { World } from './world.ts';
+
+export const BOOK = 'spot';
+export const OPERATOR = 'operator';
+
+/** What can become unavailable at a site. `api` is the pods' link to the API server, and `power` is the whole site. */
+export const OUTAGES = ['target', 'api', 'broker', 'operator', 'power'] as const;
+export type Outage = (typeof OUTAGES)[number];
+
+const PROBE_MS = 2_000;
+const SYNC_MS = 100;
+const crds = definitions.filter(({ spec }) => ['OrderBook', 'Backup'].includes(spec.names.kind));
+const syncedResources = [Pod.plural, StatefulSet.plural, PersistentVolumeClaim.plural];
+
+/** One cluster: an API server, the real operator, the built-in controllers and the pods of one OrderBook. */
+export class Site {
+  /** The name of the site, and of the OrderBook's namespace there. */
+  readonly name: string;
+  readonly world: World;
+  readonly clock: Clock;
+  readonly key: ObjectKey;
+  readonly model: ApiServerModel;
+  /** The clients of the built-in controllers, of the pods and of the user. */
+  readonly client: KubeClient;
+  readonly podClient: KubeClient;
+  readonly userClient: KubeClient;
+  readonly kubelet = new Kubelet(this);
+  readonly sidecars: Sidecars;
+  /** The number of orders whose trades the broker has not acknowledged. */
+  unpublished = 0;
+  private readonly downUntil = new Map<Outage, number>();
+  private readonly controllers: readonly Part[];
+  private stopOperator: (() => void) | undefined;
+  private hasChanged = false;
+  private isSyncDue = false;
+
+  constructor(world: World, name: string, uidPrefix: string) {
+    const { clock, random } = world;
+    this.world = world;
+    this.name = name;
+    this.clock = clock;
+    this.key = { namespace: name, name: BOOK };
+    const options = { clock, random, crds, resources: [StorageClass], namespaces: [name], uidPrefix, admit };
+    const model = new ApiServerModel(options);
+    this.model = model;
+    this.client = createModelCluster(model, { userAgent: 'cluster' }).client;
+    this.podClient = createModelCluster(model, { userAgent: 'pod' }).client;
+    this.userClient = createModelCluster(model, { userAgent: 'user' }).client;
+    this.sidecars = new Sidecars(clock, (log) => world.record.startedLog(this, log));
+    const stage = { clock, random, objects: model.objects.bind(model), find: model.peek.bind(model) } as Stage;
+    const input = { stage, client: this.client, wakeAt: (ms: number) => void this.wakeIn(ms - clock.monotonic()) };
+    this.controllers = [statefulSets(input), volumes(input)];
+    model.onWrite((write) => {
+      if (write.before === write.after) return;
+      world.record.written(this, write);
+      if (!syncedResources.includes(write.resource.plural)) return;
+      this.hasChanged = true;
+      this.wake();
+    });
+    this.probe();
+  }
+
+  get book(): OrderBook | undefined {
+    return this.model.peek(OrderBook, this.key);
+  }
+
+  condition(type: string): Condition | undefined {
+    return this.book?.status?.conditions?.find((one) => one.type === type);
+  }
+
+  isDown(outage: Outage): boolean {
+    return this.upForMs(outage) < 0;
+  }
+
+  /** Returns how long ago the last outage ended, which is negative while it lasts. */
+  upForMs(outage: Outage): number {
+    const until = Math.max(this.downUntil.get(outage) ?? 0, this.downUntil.get('power') ?? 0);
+    return this.clock.monotonic() - until;
+  }
+
+  startOutage(outage: Outage, durationMs: number): void {
+    this.downUntil.set(outage, Math.max(this.downUntil.get(outage) ?? 0, this.wakeIn(durationMs)));
+    if (outage === 'power') this.kubelet.kill(() => true);
+    if (this.isDown('operator')) this.stopOperator?.();
+  }
+
+  endOutages(): void {
+    for (const [outage, until] of this.downUntil) this.downUntil.set(outage, Math.min(until, this.wakeIn(0)));
+  }
+
+  /** Schedules a pass of the built-in controllers and the kubelet, and returns its time. */
+  wakeIn(ms: number): number {
+    this.clock.setTimer(ms, () => this.wake());
+    return this.clock.monotonic() + ms;
+  }
+
+  wake(): void {
+    if (this.isSyncDue) return;
+    this.isSyncDue = true;
+    this.clock.setTimer(SYNC_MS, () => void this.sync());
+  }
+
+  private probe(): void {
+    this.wake();
+    this.clock.setTimer(PROBE_MS, () => this.probe());
+  }
+
+  private async sync(): Promise<void> {
+    this.isSyncDue = false;
+    if (this.isDown('power')) return;
+    if (this.stopOperator === undefined && !this.isDown('operator')) this.startOperator();
+    const parts = this.hasChanged ? [...this.controllers, this.kubelet] : [this.kubelet];
+    this.hasChanged = false;
+    for (const part of parts) {
+      await part.sync().catch((error: Error) => {
+        const isRace = isConflict(error) || (error instanceof KubeApiError && error.status === 404);
+        if (!isRace) this.world.record.fail(`the cluster at ${this.name} threw ${error.stack}`);
+        this.hasChanged = true;
+      });
+    }
+  }
+
+  /** Stopping the operator is a crash: its timers never fire, and its connection is closed. */
+  private startOperator(): void {
+    let isAlive = true;
+    const clock: Clock = {
+      now: () => this.clock.now(),
+      monotonic: () => this.clock.monotonic(),
+      setTimer: (ms, fn) => this.clock.setTimer(ms, () => isAlive && fn()),
+    };
+    const cluster = createModelCluster(this.model, { userAgent: OPERATOR, clock });
+    const controllers = [orderBookController({ catalog, clock }), backupController({})];
+    const identity = { identity: OPERATOR, reportingController: 'sluice.dev/operator' };
+    const { random, record } = this.world;
+    runManager(
+      { cluster, controllers, log: silentLog, registry: new Registry(), clock, random, ...identity },
+      new AbortController().signal,
+    ).catch((error: Error) => isAlive && record.fail(`the operator at ${this.name} threw ${error.stack}`));
+    this.stopOperator = () => {
+      isAlive = false;
+      cluster.close();
+      this.stopOperator = undefined;
+    };
+  }
+}
+
+function admit(object: KubeObject): KubeObject {
+  const isNewClaim = object.kind === PersistentVolumeClaim.kind && object.metadata.uid === undefined;
+  return isNewClaim ? { ...object, metadata: { ...object.metadata, finalizers: [CLAIM_PROTECTION] } } : object;
+}

@@ -1,0 +1,158 @@
+import { OrderBook, type OrderBookSpec } from '@sluice/api';
+import { currentHistory, transitionKeys } from '@sluice/contract';
+import { keyOf, PersistentVolumeClaim } from '@sluice/runtime';
+import { ApiServerModel, createModelCluster, VirtualClock } from '@sluice/runtime/testing';
+import { definitions } from '../../../testing/scenarios/definitions.ts';
+import { backup } from '../plans.ts';
+import { publishTo } from '../world.ts';
+import { BOOK, type Site } from './site.ts';
+import { violatedRules } from './validation.ts';
+import type { World } from './world.ts';
+
+/** The settings that both sites start with. */
+export interface Setup {
+  readonly replicas: number;
+  readonly storageClass: string;
+  readonly publishes: boolean;
+}
+
+type Edit = (spec: OrderBookSpec) => OrderBookSpec;
+
+export const SYMBOLS = [
+  { name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.01' },
+  { name: 'ETH-EUR', tickSize: '0.01', lotSize: '0.01' },
+];
+export const BALANCES = { assets: ['BTC', 'ETH', 'EUR'].map((name) => ({ name, decimals: 4 })) };
+
+const { target, encryption } = backup;
+/** Applies the defaults of the CRD. */
+const scratch = createModelCluster(
+  new ApiServerModel({ clock: new VirtualClock(), random: () => 0, crds: definitions, historyLimit: 1 }),
+  { userAgent: 'user' },
+).client;
+
+/** What a user can do to the OrderBook of a site. Every write must pass the validation of the CRD. */
+export class User {
+  readonly world: World;
+  readonly setup: Setup;
+  /** Whether the user has enabled balances at either site, after which the correct manifest of both has them. */
+  wantsBalances = false;
+  /** The manifest of each site, as the user last applied it. */
+  private readonly manifests = new Map<Site, OrderBookSpec>();
+
+  constructor(world: World, setup: Setup) {
+    this.world = world;
+    this.setup = setup;
+  }
+
+  createPrimary(site: Site): Promise<void> {
+    const { replicas, storageClass, publishes } = this.setup;
+    const spec = {
+      replicas,
+      symbols: SYMBOLS,
+      auth: { allowAnonymous: true },
+      storage: { size: '1Gi', storageClassName: storageClass },
+      backup: { ...backup, verify: false },
+      ...(publishes && { publish: publishTo(site.name) }),
+    };
+    return this.create(site, spec as OrderBookSpec);
+  }
+
+  /** Applies the other site's manifest as a standby of its current history. */
+  async createStandby(site: Site): Promise<void> {
+    const primary = this.world.other(site).book;
+    if (primary === undefined) return;
+    const recovery = { standby: true, orderBookName: BOOK, namespace: this.world.other(site).name, target, encryption };
+    await this.create(site, {
+      ...primary.spec,
+      bootstrap: { recovery: { ...recovery, uid: currentHistory(primary) } },
+    });
+  }
+
+  /** Resolves to whether the API server accepted the edit. */
+  async edit(site: Site, change: Edit): Promise<boolean> {
+    const spec = site.book && (await withDefaults(change(site.book.spec)));
+    const { book } = site;
+    if (book === undefined || spec === undefined) return false;
+    const [violation] = violatedRules({ ...book, spec }, book);
+    if (violation !== undefined) {
+      this.world.record.note(`the API server refuses the edit: ${violation}`);
+      return false;
+    }
+    await site.userClient.replace(OrderBook, { ...book, spec });
+    this.manifests.set(site, spec);
+    return true;
+  }
+
+  /** Takes back every mistake in the spec that the API server lets the user take back. */
+  async correct(site: Site): Promise<void> {
+    const { storageClass } = this.setup;
+    const mayFix = (storage: OrderBookSpec['storage']): boolean => storage.storageClassName === 'typo';
+    await this.edit(site, (spec) => (this.wantsBalances ? { ...spec, balances: BALANCES } : spec));
+    await this.edit(site, ({ delistedSymbols: _, ...spec }) => ({ ...spec, symbols: SYMBOLS }));
+    await this.edit(site, ({ storage, ...spec }) => ({
+      ...spec,
+      storage: { ...storage, ...(mayFix(storage) && { storageClassName: storageClass }) },
+    }));
+    await this.edit(site, ({ storage, ...spec }) => ({
+      ...spec,
+      storage: { ...storage, ...(storage.size === '50Ti' && { size: '2Gi' }) },
+    }));
+  }
+
+  async annotate(site: Site, annotations: Readonly<Record<string, string | null>>): Promise<void> {
+    if (site.book !== undefined) await site.userClient.mergePatch(OrderBook, site.key, { metadata: { annotations } });
+  }
+
+  /** Sets a request that names the current history, as the plugin does. */
+  async request(site: Site, key: string): Promise<void> {
+    if (site.book !== undefined) await this.annotate(site, { [key]: currentHistory(site.book) });
+  }
+
+  async restore(site: Site, toSequence: number): Promise<void> {
+    if (site.book === undefined) return;
+    const request = { replaces: currentHistory(site.book), toSequence: String(toSequence) };
+    await this.annotate(site, { [transitionKeys.restore]: JSON.stringify(request) });
+  }
+
+  /** Deletes the OrderBook, and resolves to whether it is gone. */
+  async remove(site: Site, { withVolumes = false } = {}): Promise<boolean> {
+    const { book, userClient, model } = site;
+    if (book !== undefined)
+      await userClient.delete(OrderBook, site.key, { preconditions: { uid: book.metadata.uid ?? '' } });
+    if (!(await this.world.until(() => site.book === undefined, 200))) return false;
+    if (!withVolumes) return true;
+    await this.world.until(() => site.kubelet.members.length === 0, 20);
+    for (const claim of model.objects(PersistentVolumeClaim))
+      await userClient.delete(PersistentVolumeClaim, keyOf(claim), {
+        preconditions: { uid: claim.metadata.uid ?? '' },
+      });
+    return this.world.until(() => model.objects(PersistentVolumeClaim).length === 0, 20);
+  }
+
+  /** Applies the site's last manifest again, after the OrderBook was deleted. */
+  async reapply(site: Site, change: Edit = (spec) => spec): Promise<void> {
+    const spec = this.manifests.get(site);
+    if (spec !== undefined) await this.create(site, change(spec));
+  }
+
+  private async create(site: Site, given: OrderBookSpec): Promise<void> {
+    if (site.book !== undefined) return;
+    const spec = await withDefaults(given);
+    const book = manifest(site.name, spec);
+    const [violation] = violatedRules(book, undefined);
+    if (violation !== undefined) return this.world.record.fail(`the API server refuses the manifest: ${violation}`);
+    await site.userClient.create(OrderBook, book);
+    this.manifests.set(site, spec);
+  }
+}
+
+function manifest(namespace: string, spec: OrderBookSpec): OrderBook {
+  return { apiVersion: 'sluice.dev/v1alpha1', kind: 'OrderBook', metadata: { namespace, name: BOOK }, spec };
+}
+
+async function withDefaults(spec: OrderBookSpec): Promise<OrderBookSpec> {
+  const stored = await scratch.create(OrderBook, manifest('default', spec));
+  await scratch.delete(OrderBook, keyOf(stored), { preconditions: { uid: stored.metadata.uid ?? '' } });
+  return stored.spec;
+}
