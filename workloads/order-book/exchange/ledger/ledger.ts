@@ -9,7 +9,7 @@ import { Fees } from './fees.ts';
 
 const MAX_ACCOUNTS = 100_000;
 /** The number of transfers whose IDs are remembered. */
-const TRANSFERS_KEPT = 100_000;
+export const TRANSFERS_KEPT = 100_000;
 
 export interface Balance {
   readonly asset: Asset;

@@ -201,6 +201,16 @@ export class OrderRegistry {
     return this.expiring.due(timeMs);
   }
 
+  /** Gives an open order an expiry time in the past, so that the next expiry sweep cancels it. */
+  markExpired(slot: number): void {
+    const { words, doubles } = this.table;
+    const expiresMs = Math.max(1, doubles[(slot + CREATED) >> 1] as number);
+    this.expiring.remove(slot);
+    this.extras.set(slot, { ...this.extraOf(slot), expiresMs, lifetime: 'until' });
+    words[slot + STATE] = (words[slot + STATE] as number) | HAS_EXTRA;
+    this.expiring.add(slot);
+  }
+
   idOf(slot: number): number {
     return this.table.idOf(slot);
   }

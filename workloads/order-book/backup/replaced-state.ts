@@ -1,0 +1,64 @@
+import type { ApiKey } from '../exchange/api-keys.ts';
+import type { SymbolConfig } from '../exchange/command.ts';
+import type { Exchange } from '../exchange/exchange.ts';
+import type { Transfer } from '../exchange/ledger/commands.ts';
+import { TRANSFERS_KEPT } from '../exchange/ledger/ledger.ts';
+import type { Book, Phase } from '../matching/book.ts';
+
+/** What a restore in place needs to know about the latest state of the history that it replaces. */
+export interface ReplacedState {
+  readonly sequence: number;
+  readonly markets: readonly ReplacedMarket[];
+  readonly keys: readonly ApiKey[];
+  readonly blocked: readonly string[];
+  readonly hasBalances: boolean;
+  /** The number of decimals of each asset. */
+  readonly decimals: ReadonlyMap<string, number>;
+  /** The transfers that the ledger remembers, oldest first. */
+  readonly transfers: readonly Transfer[];
+}
+
+export interface ReplacedMarket {
+  readonly config: SymbolConfig;
+  readonly tradeSequence: number;
+  readonly phase: Phase;
+  readonly band: Book['band'];
+}
+
+export interface UndoneTransfers {
+  readonly transfers: readonly Transfer[];
+  /** False if the ledger may have forgotten some of the transfers that the restore undoes. */
+  readonly isComplete: boolean;
+  /** The accounts that may regain funds that were paid out, sorted by name. */
+  readonly overpaidAccounts: readonly string[];
+}
+
+/** The result keeps no reference to `exchange`, so that only one order book is in memory at a time. */
+export function summarize({ sequence, markets, keys, blocked, ledger }: Exchange): ReplacedState {
+  return {
+    sequence,
+    markets: Array.from(markets.values(), ({ config, tradeSequence, book }) => {
+      return { config, tradeSequence, phase: book.phase, band: book.band };
+    }),
+    keys: [...keys.byId.values()],
+    blocked: [...blocked],
+    hasBalances: ledger.isOn,
+    decimals: new Map(Array.from(ledger.assets, ([name, { decimals }]) => [name, decimals])),
+    transfers: [...ledger.transfers.values()],
+  };
+}
+
+/** Returns the deposits and withdrawals of `latest` that `restored` lacks. */
+export function undoneTransfers({ ledger, orders }: Exchange, latest: ReplacedState): UndoneTransfers {
+  const transfers = latest.transfers.filter((transfer) => !isSameTransfer(transfer, ledger.transfers.get(transfer.id)));
+  const isComplete = latest.transfers.length < TRANSFERS_KEPT || transfers[0] !== latest.transfers[0];
+  const accounts = new Set(transfers.filter(({ type }) => type === 'withdrawal').map(({ account }) => account));
+  // Any account with funds may have made one of the forgotten withdrawals.
+  if (!isComplete) for (const index of ledger.funded) accounts.add(orders.accounts.name(index));
+  return { transfers, isComplete, overpaidAccounts: [...accounts].sort() };
+}
+
+/** Ignores the time, because a transfer that was sent again after an earlier restore has a later one. */
+function isSameTransfer({ type, account, asset, amount }: Transfer, other: Transfer | undefined): boolean {
+  return other?.type === type && other.account === account && other.asset === asset && other.amount === amount;
+}

@@ -1,0 +1,92 @@
+import { decimalText } from '../exchange/decimal.ts';
+import type { Exchange } from '../exchange/exchange.ts';
+import { TRANSFERS_KEPT } from '../exchange/ledger/ledger.ts';
+import { CONTINUOUS } from '../matching/book.ts';
+import { type ReplacedState, undoneTransfers } from './replaced-state.ts';
+
+/** The maximum length of the names in one warning. */
+const MAX_LIST_LENGTH = 200;
+
+/**
+ * Returns what a user must know before `restored` replaces `latest`, most serious first: at most six warnings of under
+ * 500 characters each. The result is the same before and after the safety stops of `latest` are applied to `restored`.
+ */
+export function restoreWarnings(restored: Exchange, latest: ReplacedState): string[] {
+  const { transfers, isComplete, overpaidAccounts } = undoneTransfers(restored, latest);
+  const overpaid = new Set(overpaidAccounts);
+  const blocked = new Set([...restored.blocked, ...latest.blocked, ...overpaid]);
+  const otherBlocked = [...blocked].filter((account) => !overpaid.has(account)).sort();
+  const stopped = stoppedSymbols(restored, latest);
+  const warnings: string[] = [];
+  if (latest.hasBalances && !restored.ledger.isOn) {
+    warnings.push(
+      `The recovery target is before balances were enabled, so every restored order will be canceled (${restored.orders.open} open) and every balance will be zero. To keep them, choose a later target.`,
+    );
+  }
+  if (overpaid.size > 0) {
+    const cause = isComplete
+      ? 'Accounts with an undone withdrawal'
+      : `The restore undoes at least ${TRANSFERS_KEPT} transfers, too many to identify every withdrawal, so all funded accounts`;
+    warnings.push(
+      `${cause} will be blocked: ${list(overpaidAccounts)}. Send the withdrawals again with their original IDs, then run "kubectl sluice book unblock <book> <account>".`,
+    );
+  }
+  if (transfers.length > 0) {
+    const withdrawals = transfers.filter(({ type }) => type === 'withdrawal').length;
+    const deposits = transfers.length - withdrawals;
+    warnings.push(
+      `The restore undoes ${isComplete ? '' : 'at least '}${count(deposits, 'deposit')} and ${count(withdrawals, 'withdrawal')}. Send them again with their original IDs.`,
+    );
+  }
+  if (otherBlocked.length > 0) {
+    warnings.push(
+      `Accounts that are blocked now or at the recovery target will be blocked: ${list(otherBlocked)}. To let one trade, run "kubectl sluice book unblock <book> <account>".`,
+    );
+  }
+  const blockedOrders = [...blocked].reduce((sum, account) => sum + restored.orders.openCount(account), 0);
+  if (blockedOrders > 0)
+    warnings.push(`${count(blockedOrders, 'restored order')} of blocked accounts will be canceled.`);
+  if (stopped.length > 0) {
+    warnings.push(
+      `Symbols that are halted or in a call phase now or at the recovery target will not trade: ${list(stopped)}. To resume one, run "kubectl sluice book resume <book> <symbol>".`,
+    );
+  }
+  return warnings;
+}
+
+/** Returns one line for every blocked account and undone transfer of a restore whose safety stops have been applied. */
+export function restoreDetails(restored: Exchange, latest: ReplacedState): string[] {
+  const { transfers, overpaidAccounts } = undoneTransfers(restored, latest);
+  const overpaid = new Set(overpaidAccounts);
+  const accountLines = [...restored.blocked]
+    .sort()
+    .map((account) => `Blocked account: ${account}${overpaid.has(account) ? ' (undone withdrawal)' : ''}`);
+  const transferLines = transfers.map(({ id, type, account, asset, amount }) => {
+    const body = { id, type, account, asset, amount: decimalText(amount, latest.decimals.get(asset) ?? 0) };
+    return `Undone transfer: ${JSON.stringify(body)}`;
+  });
+  return [...accountLines, ...transferLines];
+}
+
+function stoppedSymbols(restored: Exchange, latest: ReplacedState): string[] {
+  const names = new Set<string>();
+  for (const { config, book } of restored.markets.values()) if (book.phase !== CONTINUOUS) names.add(config.name);
+  for (const { config, phase } of latest.markets) if (phase !== CONTINUOUS) names.add(config.name);
+  return [...names].sort();
+}
+
+function count(number: number, noun: string): string {
+  return `${number} ${noun}${number === 1 ? '' : 's'}`;
+}
+
+function list(names: readonly string[]): string {
+  let length = 0;
+  const shown = names.filter((name) => {
+    length += name.length + ', '.length;
+    return length <= MAX_LIST_LENGTH;
+  });
+  if (shown.length === 0) return `${names.length} in total`;
+  return shown.length === names.length
+    ? shown.join(', ')
+    : `${shown.join(', ')} and ${names.length - shown.length} more`;
+}
