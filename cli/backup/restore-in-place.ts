@@ -13,7 +13,13 @@ export function planRestoreInPlace(book: OrderBook, target: RecoveryTarget): Res
   const { target: formerTarget, uid, toSequence, toTime } = recoveryPoint(book, target);
   if (formerTarget !== undefined)
     throw new Error(`Backup ${target.backup?.metadata.name} is in a former backup target. Restore it under a new name`);
-  return { replaces: currentHistory(book), uid, ...(toSequence && { toSequence }), ...(toTime && { toTime }) };
+  // Without a UID, the backup pod selects the timeline that holds the target.
+  return {
+    replaces: currentHistory(book),
+    ...(target.backup && { uid }),
+    ...(toSequence && { toSequence }),
+    ...(toTime && { toTime }),
+  };
 }
 
 export async function restoreInPlace(

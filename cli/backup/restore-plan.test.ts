@@ -90,6 +90,18 @@ test('a restore in place names the history that it replaces, and needs a target'
   expect(() => planRestoreInPlace(source(), { toSequence: '41' })).toThrow('range from 5 to 40');
 });
 
+test('The first restore did not go back far enough', () => {
+  const restoredInPlace = { ...source(), status: { backup: range, timeline: 2 } };
+  const promoted = source({ bootstrap: { recovery: { orderBookName: 'spot', standby: true } } });
+  for (const target of [{ toSequence: '4' }, { toTime: '2026-01-01T09:00:00Z' }]) {
+    expect(planRestoreInPlace(restoredInPlace, target)).toEqual({ replaces: 'uid-spot-2', ...target });
+    expect(planRestoreInPlace(promoted, target)).toEqual({ replaces: 'uid-spot', ...target });
+    expect(planRestore(restoredInPlace, 'copy', target).book.spec.bootstrap?.recovery).toMatchObject(target);
+    expect(() => planRestoreInPlace(source(), target)).toThrow('currently range from');
+  }
+  expect(() => planRestoreInPlace(restoredInPlace, { toSequence: '41' })).toThrow('range from 5 to 40');
+});
+
 test.each([
   { azure: { storageAccount: 'shop', container: 'books', prefix: 'shop', secretName: 'store' } },
   { gcs: { bucket: 'books', prefix: 'shop', secretName: 'store' } },

@@ -76,19 +76,25 @@ function formerPlace(
   return { target, ...(encryption && { encryption, previousKeys: backup?.previousKeys ?? [] }) };
 }
 
+/**
+ * The status has only the range of the current timeline. An earlier target is left to the restore, which selects the
+ * timeline that holds it, if the book was restored in place, has accepted a data loss or was promoted.
+ */
 function pointInRange(
-  { metadata: { name }, status }: OrderBook,
+  { metadata: { name }, spec, status }: OrderBook,
   { toTime, toSequence }: RecoveryTarget,
 ): RecoveryPoint {
   if (status?.backup === undefined) throw new Error(`OrderBook ${name} has not reported a completed backup yet`);
   const { uid, firstTime, lastTime, firstSequence, lastSequence } = status.backup;
+  const hasPredecessors = (status.timeline ?? 1) > 1 || spec.bootstrap?.recovery.standby === true;
   const outside = (value: string, first: string, last: string): Error =>
     new Error(`cannot restore to ${value}: the backups of ${name} currently range from ${first} to ${last}`);
   if (toSequence !== undefined) {
     if (!/^\d{1,20}$/.test(toSequence))
       throw new UsageError(`--to-sequence must be a whole number, not "${toSequence}"`);
     const sequence = BigInt(toSequence);
-    if (sequence >= BigInt(firstSequence) && sequence <= BigInt(lastSequence)) return { uid, toSequence };
+    const earliest = hasPredecessors ? 1n : BigInt(firstSequence);
+    if (sequence >= earliest && sequence <= BigInt(lastSequence)) return { uid, toSequence };
     throw outside(toSequence, firstSequence, lastSequence);
   }
   if (toTime === undefined) return { uid };
@@ -96,6 +102,7 @@ function pointInRange(
   if (!RFC_3339.test(toTime) || Number.isNaN(timeMs)) {
     throw new UsageError(`--to-time must be an RFC 3339 time with a time zone, such as ${lastTime}, not "${toTime}"`);
   }
-  if (timeMs >= Date.parse(firstTime) && timeMs <= Date.parse(lastTime)) return { uid, toTime };
+  const earliestMs = hasPredecessors ? 0 : Date.parse(firstTime);
+  if (timeMs >= earliestMs && timeMs <= Date.parse(lastTime)) return { uid, toTime };
   throw outside(toTime, firstTime, lastTime);
 }

@@ -1,8 +1,11 @@
-import type { RestorableRange } from '@sluice/contract';
+import { posix } from 'node:path';
+import type { RestorableRange, Successor } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { errors } from '../errors.ts';
+import type { Archive } from './archive.ts';
 import { type Contents, contentsOf } from './contents.ts';
-import { describeRange, rangeOf } from './range.ts';
+import type { Limit } from './limit.ts';
+import { describeRange, isoOf, rangeOf } from './range.ts';
 import type { Target } from './target.ts';
 
 /** The backups of one OrderBook resource, identified by its UID. A recreated resource has a separate history. */
@@ -81,7 +84,7 @@ async function bookNames(target: Target, preferred: string): Promise<string[]> {
   return names;
 }
 
-function describe(histories: readonly History[]): string {
+function describe(histories: readonly Pick<History, 'uid' | 'range'>[]): string {
   return shorten(
     histories.map(({ uid, range }) => `${uid} (${describeRange(range)})`),
     '; ',
@@ -96,6 +99,61 @@ function shorten(items: readonly string[], separator: string): string {
   });
   const more = items.length - shown.length;
   return [...shown, ...(more === 0 ? [] : [`and ${more} more (see sluice-orderbook backups list)`])].join(separator);
+}
+
+/**
+ * Returns the backup history that holds the recovery target: `archive`, unless the target precedes its restorable range,
+ * and otherwise the newest of its predecessors that starts early enough. Rejects with SLUICE_BACKUP_NONE if there are
+ * predecessors and none does. It needs no encryption key, and leaves every other problem for `restore` to report.
+ */
+export async function selectTimeline(archive: Archive, limit: Limit): Promise<Archive> {
+  const { toSequence = Number.POSITIVE_INFINITY, toTimeMs = Number.POSITIVE_INFINITY } = limit;
+  if (limit.toSequence === undefined && limit.toTimeMs === undefined) return archive;
+  const startsInTime = (range: RestorableRange | undefined): boolean =>
+    range !== undefined && range.fromSequence <= toSequence && Date.parse(range.fromTime) <= toTimeMs;
+  const range = rangeOf(await archive.contents());
+  if (startsInTime(range)) return archive;
+  const predecessors = await predecessorsOf(archive);
+  if (predecessors.length === 0) return archive;
+  const selected = predecessors.find((predecessor) => startsInTime(predecessor.range));
+  // A fenced history can continue with commands that the promoted order book never had.
+  const isAfterPromotion = (limit.toSequence ?? 0) > (selected?.promotedAt ?? Number.POSITIVE_INFINITY);
+  if (selected !== undefined && !isAfterPromotion) return selected.archive;
+  const target = limit.toTimeMs === undefined ? `command ${toSequence}` : isoOf(toTimeMs);
+  const ranges = describe([{ uid: archive.history, range }, ...predecessors]);
+  const message = `The recovery target, ${target}, is outside the backups of ${archive.description} and of its earlier timelines. Choose a target in one of: ${ranges}.`;
+  throw new CodedError(errors.backupNone, message);
+}
+
+interface Predecessor extends Pick<History, 'uid' | 'range'> {
+  readonly archive: Archive;
+  /** The last command that a promoted standby took over from this history. */
+  readonly promotedAt: number | undefined;
+}
+
+/**
+ * Returns the histories that `archive` descends from, newest first: the earlier timelines of its OrderBook, and the
+ * histories under the same namespace and name from which any of them was promoted.
+ */
+async function predecessorsOf(archive: Archive): Promise<Predecessor[]> {
+  const unvisited = new Map<Archive, Successor | undefined>();
+  for (const uid of await archive.siblings()) {
+    const sibling = archive.other(`${posix.dirname(archive.path)}/${uid}`);
+    if (uid !== archive.history) unvisited.set(sibling, (await sibling.fence.inspect()).successor);
+  }
+  const predecessors: Predecessor[] = [];
+  const lineage = [archive];
+  for (const later of lineage) {
+    for (const [sibling, successor] of unvisited) {
+      const uid = sibling.history;
+      if (successor?.folder !== later.path && previousTimeline(later.history, [uid]) === undefined) continue;
+      unvisited.delete(sibling);
+      lineage.push(sibling);
+      const range = rangeOf(await sibling.contents());
+      predecessors.push({ archive: sibling, uid, range, promotedAt: successor?.sequence });
+    }
+  }
+  return predecessors.sort((a, b) => (b.range?.fromTime ?? '').localeCompare(a.range?.fromTime ?? ''));
 }
 
 /** Returns the latest of `histories` that is a later timeline of the same OrderBook as `history`. */

@@ -1,13 +1,14 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { CodedError, UsageError } from '@sluice/kit';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { errors } from '../../errors.ts';
 import { disk } from '../../log/journal/disk.ts';
 import { replayDirectory } from '../../log/replay.ts';
-import { digest } from '../../log/snapshot.ts';
-import { BackupRig, FOLDER, keyring } from '../testing/backup-rig.ts';
+import { digest, encodeExchange } from '../../log/snapshot.ts';
+import { restoreInPlace } from '../restore-in-place.ts';
+import { BackupRig, keyring } from '../testing/backup-rig.ts';
 import { describeFailure } from './failure.ts';
 import { type RecoverFlags, runRecover } from './recover-command.ts';
 
@@ -18,15 +19,21 @@ let flags: RecoverFlags;
 const path = (...parts: string[]): string => join(root, ...parts);
 const result = (): unknown => JSON.parse(readFileSync(path('result'), 'utf8'));
 
+function copyBackups(): void {
+  for (const [name, bytes] of rig.target.objects) {
+    mkdirSync(dirname(path('backups', name)), { recursive: true });
+    writeFileSync(path('backups', name), bytes);
+  }
+}
+
 beforeEach(async () => {
   root = mkdtempSync(join(tmpdir(), 'sluice-recover-'));
   rig = new BackupRig();
   rig.keys = keyring(OLD_KEY);
   await rig.start();
   await rig.order(3);
-  for (const directory of [join('backups', FOLDER), 'volume', 'secrets'])
-    mkdirSync(path(directory), { recursive: true });
-  for (const [name, bytes] of rig.target.objects) writeFileSync(path('backups', name), bytes);
+  for (const directory of ['volume', 'secrets']) mkdirSync(path(directory));
+  copyBackups();
   writeFileSync(path('secrets', 'encryption-key'), NEW_KEY);
   writeFileSync(path('secrets', 'previous-encryption-key-1'), `${OLD_KEY}\n`);
   const location = {
@@ -74,6 +81,35 @@ test('a failed restore leaves nothing behind, and a corrected one succeeds', asy
   await runRecover({ ...flags, recoveryId: 'id-2', toTime: '2026-01-01T01:00:17+01:00' });
   expect(result()).toEqual({ uid: 'uid-1', sequence: 3, time: '2026-01-01T00:00:17.000Z' });
 });
+
+test('a restore in place prints the blocked accounts, and keeps the list on the volume', async () => {
+  rig.book.append([{ kind: 'kill', timeMs: rig.clock.now(), account: 'alice', blocked: true }]);
+  await rig.order();
+  copyBackups();
+  const inPlace = { ...flags, replaces: 'uid-1', toSequence: 4 };
+  const output = await runRecover(inPlace);
+  expect(output).toContain('\nBlocked account: alice\nRecovered the order book up to command 4');
+  expect(readFileSync(path('volume', 'data.restore.txt'), 'utf8')).toContain('Blocked account: alice');
+  expect(await runRecover(inPlace)).toBe(output);
+});
+
+test.for([{ toSequence: 3 }, { toTime: '2026-01-01T00:00:17Z' }])(
+  'The first restore did not go back far enough: %o',
+  async (target) => {
+    const { exchange } = await restoreInPlace(rig.archive(), { toSequence: 4 }, rig.archive());
+    const { sequence } = exchange;
+    const second = rig.archive().other('ns/spot/uid-2');
+    const point = { sequence, timeMs: rig.clock.now() };
+    const progress = { entry: 1, epoch: 1, lastSequence: sequence };
+    await second.writeSnapshot(point, { progress, content: encodeExchange(exchange) }, rig.keys.current);
+    await second.writeWatermark(point, rig.keys.current);
+    copyBackups();
+    for (const replaces of ['uid-2', '']) {
+      await runRecover({ ...flags, ...target, uid: 'uid-2', replaces, data: path('volume', `data${replaces}`) });
+      expect(result()).toMatchObject({ uid: 'uid-1', sequence: 3 });
+    }
+  },
+);
 
 test.for(['2026-01-01T00:00:17', '2026-02-30T00:00:00Z', '2026-01-01', '1'])(
   'the time %s is refused',

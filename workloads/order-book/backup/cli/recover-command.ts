@@ -1,12 +1,16 @@
 import { existsSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { ordinalOf } from '@sluice/contract';
-import { UsageError } from '@sluice/kit';
-import { selectHistory } from '../histories.ts';
+import { CodedError, UsageError } from '@sluice/kit';
+import { errors } from '../../errors.ts';
+import type { Archive } from '../archive.ts';
+import { selectHistory, selectTimeline } from '../histories.ts';
+import type { Limit } from '../limit.ts';
 import { archiveOf, type LocationFlags, targetOf } from '../location.ts';
 import { dataPaths, earlierRecovery, recover, recoverWith } from '../recover.ts';
-import { restoreInPlace } from '../restore-in-place.ts';
+import type { Restored } from '../restore.ts';
+import { previewRestoreInPlace } from '../restore-in-place.ts';
 
 export interface RecoverFlags extends LocationFlags {
   pod: string;
@@ -20,7 +24,7 @@ export interface RecoverFlags extends LocationFlags {
 
 const RFC_3339 = /^(\d{4}-\d\d-\d\d)T\d\d:\d\d:\d\d(\.\d+)?(Z|[+-]\d\d:\d\d)$/i;
 
-/** The `recover` command. Resolves to the line to print. */
+/** The `recover` command. Resolves to the text to print. */
 export async function runRecover(flags: RecoverFlags): Promise<string> {
   const { pod, toSequence, toTime } = flags;
   const recoveryId = flags.recoveryId || undefined;
@@ -36,14 +40,28 @@ export async function runRecover(flags: RecoverFlags): Promise<string> {
   const target = targetOf(flags);
   if (result === undefined) {
     const limit = { toSequence, toTimeMs: toTime === undefined ? undefined : parseTime(toTime) };
-    const archive = archiveOf(target, flags, await selectHistory(target, flags));
-    const { replaces } = flags;
-    result = await (replaces
-      ? recoverWith(() => restoreInPlace(archive, limit, archiveOf(target, flags, replaces)), archive, data, recoveryId)
+    const archive = await selectTimeline(archiveOf(target, flags, await selectHistory(target, flags)), limit);
+    const replaced = flags.replaces ? archiveOf(target, flags, flags.replaces) : undefined;
+    result = await (replaced
+      ? recoverWith(() => restoreAndReport(archive, limit, replaced, data), archive, data, recoveryId)
       : recover(archive, data, limit, recoveryId));
   }
   if (flags.result) await writeFile(flags.result, JSON.stringify(result));
-  return `Recovered the order book up to command ${result.sequence} from ${target.description}.`;
+  const report = flags.replaces && existsSync(reportPath(data)) ? await readFile(reportPath(data), 'utf8') : '';
+  return `${report}Recovered the order book up to command ${result.sequence} from ${target.description}.`;
+}
+
+/** The report of a restore in place is kept on the volume, because the pod and its logs are replaced soon afterward. */
+const reportPath = (data: string): string => `${data}.restore.txt`;
+
+async function restoreAndReport(archive: Archive, limit: Limit, replaced: Archive, data: string): Promise<Restored> {
+  const { restored, warnings, details } = await previewRestoreInPlace(archive, limit, replaced);
+  const report = [...warnings, ...details].map((line) => `${line}\n`).join('');
+  await writeFile(reportPath(data), report, { flush: true }).catch((error: NodeJS.ErrnoException) => {
+    const message = `Cannot write ${reportPath(data)} (${error.code}). Check that the volume is writable and large enough.`;
+    throw new CodedError(errors.directoryUnusable, message, { cause: error });
+  });
+  return restored;
 }
 
 /** `Date.parse` alone would read a time without an offset as local time, and February 30 as a day in March. */
