@@ -50,6 +50,8 @@ export interface TradeStream {
    * The session is then unusable, and a new one must read the stream's position again.
    */
   append(trades: readonly PublishedTrade[]): Promise<void>;
+  /** Like `append`, but moves the end of a stream that is not empty to trade `number` without adding trades. */
+  skipThrough(number: number): Promise<void>;
 }
 
 export interface BrokerOptions {

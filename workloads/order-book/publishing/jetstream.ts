@@ -22,7 +22,7 @@ import {
   type TradeStream,
 } from './broker.ts';
 import { batchSize, checkMessageSize, checkSizeLimit, sizeLimitOf } from './jetstream-size-limit.ts';
-import { type PublishedTrade, parseTrade } from './trade-message.ts';
+import { parseTrade } from './trade-message.ts';
 
 export function createJetStream<Stream>(
   options: BrokerOptions,
@@ -89,31 +89,31 @@ export async function openStream(
 export async function openJetStreamTrades(connection: NatsConnection, options: BrokerOptions): Promise<TradeStream> {
   const { subject } = options;
   const { config, state, lastMessage } = await openStream(connection, options, 'trades');
-  const last = lastMessage === undefined ? undefined : lastTradeOf(lastMessage, config.name);
+  const end = endOf(lastMessage, config.name);
   const client = jetstream(connection, { timeout: BROKER_TIMEOUT_MS });
   // If a limit is lowered later, the broker rejects an append. That ends the session, and the next one reads the new limit.
   const limit = sizeLimitOf(config, connection.info?.max_payload);
   checkSizeLimit(limit, state.last_seq);
   let lastSequence = state.last_seq;
   let before: Promise<unknown> = Promise.resolve();
+  const publish = async (message: string): Promise<void> => {
+    const expect = { streamName: config.name, lastSequence };
+    lastSequence++;
+    // Wait for the previous append. If another publisher's message took its place in the stream, this append would
+    // pass the sequence check, but its trades might not directly follow those of that message.
+    const sent = before.then(() => {
+      checkMessageSize(limit, expect.lastSequence, message);
+      return client.publish(subject, message, { expect, timeout: BROKER_TIMEOUT_MS });
+    });
+    before = sent;
+    await sent;
+  };
   return {
-    lastNumber: Number(last?.number ?? 0),
-    lastTrade: last,
+    ...end,
     batch: batchSize(limit),
     checkSize: (trade) => checkMessageSize(limit, lastSequence, JSON.stringify({ trades: [trade] })),
-    append: async (trades) => {
-      const expect = { streamName: config.name, lastSequence };
-      lastSequence++;
-      const message = JSON.stringify({ trades });
-      // Wait for the previous append. If another publisher's message took its place in the stream, this append would
-      // pass the sequence check, but its trades might not directly follow those of that message.
-      const sent = before.then(() => {
-        checkMessageSize(limit, expect.lastSequence, message);
-        return client.publish(subject, message, { expect, timeout: BROKER_TIMEOUT_MS });
-      });
-      before = sent;
-      await sent;
-    },
+    append: (trades) => publish(JSON.stringify({ trades })),
+    skipThrough: (number) => publish(JSON.stringify({ trades: [], skippedThrough: String(number) })),
   };
 }
 
@@ -150,17 +150,16 @@ async function streamOf(manager: JetStreamManager, options: BrokerOptions, conte
   throw new CodedError(errors.publishStream, message);
 }
 
-function lastTradeOf(text: string, stream: string): PublishedTrade {
-  let trade: PublishedTrade | undefined;
+function endOf(text: string | undefined, stream: string): Pick<TradeStream, 'lastNumber' | 'lastTrade'> {
+  if (text === undefined) return { lastNumber: 0, lastTrade: undefined };
   try {
-    const message: unknown = JSON.parse(text);
-    if (typeof message === 'object' && message !== null && 'trades' in message && Array.isArray(message.trades)) {
-      trade = parseTrade(message.trades.at(-1));
-    }
+    const { trades, skippedThrough } = JSON.parse(text) as { trades?: unknown; skippedThrough?: unknown };
+    const lastTrade = Array.isArray(trades) ? parseTrade(trades.at(-1)) : undefined;
+    const lastNumber = Number(lastTrade?.number ?? skippedThrough);
+    if (Number.isInteger(lastNumber) && lastNumber > 0) return { lastNumber, lastTrade };
   } catch {
-    // The message is not valid JSON, which is reported below.
+    // The message is not a JSON object, which is reported below.
   }
-  if (trade !== undefined) return trade;
   const message = `The last message of stream ${stream} contains no trades, so another client is writing to the stream. Use a dedicated stream for this order book.`;
   throw new CodedError(errors.publishForeign, message);
 }

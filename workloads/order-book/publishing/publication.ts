@@ -48,6 +48,7 @@ export type StreamName = 'trades' | 'account events';
 export type FromThread =
   | { readonly kind: 'publishing' | 'standby'; readonly stream: StreamName }
   | { readonly kind: 'waiting'; readonly stream: StreamName; readonly code: string; readonly errorMessage: string }
+  | { readonly kind: 'skipped'; readonly stream: StreamName; readonly after: number; readonly through: number }
   | { readonly kind: 'forgotten'; readonly trades: number };
 
 export interface PublicationStatus {
@@ -315,6 +316,11 @@ export class Publication {
         // Log only when the state changes, because the publisher retries continuously.
         if (this.states.get(stream)?.state !== code) log.warn({ code }, errorMessage);
         this.states.set(stream, { state: code, errorMessage });
+        break;
+      }
+      case 'skipped': {
+        const { stream, after, through } = message;
+        log.warn({ after, through }, `the stream skips the ${stream} from the time when another site was the primary`);
         break;
       }
       case 'forgotten':

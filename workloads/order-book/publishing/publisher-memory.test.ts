@@ -50,7 +50,15 @@ function start({ isStandby = false, isDown = false } = {}) {
     if (isDown) throw new Error('connection refused');
     const { promise: lost, resolve } = Promise.withResolvers<void>();
     seen.lose = resolve;
-    return { lastNumber: 0, lastTrade: undefined, batch: 1, lost, append: async () => {}, close: async () => {} };
+    return {
+      lastNumber: 0,
+      lastTrade: undefined,
+      skipThrough: async () => undefined,
+      batch: 1,
+      lost,
+      append: async () => {},
+      close: async () => {},
+    };
   };
   const reader = { bounds: async () => ({ first: 1, origin: 1 }), read: async () => [{}], close: async () => {} };
   const publisher = new Publisher({

@@ -5,6 +5,7 @@ import { createChunkDecoder } from './events/chunk.ts';
 import { EventFileReader } from './events/event-file.ts';
 import { EventPublisher } from './events/event-publisher.ts';
 import { openEventSession } from './events/event-stream.ts';
+import { eventsAfterHandover, tradesAfterHandover } from './handover.ts';
 import { OutboxReader } from './outbox-reader.ts';
 import type { FromThread, StreamName, ThreadData } from './publication.ts';
 import { Publisher } from './publisher.ts';
@@ -22,10 +23,12 @@ const reportOf = (stream: StreamName) => (state: PublisherState) => {
   if (state.state !== 'waiting') post({ kind: state.state, stream });
   else post({ kind: 'waiting', stream, code: state.error.code, errorMessage: state.error.message });
 };
+const onSkip = (stream: StreamName) => (after: number, through: number) =>
+  post({ kind: 'skipped', stream, after, through });
 const progress = new SharedProgress(memory);
 const publisher = new Publisher({
   clock,
-  broker: createBrokerWithFiles(openTradeSession, target),
+  broker: tradesAfterHandover(createBrokerWithFiles(openTradeSession, target), { directory, onSkip: onSkip('trades') }),
   directory,
   reader: new OutboxReader(directory),
   source: progress,
@@ -38,7 +41,11 @@ const eventPublisher =
   events &&
   new EventPublisher({
     clock,
-    broker: createBrokerWithFiles(openEventSession, { ...target, subject: events.subject }),
+    broker: eventsAfterHandover(createBrokerWithFiles(openEventSession, { ...target, subject: events.subject }), {
+      directory,
+      lastRestore: restoreView(lastRestore),
+      onSkip: onSkip('account events'),
+    }),
     reader: new EventFileReader(directory),
     source: new SharedProgress(events.memory),
     decode: createChunkDecoder(symbols, `${lastRestore?.sequence ?? 0}`),

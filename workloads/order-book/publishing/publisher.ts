@@ -57,7 +57,7 @@ export class Publisher extends PublisherLoop<BrokerSession, PublisherOptions> {
     const { first, origin } = await reader.bounds();
     const written = source.written();
     if (lastNumber > written) {
-      const message = `The ${broker.description} ends at trade ${lastNumber}, but the order book has only ${written} trades. The stream belongs to another order book, or this one was restored to an earlier time. Publishing is stopped. Use a new, dedicated stream, or restore the order book's newer data.`;
+      const message = `The ${broker.description} ends at trade ${lastNumber}, but the order book has only ${written} trades. The stream belongs to another order book, or this one was restored to an earlier time or promoted without the last commands of its primary. Publishing is stopped. Use a new, dedicated stream, or restore the order book's newer data.`;
       throw new CodedError(errors.publishAhead, message);
     }
     const next = lastNumber === 0 ? origin : lastNumber + 1;
@@ -65,7 +65,7 @@ export class Publisher extends PublisherLoop<BrokerSession, PublisherOptions> {
     if (lastTrade !== undefined && lastNumber >= first) {
       const [stored] = await reader.read(lastNumber, 1, written);
       if (stored !== undefined && !isSameTrade(view(lastNumber, stored), lastTrade)) {
-        const message = `Trade ${lastNumber} in the ${broker.description} differs from the order book's trade with that number. The stream belongs to another order book, or this one was restored to an earlier time. Publishing is stopped. Use a new, dedicated stream, or restore the order book's newer data.`;
+        const message = `Trade ${lastNumber} in the ${broker.description} differs from the order book's trade with that number. The stream belongs to another order book, or this one was restored to an earlier time or promoted without the last commands of its primary. Publishing is stopped. Use a new, dedicated stream, or restore the order book's newer data.`;
         throw new CodedError(errors.publishDiffers, message);
       }
     }

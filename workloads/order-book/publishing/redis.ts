@@ -33,6 +33,10 @@ for i = 4, #ARGV do
 end
 return redis.status_reply('OK')`;
 
+/** Sets the last ID to ARGV[2] without adding an entry. */
+const SKIP = `${REQUIRE_LAST_ID}
+return redis.call('XSETID', KEYS[1], ARGV[2])`;
+
 export function createRedis<Stream>(
   options: BrokerOptions,
   open: OpenSession<Stream>['redis'],
@@ -103,6 +107,11 @@ export async function openRedisTrades(send: Send, options: BrokerOptions): Promi
       expected = `${trades.at(-1)?.number}-0`;
       const texts = trades.map((trade) => JSON.stringify(trade));
       await send('EVAL', APPEND, '1', subject, previous, String(maxTrades), first.number, ...texts);
+    },
+    skipThrough: async (number) => {
+      const previous = expected;
+      expected = `${number}-0`;
+      await send('EVAL', SKIP, '1', subject, previous, expected);
     },
   };
 }

@@ -91,7 +91,7 @@ export class EventPublisher extends PublisherLoop<EventSession, EventPublisherOp
     if (last === undefined) return { ...fresh, position: reader.first(), lastEvent: undefined };
     const position = parsePosition(last.through);
     const refuse = (error: typeof errors.publishAhead | typeof errors.publishDiffers, problem: string): never => {
-      const message = `The ${broker.description} ${problem}. The stream belongs to another order book, or this one has lost data. Publishing of account events is stopped. Use a new, dedicated stream, or restore the order book's newer data.`;
+      const message = `The ${broker.description} ${problem}. The stream belongs to another order book, or this one has lost data or was promoted without the last commands of its primary. Publishing of account events is stopped. Use a new, dedicated stream, or restore the order book's newer data.`;
       throw new CodedError(error, message);
     };
     if (last.lastRestore?.sequence !== lastRestore?.sequence) {
