@@ -337,7 +337,11 @@ export const conditionReasons: readonly ConditionReasons[] = [
     reasons: [
       ['AsSpecified', 'True', 'The volumes have the requested size.', 'ok'],
       ['NoVolume', 'False', 'No claim exists yet.', 'info'],
+      ['ClaimPending', 'False', 'A claim is not bound to a volume yet.', 'info'],
       ['Growing', 'False', 'A volume is being expanded.', 'info'],
+      ['FileSystemResizePending', 'False', 'A filesystem has yet to be resized, which may need a restart.', 'info'],
+      ['ExpansionFailed', 'False', 'The storage driver cannot expand a volume. The message quotes it.', 'warning'],
+      ['RequestTooLarge', 'False', 'A claim still requests a size that was corrected in the spec.', 'warning'],
       ['Replacing', 'False', 'The members get new volumes, one at a time.', 'info'],
       ['GrowthNotSupported', 'False', 'The StorageClass of the only member does not allow expansion.', 'warning'],
       ['OtherStorageClass', 'False', 'The volume of the only member cannot move to another class.', 'warning'],

@@ -151,9 +151,11 @@ const storage = object(
 const isAtLeast = (size: string): string =>
   `isQuantity(${size}) && quantity(self.spec.storage.size).compareTo(quantity(${size})) >= 0`;
 
-/** Allows an expansion that did not happen to be reverted. The rule is declared on the whole OrderBook, because it reads the status. */
+const HAS_NO_VOLUME = 'has(oldSelf.status) && has(oldSelf.status.replicas) && !has(oldSelf.status.volumeSize)';
+
+/** Allows a size that no volume reached to be corrected. The rule is declared on the whole OrderBook, because it reads the status. */
 const shrinkRule: Rule = {
-  rule: `!isQuantity(self.spec.storage.size) || ${isAtLeast('oldSelf.spec.storage.size')} || has(oldSelf.status) && has(oldSelf.status.volumeSize) && ${isAtLeast('oldSelf.status.volumeSize')}`,
+  rule: `!isQuantity(self.spec.storage.size) || ${isAtLeast('oldSelf.spec.storage.size')} || has(oldSelf.status) && has(oldSelf.status.volumeSize) && ${isAtLeast('oldSelf.status.volumeSize')} || ${HAS_NO_VOLUME}`,
   message: 'spec.storage.size may not shrink below status.volumeSize: a volume can only be expanded',
 };
 
@@ -379,7 +381,9 @@ const status = object('Most recently observed state of the OrderBook.', {
     ),
   ),
   suspectNodes: optional(suspectNodes),
-  volumeSize: optional(text('Size of the smallest volume, as a Kubernetes quantity.', { max: 32 })),
+  volumeSize: optional(
+    text('Size of the smallest volume, as a Kubernetes quantity. Absent until a claim is bound.', { max: 32 }),
+  ),
   timeline: optional(
     integer(
       'Number of the current history. It is absent for the first, and increases with each accepted data loss, restore in place and demotion.',

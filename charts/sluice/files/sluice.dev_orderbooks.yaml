@@ -2749,7 +2749,7 @@ spec:
                         format: date-time
                 volumeSize:
                   type: string
-                  description: Size of the smallest volume, as a Kubernetes quantity.
+                  description: Size of the smallest volume, as a Kubernetes quantity. Absent until a claim is bound.
                   minLength: 1
                   maxLength: 32
                 timeline:
@@ -3000,7 +3000,8 @@ spec:
             - rule: "!isQuantity(self.spec.storage.size) || isQuantity(oldSelf.spec.storage.size) &&
                 quantity(self.spec.storage.size).compareTo(quantity(oldSelf.spec.storage.size)) >= 0 ||
                 has(oldSelf.status) && has(oldSelf.status.volumeSize) && isQuantity(oldSelf.status.volumeSize) &&
-                quantity(self.spec.storage.size).compareTo(quantity(oldSelf.status.volumeSize)) >= 0"
+                quantity(self.spec.storage.size).compareTo(quantity(oldSelf.status.volumeSize)) >= 0 ||
+                has(oldSelf.status) && has(oldSelf.status.replicas) && !has(oldSelf.status.volumeSize)"
               message: "spec.storage.size may not shrink below status.volumeSize: a volume can only be expanded"
               reason: FieldValueForbidden
             - rule: "!has(oldSelf.status) || !has(oldSelf.status.balances) || has(self.spec.balances)"

@@ -22,6 +22,7 @@ import type { Observed } from './observed.ts';
 import { withTransition } from './transition/apply.ts';
 import { claimsToExpand } from './volumes/claims.ts';
 import { withGrownSize } from './volumes/growth.ts';
+import { classToVerify } from './volumes/storage-class.ts';
 
 export type StorageClass = KubeObject & { allowVolumeExpansion?: boolean };
 export const StorageClass: Resource<StorageClass> = {
@@ -69,7 +70,7 @@ export async function observe(
       .ownedBy(Lease, book.metadata.uid ?? '')
       .filter(({ metadata }) => ordinalOf(name, metadata.name) !== undefined),
     expandableClasses: await expandableClasses(ctx, claimsToExpand(grown, claims)),
-    isClassMissing: await isClassMissing(ctx, book, claims),
+    isClassMissing: await isClassMissing(ctx, classToVerify({ book: grown, claims, statefulSet: own(statefulSet) })),
     images: withRunningImage(images, own(statefulSet)),
     podRejection: await podRejection(ctx, own(statefulSet), ready),
     backup: await observeBackup(ctx, book),
@@ -96,14 +97,8 @@ async function expandableClasses(
   return growing;
 }
 
-async function isClassMissing(
-  ctx: ReconcileContext,
-  { spec }: OrderBook,
-  claims: readonly PersistentVolumeClaim[],
-): Promise<boolean> {
-  const name = spec.storage.storageClassName;
-  if (name === undefined || claims.every((claim) => claim.spec?.storageClassName === name)) return false;
-  return (await readClass(ctx, name)) === undefined;
+async function isClassMissing(ctx: ReconcileContext, name: string | undefined): Promise<boolean> {
+  return name !== undefined && (await readClass(ctx, name)) === undefined;
 }
 
 async function readClass(

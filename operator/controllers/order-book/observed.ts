@@ -17,7 +17,7 @@ export interface Observed {
   readonly members: readonly Lease[];
   /** Names of the StorageClasses that allow volume expansion, among those whose claims need to be expanded. */
   readonly expandableClasses: ReadonlySet<string>;
-  /** Whether `spec.storage.storageClassName` names no StorageClass. It is checked only if a claim has another class. */
+  /** Whether the StorageClass of new claims is known not to exist. It is checked only if a new volume may be needed. */
   readonly isClassMissing?: boolean;
   readonly images: ImageCatalog['orderBook'];
   readonly platform?: Platform;

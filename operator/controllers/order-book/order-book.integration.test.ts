@@ -250,6 +250,22 @@ it('assets can be corrected until they are in effect, and cannot change afterwar
   await withDecimals(8, { accessLog: true });
 });
 
+/** Reports a refused expansion as a CSI resizer does, and returns to the size that the volume has. */
+async function lowersRefusedRequest(storageClassName: string): Promise<void> {
+  const status = {
+    allocatedResources: { storage: '3Gi' },
+    allocatedResourceStatuses: { storage: 'ControllerResizeInfeasible' },
+    conditions: [{ type: 'ControllerResizeError', status: 'True', message: 'over quota' }],
+  };
+  await client.mergePatch(PersistentVolumeClaim, key('data-spot-0'), { status }, { subresource: 'status' });
+  await reachesCondition('VolumeSized', { reason: 'ExpansionFailed', message: expect.stringContaining('over quota') });
+  await apply({ storage: { size: '1Gi', storageClassName } });
+  await reaches('the lowered request', async () => {
+    const claim = await client.get(PersistentVolumeClaim, key('data-spot-0'));
+    return claim?.spec?.resources?.requests?.storage === '1025Mi';
+  });
+}
+
 it('volumes are expanded if the StorageClass allows it, and the condition reports it if not', async () => {
   const name = `fast-${namespace}`;
   const path = '/apis/storage.k8s.io/v1/storageclasses';
@@ -282,8 +298,29 @@ it('volumes are expanded if the StorageClass allows it, and the condition report
     return claim?.spec?.resources?.requests?.storage === '3Gi';
   });
   await reachesCondition('VolumeSized', { status: 'False', reason: 'Growing' });
+  if (process.env.SLUICE_KUBERNETES !== '1.30') await lowersRefusedRequest(name);
   await client.raw('DELETE', `${path}/${name}`);
   await client.raw('DELETE', `/api/v1/persistentvolumes/${name}`);
+});
+
+it.each(['corrected', 'removed'])('a claim that was never bound follows the spec after a typo is %s', async (fix) => {
+  const name = `fast-${namespace}`;
+  const path = '/apis/storage.k8s.io/v1/storageclasses';
+  await client.raw('POST', path, { metadata: { name }, provisioner: 'none.example' });
+  await apply({ storage: { size: '50Ti', storageClassName: 'typo' } });
+  await reachesCondition('VolumeSized', { reason: 'StorageClassNotFound' });
+  const podUid = async () => (await client.get(Pod, key('spot-0')))?.metadata.uid;
+  await expect.poll(podUid, { timeout: 30_000 }).toBeDefined();
+  const first = await podUid();
+  const storageClassName = fix === 'corrected' ? name : undefined;
+  await apply({ storage: { size: '5Gi', storageClassName } });
+  await reaches('a new claim', async () => {
+    const { spec } = (await client.get(PersistentVolumeClaim, key('data-spot-0'))) ?? {};
+    return spec?.resources?.requests?.storage === '5Gi' && spec.storageClassName === storageClassName;
+  });
+  await reaches('a new pod', async () => ![undefined, first].includes(await podUid()));
+  await reachesCondition('VolumeSized', { reason: 'ClaimPending' });
+  await client.raw('DELETE', `${path}/${name}`);
 });
 
 it.each([

@@ -27,14 +27,14 @@ import { withSupportedSettings } from './trading/support.ts';
 import { obsoleteData, requestSnapshot, transitionAnnotations, withTransition } from './transition/apply.ts';
 import { changedClaims, templateStorage } from './volumes/claims.ts';
 import { withGrownSize } from './volumes/growth.ts';
-import { claimsToReplace, claimTemplateChange } from './volumes/replacement.ts';
+import { volumeRecheckMs, volumeRepairs } from './volumes/repairs.ts';
+import { claimTemplateChange, recreatedStorage } from './volumes/replacement.ts';
 import { retentionSettled, settleUnusedClaims } from './volumes/retention.ts';
 
 export type BookPlan = KindPlan<OrderBookStatus, BookEffect>;
 
 const NEXT_STEP_MS = 50;
 const WAIT_FOR_OTHERS_MS = 1_000;
-const WAIT_FOR_MEMBERS_MS = 5_000;
 const WAIT_FOR_SOURCE_MS = 10_000;
 /** Upper bound of the requeue delay, because timers do not support much longer delays. */
 const MAX_WAIT_MS = 86_400_000;
@@ -85,8 +85,7 @@ function requeueDelays(
     // The plan acts on the stored step of a transition, and a status write triggers no reconcile.
     isDeepStrictEqual(transition.next, book.status?.transition) ? undefined : NEXT_STEP_MS,
     transition.next?.phase === 'Pausing' || isDeletingVolumes(book) ? WAIT_FOR_OTHERS_MS : undefined,
-    // The renewal of a member's Lease triggers no reconcile.
-    book.spec.replicas > 1 && claimsToReplace(observed).length > 0 ? WAIT_FOR_MEMBERS_MS : undefined,
+    volumeRecheckMs(observed),
     // Poll during a restore, because changes to the OrderBook that is restored from do not trigger a reconcile of this
     // one.
     recovery.isRunning ? WAIT_FOR_SOURCE_MS : undefined,
@@ -117,6 +116,8 @@ function withDataVersions(observed: Observed): Observed {
 function unwanted(observed: Observed, model: Model, nowMs: number, rolling: RollingStep | undefined): PlannedDelete[] {
   const { book, networkPolicy, backup } = observed;
   if (isDeletingVolumes(book)) return obsoleteData(observed);
+  const repairs = volumeRepairs(observed, model.report?.holder ?? '', nowMs);
+  if (repairs.length > 0) return repairs;
   return [
     ...obsoletePolicy(model.isolation, book, networkPolicy),
     ...obsoletePolicy(model.isolation, book, backup.networkPolicy),
@@ -162,7 +163,7 @@ function desiredChildren(
     live: statefulSet,
     leader,
     roleSelector: mainServiceSelector(rolling?.withdrawal),
-    templateStorage: templateStorage(book, statefulSet, isRecreated),
+    templateStorage: isRecreated ? recreatedStorage(observed) : templateStorage(book, statefulSet),
     isolation,
     hasAdminSocket: adminSocketWanted(book, image, statefulSet),
     size: isStopped ? { ...size, pods: 0 } : size,

@@ -1,15 +1,14 @@
 import type { OrderBook } from '@sluice/api';
 import { quorumKeys, reportKeys } from '@sluice/contract';
-import type { Lease } from '@sluice/runtime';
 import type { Observed } from '../observed.ts';
 import { quantityBytes } from '../quantity.ts';
-import { claimTemplateOf, requestedBytes } from './claims.ts';
+import { capacityBytes, MEBIBYTE, requestedBytes } from './claim-state.ts';
+import { claimOfPod, claimTemplateOf } from './claims.ts';
 
 // With `spec.storage.maxSize`, the volumes grow as the leader's volume fills. The claims themselves record the size reached.
 
 const GROW_AT_PERCENT = 80;
 const GROWTH_FACTOR = 1.5;
-const MEBIBYTE = 2 ** 20;
 
 type Input = Pick<Observed, 'book' | 'claims' | 'lease' | 'statefulSet'>;
 
@@ -19,19 +18,32 @@ export function withGrownSize({ book, claims, lease, statefulSet }: Input): Orde
   if (maxSize === undefined) return book;
   const least = quantityBytes(size) ?? 0;
   const most = quantityBytes(maxSize) ?? 0;
-  const reached = Math.max(least, requestedBytes(claimTemplateOf(statefulSet)), ...claims.map(requestedBytes));
-  const wanted = isNearlyFull(lease, reached) ? reached * GROWTH_FACTOR : reached;
+  // A request that automatic growth cannot have made comes from a `size` that has since been corrected.
+  const largest = Math.max(0, ...claims.map(capacityBytes));
+  const limit = largest === 0 ? most : nextSize(largest);
+  const requests = [claimTemplateOf(statefulSet), ...claims].map(requestedBytes).filter((bytes) => bytes <= limit);
+  const wanted = Math.max(least, ...requests, nextSize(nearlyFullBytes({ claims, lease }) ?? 0));
   if (wanted === least) return book;
   const grown = wanted >= most ? maxSize : `${Math.ceil(wanted / MEBIBYTE)}Mi`;
   return { ...book, spec: { ...book.spec, storage: { ...book.spec.storage, size: grown } } };
 }
 
+function nextSize(bytes: number): number {
+  return Math.ceil((bytes * GROWTH_FACTOR) / MEBIBYTE) * MEBIBYTE;
+}
+
 /**
- * Whether the leader reports a nearly full filesystem of about `bytes`. A smaller one has yet to grow. A larger one is
- * shared with other volumes, as with the local-path provisioner, so growing the claim would free no space.
+ * Returns the capacity of the leader's volume if it reports a nearly full filesystem of about that size. A smaller one has
+ * yet to grow. A larger one is shared with other volumes, as with the local-path provisioner, so growing the claim would
+ * free no space.
  */
-export function isNearlyFull(lease: Lease | undefined, bytes: number): boolean {
+export function nearlyFullBytes({ claims, lease }: Pick<Input, 'claims' | 'lease'>): number | undefined {
+  // A leader that stops leaves its report on the Lease.
+  const claim = claimOfPod(claims, lease?.spec?.holderIdentity ?? '') ?? claims[0];
+  if (claim === undefined) return undefined;
+  const bytes = capacityBytes(claim);
   const annotations = lease?.metadata.annotations ?? {};
   const share = Number(annotations[reportKeys.volumeBytes]) / bytes;
-  return Number(annotations[quorumKeys.diskUsed]) >= GROW_AT_PERCENT && share > 0.75 && share < 1.1;
+  const isNearlyFull = Number(annotations[quorumKeys.diskUsed]) >= GROW_AT_PERCENT && share > 0.75 && share < 1.1;
+  return isNearlyFull ? bytes : undefined;
 }

@@ -4,7 +4,9 @@ import { isServing } from '../members/members.ts';
 import { claimName } from '../names.ts';
 import type { Observed } from '../observed.ts';
 import { quantityBytes } from '../quantity.ts';
-import { claimTemplateOf, describeStorage, requestedBytes, TEMPLATE_ANNOTATION } from './claims.ts';
+import { isNeverBound, provides, requestedBytes } from './claim-state.ts';
+import { claimsInUse, claimTemplateOf, describeStorage, TEMPLATE_ANNOTATION, type TemplateStorage } from './claims.ts';
+import { classOfNewClaims } from './storage-class.ts';
 
 // A volume that has another class or cannot expand is replaced: its member gets an empty one and copies the others' state.
 
@@ -17,19 +19,18 @@ export interface OrphanStatefulSet {
 /** A running member renews its Lease about every 10 seconds. A pod on a failed node stays ready for much longer. */
 const HEARTBEAT_MS = 20_000;
 
-/** Returns the claims of the members that only a new volume can bring in line with the spec. */
+/** Returns the claims with data that only a new volume can bring in line with the spec. */
 export function claimsToReplace({ book, claims, expandableClasses }: Observed): PersistentVolumeClaim[] {
   const { size, storageClassName } = book.spec.storage;
-  return claims.filter((claim) => {
+  return claimsInUse({ book, claims }).filter((claim) => {
     const { storageClassName: actual = '' } = claim.spec ?? {};
-    const isStuck = requestedBytes(claim) < (quantityBytes(size) ?? 0) && !expandableClasses.has(actual);
-    const isInUse = (ordinalOf(`data-${book.metadata.name}`, claim.metadata.name) ?? 0) < book.spec.replicas;
-    return isInUse && (isStuck || (storageClassName ?? actual) !== actual);
+    const isStuck = !provides(claim, size) && !expandableClasses.has(actual);
+    return !isNeverBound(claim) && (isStuck || (storageClassName ?? actual) !== actual);
   });
 }
 
 /** Whether the StatefulSet would create claims with the size and class of the spec. */
-function hasCurrentClaimTemplate({ book, statefulSet }: Observed): boolean {
+export function hasCurrentClaimTemplate({ book, statefulSet }: Observed): boolean {
   const template = claimTemplateOf(statefulSet);
   const { size, storageClassName } = book.spec.storage;
   // An admission webhook may have changed the template, and would do so again.
@@ -40,10 +41,33 @@ function hasCurrentClaimTemplate({ book, statefulSet }: Observed): boolean {
 
 /** Returns the effect that lets the plan replace the immutable claim template, if more claims may be created from it. */
 export function claimTemplateChange(observed: Observed): OrphanStatefulSet | undefined {
-  const { book, statefulSet, claims, isClassMissing = false } = observed;
-  if (statefulSet === undefined || isClassMissing || hasCurrentClaimTemplate(observed)) return undefined;
-  const hasNoPods = statefulSet.spec?.replicas === 0 && claims.length === 0;
-  return book.spec.replicas > 1 || hasNoPods ? { kind: 'OrphanStatefulSet', statefulSet } : undefined;
+  const { statefulSet, isClassMissing = false } = observed;
+  if (statefulSet === undefined) return undefined;
+  const isOutdated = isClassMissing ? revertsToDefaultClass(observed) : !hasCurrentClaimTemplate(observed);
+  return isOutdated && needsClaimTemplate(observed) ? { kind: 'OrphanStatefulSet', statefulSet } : undefined;
+}
+
+/** A single member keeps its claim, unless that never had a volume or is about to be deleted. */
+function needsClaimTemplate({ book, statefulSet, claims, podRejection }: Observed): boolean {
+  if (book.spec.replicas > 1) return true;
+  const isStopped = statefulSet?.spec?.replicas === 0;
+  if (claims.length === 0) return isStopped || podRejection !== undefined;
+  const isDeletingVolumes = isStopped && book.status?.transition?.phase === 'DeletingVolumes';
+  return isDeletingVolumes || claimsInUse({ book, claims }).every(isNeverBound);
+}
+
+/** A class that is removed from the spec stays in use, unless it does not exist and has provided no volume. */
+function revertsToDefaultClass({ book, statefulSet, claims, isClassMissing = false }: Observed): boolean {
+  const { storage } = book.spec;
+  const wasTried = statefulSet?.metadata.annotations?.[TEMPLATE_ANNOTATION] === describeStorage(storage);
+  return isClassMissing && storage.storageClassName === undefined && !wasTried && claims.every(isNeverBound);
+}
+
+/** Returns the size and class for the claim template of the StatefulSet that `claimTemplateChange` recreates. */
+export function recreatedStorage(observed: Observed): TemplateStorage {
+  const { storage } = observed.book.spec;
+  const storageClassName = revertsToDefaultClass(observed) ? undefined : classOfNewClaims(observed);
+  return { size: storage.size, storageClassName, requested: describeStorage(storage) };
 }
 
 /**
@@ -62,7 +86,8 @@ export function nextToReplace(observed: Observed, leader: string, nowMs: number)
   return target !== undefined && isDispensable(observed, target, nowMs) ? target : undefined;
 }
 
-function isDispensable({ pods, members, lease }: Observed, target: Pod, nowMs: number): boolean {
+/** Whether all members but `target` are caught up, and every other voter is running. */
+export function isDispensable({ pods, members, lease }: Observed, target: Pod, nowMs: number): boolean {
   const leaseOf = (pod: Pod): Lease | undefined => members.find(({ metadata }) => metadata.name === pod.metadata.name);
   const others = pods.filter((pod) => pod !== target);
   const isHealthy = (pod: Pod): boolean => {

@@ -7,21 +7,24 @@ import { bookWith, claimOf, createdSet, leaderLease, leaseWith, observedWith, pl
 
 type Storage = OrderBookSpec['storage'];
 const NOW_MS = Date.UTC(2026, 0, 1);
+const creationTimestamp = rfc3339(NOW_MS - 3_600_000);
 const GIB = 2 ** 30;
 const before = { size: '1Gi', storageClassName: 'slow' };
 
 function claim(ordinal: number, { size, storageClassName = 'slow' }: Storage): PersistentVolumeClaim {
-  return { ...claimOf(ordinal), spec: { storageClassName, resources: { requests: { storage: size } } } };
+  const spec = { storageClassName, resources: { requests: { storage: size } } };
+  return { ...claimOf(ordinal, { creationTimestamp }), spec, status: { phase: 'Bound', capacity: { storage: size } } };
 }
 
 /** A healthy book with the leader spot-0, whose volumes were created from `before`. */
 function healthy(storage: Storage, template: Storage = storage, replicas = 3, report = {}) {
-  const statefulSet = createdSet(observedWith(bookWith({ replicas, storage: template })));
+  const created = createdSet(observedWith(bookWith({ replicas, storage: template })));
+  const statefulSet = { ...created, metadata: { ...created.metadata, creationTimestamp } };
   const names = Array.from({ length: replicas }, (_, ordinal) => `spot-${ordinal}`);
   const pod = (name: string): Pod => ({
     apiVersion: 'v1',
     kind: 'Pod',
-    metadata: { name, ownerReferences: [controllerReference(statefulSet)] },
+    metadata: { name, creationTimestamp, ownerReferences: [controllerReference(statefulSet)] },
     status: { conditions: [{ type: 'Ready', status: 'True' }] },
   });
   const member = (name: string) => ({
@@ -106,9 +109,9 @@ test('a StorageClass that does not exist changes nothing', () => {
 
 test.for([
   ['has room', '1Gi', 79, 0.97, '1Gi', 'AsSpecified'],
-  ['is 80% full', '1Gi', 80, 0.97, '1536Mi', 'AsSpecified'],
+  ['is 80% full', '1Gi', 80, 0.97, '1536Mi', 'Growing'],
   ['has not reported its expansion yet', '1536Mi', 80, 0.97, '1536Mi', 'AsSpecified'],
-  ['is 80% full again', '1536Mi', 80, 1.45, '2Gi', 'AsSpecified'],
+  ['is 80% full again', '1536Mi', 80, 1.45, '2Gi', 'Growing'],
   ['is full at the maximum', '2Gi', 95, 1.95, '2Gi', 'MaxSizeReached'],
   ['shares a full disk', '1Gi', 95, 100, '1Gi', 'AsSpecified'],
 ] as const)('with maxSize, a volume that %s is sized as expected', ([, size, percent, gib, wanted, reason]) => {
@@ -131,4 +134,105 @@ test('a book that is reapplied over its retained volume is not downgraded', () =
     fleet: { unproven: ['1.1.0', '6.6.6'] },
   });
   expect(planned(again).status?.selectedVersion).toBe('1.1.0');
+});
+
+describe('a claim that was never bound follows the spec', () => {
+  const fast = { ...before, storageClassName: 'fast' };
+  const pending = (): PersistentVolumeClaim => ({ ...claim(0, before), status: { phase: 'Pending' } });
+  const withClaim = (one: PersistentVolumeClaim, storage: Storage = fast) => ({
+    ...healthy(storage, storage, 1),
+    claims: [one],
+  });
+
+  test.for([fast, { ...before, size: '500Mi' }])(
+    'to %j: first the claim template, then the claim and its pod',
+    (storage) => {
+      const first = planned({ ...healthy(storage, before, 1), claims: [pending()] }, NOW_MS);
+      expect(first.before).toMatchObject([{ kind: 'OrphanStatefulSet' }]);
+      expect(first.delete).toEqual([]);
+      expect(deleted(withClaim(pending(), storage))).toEqual(['data-spot-0', 'spot-0']);
+    },
+  );
+
+  test('but is kept while the new class does not exist either', () => {
+    expect(deleted({ ...withClaim(pending()), isClassMissing: true })).toEqual([]);
+  });
+
+  test.for<[string, (claim: PersistentVolumeClaim) => unknown]>([
+    ['is bound', (one) => Object.assign(one, claim(0, before))],
+    ['has lost its volume', (one) => Object.assign(one, { status: { phase: 'Lost' } })],
+    ['is being bound', ({ spec = {} }) => Object.assign(spec, { volumeName: 'pv' })],
+    [
+      'was bound',
+      ({ metadata }) => Object.assign(metadata, { annotations: { 'pv.kubernetes.io/bind-completed': 'yes' } }),
+    ],
+    [
+      'has a data source',
+      ({ spec = {} }) => Object.assign(spec, { dataSource: { kind: 'VolumeSnapshot', name: 'a' } }),
+    ],
+    [
+      'was restored by Velero',
+      ({ metadata }) => Object.assign(metadata.labels ?? {}, { 'velero.io/restore-name': 'a' }),
+    ],
+    ['was changed by admission', ({ metadata }) => Object.assign(metadata, { creationTimestamp: rfc3339(NOW_MS) })],
+  ])('but a claim that %s is not deleted', ([, change]) => {
+    const one = pending();
+    change(one);
+    expect(deleted(withClaim(one))).toEqual([]);
+  });
+});
+
+describe('FileSystemResizePending on three members', () => {
+  const larger = { ...before, size: '2Gi' };
+  function resizing(nodeError?: string) {
+    const lastTransitionTime = rfc3339(NOW_MS - 600_000);
+    const conditions = [
+      { type: 'FileSystemResizePending', status: 'True', lastTransitionTime },
+      ...(nodeError === undefined ? [] : [{ type: 'NodeResizeError', status: 'True', message: nodeError }]),
+    ];
+    const status = { phase: 'Bound', capacity: { storage: '1Gi' }, conditions };
+    return { ...healthy(larger), claims: [0, 1, 2].map((ordinal) => ({ ...claim(ordinal, larger), status })) };
+  }
+
+  test('restarts each pod once, the leader last', () => {
+    const observed = resizing();
+    for (const ordinal of [1, 2, 0]) {
+      expect(deleted(observed)).toEqual([`spot-${ordinal}`]);
+      Object.assign(observed.pods[ordinal]?.metadata ?? {}, { creationTimestamp: rfc3339(NOW_MS - 60_000) });
+    }
+    expect(deleted(observed)).toEqual([]);
+  });
+
+  test.for<[string, (observed: ReturnType<typeof resizing>) => unknown]>([
+    ['lags', ({ members }) => Object.assign(members[2]?.metadata.annotations ?? {}, { [quorumKeys.follows]: 'false' })],
+    ['is not ready', ({ pods }) => Object.assign(pods[2] ?? {}, { status: {} })],
+    ['is terminating', ({ pods }) => Object.assign(pods[2]?.metadata ?? {}, { deletionTimestamp: rfc3339(NOW_MS) })],
+    ['has no pod', ({ pods }) => pods.pop()],
+  ])('restarts no pod while another member %s', ([, change]) => {
+    const observed = resizing();
+    change(observed);
+    expect(deleted(observed)).toEqual([]);
+  });
+
+  test.for([
+    ['rpc error: code = FailedPrecondition desc = volume is in use', ['spot-1'], 'FileSystemResizePending'],
+    ['rpc error: code = Internal desc = resize2fs failed', [], 'ExpansionFailed'],
+  ] as const)('after "%s", restarts %j', ([error, pods, reason]) => {
+    expect(deleted(resizing(error))).toEqual(pods);
+    expect(planned(resizing(error), NOW_MS).condition('VolumeSized')?.reason).toBe(reason);
+  });
+});
+
+test('the only member keeps the size that it has grown to when a restore deletes its volume', () => {
+  const observed = healthy({ ...before, maxSize: '100Gi' }, before, 1);
+  const transition = { type: 'Restore', id: 'a', phase: 'DeletingVolumes', replaces: 'uid-spot', timeline: 2 } as const;
+  const { find } = planned({
+    ...observed,
+    book: { ...observed.book, status: { transition } },
+    statefulSet: { ...observed.statefulSet, spec: { ...observed.statefulSet?.spec, replicas: 0 } } as StatefulSet,
+    claims: [claim(0, { size: '3072Mi' })],
+    pods: [],
+  });
+  const [template] = find<StatefulSet>('StatefulSet', 'spot')?.spec?.volumeClaimTemplates ?? [];
+  expect(template?.spec?.resources?.requests?.storage).toBe('3072Mi');
 });
