@@ -9,6 +9,7 @@ import { FORMAT as BACKUP_FORMAT } from '../../../workloads/order-book/backup/se
 import { FORMAT as JOURNAL_FORMAT } from '../../../workloads/order-book/log/journal/segment.ts';
 import { FORMAT as SNAPSHOT_FORMAT } from '../../../workloads/order-book/log/snapshot-format.ts';
 import { FORMAT as EVENT_FORMAT } from '../../../workloads/order-book/publishing/events/event-file.ts';
+import { HANDOVER_FORMAT } from '../../../workloads/order-book/publishing/handover-record.ts';
 import { FORMAT as OUTBOX_FORMAT } from '../../../workloads/order-book/publishing/outbox-segment.ts';
 import { CLOSED_FORMAT, FORMAT_VERSION } from '../../../workloads/sequence-counter/core/record.ts';
 import { NUMBERS_TABLE_FORMAT } from '../../../workloads/sequence-counter/ledger/numbers-table.ts';
@@ -33,6 +34,7 @@ const releasedVersions: Record<Format, readonly (number | string)[]> = {
   raftVolume: upTo(Number(/volumeFormat\s*=\s*(\d+)/.exec(identitySource)?.[1])),
   backup: upTo(BACKUP_FORMAT),
   recoveryRecord: upTo(RECOVERY_FORMAT),
+  handoverRecord: upTo(HANDOVER_FORMAT),
   ledgerRecord: upTo(Math.max(FORMAT_VERSION, CLOSED_FORMAT)),
   counterState: upTo(STATE_FORMAT),
   gaplessTable: upTo(NUMBERS_TABLE_FORMAT),
@@ -54,6 +56,7 @@ const storedVersions: Record<Format, (path: string, bytes: Buffer) => (number | 
   raftVolume: (path, bytes) => (path === 'member.json' ? [JSON.parse(bytes.toString()).format] : []),
   backup: (_, bytes) => [bytes.readUInt8(4)],
   recoveryRecord: (path, bytes) => (path.endsWith('.recovery.json') ? numbersIn(bytes, /"formatVersion":(\d+)/g) : []),
+  handoverRecord: (_, bytes) => [JSON.parse(bytes.toString()).formatVersion],
   ledgerRecord: async (path, bytes) => {
     if (!path.endsWith('ledger.sqlite')) return numbersIn(bytes, /format-?version\\?": ?"?(\d+)/gi);
     using database = new DatabaseSync(join(await temporaryDirectory(new Map([[path, bytes]])), path));

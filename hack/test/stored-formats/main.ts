@@ -18,6 +18,7 @@ import { writeFundedBackup } from './writers/funded-backup.ts';
 import { writeFundedBook } from './writers/funded-book.ts';
 import { writeFundedRaftVolume } from './writers/funded-raft-volume.ts';
 import { writeGaplessTable } from './writers/gapless-table.ts';
+import { writeHandoverRecord } from './writers/handover-record.ts';
 import { writeHistoryFees } from './writers/history-fees.ts';
 import { writeLeaseLedger } from './writers/lease-ledger.ts';
 import { writeParquetArchive } from './writers/parquet-archive.ts';
@@ -40,6 +41,8 @@ async function write(fixture: Fixture, tree: SourceTree, directory: string): Pro
       return writeBackup(tree, directory, fixture.stage);
     case 'recovery-record':
       return writeRecoveryRecord(tree, directory);
+    case 'handover-record':
+      return writeHandoverRecord(tree, directory);
     case 'restored-in-place':
       return writeRestoredInPlace(tree, directory);
     case 'funded-book':
