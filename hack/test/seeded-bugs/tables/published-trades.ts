@@ -116,7 +116,12 @@ export const publishedTradesBugs: readonly SeededBug[] = [
     name: 'a Redis append does not check the last entry of the stream',
     guarantee: 'published trades',
     file: `${publishing}/redis.ts`,
-    edits: [["'EVAL', APPEND", "'EVAL', APPEND.replace('last ~= ARGV[1]', 'false')"]],
+    edits: [
+      [
+        "APPEND, '1', subject, previous, String(maxTrades)",
+        "APPEND.replace('last ~= ARGV[1]', 'false'), '1', subject, previous, String(maxTrades)",
+      ],
+    ],
     caughtBy: {
       file: `${publishing}/publisher.integration.test.ts`,
       test: 'redis > a stream that is deleted during a session is recreated with all trades',
