@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import type { Agent } from 'node:http';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { WorkloadIdentityCredential } from '@azure/identity';
 import {
@@ -11,6 +12,7 @@ import {
 import type { StoreSettings } from './cloud-target.ts';
 import type { AzureCredentials } from './credentials.ts';
 import type { ObjectStore } from './object-store.ts';
+import { createAgent } from './proxy.ts';
 
 export interface AzureLocation {
   readonly endpoint: string;
@@ -20,15 +22,18 @@ export interface AzureLocation {
 }
 
 const SCOPE = 'https://storage.azure.com/.default';
+/** The errors for a write to an existing blob in a container with an immutability policy or a legal hold. */
+const IMMUTABLE = ['BlobImmutableDueToPolicy', 'BlobImmutableDueToLegalHold'];
+const EXISTS = ['BlobAlreadyExists', 'ConditionNotMet', ...IMMUTABLE];
 
 /** A container in Azure Blob Storage. */
 export function connect(location: AzureLocation, { credentials, ca }: StoreSettings<AzureCredentials>): ObjectStore {
   const credential = credentialOf(location.account, credentials);
   const signature = 'sasToken' in credentials ? `?${credentials.sasToken}` : '';
-  // The SDK passes tlsOptions on to its HTTP pipeline, although its type omits them.
-  const options: StoragePipelineOptions & { tlsOptions?: { ca: string } } = {
+  // The SDK passes the agent on to its HTTP pipeline, although its type omits it.
+  const options: StoragePipelineOptions & { agent: Agent } = {
     retryOptions: { maxTries: 3, retryDelayInMs: 100, maxRetryDelayInMs: 1_000 },
-    ...(ca !== undefined && { tlsOptions: { ca } }),
+    agent: createAgent(location.endpoint, { ca, env: withSdkProxy(process.env) }),
   };
   const container = new ContainerClient(`${location.endpoint}/${location.bucket}${signature}`, credential, options);
   return {
@@ -71,13 +76,22 @@ export function connect(location: AzureLocation, { credentials, ca }: StoreSetti
         blobHTTPHeaders: { blobContentMD5: createHash('md5').update(body).digest() },
         ...(ifAbsent && { conditions: { ifNoneMatch: '*' } }),
       });
-      return (await (ifAbsent ? upload.catch(ignoring('BlobAlreadyExists', 'ConditionNotMet')) : upload)) !== undefined;
+      return (await (ifAbsent ? upload.catch(ignoring(...EXISTS)) : upload)) !== undefined;
     },
+
+    mayBeImmutable: (error) => IMMUTABLE.includes((error as RestError).code ?? ''),
 
     async remove(name, abortSignal) {
       await container.getBlobClient(name).delete({ abortSignal }).catch(ignoring('BlobNotFound'));
     },
   };
+}
+
+/** Azure's tools use the first of these proxies for every URL, whatever its scheme. */
+function withSdkProxy(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  const names = ['HTTPS_PROXY', 'ALL_PROXY', 'HTTP_PROXY'].flatMap((name) => [name, name.toLowerCase()]);
+  const proxy = names.map((name) => env[name]).find(Boolean);
+  return { ...env, HTTPS_PROXY: proxy, HTTP_PROXY: proxy };
 }
 
 function credentialOf(account: string, credentials: AzureCredentials) {

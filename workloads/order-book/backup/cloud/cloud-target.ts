@@ -1,9 +1,9 @@
 import { CodedError } from '@sluice/kit';
-import type { Clock } from '@sluice/runtime/clock';
+import { type Clock, pause } from '@sluice/runtime/clock';
 import { errors } from '../../errors.ts';
 import { STALL_MS, uploadLimitMs, type Watchdog, withStallTimeout } from '../stall-timeout.ts';
 import type { StoredObject, Target } from '../target.ts';
-import type { ListPage, ObjectStore } from './object-store.ts';
+import type { ListPage, ObjectStore, Pause } from './object-store.ts';
 
 /** How to reach a store. All of it is plain data, so that a change can be detected. */
 export interface StoreSettings<Credentials> {
@@ -11,6 +11,8 @@ export interface StoreSettings<Credentials> {
   /** CA certificates in PEM format that replace those of the system. */
   readonly ca: string | undefined;
 }
+
+type Connect<Credentials> = (settings: StoreSettings<Credentials>, pause: Pause) => ObjectStore;
 
 export interface CloudOptions<Credentials> {
   readonly clock: Clock;
@@ -20,7 +22,7 @@ export interface CloudOptions<Credentials> {
   /** Reads the settings. Rejects with SLUICE_BACKUP_SECRET. */
   readonly settings: () => Promise<StoreSettings<Credentials>>;
   /** Loads the SDK, and returns the function that creates its client. */
-  readonly load: () => Promise<(settings: StoreSettings<Credentials>) => ObjectStore>;
+  readonly load: () => Promise<Connect<Credentials>>;
 }
 
 /** The settings are read again after this time and after a failure, so that a changed Secret needs no restart. */
@@ -57,24 +59,32 @@ export class CloudTarget<Credentials> implements Target {
     return this.request('read from', (store, watchdog) => store.read(this.options.prefix + name, watchdog));
   }
 
-  async write(name: string, content: Uint8Array): Promise<void> {
-    await this.upload(name, content, false);
+  /** An immutable object that already has this content counts as written, so that a write can be repeated. */
+  write(name: string, content: Uint8Array): Promise<void> {
+    const path = this.options.prefix + name;
+    const send = async (store: ObjectStore, watchdog: Watchdog): Promise<void> => {
+      try {
+        await store.write(path, content, false, watchdog.signal);
+      } catch (error) {
+        const stored = store.mayBeImmutable(error)
+          ? await store.read(path, watchdog).catch(() => undefined)
+          : undefined;
+        if (stored === undefined || Buffer.compare(stored, content) !== 0) throw error;
+      }
+    };
+    return this.request('write to', send, uploadLimitMs(content));
   }
 
   create(name: string, content: Uint8Array): Promise<boolean> {
-    return this.upload(name, content, true);
+    return this.request(
+      'write to',
+      (store, { signal }) => store.write(this.options.prefix + name, content, true, signal),
+      uploadLimitMs(content),
+    );
   }
 
   remove(name: string): Promise<void> {
     return this.request('delete from', (store, { signal }) => store.remove(this.options.prefix + name, signal));
-  }
-
-  private upload(name: string, content: Uint8Array, ifAbsent: boolean): Promise<boolean> {
-    return this.request(
-      'write to',
-      (store, { signal }) => store.write(this.options.prefix + name, content, ifAbsent, signal),
-      uploadLimitMs(content),
-    );
   }
 
   private async *pages(directory: string): AsyncGenerator<ListPage> {
@@ -117,12 +127,13 @@ export class CloudTarget<Credentials> implements Target {
     }
   }
 
-  private async store(connect: (settings: StoreSettings<Credentials>) => ObjectStore): Promise<ObjectStore> {
+  private async store(connect: Connect<Credentials>): Promise<ObjectStore> {
     const readMs = this.options.clock.monotonic();
     if (this.current !== undefined && readMs - this.current.readMs < SETTINGS_MS) return this.current.store;
     const read = await this.options.settings();
     const settings = JSON.stringify(read);
-    const store = this.current?.settings === settings ? this.current.store : connect(read);
+    const wait: Pause = (ms, signal) => pause(this.options.clock, ms, signal);
+    const store = this.current?.settings === settings ? this.current.store : connect(read, wait);
     this.current = { store, settings, readMs };
     return store;
   }

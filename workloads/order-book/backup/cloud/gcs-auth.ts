@@ -1,5 +1,6 @@
 import { JWT, OAuth2Client } from 'google-auth-library';
 import type { GcsCredentials } from './credentials.ts';
+import { createAgent } from './proxy.ts';
 
 interface Token {
   readonly access_token: string;
@@ -19,7 +20,8 @@ export function authClientOf(credentials: GcsCredentials): OAuth2Client {
 }
 
 async function keyToken(email: string, key: string, tokenUrl: string): Promise<Token> {
-  const client = new JWT({ email, key, scopes: SCOPE, transporterOptions: { timeout: TOKEN_TIMEOUT_MS } });
+  const transporterOptions = { timeout: TOKEN_TIMEOUT_MS, agent: createAgent(tokenUrl) };
+  const client = new JWT({ email, key, scopes: SCOPE, transporterOptions });
   // This library has no option for the token_uri of a key. The client sends no other request.
   client.transporter.interceptors.request.add({
     resolved: async (request) => Object.assign(request, { url: new URL(tokenUrl) }),

@@ -1,12 +1,11 @@
 import { createHash } from 'node:crypto';
-import { Agent as HttpAgent } from 'node:http';
-import { Agent as HttpsAgent } from 'node:https';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { Storage } from '@google-cloud/storage';
 import type { StoreSettings } from './cloud-target.ts';
 import type { GcsCredentials } from './credentials.ts';
 import { authClientOf } from './gcs-auth.ts';
-import type { ObjectStore } from './object-store.ts';
+import type { ObjectStore, Pause } from './object-store.ts';
+import { createAgent } from './proxy.ts';
 
 export interface GcsLocation {
   readonly endpoint: string;
@@ -14,7 +13,7 @@ export interface GcsLocation {
   readonly pageObjects: number;
 }
 
-type Request = Parameters<Storage['storageTransport']['makeRequest']>[0];
+type Request = Parameters<Storage['storageTransport']['makeRequest']>[0] & { readonly signal: AbortSignal };
 
 interface Listing {
   readonly items?: readonly { readonly name: string; readonly size?: string }[];
@@ -24,13 +23,23 @@ interface Listing {
 
 interface RequestError extends Error {
   readonly status?: number;
+  readonly code?: number | string;
 }
+
+const RETRY_DELAYS_MS = [250, 1_000];
+/** Cloud Storage accepts one write per second to an object. These delays end before the request times out. */
+const RATE_LIMIT_DELAYS_MS = [250, 1_000, 2_000, 4_000, 8_000];
+const TRANSIENT = new Set([408, 500, 502, 503, 504, 'ECONNRESET', 'ECONNREFUSED', 'EPIPE', 'ETIMEDOUT', 'EAI_AGAIN']);
 
 /**
  * A bucket in Google Cloud Storage. Requests use the SDK's transport instead of its File class, which cannot abort a
  * request, and whose uploads have a fixed multipart boundary that the data of a client could contain.
  */
-export function connect(location: GcsLocation, { credentials, ca }: StoreSettings<GcsCredentials>): ObjectStore {
+export function connect(
+  location: GcsLocation,
+  { credentials, ca }: StoreSettings<GcsCredentials>,
+  pause: Pause,
+): ObjectStore {
   const { endpoint, bucket } = location;
   const authClient = authClientOf(credentials);
   const { storageTransport } = new Storage({
@@ -38,15 +47,21 @@ export function connect(location: GcsLocation, { credentials, ca }: StoreSetting
     authClient,
     // No request needs a project, but without one the SDK would query the metadata server for it.
     projectId: 'unused',
-    retryOptions: { maxRetries: 2 },
+    // The SDK ignores its retry limit, and keeps retrying after a request is aborted.
+    retryOptions: { autoRetry: false },
   });
-  // The socket timeout closes the idle connections of a client that has been replaced.
-  const agentOptions = { keepAlive: true, timeout: 60_000 };
-  const agent = endpoint.startsWith('http://')
-    ? new HttpAgent(agentOptions)
-    : new HttpsAgent({ ...agentOptions, ...(ca !== undefined && { ca }) });
-  const send = async <T>(request: Request): Promise<T> =>
-    (await storageTransport.makeRequest<T>({ ...request, agent })).data;
+  const agent = createAgent(endpoint, { ca });
+  async function send<T>(request: Request): Promise<T> {
+    for (let retries = 0; ; retries++) {
+      try {
+        return (await storageTransport.makeRequest<T>({ ...request, agent })).data;
+      } catch (error) {
+        const delayMs = retryDelaysMs(error as RequestError)[retries];
+        if (delayMs === undefined) throw withServerMessage(error as RequestError);
+        await pause(delayMs, request.signal);
+      }
+    }
+  }
   const objects = `storage/v1/b/${encodeURIComponent(bucket)}/o`;
   const urlOf = (name: string): string => `${endpoint}/${objects}/${encodeURIComponent(name)}`;
 
@@ -98,10 +113,23 @@ export function connect(location: GcsLocation, { credentials, ca }: StoreSetting
       );
     },
 
+    mayBeImmutable: (error) => (error as RequestError).status === 403,
+
     async remove(name, signal) {
       await send({ method: 'DELETE', url: urlOf(name), signal }).catch(ignoreMissingObject);
     },
   };
+}
+
+function retryDelaysMs({ status, code = '' }: RequestError): readonly number[] {
+  if (status === 429) return RATE_LIMIT_DELAYS_MS;
+  return TRANSIENT.has(status ?? code) ? RETRY_DELAYS_MS : [];
+}
+
+/** The SDK does not parse the error of a download, so its message may be a JSON document of several lines. */
+function withServerMessage(error: RequestError): RequestError {
+  const message = /^\s*\{.*?"message":\s*"((?:[^"\\]|\\.)*)"/s.exec(error.message)?.[1];
+  return message === undefined ? error : Object.assign(error, { message });
 }
 
 /** The body of an upload that the server verifies against its MD5 digest. */

@@ -9,6 +9,9 @@ export interface ListPage {
   readonly next: string | undefined;
 }
 
+/** Waits on the clock of the target. Rejects when `signal` is aborted. */
+export type Pause = (ms: number, signal: AbortSignal) => Promise<void>;
+
 /**
  * A bucket or container, accessed through its vendor's SDK. In an image, each implementation is a separate bundle that
  * is loaded on first use. It must therefore import only types from Sluice, or it would get its own copy of classes
@@ -22,6 +25,8 @@ export interface ObjectStore {
   read(name: string, watchdog: Watchdog): Promise<Uint8Array | undefined>;
   /** Uploads an object with a checksum. With `ifAbsent`, resolves to false if it exists. */
   write(name: string, content: Uint8Array, ifAbsent: boolean, signal: AbortSignal): Promise<boolean>;
+  /** Whether `write` may have failed because the object exists and a retention policy or a hold protects it. */
+  mayBeImmutable(error: unknown): boolean;
   /** Succeeds if the object does not exist. */
   remove(name: string, signal: AbortSignal): Promise<void>;
 }

@@ -4,6 +4,7 @@ import { backupSecretFiles } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { parseKnownFiles } from '@smithy/core/config';
 import { errors } from '../../errors.ts';
+import { createAgent } from '../cloud/proxy.ts';
 import { readSecret } from '../secrets.ts';
 
 // Each source of S3 credentials is selected explicitly. The AWS SDK's default provider chain is never used, because it
@@ -65,7 +66,11 @@ function identityProvider(env: Environment, region: string): CredentialSource {
         region: env.AWS_REGION || region,
         defaultsMode: 'legacy',
         ...(env.AWS_ENDPOINT_URL_STS && { endpoint: env.AWS_ENDPOINT_URL_STS }),
-        requestHandler: { requestTimeout: IDENTITY_TIMEOUT_MS, throwOnRequestTimeout: true },
+        requestHandler: {
+          requestTimeout: IDENTITY_TIMEOUT_MS,
+          throwOnRequestTimeout: true,
+          httpsAgent: createAgent('https:', { env }),
+        },
       },
     });
   }

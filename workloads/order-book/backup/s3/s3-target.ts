@@ -1,5 +1,4 @@
 import { createHash } from 'node:crypto';
-import { Agent } from 'node:https';
 import { addAbortSignal, type Readable } from 'node:stream';
 import {
   DeleteObjectCommand,
@@ -13,6 +12,7 @@ import {
 import { CodedError } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
 import { errors } from '../../errors.ts';
+import { createAgent } from '../cloud/proxy.ts';
 import { STALL_MS, uploadLimitMs, type Watchdog, withStallTimeout } from '../stall-timeout.ts';
 import type { StoredObject, Target } from '../target.ts';
 import type { CredentialSource } from './credentials.ts';
@@ -159,9 +159,8 @@ export class S3Target implements Target {
       responseChecksumValidation: 'WHEN_REQUIRED',
       requestHandler: {
         connectionTimeout: CONNECT_MS,
-        // The socket timeout closes the idle connections of an S3 client that has been replaced.
-        httpAgent: { keepAlive: true, timeout: 60_000 },
-        httpsAgent: new Agent({ keepAlive: true, timeout: 60_000, ...(ca !== undefined && { ca }) }),
+        httpAgent: createAgent('http:'),
+        httpsAgent: createAgent('https:', { ca }),
       },
     });
   }
