@@ -11,6 +11,7 @@ import { KeyAuthentication } from '../api/keys/key-authentication.ts';
 import { KeyVerifier } from '../api/keys/key-verifier.ts';
 import { RootSecret } from '../api/keys/root-secret.ts';
 import { addKeyRoutes } from '../api/keys/routes.ts';
+import { monitorRootSecret } from '../api/keys/secret-monitor.ts';
 import { isRepeatable } from '../api/repeatable.ts';
 import { addRoutes } from '../api/rest/routes.ts';
 import { addMarketData } from '../api/streams/market-data.ts';
@@ -42,7 +43,7 @@ export function createHttpApis(options: HttpApisOptions, admission: Admission): 
   const { version, log, accessLog, auth, registry, health, store, publication, route, directory } = options;
   const { clock, exchange, sequencer, listed } = admission.options;
   const reads = { clock, exchange, sequencer, barrier: async () => store.log.barrier?.() };
-  const { keys, leaderSequence } = createKeys(options, reads);
+  const { keys, secret, leaderSequence } = createKeys(options, reads);
   const authentication = new KeyAuthentication({ clock, keys, publicMarketData: options.publicMarketData === true });
   const limits = { ...(options.publicMarketData === true && PUBLIC_LIMITS), ...options.limits };
   const secured = auth !== undefined;
@@ -56,6 +57,8 @@ export function createHttpApis(options: HttpApisOptions, admission: Admission): 
   authentication.attach(app);
   addPageRoutes(app, options.page ?? 'off');
   leaderSequence?.serve(app);
+  const stopMonitor = secret && monitorRootSecret({ clock, log, secret, exchange });
+  app.addHook('onClose', async () => stopMonitor?.());
   const tokens = keys && new HistoryTokens(keys, clock);
   tokens?.servePublicKey(app);
   const history = options.history && new HistoryProxy(options.history, exchange, tokens);
@@ -80,8 +83,9 @@ function createKeys({ auth, apiKeySecret, route }: HttpApisOptions, reads: Fresh
   const { clock, exchange, barrier } = reads;
   const leaderSequence = route && new LeaderSequence(route, () => barrier().then(() => exchange.sequence));
   const catchUp = leaderSequence && (async (waits: boolean) => reached(await leaderSequence.read(waits), reads));
-  const keys = new KeyVerifier({ clock, exchange, secret: new RootSecret(apiKeySecret, clock), catchUp });
-  return { keys, leaderSequence };
+  const secret = new RootSecret(apiKeySecret, clock);
+  const keys = new KeyVerifier({ clock, exchange, secret, catchUp });
+  return { keys, secret, leaderSequence };
 }
 
 /**

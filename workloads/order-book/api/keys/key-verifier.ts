@@ -4,7 +4,7 @@ import type { Clock } from '@sluice/runtime/clock';
 import { errors } from '../../errors.ts';
 import type { ApiKey } from '../../exchange/api-keys.ts';
 import type { Exchange } from '../../exchange/exchange.ts';
-import type { RootSecret } from './root-secret.ts';
+import { macOf, type RootSecret } from './root-secret.ts';
 import { checkTiming, incompleteSignature, isEd25519Of, isHmacOf } from './signature.ts';
 
 // A key's ID has 64 hexadecimal digits. It is a credential in itself, because it opens a listen key without a signature.
@@ -13,10 +13,16 @@ import { checkTiming, incompleteSignature, isEd25519Of, isHmacOf } from './signa
 const ID = /^[0-9a-f]{64}$/;
 const STORED_DIGITS = 32;
 const RANDOM_DIGITS = 20;
+const ORIGIN = 'key origin';
 
 /** Returns the part of a key's ID under which the book stores it. It is not secret. */
 export function storedIdOf(id: string): string {
   return id.slice(0, STORED_DIGITS);
+}
+
+export function isIssuedBy(secret: Buffer, storedId: string): boolean {
+  const random = storedId.slice(0, RANDOM_DIGITS);
+  return storedIdOf(random + macOf(secret, ORIGIN, random).toString('hex')) === storedId;
 }
 
 /** The fields are the client's own values, which need no prior validation. */
@@ -133,7 +139,7 @@ export class KeyVerifier {
 
   private storedId(digits: string): string {
     const random = digits.slice(0, RANDOM_DIGITS);
-    return storedIdOf(random + this.options.secret.derive('key origin', random));
+    return storedIdOf(random + this.options.secret.derive(ORIGIN, random));
   }
 
   private fullId(storedId: string): string {
