@@ -76,6 +76,7 @@ export const conditionReasons: readonly ConditionReasons[] = [
         'warning',
       ],
       ['InvalidLimit', 'False', 'OrderBook: a risk limit is invalid for its symbol.', 'warning'],
+      ['SymbolChanged', 'False', 'OrderBook: a tick or lot size differs from the one in effect.', 'warning'],
       ['InvalidBalances', 'False', 'OrderBook: an asset or a fee does not fit its symbol.', 'warning'],
       ['UnsupportedByImage', 'False', 'OrderBook: the image does not support balances or API keys.', 'warning'],
       ['TooLarge', 'False', 'OrderBook: the symbols and accounts do not fit into a ConfigMap.', 'warning'],

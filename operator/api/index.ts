@@ -17,6 +17,7 @@ export { API_KEY_SECRET_KEY, type BalancesStatus } from './order-book-balances.t
 export { SUSPECT_READINESS_LOSSES, type SuspectNode } from './order-book-nodes.ts';
 export { CA_KEY, CREDENTIALS_KEY, type Publish } from './order-book-publish.ts';
 export type { RiskLimits } from './order-book-risk.ts';
+export { MAX_RECORDED_SYMBOLS, type SymbolsStatus } from './order-book-symbols.ts';
 export type { PodSettings, Resources, ServiceAccountSettings, ServiceSettings } from './pod-settings.ts';
 export { RULES, type Rule } from './schema.ts';
 export type { SchemaNode } from './schema-node.ts';

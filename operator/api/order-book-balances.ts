@@ -1,3 +1,4 @@
+import { MAX_RECORDED_SYMBOLS } from './order-book-symbols.ts';
 import { integer, listBy, object, optional, type Rule, type Static, text, textLike } from './schema.ts';
 import { objectName } from './shared-fields.ts';
 
@@ -85,8 +86,8 @@ export const balancesStatus = object(
         baseAsset: text('Asset that is bought and sold.', { max: 32 }),
         quoteAsset: text('Asset in which prices are quoted.', { max: 32 }),
       }),
-      'Assets of each symbol.',
-      { max: 256 },
+      'Assets of each listed or delisted symbol.',
+      { max: MAX_RECORDED_SYMBOLS },
     ),
   },
 );

@@ -26,6 +26,7 @@ import { readinessLosses, suspectNodes } from './order-book-nodes.ts';
 import { history, publish } from './order-book-publish.ts';
 import { bootstrapRule, recoveryStatus, standbyRule } from './order-book-recovery.ts';
 import { accounts, symbolName, symbolRisk } from './order-book-risk.ts';
+import { symbolsInEffectRules, symbolsStatus } from './order-book-symbols.ts';
 import { transitionStatus } from './order-book-transition.ts';
 import { podFields, resources, serviceAccountSettings, serviceSettings } from './pod-settings.ts';
 import {
@@ -59,29 +60,24 @@ import { upgradeRules, upgradeStatus, upToDateCondition } from './upgrade-policy
 
 const POSITIVE_DECIMAL = '^(0|[1-9][0-9]{0,8})(\\.[0-9]{1,9})?$';
 
-/** An immutable, positive decimal string with at most nine digits on each side of the point. */
-function increment(description: string, frozen: string) {
+/** A positive decimal string with at most nine digits on each side of the point. */
+function increment(description: string) {
   return textLike(description, {
     max: 19,
     expression: POSITIVE_DECIMAL,
     message:
       'must be a positive decimal number in quotes with at most 9 digits on each side of the point, such as "0.01"',
-    rules: [
-      { rule: "self.matches('[1-9]')", message: 'must be greater than zero, such as "0.01"' },
-      { rule: 'self == oldSelf', message: `may not change: ${frozen}` },
-    ],
+    rules: [{ rule: "self.matches('[1-9]')", message: 'must be greater than zero, such as "0.01"' }],
   });
 }
 
 const symbol = object('A tradable instrument.', {
   name: symbolName('Name of the symbol, for example "BTC-EUR". Must be unique in the list.'),
   tickSize: increment(
-    'Minimum price increment, as a positive decimal string. Cannot be changed.',
-    'resting orders and the journal store prices as multiples of the tick size',
+    'Minimum price increment, as a positive decimal string. Cannot be changed once it is in effect (status.symbols), even after the symbol was delisted.',
   ),
   lotSize: increment(
-    'Minimum quantity increment, as a positive decimal string. Cannot be changed.',
-    'resting orders and the journal store quantities as multiples of the lot size',
+    'Minimum quantity increment, as a positive decimal string. Cannot be changed once it is in effect (status.symbols), even after the symbol was delisted.',
   ),
   risk: optional(symbolRisk),
   ...settlementFields,
@@ -390,6 +386,7 @@ const status = object('Most recently observed state of the OrderBook.', {
       { min: 2, max: 999_999 },
     ),
   ),
+  symbols: optional(symbolsStatus),
   balances: optional(balancesStatus),
   recovery: optional(recoveryStatus),
   transition: optional(transitionStatus),
@@ -435,7 +432,7 @@ export const orderBookKind: KindDefinition<OrderBook> = {
     'OrderBook runs a price-time priority matching engine as a managed database. Every command is written to a journal before it is acknowledged.',
   spec: schemaNode(spec),
   status: schemaNode(status),
-  rules: [...nameRules, bootstrapRule, standbyRule, shrinkRule, ...balancesInEffectRules],
+  rules: [...nameRules, bootstrapRule, standbyRule, shrinkRule, ...symbolsInEffectRules, ...balancesInEffectRules],
   conditions: {
     ...commonConditions,
     ...idleCondition,

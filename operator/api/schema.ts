@@ -135,13 +135,13 @@ export function listOf<T extends TSchema>(
   return Type.Array(items, { description, minItems: min, maxItems: max, ...kind, ...keywords(common) });
 }
 
-/** A map of at most `max` labels or annotations. The API server validates the keys when they are set on a pod. */
-export function stringMap(description: string, max: number): TUnsafe<Record<string, string>> {
+/** A map of at most `max` strings. The API server validates the keys of labels and annotations when they are set on a pod. */
+export function stringMap(description: string, max: number, maxLength = 4096): TUnsafe<Record<string, string>> {
   return Type.Unsafe<Record<string, string>>({
     type: 'object',
     description,
     maxProperties: max,
-    additionalProperties: { type: 'string', maxLength: 4096 },
+    additionalProperties: { type: 'string', maxLength },
   });
 }
 

@@ -67,7 +67,8 @@ spec:
                             message: must be upper-case letters and digits, with "-", "." or "_" between them, such as "BTC-EUR"
                       tickSize:
                         type: string
-                        description: Minimum price increment, as a positive decimal string. Cannot be changed.
+                        description: Minimum price increment, as a positive decimal string. Cannot be changed once it is in effect
+                          (status.symbols), even after the symbol was delisted.
                         minLength: 1
                         maxLength: 19
                         x-kubernetes-validations:
@@ -75,12 +76,10 @@ spec:
                             message: must be a positive decimal number in quotes with at most 9 digits on each side of the point, such as "0.01"
                           - rule: self.matches('[1-9]')
                             message: must be greater than zero, such as "0.01"
-                          - rule: self == oldSelf
-                            message: "may not change: resting orders and the journal store prices as multiples of the tick size"
-                            reason: FieldValueForbidden
                       lotSize:
                         type: string
-                        description: Minimum quantity increment, as a positive decimal string. Cannot be changed.
+                        description: Minimum quantity increment, as a positive decimal string. Cannot be changed once it is in effect
+                          (status.symbols), even after the symbol was delisted.
                         minLength: 1
                         maxLength: 19
                         x-kubernetes-validations:
@@ -88,9 +87,6 @@ spec:
                             message: must be a positive decimal number in quotes with at most 9 digits on each side of the point, such as "0.01"
                           - rule: self.matches('[1-9]')
                             message: must be greater than zero, such as "0.01"
-                          - rule: self == oldSelf
-                            message: "may not change: resting orders and the journal store quantities as multiples of the lot size"
-                            reason: FieldValueForbidden
                       risk:
                         type: object
                         description: Pre-trade risk limits that apply to each account in this symbol. Limits that are unset are not enforced.
@@ -2759,6 +2755,28 @@ spec:
                   minimum: 2
                   maximum: 999999
                   format: int32
+                symbols:
+                  type: object
+                  description: The tick and lot sizes that are in effect and can no longer be changed, for at most 1024 listed and
+                    delisted symbols. A symbol is added once all members have run with it.
+                  required:
+                    - tickSizes
+                    - lotSizes
+                  properties:
+                    tickSizes:
+                      type: object
+                      description: Tick size by symbol name.
+                      maxProperties: 1024
+                      additionalProperties:
+                        type: string
+                        maxLength: 19
+                    lotSizes:
+                      type: object
+                      description: Lot size by symbol name.
+                      maxProperties: 1024
+                      additionalProperties:
+                        type: string
+                        maxLength: 19
                 balances:
                   type: object
                   description: The settings for balances that are in effect and can no longer be changed. Present once all members have
@@ -2795,9 +2813,9 @@ spec:
                             format: int32
                     symbols:
                       type: array
-                      description: Assets of each symbol.
+                      description: Assets of each listed or delisted symbol.
                       minItems: 0
-                      maxItems: 256
+                      maxItems: 1024
                       x-kubernetes-list-type: map
                       x-kubernetes-list-map-keys:
                         - name
@@ -3003,6 +3021,18 @@ spec:
                 quantity(self.spec.storage.size).compareTo(quantity(oldSelf.status.volumeSize)) >= 0 ||
                 has(oldSelf.status) && has(oldSelf.status.replicas) && !has(oldSelf.status.volumeSize)"
               message: "spec.storage.size may not shrink below status.volumeSize: a volume can only be expanded"
+              reason: FieldValueForbidden
+            - rule: "!has(oldSelf.status) || !has(oldSelf.status.symbols) || oldSelf.spec.symbols == self.spec.symbols ||
+                self.spec.symbols.all(s, !(s.name in oldSelf.status.symbols.tickSizes) || double(s.tickSize) ==
+                double(oldSelf.status.symbols.tickSizes[s.name]))"
+              message: "the tickSize of a listed or delisted symbol may not change: resting orders and the journal store prices as
+                multiples of the tick size. Use the value in status.symbols.tickSizes, or a new symbol name"
+              reason: FieldValueForbidden
+            - rule: "!has(oldSelf.status) || !has(oldSelf.status.symbols) || oldSelf.spec.symbols == self.spec.symbols ||
+                self.spec.symbols.all(s, !(s.name in oldSelf.status.symbols.lotSizes) || double(s.lotSize) ==
+                double(oldSelf.status.symbols.lotSizes[s.name]))"
+              message: "the lotSize of a listed or delisted symbol may not change: resting orders and the journal store quantities as
+                multiples of the lot size. Use the value in status.symbols.lotSizes, or a new symbol name"
               reason: FieldValueForbidden
             - rule: "!has(oldSelf.status) || !has(oldSelf.status.balances) || has(self.spec.balances)"
               message: "spec.balances may not be removed: the order book already keeps balances"

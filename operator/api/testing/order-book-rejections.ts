@@ -327,18 +327,6 @@ export const orderBookRejections: readonly Rejection[] = [
     'must be a region name',
   ),
   update(
-    'a tick changes',
-    { symbols: [symbol] },
-    { symbols: [{ ...symbol, tickSize: '0.1' }] },
-    'may not change: resting orders and the journal store prices as multiples of the tick size',
-  ),
-  update(
-    'a lot changes',
-    { symbols: [symbol] },
-    { symbols: [{ ...symbol, lotSize: '0.1' }] },
-    'may not change: resting orders and the journal store quantities as multiples of the lot size',
-  ),
-  update(
     'a symbol is removed',
     { symbols: [symbol, { ...symbol, name: 'ETH-EUR' }] },
     { symbols: [symbol] },

@@ -26,6 +26,7 @@ import { published } from './publishing/publishing.ts';
 import { outdatedPublish, publishRejection } from './publishing/secret-keys.ts';
 import { balancesRejection } from './trading/balances.ts';
 import { supportRejection } from './trading/support.ts';
+import { symbolsRejection } from './trading/symbols.ts';
 import { advance, type Step } from './transition/advance.ts';
 
 /**
@@ -107,6 +108,7 @@ function rejectionOf(
   return (
     channelRejection(book, images) ??
     versionRejection(book.spec.version, images) ??
+    symbolsRejection(book) ??
     limitsRejection(deferredBook) ??
     balancesRejection(deferredBook) ??
     scheduleRejection(book) ??

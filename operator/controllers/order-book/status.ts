@@ -17,7 +17,9 @@ import { bookLabels } from './names.ts';
 import { withReadinessLosses } from './nodes/suspects.ts';
 import type { Observed } from './observed.ts';
 import { publishingSecure } from './publishing/secret-keys.ts';
+import { namingRootSecret } from './trading/api-keys.ts';
 import { balancesInEffect } from './trading/balances.ts';
+import { symbolsInEffect } from './trading/symbols.ts';
 import { isCommitted } from './transition/advance.ts';
 import { transitioning } from './transition/apply.ts';
 import { smallestSize } from './volumes/claims.ts';
@@ -41,6 +43,7 @@ export function statusOf(observed: Observed, model: Model, idle: IdleState, nowM
   const { next: transition } = model.transition;
   const timeline = transition !== undefined && isCommitted(transition) ? transition.timeline : data.timeline;
   const balances = balancesInEffect(book, complete && model.rejection === undefined);
+  const symbols = symbolsInEffect(observed, complete && model.rejection === undefined);
   return {
     observedGeneration: book.metadata.generation ?? 1,
     conditions,
@@ -56,6 +59,7 @@ export function statusOf(observed: Observed, model: Model, idle: IdleState, nowM
     ...(nodes.suspects.length > 0 && { suspectNodes: nodes.suspects }),
     ...(idle.activity !== undefined && { activity: idle.activity }),
     ...(volumeSize !== undefined && { volumeSize }),
+    ...(symbols !== undefined && { symbols }),
     ...(balances !== undefined && { balances }),
     ...(timeline > 1 && { timeline }),
     ...(transition !== undefined && { transition }),
@@ -85,7 +89,10 @@ function conditionsOf(observed: Observed, model: Model, backups: BackupSummary, 
   const conditions = statefulConditions(book, model, 'trade for any account', own);
   const optional = [
     diverged(members),
-    degraded(observed.pods.map(({ metadata: { name } }) => [name, leaseOfPod(observed, model, name)])),
+    namingRootSecret(
+      book,
+      degraded(observed.pods.map(({ metadata: { name } }) => [name, leaseOfPod(observed, model, name)])),
+    ),
     transitioning(model.transition),
     membersSpread(book, observed.pods),
     model.nodes.condition,

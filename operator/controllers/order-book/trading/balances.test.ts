@@ -30,6 +30,8 @@ test('what is in effect cannot change, but it can be added to', () => {
   const status = { balances: balancesInEffect(bookWith(valid), true) ?? expect.unreachable() };
   const after = (change: object) => balancesRejection({ ...bookWith({ ...valid, ...change }), status })?.message;
   expect(after({ symbols: [{ ...btc, quoteAsset: 'USD' }] })).toContain('cannot change from EUR to USD');
+  const delisted = balancesInEffect({ ...bookWith({ ...valid, symbols: [] }), status }, true);
+  expect(delisted).toEqual(status.balances);
   expect(after(assets({ BTC: 5, EUR: 6, USD: 6 }))).toContain('must keep BTC with 4 decimals');
   expect(after({ balances: undefined })).toContain('must keep BTC');
   const symbols = [

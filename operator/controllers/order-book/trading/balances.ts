@@ -1,6 +1,7 @@
 import type { BalancesStatus, OrderBook, OrderBookSymbol } from '@sluice/api';
 import type { Rejection } from '../../framework/acceptance.ts';
 import { units } from '../limits.ts';
+import { withFormerSymbols } from './symbols.ts';
 
 // Validates the balance settings that the API server cannot check and that would prevent the order book from starting.
 
@@ -17,9 +18,11 @@ export function balancesRejection(book: OrderBook): Rejection | undefined {
 }
 
 /** Returns `status.balances`. `isRunning` is true if all members run the spec. */
-export function balancesInEffect({ spec, status }: OrderBook, isRunning: boolean): BalancesStatus | undefined {
+export function balancesInEffect(book: OrderBook, isRunning: boolean): BalancesStatus | undefined {
+  const { spec, status } = book;
   if (!isRunning || spec.balances === undefined) return status?.balances;
-  return { assets: spec.balances.assets, symbols: spec.symbols.map(assetsOf) };
+  const symbols = withFormerSymbols(book, spec.symbols.map(assetsOf), status?.balances?.symbols ?? []);
+  return { assets: spec.balances.assets, symbols };
 }
 
 function assetsOf({ name, baseAsset, quoteAsset }: OrderBookSymbol): SymbolAssets {

@@ -16,13 +16,19 @@ export interface FieldChange {
 
 type Step = string | 'first item';
 
+/** Fields that are immutable once the status records them. */
+const FROZEN_BY_STATUS = ['spec.symbols[].tickSize', 'spec.symbols[].lotSize'];
+
 /**
  * Returns a change for every mutable field of `spec`. The fields come from the schema, so new ones are covered
  * automatically. `examples` provides valid values, such as those that the schema tests use.
  */
 export function fieldChanges(kind: KindName, examples: Json): FieldChange[] {
   const { spec, rules } = kinds[kind];
-  const frozen = rules.flatMap(({ rule }) => /self\.(spec\.\w+) == oldSelf\.\1/.exec(rule)?.[1] ?? []);
+  const frozen = [
+    ...FROZEN_BY_STATUS,
+    ...rules.flatMap(({ rule }) => /self\.(spec\.\w+) == oldSelf\.\1/.exec(rule)?.[1] ?? []),
+  ];
   const outerRules = [
     ...rules.map(({ rule }) => rule),
     ...rulesOf(spec).map((rule) => rule.replaceAll('oldSelf', '$&.spec')),
