@@ -79,7 +79,7 @@ export const catalog: readonly Fixture[] = [
   { writer: 'backup', commit: '4a0d689', stage: 'lifetimes', versions: { backup: [1] } },
   { writer: 'backup', commit: 'ded9ca9', stage: 'lifetimes', versions: { backup: [2] } },
   { writer: 'recovery-record', commit: 'ded9ca9', versions: { recoveryRecord: [1] } },
-  { writer: 'handover-record', commit: '3552e56', versions: { handoverRecord: [1] } },
+  { writer: 'handover-record', commit: '85ef266', versions: { handoverRecord: [1] } },
   { writer: 'restored-in-place', commit: '46b5199', versions: { snapshot: [6] } },
   { writer: 'funded-book', commit: 'd65ff7a', versions: { journal: [2], snapshot: [7], eventOutbox: [1] } },
   { writer: 'funded-backup', commit: 'a20634b', snapshot: 7, versions: { backup: [2] } },
