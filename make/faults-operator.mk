@@ -1,7 +1,7 @@
 ## Fault injection: operator and rollouts
 .PHONY: campaign watch-faults freezes leadership hostile port-abuse leak-check rollouts hold rollout-times drain-injection release-gates velero cert-manager prometheus-operator conformance foreign-cluster operator-upgrade busy-nodes alert-drill fleet fleet-kind
 
-campaign: $(READY) ## Inject faults into the controllers on a simulated API server [RUNS=10000 SEED=n KIND=OrderBook]
+campaign: $(READY) ## Inject faults into the controllers on a simulated API server [RUNS=10000 SEED=n KIND=OrderBook|Lifecycle]
 	@$(NODE) operator/controllers/testing/campaign-runner/main.ts
 
 watch-faults: $(READY) ## Break watches on a real API server, then compare each cache with a list [FAULTS=1000]

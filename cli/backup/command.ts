@@ -27,7 +27,11 @@ export function addBackupCommands({ program, action }: Plugin): void {
     .addOption(new Option('--to-time <time>', 'RFC 3339 time to restore to').conflicts(['toSequence', 'fromBackup']))
     .addOption(new Option('--to-sequence <number>', 'last command to restore').conflicts('fromBackup'))
     .option('--from-backup <backup>', 'Backup whose snapshot to restore')
-    .option('--dry-run', 'print the manifest or the annotation instead of applying it')
+    .option(
+      '--dry-run',
+      'print the manifest or the annotation instead of applying it, and run the checks of --in-place',
+    )
+    .option('--force', 'restore in place even if the restored orders predate the balances, and are therefore canceled')
     .addOption(timeoutOption(600))
     .action(action(restore));
 }

@@ -1,7 +1,9 @@
 import type { OrderBook } from '@sluice/api';
-import { currentHistory, preRestoreBackupName, type RestoreRequest, transitionKeys } from '@sluice/contract';
+import { bookRequests, currentHistory, preRestoreBackupName, type RestoreRequest } from '@sluice/contract';
+import { KubeApiError } from '@sluice/runtime';
+import { checkPhase, showPreflight } from '../book/preflight.ts';
 import { annotate, requestTransition } from '../book/transition.ts';
-import { UsageError } from '../plugin/errors.ts';
+import { PendingError, UsageError } from '../plugin/errors.ts';
 import { currentCondition } from '../plugin/readiness.ts';
 import type { Session } from '../plugin/session.ts';
 import { type RecoveryTarget, recoveryPoint } from './restore-plan.ts';
@@ -22,31 +24,83 @@ export function planRestoreInPlace(book: OrderBook, target: RecoveryTarget): Res
   };
 }
 
+interface InPlaceFlags {
+  readonly dryRun?: boolean;
+  readonly force?: boolean;
+  readonly timeout: number;
+}
+
 export async function restoreInPlace(
   session: Session,
   book: OrderBook,
   target: RecoveryTarget,
-  { dryRun, timeout }: { readonly dryRun?: boolean; readonly timeout: number },
+  { dryRun, force, timeout }: InPlaceFlags,
 ): Promise<void> {
   const { name } = book.metadata;
-  const request = planRestoreInPlace(book, target);
-  const value = JSON.stringify(request);
-  if (dryRun) return session.writeDocument(`${transitionKeys.restore}: '${value}'\n`);
+  checkPhase(book, 'restore');
+  const restore: RestoreRequest = { ...planRestoreInPlace(book, target), ...(force && { force }) };
+  if (dryRun) {
+    if (book.status?.phase !== undefined && showPreflight(session, book, 'restore'))
+      await tryRestore(session, book, restore, timeout);
+    return session.writeDocument(`${bookRequests.keyOf('restore')}: '${JSON.stringify(restore)}'\n`);
+  }
   let attempt = '';
+  const showWarnings = warningsOnce(session);
   const { status } = await requestTransition(session, book, {
-    key: transitionKeys.restore,
-    value,
+    request: { restore },
     what: 'to be restored',
     timeoutSeconds: timeout,
     isDone(latest) {
+      showWarnings(latest);
       attempt = latest.status?.transition?.id ?? attempt;
-      const isRestored = currentHistory(latest) !== request.replaces && latest.status?.transition === undefined;
+      const isRestored = currentHistory(latest) !== restore.replaces && latest.status?.transition === undefined;
       return isRestored && currentCondition(latest, 'Ready')?.status === 'True';
     },
   });
-  await annotate(session, book, transitionKeys.restore, null);
+  await annotate(session, book, { restore: undefined });
   session.print(
     `OrderBook ${name} is ready, restored to sequence ${status?.recovery?.sequence} (${status?.recovery?.time}).`,
   );
-  session.print(`Backup ${preRestoreBackupName(name, attempt)} holds its earlier state.`);
+  // An order book that has lost its data has no state to back up.
+  if (book.status?.phase !== 'DataLost')
+    session.print(`Backup ${preRestoreBackupName(name, attempt)} holds its earlier state.`);
+}
+
+/** Has the backup pod try the restore in memory, through a request that the operator does not carry out. */
+async function tryRestore(
+  session: Session,
+  book: OrderBook,
+  restore: RestoreRequest,
+  timeoutSeconds: number,
+): Promise<void> {
+  const isBusy = book.status?.transition !== undefined || currentCondition(book, 'Transitioning') !== undefined;
+  if (isBusy) return session.warn('the backups were not tried, because the order book has another request');
+  const isDone = (latest: OrderBook): boolean => {
+    const { reason, message } = currentCondition(latest, 'Transitioning') ?? {};
+    if (reason !== 'DryRunPassed') return false;
+    session.progress(`ok      ${message}`);
+    warningsOnce(session)(latest);
+    return true;
+  };
+  const request = { restore: { ...restore, dryRun: true as const } };
+  try {
+    await requestTransition(session, book, { request, what: 'to try the restore', timeoutSeconds, isDone });
+  } catch (error) {
+    if (error instanceof KubeApiError && error.status === 403)
+      return session.warn('the backups were not tried, because that needs permission to annotate the order book');
+    await annotate(session, book, { restore: undefined });
+    throw error instanceof PendingError ? new PendingError(error.message.split('\n')[0] ?? '') : error;
+  }
+  await annotate(session, book, { restore: undefined });
+}
+
+/** Returns a function that prints the warnings of the trial restore that it has not printed yet. */
+function warningsOnce(session: Session): (book: OrderBook) => void {
+  const shown = new Set<string>();
+  return ({ status }) => {
+    for (const warning of status?.transition?.warnings ?? []) {
+      if (!shown.has(warning)) session.warn(warning);
+      shown.add(warning);
+    }
+  };
 }

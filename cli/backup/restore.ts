@@ -16,6 +16,7 @@ export interface RestoreFlags {
   readonly fromBackup?: string;
   readonly inPlace?: boolean;
   readonly dryRun?: boolean;
+  readonly force?: boolean;
   readonly timeout: number;
 }
 
@@ -36,6 +37,7 @@ export async function restore(
   const { client, namespace } = session;
   const { toTime, toSequence, fromBackup } = flags;
   if ((to === undefined) !== (flags.inPlace === true)) throw new UsageError('specify either a new name or --in-place');
+  if (flags.force && to !== undefined) throw new UsageError('--force applies only to --in-place');
   const source = await client.get(OrderBook, { namespace, name: nameOf(OrderBook, from) });
   if (source === undefined) {
     throw new Error(

@@ -45,11 +45,12 @@ export function addBookCommands({ program, action }: Plugin): void {
   operation('reclone <book> <pod>', "Delete a follower's volume and copy the data from the other members.").action(
     action(reclone),
   );
-  operation(
-    'demote <book>',
-    'Stop accepting orders and archive the last ones, so that the standby can take over.',
-  ).action(action(demote));
-  operation('promote <book>', 'Fence the primary of a standby, and start accepting orders.').action(action(promote));
+  operation('demote <book>', 'Stop accepting orders and archive the last ones, so that the standby can take over.')
+    .option('--dry-run', 'only show the checks that precede it')
+    .action(action(demote));
+  operation('promote <book>', 'Fence the primary of a standby, and start accepting orders.')
+    .option('--dry-run', 'only show the checks that precede it')
+    .action(action(promote));
   operation('hibernate <book>', 'Stop the pods and keep the volumes.').action(action(hibernate));
   operation('wake <book>', 'Start a hibernated order book.').action(action(wake));
   const control: AddControl = (usage, description) =>

@@ -1,16 +1,21 @@
 import { OrderBook } from '@sluice/api';
 import { bookRequests, currentHistory } from '@sluice/contract';
-import { keyOf } from '@sluice/runtime';
 import { PendingError } from '../plugin/errors.ts';
 import { currentCondition, rejectStalled, waitingOn } from '../plugin/readiness.ts';
 import { getNamed } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
 import { type Progress, waitFor } from '../plugin/wait.ts';
+import { checkPhase, showPreflight } from './preflight.ts';
+import { annotate } from './transition.ts';
+
+function isStandby({ spec, status }: OrderBook): boolean {
+  return spec.bootstrap?.recovery.standby === true || status?.recovery?.phase === 'Standby';
+}
 
 /** Throws if the promotion would not start now, and could then take effect unexpectedly later. */
 export function checkPromotion(book: OrderBook): void {
   const { name } = book.metadata;
-  if (book.spec.bootstrap?.recovery.standby !== true && book.status?.recovery?.phase !== 'Standby') {
+  if (!isStandby(book)) {
     throw new Error(`OrderBook ${name} is not a standby. Check that the context selects the standby's cluster`);
   }
   if (book.status?.transition?.type === 'Demotion' && book.status.recovery?.phase !== 'Standby')
@@ -24,21 +29,26 @@ export function checkPromotion(book: OrderBook): void {
 export function promotionProgress(book: OrderBook): Progress<OrderBook> {
   rejectStalled(book);
   const isServing = book.status?.members?.some(({ role }) => role === 'Leader') === true;
-  return isServing ? { done: book } : waitingOn(currentCondition(book, 'Ready'));
+  return isServing && book.status?.phase !== 'CheckingFence'
+    ? { done: book }
+    : waitingOn(currentCondition(book, 'Ready'));
 }
 
 export async function promote(
   session: Session,
   reference: string,
-  { timeout }: { readonly timeout: number },
+  { timeout, dryRun }: { readonly timeout: number; readonly dryRun?: boolean },
 ): Promise<void> {
   const book = await getNamed(session, OrderBook, reference);
   const { name, namespace } = book.metadata;
+  checkPhase(book, 'promote');
+  if (dryRun && isStandby(book)) showPreflight(session, book, 'promote');
   checkPromotion(book);
-  const request = (history: string | undefined): Promise<OrderBook> =>
-    session.client.mergePatch(OrderBook, keyOf(book), {
-      metadata: { annotations: bookRequests.patch({ promote: history }) },
-    });
+  if (dryRun) {
+    const { sequence, time } = book.status?.recovery ?? {};
+    return session.print(`OrderBook ${name} was not changed (dry run). It has reached sequence ${sequence} (${time}).`);
+  }
+  const request = (history: string | undefined): Promise<void> => annotate(session, book, { promote: history });
   await request(currentHistory(book));
   const { status } = await waitFor(
     session,

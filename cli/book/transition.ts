@@ -1,4 +1,5 @@
 import { OrderBook } from '@sluice/api';
+import { bookRequests, isPatchApplied, type ValuesOf } from '@sluice/contract';
 import { keyOf } from '@sluice/runtime';
 import { PendingError } from '../plugin/errors.ts';
 import { currentCondition } from '../plugin/readiness.ts';
@@ -6,30 +7,34 @@ import { getNamed } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
 import { type Progress, waitFor } from '../plugin/wait.ts';
 
-export async function annotate({ client }: Session, book: OrderBook, key: string, value: string | null): Promise<void> {
-  await client.mergePatch(OrderBook, keyOf(book), { metadata: { annotations: { [key]: value } } });
+type Requests = ValuesOf<typeof bookRequests>;
+
+/** Sets the annotations of the named requests, and removes those whose value is undefined. */
+export async function annotate({ client }: Session, book: OrderBook, requests: Requests): Promise<void> {
+  await client.mergePatch(OrderBook, keyOf(book), { metadata: { annotations: bookRequests.patch(requests) } });
 }
 
 export interface TransitionRequest {
-  readonly key: string;
-  readonly value: string;
+  readonly request: Pick<Requests, 'restore'> | Pick<Requests, 'demote'>;
   /** What the command waits for, such as `to be demoted`. */
   readonly what: string;
   readonly timeoutSeconds: number;
   readonly isDone: (book: OrderBook) => boolean;
 }
 
-const REFUSALS = ['InvalidRequest', 'RestoreRefused', 'PromotedEarly'];
+const REFUSALS = ['InvalidRequest', 'RestoreRefused', 'DemotionRefused', 'PromotedEarly'];
 
 /** Sets the annotation and follows the `Transitioning` condition. A refused request is withdrawn. */
 export async function requestTransition(
   session: Session,
   book: OrderBook,
-  request: TransitionRequest,
+  { request, what, timeoutSeconds, isDone }: TransitionRequest,
 ): Promise<OrderBook> {
-  const { key, value, what, timeoutSeconds, isDone } = request;
+  const kind = 'restore' in request ? 'restore' : 'demote';
   const { name, namespace, annotations } = book.metadata;
-  const earlier = annotations?.[key] === value ? undefined : currentCondition(book, 'Transitioning');
+  const earlier = isPatchApplied(annotations, bookRequests.write(request))
+    ? undefined
+    : currentCondition(book, 'Transitioning');
   const progress = async (): Promise<Progress<OrderBook>> => {
     const latest = await getNamed(session, OrderBook, name);
     if (isDone(latest)) return { done: latest };
@@ -37,15 +42,15 @@ export async function requestTransition(
     if (state === undefined || state.message === earlier?.message)
       return { waiting: 'the operator has not responded yet' };
     if (!REFUSALS.includes(state.reason)) return { waiting: state.message };
-    await annotate(session, book, key, null);
+    await annotate(session, book, { [kind]: undefined });
     throw new Error(state.message);
   };
-  await annotate(session, book, key, value);
+  await annotate(session, book, request);
   return waitFor(session, { what: `ob/${name} ${what}`, timeoutSeconds }, progress).catch((error: unknown) => {
     if (!(error instanceof PendingError)) throw error;
-    const withdraw = `kubectl annotate ob/${name} -n ${namespace} ${key}-`;
+    const withdraw = `kubectl annotate ob/${name} -n ${namespace} ${bookRequests.keyOf(kind)}-`;
     throw new PendingError(
-      `${error.message}\nThe request stays in effect. Until the volumes are deleted, you can withdraw it with: ${withdraw}`,
+      `${error.message}\nThe request stays in effect. Until the backups are closed or the volumes are deleted, you can withdraw it with: ${withdraw}`,
     );
   });
 }

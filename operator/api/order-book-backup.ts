@@ -169,6 +169,12 @@ export const backup = object(
       'Whether to verify each backup by restoring its snapshot and the commands that precede it, and comparing the result with the live order book.',
       { default: true },
     ),
+    fenceTimeoutSeconds: optional(
+      integer(
+        'If set, the order book rejects commands once it has been unable to check the backup target for this long, and a promotion waits at least as long, so that two sites never accept orders at once. Orders then depend on the backup target, the backup pod and the API server. From 60 to 3600.',
+        { min: 60, max: 3600 },
+      ),
+    ),
     pod: optional(
       podSettings(
         'Settings of the backup pod. A field that is not set is inherited from spec.pod, except for resources, topologySpreadConstraints, and pod affinity and anti-affinity.',

@@ -27,7 +27,7 @@ import { history, publish } from './order-book-publish.ts';
 import { bootstrapRule, recoveryStatus, standbyRule } from './order-book-recovery.ts';
 import { accounts, symbolName, symbolRisk } from './order-book-risk.ts';
 import { symbolsInEffectRules, symbolsStatus } from './order-book-symbols.ts';
-import { transitionStatus } from './order-book-transition.ts';
+import { phaseStatus, transitionStatus } from './order-book-transition.ts';
 import { podFields, resources, serviceAccountSettings, serviceSettings } from './pod-settings.ts';
 import {
   choice,
@@ -390,6 +390,7 @@ const status = object('Most recently observed state of the OrderBook.', {
   balances: optional(balancesStatus),
   recovery: optional(recoveryStatus),
   transition: optional(transitionStatus),
+  phase: optional(phaseStatus),
   state: optional(
     text('Summary for kubectl get: Serving, Healthy standby, or the reason of the Ready condition.', { max: 1024 }),
   ),

@@ -2,6 +2,7 @@ export * from './activity.ts';
 export * from './app-deployment.ts';
 export * from './backup.ts';
 export * from './data-loss.ts';
+export * from './data-shape.ts';
 export * from './drain.ts';
 export * from './failure-line.ts';
 export * from './faults.ts';

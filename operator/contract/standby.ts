@@ -21,6 +21,8 @@ export interface StandbyReport {
   readonly position?: RecoveryResult | undefined;
   /** Why the standby cannot follow the backups or cannot be promoted. */
   readonly problem?: { readonly code: string; readonly message: string } | undefined;
+  /** Set once the standby has written the fence, after which its promotion cannot be withdrawn. */
+  readonly hasFence?: true;
 }
 
 /** Annotations with which the fence in the backup target reaches the former primary and its status. */
@@ -60,6 +62,22 @@ export interface FenceCheck {
   /** The members' requests that were read before the check. */
   readonly requests: readonly string[];
   readonly successor?: Successor;
+  /** Absent in the checks of releases that cannot close a history or record a stop. */
+  readonly writer?: WriterCheck;
+}
+
+/** What a check recorded in the backup target about the primary, and found there. */
+export interface WriterCheck {
+  /** The history from which a standby was promoted. */
+  readonly fencedFolder?: string;
+  /** The last command, if the target records that all members are paused. */
+  readonly stoppedAt?: number;
+  /** The fence timeout that the target records. */
+  readonly timeoutSeconds?: number;
+  /** Whether a standby has followed the current history. */
+  readonly isFollowed: boolean;
+  /** Whether the current history is closed for a later timeline. */
+  readonly isSuperseded: boolean;
 }
 
 /** Returns undefined for an absent or malformed annotation. */

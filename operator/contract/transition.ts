@@ -1,4 +1,5 @@
 import type { RecoveryResult } from './backup.ts';
+import type { DataShape } from './data-shape.ts';
 
 // A restore in place and a demotion replace the data of an order book from backups. Both first pause the members, so that
 // the backups hold every command. See docs/development/decisions/0042-replace-data-in-place.md.
@@ -29,6 +30,10 @@ export interface RestoreRequest {
   /** The recovery target. Exactly one of the two is set. */
   readonly toSequence?: string;
   readonly toTime?: string;
+  /** Whether the operator only runs the checks. */
+  readonly dryRun?: true;
+  /** Whether the user accepts that the restored orders are canceled, because they predate the balances. */
+  readonly force?: true;
 }
 
 /** A request to try a restore in memory, before any volume depends on it. */
@@ -38,12 +43,20 @@ export interface RestoreCheck {
   readonly folder: string;
   readonly toSequence?: string | undefined;
   readonly toTime?: string | undefined;
+  /** The spec that the restored data must fit. */
+  readonly shape?: DataShape | undefined;
 }
 
 export interface RestoreCheckResult {
   readonly id: string;
   readonly restored?: RecoveryResult;
   readonly problem?: { readonly code: string; readonly message: string };
+  /** The directory of the history that holds the recovery target, which can be an earlier timeline. */
+  readonly folder?: string;
+  /** Consequences of the restore that the user should know first. */
+  readonly warnings?: readonly string[];
+  /** The number of restored orders that enabling balances would cancel. */
+  readonly canceledOrders?: number;
   /** Whether the backup pod has stopped trying. */
   readonly isFinal: boolean;
 }

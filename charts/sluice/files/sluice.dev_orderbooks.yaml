@@ -1416,6 +1416,14 @@ spec:
                       description: "Whether to verify each backup by restoring its snapshot and the commands that precede it, and comparing
                         the result with the live order book. Default: true."
                       default: true
+                    fenceTimeoutSeconds:
+                      type: integer
+                      description: If set, the order book rejects commands once it has been unable to check the backup target for this long,
+                        and a promotion waits at least as long, so that two sites never accept orders at once. Orders
+                        then depend on the backup target, the backup pod and the API server. From 60 to 3600.
+                      minimum: 60
+                      maximum: 3600
+                      format: int32
                     pod:
                       type: object
                       description: Settings of the backup pod. A field that is not set is inherited from spec.pod, except for resources,
@@ -2894,8 +2902,8 @@ spec:
                       maxLength: 32
                     phase:
                       type: string
-                      description: Current step. Removing the annotation withdraws the request until the phase is DeletingVolumes. A demoted
-                        order book stays in Recovering until it is promoted.
+                      description: Current step. Removing the annotation withdraws the request until closing is set or the phase is
+                        DeletingVolumes. A demoted order book stays in Recovering until it is promoted.
                       enum:
                         - Checking
                         - Pausing
@@ -2936,6 +2944,41 @@ spec:
                           type: string
                           description: Point in time to restore to.
                           format: date-time
+                    closing:
+                      type: boolean
+                      description: Whether the backups are being closed, which ends the step Pausing of a restore. The request can then no
+                        longer be withdrawn.
+                    warnings:
+                      type: array
+                      description: Consequences of the restore, such as blocked accounts.
+                      minItems: 0
+                      maxItems: 8
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: string
+                        description: One consequence.
+                        minLength: 1
+                        maxLength: 1024
+                phase:
+                  type: string
+                  description: Phase of the lifecycle, which determines what the operator does. The Ready condition gives the details.
+                  enum:
+                    - Deleting
+                    - Rejected
+                    - DeletingVolumes
+                    - Closing
+                    - Hibernated
+                    - Fenced
+                    - DataLost
+                    - Pausing
+                    - Demoted
+                    - Promoting
+                    - Standby
+                    - Restoring
+                    - VolumeFull
+                    - CheckingFence
+                    - Progressing
+                    - Serving
                 state:
                   type: string
                   description: "Summary for kubectl get: Serving, Healthy standby, or the reason of the Ready condition."

@@ -6,6 +6,7 @@ import { dashboardGenerator } from './dashboards/generator.ts';
 import { drainContractGenerator } from './drain-contract.ts';
 import { errorsGenerator } from './errors-page.ts';
 import type { Generator } from './generator.ts';
+import { lifecycleGenerator } from './lifecycle-page.ts';
 import { metricsGenerator } from './metrics-page.ts';
 import { pluginGenerator } from './plugin-page.ts';
 import { referenceGenerator } from './reference.ts';
@@ -18,6 +19,7 @@ export const generators: readonly Generator[] = [
   referenceGenerator,
   sampleGenerator,
   conditionsGenerator,
+  lifecycleGenerator,
   errorsGenerator,
   metricsGenerator,
   pluginGenerator,

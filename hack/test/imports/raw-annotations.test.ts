@@ -6,18 +6,6 @@ import { readProductSources } from '../compatibility/extract/sources.ts';
 /** The contract defines the keys. The other kinds use `PIN_KEY` and `sluice.dev/version` on their own objects. */
 const EXEMPT = ['operator/contract/', 'operator/controllers/app-deployment/', 'workloads/sequence-counter/'];
 
-/** Temporary: code that does not use the codecs yet. */
-const NOT_CONVERTED = [
-  'cli/backup/',
-  'operator/api/',
-  'operator/controllers/order-book/trading/',
-  'operator/controllers/order-book/volumes/',
-  'workloads/order-book/backup/cloud/',
-  'workloads/order-book/backup/restore-in-place.ts',
-  'workloads/order-book/backup/s3/',
-  'workloads/order-book/publishing/',
-];
-
 const KEY_TABLE =
   /\b(?:(?:report|quorum|fence|standby|transition|dataLoss|backup|bookRequest)Keys|PIN_KEY|TRADING_ACCOUNTS_ANNOTATION)\b/g;
 /** `keyOf` as an index or a computed property. In a message, it is allowed. */
@@ -36,7 +24,7 @@ function rawUses(text: string): string[] {
 
 it("only the codecs in operator/contract read and write an order book's annotations", () => {
   const found = readProductSources(resolve(import.meta.dirname, '../../..'))
-    .filter(({ path }) => ![...EXEMPT, ...NOT_CONVERTED].some((prefix) => path.startsWith(prefix)))
+    .filter(({ path }) => !EXEMPT.some((prefix) => path.startsWith(prefix)))
     .flatMap(({ path, text }) => rawUses(text).map((use) => `${path}: ${use}`));
   expect(found).toEqual([]);
 });

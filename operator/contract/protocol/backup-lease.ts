@@ -10,9 +10,11 @@ import { type FenceCheck, fenceKeys, parseFenceCheck } from '../standby.ts';
 import { isHistoryFolder, type RestoreCheck, type RestoreCheckResult, transitionKeys } from '../transition.ts';
 import { codec, type FieldType, field, volatileField } from './codec.ts';
 import * as type from './field-types.ts';
-import { isCount, isIdentifier, isTime, problemIn, propertiesOf, recoveryResultIn } from './json.ts';
+import { dataShapeIn, isCount, isIdentifier, isTime, problemIn, propertiesOf, recoveryResultIn } from './json.ts';
 
 // The Lease `<book>-backup`. The key tables document the meaning of each field.
+
+const MAX_WARNINGS = 8;
 
 /** Any text other than `false` reports a fence, so that a malformed value stops the order book. */
 const fencePresence: FieldType<boolean> = {
@@ -49,6 +51,8 @@ export const backupReport = codec({
   isFenced: field(fenceKeys.isPresent, fencePresence),
   fenceLocation: field(fenceKeys.location, type.nonEmptyText),
   fenceCheck: field(fenceKeys.check, fenceCheck),
+  /** The members' requests, if the last check of the fences failed. */
+  failedRequests: field('sluice.dev/fence-check-failed', type.list),
   restoreChecked: field(transitionKeys.checked, type.json(restoreCheckResultIn)),
 });
 
@@ -56,6 +60,8 @@ export const backupReport = codec({
 export const backupDirectives = codec({
   requests: field(backupKeys.requests, requestUids),
   restoreCheck: field(transitionKeys.check, type.json(restoreCheckIn)),
+  /** The UID of the history to close for a restore in place, so that no standby can be promoted from it. */
+  close: field('sluice.dev/close-history', type.identifier),
 });
 
 function rangeIn(value: unknown): RestorableRange | undefined {
@@ -85,9 +91,11 @@ function isSnapshot(value: unknown): value is SnapshotRecord {
 }
 
 function restoreCheckIn(value: unknown): RestoreCheck | undefined {
-  const { id, folder, toSequence, toTime } = propertiesOf(value);
+  const { id, folder, toSequence, toTime, shape } = propertiesOf(value);
   if (typeof id !== 'string' || !isHistoryFolder(folder)) return undefined;
-  return isOptionalText(toSequence) && isOptionalText(toTime) ? { id, folder, toSequence, toTime } : undefined;
+  return isOptionalText(toSequence) && isOptionalText(toTime)
+    ? { id, folder, toSequence, toTime, shape: dataShapeIn(shape) }
+    : undefined;
 }
 
 function isOptionalText(value: unknown): value is string | undefined {
@@ -99,5 +107,16 @@ function restoreCheckResultIn(value: unknown): RestoreCheckResult | undefined {
   if (typeof given.id !== 'string') return undefined;
   const restored = recoveryResultIn(given.restored);
   const problem = problemIn(given.problem);
-  return { id: given.id, ...(restored && { restored }), ...(problem && { problem }), isFinal: given.isFinal === true };
+  const { folder, warnings, canceledOrders } = given;
+  return {
+    id: given.id,
+    ...(restored && { restored }),
+    ...(isHistoryFolder(folder) && { folder }),
+    ...(Array.isArray(warnings) && {
+      warnings: warnings.slice(0, MAX_WARNINGS).filter((one) => typeof one === 'string'),
+    }),
+    ...(isCount(canceledOrders) && { canceledOrders }),
+    ...(problem && { problem }),
+    isFinal: given.isFinal === true,
+  };
 }

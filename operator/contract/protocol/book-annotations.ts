@@ -34,9 +34,11 @@ export const templateRecords = codec({
 });
 
 function restoreRequestIn(value: unknown): RestoreRequest | undefined {
-  const { replaces, uid, toSequence, toTime, ...unknownFields } = propertiesOf(value);
-  const target = recoveryTargetIn(toSequence, toTime);
-  if (typeof replaces !== 'string' || target === undefined || Object.keys(unknownFields).length > 0) return undefined;
+  const { replaces, uid, toSequence, toTime, dryRun = false, force = false, ...unknownFields } = propertiesOf(value);
+  const point = recoveryTargetIn(toSequence, toTime);
+  if (typeof replaces !== 'string' || point === undefined || Object.keys(unknownFields).length > 0) return undefined;
+  if (typeof dryRun !== 'boolean' || typeof force !== 'boolean') return undefined;
+  const target = { ...point, ...(dryRun && { dryRun }), ...(force && { force }) };
   if (uid === undefined) return { replaces, ...target };
   return isIdentifier(uid) ? { replaces, uid, ...target } : undefined;
 }

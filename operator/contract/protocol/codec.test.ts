@@ -37,6 +37,8 @@ const document = time.chain((at) => {
     { recoveryId: 'r', position: result, problem },
     { id: 't', restored: result, problem, isFinal: true },
     { id: 't', folder: 'ns/spot/u', toTime: at },
+    { symbols: [{ name: 'A', tickSize: '1', lotSize: '1' }], assets: [] },
+    { uid: 'u', timeline: 2 },
     { replaces: 'u', uid: 'v', toSequence: 7 },
     { fromSequence: 1, fromTime: at, toSequence: 7, toTime: at, gaps: 0 },
     { folders: ['ns/spot/u'], unfenced: [], requests: [], successor: { folder: 'ns/spot/v', sequence: 7 } },

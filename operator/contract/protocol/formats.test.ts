@@ -4,6 +4,7 @@ import { bookRequests, podRequests, templateRecords } from './book-annotations.t
 import type { Codec } from './codec.ts';
 import { leaderDirectives, leaderReport, leaderRequests } from './leader-lease.ts';
 import { memberReport } from './member-lease.ts';
+import { claimRecords, statefulSetRecords } from './operator-records.ts';
 
 // Earlier releases read and write these texts, so an existing row must not change.
 
@@ -67,6 +68,20 @@ describe('the released format of', () => {
     history: ['backup-history', 'u-2', 'u-2'],
     promote: ['promote', 'u', 'u'],
     pause: ['pause', 't', 't'],
+    shape: [
+      'data-shape',
+      { symbols: [{ name: 'A', tickSize: '1', lotSize: '2' }] },
+      '{"symbols":[{"name":"A","tickSize":"1","lotSize":"2"}]}',
+    ],
+    fenceTimeoutSeconds: ['fence-timeout', 60, '60'],
+  });
+  hasFormats('statefulSetRecords', statefulSetRecords, {
+    lifecycle: ['lifecycle', { uid: 'u', timeline: 2 }, '{"uid":"u","timeline":2}'],
+  });
+  hasFormats('claimRecords', claimRecords, {
+    awaitedHistory: ['awaited-history', 'ns/spot/u', 'ns/spot/u'],
+    isResized: ['resized', true, 'true'],
+    restoredFrom: ['restored-from', '{}', '{}'],
   });
   hasFormats('leaderRequests', leaderRequests, { switchover: ['switchover', '', ''] });
   hasFormats('memberReport', memberReport, {
@@ -84,6 +99,7 @@ describe('the released format of', () => {
     version: ['version', '1.0.0', '1.0.0'],
     lineage: ['lineage', ['ns/spot/u', 'ns/spot/v'], 'ns/spot/u,ns/spot/v'],
     checkRequest: ['fence-check-request', 'n', 'n'],
+    renewalRequest: ['fence-renewal-request', 'n', 'n'],
     paused: ['paused', { id: 't', sequence: 42n }, 't/42'],
   });
   hasFormats('backupReport', backupReport, {
@@ -115,6 +131,7 @@ describe('the released format of', () => {
       { folders: ['ns/spot/u'], unfenced: [], hasStandby: true, requests: ['n'] },
       '{"folders":["ns/spot/u"],"unfenced":[],"hasStandby":true,"requests":["n"]}',
     ],
+    failedRequests: ['fence-check-failed', ['a', 'b'], 'a,b'],
     restoreChecked: [
       'restore-checked',
       { id: 't', restored: position, isFinal: true },
@@ -123,6 +140,7 @@ describe('the released format of', () => {
   });
   hasFormats('backupDirectives', backupDirectives, {
     requests: ['backup-requests', ['a', 'b'], 'a,b'],
+    close: ['close-history', 'u', 'u'],
     restoreCheck: [
       'restore-check',
       { id: 't', folder: 'ns/spot/u', toSequence: '7' },
@@ -148,6 +166,7 @@ it('a member writes the empty string for a value that it does not have', () => {
     'sluice.dev/log-position': '',
     'sluice.dev/region': '',
     'sluice.dev/fsync-ms': '',
+    'sluice.dev/fence-renewal-request': '',
     'sluice.dev/diverged-at': '',
     'sluice.dev/lineage': '',
     'sluice.dev/fence-check-request': '',

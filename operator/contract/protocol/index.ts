@@ -12,4 +12,5 @@ export {
 export { isIdentifier, parseJson, recoveryResultIn } from './json.ts';
 export * from './leader-lease.ts';
 export * from './member-lease.ts';
+export * from './operator-records.ts';
 export * from './timeline.ts';

@@ -1,4 +1,5 @@
 import type { RecoveryResult } from '../backup.ts';
+import type { DataShape } from '../data-shape.ts';
 
 // Validators for the values in JSON that a pod or a user wrote.
 
@@ -49,4 +50,13 @@ export function recoveryResultIn(value: unknown): RecoveryResult | undefined {
   const { uid, sequence: given, time } = propertiesOf(value);
   const sequence = typeof given === 'string' ? Number(given) : given;
   return isIdentifier(uid) && isCount(sequence) && isTime(time) ? { uid, sequence, time } : undefined;
+}
+
+export function dataShapeIn(value: unknown): DataShape | undefined {
+  const { symbols, assets = [] } = propertiesOf(value);
+  const hasTexts = (item: unknown, ...names: string[]): boolean =>
+    names.every((name) => typeof propertiesOf(item)[name] === 'string');
+  const hasSymbols = Array.isArray(symbols) && symbols.every((one) => hasTexts(one, 'name', 'tickSize', 'lotSize'));
+  const hasAssets = Array.isArray(assets) && assets.every((one) => hasTexts(one, 'name'));
+  return hasSymbols && hasAssets ? (value as DataShape) : undefined;
 }

@@ -5,7 +5,7 @@ import { TRADING_ACCOUNTS_ANNOTATION } from '../trading.ts';
 import { transitionKeys } from '../transition.ts';
 import { codec, type FieldType, field, volatileField } from './codec.ts';
 import * as type from './field-types.ts';
-import { problemIn, propertiesOf, recoveryResultIn } from './json.ts';
+import { dataShapeIn, problemIn, propertiesOf, recoveryResultIn } from './json.ts';
 
 // The Lease `<book>-leader`. The key tables document the meaning of each field.
 
@@ -57,6 +57,10 @@ export const leaderDirectives = codec({
   history: field(dataLossKeys.history, type.identifier),
   promote: field(standbyKeys.promote, type.anyText),
   pause: field(transitionKeys.pause, type.nonEmptyText),
+  /** For a standby: the spec that the data must fit. */
+  shape: field('sluice.dev/data-shape', type.json(dataShapeIn)),
+  /** The members reject commands when their last check of the fences is older than this. */
+  fenceTimeoutSeconds: field('sluice.dev/fence-timeout', type.count(86_400)),
 });
 
 /** What a user requests from the leader in the leader Lease. */
@@ -66,7 +70,12 @@ export const leaderRequests = codec({
 });
 
 function standbyReportIn(value: unknown): StandbyReport | undefined {
-  const { recoveryId, position, problem } = propertiesOf(value);
+  const { recoveryId, position, problem, hasFence } = propertiesOf(value);
   if (typeof recoveryId !== 'string') return undefined;
-  return { recoveryId, position: recoveryResultIn(position), problem: problemIn(problem) };
+  return {
+    recoveryId,
+    position: recoveryResultIn(position),
+    problem: problemIn(problem),
+    ...(hasFence === true && { hasFence }),
+  };
 }

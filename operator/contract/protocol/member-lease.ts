@@ -39,5 +39,7 @@ export const memberReport = codec({
   lineage: field(fenceKeys.lineage, type.orEmpty(type.list)),
   // Not validated, because a member without a request counts as cleared to accept commands.
   checkRequest: field(fenceKeys.checkRequest, type.orEmpty(type.nonEmptyText)),
+  /** Like `checkRequest`, from a member that still accepts commands; see `leaderDirectives.fenceTimeoutSeconds`. */
+  renewalRequest: volatileField('sluice.dev/fence-renewal-request', type.orEmpty(type.identifier)),
   paused: field(transitionKeys.paused, type.orEmpty(type.sequenceOf('id'))),
 });

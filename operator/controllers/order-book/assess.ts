@@ -1,7 +1,10 @@
+import { type BookOperation, type PreflightCheck, preflight } from '@sluice/api';
+import type { ConditionInput, Pod } from '@sluice/runtime';
 import { hasPolicy, isolationOf } from '../children/network-policy.ts';
 import { hasPodSettings } from '../children/platform.ts';
 import { isUpdating } from '../children/stateful-set-update.ts';
 import {
+  accepted,
   authRejection,
   keepsAnonymousAccess,
   type Rejection,
@@ -11,12 +14,16 @@ import {
 import { type ChannelState, channelRejection, followChannel } from '../framework/release-channel.ts';
 import { imageFor, type StatefulModel } from '../framework/stateful-kind.ts';
 import { scheduleRejection } from './backup/backup-pod.ts';
+import { backupSummary } from './backup/backup-status.ts';
 import { assessRecovery, hasRecoverContainer, type Recovery } from './backup/recovery.ts';
-import { assessStandby, type StandbyState } from './backup/standby.ts';
+import { assessStandby, fenced, type StandbyState } from './backup/standby.ts';
 import { type Idleness, idlenessOf } from './hibernation.ts';
+import { podProblem } from './lifecycle/members-state.ts';
+import { type Explanation, type Lifecycle, lifecycleOf } from './lifecycle/phases.ts';
+import { type ClaimRecords, claimRecordsOf } from './lifecycle/records.ts';
 import { limitsRejection } from './limits.ts';
 import { assessData, type DataState } from './members/data-loss.ts';
-import { leaderOf, type Report, readReport, rolledOut } from './members/members.ts';
+import { isServing, leaderOf, type Report, readReport, rolledOut } from './members/members.ts';
 import { isReplicated } from './members/replication.ts';
 import { type ThrottledStatus, throttledStatus } from './members/throttled-status.ts';
 import { assessNodes, type NodeHealth } from './nodes/suspects.ts';
@@ -27,15 +34,15 @@ import { outdatedPublish, publishRejection } from './publishing/secret-keys.ts';
 import { balancesRejection } from './trading/balances.ts';
 import { supportRejection } from './trading/support.ts';
 import { symbolsRejection } from './trading/symbols.ts';
-import { advance, type Step } from './transition/advance.ts';
+import { advance } from './transition/advance.ts';
+import type { Step } from './transition/step.ts';
+import { volumeSized } from './volumes/condition.ts';
 
-/**
- * The facts derived from an OrderBook's observed state. Each is computed once, and the plan makes its decisions from
- * them.
- */
-export interface Model extends StatefulModel {
-  /** The leader's latest report. */
+/** The facts derived from an OrderBook's observed state. Each is computed once. */
+export interface Facts extends StatefulModel {
+  /** The leader's latest report, and its pod if that is ready. */
   readonly report: Report | undefined;
+  readonly leader: Pod | undefined;
   /** Whether all pods run the current spec and are ready. */
   readonly complete: boolean;
   /** Whether the members or the backup pod are being replaced, or are about to be. */
@@ -45,9 +52,12 @@ export interface Model extends StatefulModel {
   readonly recovery: Recovery;
   /** Undefined unless the OrderBook is a standby that has not been promoted. */
   readonly standby: StandbyState | undefined;
+  /** Why a fence stops the order book, if one does. */
+  readonly fence: Explanation | undefined;
   readonly transition: Step;
   readonly nodes: NodeHealth;
   readonly data: DataState;
+  readonly claimRecords: ClaimRecords;
   /** Whether the OrderBook is hibernating, or when it will be. Undefined if hibernation does not apply. */
   readonly idleness: Idleness | undefined;
   /** The state of the release channel. Undefined if the version comes from `spec.version`. */
@@ -56,48 +66,95 @@ export interface Model extends StatefulModel {
   readonly throttled: ThrottledStatus;
 }
 
+/** The facts and the phase that follows from them. The plan and the status make their decisions from it. */
+export interface Model extends Facts {
+  readonly lifecycle: Lifecycle;
+}
+
 /**
  * Derives the `Model` from the observed state, without side effects. `rejection` is the reason why an earlier plan of
  * this reconcile could not be executed.
  */
 export function assess(observed: Observed, nowMs: number, rejection?: Rejection): Model {
+  const facts = factsOf(observed, nowMs, rejection);
+  return { ...facts, lifecycle: lifecycleOf(observed, facts, nowMs) };
+}
+
+function factsOf(observed: Observed, nowMs: number, earlierRejection: Rejection | undefined): Facts {
   const { book, statefulSet, pods, images } = observed;
   const isOpen = keepsAnonymousAccess(book, statefulSet);
   const isHeld = !specifiesAuth(book.spec.auth) || outdatedPublish(book) !== undefined;
   const image = imageFor(book, statefulSet, images, isHeld);
   const report = readReport(observed.lease);
+  const leader = leaderOf(pods, report);
   const isCurrent = matchesSpec(book, image, statefulSet) && hasPodSettings(statefulSet, book.spec.pod);
   const complete = isCurrent && !hasRecoverContainer(statefulSet) && rolledOut(book, statefulSet);
   // Trust the reported publishing state only if it comes from a member that runs the current spec.
-  const currentReport = complete && leaderOf(pods, report) !== undefined ? report : undefined;
+  const currentReport = complete && leader !== undefined ? report : undefined;
+  const throttled = throttledStatus(observed, report, published(book, currentReport));
   const recovery = assessRecovery(observed, report);
+  const rejection =
+    earlierRejection ??
+    rejectionOf(observed, image, isOpen) ??
+    supportRejection(observed, currentReport !== undefined) ??
+    recovery.rejection;
   const data = assessData(observed);
-  const transition = advance(observed, recovery.isRunning, nowMs);
-  const isNeeded = data.stop !== undefined || (transition.next ?? book.status?.transition) !== undefined;
+  const fence = fenced(observed, data.stop !== undefined);
+  const failedCheck = (operation: BookOperation): PreflightCheck | undefined =>
+    firstFailedCheck(operation, observed, { rejection, fence, data, throttled });
+  const transition = advance(
+    observed,
+    { failedCheck, isRecovering: recovery.isRunning, lostAfter: data.lostAfter },
+    nowMs,
+  );
+  const isInTransition =
+    (transition.next ?? book.status?.transition) !== undefined || transition.state?.reason === 'DemotionWaits';
   return {
-    rejection:
-      rejection ??
-      rejectionOf(observed, image, isOpen) ??
-      supportRejection(observed, currentReport !== undefined) ??
-      recovery.rejection,
+    rejection,
     isOpen,
     isolation: isolationOf(book, statefulSet),
     hasPolicy: hasPolicy(book, observed.networkPolicy),
     image,
     report,
+    leader,
     complete,
     isRollingOut: !isCurrent || isUpdating(statefulSet, pods) || isUpdating(observed.backup.statefulSet),
     isReplicated: isReplicated(book, statefulSet),
     recovery,
-    standby: assessStandby(observed, recovery, nowMs),
+    standby: assessStandby(observed, recovery, () => failedCheck('promote')?.problem, nowMs),
+    fence,
     transition,
     nodes: assessNodes(observed, nowMs),
     data,
+    claimRecords: claimRecordsOf(observed, { recovery, data, report }),
     // Members that wait for a decision about lost data, or take part in a transition, must keep running.
-    idleness: isNeeded ? undefined : idlenessOf(book, observed.lease, nowMs),
+    idleness: data.stop !== undefined || isInTransition ? undefined : idlenessOf(book, observed.lease, nowMs),
     channelState: followChannel(book, observed, nowMs),
-    throttled: throttledStatus(observed, report, published(book, currentReport)),
+    throttled,
   };
+}
+
+/** Runs the checks on the conditions that this reconcile computes, because the stored ones describe an earlier spec. */
+function firstFailedCheck(
+  operation: BookOperation,
+  observed: Observed,
+  { rejection, fence, data, throttled }: Pick<Facts, 'rejection' | 'fence' | 'data' | 'throttled'>,
+): PreflightCheck | undefined {
+  // A demotion is the way out of a fence, and then the state of the data decides what can be checked.
+  const stop = operation === 'demote' ? (data.stop ?? fence) : (fence ?? data.stop);
+  const ready: ConditionInput | undefined = stop && { type: 'Ready', status: 'False', ...stop };
+  const conditions = [accepted(rejection), volumeSized(observed), ready, throttled.published]
+    .concat(backupSummary(observed, false).conditions)
+    .filter((condition) => condition !== undefined);
+  const readyReplicas = observed.pods.filter(isServing).length;
+  const checks = preflight(operation, {
+    book: observed.book,
+    conditions,
+    readyReplicas,
+    podProblem: podProblem(observed)?.message,
+  });
+  const failed = checks.filter(({ problem }) => problem !== undefined);
+  return failed.find(({ needsUser }) => needsUser) ?? failed[0];
 }
 
 function rejectionOf(

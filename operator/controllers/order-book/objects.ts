@@ -39,6 +39,7 @@ import { requestedImage, withRequestedImage } from '../children/workload-contain
 import { type BackupInput, backupChildren, backupPods } from './backup/backup-pod.ts';
 import { roleAnnotation, withIdentityLabel, withRole } from './backup/backup-target.ts';
 import { type RecoverySource, recoverParts } from './backup/recover-container.ts';
+import { lifecycleRecord } from './lifecycle/records.ts';
 import {
   hasRaftSidecar,
   logContainer,
@@ -213,6 +214,7 @@ function statefulSet(book: OrderBook, input: ChildrenInput): PlannedApply {
   const { name } = book.metadata;
   const { deletionPolicy } = book.spec;
   const { requested } = templateStorage;
+  const records = { ...lifecycleRecord(book), ...(requested !== undefined && { [TEMPLATE_ANNOTATION]: requested }) };
   const metadata = withRequestedImage(
     withIsolationAnnotation(isolation, bookChild(book, name)),
     input.image,
@@ -222,9 +224,9 @@ function statefulSet(book: OrderBook, input: ChildrenInput): PlannedApply {
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
     metadata:
-      requested === undefined
+      Object.keys(records).length === 0
         ? metadata
-        : { ...metadata, annotations: { ...metadata.annotations, [TEMPLATE_ANNOTATION]: requested } },
+        : { ...metadata, annotations: { ...metadata.annotations, ...records } },
     spec: {
       replicas: size.pods,
       serviceName: `${name}-members`,

@@ -58,19 +58,23 @@ export async function observe(
   const source = orderBookName === undefined ? undefined : ctx.cache.get(OrderBook, { namespace, name: orderBookName });
   const ready = book.status?.conditions?.find(({ type }) => type === 'Ready');
   const lease = own(ctx.cache.get(Lease, { namespace, name: leaseName(name) }));
+  const pods = ctx.cache.list(Pod, namespace, labels);
   const grown = withGrownSize({ book, claims, lease, statefulSet: own(statefulSet) });
   return {
     book,
     statefulSet: own(statefulSet),
     networkPolicy: ctx.cache.get(NetworkPolicy, key),
-    pods: ctx.cache.list(Pod, namespace, labels),
+    pods,
     claims,
     lease,
     members: ctx.cache
       .ownedBy(Lease, book.metadata.uid ?? '')
       .filter(({ metadata }) => ordinalOf(name, metadata.name) !== undefined),
     expandableClasses: await expandableClasses(ctx, claimsToExpand(grown, claims)),
-    isClassMissing: await isClassMissing(ctx, classToVerify({ book: grown, claims, statefulSet: own(statefulSet) })),
+    isClassMissing: await isClassMissing(
+      ctx,
+      classToVerify({ book: grown, pods, claims, statefulSet: own(statefulSet) }),
+    ),
     images: withRunningImage(images, own(statefulSet)),
     podRejection: await podRejection(ctx, own(statefulSet), ready),
     backup: await observeBackup(ctx, book),

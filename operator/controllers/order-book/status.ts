@@ -1,5 +1,5 @@
 import type { OrderBookStatus } from '@sluice/api';
-import type { Condition, Lease, Pod } from '@sluice/runtime';
+import type { ConditionInput, Lease, Pod } from '@sluice/runtime';
 import { degraded } from '../children/degraded.ts';
 import { selectorText } from '../children/labels.ts';
 import type { IdleState } from '../framework/idle.ts';
@@ -8,8 +8,8 @@ import { channelStatus, upToDate } from '../framework/release-channel.ts';
 import { statefulConditions } from '../framework/stateful-kind.ts';
 import type { Model } from './assess.ts';
 import { type BackupSummary, backupSummary } from './backup/backup-status.ts';
-import { ready } from './conditions.ts';
 import { hibernated } from './hibernation.ts';
+import type { Lifecycle } from './lifecycle/phases.ts';
 import { isServing } from './members/members.ts';
 import { diverged } from './members/replication.ts';
 import { membersSpread } from './members/spread.ts';
@@ -47,7 +47,8 @@ export function statusOf(observed: Observed, model: Model, idle: IdleState, nowM
   return {
     observedGeneration: book.metadata.generation ?? 1,
     conditions,
-    state: stateOf(conditions),
+    phase: model.lifecycle.phase,
+    state: stateOf(model.lifecycle),
     replicas: pods.filter(isNotTerminating).length,
     readyReplicas: pods.filter(isServing).length,
     selector: selectorText(bookLabels(book.metadata.name)),
@@ -69,10 +70,13 @@ export function statusOf(observed: Observed, model: Model, idle: IdleState, nowM
   };
 }
 
-function stateOf(conditions: readonly Condition[]): string {
-  const { status, reason = 'Unknown' } = conditions.find(({ type }) => type === 'Ready') ?? {};
-  if (status === 'True') return 'Serving';
+function stateOf({ phase, reason }: Lifecycle): string {
+  if (phase === 'Serving') return phase;
   return reason === 'Standby' ? 'Healthy standby' : reason;
+}
+
+function ready({ phase, reason, message }: Lifecycle): ConditionInput {
+  return { type: 'Ready', status: phase === 'Serving' ? 'True' : 'False', reason, message };
 }
 
 function leaseOfPod({ members, lease }: Observed, { isReplicated }: Model, pod: string): Lease | undefined {
@@ -85,7 +89,7 @@ function isNotTerminating({ metadata }: Pod): boolean {
 
 function conditionsOf(observed: Observed, model: Model, backups: BackupSummary, idle: IdleState, nowMs: number) {
   const { book, members } = observed;
-  const own = [ready(observed, model), volumeSized(observed)];
+  const own = [ready(model.lifecycle), volumeSized(observed)];
   const conditions = statefulConditions(book, model, 'trade for any account', own);
   const optional = [
     diverged(members),

@@ -18,7 +18,7 @@ async function histories() {
     ['east-2', 'west', 30],
     ['west', 'east-3', 40],
   ] as const) {
-    await archiveOf(uid).fence.acquire(successor);
+    await archiveOf(uid).fence.acquire(`${successor}-request`);
     await archiveOf(uid).fence.nameSuccessor({ folder: `ns/spot/${successor}`, sequence });
   }
   return async (uid: string, limit: Limit) => (await selectTimeline(archiveOf(uid), limit)).history;

@@ -75,8 +75,8 @@ export async function recoverWith(
 }
 
 export function resultOf(
-  { history }: Archive,
-  { exchange, sequence = exchange.sequence, timeMs }: Restored,
+  archive: Archive,
+  { exchange, sequence = exchange.sequence, history = archive.history, timeMs }: Restored,
 ): RecoveryResult {
   return { uid: history, sequence, time: isoOf(timeMs) };
 }
@@ -98,8 +98,12 @@ export async function earlierRecovery(directory: string, recoveryId: string): Pr
   if (record !== null && record.formatVersion > RECOVERY_FORMAT)
     throw laterVersion(`a recovery record in format ${record.formatVersion}`);
   if (record?.recoveryId === recoveryId) return record.result;
-  const message = `The volume at ${dirname(directory)} already holds an order book that this restore did not create. Nothing was changed. Restore under another name, or delete the PersistentVolumeClaim if its data is no longer needed.`;
-  throw new CodedError(errors.backupVolumeInUse, message);
+  throw volumeInUse(directory);
+}
+
+export function volumeInUse(directory: string): CodedError {
+  const message = `The volume at ${dirname(directory)} already holds an order book that this restore did not create. Nothing was changed. To continue from its data, delete the OrderBook and apply it without spec.bootstrap. Otherwise restore under another name, or delete the PersistentVolumeClaim if its data is no longer needed.`;
+  return new CodedError(errors.backupVolumeInUse, message);
 }
 
 async function writeDurably(path: string, content: string): Promise<void> {

@@ -20,6 +20,8 @@ export interface Restored {
   readonly exchange: Exchange;
   /** The last restored command, if the sequence numbers of `exchange` were advanced beyond it. */
   readonly sequence?: number;
+  /** The history that the state comes from, if that is a later timeline of the one that was requested. */
+  readonly history?: string;
   /** The point in time that the restored state corresponds to. */
   readonly timeMs: number;
   /** The restored state's position in the replicated log. It is meaningful only if no recovery target was given. */

@@ -174,17 +174,18 @@ for (const { name, start, tags } of [
       const flags = flagsOf('promotion');
       const { book, order } = await backUp(flags);
       const latest = digest(book.exchange);
+      await archiveIn(flags).fence.notes.record({ stop: { id: 'pause', sequence: book.exchange.sequence } });
       const standby = new Standby({
         clock: systemClock,
         log,
         archive: archiveIn(flags),
-        recoveryId: 'first',
+        recoveryId: 'first-request',
         ownFolder: 'dr/spot/first',
-        report: async () => true,
+        report: async () => ({ isPromotionRequested: true, shape: undefined }),
       });
       expect(digest((await standby.untilPromoted()).exchange)).toBe(latest);
       const fenced = { code: 'SLUICE_BACKUP_FENCED' };
-      await expect(archiveIn(flags).fence.acquire('second')).rejects.toMatchObject(fenced);
+      expect(await archiveIn(flags).fence.acquire('second-request')).toBe(false);
       await expect(order()).rejects.toMatchObject(fenced);
       expect((await archiveIn(flags).fence.inspect()).successor).toEqual({ folder: 'dr/spot/first', sequence: 5 });
     });

@@ -4,7 +4,7 @@ import type { Logger } from '@sluice/runtime/telemetry';
 import type { LogStatus } from '../log/replicated/protocol.ts';
 import type { ReplicatedLog } from '../log/replicated/replicated-log.ts';
 import type { ReplicatedStore } from '../log/replicated/replicated-store.ts';
-import type { CommandGate } from './command-gate.ts';
+import type { CommandGate, GateReport, GateView } from './command-gate.ts';
 import { FsyncLatency } from './fsync-latency.ts';
 import type { MemberKeys } from './keys.ts';
 import {
@@ -146,17 +146,12 @@ export class MemberAgent {
       .publish(own)
       .then(() => registry.read((members ?? []).map(({ member }) => member)))
       .catch((error: unknown) => {
-        if (!isConflict(error)) gate?.lineage.observeOutage();
+        if (!isConflict(error)) gate?.observeOutage();
         throw error;
       });
     if (found.gate !== undefined) await gate?.observe(found.gate);
     // A member that waits for the backup pod, or whose pause the operator has yet to see, must keep polling.
-    const isPaused = own.gate?.paused !== undefined && own.gate.paused.id === found.gate?.pause;
-    this.isGateSettled =
-      gate === undefined ||
-      (gate.lineage.isCleared &&
-        own.gate?.checkRequest === undefined &&
-        isPaused === (found.gate?.pause !== undefined));
+    this.isGateSettled = gate === undefined || (gate.isSettled && isPublished(own.gate, found.gate));
     if (found.isPartial === true) keys.add(found.pins, found.readers);
     else keys.use(found.pins, found.readers);
     this.composition = composition;
@@ -242,6 +237,11 @@ export class MemberAgent {
     }
     return false;
   }
+}
+
+/** Whether the member's last report shows the state that a settled gate has after reading `view`. */
+function isPublished(report: GateReport | undefined, view: GateView | undefined): boolean {
+  return report?.checkRequest === undefined && report?.paused?.id === view?.pause;
 }
 
 function compositionOf({ members }: LogStatus): string {

@@ -1,7 +1,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { FenceCheck } from '@sluice/contract';
 import { createLogger } from '@sluice/runtime/telemetry';
+import { VirtualClock } from '@sluice/runtime/testing';
 import { expect, onTestFinished, test } from 'vitest';
 import { CommandGate, type GateView } from './command-gate.ts';
 import { textsIn } from './volume-file.ts';
@@ -10,57 +12,107 @@ const check = { folders: ['ns/spot/old'], unfenced: [], hasStandby: false, reque
 const view: GateView = {
   ownerUid: 'old',
   hasBackups: true,
+  mayHaveHistory: true,
   check,
-  isPeerWaiting: false,
+  failedRequests: [],
   isPeerCleared: false,
   fence: undefined,
+  fenceTimeoutSeconds: undefined,
   pause: undefined,
 };
 
-/** Returns a function that starts a process on a volume whose previous process last saw `last`. */
+/** Returns the backup pod's response to the gate's current request. */
+function checked(gate: CommandGate, more: Partial<FenceCheck> = {}) {
+  const { checkRequest, renewalRequest } = gate.report(0);
+  return { check: { ...check, requests: [checkRequest ?? renewalRequest ?? ''], ...more } };
+}
+
+/** Returns a function that starts a process on a volume whose previous process passed a check, and then saw `last`. */
 async function volumeAfter(last: Partial<GateView> = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'sluice-gate-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const start = () => new CommandGate(textsIn(folder), createLogger('test', 'silent'), 'nonce');
-  await start().observe({ ...view, ...last });
-  return start;
+  const clock = new VirtualClock();
+  function start(sequencer = { pending: 0 }) {
+    const gate = new CommandGate({ open: textsIn(folder), clock, log: createLogger('test', 'silent') });
+    gate.attach(sequencer);
+    return gate;
+  }
+  const first = start();
+  await first.observe({ ...view, ...checked(first) });
+  await first.observe({ ...view, ...last });
+  return { start, clock };
 }
 
-test.for<[string, Partial<GateView>, string | undefined]>([
-  ['no fence', { check: { ...check, requests: ['nonce'] } }, undefined],
-  [
-    'a fence',
-    { fence: { isPresent: true, location: 's3://books/old', unfenced: [] }, check: { ...check, requests: ['nonce'] } },
-    'SLUICE_FENCED',
-  ],
-  ['only a check from before its start', {}, 'SLUICE_STOPPING'],
-  ['that backups were disabled', { hasBackups: false }, undefined],
-])('data that returns under a new UID waits for a check, and finds %s', async ([, found, code]) => {
-  const gate = (await volumeAfter())();
+const fence = { isPresent: true, location: 's3://books/old', unfenced: [] };
+
+test.for<[string, (gate: CommandGate) => Partial<GateView>, string | undefined]>([
+  ['no fence', checked, undefined],
+  ['a fence', (gate) => ({ fence, ...checked(gate) }), 'SLUICE_FENCED'],
+  ['only a check from before its start', () => ({}), 'SLUICE_STOPPING'],
+  ['a running member with clearance', () => ({ isPeerCleared: true }), undefined],
+  ['that backups were disabled', () => ({ hasBackups: false }), undefined],
+])('a cold start waits for a check, and finds %s', async ([, found, code]) => {
+  const gate = (await volumeAfter()).start();
+  await gate.observe(view);
   expect(gate.rejection()?.code).toBe('SLUICE_STOPPING');
-  await gate.observe({ ...view, ownerUid: 'new' });
-  expect(gate.report(0)).toMatchObject({ lineage: ['ns/spot/old'], checkRequest: 'nonce' });
-  await gate.observe({ ...view, ownerUid: 'new', ...found });
+  expect(gate.report(0).lineage).toEqual(['ns/spot/old']);
+  await gate.observe({ ...view, ...found(gate) });
   expect(gate.rejection()?.code).toBe(code);
 });
 
-test.for([false, true])('a restart needs a check only if the data has a standby: %s', async (hasStandby) => {
-  const start = await volumeAfter({ check: { ...check, hasStandby } });
-  const [online, cutOff] = [start(), start()];
-  await online.observe(view);
-  cutOff.lineage.observeOutage();
-  expect([online, cutOff].map((gate) => gate.rejection() !== undefined)).toEqual([hasStandby, hasStandby]);
+test('a response that arrives late grants nothing', async () => {
+  const { start, clock } = await volumeAfter({ check: { ...check, hasStandby: true } });
+  const gate = start();
+  const response = checked(gate);
+  await clock.advance(31_000);
+  await gate.observe({ ...view, ...response });
+  expect(gate.rejection()?.code).toBe('SLUICE_STOPPING');
 });
 
-test('a pause survives a restart, and is confirmed only when no command is in flight', async () => {
-  const gate = (await volumeAfter({ pause: 'id' }))();
+test.for<[string, Partial<GateView>, Partial<GateView>, boolean]>([
+  ['never had a standby', {}, {}, true],
+  ['has a standby', { check: { ...check, hasStandby: true } }, {}, false],
+  ['returns under a new UID', {}, { ownerUid: 'new' }, false],
+])('if the check is impossible, data that %s starts: %s', async ([, last, now, starts]) => {
+  const { start, clock } = await volumeAfter(last);
+  const gates = { noTarget: start(), noApiServer: start(), noBackupPod: start() };
+  await gates.noTarget.observe({ ...view, ...now, failedRequests: checked(gates.noTarget).check.requests });
+  await gates.noApiServer.observe({ ...view, ...now });
+  gates.noApiServer.observeOutage();
+  gates.noBackupPod.report(0);
+  await clock.advance(60_000);
+  await gates.noBackupPod.observe({ ...view, ...now });
+  expect(Object.values(gates).map((gate) => gate.rejection() === undefined)).toEqual([starts, starts, starts]);
+});
+
+test('a pause survives a restart, is confirmed only when no command is in flight, and ends with a check', async () => {
   const sequencer = { pending: 1 };
-  gate.attach(sequencer);
-  gate.lineage.observeOutage();
+  const gate = (await volumeAfter({ pause: 'id' })).start(sequencer);
+  gate.observeOutage();
   expect(gate.rejection()?.message).toContain('stopping for a restore or a switchover');
   expect(gate.report(7).paused).toBeUndefined();
   sequencer.pending = 0;
   expect(gate.report(8).paused).toEqual({ id: 'id', sequence: 8n });
   await gate.observe(view);
+  expect(gate.rejection()?.message).toContain('checking that no standby');
+  const opened = gate.opened();
+  await gate.observe({ ...view, ...checked(gate) });
+  await opened;
   expect(gate.rejection()).toBeUndefined();
+});
+
+test('with a fence timeout, clearance lasts from the request until the timeout, also after a restart', async () => {
+  const strict = { ...view, fenceTimeoutSeconds: 600 };
+  const { start, clock } = await volumeAfter(strict);
+  const gate = start();
+  gate.observeOutage();
+  expect(gate.rejection()?.code).toBe('SLUICE_STOPPING');
+  // The backup target still records an earlier, shorter timeout.
+  const response = checked(gate, { writer: { timeoutSeconds: 60, isFollowed: true, isSuperseded: false } });
+  await clock.advance(20_000);
+  await gate.observe({ ...strict, ...response });
+  await clock.advance(39_000);
+  expect(gate.rejection()).toBeUndefined();
+  await clock.advance(1_000);
+  expect(gate.rejection()?.code).toBe('SLUICE_STOPPING');
 });

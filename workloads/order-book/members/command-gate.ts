@@ -1,14 +1,22 @@
 import { randomUUID } from 'node:crypto';
 import { CodedError } from '@sluice/kit';
+import type { Clock } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { errors } from '../errors.ts';
+import { Clearance, type ClearanceView } from './clearance.ts';
 import { FenceLatch, type FenceReport } from './fence-latch.ts';
-import { Lineage, type LineageView } from './lineage.ts';
+import { Lineage } from './lineage.ts';
 import type { OpenText, StoredText } from './volume-file.ts';
 
 /** What the Leases require of the gate. */
-export interface GateView extends LineageView {
+export interface GateView extends Omit<ClearanceView, 'needsCheck'> {
+  /** The UID of the OrderBook. It is undefined while a restored Lease has no owner yet. */
+  readonly ownerUid: string | undefined;
+  readonly hasBackups: boolean;
+  /** False if the Leases show that the order book has never been backed up. */
+  readonly mayHaveHistory: boolean;
   readonly fence: FenceReport | undefined;
+  readonly fenceTimeoutSeconds: number | undefined;
   /** The ID of the transition for which the operator has paused the order book. */
   readonly pause: string | undefined;
 }
@@ -16,34 +24,66 @@ export interface GateView extends LineageView {
 /** The gate's part of the member's Lease. */
 export interface GateReport {
   readonly lineage: readonly string[];
-  /** Set while this member waits for a check of the fences. */
+  /** Set while this member rejects commands until the fences have been checked. */
   readonly checkRequest: string | undefined;
+  /** Set while this member accepts commands, and needs a further check to go on. */
+  readonly renewalRequest: string | undefined;
   /** The transition and the last command, once this member rejects commands and has none in flight. */
   readonly paused: { readonly id: string; readonly sequence: bigint } | undefined;
 }
 
-/** Decides whether this member may accept commands. Every reason to reject them survives a restart. */
+export interface CommandGateOptions {
+  readonly open: OpenText;
+  readonly clock: Clock;
+  readonly log: Logger;
+  /** Returns an ID that no process has used for a check of the fences. */
+  readonly newId?: () => string;
+}
+
+/** The request of a member that is not ready for a check yet. It is not a valid ID, so the backup pod ignores it. */
+const NOT_STARTED = 'not started';
+
+/**
+ * Decides whether this member may accept commands. Every start and every resumption needs clearance, because a standby
+ * may have been promoted in the meantime. Every reason to reject commands survives a restart.
+ */
 export class CommandGate {
   readonly fence: FenceLatch;
-  readonly lineage: Lineage;
+  private readonly lineage: Lineage;
+  private readonly clearance: Clearance;
   private readonly pause: StoredText;
+  private readonly timeout: StoredText;
   private storedPause: string | undefined;
   private sequencer: { readonly pending: number } | undefined;
+  /** The Leases as they were last read, and whether a later read has failed. */
+  private view: GateView | undefined;
+  private isCutOff = false;
+  private onOpen: PromiseWithResolvers<void> | undefined;
 
-  constructor(open: OpenText, log: Logger, nonce: string = randomUUID()) {
+  constructor({ open, clock, log, newId = randomUUID }: CommandGateOptions) {
     this.fence = new FenceLatch(open('fenced'), log);
-    this.lineage = new Lineage(open('lineage'), nonce);
+    this.lineage = new Lineage(open('lineage'));
+    this.clearance = new Clearance(clock, newId);
     this.pause = open('paused');
     this.storedPause = this.pause.text;
+    this.timeout = open('fence-timeout');
+    this.clearance.setTimeout(Number(this.timeout.text) || undefined);
   }
 
+  /** Whether the gate needs no exchange with the Leases before the member's next regular report. */
+  get isSettled(): boolean {
+    return this.storedPause === undefined ? this.clearance.isGranted : this.isPaused;
+  }
+
+  /** Call it when the member has its data and is about to serve. Only a check after that grants clearance. */
   attach(sequencer: { readonly pending: number }): void {
     this.sequencer = sequencer;
+    this.seekClearance();
   }
 
   rejection(): CodedError | undefined {
     const fenced = this.fence.rejection();
-    if (fenced !== undefined || (this.pause.text === undefined && this.lineage.isCleared)) return fenced;
+    if (fenced !== undefined || (this.pause.text === undefined && this.clearance.isGranted)) return fenced;
     const message =
       this.pause.text === undefined
         ? 'The command was rejected because the order book is checking that no standby has replaced it. Retry in a few seconds.'
@@ -51,21 +91,65 @@ export class CommandGate {
     return new CodedError(errors.stopping, message);
   }
 
+  /** Resolves as soon as the gate accepts commands, before any client can send one. */
+  async opened(): Promise<void> {
+    if (this.rejection() === undefined) return;
+    this.onOpen ??= Promise.withResolvers();
+    return this.onOpen.promise;
+  }
+
   /** `sequence` is the last command that this member has applied. */
   report(sequence: number): GateReport {
-    const id = this.storedPause;
-    const isPaused = id !== undefined && id === this.pause.text && this.sequencer?.pending === 0;
+    const { storedPause: id, isPaused, clearance } = this;
+    const isRequesting = this.sequencer !== undefined && id === undefined;
+    // Without a request, the other members would take this one for cleared.
+    const request = isRequesting ? clearance.request() : isPaused ? undefined : NOT_STARTED;
     return {
-      lineage: [...this.lineage.folders],
-      checkRequest: this.lineage.request || undefined,
-      paused: isPaused ? { id, sequence: BigInt(sequence) } : undefined,
+      lineage: this.lineage.folders,
+      checkRequest: clearance.isGranted ? undefined : request,
+      renewalRequest: clearance.isGranted ? request : undefined,
+      paused: id !== undefined && isPaused ? { id, sequence: BigInt(sequence) } : undefined,
     };
   }
 
   async observe(view: GateView): Promise<void> {
+    const { lineage, clearance } = this;
+    const { check, pause, fenceTimeoutSeconds } = view;
     await this.fence.observe(view.fence);
-    await this.pause.set(view.pause);
-    this.storedPause = view.pause;
-    await this.lineage.observe(view);
+    if (pause !== undefined) clearance.revoke();
+    await this.pause.set(pause);
+    this.storedPause = pause;
+    await this.timeout.set(fenceTimeoutSeconds?.toString());
+    clearance.setTimeout(fenceTimeoutSeconds);
+    this.view = view;
+    this.isCutOff = false;
+    this.seekClearance();
+    if (check !== undefined && clearance.isGranted) await lineage.record(check);
+  }
+
+  /** Handles a failure to reach the API server, which leaves the member without a way to request a check. */
+  observeOutage(): void {
+    this.isCutOff = true;
+    this.seekClearance();
+  }
+
+  private seekClearance(): void {
+    const { lineage, clearance, view } = this;
+    if (this.pause.text !== undefined) return;
+    if (view?.hasBackups === false) clearance.waive();
+    if (this.sequencer === undefined) return;
+    const isRecreated = view !== undefined && lineage.hasOtherOwner(view.ownerUid);
+    const needsCheck = lineage.hasStandby || view?.check?.hasStandby === true || isRecreated;
+    // No standby can be promoted from a history that has no backups yet.
+    const isFirstStart = lineage.folders.length === 0 && view?.mayHaveHistory === false;
+    if (!needsCheck && (this.isCutOff || isFirstStart)) clearance.waive();
+    if (view !== undefined && !this.isCutOff) clearance.observe({ ...view, needsCheck });
+    if (this.rejection() !== undefined) return;
+    this.onOpen?.resolve();
+    this.onOpen = undefined;
+  }
+
+  private get isPaused(): boolean {
+    return this.storedPause !== undefined && this.storedPause === this.pause.text && this.sequencer?.pending === 0;
   }
 }

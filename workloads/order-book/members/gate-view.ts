@@ -11,21 +11,31 @@ export interface GateLeases {
 }
 
 export function gateView({ leader, backup, peers, runningPeers }: GateLeases): GateView {
-  const { backupLease, pause } = leaderDirectives.read(leader);
-  const { fenceCheck: check, isFenced: isPresent, fenceLocation: location } = backupReport.read(backup);
-  const isWaiting = (peer: Lease): boolean => memberReport.read(peer).checkRequest !== undefined;
-  const hasLineage = (peer: Lease): boolean => (memberReport.read(peer).lineage ?? []).length > 0;
+  const { backupLease, pause, fenceTimeoutSeconds } = leaderDirectives.read(leader);
+  const { fenceCheck: check, isFenced: isPresent, fenceLocation: location, failedRequests } = backupReport.read(backup);
+  const hasBackedUp = backupReport.has(backup, 'range') || (check?.folders.length ?? 0) > 1;
   return {
     ownerUid: leader.metadata.ownerReferences?.find(({ controller }) => controller === true)?.uid,
     hasBackups: backupLease !== undefined,
+    mayHaveHistory: backup === undefined || hasBackedUp || peers.some(hasLineage),
     check,
-    isPeerWaiting: peers.some(isWaiting),
-    // A peer that a fence has stopped needs no check either, but the same report then stops this member too.
-    isPeerCleared: backup !== undefined && runningPeers.some((peer) => hasLineage(peer) && !isWaiting(peer)),
+    failedRequests: failedRequests ?? [],
+    // A peer that a fence has stopped is cleared too, but the same report then stops this member.
+    isPeerCleared: backup !== undefined && runningPeers.some(isCleared),
     fence:
       isPresent !== undefined && location !== undefined
         ? { isPresent, location, unfenced: check?.unfenced ?? [] }
         : undefined,
+    fenceTimeoutSeconds,
     pause,
   };
+}
+
+function hasLineage(peer: Lease): boolean {
+  return (memberReport.read(peer).lineage ?? []).length > 0;
+}
+
+function isCleared(peer: Lease): boolean {
+  const { checkRequest, paused } = memberReport.read(peer);
+  return hasLineage(peer) && checkRequest === undefined && paused === undefined;
 }

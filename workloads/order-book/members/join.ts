@@ -37,7 +37,7 @@ export function joinMembers({ client, clock, log, version, keysFolder, domain, r
   const hostOf = (member: string): string => `${member}.${domain}`;
   const addressOf = (member: string): string => `${hostOf(member)}:${LOG_PORT}`;
   const registry = new MemberRegistry({ ...where, client, clock, book, addressOf });
-  const gate = new CommandGate(textsIn(keysFolder), log);
+  const gate = new CommandGate({ open: textsIn(keysFolder), clock, log });
   const agent = new MemberAgent({ clock, log, registry, keys, gate, version, region });
   const stopStep: ShutdownStep = { name: 'members', run: () => agent.stop() };
   return {

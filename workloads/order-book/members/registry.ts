@@ -150,7 +150,7 @@ export class MemberRegistry {
     const { pod, clock } = this.options;
     const read = await this.latest(pod);
     const { gate, logPosition, fsyncMs, divergedAt, ...others } = own;
-    const { lineage, checkRequest, paused } = gate ?? {};
+    const { lineage, checkRequest, renewalRequest, paused } = gate ?? {};
     // Name every optional field, so that an undefined one clears the value that was reported before.
     const annotations = memberReport.write({
       ...others,
@@ -159,6 +159,7 @@ export class MemberRegistry {
       divergedAt,
       lineage,
       checkRequest,
+      renewalRequest,
       paused,
     });
     const next = { metadata: { annotations: { ...read.metadata.annotations, ...annotations } } };

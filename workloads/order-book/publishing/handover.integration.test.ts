@@ -77,7 +77,7 @@ function sites(kind: string) {
       const source = archive(from);
       const own = archive(to);
       const untilPromoted = async () => {
-        await source.fence.acquire(to);
+        await source.fence.acquire(`${own.history}-request`);
         const restored = await restore(source);
         await source.fence.nameSuccessor({ folder: own.path, sequence: restored.exchange.sequence });
         return restored;

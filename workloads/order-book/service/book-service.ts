@@ -108,7 +108,7 @@ export interface MemberOptions {
    */
   readonly peers?: MemberPeers;
   /** Stops the order book from accepting commands, for example after a standby has been promoted. */
-  readonly gate?: Pick<CommandGate, 'attach' | 'rejection'>;
+  readonly gate?: Pick<CommandGate, 'attach' | 'rejection' | 'opened'>;
 }
 
 interface MemberPeers extends Pick<ForwardingOptions, 'keys' | 'hostOf'> {
@@ -211,6 +211,10 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
   reserve();
   await store.open({
     lead: async () => {
+      // A paused or fenced leader must publish what it has, although it cannot commit its configuration.
+      if (options.member?.gate?.rejection() !== undefined) await publication?.lead(store.exchange);
+      await options.member?.gate?.opened();
+      if (store.member?.leads === false) return;
       await sequencer.submitAll(configuration(store.exchange, config));
       await sequencer.submitAll(delistingCommands(store.exchange, config, clock.now()));
       await sequencer.submitAll(balanceCommands(store.exchange, config.balances, clock.now()));

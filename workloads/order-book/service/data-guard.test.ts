@@ -148,7 +148,7 @@ test('a replicated member that started without the API server exits instead of r
   expect(guard.checkLate(lease as Lease)?.message).toContain('restored from a cluster backup');
 });
 
-test('without the API server, a restarted container serves, but a new pod with the same data waits', async () => {
+test('a member restored by Velero cannot read its Lease at startup: a new pod waits, and a restarted container serves', async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'sluice-guard-'));
   const start = (uid: string, isUnavailable: boolean) => {
     const claims = Buffer.from(JSON.stringify({ 'kubernetes.io': { pod: { uid } } })).toString('base64url');

@@ -36,8 +36,7 @@ const UNKNOWN = Number.POSITIVE_INFINITY;
 function requiredSequence(lease: Lease): number {
   if (isRestoreUnverified(lease.metadata)) return UNKNOWN;
   if (isLossAccepted(lease.metadata.annotations)) return 0;
-  if (leaderReport.has(lease, 'sequence')) return Number(leaderReport.read(lease).sequence ?? 0);
-  return Number(leaderDirectives.read(lease).expectedSequence ?? 0);
+  return Number(leaderReport.read(lease).sequence ?? leaderDirectives.read(lease).expectedSequence ?? 0);
 }
 
 /** Keeps a member from serving with fewer commands than its order book has acknowledged, for example on a replaced volume. */

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { BackupPlace, OrderBook, OrderBookStatus } from '@sluice/api';
-import { currentHistory, memberName, parseJson, recoveryResultIn } from '@sluice/contract';
+import { claimRecords, currentHistory, memberName, parseJson, recoveryResultIn } from '@sluice/contract';
 import type { PersistentVolumeClaim, Pod, StatefulSet } from '@sluice/runtime';
 import type { Rejection } from '../../framework/acceptance.ts';
 import type { Report } from '../members/members.ts';
@@ -10,12 +10,6 @@ import type { Observed } from '../observed.ts';
 
 export const RECOVER_CONTAINER = 'recover';
 
-/**
- * Annotation on the claims of a restored OrderBook that records the restore request and its result. It lets a reapplied
- * manifest continue from those volumes.
- */
-export const RESTORED_ANNOTATION = 'sluice.dev/restored-from';
-
 type RecoveryStatus = NonNullable<OrderBookStatus['recovery']>;
 export type Restored = Omit<RecoveryStatus, 'phase'>;
 
@@ -24,7 +18,7 @@ export interface Recovery {
   readonly isRunning: boolean;
   readonly rejection: Rejection | undefined;
   readonly status: RecoveryStatus | undefined;
-  /** The value of `RESTORED_ANNOTATION`. It is set after the OrderBook has started serving. */
+  /** The value of `claimRecords.restoredFrom`. It is set after the OrderBook has started serving. */
   readonly stamp: string | undefined;
   /**
    * Whether the restore init container has succeeded but must stay in the pod until its result is recorded in the
@@ -111,23 +105,21 @@ function recoverContainerOf({ metadata }: OrderBook, pods: readonly Pod[]) {
 }
 
 /** Returns the restore result recorded on the claim, if it matches the restore request in `book`. */
-function stampOf(book: OrderBook, { metadata }: PersistentVolumeClaim): Restored | undefined {
-  const stamp = parseJson(metadata.annotations?.[RESTORED_ANNOTATION]) as
-    | { readonly request?: unknown }
-    | null
-    | undefined;
-  if (metadata.deletionTimestamp !== undefined || stamp?.request !== requestDigest(book)) return undefined;
+function stampOf(book: OrderBook, claim: PersistentVolumeClaim): Restored | undefined {
+  const stamp = parseJson(claimRecords.read(claim).restoredFrom) as { readonly request?: unknown } | null | undefined;
+  if (claim.metadata.deletionTimestamp !== undefined || stamp?.request !== requestDigest(book)) return undefined;
   return restoredIn(stamp) ?? {};
 }
 
-/** Validates a `RecoveryResult` or a `RESTORED_ANNOTATION` value, which has the sequence number as a string. */
+/** Validates a `RecoveryResult` or a `claimRecords.restoredFrom` value, which has the sequence number as a string. */
 export function restoredIn(value: unknown): Restored | undefined {
   const result = recoveryResultIn(value);
   return result && { ...result, sequence: String(result.sequence) };
 }
 
 function volumeInUse({ metadata }: OrderBook, claims: readonly PersistentVolumeClaim[]): Rejection | undefined {
-  if (claims.length === 0) return undefined;
+  // The init container verifies that a volume which was waiting for its data is still empty.
+  if (claims.every((claim) => claimRecords.read(claim).awaitedHistory !== undefined)) return undefined;
   const names = claims.map((claim) => claim.metadata.name).join(', ');
   const message = `Cannot restore: an earlier OrderBook ${metadata.name} left the PersistentVolumeClaims ${names}. To restore, delete them or choose another name. To continue from their data, remove spec.bootstrap.`;
   return { reason: 'VolumeInUse', message };

@@ -1,16 +1,18 @@
 import type { OrderBook } from '@sluice/api';
 import {
   backupErrors,
+  backupReport,
   bookRequests,
   currentHistory,
   leaderDirectives,
   leaderReport,
   memberReport,
 } from '@sluice/contract';
-import type { Lease } from '@sluice/runtime';
 import { describeProblem } from '../../children/backup-report.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
+import type { Explanation } from '../lifecycle/phases.ts';
 import type { Observed } from '../observed.ts';
+import { dataShapeOf } from '../trading/data-shape.ts';
 import { type Recovery, type Restored, recoveryId, restoredIn } from './recovery.ts';
 
 // A standby is a restore whose init container keeps following the backups until it is promoted. That container writes the
@@ -19,64 +21,82 @@ import { type Recovery, type Restored, recoveryId, restoredIn } from './recovery
 /** A running primary advances its backups at least every 30 seconds, even while it is idle. */
 const STALE_MS = 300_000;
 
-interface NotReady {
-  readonly reason: string;
-  readonly message: string;
-}
-
-export interface StandbyState extends NotReady {
+export interface StandbyState extends Explanation {
   /** The state that the standby has reached. */
   readonly position: Restored | undefined;
+  readonly isPromoting: boolean;
   /** The operator's annotations for the leader Lease. */
   readonly annotations: Readonly<Record<string, string>>;
 }
 
-/** Returns the state of a standby, or undefined if the order book is not one or has been promoted. */
-export function assessStandby({ book, lease }: Observed, recovery: Recovery, nowMs: number): StandbyState | undefined {
+/**
+ * Returns the state of a standby, or undefined if the order book is not one or has been promoted. `failedCheck` returns
+ * why the promoted order book could not start.
+ */
+export function assessStandby(
+  { book, lease }: Observed,
+  recovery: Recovery,
+  failedCheck: () => string | undefined,
+  nowMs: number,
+): StandbyState | undefined {
   if (book.spec.bootstrap?.recovery.standby !== true || recovery.status?.phase === 'Completed') return undefined;
   const uid = currentHistory(book);
-  const isRequested = bookRequests.read(book).promote === uid;
-  const { position, problem } = readStandby(book, lease);
-  const state = ({ reason, message }: NotReady): StandbyState => ({
+  const { standby } = leaderReport.read(lease);
+  // Ignore a report about an earlier `spec.bootstrap`.
+  const { position: reached, problem, hasFence = false } = (standby?.recoveryId === recoveryId(book) && standby) || {};
+  const position = restoredIn(reached);
+  const obstacle = hasFence ? undefined : (failedCheck() ?? hibernationObstacle(book));
+  const isRelayed = bookRequests.read(book).promote === uid && obstacle === undefined;
+  const annotations = leaderDirectives.write({ promote: isRelayed ? uid : undefined, shape: dataShapeOf(book) });
+  const isPromoting = hasFence || (isRelayed && problem === undefined);
+  const state = (reason: string, message: string): StandbyState => ({
     reason,
     message,
     position,
-    annotations: isRequested ? leaderDirectives.write({ promote: uid }) : {},
+    isPromoting,
+    annotations,
   });
-  if (problem?.code === backupErrors.fenced)
-    return state({ reason: 'AlreadyPromoted', message: describeProblem(problem) });
-  if (problem !== undefined) return state({ reason: 'StandbyFails', message: describeProblem(problem) });
-  if (isRequested)
-    return state({ reason: 'Promoting', message: 'Fencing the primary and restoring its last backups.' });
-  if (position?.time === undefined)
-    return state({ reason: 'Progressing', message: 'Reading the backups of the primary.' });
+  if (problem?.code === backupErrors.fenced) return state('AlreadyPromoted', describeProblem(problem));
+  if (problem !== undefined) return state('StandbyFails', describeProblem(problem));
+  if (obstacle !== undefined)
+    return state('StandbyFails', truncateMessage(`The standby cannot be promoted. ${obstacle}`));
+  if (isPromoting) return state('Promoting', 'Fencing the primary and restoring its last backups.');
+  if (position?.time === undefined) return state('Progressing', 'Reading the backups of the primary.');
   if (nowMs - Date.parse(position.time) > STALE_MS) {
-    const message = `The standby has not advanced since ${position.time}. Check that the primary is running and still backs up to this target with UID ${position.uid}.`;
-    return state({ reason: 'StandbyStale', message });
+    const message = `The standby has not advanced since ${position.time}. Check that the primary is running and still backs up to this target with UID ${position.uid}. If it has another UID now, delete this order book and recreate it as a standby.`;
+    return state('StandbyStale', message);
   }
-  return state({ reason: 'Standby', message: 'The standby follows the backups of its primary and accepts no orders.' });
+  return state('Standby', 'The standby follows the backups of its primary and accepts no orders.');
 }
 
-/** Returns why the order book rejects commands, if its leader enforces a fence. */
-export function fenced(lease: Lease | undefined): NotReady | undefined {
-  const location = leaderReport.read(lease).fencedLocation;
+function hibernationObstacle(book: OrderBook): string | undefined {
+  const { name, namespace } = book.metadata;
+  if (bookRequests.read(book).hibernate !== true) return undefined;
+  return `It would hibernate at once. Run: kubectl sluice book wake ${name} -n ${namespace}`;
+}
+
+/**
+ * Returns why the order book rejects commands, if its leader enforces a fence. Members that `lackData` report nothing,
+ * so the backup pod's report counts for them.
+ */
+export function fenced({ book, lease, backup }: Observed, lackData: boolean): Explanation | undefined {
+  const { isFenced, fenceLocation, fenceCheck } = backupReport.read(backup.lease);
+  const location = lackData && isFenced === true ? fenceLocation : leaderReport.read(lease).fencedLocation;
   if (location === undefined) return undefined;
-  const message = `The order book rejects all commands, because a standby was promoted from its backups, ${location}.`;
+  const { name, namespace } = book.metadata;
+  const cause =
+    fenceCheck?.writer?.isSuperseded === true ? 'a restore in place has closed' : 'a standby was promoted from';
+  const message = `The order book rejects all commands, because ${cause} its backups, ${location}. If its successor no longer exists, delete the object "fenced" there. To make it a standby, run: kubectl sluice book demote ${name} -n ${namespace}`;
   return { reason: 'Fenced', message: truncateMessage(message) };
 }
 
 /** Returns why the order book rejects commands, if its leader waits for a check of the fences. */
-export function checkingFence({ members }: Observed, leader: string): NotReady | undefined {
+export function checkingFence({ book, members, backup }: Observed, leader: string): Explanation | undefined {
   const own = members.find(({ metadata }) => metadata.name === leader);
-  if (memberReport.read(own).checkRequest === undefined) return undefined;
-  const message =
-    'The order book rejects commands until its backup pod has checked that no standby was promoted while it was down.';
-  return { reason: 'CheckingFence', message };
-}
-
-/** Returns the standby's report, and ignores one about an earlier `spec.bootstrap`. */
-function readStandby(book: OrderBook, lease: Lease | undefined) {
-  const { standby } = leaderReport.read(lease);
-  const report = standby?.recoveryId === recoveryId(book) ? standby : undefined;
-  return { position: restoredIn(report?.position), problem: report?.problem };
+  if (book.spec.backup === undefined || memberReport.read(own).checkRequest === undefined) return undefined;
+  const waiting = 'The order book rejects commands until its backup pod has checked that no standby was promoted.';
+  const remedy =
+    ' The backup pod cannot reach the backup target; see the BackedUp condition. To accept orders without the check, remove spec.backup.';
+  const hasFailed = backupReport.read(backup.lease).failedRequests !== undefined;
+  return { reason: 'CheckingFence', message: hasFailed ? waiting + remedy : waiting };
 }

@@ -14,8 +14,10 @@ import {
 } from '@sluice/contract';
 import type { Lease } from '@sluice/runtime';
 import { truncateMessage } from '../../sanitize-text.ts';
+import { awaitedHistory } from '../lifecycle/records.ts';
 import { claimName, historyUid } from '../names.ts';
 import type { Observed } from '../observed.ts';
+import { isIrrevocable } from '../transition/advance.ts';
 import { isNumber } from './members.ts';
 
 // The members stop by themselves when data is missing. The operator explains the stop and relays a user's decision to continue.
@@ -28,13 +30,15 @@ const VELERO_RESTORE_LABEL = 'velero.io/restore-name';
 export interface DataState {
   /** Why the book does not serve. Undefined if no data is missing. */
   readonly stop: { readonly reason: string; readonly message: string } | undefined;
+  /** With the reason `DataLost`: the last command that the volumes hold. */
+  readonly lostAfter?: bigint | undefined;
   readonly timeline: number;
   /** The operator's annotations for the leader Lease. */
   readonly annotations: Readonly<Record<string, string>>;
 }
 
 type Directives = ValuesOf<typeof leaderDirectives>;
-type Inputs = Pick<Observed, 'book' | 'lease' | 'members'>;
+type Inputs = Pick<Observed, 'book' | 'lease' | 'members' | 'claims'>;
 
 interface Loss {
   readonly reason: 'DataLost' | 'QuorumLost' | 'RestoreUnverified';
@@ -44,6 +48,7 @@ interface Loss {
   readonly outcome: string | undefined;
   /** The ID of the surviving member from whose log the order book would continue. */
   readonly survivor?: string;
+  readonly lostAfter?: bigint;
 }
 
 /** Detects lost data and checks whether a user has accepted the loss. Has no side effects. */
@@ -54,12 +59,14 @@ export function assessData(observed: Inputs): DataState {
   const stored = book.status?.sequence;
   const known = leaderReport.read(lease).sequence ?? (isNumber(stored) ? BigInt(stored) : undefined);
   const acknowledged = known ?? 0n;
+  // The volumes of a standby or an unfinished restore must not start an empty order book.
+  const awaited = known === undefined ? awaitedHistory(observed.claims) : undefined;
   const restored = lease !== undefined && isRestored(lease.metadata) ? lease : undefined;
   const history = backupHistory(observed, timeline);
   const directives: Directives = {
     // Copy the last acknowledged sequence number from the status to a leader Lease without a report, so that a recreated
     // Lease keeps it.
-    expectedSequence: leaderReport.has(lease, 'sequence') ? undefined : known,
+    expectedSequence: leaderReport.has(lease, 'sequence') ? undefined : awaited === undefined ? known : 1n,
     isRestored: known === undefined && isRestoredWithoutLease(book) ? true : undefined,
     history,
   };
@@ -78,11 +85,14 @@ export function assessData(observed: Inputs): DataState {
   if (loss.reason === 'RestoreUnverified' && confirmRestore === incident) {
     return { stop: undefined, timeline, annotations: leaderDirectives.write({ ...directives, confirmedRestore: uid }) };
   }
-  if (loss.outcome !== undefined && acceptDataLoss === incident) {
+  if (loss.outcome !== undefined && acceptDataLoss === incident && !isIrrevocable(book.status?.transition)) {
     return accepted(Math.min(timeline + 1, MAX_TIMELINE), loss.survivor, directives);
   }
-  const message = explain(book, loss, restored === undefined ? historyUid(book, timeline) : history, incident);
-  return { stop: { reason: loss.reason, message: truncateMessage(message) }, timeline, annotations };
+  const source = restored === undefined ? historyUid(book, timeline) : history;
+  const advice =
+    awaited === undefined ? [loss.cause, ...waysToRestore(book, loss, source)] : [neverFilled(book, awaited)];
+  const message = truncateMessage([...advice, ...waysToContinue(book, loss, incident)].join(' '));
+  return { stop: { reason: loss.reason, message }, lostAfter: loss.lostAfter, timeline, annotations };
 }
 
 /** A book with `spec.bootstrap` or in a transition gets its data from backups, and has no leader report until then. */
@@ -130,6 +140,7 @@ function shortVolume(
     reason: 'DataLost',
     cause: `Volume ${claimName(name, ordinal)} ${content}, but the order book acknowledged at least ${acknowledged} commands.`,
     outcome,
+    lostAfter: found,
   };
 }
 
@@ -144,7 +155,7 @@ function lostVoters({ book, lease, members }: Inputs): Loss | undefined {
   const holders = members.filter((member) => memberReport.read(member).hasLog === true);
   if (holders.length === 0) {
     const cause = `No member has the order book’s data: ${volumes} ${lostPods.size === 1 ? 'is' : 'are'} empty.`;
-    return { reason: 'DataLost', cause, outcome: 'start over with an empty order book' };
+    return { reason: 'DataLost', cause, outcome: 'start over with an empty order book', lostAfter: 0n };
   }
   const cause = `${lost.length} of ${voters.length} voting members lost their volumes (${volumes}).`;
   const silent = holders
@@ -183,24 +194,36 @@ function replaces(member: Lease, { pod, id }: Voter): boolean {
   return id === undefined ? memberReport.read(member).hasLog === false : idOf(member) !== id;
 }
 
-function explain(
-  book: OrderBook,
-  { reason, cause, outcome }: Loss,
-  history: string | undefined,
-  incident: string,
-): string {
-  const { name, namespace } = book.metadata;
+function waysToRestore({ metadata, spec, status }: OrderBook, loss: Loss, history: string | undefined): string[] {
+  if (spec.backup === undefined) return [];
+  const { name, namespace } = metadata;
+  const { uid, lastSequence = '0' } = status?.backup ?? {};
+  const isArchived =
+    loss.lostAfter !== undefined && uid === history && isNumber(lastSequence) && BigInt(lastSequence) >= loss.lostAfter;
   const source = `{orderBookName: ${name}, uid: ${history ?? '<UID from "sluice-orderbook backups list">'}}`;
+  const asNewBook = `apply a new OrderBook with spec.bootstrap.recovery: ${source}.`;
+  if (!isArchived) return [`To restore the backups, ${asNewBook}`];
+  const inPlace = `kubectl sluice backup restore ${name} -n ${namespace} --in-place --to-sequence ${lastSequence}`;
+  return [`To restore the backups, run "${inPlace}", or ${asNewBook}`];
+}
+
+function neverFilled({ metadata }: OrderBook, folder: string): string {
+  const [namespace, name, uid] = folder.split('/');
+  const source = `{namespace: ${namespace}, orderBookName: ${name}${uid ? `, uid: ${uid}` : ''}}`;
+  return `Volume ${claimName(metadata.name, 0)} is empty, because it was waiting for the data of ${folder}. To continue as a standby or to restore that data, delete this OrderBook and its PersistentVolumeClaims, and apply it with spec.bootstrap.recovery: ${source}.`;
+}
+
+function waysToContinue(
+  { metadata: { name, namespace } }: OrderBook,
+  { reason, outcome }: Loss,
+  incident: string,
+): string[] {
   const annotate = (request: 'confirmRestore' | 'acceptDataLoss'): string =>
     `kubectl -n ${namespace} annotate ob ${name} ${bookRequests.keyOf(request)}=${incident} --overwrite`;
   return [
-    cause,
-    ...(book.spec.backup === undefined
-      ? []
-      : [`To restore the backups, apply a new OrderBook with spec.bootstrap.recovery: ${source}.`]),
     ...(reason === 'RestoreUnverified' ? [`If no order is missing, run "${annotate('confirmRestore')}".`] : []),
     ...(outcome === undefined ? [] : [`To ${outcome}, run: ${annotate('acceptDataLoss')}`]),
-  ].join(' ');
+  ];
 }
 
 function idOf(member: Lease): string | undefined {

@@ -104,11 +104,15 @@ export function memberLeases(name: string, count: number): string[] {
 }
 
 /**
- * Returns the annotations that give the leader the desired member count and the name of the backup follower, if any.
+ * Returns the annotations that give the members the desired member count and the settings of the backups, if any.
  */
 export function wantedMembers({ metadata, spec }: OrderBook, { members }: Size): Record<string, string> {
   const backupLease = spec.backup === undefined ? undefined : backupName(metadata.name);
-  return leaderDirectives.write({ wanted: members, backupLease });
+  return leaderDirectives.write({
+    wanted: members,
+    backupLease,
+    fenceTimeoutSeconds: spec.backup?.fenceTimeoutSeconds,
+  });
 }
 
 /** Returns the DNS domain of the headless Service that gives each pod a hostname. */

@@ -44,7 +44,8 @@ export function nextReplacement(
   const unavailable = pods.filter((pod) => !isServing(pod));
   const requested = pods.find((pod) => podRequests.read(pod).reclone);
   const toReclone = requested ?? nextToReplace(observed, leader, nowMs);
-  if (toReclone !== undefined && pods.length > 1 && unavailable.every((pod) => pod === toReclone)) {
+  const canProvision = observed.isClassMissing !== true;
+  if (toReclone !== undefined && canProvision && pods.length > 1 && unavailable.every((pod) => pod === toReclone)) {
     const volume = claimName(name, ordinalOf(name, toReclone.metadata.name) ?? 0);
     const claim = claims.find(({ metadata }) => metadata.name === volume);
     const belongs = { through: statefulSet, labels: bookLabels(name) };

@@ -25,7 +25,7 @@ export function balancesInEffect(book: OrderBook, isRunning: boolean): BalancesS
   return { assets: spec.balances.assets, symbols };
 }
 
-function assetsOf({ name, baseAsset, quoteAsset }: OrderBookSymbol): SymbolAssets {
+export function assetsOf({ name, baseAsset, quoteAsset }: OrderBookSymbol): SymbolAssets {
   const parts = name.split(/[._-]/);
   const [base = '', quote = ''] = parts.length === 2 ? parts : [];
   return { name, baseAsset: baseAsset ?? base, quoteAsset: quoteAsset ?? quote };

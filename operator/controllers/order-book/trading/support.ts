@@ -1,5 +1,5 @@
 import type { OrderBook } from '@sluice/api';
-import { TRADING_ACCOUNTS_ANNOTATION } from '@sluice/contract';
+import { leaderReport, templateRecords } from '@sluice/contract';
 import { isUpdating } from '../../children/stateful-set-update.ts';
 import { requestedImage } from '../../children/workload-container.ts';
 import type { Rejection } from '../../framework/acceptance.ts';
@@ -36,7 +36,7 @@ function mustDefer(observed: Observed): boolean {
   // Data that no member has served yet, such as a restored backup, may need the settings to start.
   if (statefulSet === undefined || readReport(lease) === undefined || hasRecoverContainer(statefulSet)) return false;
   if (!reportsSupport(observed)) return true;
-  if (statefulSet.spec?.template.metadata?.annotations?.[TRADING_ACCOUNTS_ANNOTATION] !== undefined) return false;
+  if (templateRecords.has(statefulSet.spec?.template, 'usesTradingAccounts')) return false;
   return (
     requestedImage(statefulSet) !== images[book.spec.version] ||
     isUpdating(statefulSet, pods) ||
@@ -45,7 +45,7 @@ function mustDefer(observed: Observed): boolean {
 }
 
 function reportsSupport({ lease }: Observed): boolean {
-  return lease?.metadata.annotations?.[TRADING_ACCOUNTS_ANNOTATION] === 'true';
+  return leaderReport.read(lease).supportsTradingAccounts === true;
 }
 
 /** Rejects the deferred settings once a leader that runs the desired image has shown that it does not support them. */

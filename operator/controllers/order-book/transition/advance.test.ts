@@ -3,7 +3,10 @@ import { backupKeys, fenceKeys, transitionKeys } from '@sluice/contract';
 import { expect, test } from 'vitest';
 import type { Observed } from '../observed.ts';
 import { backup, bookWith, claimOf, leaseWith, observedWith } from '../testing/plans.ts';
-import { advance, type Step } from './advance.ts';
+import { advance } from './advance.ts';
+import { restoreCheckOf } from './reports.ts';
+import type { Transition } from './request.ts';
+import type { Step } from './step.ts';
 
 const NOW_MS = Date.UTC(2026, 0, 2, 3, 4, 5);
 const ID = '20260102-030405';
@@ -11,10 +14,16 @@ const time = '2026-01-02T03:00:00Z';
 const restore = (request: object) => ({
   [transitionKeys.restore]: JSON.stringify({ replaces: 'uid-spot', ...request }),
 });
-const checked = (result: object) => ({
-  [transitionKeys.checked]: JSON.stringify({ id: ID, isFinal: true, ...result }),
+const checked = (result: object, folder = 'ns/spot/uid-spot') => {
+  const { id } = restoreCheckOf({ book: bookWith({}) }, { id: ID, source: { folder } } as Transition) ?? {};
+  return { [transitionKeys.checked]: JSON.stringify({ id, isFinal: true, ...result }) };
+};
+const result = { restored: { uid: 'uid-spot', sequence: 20, time } };
+const restored = checked(result);
+const fenceCheck = (more: object) => ({
+  [fenceKeys.check]: JSON.stringify({ folders: [], unfenced: [], requests: [], ...more }),
 });
-const restored = checked({ restored: { uid: 'uid-spot', sequence: 20, time } });
+const healthy = { failedCheck: () => undefined, isRecovering: true, lostAfter: undefined };
 const paused = (...sequences: number[]) =>
   sequences.map((sequence, ordinal) => leaseWith({ [transitionKeys.paused]: `${ID}/${sequence}` }, `spot-${ordinal}`));
 
@@ -25,13 +34,13 @@ function operate(annotations: Record<string, string>, status: OrderBook['status'
   return (more: Partial<Observed> = {}, report: Record<string, string> = {}, resources: Backup[] = []): Step => {
     const observed = observedWith(book, more);
     const lease = Object.keys(report).length === 0 ? undefined : leaseWith(report);
-    const step = advance({ ...observed, backup: { ...observed.backup, lease, resources } }, true, NOW_MS);
+    const step = advance({ ...observed, backup: { ...observed.backup, lease, resources } }, healthy, NOW_MS);
     book = { ...book, status: { ...status, ...(step.next && { transition: step.next }) } };
     return step;
   };
 }
 
-test('a restore deletes volumes only after the trial, the pause of every member and a Backup of the last command', () => {
+test('a restore deletes volumes only after the trial, the pause, a Backup of the last command and the closing', () => {
   const step = operate(restore({ toTime: time }));
   const safety = (sequence: string) => [
     {
@@ -44,7 +53,9 @@ test('a restore deletes volumes only after the trial, the pause of every member 
   expect(step({ members }, {}, safety('42')).next?.phase).toBe('Checking');
   expect(step({ members: paused(41, 42) }, restored, safety('42')).state?.message).toContain('spot-2 to stop');
   expect(step({ members }, restored, safety('41'))).toMatchObject({ next: { phase: 'Pausing' }, needsSnapshot: true });
-  expect(step({ members }, restored, safety('42')).next).toMatchObject({
+  expect(step({ members }, restored, safety('42')).next).toMatchObject({ phase: 'Pausing', closing: true });
+  expect(step({ members }, fenceCheck({ writer: { isSuperseded: false } })).next?.phase).toBe('Pausing');
+  expect(step({ members }, fenceCheck({ writer: { isSuperseded: true } })).next).toMatchObject({
     phase: 'DeletingVolumes',
     source: { folder: 'ns/spot/uid-spot', toSequence: '20' },
   });
@@ -58,6 +69,32 @@ test('a restore whose trial fails never pauses the members', () => {
   expect(step({}, checked({ problem: { code: 'SLUICE_BACKUP_NONE', message: 'No such command.' } }))).toMatchObject({
     next: { phase: 'Checking' },
     state: { reason: 'RestoreRefused', message: expect.stringContaining('No such command.') },
+  });
+});
+
+test('the backup pod of an earlier release cannot close the history, and the restore goes ahead without that', () => {
+  const source = { folder: 'ns/spot/uid-spot', toSequence: '20' };
+  const transition = {
+    type: 'Restore',
+    id: ID,
+    phase: 'Pausing',
+    closing: true,
+    replaces: 'uid-spot',
+    timeline: 2,
+    source,
+  } as const;
+  expect(operate({}, { transition })({}, fenceCheck({})).next?.phase).toBe('DeletingVolumes');
+});
+
+test.for([
+  [{}, 'RestoreRefused'],
+  [{ force: true }, 'Pausing'],
+] as const)('restore to a point before balances were enabled, with %j: %s', ([confirmation, reason]) => {
+  const step = operate(restore({ toSequence: '20', ...confirmation }));
+  step();
+  expect(step({}, checked({ ...result, canceledOrders: 3, warnings: ['Canceled.'] }))).toMatchObject({
+    next: { warnings: ['Canceled.'] },
+    state: { reason },
   });
 });
 
@@ -95,7 +132,7 @@ test.for([
   expect(step({ members }, archived(41)).next?.phase).toBe('Pausing');
   expect(step({ members }, archived(42)).next?.phase).toBe('Demoted');
   const successor = { folder: 'ns/spot/uid-west', sequence };
-  const promoted = { [fenceKeys.check]: JSON.stringify({ folders: [], unfenced: [], requests: [], successor }) };
+  const promoted = fenceCheck({ successor });
   expect(step({ members }, promoted).next?.phase).toBe('Demoted');
-  expect(step({ members }, { ...promoted, ...restored }).state?.reason).toBe(reason);
+  expect(step({ members }, { ...promoted, ...checked(result, successor.folder) }).state?.reason).toBe(reason);
 });

@@ -5,7 +5,9 @@ import { truncateMessage } from '../../sanitize-text.ts';
 import type { SyncBackupRecords } from '../backup/backup-records.ts';
 import { bookChild, bookLabels } from '../names.ts';
 import type { Observed } from '../observed.ts';
-import { isCommitted, type Step } from './advance.ts';
+import { isCommitted } from './advance.ts';
+import { restoreCheckOf } from './reports.ts';
+import type { Step } from './step.ts';
 
 // What the stored `status.transition` means for the rest of the plan.
 
@@ -32,13 +34,14 @@ export function withTransition(book: OrderBook): OrderBook {
 }
 
 /** The operator's annotations for the leader Lease and for the backup Lease. */
-export function transitionAnnotations({ status }: OrderBook): Record<'leader' | 'backup', Record<string, string>> {
-  const { transition } = status ?? {};
+export function transitionAnnotations(book: OrderBook): Record<'leader' | 'backup', Record<string, string>> {
+  const { transition } = book.status ?? {};
   if (transition === undefined || isCommitted(transition)) return { leader: {}, backup: {} };
-  const { id, phase, source } = transition;
+  const { id, phase, closing, replaces } = transition;
+  const directives = closing === true ? { close: replaces } : { restoreCheck: restoreCheckOf({ book }, transition) };
   return {
     leader: phase === 'Checking' ? {} : leaderDirectives.write({ pause: id }),
-    backup: backupDirectives.write({ restoreCheck: source && { id, ...source } }),
+    backup: backupDirectives.write(directives),
   };
 }
 
@@ -53,9 +56,18 @@ export function requestSnapshot({ book, backup }: Observed, { next, needsSnapsho
 }
 
 /** Returns the claims, and the Leases that describe their data, once no pod can write to either. */
-export function obsoleteData({ book, statefulSet, pods, claims, lease, members, backup }: Observed): PlannedDelete[] {
+export function obsoleteData({
+  book,
+  statefulSet,
+  pods,
+  claims,
+  lease,
+  members,
+  backup,
+  isClassMissing,
+}: Observed): PlannedDelete[] {
   const isStopped = [statefulSet, backup.statefulSet].every((set) => !set?.spec?.replicas && !set?.status?.replicas);
-  if (statefulSet === undefined || !isStopped || pods.length > 0) return [];
+  if (statefulSet === undefined || !isStopped || pods.length > 0 || isClassMissing === true) return [];
   const belongs = { through: statefulSet, labels: bookLabels(book.metadata.name) };
   return [
     ...claims.map((object) => ({ resource: PersistentVolumeClaim, object, belongs })),

@@ -1,7 +1,16 @@
-import { backupReport, memberName, memberReport } from '@sluice/contract';
+import { hash } from 'node:crypto';
+import {
+  backupReport,
+  memberName,
+  memberReport,
+  publishErrors,
+  type RestoreCheck,
+  type RestoreCheckResult,
+} from '@sluice/contract';
 import { describeProblem, readBackup } from '../../children/backup-report.ts';
 import { readReport } from '../members/members.ts';
 import type { Observed } from '../observed.ts';
+import { dataShapeOf } from '../trading/data-shape.ts';
 import type { Transition } from './request.ts';
 
 // What the pods report about a transition.
@@ -9,11 +18,25 @@ import type { Transition } from './request.ts';
 /** Either a result, or a sentence that says what is missing. */
 export type Awaited<T> = { readonly done: T } | { readonly waiting: string; readonly isRefused?: boolean };
 
-/** Returns the last command that the backup pod's trial restore reached. */
-export function checkedSequence({ backup }: Observed, { id }: Transition): Awaited<string> {
-  const { restoreChecked } = backupReport.read(backup.lease);
-  const { restored, problem, isFinal } = restoreChecked?.id === id ? restoreChecked : {};
-  if (restored !== undefined) return { done: String(restored.sequence) };
+/** The outcome of the backup pod's trial restore. */
+export interface Trial extends Pick<RestoreCheckResult, 'folder' | 'warnings' | 'canceledOrders'> {
+  /** The last restored command. */
+  readonly sequence: string;
+}
+
+/** Returns the trial restore that the transition needs. Its ID changes with the source and the spec, which repeats the trial. */
+export function restoreCheckOf({ book }: Pick<Observed, 'book'>, { id, source }: Transition): RestoreCheck | undefined {
+  if (source === undefined) return undefined;
+  const shape = dataShapeOf(book);
+  const digest = hash('sha256', JSON.stringify([source.folder, shape])).slice(0, 8);
+  return { id: `${id}-${digest}`, ...source, shape };
+}
+
+export function trialOf(observed: Observed, transition: Transition): Awaited<Trial> {
+  const { restoreChecked } = backupReport.read(observed.backup.lease);
+  const isCurrent = restoreChecked?.id === restoreCheckOf(observed, transition)?.id;
+  const { restored, problem, isFinal, ...details } = (isCurrent ? restoreChecked : undefined) ?? {};
+  if (restored !== undefined) return { done: { ...details, sequence: String(restored.sequence) } };
   if (problem === undefined) return { waiting: 'Waiting for the backup pod to try the restore.' };
   return { waiting: describeProblem(problem), isRefused: isFinal === true };
 }
@@ -22,7 +45,10 @@ export function checkedSequence({ backup }: Observed, { id }: Transition): Await
  * Returns the last command of the order book once no member can accept another. A member that has not confirmed could
  * still become the leader, so a majority is not enough.
  */
-export function finalSequence({ book, statefulSet, members, lease }: Observed, { id }: Transition): Awaited<bigint> {
+export function finalSequence(
+  { book, statefulSet, members, lease }: Observed,
+  { id, phase }: Transition,
+): Awaited<bigint> {
   const count = Math.max(book.spec.replicas, statefulSet?.spec?.replicas ?? 0);
   const names = Array.from({ length: count }, (_, ordinal) => memberName(book.metadata.name, ordinal));
   const sequenceOf = (name: string): bigint | undefined => {
@@ -33,6 +59,8 @@ export function finalSequence({ book, statefulSet, members, lease }: Observed, {
   if (missing.length > 0) return { waiting: `Waiting for ${missing.join(', ')} to stop accepting commands.` };
   const last = names.map((name) => sequenceOf(name) ?? 0n).reduce((a, b) => (a > b ? a : b));
   const report = readReport(lease);
+  // A stream that both sites share moves on after the promotion, and this order book has nothing left to add to it.
+  if (phase === 'Demoted' || report?.publication?.state === publishErrors.ahead) return { done: last };
   const isPublished = report?.publication?.state === 'ok' && report.publication.waiting === '0';
   // The outbox is deleted with the volumes.
   if (book.spec.publish !== undefined && (!isPublished || BigInt(report.sequence) < last))
@@ -44,5 +72,5 @@ export function finalSequence({ book, statefulSet, members, lease }: Observed, {
 
 export function isArchived({ backup }: Observed, { replaces }: Transition, sequence: bigint): boolean {
   const report = readBackup(backup.lease);
-  return report?.uid === replaces && BigInt(report.range?.toSequence ?? -1) >= sequence;
+  return sequence === 0n || (report?.uid === replaces && BigInt(report.range?.toSequence ?? -1) >= sequence);
 }

@@ -1,9 +1,9 @@
 import { type OrderBook, type OrderBookStatus, objectStoreUrl } from '@sluice/api';
-import { bookRequests, currentHistory, historyOf, isHistoryFolder } from '@sluice/contract';
+import { bookRequests, currentHistory, historyOf, isHistoryFolder, type RestoreRequest } from '@sluice/contract';
 import type { Rejection } from '../../framework/acceptance.ts';
 
 export type Transition = NonNullable<OrderBookStatus['transition']>;
-export type Request = Pick<Transition, 'type' | 'source'>;
+export type Request = Pick<Transition, 'type' | 'source'> & Pick<RestoreRequest, 'dryRun' | 'force'>;
 
 /** Returns the transition that the annotations request, why they are refused, or undefined if they request none. */
 export function readRequest(book: OrderBook): Request | Rejection | undefined {
@@ -18,7 +18,7 @@ export function readRequest(book: OrderBook): Request | Rejection | undefined {
 function readRestore(book: OrderBook): Request | Rejection | undefined {
   if (!bookRequests.has(book, 'restore')) return undefined;
   const { name, namespace } = book.metadata;
-  const { replaces, uid = replaces, ...target } = bookRequests.read(book).restore ?? {};
+  const { replaces, uid = replaces, dryRun, force, ...target } = bookRequests.read(book).restore ?? {};
   const folder = `${namespace}/${name}/${uid}`;
   if (replaces === undefined || !isHistoryFolder(folder)) {
     return invalid(
@@ -27,7 +27,7 @@ function readRestore(book: OrderBook): Request | Rejection | undefined {
   }
   if (replaces !== currentHistory(book)) return outdated(book, bookRequests.keyOf('restore'), replaces);
   if (book.spec.backup === undefined) return invalid('A restore in place needs spec.backup.');
-  return { type: 'Restore', source: { folder, ...target } };
+  return { type: 'Restore', source: { folder, ...target }, ...(dryRun && { dryRun }), ...(force && { force }) };
 }
 
 function readDemotion(book: OrderBook): Request | Rejection | undefined {

@@ -1,8 +1,8 @@
 import type { OrderBook } from '@sluice/api';
-import { ordinalOf } from '@sluice/contract';
+import { claimRecords, ordinalOf } from '@sluice/contract';
 import { type KubeObject, PersistentVolumeClaim, type PlannedApply, type StatefulSet } from '@sluice/runtime';
 import { DATA_VERSION_ANNOTATION } from '../../framework/release-channel.ts';
-import { RESTORED_ANNOTATION } from '../backup/recovery.ts';
+import type { ClaimRecords } from '../lifecycle/records.ts';
 import { bookLabels } from '../names.ts';
 import type { Observed } from '../observed.ts';
 import { quantityBytes } from '../quantity.ts';
@@ -27,40 +27,68 @@ export function claimsToExpand(book: OrderBook, claims: readonly PersistentVolum
 }
 
 /**
- * Returns the server-side applies for PersistentVolumeClaims that need another size, or lack the running version or `stamp`,
- * the value of `RESTORED_ANNOTATION`. Each apply carries the size and the annotations, because what is left out would be
- * removed. Claims retained from an earlier OrderBook are changed only after a StatefulSet uses them again.
+ * Returns the server-side applies for PersistentVolumeClaims that need another size, or lack the running version or the
+ * `records`. Claims retained from an earlier OrderBook are changed only after a StatefulSet uses them again.
  */
-export function changedClaims(
-  { book, statefulSet, claims, expandableClasses }: Observed,
-  stamp: string | undefined,
-): PlannedApply[] {
-  if (statefulSet === undefined) return [];
-  const { size } = book.spec.storage;
+export function changedClaims(observed: Observed, records: ClaimRecords): PlannedApply[] {
+  const { book, claims, expandableClasses } = observed;
+  const { version, storage } = book.spec;
   const growing = claimsToExpand(book, claims).filter(({ spec }) =>
     expandableClasses.has(spec?.storageClassName ?? ''),
   );
   return claims.flatMap((claim) => {
-    const { name, namespace = '', annotations: present } = claim.metadata;
-    const restored = stamp ?? present?.[RESTORED_ANNOTATION];
-    const annotations = {
-      [DATA_VERSION_ANNOTATION]: book.spec.version,
-      ...(restored !== undefined && { [RESTORED_ANNOTATION]: restored }),
-    };
-    const isAnnotated = Object.entries(annotations).every(([key, value]) => present?.[key] === value);
-    const lowered = canLowerRequest(claim) ? correctedRequest(claim, size) : undefined;
-    const resized = growing.includes(claim) ? size : lowered;
-    if (claim.metadata.deletionTimestamp !== undefined || (isAnnotated && resized === undefined)) return [];
-    const storage = resized ?? claim.spec?.resources?.requests?.storage;
-    const object: KubeObject & { spec: unknown } = {
-      apiVersion: 'v1',
-      kind: 'PersistentVolumeClaim',
-      metadata: { name, namespace, annotations },
-      spec: { resources: { requests: { storage } } },
-    };
-    const belongs = { through: statefulSet, labels: bookLabels(book.metadata.name) };
-    return [{ resource: PersistentVolumeClaim, object, observed: claim, belongs }];
+    const lowered = canLowerRequest(claim) ? correctedRequest(claim, storage.size) : undefined;
+    const size = growing.includes(claim) ? storage.size : lowered;
+    const hasVersion = claim.metadata.annotations?.[DATA_VERSION_ANNOTATION] === version;
+    const isCurrent = hasVersion && size === undefined && hasRecords(claim, records);
+    return isCurrent ? [] : applyClaim(observed, claim, { records, version, size });
   });
+}
+
+/** Like `changedClaims`, but changes only the records. */
+export function unrecordedClaims(observed: Observed, records: ClaimRecords): PlannedApply[] {
+  return observed.claims.flatMap((claim) => {
+    const version = claim.metadata.annotations?.[DATA_VERSION_ANNOTATION];
+    return hasRecords(claim, records) ? [] : applyClaim(observed, claim, { records, version, size: undefined });
+  });
+}
+
+function hasRecords(claim: PersistentVolumeClaim, records: ClaimRecords): boolean {
+  const present = claimRecords.read(claim);
+  const { restoredFrom = present.restoredFrom, awaitedHistory } = records;
+  return restoredFrom === present.restoredFrom && awaitedHistory === present.awaitedHistory;
+}
+
+interface ClaimChange {
+  readonly records: ClaimRecords;
+  readonly version: string | undefined;
+  /** Undefined keeps the request. */
+  readonly size: string | undefined;
+}
+
+/** The apply carries the size and all annotations, because what is left out would be removed. */
+function applyClaim(
+  { book, statefulSet }: Observed,
+  claim: PersistentVolumeClaim,
+  change: ClaimChange,
+): PlannedApply[] {
+  const { name, namespace = '', deletionTimestamp } = claim.metadata;
+  if (statefulSet === undefined || deletionTimestamp !== undefined) return [];
+  const { records, version, size = claim.spec?.resources?.requests?.storage } = change;
+  const { restoredFrom = claimRecords.read(claim).restoredFrom, awaitedHistory } = records;
+  const isResized = change.size === undefined ? claimRecords.read(claim).isResized : true;
+  const annotations = {
+    ...(version !== undefined && { [DATA_VERSION_ANNOTATION]: version }),
+    ...claimRecords.write({ restoredFrom, awaitedHistory, isResized }),
+  };
+  const object: KubeObject & { spec: unknown } = {
+    apiVersion: 'v1',
+    kind: 'PersistentVolumeClaim',
+    metadata: { name, namespace, annotations },
+    spec: { resources: { requests: { storage: size } } },
+  };
+  const belongs = { through: statefulSet, labels: bookLabels(book.metadata.name) };
+  return [{ resource: PersistentVolumeClaim, object, observed: claim, belongs }];
 }
 
 export function claimTemplateOf(statefulSet: StatefulSet | undefined): ClaimLike | undefined {

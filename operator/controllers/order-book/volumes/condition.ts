@@ -1,4 +1,4 @@
-import { bookRequestKeys } from '@sluice/contract';
+import { claimRecords, podRequests } from '@sluice/contract';
 import type { ConditionInput, PersistentVolumeClaim } from '@sluice/runtime';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { Observed } from '../observed.ts';
@@ -76,15 +76,18 @@ function requestTooLarge(claim: PersistentVolumeClaim, size: string): ConditionI
     return no('RequestTooLarge', `${state} The driver is expanding the volume. The request is lowered if that fails.`);
   return no(
     'RequestTooLarge',
-    `${state} The cluster reports no support for lowering a request (RecoverVolumeExpansionFailure). To replace the volume, set spec.replicas to at least 3, and then annotate the member's pod with ${bookRequestKeys.reclone}=true.`,
+    `${state} The cluster reports no support for lowering a request (RecoverVolumeExpansionFailure). To replace the volume, set spec.replicas to at least 3, and then annotate the member's pod with ${podRequests.keyOf('reclone')}=true.`,
   );
 }
 
 function resizePending(claim: PersistentVolumeClaim): ConditionInput | undefined {
   if (resizePendingSinceMs(claim) === undefined) return undefined;
+  const restart = claimRecords.read(claim).isResized
+    ? 'its pod is restarted once, while all other members are healthy'
+    : 'delete its pod';
   return no(
     'FileSystemResizePending',
-    `The filesystem of volume ${claim.metadata.name} has yet to be resized. Unless the kubelet does that within three minutes, its pod is restarted once, while all other members are healthy.`,
+    `The filesystem of volume ${claim.metadata.name} has yet to be resized. Unless the kubelet does that within three minutes, ${restart}.`,
   );
 }
 

@@ -1,5 +1,5 @@
 import type { OrderBook } from '@sluice/api';
-import { quorumKeys, reportKeys } from '@sluice/contract';
+import { leaderReport } from '@sluice/contract';
 import type { Observed } from '../observed.ts';
 import { quantityBytes } from '../quantity.ts';
 import { capacityBytes, MEBIBYTE, requestedBytes } from './claim-state.ts';
@@ -42,8 +42,8 @@ export function nearlyFullBytes({ claims, lease }: Pick<Input, 'claims' | 'lease
   const claim = claimOfPod(claims, lease?.spec?.holderIdentity ?? '') ?? claims[0];
   if (claim === undefined) return undefined;
   const bytes = capacityBytes(claim);
-  const annotations = lease?.metadata.annotations ?? {};
-  const share = Number(annotations[reportKeys.volumeBytes]) / bytes;
-  const isNearlyFull = Number(annotations[quorumKeys.diskUsed]) >= GROW_AT_PERCENT && share > 0.75 && share < 1.1;
+  const { volumeBytes = 0, diskUsed = 0 } = leaderReport.read(lease);
+  const share = volumeBytes / bytes;
+  const isNearlyFull = diskUsed >= GROW_AT_PERCENT && share > 0.75 && share < 1.1;
   return isNearlyFull ? bytes : undefined;
 }

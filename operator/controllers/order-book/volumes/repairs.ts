@@ -1,4 +1,4 @@
-import { bookRequestKeys } from '@sluice/contract';
+import { claimRecords, podRequests } from '@sluice/contract';
 import { controllerOf, isOwn, PersistentVolumeClaim, type PlannedDelete, Pod, type StatefulSet } from '@sluice/runtime';
 import { readySinceMs } from '../../children/pod-ready.ts';
 import { outdatedPods } from '../../children/stateful-set-update.ts';
@@ -75,7 +75,8 @@ function nextToRestart(observed: Observed, statefulSet: StatefulSet, leader: str
   if (pods.some(({ metadata }) => metadata.deletionTimestamp !== undefined)) return undefined;
   const waiting = pods.filter((pod) => {
     const claim = claimOfPod(claims, pod.metadata.name);
-    const sinceMs = claim && resizePendingSinceMs(claim);
+    // A resize that an earlier operator version requested must not make the upgrade restart a pod.
+    const sinceMs = claim && claimRecords.read(claim).isResized ? resizePendingSinceMs(claim) : undefined;
     return sinceMs !== undefined && createdMs(pod) <= sinceMs && nowMs - sinceMs >= ONLINE_RESIZE_MS;
   });
   // Restarting a failing member or a standby disrupts no client, and a full volume may be why it fails.
@@ -91,9 +92,7 @@ function nextToRestart(observed: Observed, statefulSet: StatefulSet, leader: str
 function isSettled(observed: Observed, statefulSet: StatefulSet, nowMs: number): boolean {
   const { book, pods } = observed;
   const isAvailable = (pod: Pod): boolean => isServing(pod) && nowMs - (readySinceMs(pod) ?? 0) >= MIN_READY_MS;
-  const isReplacing =
-    claimsToReplace(observed).length > 0 ||
-    pods.some(({ metadata }) => metadata.annotations?.[bookRequestKeys.reclone] !== undefined);
+  const isReplacing = claimsToReplace(observed).length > 0 || pods.some((pod) => podRequests.read(pod).reclone);
   return (
     pods.length === book.spec.replicas &&
     pods.every(isAvailable) &&

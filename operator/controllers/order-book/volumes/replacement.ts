@@ -1,4 +1,4 @@
-import { MAX_VOTERS, ordinalOf, quorumKeys } from '@sluice/contract';
+import { leaderReport, MAX_VOTERS, memberReport, ordinalOf } from '@sluice/contract';
 import type { Lease, PersistentVolumeClaim, Pod, StatefulSet } from '@sluice/runtime';
 import { isServing } from '../members/members.ts';
 import { claimName } from '../names.ts';
@@ -91,13 +91,13 @@ export function isDispensable({ pods, members, lease }: Observed, target: Pod, n
   const leaseOf = (pod: Pod): Lease | undefined => members.find(({ metadata }) => metadata.name === pod.metadata.name);
   const others = pods.filter((pod) => pod !== target);
   const isHealthy = (pod: Pod): boolean => {
-    const { metadata, spec } = leaseOf(pod) ?? {};
+    const own = leaseOf(pod);
     const sinceMs = Math.max(nowMs - HEARTBEAT_MS, Date.parse(pod.metadata.creationTimestamp ?? '') || 0);
-    const follows = metadata?.annotations?.[quorumKeys.follows] === 'true';
-    return isServing(pod) && follows && Date.parse(spec?.renewTime ?? '') >= sinceMs;
+    const follows = memberReport.read(own).follows === true;
+    return isServing(pod) && follows && Date.parse(own?.spec?.renewTime ?? '') >= sinceMs;
   };
-  const ids = others.map((pod) => leaseOf(pod)?.metadata.annotations?.[quorumKeys.id]);
-  const voters = lease?.metadata.annotations?.[quorumKeys.voterIds]?.split(':')[1]?.split(',') ?? [];
+  const ids = others.map((pod) => memberReport.read(leaseOf(pod)).id);
+  const voters = leaderReport.read(lease).voterIds?.ids ?? [];
   const remaining = voters.filter((id) => !id.startsWith(`${target.metadata.name}.`));
   const hasVoters = remaining.length >= Math.min(MAX_VOTERS, pods.length) - 1;
   return others.every(isHealthy) && hasVoters && remaining.every((id) => ids.includes(id));

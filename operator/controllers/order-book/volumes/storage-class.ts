@@ -1,5 +1,5 @@
 import type { OrderBook } from '@sluice/api';
-import { transitionKeys } from '@sluice/contract';
+import { bookRequests, podRequests } from '@sluice/contract';
 import type { Observed } from '../observed.ts';
 import { claimsToExpand, claimTemplateOf } from './claims.ts';
 
@@ -11,7 +11,7 @@ export function classOfNewClaims({ book, statefulSet }: Omit<Input, 'claims'>): 
 }
 
 /** Returns the StorageClass of new claims if a volume may have to be provisioned, so that it must exist. */
-export function classToVerify(input: Input): string | undefined {
+export function classToVerify(input: Input & Pick<Observed, 'pods'>): string | undefined {
   const { book, claims } = input;
   const name = classOfNewClaims(input);
   if (name === undefined || name === '') return undefined;
@@ -19,10 +19,11 @@ export function classToVerify(input: Input): string | undefined {
     claims.length > 0 &&
     claims.every(({ spec, status }) => spec?.storageClassName === name && status?.phase === 'Bound') &&
     claimsToExpand(book, claims).length === 0;
-  return isProvisioned && !mayReplaceData(book) ? undefined : name;
+  const isRecloning = input.pods.some((pod) => podRequests.read(pod).reclone);
+  return isProvisioned && !isRecloning && !mayReplaceData(book) ? undefined : name;
 }
 
-function mayReplaceData({ metadata: { annotations = {} }, status }: OrderBook): boolean {
-  const isRequested = transitionKeys.restore in annotations || transitionKeys.demote in annotations;
-  return isRequested || status?.transition !== undefined;
+function mayReplaceData(book: OrderBook): boolean {
+  const isRequested = (['restore', 'demote'] as const).some((request) => bookRequests.has(book, request));
+  return isRequested || book.status?.transition !== undefined;
 }

@@ -115,7 +115,7 @@ test.for([
   ['is full at the maximum', '2Gi', 95, 1.95, '2Gi', 'MaxSizeReached'],
   ['shares a full disk', '1Gi', 95, 100, '1Gi', 'AsSpecified'],
 ] as const)('with maxSize, a volume that %s is sized as expected', ([, size, percent, gib, wanted, reason]) => {
-  const report = { [quorumKeys.diskUsed]: String(percent), [reportKeys.volumeBytes]: String(gib * GIB) };
+  const report = { [quorumKeys.diskUsed]: String(percent), [reportKeys.volumeBytes]: String(Math.round(gib * GIB)) };
   const observed = healthy({ ...before, maxSize: '2Gi' }, before, 1, report);
   const claims = [claim(0, { size })];
   const { find, condition } = planned({ ...observed, claims, expandableClasses: new Set(['slow']) }, NOW_MS);
@@ -184,15 +184,24 @@ describe('a claim that was never bound follows the spec', () => {
 
 describe('FileSystemResizePending on three members', () => {
   const larger = { ...before, size: '2Gi' };
-  function resizing(nodeError?: string) {
+  function resizing(nodeError?: string, annotations: Record<string, string> = { 'sluice.dev/resized': 'true' }) {
     const lastTransitionTime = rfc3339(NOW_MS - 600_000);
     const conditions = [
       { type: 'FileSystemResizePending', status: 'True', lastTransitionTime },
       ...(nodeError === undefined ? [] : [{ type: 'NodeResizeError', status: 'True', message: nodeError }]),
     ];
     const status = { phase: 'Bound', capacity: { storage: '1Gi' }, conditions };
-    return { ...healthy(larger), claims: [0, 1, 2].map((ordinal) => ({ ...claim(ordinal, larger), status })) };
+    const claims = [0, 1, 2].map((ordinal) => claim(ordinal, larger));
+    return {
+      ...healthy(larger),
+      claims: claims.map((one) => ({ ...one, metadata: { ...one.metadata, annotations }, status })),
+    };
   }
+
+  test('restarts no pod for a resize that an earlier operator version requested', () => {
+    expect(deleted(resizing(undefined, {}))).toEqual([]);
+    expect(planned(resizing(undefined, {}), NOW_MS).condition('VolumeSized')?.message).toContain('delete its pod');
+  });
 
   test('restarts each pod once, the leader last', () => {
     const observed = resizing();

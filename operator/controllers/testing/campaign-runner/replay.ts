@@ -1,9 +1,9 @@
-import { createCampaign } from '../campaign.ts';
+import { createPlayer } from './player.ts';
 
 /** Runs one seed twice and prints its trace. Returns exit code 0 if it converged and both runs were identical. */
-export async function replay(seed: number): Promise<number> {
-  const { scenario, failures, trace, digest } = await createCampaign()(seed);
-  const again = await createCampaign()(seed);
+export async function replay(seed: number, isLifecycle: boolean): Promise<number> {
+  const { scenario, failures, trace, digest } = await createPlayer(isLifecycle)(seed);
+  const again = await createPlayer(isLifecycle)(seed);
   process.stdout.write(`${trace.join('\n')}\n\nSEED=${seed} ${scenario}, digest ${digest.slice(0, 16)}\n`);
   if (again.digest !== digest) {
     process.stdout.write(

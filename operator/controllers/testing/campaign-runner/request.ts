@@ -1,5 +1,8 @@
 import type { KindName } from '@sluice/api';
 
+/** The value of KIND that selects the simulation of an order book at two sites. */
+export const LIFECYCLE = 'Lifecycle';
+
 /** An error in the arguments, which the user can fix. */
 export class UsageError extends Error {
   override readonly name = 'UsageError';
@@ -10,6 +13,7 @@ export interface Request {
   /** The first seed. */
   readonly first: number;
   readonly seed: number | undefined;
+  /** The kinds whose scenarios run. Empty for the lifecycle simulation. */
   readonly wanted: readonly KindName[];
 }
 
@@ -22,7 +26,8 @@ const DEFAULT_RUNS = 300;
 export function readRequest(env: Readonly<Record<string, string | undefined>>, known: readonly KindName[]): Request {
   const { KIND: kind = '' } = env;
   const wanted = known.filter((name) => kind === '' || name.toLowerCase() === kind.toLowerCase());
-  if (wanted.length === 0) throw new UsageError(`KIND=${kind} is not one of: ${known.join(', ')}`);
+  if (wanted.length === 0 && kind.toLowerCase() !== LIFECYCLE.toLowerCase())
+    throw new UsageError(`KIND=${kind} is not one of: ${[...known, LIFECYCLE].join(', ')}`);
   return {
     runs: wholeNumber(env, 'RUNS') ?? DEFAULT_RUNS,
     first: wholeNumber(env, 'FIRST') ?? 0,

@@ -1,7 +1,8 @@
 /** Runs the seeds that the parent process sends, and replies with a verdict for each. */
-import { createCampaign } from '../campaign.ts';
+import { createPlayer } from './player.ts';
+import { LIFECYCLE } from './request.ts';
 
-const play = createCampaign();
+const play = createPlayer(process.argv.includes(LIFECYCLE));
 
 process.on('message', (seeds) => {
   void (async () => {

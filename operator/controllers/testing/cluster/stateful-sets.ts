@@ -28,6 +28,7 @@ export function statefulSets({ stage, client }: PartInput): Part {
     const { name, namespace = '' } = set.metadata;
     const revision = revisionOf(set);
     const wanted = set.spec?.replicas ?? 0;
+    await adopt(set);
     for (let ordinal = 0; ordinal < wanted; ordinal++) {
       await claims(set, ordinal);
       const existing = stage.find(Pod, { namespace, name: `${name}-${ordinal}` });
@@ -38,6 +39,17 @@ export function statefulSets({ stage, client }: PartInput): Part {
     if (set.spec?.updateStrategy?.type !== 'OnDelete') await roll(podsOf(set), wanted, revision);
     await retain(set);
     await report(set, revision);
+  }
+
+  /** Adopts the pods that an earlier StatefulSet of the same name has left without an owner. */
+  async function adopt(set: StatefulSet): Promise<void> {
+    const { name, namespace } = set.metadata;
+    for (const pod of stage.objects(Pod)) {
+      const { metadata } = pod;
+      const isMember = metadata.namespace === namespace && metadata.name === `${name}-${ordinalOf(pod)}`;
+      if (!isMember || metadata.labels?.[revisionLabel] === undefined || controllerOf(pod) !== undefined) continue;
+      await client.mergePatch(Pod, keyOf(pod), { metadata: { ownerReferences: [controllerReference(set)] } });
+    }
   }
 
   async function roll(pods: readonly Pod[], wanted: number, revision: string): Promise<void> {

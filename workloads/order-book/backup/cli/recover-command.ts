@@ -5,6 +5,7 @@ import { ordinalOf } from '@sluice/contract';
 import { CodedError, UsageError } from '@sluice/kit';
 import { errors } from '../../errors.ts';
 import type { Archive } from '../archive.ts';
+import { afterReplaced } from '../fencing/take-over.ts';
 import { selectHistory, selectTimeline } from '../histories.ts';
 import type { Limit } from '../limit.ts';
 import { archiveOf, type LocationFlags, targetOf } from '../location.ts';
@@ -61,7 +62,7 @@ async function restoreAndReport(archive: Archive, limit: Limit, replaced: Archiv
     const message = `Cannot write ${reportPath(data)} (${error.code}). Check that the volume is writable and large enough.`;
     throw new CodedError(errors.directoryUnusable, message, { cause: error });
   });
-  return restored;
+  return afterReplaced(restored, replaced);
 }
 
 /** `Date.parse` alone would read a time without an offset as local time, and February 30 as a day in March. */

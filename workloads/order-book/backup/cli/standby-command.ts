@@ -6,6 +6,8 @@ import { connectInCluster } from '@sluice/runtime/kube';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { archiveOf, type LocationFlags, targetOf } from '../location.ts';
 import { earlierRecovery, recoverWith } from '../recover.ts';
+import type { Restored } from '../restore.ts';
+import { recordHandover } from '../standby/record-handover.ts';
 import { Standby } from '../standby/standby.ts';
 import { reportToLease } from '../standby/standby-lease.ts';
 
@@ -34,9 +36,9 @@ export async function runStandby(flags: StandbyFlags, userAgent: string): Promis
   // The recovery ID is the UID of this order book's own history, followed by a digest.
   const ownFolder = `${podNamespace}/${lease.replace(/-leader$/, '')}/${recoveryId.replace(/-[^-]*$/, '')}`;
   const standby = new Standby({ clock: systemClock, log, archive, recoveryId, ownFolder, report });
-  const result =
-    (await earlierRecovery(data, recoveryId)) ??
-    (await recoverWith(() => standby.untilPromoted(), archive, data, recoveryId));
+  const promote = (): Promise<Restored> =>
+    recordHandover({ log, own: archive.other(ownFolder), directory: data }, () => standby.untilPromoted());
+  const result = (await earlierRecovery(data, recoveryId)) ?? (await recoverWith(promote, archive, data, recoveryId));
   close();
   if (flags.result) await writeFile(flags.result, JSON.stringify(result));
   log.info({ sequence: result.sequence }, 'promoted');

@@ -6,17 +6,48 @@ import { FenceWatch } from './fence-watch.ts';
 test('the fence of an earlier history of the data stops the order book', async () => {
   const rig = new BackupRig();
   const watch = new FenceWatch(rig.archive(), rig.clock);
-  const lineage = ['ns/spot/uid-0', '../outside'];
-  expect(watch.annotations()).toEqual({});
+  const lineage = ['ns/spot/earlier', '../outside'];
+  expect(watch.annotations()[fenceKeys.isPresent]).toBeUndefined();
   await watch.check({ lineage, checkRequests: ['first'] });
   expect(watch.annotations()[fenceKeys.isPresent]).toBe('false');
-  const earlier = rig.archive().other('ns/spot/uid-0');
+  const earlier = rig.archive().other('ns/spot/earlier');
   await earlier.fence.acquire('standby');
   await watch.check({ lineage, checkRequests: ['second'] });
   const annotations = watch.annotations();
   expect(annotations).toMatchObject({ [fenceKeys.isPresent]: 'true', [fenceKeys.location]: earlier.description });
-  expect(parseFenceCheck(annotations[fenceKeys.check])).toMatchObject({
-    folders: ['ns/spot/uid-0', 'ns/spot/uid-1'],
+  expect(parseFenceCheck(annotations[fenceKeys.check] ?? '')).toMatchObject({
+    folders: ['ns/spot/earlier', 'ns/spot/uid-1'],
     requests: ['second'],
   });
+});
+
+test('an earlier timeline is closed, so that no standby can be promoted from it any more', async () => {
+  const rig = new BackupRig();
+  const first = rig.archive().other('ns/spot/book');
+  const watch = new FenceWatch(first.other('ns/spot/book-2'), rig.clock);
+  await watch.check({ lineage: [first.path] });
+  expect(watch.annotations()[fenceKeys.isPresent]).toBe('false');
+  expect(await first.fence.acquire('standby-request')).toBe(false);
+});
+
+test('a restore closes its history on a store that rejects conditional writes', async () => {
+  const rig = new BackupRig();
+  rig.target.create = () => Promise.reject(new Error('NotImplemented'));
+  const watch = new FenceWatch(rig.archive(), rig.clock);
+  await watch.check({ isClosing: true });
+  expect(parseFenceCheck(watch.annotations()[fenceKeys.check] ?? '')?.writer?.isSuperseded).toBe(true);
+});
+
+test('the target records a stop only until a member resumes', async () => {
+  const rig = new BackupRig();
+  const { fence } = rig.archive();
+  await fence.verifyTarget();
+  const watch = new FenceWatch(rig.archive(), rig.clock);
+  const hasStopped = async (sequence: number) => (await fence.notes.read(sequence)).hasStopped;
+  await watch.check({ stop: { id: 'first', sequence: 7 } });
+  expect([await hasStopped(7), await hasStopped(8)]).toEqual([true, false]);
+  await watch.check({ checkRequests: ['resuming'] });
+  expect(await hasStopped(7)).toBe(false);
+  await watch.check({ stop: { id: 'second', sequence: 7 } });
+  expect(await hasStopped(7)).toBe(true);
 });

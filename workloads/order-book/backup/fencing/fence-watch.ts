@@ -1,25 +1,37 @@
-import { backupReport, type FenceCheck, isHistoryFolder, MAX_LINEAGE } from '@sluice/contract';
+import { posix } from 'node:path';
+import { type AnnotationPatch, backupReport, type FenceCheck, isHistoryFolder, MAX_LINEAGE } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import type { Archive } from '../archive.ts';
+import { laterTimeline, previousTimeline } from '../histories.ts';
+import { type FenceState, LATER_TIMELINE } from './fence.ts';
+import type { Writer } from './writer-notes.ts';
 
-/** What the members need checked. */
-export interface FenceQuestions {
-  /** The directories of the histories that the members' volumes belong to, oldest first. */
+/** What the members and the operator need from a check. */
+export interface FenceQuestions extends Omit<Writer, 'isResuming'> {
+  /** The directories of the histories that the order book's data belongs to, oldest first. */
   readonly lineage?: readonly string[];
   readonly checkRequests?: readonly string[];
+  /** Whether the current history must be closed for a restore in place. */
+  readonly isClosing?: boolean;
+}
+
+interface Inspected extends FenceState {
+  readonly archive: Archive;
 }
 
 /** The interval of the checks that no member waits for. The archiver reads the current history's fence more often. */
 const CHECK_MS = 15_000;
 
 /**
- * Checks the fences of the current history and of the earlier ones that the members' data belongs to. An OrderBook gets
- * a new history with each new UID, while its standby keeps following the earlier one.
+ * Checks that the order book still owns its data: that no standby was promoted from the current history, or from an
+ * earlier one that the data belongs to. An OrderBook gets a new history with each new UID and each new timeline.
  */
 export class FenceWatch {
   private readonly archive: Archive;
   private readonly clock: Clock;
-  private result: { readonly check: FenceCheck; readonly fenced: string | undefined } | undefined;
+  private result: { readonly check: FenceCheck; readonly fenced: Archive | undefined } | undefined;
+  /** The requests of the last check, if it failed. */
+  private failedRequests: readonly string[] | undefined;
   private last = { question: '', atMs: 0 };
 
   constructor(archive: Archive, clock: Clock) {
@@ -28,32 +40,87 @@ export class FenceWatch {
   }
 
   /** The annotations of the backup Lease. Until this process has checked a fence, the previous report stays. */
-  annotations(): Record<string, string> {
-    const { fence, description } = this.archive;
-    const { check, fenced } = this.result ?? {};
-    const isPresent = fenced !== undefined || fence.isPresent;
-    if (isPresent === undefined || (!isPresent && check === undefined)) return {};
-    return backupReport.write({ isFenced: isPresent, fenceLocation: fenced ?? description, fenceCheck: check });
+  annotations(): AnnotationPatch {
+    const { archive, failedRequests } = this;
+    const { check, fenced = archive.fence.isPresent ? archive : undefined } = this.result ?? {};
+    const failure = backupReport.patch({ failedRequests });
+    if (fenced === undefined && check === undefined) return failure;
+    const { description: fenceLocation } = fenced ?? archive;
+    return { ...failure, ...backupReport.write({ isFenced: fenced !== undefined, fenceLocation, fenceCheck: check }) };
   }
 
-  /** The caller must have read the questions before the call. */
-  async check({ lineage = [], checkRequests: requests = [] }: FenceQuestions): Promise<void> {
-    const { archive, clock } = this;
-    const earlier = [...new Set(lineage)].filter((folder) => isHistoryFolder(folder) && folder !== archive.path);
-    const archives = [...earlier.slice(1 - MAX_LINEAGE).map((folder) => archive.other(folder)), archive];
-    const question = JSON.stringify([earlier, requests]);
-    if (question === this.last.question && clock.monotonic() - this.last.atMs < CHECK_MS) return;
-    const states = await Promise.all(archives.map(({ fence }) => fence.inspect()));
-    const fenced = archives.filter((_, index) => states[index]?.isPresent);
-    const successor = states.at(-1)?.successor;
-    const check: FenceCheck = {
-      folders: archives.map(({ path }) => path),
-      unfenced: archives.filter((one) => !fenced.includes(one)).map(({ description }) => description),
-      hasStandby: states.some(({ hasStandby }) => hasStandby),
-      requests,
-      ...(successor !== undefined && { successor }),
-    };
-    this.result = { check, fenced: fenced.find((one) => one !== archive)?.description };
-    this.last = { question, atMs: clock.monotonic() };
+  /** Resolves to whether it checked for a new question. The caller must have read the questions before the call. */
+  async check(questions: FenceQuestions): Promise<boolean> {
+    const { lineage = [], checkRequests = [], stop, timeoutSeconds, isClosing } = questions;
+    const earlier = [...new Set(lineage)].filter((folder) => isHistoryFolder(folder) && folder !== this.archive.path);
+    const question = JSON.stringify([earlier, checkRequests, stop, timeoutSeconds, isClosing]);
+    const isNew = question !== this.last.question;
+    if (!isNew && this.clock.monotonic() - this.last.atMs < CHECK_MS) return false;
+    try {
+      this.result = await this.answer(earlier.slice(1 - MAX_LINEAGE), questions);
+    } catch (error) {
+      this.failedRequests = checkRequests;
+      throw error;
+    }
+    this.failedRequests = undefined;
+    this.last = { question, atMs: this.clock.monotonic() };
+    return isNew;
   }
+
+  private async answer(earlier: readonly string[], questions: FenceQuestions): Promise<FenceWatch['result']> {
+    const { checkRequests: requests = [], timeoutSeconds, isClosing = false } = questions;
+    const running = { isResuming: requests.length > 0, timeoutSeconds };
+    const writer = { ...running, stop: await this.stopToRecord(questions) };
+    const lineage = earlier.map((folder) => this.archive.other(folder));
+    const others = await Promise.all(lineage.map((archive) => this.inspectEarlier(archive, running)));
+    await this.archive.fence.notes.record(writer);
+    if (isClosing && !others.flat().some(isPromoted)) await this.archive.fence.supersede();
+    const own = await inspect(this.archive);
+    const histories = [...others.flat(), own];
+    const promoted = histories.findLast(isPromoted);
+    const isSuperseded = own.holder === LATER_TIMELINE;
+    // A closed history accepts no command, whoever closed it.
+    const fenced = promoted ?? (isSuperseded && !isClosing ? own : undefined);
+    const check: FenceCheck = {
+      folders: [...earlier, this.archive.path],
+      unfenced: histories.filter((one) => one !== fenced && !isPromoted(one)).map(({ archive }) => archive.description),
+      hasStandby: histories.some(({ hasStandby }) => hasStandby),
+      requests,
+      ...(promoted?.successor !== undefined && { successor: promoted.successor }),
+      writer: {
+        ...(promoted !== undefined && { fencedFolder: promoted.archive.path }),
+        ...(writer.stop !== undefined && { stoppedAt: writer.stop.sequence }),
+        ...(timeoutSeconds !== undefined && { timeoutSeconds }),
+        isFollowed: own.hasStandby,
+        isSuperseded,
+      },
+    };
+    return { check, fenced: fenced?.archive };
+  }
+
+  /** Members without a standby may resume while the target is unreachable, and could not take the note back. */
+  private async stopToRecord({ stop, isClosing = false }: FenceQuestions): Promise<Writer['stop']> {
+    if (stop === undefined || isClosing) return stop;
+    return (await this.archive.fence.inspect()).hasStandby ? stop : undefined;
+  }
+
+  /** Inspects an earlier history of the data, and the timeline that has continued it elsewhere, if any. */
+  private async inspectEarlier(archive: Archive, writer: Writer): Promise<Inspected[]> {
+    const directory = posix.dirname(archive.path);
+    const isOwnTimeline = previousTimeline(this.archive.history, [archive.history]) !== undefined;
+    if (!isOwnTimeline) await archive.fence.notes.record(writer);
+    else if ((await archive.fence.holder()) === undefined) await archive.fence.supersede();
+    const inspected = await inspect(archive);
+    if (isOwnTimeline || inspected.holder !== LATER_TIMELINE) return [inspected];
+    const later = laterTimeline(archive.history, await archive.siblings());
+    return later === undefined ? [inspected] : [inspected, await inspect(archive.other(`${directory}/${later}`))];
+  }
+}
+
+async function inspect(archive: Archive): Promise<Inspected> {
+  return { archive, ...(await archive.fence.inspect()) };
+}
+
+function isPromoted({ holder }: FenceState): boolean {
+  return holder !== undefined && holder !== LATER_TIMELINE;
 }

@@ -1,65 +1,92 @@
+import { posix } from 'node:path';
 import { isSuccessor, parseJson, type Successor } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { errors } from '../../errors.ts';
 import type { Target } from '../target.ts';
+import { WriterNotes } from './writer-notes.ts';
 
 const FENCE_NAME = 'fenced';
 const PROBE_NAME = 'fence-probe';
 const SUCCESSOR_NAME = 'successor';
 
+/** The holder of a fence with which an order book has closed its own history, to continue on a later timeline. */
+export const LATER_TIMELINE = 'later-timeline';
+
 export interface FenceState {
-  readonly isPresent: boolean;
+  /** The recovery ID of a promoted standby, or `LATER_TIMELINE`. Undefined while the history is open. */
+  readonly holder: string | undefined;
   readonly hasStandby: boolean;
   readonly successor: Successor | undefined;
 }
 
 /**
- * The object with which a promoted standby closes a backup history. Its existence is the fence, so it takes effect
- * whatever encryption keys the former primary has. Its content is the recovery ID of that standby.
+ * The object that closes a backup history. It is created at most once, so a history has one successor: a promoted
+ * standby, or a later timeline of the same order book. It takes effect whatever encryption keys the reader has.
  */
 export class Fence {
-  /** Whether the last successful read found the fence. Undefined before the first. */
+  /** Whether the last successful read found the fence of a standby. Undefined before the first. */
   isPresent: boolean | undefined;
+  readonly notes: WriterNotes;
   private readonly target: Target;
   private readonly folder: string;
 
   constructor(target: Target, folder: string) {
     this.target = target;
     this.folder = folder;
+    this.notes = new WriterNotes(target, folder);
   }
 
-  /** Resolves to whether `owner` holds the fence. Rejects with SLUICE_BACKUP_FENCED if any other standby does. */
-  async check(owner?: string): Promise<boolean> {
-    const content = await this.target.read(this.folder + FENCE_NAME);
-    this.isPresent = content !== undefined;
-    if (content === undefined) return false;
-    if (Buffer.from(content).toString() === owner) return true;
-    const message = `${owner === undefined ? 'A' : 'Another'} standby was promoted and wrote the fence ${this.folder}${FENCE_NAME} in ${this.target.description}. Use the promoted order book, and recreate this one as its standby.`;
+  async holder(): Promise<string | undefined> {
+    const holder = await this.read(FENCE_NAME);
+    this.isPresent = holder !== undefined && holder !== LATER_TIMELINE;
+    return holder;
+  }
+
+  /** Rejects with SLUICE_BACKUP_FENCED or SLUICE_BACKUP_SUPERSEDED if the history is closed. */
+  async check(): Promise<void> {
+    const holder = await this.holder();
+    if (holder === undefined) return;
+    const fence = `${this.folder}${FENCE_NAME} in ${this.target.description}`;
+    if (holder === LATER_TIMELINE)
+      throw new CodedError(
+        errors.backupSuperseded,
+        `A later timeline has closed this history with the fence ${fence}.`,
+      );
+    const message = `A standby was promoted and wrote the fence ${fence}. Use the promoted order book, and demote this one.`;
     throw new CodedError(errors.backupFenced, message);
   }
 
   async inspect(): Promise<FenceState> {
-    const read = (name: string): Promise<Uint8Array | undefined> => this.target.read(this.folder + name);
-    const isPresent = (await read(FENCE_NAME)) !== undefined;
-    this.isPresent = isPresent;
-    if (!isPresent) return { isPresent, hasStandby: (await read(PROBE_NAME)) !== undefined, successor: undefined };
-    const successor = parseJson(Buffer.from((await read(SUCCESSOR_NAME)) ?? []).toString());
-    return { isPresent, hasStandby: true, successor: isSuccessor(successor) ? successor : undefined };
+    const holder = await this.holder();
+    if (this.isPresent !== true)
+      return { holder, hasStandby: (await this.read(PROBE_NAME)) !== undefined, successor: undefined };
+    return { holder, hasStandby: true, successor: await this.successorOf(holder) };
   }
 
   /** Tells the former primary which order book to follow. Only the holder of the fence may call it. */
-  nameSuccessor(successor: Successor): Promise<void> {
-    return this.target.write(this.folder + SUCCESSOR_NAME, Buffer.from(JSON.stringify(successor)));
+  async nameSuccessor(successor: Successor): Promise<void> {
+    // Keep the record of an earlier attempt, because a target with an immutability policy refuses to overwrite it.
+    if ((await this.readSuccessor())?.folder === successor.folder) return;
+    await this.target.write(this.folder + SUCCESSOR_NAME, Buffer.from(JSON.stringify(successor)));
   }
 
-  /** Writes the fence for `owner`, which may already hold it. Rejects with SLUICE_BACKUP_FENCED if another was first. */
-  async acquire(owner: string): Promise<void> {
+  /** Writes the fence for a standby unless the history is closed, and resolves to whether that standby holds it. */
+  async acquire(recoveryId: string): Promise<boolean> {
     await this.verifyTarget();
-    await this.target.create?.(this.folder + FENCE_NAME, Buffer.from(owner));
-    // Read the fence back, because a retried request can be refused by its own first attempt.
-    if (await this.check(owner)) return;
-    const message = `Cannot read the fence back from ${this.target.description}. Use a store with read-after-write consistency.`;
-    throw new CodedError(errors.backupUnavailable, message);
+    await this.target.create?.(this.folder + FENCE_NAME, Buffer.from(recoveryId));
+    return (await this.readBack()) === recoveryId;
+  }
+
+  /** Closes the history for a later timeline, unless a standby was promoted first. */
+  async supersede(): Promise<void> {
+    const name = this.folder + FENCE_NAME;
+    const content = Buffer.from(LATER_TIMELINE);
+    const overwrite = (): Promise<void> => this.target.write(name, content);
+    // Where no conditional write has ever succeeded, no standby can compete.
+    await (this.target.create?.(name, content) ?? overwrite()).catch(async (error: unknown) =>
+      (await this.inspect()).hasStandby ? Promise.reject(error) : overwrite(),
+    );
+    await this.readBack();
   }
 
   /**
@@ -72,5 +99,29 @@ export class Fence {
     if ((await isRefused()) || (await isRefused())) return;
     const message = `${this.target.description} does not support conditional writes (If-None-Match), which a promotion needs. Back up to a store that does.`;
     throw new CodedError(errors.backupUnconditional, message);
+  }
+
+  /** The result of a conditional write is not enough, because a retried request can be refused by its own first attempt. */
+  private async readBack(): Promise<string> {
+    const holder = await this.holder();
+    if (holder !== undefined) return holder;
+    const message = `Cannot read the fence back from ${this.target.description}. Use a store with read-after-write consistency.`;
+    throw new CodedError(errors.backupUnavailable, message);
+  }
+
+  /** Ignores the record of a promotion that was undone. A recovery ID is the UID of the standby's history and a digest. */
+  private async successorOf(holder = ''): Promise<Successor | undefined> {
+    const successor = await this.readSuccessor();
+    return holder.replace(/-[^-]*$/, '') === posix.basename(successor?.folder ?? '') ? successor : undefined;
+  }
+
+  private async readSuccessor(): Promise<Successor | undefined> {
+    const successor = parseJson(await this.read(SUCCESSOR_NAME));
+    return isSuccessor(successor) ? successor : undefined;
+  }
+
+  private async read(name: string): Promise<string | undefined> {
+    const content = await this.target.read(this.folder + name);
+    return content && Buffer.from(content).toString();
   }
 }

@@ -44,7 +44,7 @@ type Task = 'fences' | 'restore check' | 'report' | 'ship' | 'snapshot' | 'tidy'
 
 /** The interval between log uploads, between Lease updates, and between checks for whether a snapshot is due. */
 const STEP_MS = 5_000;
-/** How soon a member's request for a fence check is noticed after it has been read. */
+/** The interval between the steps of a check that a member or the operator waits for. */
 const POLL_MS = 1_000;
 const TIDY_MS = 300_000;
 const RETRY_MS = 15_000;
@@ -68,12 +68,17 @@ export class BackupService {
   private readonly leader: LeaderTracker;
   private readonly fences: FenceWatch;
   private restoreCheck: RestoreCheck | undefined;
-  /** The `RestoreCheckResult` as JSON. */
   private restoreChecked: RestoreCheckResult | undefined;
   private archiver: Archiver | undefined;
   /** The backup state that the Lease held when this process started. */
   private inherited: Backups | undefined;
   private members = noMembers;
+  /** The histories of the last check in the Lease. They outlive the members' volumes. */
+  private checkedFolders: readonly string[] = [];
+  private isClosing = false;
+  private isFollowing = false;
+  /** Whether a result is waiting that the members or the operator have requested. */
+  private hasNews = false;
   private connection: LogConnection | undefined;
   private readonly problems = new Map<Task, Problem>();
   private reportedMs: number;
@@ -101,7 +106,7 @@ export class BackupService {
    */
   static start(options: BackupServiceOptions): BackupService {
     const service = new BackupService(options);
-    service.repeat('report', STEP_MS, () => service.report());
+    service.repeat('report', POLL_MS, () => service.reportIfDue());
     return service;
   }
 
@@ -125,10 +130,14 @@ export class BackupService {
       this.stopping.abort();
       this.connection?.destroy();
       this.archiver?.close();
-      // Do not fail the shutdown because the history is diverged or fenced. A retry would not succeed either.
+      // Do not fail the shutdown because the history is diverged or closed. A retry would not succeed either.
       await this.archiver
         ?.flush()
-        .catch((error) => hasCode(error, errors.backupDiverged, errors.backupFenced) || Promise.reject(error));
+        .catch(
+          (error) =>
+            hasCode(error, errors.backupDiverged, errors.backupFenced, errors.backupSuperseded) ||
+            Promise.reject(error),
+        );
       await this.reportLast();
     },
   };
@@ -158,6 +167,8 @@ export class BackupService {
   }
 
   private async ship(): Promise<void> {
+    // The history is complete, and an upload would report its closing as a failure.
+    if (this.isClosing) return;
     if (this.archiver !== undefined) return this.archiver.flush();
     const onFailure = (error: Error): void => this.count(error, true);
     const archiver = await Archiver.open({ ...this.options, onFailure }, this.inherited);
@@ -179,12 +190,14 @@ export class BackupService {
         try {
           this.connection = await connect(pod, entry, this.members.pins);
           this.followed = { entry, atMs: clock.monotonic() };
+          this.isFollowing = true;
           // Skip this connection if the local copy of the order book was rebuilt while connecting, which changes the
           // entry to start from.
           if (!signal.aborted && entry === archiver.entry) await archiver.follow(this.connection);
         } catch (error) {
           if (!signal.aborted) log.debug({ err: error, pod }, 'cannot follow the log of this member');
         }
+        this.isFollowing = false;
         this.connection?.destroy();
       }
       if (this.problems.get('ship')?.code === errors.backupDiverged.code) return;
@@ -197,6 +210,9 @@ export class BackupService {
     const hasNewKey = await archiver.hasNewKey();
     if (!archiver.isReady) return;
     const { snapshots, takenMs = 0 } = archiver.backups;
+    // A standby can be promoted as soon as there is a snapshot, so a volume must first record the history.
+    const isUnrecorded = this.members.lineage?.includes(this.options.archive.path) === false;
+    if (archiver.backups.range === undefined && isUnrecorded) return;
     const requests = this.leader
       .fulfillable(archiver.exchange.sequence)
       .filter((uid) => !snapshots.some((record) => record.requests.includes(uid)));
@@ -210,18 +226,27 @@ export class BackupService {
     }
   }
 
+  /** Reports more often while a member starts, because it accepts no command until the fences have been checked. */
+  private async reportIfDue(): Promise<void> {
+    const isUrgent = this.hasNews || !this.isFollowing || this.members.isMemberWaiting === true;
+    if (isUrgent || this.options.clock.monotonic() - this.reportedMs >= STEP_MS) await this.report();
+  }
+
   private async report(): Promise<void> {
-    const { clock, leases } = this.options;
+    const { clock, leases, archive } = this.options;
+    this.hasNews = false;
     const health = this.health();
     const annotations = await leases.report({
       ...this.fences.annotations(),
       ...backupReport.write({ restoreChecked: this.restoreChecked }),
       ...(health !== undefined && healthAnnotations(health)),
-      ...(this.archiver !== undefined && backupAnnotations(this.options.archive.history, this.archiver.backups)),
+      ...(this.archiver !== undefined && backupAnnotations(archive.history, this.archiver.backups)),
     });
     this.members = await leases.members();
     this.reportedMs = clock.monotonic();
-    const { requests = [], restoreCheck } = backupDirectives.decode(annotations);
+    const { requests = [], restoreCheck, close } = backupDirectives.decode(annotations);
+    this.isClosing = close === archive.history;
+    this.checkedFolders = backupReport.decode(annotations).fenceCheck?.folders ?? this.checkedFolders;
     this.leader.observe(this.members, requests);
     if (this.archiver !== undefined) this.compare(this.archiver);
     this.restoreChecked ??= backupReport.decode(annotations).restoreChecked;
@@ -229,8 +254,14 @@ export class BackupService {
     if (this.inherited !== undefined) return;
     this.inherited = parseBackups(annotations);
     this.repeat('ship', STEP_MS, () => this.ship());
-    this.repeat('fences', POLL_MS, () => this.fences.check(this.members));
+    this.repeat('fences', POLL_MS, () => this.checkFences());
     this.repeat('restore check', STEP_MS, () => this.checkRestore());
+  }
+
+  private async checkFences(): Promise<void> {
+    const { members, checkedFolders, isClosing } = this;
+    const lineage = [...checkedFolders, ...(members.lineage ?? [])];
+    if (await this.fences.check({ ...members, lineage, isClosing })) this.hasNews = true;
   }
 
   private async checkRestore(): Promise<void> {
@@ -238,6 +269,7 @@ export class BackupService {
     if (check === undefined) return;
     this.restoreChecked = await checkRestore(this.options.archive, check);
     this.restoreCheck = undefined;
+    this.hasNews = true;
   }
 
   /** The operator compares this report with the last command of an order book that hibernates. */

@@ -10,6 +10,7 @@ import {
   memberName,
   memberReport,
   patchAnnotations,
+  type ValuesOf,
 } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import { isConflict, type KubeClient, Lease } from '@sluice/runtime/kube';
@@ -35,6 +36,8 @@ export interface BookMembers extends LeaderReport, FenceQuestions {
   readonly pins: ReadonlySet<string>;
   /** The state hashes that the members report, each in the format of `Fingerprints.toString`. */
   readonly fingerprints: readonly string[];
+  /** Whether a member rejects commands until the fences have been checked. */
+  readonly isMemberWaiting?: boolean;
 }
 
 const TIMEOUT_MS = 3_000;
@@ -52,7 +55,8 @@ export class BookLeases {
     const leader = await this.read(`${book}-leader`);
     const { members, sequence } = leaderReport.read(leader);
     // Before the leader has listed the members, as in a recreated Lease, any of the desired ones may hold data.
-    const wanted = Math.min(9, leaderDirectives.read(leader).wanted || 1);
+    const directives = leaderDirectives.read(leader);
+    const wanted = Math.min(9, directives.wanted || 1);
     const known = members ?? Array.from({ length: wanted }, (_, ordinal) => memberName(book, ordinal));
     const { holderIdentity: holder, renewTime } = leader?.spec ?? {};
     const pods = [...known.filter((pod) => pod !== holder), ...known.filter((pod) => pod === holder)];
@@ -63,7 +67,10 @@ export class BookLeases {
       pins: new Set(reports.flatMap(({ pin }) => pin ?? [])),
       fingerprints: reports.flatMap(({ fingerprints }) => fingerprints ?? []),
       lineage: reports.flatMap(({ lineage }) => lineage ?? []),
-      checkRequests: reports.map(({ checkRequest }) => checkRequest).filter(isIdentifier),
+      checkRequests: reports.map((report) => report.checkRequest ?? report.renewalRequest).filter(isIdentifier),
+      isMemberWaiting: reports.some(({ checkRequest }) => checkRequest !== undefined),
+      stop: stopOf(reports, directives.pause),
+      timeoutSeconds: directives.fenceTimeoutSeconds,
       sequence: Number(sequence ?? 0),
       renewedMs: sequence === undefined ? undefined : Date.parse(renewTime ?? '') || undefined,
     };
@@ -100,4 +107,9 @@ export class BookLeases {
     const { client, namespace } = this.options;
     return client.get(Lease, { namespace, name }, { timeoutMs: TIMEOUT_MS });
   }
+}
+
+function stopOf(reports: readonly ValuesOf<typeof memberReport>[], id: string | undefined): FenceQuestions['stop'] {
+  if (!isIdentifier(id) || reports.length === 0 || reports.some(({ paused }) => paused?.id !== id)) return undefined;
+  return { id, sequence: Math.max(...reports.map(({ paused }) => Number(paused?.sequence))) };
 }

@@ -1,8 +1,13 @@
-import { isPatchApplied, leaderDirectives, leaderReport, type StandbyReport } from '@sluice/contract';
+import { type DataShape, isPatchApplied, leaderDirectives, leaderReport, type StandbyReport } from '@sluice/contract';
 import { type KubeClient, Lease } from '@sluice/runtime/kube';
 
-/** Publishes the standby's state, and resolves to whether its promotion is requested. */
-export type ReportStandby = (report: StandbyReport) => Promise<boolean>;
+export interface StandbyDirectives {
+  readonly isPromotionRequested: boolean;
+  readonly shape: DataShape | undefined;
+}
+
+/** Publishes the standby's state, and resolves to what the operator requires of it. */
+export type ReportStandby = (report: StandbyReport) => Promise<StandbyDirectives>;
 
 const timeout = { timeoutMs: 3_000 };
 
@@ -22,7 +27,7 @@ export function reportToLease(
       await client.replace(Lease, { ...lease, metadata }, timeout);
     }
     // The recovery ID starts with the OrderBook's UID. A Lease from a cluster backup names an earlier UID.
-    const { promote } = leaderDirectives.read(lease);
-    return promote !== undefined && report.recoveryId.startsWith(`${promote}-`);
+    const { promote, shape } = leaderDirectives.read(lease);
+    return { isPromotionRequested: promote !== undefined && report.recoveryId.startsWith(`${promote}-`), shape };
   };
 }

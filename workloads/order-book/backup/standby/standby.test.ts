@@ -33,6 +33,9 @@ function startStandby(uid = 'a', keys?: Keyring) {
   void new Standby({ ...options, recoveryId: `${uid}-request`, ownFolder: `ns/spot/${uid}` })
     .untilPromoted()
     .then(({ exchange }) => {
+      // Take back the skip of the sequence numbers, to compare the state with the primary's.
+      exchange.sequence = exchange.lastRestore?.toSequence ?? exchange.sequence;
+      exchange.lastRestore = undefined;
       standby.promoted = digest(exchange);
     });
   return standby;
@@ -95,8 +98,8 @@ describe('a standby', () => {
       () => Object.assign(rig.target, { create: async () => true }),
     ],
     [
-      'follows an earlier timeline',
-      'SLUICE_BACKUP_SUPERSEDED',
+      'follows a timeline without backups',
+      'SLUICE_BACKUP_NONE',
       () => rig.target.write('ns/spot/uid-2/log', new Uint8Array(0)),
     ],
   ])('that %s reports it in advance, and does not fence the primary', async ([, code, breakIt]) => {

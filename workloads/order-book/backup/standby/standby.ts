@@ -1,18 +1,23 @@
-import type { RecoveryResult } from '@sluice/contract';
+import { posix } from 'node:path';
+import type { DataShape, RecoveryResult } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { type Clock, pause } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { errors } from '../../errors.ts';
 import type { Archive } from '../archive.ts';
+import { checkShape } from '../check-shape.ts';
+import { LATER_TIMELINE } from '../fencing/fence.ts';
+import { skipUnarchived } from '../fencing/take-over.ts';
 import { laterTimeline } from '../histories.ts';
 import { resultOf } from '../recover.ts';
 import { ContinuousRestore, type Restored } from '../restore.ts';
 import { type Problem, problemOf } from '../service/lease-report.ts';
-import type { ReportStandby } from './standby-lease.ts';
+import type { ReportStandby, StandbyDirectives } from './standby-lease.ts';
 
 export interface StandbyOptions {
   readonly clock: Clock;
   readonly log: Logger;
+  /** The history to start from. The standby moves on to its later timelines. */
   readonly archive: Archive;
   /** Identifies this standby in the fence, across restarts. */
   readonly recoveryId: string;
@@ -27,17 +32,24 @@ const FOLLOW_MS = 15_000;
 const PROMOTION_RETRY_MS = 3_000;
 /** How often the standby checks that it could write the fence, so that a revoked permission shows before a disaster. */
 const VERIFY_TARGET_MS = 3_600_000;
+/** Added to the primary's timeout for the commands that it has in flight, and for clocks that run at different rates. */
+const IN_FLIGHT_MS = 5_000;
+const CLOCK_RATE = 1.1;
 
 /** Keeps a copy of an order book current from its backups until a promotion is requested. */
 export class Standby {
   private readonly options: StandbyOptions;
-  private readonly copy: ContinuousRestore;
+  private archive: Archive;
+  private copy: ContinuousRestore;
   private position: RecoveryResult | undefined;
   private problem: Problem | undefined;
   private verifiedMs = Number.NEGATIVE_INFINITY;
+  /** When this process learned that it holds the fence. */
+  private fencedMs: number | undefined;
 
   constructor(options: StandbyOptions) {
     this.options = options;
+    this.archive = options.archive;
     this.copy = new ContinuousRestore(options.archive);
   }
 
@@ -45,10 +57,11 @@ export class Standby {
   async untilPromoted(): Promise<Restored> {
     const { clock, log } = this.options;
     for (let attemptedMs = Number.NEGATIVE_INFINITY; ; await pause(clock, LEASE_MS)) {
-      const isRequested = await this.report();
-      if (clock.monotonic() - attemptedMs < (isRequested ? PROMOTION_RETRY_MS : FOLLOW_MS)) continue;
+      const directives = await this.report();
+      const isUrgent = directives.isPromotionRequested || this.fencedMs !== undefined;
+      if (clock.monotonic() - attemptedMs < (isUrgent ? PROMOTION_RETRY_MS : FOLLOW_MS)) continue;
       try {
-        const promoted = await this.step(isRequested);
+        const promoted = await this.step(directives);
         this.problem = undefined;
         if (promoted !== undefined) return promoted;
       } catch (error) {
@@ -61,41 +74,88 @@ export class Standby {
   }
 
   /** Resolves to the final state if the standby is promoted. */
-  private async step(isRequested: boolean): Promise<Restored | undefined> {
-    const { archive, log, recoveryId, ownFolder } = this.options;
+  private async step({ isPromotionRequested, shape }: StandbyDirectives): Promise<Restored | undefined> {
+    const { log, recoveryId } = this.options;
     // A promotion that has written the fence must finish, even if the request was withdrawn.
-    if (!(await archive.fence.check(recoveryId))) {
+    if (!(await this.findOpenHistory())) {
       // Catch up first, so that a standby that cannot take over does not stop the primary.
-      await this.follow();
-      if (!isRequested) return undefined;
-      await archive.fence.acquire(recoveryId);
-      log.info({ backups: archive.description }, 'fenced the primary');
+      await this.follow(shape);
+      if (!isPromotionRequested || !(await this.archive.fence.acquire(recoveryId))) return undefined;
+      log.info({ backups: this.archive.description }, 'fenced the primary');
     }
-    const restored = await this.copy.catchUp();
-    await archive.fence.nameSuccessor({ folder: ownFolder, sequence: restored.exchange.sequence });
-    return restored;
+    return this.takeOver();
   }
 
-  private async follow(): Promise<void> {
-    const { archive, clock, log } = this.options;
-    const position = resultOf(archive, await this.copy.catchUp());
-    if (this.position === undefined) log.info({ sequence: position.sequence }, 'following the backups');
-    this.position = position;
-    const later = laterTimeline(archive.history, await archive.siblings());
-    if (later !== undefined) {
-      const message = `The primary was restored in place or accepted a data loss, and no longer backs up to ${archive.description}. Set spec.bootstrap.recovery.uid to ${later}.`;
-      throw new CodedError(errors.backupSuperseded, message);
+  /** Moves to the primary's current timeline, and resolves to whether this standby has already fenced it. */
+  private async findOpenHistory(): Promise<boolean> {
+    for (;;) {
+      const { archive } = this;
+      const holder = await archive.fence.holder();
+      if (holder === this.options.recoveryId) return true;
+      if (holder !== undefined && holder !== LATER_TIMELINE) throw await alreadyPromoted(archive);
+      // One timeline at a time, because this standby may hold the fence of any of them.
+      const next = nextTimeline(archive.history, await archive.siblings());
+      if (next === undefined && holder === undefined) return false;
+      if (next === undefined) {
+        const message = `The primary has closed ${archive.description} to restore in place or after a data loss, and its new timeline has no backups yet. If the primary is lost, restore a new order book from the closed history.`;
+        throw new CodedError(errors.backupSuperseded, message);
+      }
+      this.archive = archive.other(`${posix.dirname(archive.path)}/${next}`);
+      this.copy = new ContinuousRestore(this.archive);
+      this.position = undefined;
+      this.verifiedMs = Number.NEGATIVE_INFINITY;
     }
+  }
+
+  private async follow(shape: DataShape | undefined): Promise<void> {
+    const { clock, log } = this.options;
+    const { archive } = this;
+    const restored = await this.copy.catchUp();
+    const position = resultOf(archive, restored);
+    if (this.position === undefined)
+      log.info({ sequence: position.sequence, backups: archive.description }, 'following the backups');
+    this.position = position;
+    if (shape !== undefined) checkShape(restored.exchange, shape);
     if (clock.monotonic() - this.verifiedMs < VERIFY_TARGET_MS) return;
     await archive.fence.verifyTarget();
     this.verifiedMs = clock.monotonic();
   }
 
-  private report(): Promise<boolean> {
-    const { log, recoveryId, report } = this.options;
-    return report({ recoveryId, position: this.position, problem: this.problem }).catch((error: unknown) => {
-      log.warn({ err: error }, 'cannot update the leader Lease; retrying');
-      return false;
-    });
+  /** Resolves to undefined while a primary with a fence timeout may still accept commands. */
+  private async takeOver(): Promise<Restored | undefined> {
+    const { clock, ownFolder } = this.options;
+    const { archive } = this;
+    this.fencedMs ??= clock.monotonic();
+    const restored = { ...(await this.copy.catchUp()), history: archive.history };
+    const { sequence } = restored.exchange;
+    const { hasStopped, timeoutSeconds } = await archive.fence.notes.read(sequence);
+    const waitMs = hasStopped || timeoutSeconds === 0 ? 0 : CLOCK_RATE * 1_000 * timeoutSeconds + IN_FLIGHT_MS;
+    if (clock.monotonic() - this.fencedMs < waitMs) return undefined;
+    await archive.fence.nameSuccessor({ folder: ownFolder, sequence });
+    return hasStopped ? restored : skipUnarchived(restored);
   }
+
+  private async report(): Promise<StandbyDirectives> {
+    const { log, recoveryId, report } = this.options;
+    const { position, problem } = this;
+    try {
+      return await report({ recoveryId, position, problem, ...(this.fencedMs !== undefined && { hasFence: true }) });
+    } catch (error) {
+      log.warn({ err: error }, 'cannot update the leader Lease; retrying');
+      return { isPromotionRequested: false, shape: undefined };
+    }
+  }
+}
+
+function nextTimeline(history: string, histories: readonly string[]): string | undefined {
+  const latest = laterTimeline(history, histories);
+  const others = histories.filter((one) => one !== latest);
+  return latest && (nextTimeline(history, others) ?? latest);
+}
+
+async function alreadyPromoted({ fence, description }: Archive): Promise<CodedError> {
+  const { successor } = await fence.inspect();
+  const promoted = successor === undefined ? '' : `, and backs up to ${successor.folder}`;
+  const message = `Another standby was promoted from ${description}${promoted}. Delete this order book, and recreate it as a standby of the current primary.`;
+  return new CodedError(errors.backupFenced, message);
 }

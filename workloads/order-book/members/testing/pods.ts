@@ -60,7 +60,7 @@ export class Member {
     const where = { client: leases.client, clock: systemClock, namespace: 'ns', book: 'spot', lease: 'spot-leader' };
     const addressOf = (pod: string): string => addresses.get(pod) ?? '';
     const registry = new MemberRegistry({ ...where, pod: this.name, addressOf });
-    const gate = new CommandGate(textsIn(this.directory), log);
+    const gate = new CommandGate({ open: textsIn(this.directory), clock: systemClock, log });
     this.agent = new MemberAgent({
       clock: systemClock,
       log,

@@ -1,4 +1,3 @@
-import { OrderBook } from '@sluice/api';
 import { bookRequestKeys, standbyKeys, transitionKeys } from '@sluice/contract';
 import { type KubeObject, keyOf, Lease, PersistentVolumeClaim, Pod, type Resource } from '@sluice/runtime';
 import type { Outage, Site } from './site.ts';
@@ -59,7 +58,10 @@ export const actions = {
   scale: (user, site) => user.edit(site, (spec) => ({ ...spec, replicas: 4 - spec.replicas })),
   'mistype the storage class': storage({ storageClassName: 'typo' }),
   'change the storage class': storage({ storageClassName: 'fixed' }),
-  'expand the volumes': storage({ size: '2Gi' }),
+  'expand the volumes': storage({ size: '20Gi' }),
+  'fill the volumes': async (user, site) => {
+    if (user.setup.storageClass === 'rounding' && site === user.world.record.lastWriter) site.usedBytes = 10 * 2 ** 30;
+  },
   'mistype the size': storage({ size: '50Ti' }),
   'enable balances': async (user, site) => {
     if (await user.edit(site, (spec) => ({ ...spec, balances: BALANCES }))) user.wantsBalances = true;
@@ -92,7 +94,7 @@ export const actions = {
   'lose a Lease': (_, site, amount) => remove(site, Lease, choose(site.model.objects(Lease), amount)),
   'lose the status': async (_, site) => {
     const { status: _status, ...book } = site.book ?? {};
-    if (site.book !== undefined) await site.userClient.replace(OrderBook, book as OrderBook, { subresource: 'status' });
+    if (site.book !== undefined) site.replaceBook(book, '/status');
   },
   'cut off the backup target': outage('target'),
   'cut off the API server': outage('api'),

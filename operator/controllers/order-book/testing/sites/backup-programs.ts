@@ -1,17 +1,17 @@
 import { backupVariables, type RecoveryResult } from '@sluice/contract';
-import { CodedError } from '@sluice/kit';
 import { createMetrics } from '@sluice/runtime/telemetry';
 import { Registry } from 'prom-client';
 import type { Archive } from '../../../../../workloads/order-book/backup/archive.ts';
+import { afterReplaced } from '../../../../../workloads/order-book/backup/fencing/take-over.ts';
+import { selectTimeline } from '../../../../../workloads/order-book/backup/histories.ts';
 import { backupMetrics } from '../../../../../workloads/order-book/backup/metrics.ts';
-import { resultOf } from '../../../../../workloads/order-book/backup/recover.ts';
+import { resultOf, volumeInUse } from '../../../../../workloads/order-book/backup/recover.ts';
 import { type Restored, restore } from '../../../../../workloads/order-book/backup/restore.ts';
 import { restoreInPlace } from '../../../../../workloads/order-book/backup/restore-in-place.ts';
 import { BackupService } from '../../../../../workloads/order-book/backup/service/backup-service.ts';
 import { BookLeases } from '../../../../../workloads/order-book/backup/service/book-leases.ts';
 import { Standby } from '../../../../../workloads/order-book/backup/standby/standby.ts';
 import { reportToLease } from '../../../../../workloads/order-book/backup/standby/standby-lease.ts';
-import { errors } from '../../../../../workloads/order-book/errors.ts';
 import { encodeExchange } from '../../../../../workloads/order-book/log/snapshot.ts';
 import { silentLog as log, type Process, type Program } from './process.ts';
 import type { Volume } from './raft.ts';
@@ -58,8 +58,7 @@ export function backupProgram(process: Process): Program {
 export async function recoverProgram(process: Process, volume: Volume, isStandby: boolean): Promise<RecoveryResult> {
   const recoveryId = process.variable(backupVariables.recoveryId) ?? '';
   if (volume.restored?.recoveryId === recoveryId) return volume.restored.result;
-  if (volume.restored !== undefined || volume.log !== undefined)
-    throw new CodedError(errors.backupVolumeInUse, 'The volume already holds an order book.');
+  if (volume.restored !== undefined || volume.log !== undefined) throw volumeInUse('/data/book');
   const archive = archiveOf(process);
   const restored = await (isStandby ? promote(process, archive, recoveryId) : restoreFrom(process, archive));
   const result = resultOf(archive, restored);
@@ -75,11 +74,11 @@ function promote(process: Process, archive: Archive, recoveryId: string): Promis
   return new Standby({ clock: process, log, archive, recoveryId, ownFolder, report }).untilPromoted();
 }
 
-function restoreFrom(process: Process, archive: Archive): Promise<Restored> {
+async function restoreFrom(process: Process, archive: Archive): Promise<Restored> {
   const toSequence = process.variable(backupVariables.toSequence);
   const limit = { toSequence: toSequence === undefined ? undefined : Number(toSequence) };
   const replaces = process.variable(backupVariables.replaces);
-  return replaces === undefined
-    ? restore(archive, limit)
-    : restoreInPlace(archive, limit, archiveOf(process, replaces));
+  if (replaces === undefined) return restore(archive, limit);
+  const replaced = archiveOf(process, replaces);
+  return afterReplaced(await restoreInPlace(await selectTimeline(archive, limit), limit, replaced), replaced);
 }

@@ -1,5 +1,5 @@
 import { bookVariables } from '@sluice/contract';
-import { ConfigMap, type Lease } from '@sluice/runtime';
+import { ConfigMap, type Lease, PersistentVolumeClaim } from '@sluice/runtime';
 import { pause } from '@sluice/runtime/clock';
 import type { Command } from '../../../../../workloads/order-book/exchange/command.ts';
 import type { AdminRequest } from '../../../../../workloads/order-book/log/replicated/protocol.ts';
@@ -15,6 +15,7 @@ import { checkSymbols, configuration } from '../../../../../workloads/order-book
 import { DataGuard } from '../../../../../workloads/order-book/service/data-guard.ts';
 import { LeaderLease } from '../../../../../workloads/order-book/service/leader-lease.ts';
 import { type BookConfig, parseSymbols } from '../../../../../workloads/order-book/service/symbols.ts';
+import { quantityBytes } from '../../quantity.ts';
 import { silentLog as log, type Process, type Program } from './process.ts';
 import type { Log, Volume } from './raft.ts';
 import { BOOK } from './site.ts';
@@ -40,7 +41,12 @@ export class MemberProgram implements Program {
     const [text = ''] = Object.values(site.model.peek(ConfigMap, site.key)?.data ?? {});
     this.config = configs.get(text) ?? parseSymbols(text);
     configs.set(text, this.config);
-    this.gate = new CommandGate((name) => this.text(name), log, site.world.nextId());
+    this.gate = new CommandGate({
+      open: (name) => this.text(name),
+      clock: process,
+      log,
+      newId: () => site.world.nextId(),
+    });
     const where = { client, clock: process, namespace: site.name, pod, lease: `${BOOK}-leader` };
     const registry = new MemberRegistry({ ...where, book: BOOK, addressOf: (other) => other });
     const keys = { pin: volume.memberId, diskUsed: async () => 10, use() {}, add() {} } as unknown as MemberKeys;
@@ -54,6 +60,10 @@ export class MemberProgram implements Program {
     return this.lease !== undefined && this.gate.rejection() === undefined;
   }
 
+  get accepts(): boolean {
+    return this.leads && this.isOpen && !this.isVolumeFull;
+  }
+
   get leads(): boolean {
     return this.volume.log?.leader === this.volume.memberId;
   }
@@ -65,7 +75,7 @@ export class MemberProgram implements Program {
   /** Commits a command, and returns the log that holds it. Returns undefined if this member rejects it. */
   submit(command: Command): Log | undefined {
     const { log: replicated } = this.volume;
-    if (replicated === undefined || !this.leads || !this.isOpen) return undefined;
+    if (replicated === undefined || !this.accepts) return undefined;
     this.configure();
     this.process.site.sidecars.commit(replicated, command);
     return replicated;
@@ -105,7 +115,12 @@ export class MemberProgram implements Program {
       this.configure();
       return this.leads;
     };
-    const state = () => ({ sequence: this.sequence, epoch: volume.log?.term ?? 0, publication: this.publication() });
+    const state = () => ({
+      sequence: this.sequence,
+      epoch: volume.log?.term ?? 0,
+      publication: this.publication(),
+      isVolumeFull: this.isVolumeFull,
+    });
     this.lease = new LeaderLease({ ...where, identity: pod, version, state, leads, beforeReport, fence: gate.fence });
     this.lease.start();
     site.wake();
@@ -127,6 +142,13 @@ export class MemberProgram implements Program {
     if (!site.isDown('broker')) site.unpublished = 0;
     if (!site.isDown('broker')) return { state: 'ok', waiting: 0, errorMessage: undefined };
     return { state: 'SLUICE_BROKER_UNAVAILABLE', waiting: site.unpublished, errorMessage: 'The broker is down.' };
+  }
+
+  private get isVolumeFull(): boolean {
+    const { site, pod } = this.process;
+    if (site.usedBytes === 0) return false;
+    const claim = site.model.peek(PersistentVolumeClaim, { ...site.key, name: `data-${pod}` });
+    return (quantityBytes(claim?.status?.capacity?.storage ?? '') ?? 0) <= site.usedBytes;
   }
 
   private get sequence(): number {

@@ -4,13 +4,9 @@ import { actions } from './actions.ts';
 import { followRemedy } from './remedies.ts';
 import type { Script } from './script.ts';
 import type { Site } from './site.ts';
+import { storageClasses } from './storage-classes.ts';
 import { User } from './user.ts';
 import { World } from './world.ts';
-
-const storageClasses = [
-  { metadata: { name: 'expandable' }, allowVolumeExpansion: true },
-  { metadata: { name: 'fixed' } },
-];
 
 /** The user acts on a status that has not changed for this many seconds, and gives up after `PATIENCE_S` without a remedy. */
 const READ_AFTER_S = 12;
@@ -19,12 +15,17 @@ const MAX_REMEDIES = 12;
 
 /** Starts a primary in the east, and performs the steps of `script`. */
 export async function perform({ setup, steps }: Script): Promise<User> {
-  const world = new World();
+  const world = new World(setup.operatorDelayMs ?? 0);
   const { east, record } = world;
   const user = new User(world, setup);
   for (const { client } of world.sites) {
-    for (const storageClass of storageClasses)
-      await client.create(StorageClass, { apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', ...storageClass });
+    for (const [name, driver] of Object.entries(storageClasses))
+      await client.create(StorageClass, {
+        apiVersion: 'storage.k8s.io/v1',
+        kind: 'StorageClass',
+        metadata: { name },
+        ...driver,
+      });
   }
   await user.createPrimary(east);
   if (!(await world.until(() => isPrimary(east) && east.book?.status?.backup !== undefined, 120)))
@@ -51,6 +52,7 @@ export async function play(script: Script): Promise<World> {
   for (const site of world.sites) site.endOutages();
   await recover(user);
   if (world.record.failure === undefined) await promoteStandby(user);
+  await world.close();
   return world;
 }
 

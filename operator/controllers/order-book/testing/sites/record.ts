@@ -1,6 +1,6 @@
 import { OrderBook } from '@sluice/api';
 import { transitionKeys } from '@sluice/contract';
-import { Lease, PersistentVolumeClaim } from '@sluice/runtime';
+import { type KubeObject, Lease, PersistentVolumeClaim } from '@sluice/runtime';
 import type { ModelWrite } from '@sluice/runtime/testing';
 import { StorageClass } from '../../observe.ts';
 import type { Log, Volume } from './raft.ts';
@@ -36,15 +36,15 @@ export class ClientRecord {
   /** The first assertion that failed. */
   failure: string | undefined;
   readonly trace: string[] = [];
-  /** The changes of phase that occurred, as `from>to`. */
-  readonly transitions = new Set<string>();
+  /** The phases that occurred, and the changes between them as `from -> to`. */
+  readonly reached = new Set<string>();
   /** The site that acknowledged the latest order. */
   lastWriter: Site | undefined;
   private readonly world: World;
   private readonly sites = new Map<Site, SiteRecord>();
   private readonly issued = new Map<number, Site>();
   /** The last order that each log has acknowledged, and the histories to which it is backed up. */
-  private readonly acknowledged = new Map<Log, number>();
+  private readonly lastAcknowledged = new Map<Log, number>();
   private readonly histories = new Map<Log, Set<string>>();
   private readonly acceptedLosses = new Set<Site>();
   private standbySince: number | undefined;
@@ -81,37 +81,47 @@ export class ClientRecord {
     site.unpublished = 0;
     if (!this.acceptedLosses.delete(site)) return;
     for (const id of this.issued.keys()) if (id > log.exchange.sequence) this.issued.delete(id);
-    this.acknowledged.delete(log);
+    this.lastAcknowledged.delete(log);
+  }
+
+  /** The user gives up whatever the other site has accepted. */
+  undidPromotion(site: Site): void {
+    this.of(site).replacedAt = undefined;
+    this.of(this.world.other(site)).replacedAt = undefined;
+    for (const [id, issuer] of this.issued) if (issuer !== site) this.issued.delete(id);
   }
 
   promoted(site: Site): void {
     this.note(`${site.name} is promoted`);
+    site.usedBytes = 0;
     this.of(site).replacedAt = undefined;
     this.of(site).knowsStandby = false;
     this.of(this.world.other(site)).replacedAt ??= this.now;
     this.standbySince = undefined;
   }
 
-  /** Records the outcome of one order. `log` is undefined if the site did not acknowledge it. */
-  ordered(site: Site, log: Log | undefined): void {
-    const state = this.sample(site);
-    if (log === undefined) {
-      this.checkReady(site, state);
-      return;
-    }
+  /** Records an order that the site has acknowledged as the last command of `log`. */
+  acknowledged(site: Site, log: Log): void {
     const id = log.exchange.sequence;
     if (!this.isServing(site)) this.note(`${site.name} acknowledges orders from ID ${id}`);
-    this.checkOneWriter(site, state);
     const issuer = this.issued.get(id);
     if (issuer !== undefined) this.fail(`an order ID was issued twice: ${id}, by ${issuer.name} and ${site.name}`);
     this.issued.set(id, site);
-    this.acknowledged.set(log, id);
-    state.acceptedAt = this.now;
-    if (state.replacedAt === undefined) this.lastWriter = site;
+    this.lastAcknowledged.set(log, id);
+  }
+
+  /** Records whether the site accepts orders now. */
+  probed(site: Site, accepts: boolean): void {
+    const state = this.sample(site);
+    if (accepts) state.acceptedAt = this.now;
+    if (accepts && state.replacedAt === undefined) this.lastWriter = site;
+    if (accepts) this.checkOneWriter(site, state);
+    else this.checkReady(site, state);
   }
 
   written(site: Site, { resource, before, after, user }: ModelWrite): void {
-    if (resource.plural === OrderBook.plural) this.noteStatus(site, before as OrderBook, after as OrderBook);
+    if (resource.plural === OrderBook.plural)
+      this.noteStatus(site, before as KubeObject as OrderBook, after as KubeObject as OrderBook);
     if (user !== OPERATOR || before === undefined) return;
     const isDeleted =
       before.metadata.deletionTimestamp === undefined && after?.metadata.deletionTimestamp !== undefined;
@@ -152,6 +162,8 @@ export class ClientRecord {
     { replacedAt, openSince = this.now, connectedSince, openedBlind }: SiteRecord,
   ): void {
     if (replacedAt === undefined) return;
+    if (site.book?.spec.backup?.fenceTimeoutSeconds !== undefined)
+      this.fail(`two writers: ${site.name} accepts orders after a promotion, despite its fence timeout`);
     const connectedMs = this.now - Math.max(connectedSince ?? this.now, replacedAt);
     if (connectedMs > FENCE_DELAY_MS) this.fail(`two writers: ${site.name} ignores a fence that it can read`);
     if (openSince > replacedAt + FENCE_DELAY_MS && openedBlind !== true)
@@ -160,7 +172,7 @@ export class ClientRecord {
 
   private checkReady(site: Site, { readySince = this.now, acceptedAt = 0 }: SiteRecord): void {
     if (this.now - Math.max(readySince, acceptedAt) > STATUS_DELAY_MS)
-      this.fail(`Ready is not true to the facts: ${site.name} rejects orders`);
+      this.fail(`a wrong status: ${site.name} is Ready, but rejects orders`);
   }
 
   private checkPause(site: Site): void {
@@ -173,7 +185,7 @@ export class ClientRecord {
     this.note(`the operator deletes the volume of ${site.name}/${volume?.memberId}`);
     if (volume?.log === undefined) return;
     const { log } = volume;
-    const last = Math.min(this.acknowledged.get(log) ?? 0, log.base + volume.length);
+    const last = Math.min(this.lastAcknowledged.get(log) ?? 0, log.base + volume.length);
     const others = site.model
       .objects(PersistentVolumeClaim)
       .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
@@ -199,6 +211,10 @@ export class ClientRecord {
         .filter(({ type, reason }) => ['Ready', 'Transitioning'].includes(type) && reason !== 'Progressing')
         .map(({ reason, message }) => `${reason} (${message})`)
         .join(' | ');
+    const from = before?.status?.phase;
+    const to = after?.metadata.deletionTimestamp === undefined ? after?.status?.phase : 'Deleting';
+    if (to !== undefined) this.reached.add(to);
+    if (from !== undefined && to !== undefined && from !== to) this.reached.add(`${from} -> ${to}`);
     const text = describe(after);
     if (text !== describe(before)) this.note(`${site.name}: ${text}`);
   }

@@ -2,53 +2,92 @@ import { bookRequestKeys, standbyKeys, transitionKeys } from '@sluice/contract';
 import type { Site } from './site.ts';
 import type { User } from './user.ts';
 
-/** What a user does after reading a message that matches. */
-type Remedy = readonly [RegExp, (user: User, site: Site, match: RegExpExecArray) => Promise<unknown>];
+interface Remedy {
+  /** The words of a message that offer the remedy. */
+  readonly offer: RegExp;
+  /** Whether the remedy makes sense, given the other site. Default: always. */
+  readonly suits?: (other: Site) => boolean;
+  readonly act: (user: User, site: Site, match: RegExpExecArray) => Promise<unknown>;
+}
+
+/** The user acts only on what a message says. A stop whose message offers none of these has no way out. */
+const remedies: readonly Remedy[] = [
+  {
+    offer: /kubectl sluice book wake/,
+    act: (user, site) => user.annotate(site, { [bookRequestKeys.hibernate]: null }),
+  },
+  {
+    offer: /StorageClass \S+ does not exist|SLUICE_(SYMBOL|BALANCES)_CHANGED|spec\.(balances|symbols)|unbound/,
+    act: (user, site) => user.correct(site),
+  },
+  { offer: /Promote the standby now|To continue as a standby/, suits: isPromotable, act: promoteOther },
+  {
+    offer: /[Rr]emove (the|one of the) annotation/,
+    act: (user, site) => user.annotate(site, { [transitionKeys.restore]: null, [transitionKeys.demote]: null }),
+  },
+  { offer: /delete the object "fenced"/, suits: hasNoData, act: undoPromotion },
+  { offer: /recreate it as a standby|To continue as a standby/, suits: hasBackups, act: recreateAsStandby },
+  { offer: /kubectl sluice book demote/, act: (user, site) => user.request(site, transitionKeys.demote) },
+  { offer: /apply it without spec\.bootstrap/, act: reapplyWithoutBootstrap },
+  { offer: /remove spec\.bootstrap/, act: (user, site) => user.edit(site, ({ bootstrap: _, ...spec }) => spec) },
+  {
+    offer: /Increase spec\.storage\.size/,
+    act: (user, site) => user.edit(site, (spec) => ({ ...spec, storage: { ...spec.storage, size: '20Gi' } })),
+  },
+  // The message offers a restore and the acceptance of the loss. The last digit decides which one the user takes.
+  { offer: /--in-place --to-sequence (\d*[02468])\b/, act: (user, site, [, last]) => user.restore(site, Number(last)) },
+  { offer: /(\S+accept-data-loss)=(\S+)/, act: acceptLoss },
+];
+
+function isPromotable(site: Site): boolean {
+  return ['Standby', 'StandbyStale'].includes(site.condition('Ready')?.reason ?? '');
+}
+
+function hasBackups(site: Site): boolean {
+  return site.book?.status?.backup !== undefined && !site.condition('BackedUp')?.message.includes('FENCED');
+}
+
+function hasNoData(site: Site): boolean {
+  const { phase } = site.book?.status ?? {};
+  const isEmpty = [...site.kubelet.volumes.values()].every(({ length, restored }) => length === 0 && !restored);
+  return phase === undefined || (isEmpty && phase !== 'Promoting' && site.book?.status?.backup === undefined);
+}
+
+async function undoPromotion(user: User, site: Site): Promise<void> {
+  const { world } = user;
+  if (!(await user.remove(world.other(site), { withVolumes: true }))) return;
+  const folders = site.kubelet.members.flatMap(({ volume }) => volume.texts.get('fenced')?.split(' ')[0] ?? []);
+  const reported = /its backups, (\S+)/.exec(site.condition('Ready')?.message ?? '')?.[1];
+  for (const folder of [...folders, reported]) world.target.objects.delete(`${folder}/fenced`);
+  world.record.undidPromotion(site);
+}
+
+function promoteOther(user: User, site: Site): Promise<void> {
+  return user.request(user.world.other(site), standbyKeys.promote);
+}
 
 async function recreateAsStandby(user: User, site: Site): Promise<void> {
   if (await user.remove(site, { withVolumes: true })) await user.createStandby(site);
 }
 
-/** The user acts only on what a message says. A stop whose message matches nothing here has no way out. */
-const remedies: readonly Remedy[] = [
-  [/kubectl sluice book wake/, (user, site) => user.annotate(site, { [bookRequestKeys.hibernate]: null })],
-  [/Promote the standby now/, (user, site) => user.request(user.world.other(site), standbyKeys.promote)],
-  [
-    /[Rr]emove (the|one of the) annotation/,
-    (user, site) => user.annotate(site, { [transitionKeys.restore]: null, [transitionKeys.demote]: null }),
-  ],
-  [/recreate (it|this one) as (a|its) standby/, recreateAsStandby],
-  [/kubectl sluice book demote/, (user, site) => user.request(site, transitionKeys.demote)],
-  [
-    /Set spec\.bootstrap\.recovery\.uid to ([\w-]+)/,
-    (user, site, [, uid = '']) =>
-      user.edit(site, (spec) => ({
-        ...spec,
-        ...(spec.bootstrap !== undefined && { bootstrap: { recovery: { ...spec.bootstrap.recovery, uid } } }),
-      })),
-  ],
-  [/remove spec\.bootstrap/, (user, site) => user.edit(site, ({ bootstrap: _, ...spec }) => spec)],
-  [
-    /annotate ob \S+ (sluice\.dev\/accept-data-loss)=(\S+)/,
-    (user, site, [, key = '', incident = '']) => {
-      user.world.record.acceptedLoss(site);
-      return user.annotate(site, { [key]: incident });
-    },
-  ],
-  [
-    /StorageClass \S+ does not exist|SLUICE_(SYMBOL|BALANCES)_CHANGED|spec\.(balances|symbols)/,
-    (user, site) => user.correct(site),
-  ],
-];
+async function reapplyWithoutBootstrap(user: User, site: Site): Promise<void> {
+  if (await user.remove(site)) await user.reapply(site, ({ bootstrap: _, ...spec }) => spec);
+}
 
-/** Follows the first remedy that the conditions of the site's OrderBook give. Resolves to whether there was one. */
+function acceptLoss(user: User, site: Site, [, key = '', incident = '']: RegExpExecArray): Promise<void> {
+  user.world.record.acceptedLoss(site);
+  return user.annotate(site, { [key]: incident });
+}
+
+/** Follows the first remedy that the conditions of the site's OrderBook offer. Resolves to whether there was one. */
 export async function followRemedy(user: User, site: Site): Promise<boolean> {
+  const { world } = user;
   for (const type of ['Transitioning', 'Ready', 'VolumeSized']) {
     const message = site.condition(type)?.message ?? '';
-    for (const [pattern, act] of remedies) {
-      const match = pattern.exec(message);
-      if (match === null) continue;
-      user.world.record.note(`the user follows "${match[0]}" at ${site.name}`);
+    for (const { offer, suits = () => true, act } of remedies) {
+      const match = offer.exec(message);
+      if (match === null || !suits(world.other(site))) continue;
+      world.record.note(`the user follows "${match[0]}" at ${site.name}`);
       await act(user, site, match);
       return true;
     }

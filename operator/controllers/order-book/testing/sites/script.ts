@@ -1,5 +1,6 @@
 import { pick, seededRandom } from '@sluice/runtime/testing';
 import { type ActionName, actions } from './actions.ts';
+import { storageClasses } from './storage-classes.ts';
 import type { Setup } from './user.ts';
 
 export interface Step {
@@ -28,8 +29,10 @@ export function scriptOf(seed: number): Script {
   const random = seededRandom(seed);
   const setup = {
     replicas: random() < 0.3 ? 3 : 1,
-    storageClass: pick(random, ['expandable', 'fixed']),
+    storageClass: pick(random, Object.keys(storageClasses)),
     publishes: random() < 0.3,
+    operatorDelayMs: random() < 0.1 ? 0 : 2_000,
+    ...(random() < 0.15 && { fenceTimeoutSeconds: 60 }),
   };
   const step = (action: ActionName, at: Step['at']): Step => ({
     action,

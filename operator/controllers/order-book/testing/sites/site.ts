@@ -1,6 +1,7 @@
 import { OrderBook } from '@sluice/api';
 import {
   type Condition,
+  type Controller,
   isConflict,
   KubeApiError,
   type KubeClient,
@@ -11,7 +12,7 @@ import {
   runManager,
   StatefulSet,
 } from '@sluice/runtime';
-import type { Clock } from '@sluice/runtime/clock';
+import { type Clock, pause } from '@sluice/runtime/clock';
 import { ApiServerModel, createModelCluster, type Stage } from '@sluice/runtime/testing';
 import { Registry } from 'prom-client';
 import { backupController } from '../../../backup/controller.ts';
@@ -55,6 +56,8 @@ export class Site {
   readonly sidecars: Sidecars;
   /** The number of orders whose trades the broker has not acknowledged. */
   unpublished = 0;
+  /** The bytes that each volume needs. A volume that has no more is full. */
+  usedBytes = 0;
   private readonly downUntil = new Map<Outage, number>();
   private readonly controllers: readonly Part[];
   private stopOperator: (() => void) | undefined;
@@ -74,7 +77,14 @@ export class Site {
     this.podClient = createModelCluster(model, { userAgent: 'pod' }).client;
     this.userClient = createModelCluster(model, { userAgent: 'user' }).client;
     this.sidecars = new Sidecars(clock, (log) => world.record.startedLog(this, log));
-    const stage = { clock, random, objects: model.objects.bind(model), find: model.peek.bind(model) } as Stage;
+    const stage: Stage = {
+      clock,
+      random,
+      objects: model.objects.bind(model),
+      find: model.peek.bind(model),
+      onWrite() {},
+      client: () => this.client,
+    };
     const input = { stage, client: this.client, wakeAt: (ms: number) => void this.wakeIn(ms - clock.monotonic()) };
     this.controllers = [statefulSets(input), volumes(input)];
     model.onWrite((write) => {
@@ -89,6 +99,12 @@ export class Site {
 
   get book(): OrderBook | undefined {
     return this.model.peek(OrderBook, this.key);
+  }
+
+  /** Writes synchronously, so that the operator cannot come between the user's read and the write. */
+  replaceBook(body: object, subresource = ''): void {
+    const path = `/apis/sluice.dev/v1alpha1/namespaces/${this.name}/orderbooks/${BOOK}${subresource}`;
+    this.model.handle({ method: 'PUT', path, body, user: 'user' });
   }
 
   condition(type: string): Condition | undefined {
@@ -147,25 +163,29 @@ export class Site {
     }
   }
 
-  /** Stopping the operator is a crash: its timers never fire, and its connection is closed. */
+  /** Stopping the operator is a crash, because its connection is closed first. */
   private startOperator(): void {
-    let isAlive = true;
-    const clock: Clock = {
-      now: () => this.clock.now(),
-      monotonic: () => this.clock.monotonic(),
-      setTimer: (ms, fn) => this.clock.setTimer(ms, () => isAlive && fn()),
-    };
+    const { clock, random, record, operatorDelayMs } = this.world;
     const cluster = createModelCluster(this.model, { userAgent: OPERATOR, clock });
-    const controllers = [orderBookController({ catalog, clock }), backupController({})];
+    const slowly = ({ reconcile, ...controller }: Controller): Controller => ({
+      ...controller,
+      async reconcile(key, ctx) {
+        await pause(clock, operatorDelayMs, ctx.signal);
+        return reconcile(key, { ...ctx, nowMs: clock.now() });
+      },
+    });
+    const controllers = [slowly(orderBookController({ catalog, clock })), backupController({})];
     const identity = { identity: OPERATOR, reportingController: 'sluice.dev/operator' };
-    const { random, record } = this.world;
+    const stopping = new AbortController();
     runManager(
       { cluster, controllers, log: silentLog, registry: new Registry(), clock, random, ...identity },
-      new AbortController().signal,
-    ).catch((error: Error) => isAlive && record.fail(`the operator at ${this.name} threw ${error.stack}`));
+      stopping.signal,
+    ).catch(
+      (error: Error) => stopping.signal.aborted || record.fail(`the operator at ${this.name} threw ${error.stack}`),
+    );
     this.stopOperator = () => {
-      isAlive = false;
       cluster.close();
+      stopping.abort();
       this.stopOperator = undefined;
     };
   }

@@ -14,6 +14,8 @@ export interface Setup {
   readonly replicas: number;
   readonly storageClass: string;
   readonly publishes: boolean;
+  readonly operatorDelayMs?: number;
+  readonly fenceTimeoutSeconds?: number;
 }
 
 type Edit = (spec: OrderBookSpec) => OrderBookSpec;
@@ -46,13 +48,13 @@ export class User {
   }
 
   createPrimary(site: Site): Promise<void> {
-    const { replicas, storageClass, publishes } = this.setup;
+    const { replicas, storageClass, publishes, fenceTimeoutSeconds } = this.setup;
     const spec = {
       replicas,
       symbols: SYMBOLS,
       auth: { allowAnonymous: true },
       storage: { size: '1Gi', storageClassName: storageClass },
-      backup: { ...backup, verify: false },
+      backup: { ...backup, verify: false, ...(fenceTimeoutSeconds !== undefined && { fenceTimeoutSeconds }) },
       ...(publishes && { publish: publishTo(site.name) }),
     };
     return this.create(site, spec as OrderBookSpec);
@@ -79,7 +81,7 @@ export class User {
       this.world.record.note(`the API server refuses the edit: ${violation}`);
       return false;
     }
-    await site.userClient.replace(OrderBook, { ...book, spec });
+    site.replaceBook({ ...book, spec });
     this.manifests.set(site, spec);
     return true;
   }
@@ -96,7 +98,7 @@ export class User {
     }));
     await this.edit(site, ({ storage, ...spec }) => ({
       ...spec,
-      storage: { ...storage, ...(storage.size === '50Ti' && { size: '2Gi' }) },
+      storage: { ...storage, ...(storage.size === '50Ti' && { size: '20Gi' }) },
     }));
   }
 

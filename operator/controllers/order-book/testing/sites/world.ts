@@ -6,7 +6,9 @@ import { BUY } from '../../../../../workloads/order-book/matching/book.ts';
 import { ClientRecord } from './record.ts';
 import { Site } from './site.ts';
 
-const ORDER_MS = 2_000;
+/** The client tries both sites this often. While a site keeps accepting, it sends fewer orders, which keeps a run short. */
+const PROBE_MS = 2_000;
+const ORDER_MS = 8_000;
 
 /** Two sites that share a backup target, and a client that sends orders to both. */
 export class World {
@@ -18,8 +20,13 @@ export class World {
   readonly west = new Site(this, 'west', 'ffffffff');
   readonly sites = [this.east, this.west];
   private ids = 0;
+  private isClosed = false;
 
-  constructor() {
+  /** How long each reconcile waits in the queue. A busy operator sees several changes at once. */
+  readonly operatorDelayMs: number;
+
+  constructor(operatorDelayMs: number) {
+    this.operatorDelayMs = operatorDelayMs;
     this.trade();
   }
 
@@ -38,15 +45,26 @@ export class World {
     return condition();
   }
 
+  /** Stops the operators, which are the only parts that the process would keep alive. */
+  async close(): Promise<void> {
+    this.isClosed = true;
+    for (const site of this.sites) site.startOutage('power', 60_000);
+    await this.clock.advance(5_000);
+  }
+
   private trade(): void {
+    if (this.isClosed) return;
     const terms = { symbol: 'BTC-EUR', side: BUY, type: 'limit', timeInForce: 'IOC', postOnly: false } as const;
     const client = { timeMs: this.clock.now(), account: 'alice', clientOrderId: '' };
     const order: Command = { kind: 'place', ...client, ...terms, price: 100, quantity: 1 };
     for (const site of this.sites) {
-      const log = site.kubelet.members.find(({ leads }) => leads)?.submit(order);
-      if (log !== undefined && site.isDown('broker')) site.unpublished++;
-      this.record.ordered(site, log);
+      const leader = site.kubelet.members.find(({ accepts }) => accepts);
+      const isDue = !this.record.isServing(site) || this.clock.monotonic() % ORDER_MS === 0;
+      const log = isDue ? leader?.submit(order) : undefined;
+      if (log !== undefined && site.book?.spec.publish !== undefined && site.isDown('broker')) site.unpublished++;
+      if (log !== undefined) this.record.acknowledged(site, log);
+      this.record.probed(site, leader !== undefined);
     }
-    this.clock.setTimer(ORDER_MS, () => this.trade());
+    this.clock.setTimer(PROBE_MS, () => this.trade());
   }
 }

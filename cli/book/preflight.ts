@@ -1,0 +1,58 @@
+import { type BookOperation, type OrderBook, preflight } from '@sluice/api';
+import { currentCondition } from '../plugin/readiness.ts';
+import type { Session } from '../plugin/session.ts';
+
+/** Throws if the phase of the order book rules the operation out. An operator of an earlier release reports no phase. */
+export function checkPhase(book: OrderBook, operation: BookOperation): void {
+  const refusal = refusalOf(book, operation);
+  if (refusal !== undefined) throw new Error(`cannot ${operation} OrderBook ${book.metadata.name}: ${refusal}`);
+}
+
+function refusalOf({ status }: OrderBook, operation: BookOperation): string | undefined {
+  const isPromotion = operation === 'promote';
+  switch (status?.phase) {
+    case 'Deleting':
+      return 'it is being deleted';
+    case 'Standby':
+    case 'Promoting':
+      return isPromotion ? undefined : "it is a standby. Check that the context selects the primary's cluster";
+    case 'Closing':
+    case 'DeletingVolumes':
+    case 'Pausing':
+    case 'Demoted': {
+      // Repeating a command follows its request again.
+      const running = status.transition?.type === 'Demotion' ? 'demote' : 'restore';
+      if (operation === running) return undefined;
+      return running === 'demote'
+        ? 'it is demoted, and is not a standby yet. Promote the standby in the other cluster'
+        : 'a restore in place is in progress';
+    }
+    case 'Hibernated':
+    case 'Fenced':
+    case 'DataLost':
+    case 'Restoring':
+    case 'VolumeFull':
+    case 'CheckingFence':
+    case 'Progressing':
+    case 'Serving':
+    case 'Rejected':
+    case undefined:
+      return undefined;
+  }
+}
+
+/**
+ * Lists the checks that the operator runs before the operation, and returns whether all pass. Throws if one fails that
+ * needs a user. The list goes to stderr, because a dry run may print a document.
+ */
+export function showPreflight(session: Session, book: OrderBook, operation: BookOperation): boolean {
+  const conditions = (book.status?.conditions ?? []).flatMap(({ type }) => currentCondition(book, type) ?? []);
+  const checks = preflight(operation, { book, conditions, readyReplicas: book.status?.readyReplicas ?? 0 });
+  for (const { name, problem, needsUser } of checks)
+    session.progress(
+      problem === undefined ? `ok      ${name}` : `${needsUser ? 'FAILED ' : 'waiting'} ${name}: ${problem}`,
+    );
+  if (checks.some(({ problem, needsUser }) => problem !== undefined && needsUser))
+    throw new Error(`cannot ${operation} OrderBook ${book.metadata.name}, because a check failed`);
+  return checks.every(({ problem }) => problem === undefined);
+}

@@ -1,0 +1,64 @@
+import type { OrderBook } from './order-book.ts';
+
+// What must hold before an operation pauses, fences or deletes anything. The operator enforces these checks, and the
+// plugin shows them.
+
+export type BookOperation = 'restore' | 'demote' | 'promote';
+
+/** The parts of a condition that the checks read. */
+export interface CheckedCondition {
+  readonly type: string;
+  readonly status: string;
+  readonly reason: string;
+  readonly message: string;
+}
+
+export interface PreflightInput {
+  readonly book: OrderBook;
+  readonly conditions: readonly CheckedCondition[];
+  readonly readyReplicas: number;
+  /** Why a member's pod cannot run, if that is known. */
+  readonly podProblem?: string | undefined;
+}
+
+export interface PreflightCheck {
+  readonly name: string;
+  /** Why the check fails. Undefined if it passes. */
+  readonly problem: string | undefined;
+  /** Whether a user must solve the problem. Otherwise the operation waits for it to pass. */
+  readonly needsUser: boolean;
+}
+
+/** Returns the checks that apply to `operation`, in the order in which their problems are reported. */
+export function preflight(operation: BookOperation, input: PreflightInput): PreflightCheck[] {
+  const { book, conditions, readyReplicas, podProblem = '' } = input;
+  const condition = (type: string): CheckedCondition | undefined => conditions.find((one) => one.type === type);
+  const messageIf = (type: string, ...reasons: string[]): string | undefined =>
+    reasons.includes(condition(type)?.reason ?? '') ? condition(type)?.message : undefined;
+  const messageUnlessTrue = (type: string): string | undefined =>
+    condition(type)?.status === 'True' ? undefined : (condition(type)?.message ?? `${type} is not reported yet.`);
+  const required = (name: string, problem: string | undefined): PreflightCheck => ({ name, problem, needsUser: true });
+  const awaited = (name: string, problem: string | undefined): PreflightCheck => ({ name, problem, needsUser: false });
+
+  const checks = [
+    required('The spec is accepted', messageUnlessTrue('Accepted')),
+    required('The StorageClass exists', messageIf('VolumeSized', 'StorageClassNotFound')),
+  ];
+  if (operation === 'promote') {
+    const problem = messageIf('Ready', 'StandbyFails', 'AlreadyPromoted');
+    return [...checks, required('The standby follows the backups, and the spec fits them', problem)];
+  }
+  const state = condition('Ready')?.reason;
+  checks.push(required('No data loss awaits a decision', messageIf('Ready', 'QuorumLost', 'RestoreUnverified')));
+  if (operation === 'restore') checks.push(required('No standby was promoted', messageIf('Ready', 'Fenced')));
+  // Members without data have nothing to pause, publish or archive.
+  if (state === 'DataLost') return checks;
+  const { replicas, publish } = book.spec;
+  const unready = `${readyReplicas} of ${replicas} members are ready. ${podProblem}`.trim();
+  checks.push(awaited('All members are ready', readyReplicas < replicas ? unready : undefined));
+  // The backups of a fenced order book are closed, and it has no trading left to protect.
+  if (state === 'Fenced') return checks;
+  checks.push(awaited('The backups are current', messageUnlessTrue('BackedUp')));
+  if (publish !== undefined) checks.push(awaited('The broker accepts trades', messageUnlessTrue('Published')));
+  return checks;
+}

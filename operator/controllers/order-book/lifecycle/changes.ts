@@ -1,0 +1,116 @@
+import { memberName } from '@sluice/contract';
+import { controllerOf, type PlannedApply, type PlannedDelete, StatefulSet } from '@sluice/runtime';
+import { obsoletePolicy } from '../../children/network-policy.ts';
+import type { Model } from '../assess.ts';
+import { stuckBackupPod } from '../backup/backup-pod.ts';
+import { pendingRequests, syncBackupRecords } from '../backup/backup-records.ts';
+import { recoveryTarget } from '../backup/recovery.ts';
+import { sizeOf } from '../members/replication.ts';
+import { mainServiceSelector, roleLabels } from '../members/roles.ts';
+import { nextReplacement, type RollingStep, rollingStep } from '../members/rolling-update.ts';
+import { adminSocketWanted, type ChildrenInput, childrenOf } from '../objects.ts';
+import type { Observed } from '../observed.ts';
+import type { BookPlan } from '../plan.ts';
+import { obsoleteData, requestSnapshot, transitionAnnotations } from '../transition/apply.ts';
+import { changedClaims, templateStorage } from '../volumes/claims.ts';
+import { volumeRepairs } from '../volumes/repairs.ts';
+import { claimTemplateChange, recreatedStorage } from '../volumes/replacement.ts';
+
+/** The changes to the children that a phase calls for. */
+export interface Changes extends Pick<BookPlan, 'before' | 'apply' | 'delete' | 'after'> {
+  /** When the next step of a rolling update is due. */
+  readonly delayMs?: number | undefined;
+}
+
+type Pods = 'running' | 'stopped';
+
+export const NO_CHANGES: Changes = { before: [], apply: [], delete: [], after: [] };
+
+/** The member and pod counts during a restore. The other members copy the first member's data afterward. */
+const singleMember = { members: 1, pods: 1 } as const;
+
+/** Brings all children in line with the spec, and replaces outdated pods one at a time. */
+export function converge(observed: Observed, model: Model, nowMs: number, pods: Pods): Changes {
+  const { book, statefulSet, networkPolicy, backup } = observed;
+  const leader = model.report?.holder ?? '';
+  const controlled = withControlledPods(observed);
+  const rolling = model.isReplicated ? rollingStep(controlled, leader, nowMs) : undefined;
+  const input = childrenInput(observed, model, pods, rolling);
+  const recreation = recreateStatefulSet(observed, input);
+  if (recreation !== undefined) return recreation;
+  const hasRoles = model.isReplicated && statefulSet !== undefined;
+  const repairs = volumeRepairs(observed, leader, nowMs);
+  const unwanted = (): PlannedDelete[] => [
+    ...obsoletePolicy(model.isolation, book, networkPolicy),
+    ...obsoletePolicy(model.isolation, book, backup.networkPolicy),
+    ...(rolling === undefined ? [] : nextReplacement(controlled, leader, nowMs, rolling)),
+    ...stuckBackupPod(backup.statefulSet, backup.pod),
+  ];
+  return {
+    before: [],
+    apply: [
+      ...childrenOf(book, input),
+      ...(hasRoles ? roleLabels(statefulSet, controlled.pods, leader, rolling?.withdrawal) : []),
+      ...changedClaims(observed, model.claimRecords),
+    ],
+    delete: repairs.length > 0 ? repairs : unwanted(),
+    after: [...syncBackupRecords(observed), ...requestSnapshot(observed, model.transition)],
+    delayMs: rolling?.delayMs,
+  };
+}
+
+/** Stops all pods, and then deletes their claims and Leases, which must not be applied again meanwhile. */
+export function deleteVolumes(observed: Observed, model: Model): Changes {
+  const input = childrenInput(observed, model, 'stopped', undefined);
+  const apply = childrenOf(observed.book, input).filter(({ resource }) => resource.kind === StatefulSet.kind);
+  return recreateStatefulSet(observed, input) ?? { ...NO_CHANGES, apply, delete: obsoleteData(observed) };
+}
+
+/** Replaces an outdated claim template. Nothing else changes, because the pods and claims have no owner meanwhile. */
+function recreateStatefulSet(observed: Observed, input: ChildrenInput): Changes | undefined {
+  const orphaning = claimTemplateChange(observed);
+  if (orphaning === undefined) return undefined;
+  const { book } = observed;
+  const isMembers = ({ resource, object }: PlannedApply): boolean =>
+    resource.kind === StatefulSet.kind && object.metadata.name === book.metadata.name;
+  const apply = childrenOf(book, { ...input, templateStorage: recreatedStorage(observed) })
+    .filter(isMembers)
+    .map((child) => ({ ...child, observed: undefined }));
+  return { ...NO_CHANGES, before: [orphaning], apply };
+}
+
+/** Keeps the pods that the StatefulSet controls. A foreign pod can have a member's name that is not in use. */
+function withControlledPods(observed: Observed): Observed {
+  const uid = observed.statefulSet?.metadata.uid;
+  return { ...observed, pods: observed.pods.filter((pod) => uid !== undefined && controllerOf(pod)?.uid === uid) };
+}
+
+function childrenInput(observed: Observed, model: Model, pods: Pods, rolling: RollingStep | undefined): ChildrenInput {
+  // A spec without an image is rejected, and then nothing is applied.
+  const { image = '', report, isolation, isReplicated, recovery, standby, nodes, data } = model;
+  const { book, statefulSet, lease, backup, source, claimHolder, platform } = observed;
+  const annotations = transitionAnnotations(book);
+  const size = recovery.isRunning ? singleMember : sizeOf(book, statefulSet, lease);
+  const place = recovery.isRunning ? recoveryTarget(book, source) : undefined;
+  return {
+    image,
+    platform,
+    live: statefulSet,
+    leader: report === undefined || report.holder === '' ? memberName(book.metadata.name, 0) : report.holder,
+    roleSelector: mainServiceSelector(rolling?.withdrawal),
+    templateStorage: templateStorage(book, statefulSet),
+    isolation,
+    hasAdminSocket: adminSocketWanted(book, image, statefulSet),
+    size: pods === 'stopped' ? { ...size, pods: 0 } : size,
+    isReplicated,
+    backup: {
+      live: backup.statefulSet,
+      isPaused: pods === 'stopped' || recovery.isRunning,
+      timeline: data.timeline,
+      requests: pendingRequests(backup.resources),
+      annotations: annotations.backup,
+    },
+    recovery: place && { place, claimHolder },
+    leaseAnnotations: { ...data.annotations, ...standby?.annotations, ...nodes.annotations, ...annotations.leader },
+  };
+}

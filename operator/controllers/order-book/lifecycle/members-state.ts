@@ -1,0 +1,42 @@
+import type { Facts } from '../assess.ts';
+import { isRecovering } from '../backup/recovery.ts';
+import { isServing, podFailureOf } from '../members/members.ts';
+import type { Observed } from '../observed.ts';
+import { DEFERRED_MESSAGE } from '../trading/support.ts';
+import type { Explanation } from './phases.ts';
+
+// What the pods and the leader's report say about an order book that no request or safety stop affects.
+
+/** Returns why a pod cannot run. A standby's pod is never ready, so an earlier exit of its running init container does not count. */
+export function podProblem({ pods, podRejection }: Observed, isStandby = false): Explanation | undefined {
+  if (podRejection !== undefined) return { reason: 'PodRejected', message: podRejection };
+  const starting = isStandby ? pods.filter((pod) => !isRecovering(pod)) : pods;
+  return starting.map(podFailureOf).find((failure) => failure !== undefined);
+}
+
+export function pendingMembers(observed: Observed): Explanation {
+  const { book, pods } = observed;
+  const message = `${pods.filter(isServing).length} of ${book.spec.replicas} members are ready. Waiting for all members to run the current spec.`;
+  return podProblem(observed) ?? { reason: 'Progressing', message };
+}
+
+export function volumeFull(_: Observed, { leader, report }: Facts): Explanation | undefined {
+  if (leader === undefined || report?.isVolumeFull !== true) return undefined;
+  const { name } = leader.metadata;
+  const message = `SLUICE_DISK_FULL: ${name} rejects orders, because its volume data-${name} is full. Increase spec.storage.size.`;
+  return { reason: 'VolumeFull', message };
+}
+
+/** Returns the reason `LeaderServes` if the order book runs the current spec and version, and has a leader. */
+export function serving(observed: Observed, { complete, leader, report }: Facts): Explanation {
+  const { book, pods, deferredBook } = observed;
+  if (pods.filter(isServing).length < book.spec.replicas || !complete) return pendingMembers(observed);
+  if (leader === undefined) return { reason: 'NoLeader', message: 'Waiting for a member to become the leader.' };
+  if (deferredBook !== undefined) return { reason: 'Progressing', message: DEFERRED_MESSAGE };
+  const { name } = leader.metadata;
+  if (report?.version !== book.spec.version) {
+    const message = `Leader ${name} still reports version ${report?.version} instead of ${book.spec.version}.`;
+    return { reason: 'Progressing', message };
+  }
+  return { reason: 'LeaderServes', message: `Leader ${name} is accepting orders.` };
+}

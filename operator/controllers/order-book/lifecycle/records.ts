@@ -1,0 +1,54 @@
+import type { OrderBook } from '@sluice/api';
+import { claimRecords, type LifecycleRecord, statefulSetRecords, type ValuesOf } from '@sluice/contract';
+import type { PersistentVolumeClaim } from '@sluice/runtime';
+import type { Facts } from '../assess.ts';
+import { historyUid } from '../names.ts';
+import type { Observed } from '../observed.ts';
+
+// The status can be lost, and is gone when the OrderBook is deleted and applied again. What the lifecycle must not forget
+// is therefore also recorded on the StatefulSet and on the claims.
+
+/** Returns the annotations of the members' StatefulSet. An order book that has never left its first timeline has none. */
+export function lifecycleRecord({ metadata: { uid = '' }, status }: OrderBook): Record<string, string> {
+  const { timeline, transition } = status ?? {};
+  if (timeline === undefined && transition === undefined) return {};
+  const { warnings: _, ...step } = transition ?? {};
+  const lifecycle = { uid, timeline, ...(transition !== undefined && { transition: step }) } as LifecycleRecord;
+  return statefulSetRecords.write({ lifecycle });
+}
+
+/** Returns the OrderBook with the recorded timeline and transition, if its status was lost. */
+export function withRecordedStatus({ book, statefulSet }: Pick<Observed, 'book' | 'statefulSet'>): OrderBook {
+  const { uid, timeline, transition } = statefulSetRecords.read(statefulSet).lifecycle ?? {};
+  if (book.status !== undefined || uid === undefined || uid !== book.metadata.uid) return book;
+  return { ...book, status: { ...(timeline !== undefined && { timeline }), ...(transition && { transition }) } };
+}
+
+export type ClaimRecords = Omit<ValuesOf<typeof claimRecords>, 'isResized'>;
+
+/** Returns what the claims must record. An undefined `restoredFrom` leaves the record of each claim as it is. */
+export function claimRecordsOf(
+  { book, claims }: Observed,
+  { recovery, data, report }: Pick<Facts, 'recovery' | 'data' | 'report'>,
+): ClaimRecords {
+  const { namespace, name } = book.metadata;
+  const restoredFrom = recovery.stamp;
+  if (data.lostAfter !== undefined && book.spec.backup !== undefined) {
+    const own = `${namespace}/${name}/${historyUid(book, data.timeline)}`;
+    return { restoredFrom, awaitedHistory: awaitedHistory(claims) ?? own };
+  }
+  if (report !== undefined) return { restoredFrom };
+  return { restoredFrom, awaitedHistory: recovery.isRunning ? bootstrapFolder(book) : awaitedHistory(claims) };
+}
+
+/** Returns the history whose data the claims are waiting for, if they belong to a standby or an unfinished restore. */
+export function awaitedHistory(claims: readonly PersistentVolumeClaim[]): string | undefined {
+  return claims.map((claim) => claimRecords.read(claim).awaitedHistory).find((folder) => folder !== undefined);
+}
+
+/** Returns the directory of the backups that `spec.bootstrap` names. Its UID may be missing. */
+function bootstrapFolder({ metadata, spec }: OrderBook): string | undefined {
+  if (spec.bootstrap === undefined) return undefined;
+  const { namespace = metadata.namespace, orderBookName, uid = '' } = spec.bootstrap.recovery;
+  return `${namespace}/${orderBookName}/${uid}`;
+}

@@ -1,0 +1,235 @@
+import { standbyKeys, transitionKeys } from '@sluice/contract';
+import { PersistentVolumeClaim } from '@sluice/runtime';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { type ActionName, actions } from '../testing/sites/actions.ts';
+import { perform } from '../testing/sites/play.ts';
+import type { Site } from '../testing/sites/site.ts';
+import { BALANCES, type Setup } from '../testing/sites/user.ts';
+
+// Combinations of operations at two simulated sites. The client's record judges every run; see testing/sites/record.ts.
+
+/** Starts a primary in the east. */
+async function sites(setup: Partial<Setup> = {}) {
+  const user = await perform({ setup: { replicas: 1, storageClass: 'fixed', publishes: false, ...setup }, steps: [] });
+  const { world } = user;
+  const { east, west, record } = world;
+  onTestFinished(async () => {
+    await world.close();
+    expect(record.failure, record.trace.join('\n')).toBeUndefined();
+  });
+  const until = async (condition: () => boolean, limitS = 200) =>
+    expect(await world.until(condition, limitS), record.trace.join('\n')).toBe(true);
+  const act = (site: Site, action: ActionName, amount = 0) => actions[action](user, site, amount);
+  const reaches = (site: Site, reason: string, type = 'Ready') => until(() => site.condition(type)?.reason === reason);
+  const serves = (site: Site) => until(() => record.isServing(site) && site.book?.status?.phase === 'Serving');
+  const wait = (seconds: number) => world.until(() => false, seconds);
+  async function createStandby() {
+    await user.createStandby(west);
+    await reaches(west, 'Standby');
+  }
+  async function switchOver(from: Site) {
+    await act(from, 'switch over');
+    await serves(world.other(from));
+    await reaches(from, 'Standby');
+  }
+  return { user, world, east, west, record, until, act, reaches, serves, wait, createStandby, switchOver };
+}
+
+const claimUids = (site: Site) => site.model.objects(PersistentVolumeClaim).map(({ metadata }) => metadata.uid);
+const sequenceOf = (site: Site) => site.kubelet.members[0]?.volume.log?.exchange.sequence ?? 0;
+const options = { timeout: 60_000 };
+
+describe('two writers', options, () => {
+  test('the primary is down for a restore in place, and its standby is promoted', async () => {
+    const { east, west, record, act, until, reaches, serves, wait, createStandby } = await sites({
+      operatorDelayMs: 2_000,
+    });
+    await createStandby();
+    await act(east, 'restore in place');
+    await until(() => east.book?.status?.phase === 'DeletingVolumes');
+    east.startOutage('power', 60_000);
+    await act(west, 'promote');
+    await reaches(west, 'StandbyFails');
+    await wait(50);
+    expect(record.isServing(west)).toBe(false);
+    // The request is still there, so the standby takes over the new timeline as soon as that has backups.
+    await serves(west);
+    await reaches(east, 'Fenced');
+  });
+
+  test('a promotion that writes the fence first stops the restore, and the volume is kept', async () => {
+    const { east, west, act, until, reaches, serves, createStandby } = await sites();
+    await createStandby();
+    const claims = claimUids(east);
+    await act(east, 'restore in place');
+    await until(() => east.book?.status?.phase === 'Pausing');
+    await act(west, 'promote');
+    await serves(west);
+    await reaches(east, 'RestoreRefused', 'Transitioning');
+    expect([east.book?.status?.phase, claimUids(east)]).toEqual(['Fenced', claims]);
+  });
+
+  test('after a switchover, delete the demoted book and reapply its manifest over its retained volume', async () => {
+    const { east, west, record, act, reaches, createStandby, switchOver } = await sites();
+    await createStandby();
+    await switchOver(east);
+    await act(east, 'delete and reapply');
+    await reaches(east, 'DataLost');
+    expect(east.condition('Ready')?.message).toContain(
+      `it was waiting for the data of west/spot/${west.book?.metadata.uid}`,
+    );
+    expect(record.isServing(east)).toBe(false);
+  });
+
+  test('a standby that is deleted and reapplied over its retained volume stays a standby', async () => {
+    const { west, act, reaches, createStandby } = await sites();
+    await createStandby();
+    const claims = claimUids(west);
+    await act(west, 'delete and reapply');
+    await reaches(west, 'Standby');
+    expect(claimUids(west)).toEqual(claims);
+  });
+
+  test('the primary stops seconds after its standby is created, and wakes after the promotion', async () => {
+    const { east, west, record, act, reaches, serves, createStandby } = await sites();
+    await act(east, 'hibernate');
+    await createStandby();
+    await act(west, 'promote');
+    await serves(west);
+    const acknowledged = record.trace.filter((line) => line.includes('east acknowledges'));
+    await act(east, 'wake');
+    await reaches(east, 'Fenced');
+    expect(record.trace.filter((line) => line.includes('east acknowledges'))).toEqual(acknowledged);
+  });
+
+  test('a withdrawn demotion does not resume after a promotion that it could not see', async () => {
+    const { east, west, record, act, reaches, serves, wait, createStandby } = await sites();
+    await createStandby();
+    await act(east, 'demote');
+    await reaches(east, 'Demoted');
+    east.startOutage('target', 120_000);
+    await act(west, 'promote');
+    await serves(west);
+    await act(east, 'withdraw all requests');
+    await wait(100);
+    expect([east.book?.status?.phase, record.isServing(east)]).toEqual(['CheckingFence', false]);
+    await reaches(east, 'Fenced');
+  });
+
+  test('with a fence timeout, a primary that is cut off stops before the promotion completes', async () => {
+    const { east, west, record, act, serves, createStandby } = await sites({ fenceTimeoutSeconds: 60 });
+    await createStandby();
+    east.startOutage('target', 600_000);
+    await act(west, 'promote');
+    await serves(west);
+    expect(record.isServing(east)).toBe(false);
+  });
+
+  test.for([
+    ['without a standby starts', false, 'Serving'],
+    ['with a standby waits', true, 'CheckingFence'],
+  ] as const)('while the backup target is unreachable, a book %s', async ([, hasStandby, phase]) => {
+    const { east, record, act, wait, createStandby } = await sites();
+    if (hasStandby) await createStandby();
+    await wait(30);
+    east.startOutage('target', 600_000);
+    await act(east, 'power off');
+    await wait(90);
+    expect([east.book?.status?.phase, record.isServing(east)]).toEqual([phase, !hasStandby]);
+  });
+
+  test('order IDs continue across a switchover, and skip ahead after an unplanned promotion', async () => {
+    const { east, west, act, serves, createStandby, switchOver } = await sites();
+    await createStandby();
+    await switchOver(east);
+    expect(sequenceOf(west)).toBeLessThan(1_000);
+    await act(east, 'promote');
+    await serves(east);
+    expect(sequenceOf(east)).toBeGreaterThan(10_000_000_000);
+  });
+});
+
+describe('irreversible steps', options, () => {
+  test('a typo in storageClassName, then a restore in place', async () => {
+    const { east, record, act, until, reaches, serves } = await sites();
+    const claims = claimUids(east);
+    await act(east, 'mistype the storage class');
+    await act(east, 'restore in place');
+    await reaches(east, 'RestoreRefused', 'Transitioning');
+    expect([claimUids(east), record.isServing(east)]).toEqual([claims, true]);
+    await act(east, 'correct the spec');
+    await until(() => east.book?.status?.timeline === 2);
+    await serves(east);
+  });
+
+  test("the standby's spec lacks the primary's balances", async () => {
+    const { user, east, west, record, act, reaches, serves, wait, createStandby } = await sites();
+    await createStandby();
+    await act(east, 'enable balances');
+    await reaches(west, 'StandbyFails');
+    expect(west.condition('Ready')?.message).toContain('Copy spec.balances');
+    await user.request(west, standbyKeys.promote);
+    await wait(40);
+    expect(record.isServing(east)).toBe(true);
+    await user.edit(west, (spec) => ({ ...spec, balances: BALANCES }));
+    await serves(west);
+  });
+
+  test('demote checks the broker before it pauses', async () => {
+    const { east, record, act, reaches, wait, createStandby } = await sites({ publishes: true });
+    await createStandby();
+    east.startOutage('broker', 60_000);
+    await reaches(east, 'BrokerUnreachable', 'Published');
+    await act(east, 'demote');
+    await wait(30);
+    expect([east.condition('Transitioning')?.reason, record.isServing(east)]).toEqual(['DemotionWaits', true]);
+    await reaches(east, 'Demoted');
+  });
+
+  test('a dry run of a restore tries the backups and pauses nothing', async () => {
+    const { user, east, record, reaches, wait } = await sites();
+    const request = {
+      replaces: east.book?.metadata.uid,
+      toSequence: east.book?.status?.backup?.lastSequence,
+      dryRun: true,
+    };
+    await user.annotate(east, { [transitionKeys.restore]: JSON.stringify(request) });
+    await reaches(east, 'DryRunPassed', 'Transitioning');
+    await wait(30);
+    expect([east.book?.status?.phase, record.isServing(east)]).toEqual(['Serving', true]);
+  });
+});
+
+describe('remedies', options, () => {
+  test('the only volume is lost, the backups are complete, restore in place', async () => {
+    const { user, east, act, reaches, serves } = await sites();
+    await act(east, 'lose a volume');
+    await reaches(east, 'DataLost');
+    const [, sequence] = /--in-place --to-sequence (\d+)/.exec(east.condition('Ready')?.message ?? '') ?? [];
+    await user.restore(east, Number(sequence));
+    await serves(east);
+    expect(east.book?.status?.recovery).toMatchObject({ phase: 'Completed', sequence });
+  });
+
+  test('switch over, then restore the new primary in place, and switch back', async () => {
+    const { east, west, act, until, reaches, serves, createStandby, switchOver } = await sites({ replicas: 3 });
+    await createStandby();
+    await switchOver(east);
+    await act(west, 'restore in place');
+    await until(() => east.book?.status?.recovery?.uid === `${west.book?.metadata.uid}-2`);
+    await serves(west);
+    await reaches(east, 'Standby');
+    await switchOver(west);
+  });
+
+  test('a lost status neither repeats a restore nor returns to the earlier timeline', async () => {
+    const { east, act, until, serves, wait } = await sites();
+    await act(east, 'restore in place');
+    await until(() => east.book?.status?.timeline === 2);
+    await serves(east);
+    const claims = claimUids(east);
+    await act(east, 'lose the status');
+    await wait(60);
+    expect([east.book?.status?.timeline, east.book?.status?.phase, claimUids(east)]).toEqual([2, 'Serving', claims]);
+  });
+});

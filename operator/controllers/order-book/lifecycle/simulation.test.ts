@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest';
+import { LONG_TAG } from '../../../../hack/test/tier.ts';
+import { runLifecycle } from '../testing/sites/campaign.ts';
+import { shrink } from '../testing/sites/script.ts';
+
+// The short form of `make campaign KIND=Lifecycle`.
+
+const seeds = (first: number, count: number) => Array.from({ length: count }, (_, index) => first + index);
+
+async function breaksNoAssertion(seed: number) {
+  expect((await runLifecycle(seed)).failures).toEqual([]);
+}
+
+test.for(seeds(0, 12))('seed %i breaks no assertion', { timeout: 120_000 }, breaksNoAssertion);
+
+test.for(seeds(12, 200))('seed %i breaks no assertion', { tags: LONG_TAG, timeout: 120_000 }, breaksNoAssertion);
+
+test('a seed gives the same trace each time', { timeout: 120_000 }, async () => {
+  expect((await runLifecycle(1)).trace).toEqual((await runLifecycle(1)).trace);
+});
+
+test('a failing script shrinks to the steps that cause the failure', async () => {
+  const steps = (['scale', 'demote', 'hibernate', 'promote'] as const).map(
+    (action) => ({ action, at: 'primary', waitS: 1 }) as const,
+  );
+  const setup = { replicas: 3, storageClass: 'fixed', publishes: true };
+  const shortest = await shrink({ setup, steps }, async (script) =>
+    ['demote', 'promote'].every((needed) => script.steps.some(({ action }) => action === needed)),
+  );
+  expect(shortest).toEqual({ setup: { ...setup, replicas: 1, publishes: false }, steps: [steps[1], steps[3]] });
+});

@@ -1,0 +1,36 @@
+import { hash } from 'node:crypto';
+import type { Verdict } from '@sluice/runtime/testing';
+import { phaseRules } from '../../lifecycle/phases.ts';
+import { play } from './play.ts';
+import { describeScript, scriptOf, shrink } from './script.ts';
+
+export interface LifecycleVerdict extends Verdict {
+  /** The phases that the run reached, and its changes of phase as `from -> to`. */
+  readonly reached: readonly string[];
+}
+
+/** Every phase, and every transition in the manual's state diagram. */
+export const lifecycleGoals: readonly string[] = phaseRules.flatMap(({ phase, next }) => [
+  phase,
+  ...Object.keys(next).map((following) => `${phase} -> ${following}`),
+]);
+
+/** Runs the script of `seed`. If it fails, the verdict describes the shortest script that breaks the same assertion. */
+export async function runLifecycle(seed: number): Promise<LifecycleVerdict> {
+  const assertionOf = (failure: string | undefined): string | undefined => failure?.split(':')[0];
+  let script = scriptOf(seed);
+  const first = (await play(script)).record;
+  const broken = assertionOf(first.failure);
+  if (broken !== undefined)
+    script = await shrink(script, async (shorter) => assertionOf((await play(shorter)).record.failure) === broken);
+  const { failure, trace } = broken === undefined ? first : (await play(script)).record;
+  return {
+    seed,
+    scenario: 'lifecycle',
+    failures: failure === undefined ? [] : [`${describeScript(script)}\n  ${failure}`],
+    faults: {},
+    digest: hash('sha256', trace.join('\n')),
+    trace: [describeScript(script), ...trace],
+    reached: [...first.reached],
+  };
+}

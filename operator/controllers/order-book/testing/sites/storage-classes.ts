@@ -1,0 +1,8 @@
+import type { SimulatedClass } from '../../../testing/cluster/volumes.ts';
+
+/** The StorageClasses of both sites, by name. */
+export const storageClasses: Readonly<Record<string, Omit<SimulatedClass, 'apiVersion' | 'kind' | 'metadata'>>> = {
+  fixed: {},
+  rounding: { allowVolumeExpansion: true, parameters: { roundUpTo: '1Gi', minimumSize: '10Gi', quota: '1Ti' } },
+  offline: { allowVolumeExpansion: true, parameters: { needsRestart: 'true', quota: '1Ti' } },
+};

@@ -1,0 +1,69 @@
+import { backupReport, bookRequests, preRestoreBackupName } from '@sluice/contract';
+import { truncateMessage } from '../../sanitize-text.ts';
+import type { Observed } from '../observed.ts';
+import { finalSequence, isArchived, type Trial, trialOf } from './reports.ts';
+import type { Request, Transition } from './request.ts';
+import { at, type Circumstances, type Step } from './step.ts';
+
+/** Takes a restore in place from its checks to the point at which it can no longer be withdrawn. */
+export function advanceRestore(observed: Observed, current: Transition, request: Request, facts: Circumstances): Step {
+  const failed = facts.failedCheck('restore');
+  if (failed?.needsUser === true) return refuse(current, failed.problem);
+  const trial = trialOf(observed, current);
+  if ('waiting' in trial) return trial.isRefused === true ? refuse(current, trial.waiting) : at(current, trial.waiting);
+  const { warnings = [], canceledOrders = 0 } = trial.done;
+  const checked = warnings.length === 0 ? current : { ...current, warnings: warnings.map(truncateMessage) };
+  const { lostAfter } = facts;
+  if (lostAfter !== undefined && !isArchived(observed, current, lostAfter))
+    return refuse(
+      checked,
+      `The volumes reach command ${lostAfter}, but the backups do not. Accept the data loss first.`,
+    );
+  if (canceledOrders > 0 && request.force !== true) {
+    const message = `The recovery target is before balances were enabled, so all ${canceledOrders} restored orders would be canceled. Choose a later target, or confirm with --force ("force":true in the annotation).`;
+    return refuse(checked, message);
+  }
+  if (request.dryRun === true) {
+    const message = `The backups can restore command ${trial.done.sequence}, and the spec fits that state. Nothing was changed.`;
+    return current.phase === 'Checking' ? { next: checked, state: { reason: 'DryRunPassed', message } } : WITHDRAWN;
+  }
+  if (current.phase === 'Checking' && failed !== undefined) return at(checked, `Nothing was paused. ${failed.problem}`);
+  const pausing: Transition = { ...checked, phase: 'Pausing' };
+  if (lostAfter !== undefined) return close(pausing, trial.done, 'The volumes hold nothing that the backups lack.');
+  const last = finalSequence(observed, current);
+  if ('waiting' in last) return at(pausing, last.waiting);
+  const name = preRestoreBackupName(observed.book.metadata.name, current.id);
+  const backup = observed.backup.resources.find(({ metadata }) => metadata.name === name)?.status;
+  const isSaved =
+    backup?.phase === 'Completed' && backup.uid === current.replaces && BigInt(backup.sequence ?? 0) >= last.done;
+  if (!isSaved) return { ...at(pausing, `Waiting for Backup ${name} of the current state.`), needsSnapshot: true };
+  return close(pausing, trial.done, `Backup ${name} holds the state before the restore.`);
+}
+
+/**
+ * Waits until the backup pod has closed the history. A promotion closes it with the same conditional write, so exactly
+ * one of the two goes ahead.
+ */
+export function advanceClosing({ backup }: Observed, current: Transition): Step {
+  const { fenceCheck, isFenced } = backupReport.read(backup.lease);
+  const cannotClose = fenceCheck !== undefined && fenceCheck.writer === undefined;
+  if (isFenced === true && fenceCheck?.writer?.isSuperseded !== true) return WITHDRAWN;
+  if (fenceCheck?.writer?.isSuperseded !== true && !cannotClose)
+    return at(current, 'Waiting for the backup pod to close the backup history.');
+  const { closing: _, ...closed } = current;
+  return at({ ...closed, phase: 'DeletingVolumes' }, 'The backup history is closed.');
+}
+
+/** Ends the attempt, which resumes the members. A request that remains starts another attempt with a new ID. */
+const WITHDRAWN: Step = { next: undefined, state: undefined };
+
+function refuse(current: Transition, problem = ''): Step {
+  if (current.phase !== 'Checking') return WITHDRAWN;
+  const message = `Nothing was changed. ${problem} To cancel the restore, remove the annotation ${bookRequests.keyOf('restore')}.`;
+  return { next: current, state: { reason: 'RestoreRefused', message } };
+}
+
+/** Pins the source to what the trial restored. */
+function close(current: Transition, { folder = current.source?.folder ?? '', sequence }: Trial, message: string): Step {
+  return at({ ...current, closing: true, source: { folder, toSequence: sequence } }, message);
+}

@@ -1,0 +1,63 @@
+import type { Target } from '../target.ts';
+
+const DIRECTORY = 'writer/';
+const STOP = /^stopped-(\d+)-[\w-]+$/;
+const TIMEOUT = /^timeout-(\d{1,5})$/;
+
+/** The state of a primary, as far as its successor needs to know it. */
+export interface Writer {
+  /** Set while all members are paused: the ID of the pause, and the last command. */
+  readonly stop?: { readonly id: string; readonly sequence: number } | undefined;
+  /** Whether a member is about to accept commands, which ends every recorded stop. */
+  readonly isResuming?: boolean;
+  /** Set if the members stop by themselves this long after their last check of the fence. */
+  readonly timeoutSeconds?: number | undefined;
+}
+
+/**
+ * Empty objects whose names tell the successor of a history whether its primary may still accept commands. The primary
+ * writes them before it reads the fence, and the successor reads them after it has written the fence, so at least one
+ * of the two sees the other. No object is overwritten, which a target with an immutability policy would refuse.
+ */
+export class WriterNotes {
+  private readonly target: Target;
+  private readonly directory: string;
+
+  constructor(target: Target, folder: string) {
+    this.target = target;
+    this.directory = folder + DIRECTORY;
+  }
+
+  /** Makes the notes describe `writer`. */
+  async record({ stop, isResuming = false, timeoutSeconds }: Writer): Promise<void> {
+    const names = await this.list();
+    const stopName = stop && `stopped-${stop.sequence}-${stop.id}`;
+    const timeoutName = timeoutSeconds === undefined ? undefined : `timeout-${timeoutSeconds}`;
+    const resumptions = names.filter((name) => isResuming && STOP.test(name)).map(resumptionOf);
+    for (const name of [...resumptions, stopName, timeoutName]) {
+      if (name !== undefined && !names.includes(name))
+        await this.target.write(this.directory + name, new Uint8Array(0));
+    }
+    // A timeout that cannot be deleted only delays a promotion.
+    for (const name of names.filter((one) => TIMEOUT.test(one) && one !== timeoutName))
+      await this.target.remove(this.directory + name).catch(() => undefined);
+  }
+
+  /** Resolves to whether the primary has stopped with command `sequence`, and to its timeout, which is 0 if it has none. */
+  async read(sequence: number): Promise<{ readonly hasStopped: boolean; readonly timeoutSeconds: number }> {
+    const names = await this.list();
+    const isFinal = (name: string): boolean =>
+      Number(STOP.exec(name)?.[1]) === sequence && !names.includes(resumptionOf(name));
+    const timeouts = names.map((name) => Number(TIMEOUT.exec(name)?.[1] ?? 0));
+    return { hasStopped: names.some(isFinal), timeoutSeconds: Math.max(0, ...timeouts) };
+  }
+
+  private async list(): Promise<string[]> {
+    const pages = await Array.fromAsync(this.target.list(this.directory));
+    return pages.flat().map(({ name }) => name);
+  }
+}
+
+function resumptionOf(stop: string): string {
+  return stop.replace('stopped', 'resumed');
+}
