@@ -8,8 +8,12 @@ import { kubectlSluice } from '../hack/local/deploy/plugin.ts';
 import { temporaryDirectory } from '../hack/test/stored-formats/testing/temporary-directory.ts';
 import { LONG_TAG } from '../hack/test/tier.ts';
 import { certificateFolder } from '../workloads/kit/testing/certificates.ts';
+import type { EventBatch } from '../workloads/order-book/publishing/events/account-event.ts';
+import { checkDense } from '../workloads/order-book/publishing/testing/consumer.ts';
+import type { PublishedTrade } from '../workloads/order-book/publishing/trade-message.ts';
 import { applyBook, leaderWith } from './fixtures/book.ts';
 import { withClient } from './fixtures/book-client.ts';
+import { brokerSettings, createBrokerSecret, readMessages, startBroker } from './fixtures/broker.ts';
 import { startBucket } from './fixtures/bucket.ts';
 import { finishClientPod, startClientPod } from './fixtures/client-pod.ts';
 import type { ClientRecord } from './fixtures/clients/recording.ts';
@@ -101,34 +105,90 @@ test('a restore in place gives exactly the orders up to its target, and reuses n
   }),
 );
 
-test('a switchover there and back loses no order and issues no order ID twice', options, async () => {
-  const bucket = await startBucket();
-  onTestFinished(() => bucket.stop());
-  await withNamespace(cluster, async (namespace) => {
-    await bucket.createSecret(cluster.kubectl, namespace);
-    const spec: Partial<OrderBookSpec> = { storage, backup: { ...schedule, ...bucket.place } };
-    await applyBook(cluster.client, { namespace, name: 'east' }, { ...spec, replicas: 3 });
-    await serving(namespace, 'east', 3);
-    const uid = await waitFor('the first backup', async () => (await get(namespace, 'east'))?.status?.backup?.uid);
-    const bootstrap = { recovery: { standby: true, orderBookName: 'east', uid, ...bucket.place } };
-    await applyBook(cluster.client, { namespace, name: 'west' }, { ...spec, bootstrap });
-    const client = await startClient(namespace, { east: '/v1/orders', west: '/v1/orders' });
-    for (const [from, to] of [
-      ['east', 'west'],
-      ['west', 'east'],
-    ] as const) {
-      await reaches(namespace, to, 'Healthy standby');
-      await client.more();
-      await kubectlSluice(namespace, 'book', 'demote', from);
-      await kubectlSluice(namespace, 'book', 'promote', to);
-    }
-    await serving(namespace, 'east', 3);
-    await reaches(namespace, 'west', 'Healthy standby');
-    await client.more();
-    const { results } = await client.finish();
-    expect(await restingPrices(namespace, 'east')).toEqual(new Set(results.map(([price]) => price)));
-  });
-});
+test.for(['shared', 'separate'])(
+  'a switchover, a restore in place and a switch back keep one writer and %s streams whole',
+  { ...options, timeout: 1_500_000 },
+  async (subjects) => {
+    const bucket = await startBucket();
+    onTestFinished(() => bucket.stop());
+    await withNamespace(cluster, async (namespace) => {
+      await bucket.createSecret(cluster.kubectl, namespace);
+      await createBrokerSecret(cluster, namespace);
+      await startBroker(cluster, namespace);
+      const streamOf = (site: string) => (subjects === 'shared' ? 'spot' : site);
+      const specOf = (site: string) =>
+        ({
+          replicas: 3,
+          storage,
+          backup: { ...schedule, ...bucket.place },
+          balances: { assets: ['BTC', 'EUR'].map((name) => ({ name, decimals: 6 })) },
+          publish: {
+            ...brokerSettings,
+            subject: `trades.${streamOf(site)}`,
+            accountEvents: { subject: `events.${streamOf(site)}` },
+          },
+        }) as Partial<OrderBookSpec>;
+      await applyBook(cluster.client, { namespace, name: 'east' }, specOf('east'));
+      await serving(namespace, 'east', 3);
+      // Every bid of the client trades with this one offer.
+      await kubectlSluice(namespace, 'book', 'deposit', 'east', 'default', '100000000', 'EUR');
+      await kubectlSluice(namespace, 'book', 'deposit', 'east', 'default', '100000', 'BTC');
+      await withClient(namespace, 'east', ({ place }) => place('1', { side: 'sell', quantity: '100000' }));
+      const backups = (name: string) => waitFor('backups', async () => (await get(namespace, name))?.status?.backup);
+      const bootstrap = {
+        recovery: { standby: true, orderBookName: 'east', uid: (await backups('east')).uid, ...bucket.place },
+      };
+      await applyBook(cluster.client, { namespace, name: 'west' }, { ...specOf('west'), bootstrap });
+      const client = await startClient(namespace, { east: '/v1/orders', west: '/v1/orders' });
+      async function switchOver(from: string, to: string) {
+        await reaches(namespace, to, 'Healthy standby');
+        await client.more();
+        await kubectlSluice(namespace, 'book', 'demote', from);
+        await kubectlSluice(namespace, 'book', 'promote', to);
+        await serving(namespace, to, 3);
+        await reaches(namespace, from, 'Healthy standby');
+        await client.more();
+      }
+
+      await switchOver('east', 'west');
+      const { uid, lastSequence } = await backups('west');
+      const restore = ['backup', 'restore', 'west', '--in-place', '--to-sequence', lastSequence];
+      expect(await kubectlSluice(namespace, ...restore, '--dry-run')).toContain('sluice.dev/restore');
+      await kubectlSluice(namespace, ...restore);
+      const isFollowing = async () => (await get(namespace, 'east'))?.status?.recovery?.uid === `${uid}-2`;
+      await waitFor('the standby to follow the new timeline', isFollowing, 300_000);
+      await switchOver('west', 'east');
+
+      const { results } = await client.finish();
+      // The client sends even prices to the east. In the order of their IDs, the sites must not interleave.
+      const byId = results.toSorted(([, a], [, b]) => Number(a) - Number(b));
+      const writers = byId.map(([price]) => (price % 2 === 0 ? 'east' : 'west'));
+      expect(writers.filter((site, index) => site !== writers[index - 1])).toEqual(['east', 'west', 'east']);
+      const streams = [...new Set(['east', 'west'].map(streamOf))];
+      const read = async <T>(kind: string) =>
+        (await Promise.all(streams.map((stream) => readMessages<T>(namespace, `${kind}.${stream}`)))).flat();
+      const ids = byId.map(([, id]) => id);
+      const trades = await waitFor('the last trade', async () => {
+        const all = (await read<{ trades: PublishedTrade[] }>('trades')).flatMap((message) => message.trades);
+        return (
+          all.some(({ takerOrderId }) => takerOrderId === ids.at(-1)) &&
+          all.toSorted((a, b) => Number(a.number) - Number(b.number))
+        );
+      });
+      checkDense(trades, 1, trades.length);
+      // A request that failed while its member stopped may have traded too.
+      const takers = trades.map(({ takerOrderId }) => takerOrderId);
+      expect(takers.filter((id) => ids.includes(id))).toEqual(ids);
+      await waitFor('the fill of every acknowledged order in the account events', async () => {
+        const fills = (await read<EventBatch>('events'))
+          .flatMap(({ events }) => events)
+          .filter(({ fill }) => fill !== undefined);
+        return ids.every((id) => fills.filter(({ order }) => order.id === id).length === 1);
+      });
+      expect(conditionOf(await get(namespace, 'east'), 'Published')?.status).toBe('True');
+    });
+  },
+);
 
 test('a primary that returns with a new UID after a promotion accepts no order', options, async () => {
   const bucket = await startBucket();

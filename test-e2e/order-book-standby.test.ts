@@ -48,5 +48,8 @@ test('a promoted standby has the orders of its primary, which is fenced', {
     expect(await withClient(namespace, primary.name, ({ place }) => place('101.00'))).toBe('SLUICE_FENCED');
     await waitFor('the promoted book', () => leaderWith(1, client, standby), 300_000);
     expect(await withClient(namespace, standby.name, ({ depth }) => depth())).toEqual(before.depth);
+    // The primary was not demoted, so it may have issued further order IDs.
+    const id = await withClient(namespace, standby.name, ({ place }) => place('102.00'));
+    expect(Number(id)).toBeGreaterThan(10_000_000_000);
   });
 });

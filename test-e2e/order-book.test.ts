@@ -1,5 +1,3 @@
-import { jetstreamManager } from '@nats-io/jetstream';
-import { connect } from '@nats-io/transport-node';
 import { OrderBook } from '@sluice/api';
 import { type KubeObject, Lease, PersistentVolumeClaim, Pod, type Resource, StatefulSet } from '@sluice/runtime';
 import { beforeAll, expect, test } from 'vitest';
@@ -11,6 +9,7 @@ import { checkDense } from '../workloads/order-book/publishing/testing/consumer.
 import type { PublishedTrade } from '../workloads/order-book/publishing/trade-message.ts';
 import { OrderBookClient } from '../workloads/order-book-client/client.ts';
 import { type AcknowledgedOrder, runOrderLoad } from '../workloads/order-book-verification/load/run-order-load.ts';
+import { brokerSettings, createBrokerSecret, readMessages, startBroker } from './fixtures/broker.ts';
 import {
   type Cluster,
   conditionOf,
@@ -223,43 +222,16 @@ test('symbols can be added, unknown versions are rejected, and a retained volume
 });
 
 const subject = 'trades.spot';
-const login = { user: 'book', pass: 'p4ssword-of-the-test' };
-
-/** Starts the NATS broker from config/nats. Its pod waits until its Secret exists. */
-async function startBroker(namespace: string): Promise<void> {
-  const { nats } = cluster.images;
-  const folder = await writeOverlay({ name: 'nats', base: 'config/nats', images: { nats } });
-  await cluster.kubectl('apply', '-n', namespace, '-k', folder);
-}
 
 async function makeSecret(namespace: string): Promise<void> {
-  const literals = [
-    `--from-literal=sluice.dev_broker-credentials=${login.user}:${login.pass}`,
-    `--from-literal=password=${login.pass}`,
-  ];
-  await cluster.kubectl('create', 'secret', 'generic', 'nats-login', '-n', namespace, ...literals);
+  await createBrokerSecret(cluster, namespace);
   // Updating a pod makes the kubelet refresh its Secret volumes immediately instead of within two minutes.
   await cluster.kubectl('annotate', 'pod', `${name}-0`, 'nats-0', '-n', namespace, 'e2e.sluice.dev/look=again');
 }
 
 /** Returns all trades stored in the broker, as a consumer would read them. */
 async function publishedTrades(namespace: string): Promise<PublishedTrade[]> {
-  const tunnel = await portForward(namespace, 'svc/nats', 4222);
-  const connection = await connect({ servers: tunnel.url.replace('http', 'nats'), ...login, reconnect: false });
-  try {
-    const manager = await jetstreamManager(connection);
-    const stream = await manager.streams.find(subject);
-    const { first_seq: first, last_seq: last } = (await manager.streams.info(stream)).state;
-    const trades: PublishedTrade[] = [];
-    for (let seq = first; seq <= last; seq++) {
-      const message = await manager.streams.getMessage(stream, { seq });
-      trades.push(...(message?.json<{ trades: PublishedTrade[] }>().trades ?? []));
-    }
-    return trades;
-  } finally {
-    await connection.close();
-    tunnel.stop();
-  }
+  return (await readMessages<{ trades: PublishedTrade[] }>(namespace, subject)).flatMap(({ trades }) => trades);
 }
 
 /** Checks that an account can log in on the Service's binary protocol port. */
@@ -280,15 +252,9 @@ test('each trade reaches the broker exactly once, despite a late Secret and a po
   tags: LONG_TAG,
 }, async () => {
   await withNamespace(cluster, async (namespace) => {
-    const publish = {
-      addresses: ['nats://nats:4222'],
-      subject,
-      credentials: { secretName: 'nats-login' },
-      allowPlaintext: true,
-      outboxSize: '64Mi',
-    };
+    const publish = { ...brokerSettings, subject };
     await Promise.all([
-      startBroker(namespace),
+      startBroker(cluster, namespace),
       apply(namespace, { publish, binary: {}, deletionPolicy: 'Delete' }).then(() => becomesReady(namespace)),
     ]);
     const publishing = async (reason: string): Promise<void> => {

@@ -16,7 +16,11 @@ import { splitRef } from '../../../hack/local/deploy/overlay.ts';
 import { withCommit } from '../../../hack/test/stored-formats/source-tree.ts';
 
 /** The commits of the releases that the drill can start from, newest first, and the `make deploy` program of each. */
-export const releases = { b3a4cdb2: 'hack/local/deploy/main.ts', '4a0d689': 'hack/deploy/main.ts' } as const;
+export const releases = {
+  a20634b1: 'hack/local/deploy/main.ts',
+  b3a4cdb2: 'hack/local/deploy/main.ts',
+  '4a0d689': 'hack/deploy/main.ts',
+} as const;
 
 /** Builds and installs a release with its own `make deploy` program. Requires the Git history. */
 export async function installRelease(commit: keyof typeof releases): Promise<void> {

@@ -98,7 +98,7 @@ export const actions = {
   },
   'cut off the backup target': outage('target'),
   'cut off the API server': outage('api'),
-  'stop the broker': outage('broker'),
+  'stop the broker': async (user, site, amount) => user.setup.publishes && outage('broker')(user, site, amount),
   'stop the operator': outage('operator'),
   'power off': outage('power'),
 } satisfies Record<string, Action>;

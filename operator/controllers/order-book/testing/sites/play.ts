@@ -11,7 +11,7 @@ import { World } from './world.ts';
 /** The user acts on a status that has not changed for this many seconds, and gives up after `PATIENCE_S` without a remedy. */
 const READ_AFTER_S = 12;
 const PATIENCE_S = 400;
-const MAX_REMEDIES = 12;
+const MAX_REMEDIES = 16;
 
 /** Starts a primary in the east, and performs the steps of `script`. */
 export async function perform({ setup, steps }: Script): Promise<User> {
@@ -98,8 +98,9 @@ async function recover(user: User): Promise<void> {
     if (isSettled(world)) return;
     if (remedies === MAX_REMEDIES || clock.monotonic() - actedMs > 1_000 * PATIENCE_S)
       return record.fail(`no way out: ${statusText(world)}`);
-    const primary = record.lastWriter ?? world.east;
-    if ((await followRemedy(user, primary)) || (await followRemedy(user, world.other(primary)))) {
+    // Start with each site in turn, because the remedy at one site may have to wait for the other.
+    const first = remedies % 2 === 0 ? (record.lastWriter ?? world.east) : world.other(record.lastWriter ?? world.east);
+    if ((await followRemedy(user, first)) || (await followRemedy(user, world.other(first)))) {
       remedies++;
       actedMs = clock.monotonic();
     }

@@ -61,7 +61,7 @@ export class World {
       const leader = site.kubelet.members.find(({ accepts }) => accepts);
       const isDue = !this.record.isServing(site) || this.clock.monotonic() % ORDER_MS === 0;
       const log = isDue ? leader?.submit(order) : undefined;
-      if (log !== undefined && site.book?.spec.publish !== undefined && site.isDown('broker')) site.unpublished++;
+      if (log !== undefined && site.isDown('broker')) site.unpublished++;
       if (log !== undefined) this.record.acknowledged(site, log);
       this.record.probed(site, leader !== undefined);
     }
