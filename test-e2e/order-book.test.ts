@@ -1,7 +1,6 @@
 import { OrderBook } from '@sluice/api';
 import { type KubeObject, Lease, PersistentVolumeClaim, Pod, type Resource, StatefulSet } from '@sluice/runtime';
 import { beforeAll, expect, test } from 'vitest';
-import { writeOverlay } from '../hack/local/deploy/overlay.ts';
 import { LONG_TAG } from '../hack/test/tier.ts';
 import { connectBinary } from '../workloads/order-book/api/binary/client.ts';
 import { auth, bearer } from '../workloads/order-book/api/rest/testing/tokens.ts';

@@ -84,7 +84,8 @@ rules:
     verbs: [get, list, watch, create, update, patch, delete]
   # OrderBook: its volumes outlive it unless deletionPolicy is Delete. Expansion depends on their StorageClass (cluster-reader.yaml).
   # A volume is deleted only to reinitialize a member while all others serve, after the backups hold all of its data
-  # (restore in place, demotion), or with its book under deletionPolicy Delete.
+  # (restore in place, demotion), or with its book under deletionPolicy Delete. A claim that was never bound is deleted
+  # to follow a corrected spec.
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [get, list, watch, patch, delete]
