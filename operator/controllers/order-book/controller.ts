@@ -16,7 +16,7 @@ import {
   ServiceAccount,
   StatefulSet,
 } from '@sluice/runtime';
-import { type Clock, systemClock } from '@sluice/runtime/clock';
+import { systemClock } from '@sluice/runtime/clock';
 import { isPendingRequest } from '../children/backup-report.ts';
 import { childrenOfKind, ourChildren, ownerByLabels } from '../children/labels.ts';
 import type { PodSecurityIds } from '../children/pod-security.ts';
@@ -43,8 +43,6 @@ export interface OrderBookOptions {
   readonly excluded?: ReadonlySet<string>;
   /** Whether the controller may read FleetUpgrades, which are cluster-scoped. Default: false. */
   readonly fleetUpgrades?: boolean;
-  /** The clock on which a reconcile waits for the garbage collector. Default: the system clock. */
-  readonly clock?: Clock;
 }
 
 /**
@@ -58,7 +56,6 @@ export function orderBookController({
   highWaterEveryMs = 10_000,
   excluded = new Set(),
   fleetUpgrades = false,
-  clock = systemClock,
 }: OrderBookOptions): Controller {
   const throttle = createHighWaterThrottle(highWaterEveryMs);
   const fleet = fleetUpgrades ? createFleet(OrderBook) : undefined;
@@ -71,7 +68,7 @@ export function orderBookController({
       fleet: await fleet?.observe(ctx, book),
     }),
     plan,
-    perform: (ctx, book, effect) => perform(ctx, book, effect, { throttle, clock }),
+    perform: (ctx, book, effect) => perform(ctx, book, effect, { throttle, clock: systemClock }),
   };
   const sources = controller(OrderBook, { release: (key, ctx) => releaseOversized(ctx, OrderBook, key) })
     .owns(StatefulSet, ourChildren)

@@ -13,8 +13,7 @@ async function sites(setup: Partial<Setup> = {}) {
   const user = await perform({ setup: { replicas: 1, storageClass: 'fixed', publishes: false, ...setup }, steps: [] });
   const { world } = user;
   const { east, west, record } = world;
-  onTestFinished(async () => {
-    await world.close();
+  onTestFinished(() => {
     expect(record.failure, record.trace.join('\n')).toBeUndefined();
   });
   const until = async (condition: () => boolean, limitS = 200) =>

@@ -52,7 +52,6 @@ export async function play(script: Script): Promise<World> {
   for (const site of world.sites) site.endOutages();
   await recover(user);
   if (world.record.failure === undefined) await promoteStandby(user);
-  await world.close();
   return world;
 }
 

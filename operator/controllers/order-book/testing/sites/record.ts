@@ -3,8 +3,9 @@ import { transitionKeys } from '@sluice/contract';
 import { type KubeObject, Lease, PersistentVolumeClaim } from '@sluice/runtime';
 import type { ModelWrite } from '@sluice/runtime/testing';
 import { StorageClass } from '../../observe.ts';
+import { OPERATOR } from './operator.ts';
 import type { Log, Volume } from './raft.ts';
-import { OPERATOR, OUTAGES, type Site } from './site.ts';
+import { OUTAGES, type Site } from './site.ts';
 import type { World } from './world.ts';
 
 /** The documented time in which a primary that can reach the backup target learns of a fence. */

@@ -1,7 +1,6 @@
 import { OrderBook } from '@sluice/api';
 import {
   type Condition,
-  type Controller,
   isConflict,
   KubeApiError,
   type KubeClient,
@@ -9,27 +8,21 @@ import {
   type ObjectKey,
   PersistentVolumeClaim,
   Pod,
-  runManager,
   StatefulSet,
 } from '@sluice/runtime';
-import { type Clock, pause } from '@sluice/runtime/clock';
+import type { Clock } from '@sluice/runtime/clock';
 import { ApiServerModel, createModelCluster, type Stage } from '@sluice/runtime/testing';
-import { Registry } from 'prom-client';
-import { backupController } from '../../../backup/controller.ts';
 import type { Part } from '../../../testing/cluster/part.ts';
 import { statefulSets } from '../../../testing/cluster/stateful-sets.ts';
 import { volumes } from '../../../testing/cluster/volumes.ts';
-import { catalog } from '../../../testing/scenarios/catalog.ts';
 import { definitions } from '../../../testing/scenarios/definitions.ts';
-import { orderBookController } from '../../controller.ts';
 import { StorageClass } from '../../observe.ts';
 import { CLAIM_PROTECTION, Kubelet } from './kubelet.ts';
-import { silentLog } from './process.ts';
+import { startOperator } from './operator.ts';
 import { Sidecars } from './raft.ts';
 import type { World } from './world.ts';
 
 export const BOOK = 'spot';
-export const OPERATOR = 'operator';
 
 /** What can become unavailable at a site. `api` is the pods' link to the API server, and `power` is the whole site. */
 export const OUTAGES = ['target', 'api', 'broker', 'operator', 'power'] as const;
@@ -124,7 +117,9 @@ export class Site {
   startOutage(outage: Outage, durationMs: number): void {
     this.downUntil.set(outage, Math.max(this.downUntil.get(outage) ?? 0, this.wakeIn(durationMs)));
     if (outage === 'power') this.kubelet.kill(() => true);
-    if (this.isDown('operator')) this.stopOperator?.();
+    if (!this.isDown('operator')) return;
+    this.stopOperator?.();
+    this.stopOperator = undefined;
   }
 
   endOutages(): void {
@@ -151,7 +146,7 @@ export class Site {
   private async sync(): Promise<void> {
     this.isSyncDue = false;
     if (this.isDown('power')) return;
-    if (this.stopOperator === undefined && !this.isDown('operator')) this.startOperator();
+    if (this.stopOperator === undefined && !this.isDown('operator')) this.stopOperator = startOperator(this);
     const parts = this.hasChanged ? [...this.controllers, this.kubelet] : [this.kubelet];
     this.hasChanged = false;
     for (const part of parts) {
@@ -161,33 +156,6 @@ export class Site {
         this.hasChanged = true;
       });
     }
-  }
-
-  /** Stopping the operator is a crash, because its connection is closed first. */
-  private startOperator(): void {
-    const { clock, random, record, operatorDelayMs } = this.world;
-    const cluster = createModelCluster(this.model, { userAgent: OPERATOR, clock });
-    const slowly = ({ reconcile, ...controller }: Controller): Controller => ({
-      ...controller,
-      async reconcile(key, ctx) {
-        await pause(clock, operatorDelayMs, ctx.signal);
-        return reconcile(key, { ...ctx, nowMs: clock.now() });
-      },
-    });
-    const controllers = [slowly(orderBookController({ catalog, clock })), backupController({})];
-    const identity = { identity: OPERATOR, reportingController: 'sluice.dev/operator' };
-    const stopping = new AbortController();
-    runManager(
-      { cluster, controllers, log: silentLog, registry: new Registry(), clock, random, ...identity },
-      stopping.signal,
-    ).catch(
-      (error: Error) => stopping.signal.aborted || record.fail(`the operator at ${this.name} threw ${error.stack}`),
-    );
-    this.stopOperator = () => {
-      cluster.close();
-      stopping.abort();
-      this.stopOperator = undefined;
-    };
   }
 }
 

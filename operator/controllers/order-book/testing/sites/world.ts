@@ -20,7 +20,6 @@ export class World {
   readonly west = new Site(this, 'west', 'ffffffff');
   readonly sites = [this.east, this.west];
   private ids = 0;
-  private isClosed = false;
 
   /** How long each reconcile waits in the queue. A busy operator sees several changes at once. */
   readonly operatorDelayMs: number;
@@ -45,15 +44,7 @@ export class World {
     return condition();
   }
 
-  /** Stops the operators, which are the only parts that the process would keep alive. */
-  async close(): Promise<void> {
-    this.isClosed = true;
-    for (const site of this.sites) site.startOutage('power', 60_000);
-    await this.clock.advance(5_000);
-  }
-
   private trade(): void {
-    if (this.isClosed) return;
     const terms = { symbol: 'BTC-EUR', side: BUY, type: 'limit', timeInForce: 'IOC', postOnly: false } as const;
     const client = { timeMs: this.clock.now(), account: 'alice', clientOrderId: '' };
     const order: Command = { kind: 'place', ...client, ...terms, price: 100, quantity: 1 };
