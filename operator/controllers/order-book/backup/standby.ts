@@ -20,6 +20,7 @@ import { type Recovery, type Restored, recoveryId, restoredIn } from './recovery
 
 /** A running primary advances its backups at least every 30 seconds, even while it is idle. */
 const STALE_MS = 300_000;
+const RECREATE = 'If the primary has another UID now, delete this order book and recreate it as a standby.';
 
 export interface StandbyState extends Explanation {
   /** The state that the standby has reached. */
@@ -57,13 +58,17 @@ export function assessStandby(
     annotations,
   });
   if (problem?.code === backupErrors.fenced) return state('AlreadyPromoted', describeProblem(problem));
-  if (problem !== undefined) return state('StandbyFails', describeProblem(problem));
+  if (problem !== undefined) {
+    const lacksBackups = problem.code === backupErrors.superseded || problem.code === backupErrors.none;
+    const message = lacksBackups ? `${problem.message} ${RECREATE}` : problem.message;
+    return state('StandbyFails', describeProblem({ ...problem, message }));
+  }
   if (obstacle !== undefined)
     return state('StandbyFails', truncateMessage(`The standby cannot be promoted. ${obstacle}`));
   if (isPromoting) return state('Promoting', 'Fencing the primary and restoring its last backups.');
   if (position?.time === undefined) return state('Progressing', 'Reading the backups of the primary.');
   if (nowMs - Date.parse(position.time) > STALE_MS) {
-    const message = `The standby has not advanced since ${position.time}. Check that the primary is running and still backs up to this target with UID ${position.uid}. If it has another UID now, delete this order book and recreate it as a standby.`;
+    const message = `The standby has not advanced since ${position.time}. Check that the primary is running and still backs up to this target with UID ${position.uid}. ${RECREATE}`;
     return state('StandbyStale', message);
   }
   return state('Standby', 'The standby follows the backups of its primary and accepts no orders.');
@@ -93,7 +98,9 @@ export function fenced({ book, lease, backup }: Observed, lackData: boolean): Ex
 /** Returns why the order book rejects commands, if its leader waits for a check of the fences. */
 export function checkingFence({ book, members, backup }: Observed, leader: string): Explanation | undefined {
   const own = members.find(({ metadata }) => metadata.name === leader);
-  if (book.spec.backup === undefined || memberReport.read(own).checkRequest === undefined) return undefined;
+  // A leader that is still paused for a withdrawn request needs a check next.
+  const { checkRequest, paused } = memberReport.read(own);
+  if (book.spec.backup === undefined || (checkRequest ?? paused) === undefined) return undefined;
   const waiting = 'The order book rejects commands until its backup pod has checked that no standby was promoted.';
   const remedy =
     ' The backup pod cannot reach the backup target; see the BackedUp condition. To accept orders without the check, remove spec.backup.';

@@ -115,6 +115,16 @@ describe('two writers', options, () => {
     await reaches(east, 'Fenced');
   });
 
+  test('after a withdrawn demotion, the book is Ready only once it accepts orders', async () => {
+    const { east, act, reaches, createStandby } = await sites();
+    await createStandby();
+    await act(east, 'demote');
+    await reaches(east, 'Demoted');
+    await act(east, 'withdraw all requests');
+    await reaches(east, 'LeaderServes');
+    expect(east.kubelet.members[0]?.accepts).toBe(true);
+  });
+
   test('with a fence timeout, a primary that is cut off stops before the promotion completes', async () => {
     const { east, west, record, act, serves, createStandby } = await sites({ fenceTimeoutSeconds: 60 });
     await createStandby();
@@ -219,6 +229,15 @@ describe('remedies', options, () => {
     await serves(west);
     await reaches(east, 'Standby');
     await switchOver(west);
+  });
+
+  test('after scaling in, the loss of the only volume is not blamed on a quorum with the removed members', async () => {
+    const { east, act, until, reaches } = await sites({ replicas: 3 });
+    await act(east, 'scale');
+    await until(() => east.kubelet.members.length === 1);
+    await act(east, 'lose a volume');
+    await reaches(east, 'DataLost');
+    expect(east.condition('Ready')?.message).toContain('--in-place');
   });
 
   test('a lost status neither repeats a restore nor returns to the earlier timeline', async () => {

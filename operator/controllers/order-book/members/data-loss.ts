@@ -38,7 +38,7 @@ export interface DataState {
 }
 
 type Directives = ValuesOf<typeof leaderDirectives>;
-type Inputs = Pick<Observed, 'book' | 'lease' | 'members' | 'claims'>;
+type Inputs = Pick<Observed, 'book' | 'lease' | 'members' | 'claims' | 'statefulSet'>;
 
 interface Loss {
   readonly reason: 'DataLost' | 'QuorumLost' | 'RestoreUnverified';
@@ -52,7 +52,8 @@ interface Loss {
 }
 
 /** Detects lost data and checks whether a user has accepted the loss. Has no side effects. */
-export function assessData(observed: Inputs): DataState {
+export function assessData(inputs: Inputs): DataState {
+  const observed = withoutRemovedMembers(inputs);
   const { book, lease, members } = observed;
   const leader = lease?.metadata.annotations;
   const timeline = Math.max(currentTimeline(leader), book.status?.timeline ?? 1);
@@ -93,6 +94,14 @@ export function assessData(observed: Inputs): DataState {
     awaited === undefined ? [loss.cause, ...waysToRestore(book, loss, source)] : [neverFilled(book, awaited)];
   const message = truncateMessage([...advice, ...waysToContinue(book, loss, incident)].join(' '));
   return { stop: { reason: loss.reason, message }, lostAfter: loss.lostAfter, timeline, annotations };
+}
+
+/** A member that was scaled away leaves its Lease behind, but has no pod from which the order book could continue. */
+function withoutRemovedMembers(inputs: Inputs): Inputs {
+  const { book, statefulSet, members } = inputs;
+  const pods = Math.max(book.spec.replicas, statefulSet?.spec?.replicas ?? 0);
+  const isKept = ({ metadata }: Lease): boolean => (ordinalOf(book.metadata.name, metadata.name) ?? 0) < pods;
+  return { ...inputs, members: members.filter(isKept) };
 }
 
 /** A book with `spec.bootstrap` or in a transition gets its data from backups, and has no leader report until then. */

@@ -51,6 +51,17 @@ export const actions = {
     await user.world.until(() => site.condition('Ready')?.reason === 'Demoted', 60);
     await user.request(user.world.other(site), standbyKeys.promote);
   },
+  'restore in place, and promote meanwhile': async (user, site, amount) => {
+    await user.restore(site, Number(site.book?.status?.backup?.lastSequence ?? 1));
+    await user.world.until(() => site.book?.status?.phase === 'Closing', 80 * amount);
+    await user.request(user.world.other(site), standbyKeys.promote);
+  },
+  'demote, and withdraw it': async (user, site, amount) => {
+    await user.request(site, transitionKeys.demote);
+    await user.world.until(() => false, 20 * amount);
+    await user.annotate(site, { [transitionKeys.demote]: null });
+  },
+  'mistype the version': (user, site) => user.edit(site, (spec) => ({ ...spec, version: '9.9.9' })),
   'withdraw all requests': (user, site) =>
     user.annotate(site, { [transitionKeys.restore]: null, [transitionKeys.demote]: null, [standbyKeys.promote]: null }),
   hibernate: (user, site) => user.annotate(site, { [bookRequestKeys.hibernate]: 'true' }),

@@ -51,7 +51,7 @@ export async function play(script: Script): Promise<World> {
   world.record.note('> all outages end');
   for (const site of world.sites) site.endOutages();
   await recover(user);
-  if (world.record.failure === undefined) await promoteStandby(user);
+  await promoteStandby(user);
   return world;
 }
 
@@ -106,13 +106,24 @@ async function recover(user: User): Promise<void> {
   }
 }
 
-/** A standby may turn out to be unhealthy before it writes the fence, but must not fail after that. */
-async function promoteStandby(user: User): Promise<void> {
+/**
+ * A standby reads the backups every 15 seconds, so it may notice a recent change of the primary only when it is promoted.
+ * It may then refuse once, as long as it has not stopped the primary.
+ */
+async function promoteStandby(user: User, mayRefuse = true): Promise<void> {
   const { world } = user;
+  const { record } = world;
   const standby = world.sites.find(isStandby);
-  if (standby === undefined) return;
-  world.record.note(`> ${standby.name}: promote the healthy standby`);
+  if (standby === undefined || record.failure !== undefined) return;
+  record.note(`> ${standby.name}: promote the healthy standby`);
   await user.request(standby, standbyKeys.promote);
-  if (!(await world.until(() => world.record.isServing(standby), 150)))
-    world.record.fail(`a healthy standby could not be promoted: ${statusText(world)}`);
+  const hasRefused = (): boolean => standby.condition('Ready')?.reason === 'StandbyFails';
+  await world.until(() => record.isServing(standby) || hasRefused(), 150);
+  if (record.isServing(standby)) return;
+  await user.annotate(standby, { [standbyKeys.promote]: null });
+  await world.until(() => false, 30);
+  if (!mayRefuse || !hasRefused() || !isPrimary(world.other(standby)))
+    return record.fail(`a healthy standby could not be promoted: ${statusText(world)}`);
+  await recover(user);
+  await promoteStandby(user, false);
 }

@@ -17,7 +17,7 @@ const remedies: readonly Remedy[] = [
     act: (user, site) => user.annotate(site, { [bookRequestKeys.hibernate]: null }),
   },
   {
-    offer: /StorageClass \S+ does not exist|SLUICE_(SYMBOL|BALANCES)_CHANGED|spec\.(balances|symbols)|unbound/,
+    offer: /StorageClass \S+ does not exist|SLUICE_(SYMBOL|BALANCES)_CHANGED|spec\.(balances|symbols)|unbound|9\.9\.9/,
     act: (user, site) => user.correct(site),
   },
   { offer: /Promote the standby now|To continue as a standby/, suits: isPromotable, act: promoteOther },

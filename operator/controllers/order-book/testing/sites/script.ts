@@ -20,7 +20,15 @@ export interface Script {
 
 const MAX_STEPS = 6;
 const WAITS_S = [0, 1, 2, 4, 7, 12, 20, 30, 50];
-const ofPrimary: readonly ActionName[] = ['restore in place', 'demote', 'switch over', 'hibernate', 'power off'];
+const ofPrimary: readonly ActionName[] = [
+  'restore in place',
+  'demote',
+  'switch over',
+  'hibernate',
+  'power off',
+  'restore in place, and promote meanwhile',
+  'demote, and withdraw it',
+];
 const ofStandby: readonly ActionName[] = ['promote', 'promote', 'delete and reapply'];
 const names = Object.keys(actions) as ActionName[];
 

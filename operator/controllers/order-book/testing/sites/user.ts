@@ -90,6 +90,7 @@ export class User {
   async correct(site: Site): Promise<void> {
     const { storageClass } = this.setup;
     const mayFix = (storage: OrderBookSpec['storage']): boolean => storage.storageClassName === 'typo';
+    await this.edit(site, (spec) => ({ ...spec, version: '1.0.0' }));
     await this.edit(site, (spec) => (this.wantsBalances ? { ...spec, balances: BALANCES } : spec));
     await this.edit(site, ({ delistedSymbols: _, ...spec }) => ({ ...spec, symbols: SYMBOLS }));
     await this.edit(site, ({ storage, ...spec }) => ({
