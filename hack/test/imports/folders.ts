@@ -240,6 +240,11 @@ export const folders: Readonly<Record<string, Folder>> = {
     ...book,
     './api/rest/views.ts',
   ),
+  'workloads/order-book/publishing/handover-record.ts': folder(
+    'The record that a promotion writes and the publishers read depends on neither of them.',
+    'workloads/order-book/later-version.ts',
+    'workloads/order-book/exchange',
+  ),
   'workloads/order-book/publishing': folder(
     'Publishes trades and account events to a broker asynchronously, and does not depend on the client protocols.',
     contract,
@@ -266,8 +271,10 @@ export const folders: Readonly<Record<string, Folder>> = {
     kit,
     './errors.ts',
     './later-version.ts',
+    './matching',
     './exchange',
     './log',
+    './publishing/handover-record.ts',
   ),
   'workloads/order-book/history': folder(
     'The exports of the package, which are all that the trade history may use.',

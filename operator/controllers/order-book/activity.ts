@@ -8,7 +8,7 @@ import {
   reportedTimeMs,
   unreportedIdleState,
 } from '../framework/idle.ts';
-import type { Model } from './assess.ts';
+import type { Model } from './model.ts';
 import type { Observed } from './observed.ts';
 
 const NOT_REPORTED = 'Activity is unknown because no leader has renewed the leader Lease recently.';

@@ -1,5 +1,5 @@
 import { type BookOperation, type PreflightCheck, preflight } from '@sluice/api';
-import type { ConditionInput, Pod } from '@sluice/runtime';
+import type { ConditionInput } from '@sluice/runtime';
 import { hasPolicy, isolationOf } from '../children/network-policy.ts';
 import { hasPodSettings } from '../children/platform.ts';
 import { isUpdating } from '../children/stateful-set-update.ts';
@@ -11,22 +11,23 @@ import {
   specifiesAuth,
   versionRejection,
 } from '../framework/acceptance.ts';
-import { type ChannelState, channelRejection, followChannel } from '../framework/release-channel.ts';
-import { imageFor, type StatefulModel } from '../framework/stateful-kind.ts';
+import { channelRejection, followChannel } from '../framework/release-channel.ts';
+import { imageFor } from '../framework/stateful-kind.ts';
 import { scheduleRejection } from './backup/backup-pod.ts';
 import { backupSummary } from './backup/backup-status.ts';
-import { assessRecovery, hasRecoverContainer, type Recovery } from './backup/recovery.ts';
-import { assessStandby, fenced, type StandbyState } from './backup/standby.ts';
-import { type Idleness, idlenessOf } from './hibernation.ts';
+import { assessRecovery, hasRecoverContainer } from './backup/recovery.ts';
+import { assessStandby, fenced } from './backup/standby.ts';
+import { idlenessOf } from './hibernation.ts';
 import { podProblem } from './lifecycle/members-state.ts';
-import { type Explanation, type Lifecycle, lifecycleOf } from './lifecycle/phases.ts';
-import { type ClaimRecords, claimRecordsOf } from './lifecycle/records.ts';
+import { lifecycleOf } from './lifecycle/phases.ts';
+import { claimRecordsOf } from './lifecycle/records.ts';
 import { limitsRejection } from './limits.ts';
-import { assessData, type DataState } from './members/data-loss.ts';
-import { isServing, leaderOf, type Report, readReport, rolledOut } from './members/members.ts';
+import { assessData } from './members/data-loss.ts';
+import { isServing, leaderOf, readReport, rolledOut } from './members/members.ts';
 import { isReplicated } from './members/replication.ts';
-import { type ThrottledStatus, throttledStatus } from './members/throttled-status.ts';
-import { assessNodes, type NodeHealth } from './nodes/suspects.ts';
+import { throttledStatus } from './members/throttled-status.ts';
+import type { Facts, Model } from './model.ts';
+import { assessNodes } from './nodes/suspects.ts';
 import { matchesSpec } from './objects.ts';
 import type { Observed } from './observed.ts';
 import { published } from './publishing/publishing.ts';
@@ -35,41 +36,7 @@ import { balancesRejection } from './trading/balances.ts';
 import { supportRejection } from './trading/support.ts';
 import { symbolsRejection } from './trading/symbols.ts';
 import { advance } from './transition/advance.ts';
-import type { Step } from './transition/step.ts';
 import { volumeSized } from './volumes/condition.ts';
-
-/** The facts derived from an OrderBook's observed state. Each is computed once. */
-export interface Facts extends StatefulModel {
-  /** The leader's latest report, and its pod if that is ready. */
-  readonly report: Report | undefined;
-  readonly leader: Pod | undefined;
-  /** Whether all pods run the current spec and are ready. */
-  readonly complete: boolean;
-  /** Whether the members or the backup pod are being replaced, or are about to be. */
-  readonly isRollingOut: boolean;
-  /** Whether the order book uses a replicated log. */
-  readonly isReplicated: boolean;
-  readonly recovery: Recovery;
-  /** Undefined unless the OrderBook is a standby that has not been promoted. */
-  readonly standby: StandbyState | undefined;
-  /** Why a fence stops the order book, if one does. */
-  readonly fence: Explanation | undefined;
-  readonly transition: Step;
-  readonly nodes: NodeHealth;
-  readonly data: DataState;
-  readonly claimRecords: ClaimRecords;
-  /** Whether the OrderBook is hibernating, or when it will be. Undefined if hibernation does not apply. */
-  readonly idleness: Idleness | undefined;
-  /** The state of the release channel. Undefined if the version comes from `spec.version`. */
-  readonly channelState: ChannelState | undefined;
-  /** The parts of the status that can change with every order. */
-  readonly throttled: ThrottledStatus;
-}
-
-/** The facts and the phase that follows from them. The plan and the status make their decisions from it. */
-export interface Model extends Facts {
-  readonly lifecycle: Lifecycle;
-}
 
 /**
  * Derives the `Model` from the observed state, without side effects. `rejection` is the reason why an earlier plan of
@@ -126,7 +93,7 @@ function factsOf(observed: Observed, nowMs: number, earlierRejection: Rejection 
     transition,
     nodes: assessNodes(observed, nowMs),
     data,
-    claimRecords: claimRecordsOf(observed, { recovery, data, report }),
+    claimRecords: claimRecordsOf(observed, { recovery, data, hasReport: report !== undefined }),
     // Members that wait for a decision about lost data, or take part in a transition, must keep running.
     idleness: data.stop !== undefined || isInTransition ? undefined : idlenessOf(book, observed.lease, nowMs),
     channelState: followChannel(book, observed, nowMs),

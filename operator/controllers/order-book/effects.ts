@@ -1,7 +1,8 @@
-import { OrderBook } from '@sluice/api';
+import { OrderBook, type OrderBookStatus } from '@sluice/api';
 import { executePlan, keyOf, PersistentVolumeClaim, type ReconcileContext, StatefulSet } from '@sluice/runtime';
 import { type Clock, until } from '@sluice/runtime/clock';
 import { planSettings, rejectionBy } from '../framework/failure-reporting.ts';
+import type { KindPlan } from '../framework/reconcile-kind.ts';
 import type { HighWaterThrottle, HighWaterWritten } from '../framework/status-throttle.ts';
 import type { SyncBackupRecords } from './backup/backup-records.ts';
 import type { OrphanStatefulSet } from './volumes/replacement.ts';
@@ -9,6 +10,8 @@ import type { ReleaseClaim } from './volumes/retention.ts';
 
 /** The steps of an OrderBook's plan that server-side apply cannot express. */
 export type BookEffect = HighWaterWritten | OrphanStatefulSet | ReleaseClaim | SyncBackupRecords;
+
+export type BookPlan = KindPlan<OrderBookStatus, BookEffect>;
 
 export async function perform(
   ctx: ReconcileContext,

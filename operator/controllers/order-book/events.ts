@@ -1,7 +1,7 @@
 import { conditionSeverity, type OrderBook, type OrderBookStatus } from '@sluice/api';
 import type { EventInput } from '@sluice/runtime';
 import { withConditionWarnings } from '../framework/condition-warnings.ts';
-import type { Model } from './assess.ts';
+import type { Model } from './model.ts';
 
 /**
  * Returns the events for a status change, so that each is emitted once: Ready transitions, completed restores, leader

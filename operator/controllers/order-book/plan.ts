@@ -1,26 +1,23 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { OrderBookStatus } from '@sluice/api';
 import { ordinalOf } from '@sluice/contract';
 import { lacksPods, REJECTED_PODS_MS } from '../children/rejected-pods.ts';
 import type { Rejection } from '../framework/acceptance.ts';
-import type { KindPlan } from '../framework/reconcile-kind.ts';
 import { channelRequeueMs, DATA_VERSION_ANNOTATION, withChannelVersion } from '../framework/release-channel.ts';
 import { highWaterStep } from '../framework/status-throttle.ts';
 import { idleStateOf } from './activity.ts';
-import { assess, type Model } from './assess.ts';
-import type { BookEffect } from './effects.ts';
+import { assess } from './assess.ts';
+import type { BookPlan } from './effects.ts';
 import { eventsOf } from './events.ts';
 import { type Changes, converge, deleteVolumes, NO_CHANGES } from './lifecycle/changes.ts';
 import { finalize } from './lifecycle/deletion.ts';
 import { withRecordedStatus } from './lifecycle/records.ts';
+import type { Model } from './model.ts';
 import type { Observed } from './observed.ts';
 import { statusOf } from './status.ts';
 import { withSupportedSettings } from './trading/support.ts';
 import { withTransition } from './transition/apply.ts';
 import { withGrownSize } from './volumes/growth.ts';
 import { volumeRecheckMs } from './volumes/repairs.ts';
-
-export type BookPlan = KindPlan<OrderBookStatus, BookEffect>;
 
 const NEXT_STEP_MS = 50;
 const WAIT_FOR_OTHERS_MS = 1_000;

@@ -6,12 +6,12 @@ import { laterTimeline } from '../backup/histories.ts';
 import { restore } from '../backup/restore.ts';
 import { errors } from '../errors.ts';
 import type { Exchange } from '../exchange/exchange.ts';
+import { tradesOf } from '../exchange/trade-count.ts';
 import type { Frame } from '../log/journal/frame.ts';
 import { applyFrame } from '../log/replay.ts';
 import { type EventBatch, formatPosition } from '../publishing/events/account-event.ts';
 import { type Chunk, createChunkDecoder } from '../publishing/events/chunk.ts';
 import { EventRecorder } from '../publishing/events/recorder.ts';
-import { tradesOf } from '../publishing/outbox.ts';
 import { restoreView } from '../publishing/trade-message.ts';
 import { stateBeforeFirstSnapshot } from './earliest-state.ts';
 

@@ -1,7 +1,7 @@
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import type { Exchange } from '../exchange/exchange.ts';
+import { tradesOf } from '../exchange/trade-count.ts';
 import { laterVersion } from '../later-version.ts';
-import { tradesOf } from './outbox.ts';
 
 export const HANDOVER_FORMAT = 1;
 

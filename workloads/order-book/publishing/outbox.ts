@@ -4,6 +4,7 @@ import { errors } from '../errors.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import type { ExchangeListener } from '../exchange/listener.ts';
 import type { Trade } from '../exchange/trade.ts';
+import { tradesOf } from '../exchange/trade-count.ts';
 import { type Disk, type DiskFile, isDiskFull } from '../log/journal/disk.ts';
 import { OutboxQueue } from './outbox-queue.ts';
 import {
@@ -330,13 +331,6 @@ export class Outbox {
 async function closeSynced(file: DiskFile | undefined): Promise<void> {
   await file?.datasync();
   await file?.close();
-}
-
-/** Returns the total number of trades in an order book, which is also the number of its last trade. */
-export function tradesOf(exchange: Exchange): number {
-  let trades = 0;
-  for (const { tradeSequence } of exchange.markets.values()) trades += tradeSequence;
-  return trades;
 }
 
 function differs(directory: string, number: number): CodedError {

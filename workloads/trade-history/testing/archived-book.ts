@@ -6,9 +6,9 @@ import { ByteWriter } from '../../order-book/exchange/bytes.ts';
 import { type Command, writeCommand } from '../../order-book/exchange/command.ts';
 import { Exchange } from '../../order-book/exchange/exchange.ts';
 import { btc, eth, listing, place } from '../../order-book/exchange/testing/command-flow.ts';
+import { tradesOf } from '../../order-book/exchange/trade-count.ts';
 import { encodeHeader } from '../../order-book/log/journal/frame.ts';
 import { encodeExchange } from '../../order-book/log/snapshot.ts';
-import { tradesOf } from '../../order-book/publishing/outbox.ts';
 import { createTradeView, type PublishedTrade } from '../../order-book/publishing/trade-message.ts';
 
 /** An order book that writes its backups to memory. */

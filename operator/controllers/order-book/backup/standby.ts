@@ -10,7 +10,7 @@ import {
 } from '@sluice/contract';
 import { describeProblem } from '../../children/backup-report.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
-import type { Explanation } from '../lifecycle/phases.ts';
+import type { Explanation } from '../lifecycle/explanation.ts';
 import type { Observed } from '../observed.ts';
 import { dataShapeOf } from '../trading/data-shape.ts';
 import { type Recovery, type Restored, recoveryId, restoredIn } from './recovery.ts';

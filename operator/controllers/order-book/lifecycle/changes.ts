@@ -1,16 +1,16 @@
 import { memberName } from '@sluice/contract';
 import { controllerOf, type PlannedApply, type PlannedDelete, StatefulSet } from '@sluice/runtime';
 import { obsoletePolicy } from '../../children/network-policy.ts';
-import type { Model } from '../assess.ts';
 import { stuckBackupPod } from '../backup/backup-pod.ts';
 import { pendingRequests, syncBackupRecords } from '../backup/backup-records.ts';
 import { recoveryTarget } from '../backup/recovery.ts';
+import type { BookPlan } from '../effects.ts';
 import { sizeOf } from '../members/replication.ts';
 import { mainServiceSelector, roleLabels } from '../members/roles.ts';
 import { nextReplacement, type RollingStep, rollingStep } from '../members/rolling-update.ts';
+import type { Model } from '../model.ts';
 import { adminSocketWanted, type ChildrenInput, childrenOf } from '../objects.ts';
 import type { Observed } from '../observed.ts';
-import type { BookPlan } from '../plan.ts';
 import { obsoleteData, requestSnapshot, transitionAnnotations } from '../transition/apply.ts';
 import { changedClaims, templateStorage } from '../volumes/claims.ts';
 import { volumeRepairs } from '../volumes/repairs.ts';

@@ -2,12 +2,12 @@ import { memberName } from '@sluice/contract';
 import { isolationOf } from '../../children/network-policy.ts';
 import { requestedImage } from '../../children/workload-container.ts';
 import { isOrphaning } from '../../framework/orphaning.ts';
-import type { Model } from '../assess.ts';
+import type { BookPlan } from '../effects.ts';
 import { isReplicated, sizeOf } from '../members/replication.ts';
+import type { Model } from '../model.ts';
 import { adminSocketWanted, childrenOf } from '../objects.ts';
 import type { Observed } from '../observed.ts';
-import type { BookPlan } from '../plan.ts';
-import { isIrrevocable } from '../transition/advance.ts';
+import { isIrrevocable } from '../transition/request.ts';
 import { templateStorage, unrecordedClaims } from '../volumes/claims.ts';
 import { retentionSettled, settleUnusedClaims } from '../volumes/retention.ts';
 

@@ -1,9 +1,9 @@
-import type { Facts } from '../assess.ts';
 import { isRecovering } from '../backup/recovery.ts';
 import { isServing, podFailureOf } from '../members/members.ts';
+import type { Facts } from '../model.ts';
 import type { Observed } from '../observed.ts';
 import { DEFERRED_MESSAGE } from '../trading/support.ts';
-import type { Explanation } from './phases.ts';
+import type { Explanation } from './explanation.ts';
 
 // What the pods and the leader's report say about an order book that no request or safety stop affects.
 

@@ -1,16 +1,11 @@
 import type { BookPhase } from '@sluice/api';
-import type { Facts } from '../assess.ts';
 import { checkingFence } from '../backup/standby.ts';
 import { hibernated } from '../hibernation.ts';
+import type { Facts, Lifecycle } from '../model.ts';
 import type { Observed } from '../observed.ts';
 import { isDeletionDue } from './deletion.ts';
+import type { Explanation } from './explanation.ts';
 import { pendingMembers, podProblem, serving, volumeFull } from './members-state.ts';
-
-/** The reason and the message of the `Ready` condition. */
-export interface Explanation {
-  readonly reason: string;
-  readonly message: string;
-}
 
 export interface PhaseRule {
   readonly phase: BookPhase;
@@ -138,10 +133,6 @@ export const phaseRules: readonly PhaseRule[] = [
     explain: serving,
   },
 ];
-
-export interface Lifecycle extends Explanation {
-  readonly phase: BookPhase;
-}
 
 export function lifecycleOf(observed: Observed, facts: Facts, nowMs: number): Lifecycle {
   for (const { phase, explain } of phaseRules) {

@@ -1,7 +1,7 @@
 import type { OrderBook } from '@sluice/api';
 import { claimRecords, type LifecycleRecord, statefulSetRecords, type ValuesOf } from '@sluice/contract';
 import type { PersistentVolumeClaim } from '@sluice/runtime';
-import type { Facts } from '../assess.ts';
+import type { Recovery } from '../backup/recovery.ts';
 import { historyUid } from '../names.ts';
 import type { Observed } from '../observed.ts';
 
@@ -26,18 +26,22 @@ export function withRecordedStatus({ book, statefulSet }: Pick<Observed, 'book' 
 
 export type ClaimRecords = Omit<ValuesOf<typeof claimRecords>, 'isResized'>;
 
+interface ClaimFacts {
+  readonly recovery: Recovery;
+  readonly data: { readonly timeline: number; readonly lostAfter?: bigint | undefined };
+  /** Whether a leader has reported, which shows that the volumes have data. */
+  readonly hasReport: boolean;
+}
+
 /** Returns what the claims must record. An undefined `restoredFrom` leaves the record of each claim as it is. */
-export function claimRecordsOf(
-  { book, claims }: Observed,
-  { recovery, data, report }: Pick<Facts, 'recovery' | 'data' | 'report'>,
-): ClaimRecords {
+export function claimRecordsOf({ book, claims }: Observed, { recovery, data, hasReport }: ClaimFacts): ClaimRecords {
   const { namespace, name } = book.metadata;
   const restoredFrom = recovery.stamp;
   if (data.lostAfter !== undefined && book.spec.backup !== undefined) {
     const own = `${namespace}/${name}/${historyUid(book, data.timeline)}`;
     return { restoredFrom, awaitedHistory: awaitedHistory(claims) ?? own };
   }
-  if (report !== undefined) return { restoredFrom };
+  if (hasReport) return { restoredFrom };
   return { restoredFrom, awaitedHistory: recovery.isRunning ? bootstrapFolder(book) : awaitedHistory(claims) };
 }
 

@@ -17,7 +17,7 @@ import { truncateMessage } from '../../sanitize-text.ts';
 import { awaitedHistory } from '../lifecycle/records.ts';
 import { claimName, historyUid } from '../names.ts';
 import type { Observed } from '../observed.ts';
-import { isIrrevocable } from '../transition/advance.ts';
+import { isIrrevocable } from '../transition/request.ts';
 import { isNumber } from './members.ts';
 
 // The members stop by themselves when data is missing. The operator explains the stop and relays a user's decision to continue.

@@ -11,8 +11,9 @@ import {
   type StatefulSet,
 } from '@sluice/runtime';
 import { runningStatus } from '../../testing/cluster/pod-lifecycle.ts';
+import type { BookPlan } from '../effects.ts';
 import type { Observed } from '../observed.ts';
-import { type BookPlan, plan } from '../plan.ts';
+import { plan } from '../plan.ts';
 import { quantityBytes } from '../quantity.ts';
 import { claimsToExpand } from '../volumes/claims.ts';
 import { noBackup } from './no-backup.ts';

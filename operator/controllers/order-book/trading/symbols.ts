@@ -4,7 +4,7 @@ import type { Rejection } from '../../framework/acceptance.ts';
 import { units } from '../limits.ts';
 import { podFailureOf } from '../members/members.ts';
 import type { Observed } from '../observed.ts';
-import { isCommitted } from '../transition/advance.ts';
+import { isCommitted } from '../transition/request.ts';
 
 // The journal keeps the tick and lot size of every symbol that was ever listed, and a member does not start with others.
 // The status mirrors them, so that such a spec is refused before it replaces a running member.

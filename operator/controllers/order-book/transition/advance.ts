@@ -4,22 +4,12 @@ import { rfc3339 } from '@sluice/runtime';
 import { readReport } from '../members/members.ts';
 import type { Observed } from '../observed.ts';
 import { advanceDemotion } from './demotion.ts';
-import { type Request, readRequest, type Transition } from './request.ts';
+import { isCommitted, type Request, readRequest, type Transition } from './request.ts';
 import { advanceClosing, advanceRestore } from './restore.ts';
 import { at, type Circumstances, type Step } from './step.ts';
 
 // The steps of a transition. The plan acts on the stored status, so each step is recorded before anything depends on it.
 // See docs/development/decisions/0042-replace-data-in-place.md.
-
-/** Whether the order book has given up its data, and belongs to the new timeline. */
-export function isCommitted(transition: Transition | undefined): boolean {
-  return transition?.phase === 'DeletingVolumes' || transition?.phase === 'Recovering';
-}
-
-/** Whether the request can no longer be withdrawn. */
-export function isIrrevocable(transition: Transition | undefined): boolean {
-  return isCommitted(transition) || transition?.closing === true;
-}
 
 /** Computes the next step, without side effects. */
 export function advance(observed: Observed, circumstances: Circumstances, nowMs: number): Step {

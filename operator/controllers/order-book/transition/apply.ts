@@ -5,8 +5,8 @@ import { truncateMessage } from '../../sanitize-text.ts';
 import type { SyncBackupRecords } from '../backup/backup-records.ts';
 import { bookChild, bookLabels } from '../names.ts';
 import type { Observed } from '../observed.ts';
-import { isCommitted } from './advance.ts';
 import { restoreCheckOf } from './reports.ts';
+import { isCommitted } from './request.ts';
 import type { Step } from './step.ts';
 
 // What the stored `status.transition` means for the rest of the plan.

@@ -5,6 +5,16 @@ import type { Rejection } from '../../framework/acceptance.ts';
 export type Transition = NonNullable<OrderBookStatus['transition']>;
 export type Request = Pick<Transition, 'type' | 'source'> & Pick<RestoreRequest, 'dryRun' | 'force'>;
 
+/** Whether the order book has given up its data, and belongs to the new timeline. */
+export function isCommitted(transition: Transition | undefined): boolean {
+  return transition?.phase === 'DeletingVolumes' || transition?.phase === 'Recovering';
+}
+
+/** Whether the request can no longer be withdrawn. */
+export function isIrrevocable(transition: Transition | undefined): boolean {
+  return isCommitted(transition) || transition?.closing === true;
+}
+
 /** Returns the transition that the annotations request, why they are refused, or undefined if they request none. */
 export function readRequest(book: OrderBook): Request | Rejection | undefined {
   const requests = [readRestore(book), readDemotion(book)].filter((one) => one !== undefined);

@@ -2,7 +2,7 @@ import type { Archive } from '../archive.ts';
 import type { Restored } from '../restore.ts';
 
 /** More commands than a primary can accept in two hours at a million per second. */
-export const UNARCHIVED_COMMANDS = 10_000_000_000;
+const UNARCHIVED_COMMANDS = 10_000_000_000;
 
 /**
  * Prepares `restored` to continue a history whose primary did not stop in an orderly way. That primary may have issued

@@ -20,9 +20,9 @@ import {
 } from '../../exchange/storage/order-table.ts';
 import { MARKET_BIT, SELF_TRADE_SHIFT, SIDE_BIT } from '../../exchange/terms.ts';
 import type { Trade } from '../../exchange/trade.ts';
+import { tradesOf } from '../../exchange/trade-count.ts';
 import { AUCTION_TRADE } from '../../matching/auction.ts';
 import { Reason } from '../../matching/reports.ts';
-import { tradesOf } from '../outbox.ts';
 import { EVENT_TYPES, LIQUIDITIES, type Position } from './account-event.ts';
 import { type Chunk, RecordFlag, WITH_FEE } from './chunk.ts';
 

@@ -1,6 +1,7 @@
 import { bookRequestKeys, standbyKeys, transitionKeys } from '@sluice/contract';
 import { type KubeObject, keyOf, Lease, PersistentVolumeClaim, Pod, type Resource } from '@sluice/runtime';
-import type { Outage, Site } from './site.ts';
+import type { Outage } from './host.ts';
+import type { Site } from './site.ts';
 import { BALANCES, SYMBOLS, type User } from './user.ts';
 
 /** Something that the user does or that happens to a site. `amount`, from 0 to 1, selects a variant. */

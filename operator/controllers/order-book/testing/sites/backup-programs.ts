@@ -13,9 +13,9 @@ import { BookLeases } from '../../../../../workloads/order-book/backup/service/b
 import { Standby } from '../../../../../workloads/order-book/backup/standby/standby.ts';
 import { reportToLease } from '../../../../../workloads/order-book/backup/standby/standby-lease.ts';
 import { encodeExchange } from '../../../../../workloads/order-book/log/snapshot.ts';
+import { BOOK } from './host.ts';
 import { silentLog as log, type Process, type Program } from './process.ts';
 import type { Volume } from './raft.ts';
-import { BOOK } from './site.ts';
 
 // The commands of the backup program, composed as in `backup-program.ts`, with volumes and a backup target in memory.
 

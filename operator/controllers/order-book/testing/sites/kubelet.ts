@@ -2,10 +2,10 @@ import { keyOf, PersistentVolumeClaim, Pod, rfc3339 } from '@sluice/runtime';
 import type { Part } from '../../../testing/cluster/part.ts';
 import { RECOVER_CONTAINER } from '../../backup/recovery.ts';
 import { backupProgram, recoverProgram } from './backup-programs.ts';
+import type { Host } from './host.ts';
 import { MemberProgram } from './member-program.ts';
 import { Process, type Program } from './process.ts';
 import type { Volume } from './raft.ts';
-import type { Site } from './site.ts';
 
 export const CLAIM_PROTECTION = 'kubernetes.io/pvc-protection';
 
@@ -34,10 +34,10 @@ interface Sandbox {
 export class Kubelet implements Part {
   /** The volumes by the UID of their claim. */
   readonly volumes = new Map<string, Volume>();
-  private readonly site: Site;
+  private readonly site: Host;
   private readonly sandboxes = new Map<string, Sandbox>();
 
-  constructor(site: Site) {
+  constructor(site: Host) {
     this.site = site;
   }
 

@@ -16,9 +16,9 @@ import { DataGuard } from '../../../../../workloads/order-book/service/data-guar
 import { LeaderLease } from '../../../../../workloads/order-book/service/leader-lease.ts';
 import { type BookConfig, parseSymbols } from '../../../../../workloads/order-book/service/symbols.ts';
 import { quantityBytes } from '../../quantity.ts';
+import { BOOK } from './host.ts';
 import { silentLog as log, type Process, type Program } from './process.ts';
 import type { Log, Volume } from './raft.ts';
-import { BOOK } from './site.ts';
 
 const version = '1.0.0';
 const configs = new Map<string, BookConfig>();

@@ -23,11 +23,11 @@ import { reconcileKind } from '../../../framework/reconcile-kind.ts';
 import { createHighWaterThrottle } from '../../../framework/status-throttle.ts';
 import { catalog } from '../../../testing/scenarios/catalog.ts';
 import { orderBookController } from '../../controller.ts';
-import { perform } from '../../effects.ts';
+import { type BookPlan, perform } from '../../effects.ts';
 import { observe } from '../../observe.ts';
-import { type BookPlan, plan } from '../../plan.ts';
+import { plan } from '../../plan.ts';
+import type { Host } from './host.ts';
 import { silentLog } from './process.ts';
-import type { Site } from './site.ts';
 
 // Runs the real reconcilers and watch predicates directly on the in-memory API server. The manager and its caches would
 // cost more than the rest of a run, and the controller fault campaign covers them.
@@ -40,7 +40,7 @@ const HIGH_WATER_MS = 10_000;
 const simulatedKinds = new Set([Lease, ConfigMap, StatefulSet, PersistentVolumeClaim].map(({ kind }) => kind));
 
 /** Starts an operator process. Returns the function that kills it. */
-export function startOperator(site: Site): () => void {
+export function startOperator(site: Host): () => void {
   const { model, world } = site;
   const killed = new AbortController();
   const clock: Clock = {
@@ -119,7 +119,7 @@ function bookController(clock: Clock): Controller {
   return { ...orderBookController({ catalog }), reconcile };
 }
 
-function cacheOf({ model }: Site, { sources }: Controller): CacheReader {
+function cacheOf({ model }: Host, { sources }: Controller): CacheReader {
   const all = <T extends KubeObject>(resource: Resource<T>): T[] =>
     model.objects(resource).toSorted((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
   const indexOf = (name: string) => sources.map(({ indexes }) => indexes[name]).find((index) => index !== undefined);

@@ -28,7 +28,7 @@ export async function perform({ setup, steps }: Script): Promise<User> {
       });
   }
   await user.createPrimary(east);
-  if (!(await world.until(() => isPrimary(east) && east.book?.status?.backup !== undefined, 120)))
+  if (!(await world.until(() => isPrimary(world, east) && east.book?.status?.backup !== undefined, 120)))
     record.fail('the primary did not start');
   for (const { action, at, amount = 0, waitS } of steps) {
     if (record.failure !== undefined) break;
@@ -55,9 +55,9 @@ export async function play(script: Script): Promise<World> {
   return world;
 }
 
-function isPrimary(site: Site): boolean {
+function isPrimary({ record }: World, site: Site): boolean {
   const isTransitioning = site.condition('Transitioning')?.status === 'True';
-  return site.world.record.isServing(site) && site.condition('Ready')?.status === 'True' && !isTransitioning;
+  return record.isServing(site) && site.condition('Ready')?.status === 'True' && !isTransitioning;
 }
 
 function isStandby(site: Site): boolean {
@@ -66,7 +66,7 @@ function isStandby(site: Site): boolean {
 
 function isSettled(world: World): boolean {
   const isSecondary = (site: Site): boolean => site.book === undefined || isStandby(site);
-  return world.sites.some((site) => isPrimary(site) && isSecondary(world.other(site)));
+  return world.sites.some((site) => isPrimary(world, site) && isSecondary(world.other(site)));
 }
 
 function statusText({ sites }: World): string {
@@ -122,7 +122,7 @@ async function promoteStandby(user: User, mayRefuse = true): Promise<void> {
   if (record.isServing(standby)) return;
   await user.annotate(standby, { [standbyKeys.promote]: null });
   await world.until(() => false, 30);
-  if (!mayRefuse || !hasRefused() || !isPrimary(world.other(standby)))
+  if (!mayRefuse || !hasRefused() || !isPrimary(world, world.other(standby)))
     return record.fail(`a healthy standby could not be promoted: ${statusText(world)}`);
   await recover(user);
   await promoteStandby(user, false);

@@ -5,7 +5,7 @@ import { createLogger } from '@sluice/runtime/telemetry';
 import { Archive } from '../../../../../workloads/order-book/backup/archive.ts';
 import type { Target } from '../../../../../workloads/order-book/backup/target.ts';
 import { errors } from '../../../../../workloads/order-book/errors.ts';
-import type { Site } from './site.ts';
+import type { Host } from './host.ts';
 
 type Container = NonNullable<Pod['spec']>['containers'][number];
 
@@ -19,12 +19,12 @@ const noKeys = { current: undefined, all: [] };
 /** A running container. Once it is killed, none of its timers fire, so it stops wherever it was waiting. */
 export class Process implements Clock {
   isAlive = true;
-  readonly site: Site;
+  readonly site: Host;
   readonly pod: string;
   readonly client: KubeClient;
   private readonly container: Container;
 
-  constructor(site: Site, pod: string, container: Container) {
+  constructor(site: Host, pod: string, container: Container) {
     this.site = site;
     this.pod = pod;
     this.container = container;

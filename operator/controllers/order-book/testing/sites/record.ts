@@ -3,10 +3,12 @@ import { transitionKeys } from '@sluice/contract';
 import { type KubeObject, Lease, PersistentVolumeClaim } from '@sluice/runtime';
 import type { ModelWrite } from '@sluice/runtime/testing';
 import { StorageClass } from '../../observe.ts';
+import { type Environment, OUTAGES } from './host.ts';
 import { OPERATOR } from './operator.ts';
 import type { Log, Volume } from './raft.ts';
-import { OUTAGES, type Site } from './site.ts';
-import type { World } from './world.ts';
+import type { Site } from './site.ts';
+
+type World = Pick<Environment, 'clock' | 'target'> & { other(site: Site): Site };
 
 /** The documented time in which a primary that can reach the backup target learns of a fence. */
 const FENCE_DELAY_MS = 40_000;

@@ -3,7 +3,7 @@ import { type ActionName, actions } from './actions.ts';
 import { storageClasses } from './storage-classes.ts';
 import type { Setup } from './user.ts';
 
-export interface Step {
+interface Step {
   readonly action: ActionName;
   /** `primary` is the site that acknowledged the latest order, and `standby` is the other one. */
   readonly at: 'primary' | 'standby';

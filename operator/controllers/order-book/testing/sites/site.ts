@@ -17,16 +17,10 @@ import { statefulSets } from '../../../testing/cluster/stateful-sets.ts';
 import { volumes } from '../../../testing/cluster/volumes.ts';
 import { definitions } from '../../../testing/scenarios/definitions.ts';
 import { StorageClass } from '../../observe.ts';
+import { BOOK, type Environment, type Host, type Outage } from './host.ts';
 import { CLAIM_PROTECTION, Kubelet } from './kubelet.ts';
 import { startOperator } from './operator.ts';
 import { Sidecars } from './raft.ts';
-import type { World } from './world.ts';
-
-export const BOOK = 'spot';
-
-/** What can become unavailable at a site. `api` is the pods' link to the API server, and `power` is the whole site. */
-export const OUTAGES = ['target', 'api', 'broker', 'operator', 'power'] as const;
-export type Outage = (typeof OUTAGES)[number];
 
 const PROBE_MS = 2_000;
 const SYNC_MS = 100;
@@ -34,22 +28,18 @@ const crds = definitions.filter(({ spec }) => ['OrderBook', 'Backup'].includes(s
 const syncedResources = [Pod.plural, StatefulSet.plural, PersistentVolumeClaim.plural];
 
 /** One cluster: an API server, the real operator, the built-in controllers and the pods of one OrderBook. */
-export class Site {
-  /** The name of the site, and of the OrderBook's namespace there. */
+export class Site implements Host {
   readonly name: string;
-  readonly world: World;
+  readonly world: Environment;
   readonly clock: Clock;
   readonly key: ObjectKey;
   readonly model: ApiServerModel;
-  /** The clients of the built-in controllers, of the pods and of the user. */
   readonly client: KubeClient;
   readonly podClient: KubeClient;
   readonly userClient: KubeClient;
-  readonly kubelet = new Kubelet(this);
+  readonly kubelet: Kubelet = new Kubelet(this);
   readonly sidecars: Sidecars;
-  /** The number of orders whose trades the broker has not acknowledged. */
   unpublished = 0;
-  /** The bytes that each volume needs. A volume that has no more is full. */
   usedBytes = 0;
   private readonly downUntil = new Map<Outage, number>();
   private readonly controllers: readonly Part[];
@@ -57,7 +47,7 @@ export class Site {
   private hasChanged = false;
   private isSyncDue = false;
 
-  constructor(world: World, name: string, uidPrefix: string) {
+  constructor(world: Environment, name: string, uidPrefix: string) {
     const { clock, random } = world;
     this.world = world;
     this.name = name;
@@ -126,7 +116,6 @@ export class Site {
     for (const [outage, until] of this.downUntil) this.downUntil.set(outage, Math.min(until, this.wakeIn(0)));
   }
 
-  /** Schedules a pass of the built-in controllers and the kubelet, and returns its time. */
   wakeIn(ms: number): number {
     this.clock.setTimer(ms, () => this.wake());
     return this.clock.monotonic() + ms;

@@ -5,7 +5,8 @@ import { ApiServerModel, createModelCluster, VirtualClock } from '@sluice/runtim
 import { definitions } from '../../../testing/scenarios/definitions.ts';
 import { backup } from '../plans.ts';
 import { publishTo } from '../world.ts';
-import { BOOK, type Site } from './site.ts';
+import { BOOK } from './host.ts';
+import type { Site } from './site.ts';
 import { violatedRules } from './validation.ts';
 import type { World } from './world.ts';
 

@@ -3,6 +3,7 @@ import { seededRandom, VirtualClock } from '@sluice/runtime/testing';
 import { MemoryTarget } from '../../../../../workloads/order-book/backup/testing/memory-target.ts';
 import type { Command } from '../../../../../workloads/order-book/exchange/command.ts';
 import { BUY } from '../../../../../workloads/order-book/matching/book.ts';
+import type { Environment } from './host.ts';
 import { ClientRecord } from './record.ts';
 import { Site } from './site.ts';
 
@@ -11,17 +12,16 @@ const PROBE_MS = 2_000;
 const ORDER_MS = 8_000;
 
 /** Two sites that share a backup target, and a client that sends orders to both. */
-export class World {
+export class World implements Environment {
   readonly clock = new VirtualClock();
   readonly random: Random = seededRandom(1);
   readonly target = new MemoryTarget();
-  readonly record = new ClientRecord(this);
-  readonly east = new Site(this, 'east', 'eeeeeeee');
-  readonly west = new Site(this, 'west', 'ffffffff');
+  readonly record: ClientRecord = new ClientRecord(this);
+  readonly east: Site = new Site(this, 'east', 'eeeeeeee');
+  readonly west: Site = new Site(this, 'west', 'ffffffff');
   readonly sites = [this.east, this.west];
   private ids = 0;
 
-  /** How long each reconcile waits in the queue. A busy operator sees several changes at once. */
   readonly operatorDelayMs: number;
 
   constructor(operatorDelayMs: number) {

@@ -1,0 +1,51 @@
+import type { BookPhase } from '@sluice/api';
+import type { Pod } from '@sluice/runtime';
+import type { ChannelState } from '../framework/release-channel.ts';
+import type { StatefulModel } from '../framework/stateful-kind.ts';
+import type { Recovery } from './backup/recovery.ts';
+import type { StandbyState } from './backup/standby.ts';
+import type { Idleness } from './hibernation.ts';
+import type { Explanation } from './lifecycle/explanation.ts';
+import type { ClaimRecords } from './lifecycle/records.ts';
+import type { DataState } from './members/data-loss.ts';
+import type { Report } from './members/members.ts';
+import type { ThrottledStatus } from './members/throttled-status.ts';
+import type { NodeHealth } from './nodes/suspects.ts';
+import type { Step } from './transition/step.ts';
+
+/** The facts derived from an OrderBook's observed state. Each is computed once. */
+export interface Facts extends StatefulModel {
+  /** The leader's latest report, and its pod if that is ready. */
+  readonly report: Report | undefined;
+  readonly leader: Pod | undefined;
+  /** Whether all pods run the current spec and are ready. */
+  readonly complete: boolean;
+  /** Whether the members or the backup pod are being replaced, or are about to be. */
+  readonly isRollingOut: boolean;
+  /** Whether the order book uses a replicated log. */
+  readonly isReplicated: boolean;
+  readonly recovery: Recovery;
+  /** Undefined unless the OrderBook is a standby that has not been promoted. */
+  readonly standby: StandbyState | undefined;
+  /** Why a fence stops the order book, if one does. */
+  readonly fence: Explanation | undefined;
+  readonly transition: Step;
+  readonly nodes: NodeHealth;
+  readonly data: DataState;
+  readonly claimRecords: ClaimRecords;
+  /** Whether the OrderBook is hibernating, or when it will be. Undefined if hibernation does not apply. */
+  readonly idleness: Idleness | undefined;
+  /** The state of the release channel. Undefined if the version comes from `spec.version`. */
+  readonly channelState: ChannelState | undefined;
+  /** The parts of the status that can change with every order. */
+  readonly throttled: ThrottledStatus;
+}
+
+/** The facts and the phase that follows from them. The plan and the status make their decisions from it. */
+export interface Model extends Facts {
+  readonly lifecycle: Lifecycle;
+}
+
+export interface Lifecycle extends Explanation {
+  readonly phase: BookPhase;
+}
