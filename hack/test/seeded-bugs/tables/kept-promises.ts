@@ -212,7 +212,7 @@ export const keptPromisesBugs: readonly SeededBug[] = [
   {
     name: 'an OrderBook is released before the deletion policy is applied to its volumes',
     guarantee: 6,
-    file: `${orderBook}/plan.ts`,
+    file: `${orderBook}/lifecycle/deletion.ts`,
     edits: [['retentionSettled(book, statefulSet, claims))', 'claims.length >= 0)']],
     caughtBy: {
       file: `${orderBook}/plan.property.test.ts`,

@@ -267,8 +267,8 @@ export const membersBugs: readonly SeededBug[] = [
   {
     name: 'foreign pods are treated as members',
     guarantee: 'high availability',
-    file: `${controller}/plan.ts`,
-    edits: [['statefulSet !== undefined && controllerOf(pod)?.uid === statefulSet.metadata.uid', 'pod !== undefined']],
+    file: `${controller}/lifecycle/changes.ts`,
+    edits: [['uid !== undefined && controllerOf(pod)?.uid === uid', 'pod !== undefined']],
     caughtBy: {
       file: `${controller}/members/replication.test.ts`,
       test: 'only pods that the StatefulSet controls are labeled and replaced, regardless of their names',
