@@ -155,6 +155,7 @@ test.for(['ob/spot', 'orderbook spot', 'spot', 'pod/spot-0'])(
       state: 'Unavailable',
       findings: [
         { reason: 'VolumePending', message: expect.stringContaining('"fast" not found') },
+        { reason: 'StorageClassNotFound' },
         { reason: 'OperatorDown' },
         { reason: 'CertificateExpiring' },
       ],

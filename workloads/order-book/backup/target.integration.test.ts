@@ -83,17 +83,8 @@ test('a bucket grants the fence to one of several standbys', async () => {
   const fenceIn = (flags: TargetFlags) => archiveOf(targetOf(flags), { namespace: 'dr', book: 'spot' }, 'uid').fence;
   const flags = bucket(`${S3_BUCKET}/fencing`);
   await fenceIn(flags).verifyTarget();
-  const outcomes = await Promise.all(
-    ['a', 'b', 'c'].map((owner) =>
-      fenceIn(flags)
-        .acquire(owner)
-        .then(
-          () => 'acquired',
-          ({ code }) => code,
-        ),
-    ),
-  );
-  expect(outcomes.toSorted()).toEqual(['SLUICE_BACKUP_FENCED', 'SLUICE_BACKUP_FENCED', 'acquired']);
+  const outcomes = await Promise.all(['a', 'b', 'c'].map((owner) => fenceIn(flags).acquire(owner)));
+  expect(outcomes.toSorted()).toEqual([false, false, true]);
 });
 
 test('a bucket lists more than one page', async () => {

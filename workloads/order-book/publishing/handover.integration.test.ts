@@ -7,6 +7,7 @@ import { startNats } from '../../../hack/test/servers/nats.ts';
 import { startRedis } from '../../../hack/test/servers/redis.ts';
 import { logProgram } from '../../../hack/test/servers/replicated-log.ts';
 import type { BrokerServer } from '../../../hack/test/servers/server.ts';
+import { LONG_TAG } from '../../../hack/test/tier.ts';
 import { Archive } from '../backup/archive.ts';
 import { recoverWith } from '../backup/recover.ts';
 import { restore } from '../backup/restore.ts';
@@ -162,7 +163,7 @@ async function eventsOf(both: Sites, subject: string) {
 }
 
 describe.each(['nats', 'redis'])('%s', { timeout: 240_000 }, (kind) => {
-  test('Switch over and back, with one subject per site as documented', async () => {
+  test('Switch over and back, with one subject per site as documented', { tags: LONG_TAG }, async () => {
     const both = sites(kind);
     await switchOverAndBack(both, 'east', 'west');
     expect(await both.tradeNumbers('east')).toEqual([1, 2, 9, 10]);
@@ -172,7 +173,7 @@ describe.each(['nats', 'redis'])('%s', { timeout: 240_000 }, (kind) => {
     expect(await eventsOf(both, 'west')).toEqual({ trades: [3, 4, 5, 6, 7, 8], jumps: 1 });
   });
 
-  test('Switch over and back, with one subject for both sites', async () => {
+  test('Switch over and back, with one subject for both sites', { tags: LONG_TAG }, async () => {
     const both = sites(kind);
     await switchOverAndBack(both, 'shared', 'shared');
     const trades = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10];
@@ -197,7 +198,7 @@ describe.each(['nats', 'redis'])('%s', { timeout: 240_000 }, (kind) => {
 });
 
 describe('a loss', { timeout: 240_000 }, () => {
-  test('an outbox that is lost after the switch back is reported as a gap', async () => {
+  test('an outbox that is lost after the switch back is reported as a gap', { tags: LONG_TAG }, async () => {
     const both = sites('nats');
     await both.withBook('east', undefined, serve(both, 'east'));
     await both.withBook('west', both.promote('east', 'west'), serve(both, 'west'));
@@ -234,7 +235,7 @@ describe('a loss', { timeout: 240_000 }, () => {
     expect(await both.tradeNumbers('new')).toEqual([3, 4]);
   });
 
-  test('unreadable backups from before the demotion do not prevent a promotion', async () => {
+  test('unreadable backups from before the demotion do not prevent a promotion', { tags: LONG_TAG }, async () => {
     const both = sites('redis');
     await both.withBook('east', undefined, serve(both, 'east'));
     await both.withBook('west', both.promote('east', 'west'), serve(both, 'west'));

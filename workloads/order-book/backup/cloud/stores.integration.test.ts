@@ -151,10 +151,10 @@ test.for(['BlobImmutableDueToPolicy', 'BlobImmutableDueToLegalHold'])(
     const target = targetOf({ target: 'azure://shop/books', endpoint: `http://${host}` }, options);
     const fence = new Fence(target, 'book/');
     for (const _attempt of [1, 2]) {
-      await fence.acquire('standby');
+      expect(await fence.acquire('standby')).toBe(true);
       await fence.nameSuccessor({ folder: 'shop/spot/uid', sequence: 7 });
     }
-    await expect(fence.acquire('other')).rejects.toMatchObject({ code: 'SLUICE_BACKUP_FENCED' });
+    expect(await fence.acquire('other')).toBe(false);
     await expect(target.write('book/successor', Buffer.from('other content'))).rejects.toThrow(code);
   },
 );
