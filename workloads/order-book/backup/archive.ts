@@ -102,6 +102,11 @@ export class Archive {
     return new Archive({ target: this.target, folder: `${path}/`, keys: this.keys });
   }
 
+  /** Returns another history under the same namespace and name. */
+  sibling(history: string): Archive {
+    return this.other(`${posix.dirname(this.folder)}/${history}`);
+  }
+
   /** Lists the objects of this backup history. Objects in `damagedNames` are treated as unusable. */
   contents(damagedNames?: ReadonlySet<string>): Promise<Contents> {
     return contentsOf(this.target.list(this.folder), damagedNames);

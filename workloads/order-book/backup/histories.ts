@@ -1,4 +1,3 @@
-import { posix } from 'node:path';
 import type { RestorableRange, Successor } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { errors } from '../errors.ts';
@@ -138,7 +137,7 @@ interface Predecessor extends Pick<History, 'uid' | 'range'> {
 async function predecessorsOf(archive: Archive): Promise<Predecessor[]> {
   const unvisited = new Map<Archive, Successor | undefined>();
   for (const uid of await archive.siblings()) {
-    const sibling = archive.other(`${posix.dirname(archive.path)}/${uid}`);
+    const sibling = archive.sibling(uid);
     if (uid !== archive.history) unvisited.set(sibling, (await sibling.fence.inspect()).successor);
   }
   const predecessors: Predecessor[] = [];

@@ -65,7 +65,7 @@ function recordedSymbols(book: OrderBook): Record<'name' | 'tickSize' | 'lotSize
 
 /** A restore or a demotion brings another journal, whose symbols are unknown. */
 function isReplacingData({ status }: OrderBook): boolean {
-  return status?.transition !== undefined && isCommitted(status.transition);
+  return isCommitted(status?.transition);
 }
 
 /** A member exits with the error at startup, or keeps logging it if it learns of the symbol later from the replicated log. */

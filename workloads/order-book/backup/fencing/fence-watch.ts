@@ -1,4 +1,3 @@
-import { posix } from 'node:path';
 import { type AnnotationPatch, backupReport, type FenceCheck, isHistoryFolder, MAX_LINEAGE } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import type { Archive } from '../archive.ts';
@@ -79,7 +78,7 @@ export class FenceWatch {
     const histories = [...others.flat(), own];
     const promoted = histories.findLast(isPromoted);
     const isSuperseded = own.holder === LATER_TIMELINE;
-    // A closed history accepts no command, whoever closed it.
+    // The members must also reject commands if a later timeline has closed the current history.
     const fenced = promoted ?? (isSuperseded && !isClosing ? own : undefined);
     const check: FenceCheck = {
       folders: [...earlier, this.archive.path],
@@ -106,14 +105,13 @@ export class FenceWatch {
 
   /** Inspects an earlier history of the data, and the timeline that has continued it elsewhere, if any. */
   private async inspectEarlier(archive: Archive, writer: Writer): Promise<Inspected[]> {
-    const directory = posix.dirname(archive.path);
     const isOwnTimeline = previousTimeline(this.archive.history, [archive.history]) !== undefined;
     if (!isOwnTimeline) await archive.fence.notes.record(writer);
     else if ((await archive.fence.holder()) === undefined) await archive.fence.supersede();
     const inspected = await inspect(archive);
     if (isOwnTimeline || inspected.holder !== LATER_TIMELINE) return [inspected];
     const later = laterTimeline(archive.history, await archive.siblings());
-    return later === undefined ? [inspected] : [inspected, await inspect(archive.other(`${directory}/${later}`))];
+    return later === undefined ? [inspected] : [inspected, await inspect(archive.sibling(later))];
   }
 }
 

@@ -1,4 +1,3 @@
-import { posix } from 'node:path';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { type BookPosition, bookPositionOf, writeHandover } from '../../publishing/handover-record.ts';
 import type { Archive } from '../archive.ts';
@@ -39,7 +38,7 @@ export async function recordHandover(
 async function demotionOf(own: Archive): Promise<BookPosition | undefined> {
   const uid = previousTimeline(own.history, await own.siblings());
   if (uid === undefined) return undefined;
-  const former = own.other(`${posix.dirname(own.path)}/${uid}`);
+  const former = own.sibling(uid);
   const { successor } = await former.fence.inspect();
   if (successor === undefined) return undefined;
   const end = bookPositionOf((await restore(former)).exchange);

@@ -1,4 +1,3 @@
-import { posix } from 'node:path';
 import type { DataShape, RecoveryResult } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { type Clock, pause } from '@sluice/runtime/clock';
@@ -100,7 +99,7 @@ export class Standby {
         const message = `The primary has closed ${archive.description} to restore in place or after a data loss, and its new timeline has no backups yet. If the primary is lost, restore a new order book from the closed history.`;
         throw new CodedError(errors.backupSuperseded, message);
       }
-      this.archive = archive.other(`${posix.dirname(archive.path)}/${next}`);
+      this.archive = archive.sibling(next);
       this.copy = new ContinuousRestore(this.archive);
       this.position = undefined;
       this.verifiedMs = Number.NEGATIVE_INFINITY;
