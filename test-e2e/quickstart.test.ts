@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Pod } from '@sluice/runtime';
+import { AppDeployment } from '@sluice/api';
 import { expect, onTestFinished, test } from 'vitest';
 import { run } from '../hack/local/cluster/command.ts';
 import { clusterEnv } from '../hack/local/cluster/env.ts';
@@ -70,9 +70,13 @@ test("the quick start shows the operator's three jobs", async () => {
       await waitFor('the first event', async () => events.includes('"version":"1.0.0"'));
       const name = /"pod":"(.+?)"/.exec(events)?.[1] ?? '';
       const interruptOnceDraining = async () => {
-        const isTerminating = async () =>
-          (await cluster.client.get(Pod, { namespace, name }))?.metadata.deletionTimestamp !== undefined;
-        await waitFor('the pod of the stream to be replaced', isTerminating, 300_000);
+        // A busy kubelet starts the drain agent seconds after the deletion, and a stream that ends earlier is not counted.
+        const isCounted = async () => {
+          const app = await cluster.client.get(AppDeployment, { namespace, name: 'go-app' });
+          const draining = app?.status?.revisions?.flatMap((revision) => revision.draining ?? []);
+          return draining?.some(({ pod, openConnections }) => pod === name && openConnections === 1);
+        };
+        await waitFor('the drain agent to count the stream', isCounted, 300_000);
         const seen = events.split('data:').length;
         await waitFor('five more events', async () => events.split('data:').length >= seen + 5);
         expect(events.match(/"tick":1\b/g)).toHaveLength(1);
