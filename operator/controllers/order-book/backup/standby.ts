@@ -82,12 +82,12 @@ function hibernationObstacle(book: OrderBook): string | undefined {
 
 /**
  * Returns why the order book rejects commands, if its leader enforces a fence. Members that `lackData` report nothing,
- * so the backup pod's report counts for them.
+ * so the backup pod's report counts for them, also when the fence has been deleted.
  */
 export function fenced({ book, lease, backup }: Observed, lackData: boolean): Explanation | undefined {
   const { isFenced, fenceLocation, fenceCheck } = backupReport.read(backup.lease);
   const location = lackData && isFenced === true ? fenceLocation : leaderReport.read(lease).fencedLocation;
-  if (location === undefined) return undefined;
+  if (location === undefined || (lackData && fenceCheck?.unfenced.includes(location) === true)) return undefined;
   const { name, namespace } = book.metadata;
   const cause =
     fenceCheck?.writer?.isSuperseded === true ? 'a restore in place has closed' : 'a standby was promoted from';

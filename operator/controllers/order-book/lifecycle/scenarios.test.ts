@@ -3,6 +3,7 @@ import { PersistentVolumeClaim } from '@sluice/runtime';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { type ActionName, actions } from '../testing/sites/actions.ts';
 import { perform } from '../testing/sites/play.ts';
+import { followRemedy } from '../testing/sites/remedies.ts';
 import type { Site } from '../testing/sites/site.ts';
 import { BALANCES, type Setup } from '../testing/sites/user.ts';
 
@@ -238,6 +239,19 @@ describe('remedies', options, () => {
     await act(east, 'lose a volume');
     await reaches(east, 'DataLost');
     expect(east.condition('Ready')?.message).toContain('--in-place');
+  });
+
+  test('a fenced book that has lost its volume reports the loss once the fence is deleted', async () => {
+    const { user, east, west, act, reaches, serves, wait, createStandby } = await sites();
+    await createStandby();
+    await act(west, 'promote');
+    await serves(west);
+    await reaches(east, 'Fenced');
+    await act(east, 'lose a volume');
+    await wait(20);
+    await user.remove(west, { withVolumes: true });
+    expect(await followRemedy(user, east)).toBe(true);
+    await reaches(east, 'DataLost');
   });
 
   test('a lost status neither repeats a restore nor returns to the earlier timeline', async () => {
