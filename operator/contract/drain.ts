@@ -33,6 +33,13 @@ export const drainAgent = {
    */
   podUidVariable: 'SLUICE_POD_UID',
   /**
+   * The variables that give `install` each port's mode, as in `8080=Connection,9090=Ignore`, and the value `Before` if
+   * the container's own hook starts with the drain. An older agent ignores them, whereas it would fail on a new flag.
+   */
+  portModesVariable: 'SLUICE_PORT_MODES',
+  preStopVariable: 'SLUICE_PRE_STOP',
+  portModes: ['Connection', 'Request', 'Immediate', 'Ignore'],
+  /**
    * The value of the `sluiceDrain` field, which distinguishes the drain agent's report from an app's own termination
    * message.
    */
@@ -48,6 +55,9 @@ export const drainAgent = {
     'startedAt',
     'seconds',
     'deadlineSeconds',
+    'notDrained',
+    'notDrainedPorts',
+    'clients',
   ],
   /**
    * The phases in a report:

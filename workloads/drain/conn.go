@@ -55,8 +55,8 @@ func plain(address netip.Addr, port uint16) netip.AddrPort {
 // A sampler lists the IPv4 and IPv6 connections on the given local ports that would be interrupted if the app exited.
 type sampler interface {
 	sample(ports []uint16) ([]conn, error)
-	// listens reports whether a socket is listening on any of the ports.
-	listens(ports []uint16) (bool, error)
+	// listening returns the ports on which a socket is listening. A port may be repeated.
+	listening() ([]uint16, error)
 	name() string
 }
 

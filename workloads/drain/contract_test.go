@@ -3,7 +3,9 @@ package main
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -14,13 +16,14 @@ import (
 // contract describes how the operator invokes this program and what it reads from the report. The data is generated
 // from operator/contract/drain.ts.
 type contract struct {
-	Program, Install, Wait string
-	PodUIDVariable         string
-	Flags                  map[string]string
-	Modes, Fields          []string
-	Format, ExitUsage      int
-	Phases                 []phase
-	Webhook                struct{ Command, Header, Body string }
+	Program, Install, Wait                             string
+	PodUIDVariable, PortModesVariable, PreStopVariable string
+	PortModes                                          []portMode
+	Flags                                              map[string]string
+	Modes, Fields                                      []string
+	Format, ExitUsage                                  int
+	Phases                                             []phase
+	Webhook                                            struct{ Command, Header, Body string }
 }
 
 func TestMatchesTheOperatorContract(t *testing.T) {
@@ -34,14 +37,21 @@ func TestMatchesTheOperatorContract(t *testing.T) {
 	}
 	folder := t.TempDir()
 	t.Setenv(c.PodUIDVariable, "1-2")
+	t.Setenv(c.PreStopVariable, "Before")
+	var entries []string
+	modes := map[uint16]portMode{}
+	for index, mode := range c.PortModes {
+		entries, modes[uint16(index+1)] = append(entries, fmt.Sprintf("%d=%s", index+1, mode)), mode
+	}
+	t.Setenv(c.PortModesVariable, strings.Join(append(entries, "80=FromALaterVersion", "x=Ignore"), ","))
 	if err := run([]string{c.Install, folder}, io.Discard); err != nil {
 		t.Error(err)
 	}
 	if _, err := os.Stat(filepath.Join(folder, c.Program)); err != nil {
 		t.Error(err)
 	}
-	if uid, err := os.ReadFile(filepath.Join(folder, podUIDFile)); string(uid) != "1-2" {
-		t.Errorf("the installed UID is %q: %v", uid, err)
+	if s := readSettings(folder); s[podUIDVariable] != "1-2" || !s.runsPreStopFirst() || !maps.Equal(s.portModes(), modes) {
+		t.Errorf("the installed settings are %v", s)
 	}
 	// Check that the agent defines every flag in the contract. A usage error about the empty value is acceptable.
 	for _, flag := range c.Flags {
@@ -59,7 +69,7 @@ func TestMatchesTheOperatorContract(t *testing.T) {
 		}
 	}
 	var said map[string]any
-	line, _ := report{SluiceDrain: reportFormat}.encode()
+	line, _ := report{SluiceDrain: reportFormat, NotDrained: 1, NotDrainedPorts: []uint16{1}, Clients: []holder{{}}}.encode()
 	if err := json.Unmarshal(line, &said); err != nil {
 		t.Fatal(err)
 	}

@@ -80,18 +80,17 @@ func (d *diag) dump(family uint8, ports []uint16) ([]conn, error) {
 	return found, err
 }
 
-// listens reports whether a socket is listening on any of the ports. The query is cheap because the kernel keeps
-// listening sockets in a separate table.
-func (d *diag) listens(ports []uint16) (bool, error) {
-	found := false
+// listening is cheap because the kernel keeps listening sockets in a separate table.
+func (d *diag) listening() ([]uint16, error) {
+	var found []uint16
 	for _, family := range []uint8{syscall.AF_INET, syscall.AF_INET6} {
 		err := d.each(family, 1<<stateListen, func(socket []byte) {
 			if len(socket) >= messageLength && socket[1] == stateListen {
-				found = found || hasPort(ports, binary.BigEndian.Uint16(socket[4:]))
+				found = append(found, binary.BigEndian.Uint16(socket[4:]))
 			}
 		})
 		if err != nil {
-			return false, err
+			return nil, err
 		}
 	}
 	return found, nil

@@ -31,22 +31,8 @@ func install(folder string) error {
 	if err := part.Close(); err != nil {
 		return err
 	}
-	if uid := os.Getenv(podUIDVariable); uid != "" {
-		if err := os.WriteFile(filepath.Join(folder, podUIDFile), []byte(uid), 0o644); err != nil {
-			return err
-		}
+	if err := storeSettings(folder); err != nil {
+		return err
 	}
 	return os.Rename(part.Name(), filepath.Join(folder, "drain"))
-}
-
-// The init container stores the pod's UID beside the executable, so that the app's environment does not change.
-const (
-	podUIDVariable = "SLUICE_POD_UID"
-	podUIDFile     = "pod-uid"
-)
-
-// installedPodUID returns the UID that install has stored, or "" if there is none.
-func installedPodUID() string {
-	uid, _ := os.ReadFile(filepath.Join(filepath.Dir(os.Args[0]), podUIDFile))
-	return string(uid)
 }

@@ -40,6 +40,14 @@ func serveLive(address, podUID string) (*live, error) {
 	return l, nil
 }
 
+// port returns the port that l listens on, or 0 if l is nil.
+func (l *live) port() uint16 {
+	if l == nil {
+		return 0
+	}
+	return l.listener.Addr().(*net.TCPAddr).AddrPort().Port()
+}
+
 func (l *live) publish(data []byte) { l.current.Store(&data) }
 
 func (l *live) serve() {

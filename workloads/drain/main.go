@@ -8,7 +8,9 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
 	"runtime/debug"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -56,10 +58,7 @@ func run(arguments []string, out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		if err := wait(options); err != nil {
-			return err
-		}
-		return options.preStop.run(out)
+		return drain(options, out)
 	case "observe":
 		return runObserve(rest)
 	case "webhook":
@@ -107,9 +106,12 @@ func parseWait(arguments []string) (waitOptions, error) {
 	if limits.mode, err = parseMode(modeText); err != nil {
 		return waitOptions{}, usageError{err}
 	}
+	installed := readSettings(filepath.Dir(os.Args[0]))
+	limits.portModes = installed.portModes()
+	ports = slices.DeleteFunc(ports, func(port uint16) bool { return limits.modeOf(port) == portIgnore })
 	return waitOptions{
 		ports: ports, rules: limits, messagePath: message, liveAddress: live, hook: hook, preStop: own, log: os.Stdout,
-		podUID:  installedPodUID(),
+		podUID: installed[podUIDVariable], preStopFirst: installed.runsPreStopFirst(),
 		observe: func() error { return startObserver(append(ports.arguments(), "--message", message)...) },
 	}, nil
 }

@@ -54,7 +54,7 @@ func TestInstallCopiesTheWholeProgram(t *testing.T) {
 	if err != nil || !bytes.Equal(got, want) {
 		t.Fatalf("the copy differs: %d bytes of %d, %v", len(got), len(want), err)
 	}
-	if entries, _ := os.ReadDir(folder); len(entries) != 1 {
+	if entries, _ := os.ReadDir(folder); len(entries) != 2 || entries[1].Name() != settingsFile {
 		t.Errorf("install leaves %v", entries)
 	}
 	if info, _ := os.Stat(filepath.Join(folder, "drain")); info.Mode().Perm() != 0o555 {

@@ -29,14 +29,16 @@ func (p procfs) sample(ports []uint16) ([]conn, error) {
 	return append(found, six...), err
 }
 
-func (p procfs) listens(ports []uint16) (bool, error) {
-	found := false
+func (p procfs) listening() ([]uint16, error) {
+	var found []uint16
 	for _, table := range []string{"tcp", "tcp6"} {
 		err := eachSocket(filepath.Join(p.root, table), func(c conn, _ uint32) {
-			found = found || (c.state == stateListen && hasPort(ports, c.local.Port()))
+			if c.state == stateListen {
+				found = append(found, c.local.Port())
+			}
 		})
 		if err != nil && !os.IsNotExist(err) {
-			return false, err
+			return nil, err
 		}
 	}
 	return found, nil

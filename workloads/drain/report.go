@@ -31,6 +31,11 @@ type report struct {
 	// OldestSeconds is how long the drain has been waiting for the oldest open connection.
 	OldestSeconds float64 `json:"oldestSeconds"`
 	Source        string  `json:"source"`
+	// NotDrained counts the open connections to listening ports that are not drained, such as those of scrapers.
+	NotDrained      int      `json:"notDrained,omitempty"`
+	NotDrainedPorts []uint16 `json:"notDrainedPorts,omitempty"`
+	// Clients are the peers that hold the drain, as far as they fit in the report.
+	Clients []holder `json:"clients,omitempty"`
 }
 
 const (
@@ -46,6 +51,10 @@ func (r report) encode() ([]byte, error) {
 	line, err := json.Marshal(r)
 	if err != nil {
 		return nil, err
+	}
+	if len(line) >= reportLength && len(r.Clients) > 0 {
+		r.Clients = r.Clients[:len(r.Clients)-1]
+		return r.encode()
 	}
 	if len(line) >= reportLength {
 		return nil, fmt.Errorf("drain report of %d bytes is too long", len(line))

@@ -114,14 +114,14 @@ func TestBothSourcesDetectListeners(t *testing.T) {
 		listener := listen(t, address)
 		port := portOf(listener.Addr())
 		for _, source := range samplers(t) {
-			if found, err := source.listens([]uint16{1, port}); err != nil || !found {
-				t.Errorf("%s: %s is listened on: %t, %v", source.name(), address, found, err)
+			if found, err := source.listening(); err != nil || !hasPort(found, port) {
+				t.Errorf("%s: %s is listened on: %v, %v", source.name(), address, found, err)
 			}
 		}
 		listener.Close()
 		for _, source := range samplers(t) {
-			if found, err := source.listens([]uint16{1, port}); err != nil || found {
-				t.Errorf("%s: %s is listened on after its close: %t, %v", source.name(), address, found, err)
+			if found, err := source.listening(); err != nil || hasPort(found, port) {
+				t.Errorf("%s: %s is listened on after its close: %v, %v", source.name(), address, found, err)
 			}
 		}
 	}

@@ -12,8 +12,7 @@ const (
 	modeConnection mode = "connection"
 	// modeRequest waits until new connections stop arriving, then leaves the open ones to the app's graceful shutdown.
 	modeRequest mode = "request"
-	// modeAuto waits until all connections have closed, like modeConnection, because it is not known whether the app
-	// shuts down gracefully by itself.
+	// modeAuto comes with a mode for each port. A port without one is treated as in modeConnection.
 	modeAuto mode = "auto"
 	// modeHook waits until all connections have closed, like modeConnection. It is for an app that disconnects its
 	// clients when it is notified of the drain.
@@ -28,9 +27,20 @@ func parseMode(text string) (mode, error) {
 	return "", fmt.Errorf("--mode %q: must be auto, connection, request or hook", text)
 }
 
+// A portMode says what the connections to one port mean for the drain. It overrides the drain's mode.
+type portMode string
+
+const (
+	portConnection portMode = "Connection" // they hold the drain until they have closed
+	portRequest    portMode = "Request"    // they hold it until no new ones arrive
+	portImmediate  portMode = "Immediate"  // they are counted, but do not hold it
+	portIgnore     portMode = "Ignore"     // they are not clients' connections
+)
+
 // rules determine when the drain ends. The settle time and the deadline count from the start of the drain.
 type rules struct {
-	mode mode
+	mode      mode
+	portModes map[uint16]portMode
 	// quiet is the time without new connections after which proxies are assumed to have stopped routing to this pod.
 	quiet time.Duration
 	// settle is the minimum drain time. Endpoint changes take time to propagate, and until they have, a lack of new
@@ -40,12 +50,32 @@ type rules struct {
 	deadline time.Duration
 }
 
+func (r rules) modeOf(port uint16) portMode {
+	if m, ok := r.portModes[port]; ok {
+		return m
+	}
+	if r.mode == modeRequest {
+		return portRequest
+	}
+	return portConnection
+}
+
+// delays reports whether any port can hold the drain. If none can, the drain ends at once.
+func (r rules) delays() bool {
+	for _, m := range r.portModes {
+		if m == portConnection || m == portRequest {
+			return true
+		}
+	}
+	return len(r.portModes) == 0
+}
+
 type phase string
 
 const (
 	phaseHolding  phase = "holding"
 	phaseFinished phase = "finished" // nothing is open
-	phaseHanded   phase = "handed"   // open connections are left to the app, as modeRequest specifies
+	phaseHanded   phase = "handed"   // open connections are left to the app, as their ports' modes specify
 	phaseExpired  phase = "expired"  // open connections are left to the app because the deadline has passed
 	phaseBlinded  phase = "blinded"  // the sockets could not be counted
 )
@@ -121,7 +151,7 @@ func (t *tracker) observe(now time.Duration, conns []conn) phase {
 		known.isProbe = c.measured && c.state == stateCloseWait && c.bytes <= openingBytes
 		if !known.confirmed && !known.isProbe && (ok || c.bytes > openingBytes) {
 			known.confirmed = true
-			if known.isNew {
+			if known.isNew && t.rules.modeOf(c.local.Port()) != portImmediate {
 				t.lastNew = max(t.lastNew, known.firstSeen)
 			}
 		}
@@ -147,16 +177,18 @@ func (t *tracker) decidePhase(now time.Duration) phase {
 		}
 		return phaseExpired
 	}
-	if now < t.rules.settle || now-t.lastNew < t.rules.quiet {
+	if t.rules.delays() && (now < t.rules.settle || now-t.lastNew < t.rules.quiet) {
 		return phaseHolding
 	}
 	if len(t.open) == 0 {
 		return phaseFinished
 	}
-	if t.rules.mode == modeRequest {
-		return phaseHanded
+	for key := range t.open {
+		if t.rules.modeOf(key.local.Port()) == portConnection {
+			return phaseHolding
+		}
 	}
-	return phaseHolding
+	return phaseHanded
 }
 
 // clients counts the open connections, except those that look like probes. These still hold the drain until its

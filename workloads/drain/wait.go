@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 	"time"
 )
 
@@ -16,8 +17,9 @@ type waitOptions struct {
 	podUID string
 	// hook is the app's URL to notify of the drain, or "" for none.
 	hook string
-	// preStop is the container's own preStop hook, which runs after the drain.
-	preStop preStop
+	// preStop is the container's own preStop hook. It runs after the drain, unless preStopFirst is set.
+	preStop      preStop
+	preStopFirst bool
 	// observe starts the observer of the app's graceful shutdown. If it is nil, no observer is started.
 	observe func() error
 	log     io.Writer
@@ -29,6 +31,20 @@ const (
 	// This bounds its CPU use when there are many sockets.
 	pollShare = 25
 )
+
+// drain runs the drain and the container's own hook, and returns when both have ended.
+func drain(o waitOptions, out io.Writer) error {
+	if !o.preStopFirst {
+		if err := wait(o); err != nil {
+			return err
+		}
+		return o.preStop.run(out)
+	}
+	// The hook runs beside the drain, so that the connections which it closes are counted.
+	hookEnded := make(chan error, 1)
+	go func() { hookEnded <- o.preStop.run(out) }()
+	return errors.Join(wait(o), <-hookEnded)
+}
 
 // wait blocks until the drain ends. It returns nil even if the drain reached its deadline: the kubelet sends SIGTERM
 // whether the preStop hook succeeds or fails, and a failure would only add an alarming event.
@@ -55,18 +71,23 @@ func wait(o waitOptions) error {
 	// Measure the drain with the monotonic clock from here on. Only the time that elapsed before this run of the
 	// preStop hook depends on the wall clock.
 	began, offset := time.Now(), max(0, time.Since(started))
+	listening, _ := sockets.listening()
+	known := withPorts(o.ports, listening, page.port())
 	state := report{SluiceDrain: reportFormat, Mode: o.rules.mode, StartedAt: started, Source: sockets.name()}
 	for {
 		sampledAt := time.Now()
-		conns, err := sampleClients(sockets, o.ports, own)
+		// The app closes its listener before its connections, so ports that have listened stay in the sample.
+		sampled, err := sampleClients(sockets, known, own)
 		if err != nil {
 			state.Phase = phaseBlinded
 			publish(o, page, &log, state)
 			return waitUntilDeadline(o, offset+time.Since(began), err)
 		}
-		if listening, err := sockets.listens(o.ports); err == nil {
-			track.listens(listening)
+		if listening, err := sockets.listening(); err == nil {
+			track.listens(slices.ContainsFunc(listening, func(port uint16) bool { return hasPort(o.ports, port) }))
+			known = withPorts(known, listening, page.port())
 		}
+		conns, others := partition(sampled, o.ports)
 		// Check whether the app is exiting only after sampling its connections. If it is, keep the last report, because
 		// connections that its exit closed were not drained.
 		if exiting, err := mainProcess.isExiting(); err == nil && exiting {
@@ -86,6 +107,8 @@ func wait(o waitOptions) error {
 		state.Seconds, state.Drained = now.Seconds(), track.closed
 		state.ClosedByApp = track.closedByApp
 		state.Open, state.Idle, state.OldestSeconds = track.clients(), track.idle(now), track.oldest(now).Seconds()
+		state.Clients = track.holders()
+		state.NotDrained, state.NotDrainedPorts = summarize(others)
 		publish(o, page, &log, state)
 		if state.Phase != phaseHolding {
 			return leave(o, state)

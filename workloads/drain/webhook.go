@@ -1,6 +1,8 @@
 package main
 
 import (
+	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"io"
@@ -8,6 +10,8 @@ import (
 	"net/http"
 	"strings"
 	"time"
+
+	"golang.org/x/crypto/x509roots/fallback/bundle"
 )
 
 // webhookResponseLimit keeps the status line within the 2,048 bytes of the log that the kubelet reports.
@@ -28,7 +32,10 @@ func runWebhook(arguments []string, out io.Writer) error {
 	if err := flags.Parse(arguments); err != nil || flags.NArg() != 1 {
 		return usageError{errors.Join(errors.New("webhook requires exactly one argument: the URL"), err)}
 	}
-	client := http.Client{CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	transport := http.DefaultTransport.(*http.Transport).Clone()
+	system, _ := x509.SystemCertPool()
+	transport.TLSClientConfig = &tls.Config{RootCAs: trustedRoots(system)}
+	client := http.Client{Transport: transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	for {
 		request, err := http.NewRequest(http.MethodPost, flags.Arg(0), strings.NewReader(*body))
 		if err != nil {
@@ -48,6 +55,21 @@ func runWebhook(arguments []string, out io.Writer) error {
 		fmt.Fprintln(out, "cannot connect to the webhook, retrying:", err)
 		time.Sleep(hookPause)
 	}
+}
+
+// trustedRoots returns the image's CA certificates, or Mozilla's if it has none, as an image built from scratch does.
+// Importing the fallback package instead would load them in every drain, within the app's memory limit.
+func trustedRoots(system *x509.CertPool) *x509.CertPool {
+	roots := x509.NewCertPool()
+	if system != nil && !system.Equal(roots) {
+		return system
+	}
+	for root := range bundle.Roots() {
+		if certificate, err := x509.ParseCertificate(root.Certificate); err == nil {
+			roots.AddCertWithConstraint(certificate, root.Constraint)
+		}
+	}
+	return roots
 }
 
 func checkResponse(response *http.Response, out io.Writer) error {

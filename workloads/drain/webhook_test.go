@@ -1,6 +1,7 @@
 package main
 
 import (
+	"crypto/x509"
 	"io"
 	"net"
 	"net/http"
@@ -63,5 +64,16 @@ func TestWebhookRetriesUntilItConnectsAndDoesNotLogTheURL(t *testing.T) {
 	}))
 	if err != nil || !strings.Contains(log.String(), "retrying") || strings.Contains(log.String(), "secret") {
 		t.Errorf("got %v with the log %q", err, log.String())
+	}
+}
+
+func TestAWebhookInAnImageWithoutCertificatesUsesFallbackRoots(t *testing.T) {
+	if trustedRoots(x509.NewCertPool()).Equal(x509.NewCertPool()) {
+		t.Error("no root is trusted")
+	}
+	own := x509.NewCertPool()
+	own.AddCert(&x509.Certificate{Raw: []byte("a private CA")})
+	if trustedRoots(own) != own {
+		t.Error("the image's own roots were replaced")
 	}
 }

@@ -1,0 +1,61 @@
+package main
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+)
+
+// The init container receives these variables and stores them beside the executable, so that the app's environment
+// does not change. They are not flags, because an older agent ignores an unknown variable but fails on an unknown flag.
+const (
+	podUIDVariable    = "SLUICE_POD_UID"
+	portModesVariable = "SLUICE_PORT_MODES"
+	preStopVariable   = "SLUICE_PRE_STOP"
+	settingsFile      = "settings.json"
+)
+
+// settings maps each of the variables to its value.
+type settings map[string]string
+
+func storeSettings(folder string) error {
+	values := settings{}
+	for _, name := range []string{podUIDVariable, portModesVariable, preStopVariable} {
+		values[name] = os.Getenv(name)
+	}
+	data, err := json.Marshal(values)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(filepath.Join(folder, settingsFile), data, 0o644)
+}
+
+// readSettings returns no settings if the file is missing or invalid, so that the flags alone decide.
+func readSettings(folder string) settings {
+	var values settings
+	if data, err := os.ReadFile(filepath.Join(folder, settingsFile)); err != nil || json.Unmarshal(data, &values) != nil {
+		return nil
+	}
+	return values
+}
+
+// portModes parses a list such as "8080=Connection,9090=Ignore", and skips the entries that it does not understand.
+func (s settings) portModes() map[uint16]portMode {
+	modes := map[uint16]portMode{}
+	for entry := range strings.SplitSeq(s[portModesVariable], ",") {
+		number, name, _ := strings.Cut(entry, "=")
+		port, err := strconv.ParseUint(number, 10, 16)
+		switch m := portMode(name); m {
+		case portConnection, portRequest, portImmediate, portIgnore:
+			if err == nil {
+				modes[uint16(port)] = m
+			}
+		}
+	}
+	return modes
+}
+
+// runsPreStopFirst reports whether the container's own hook starts with the drain instead of after it.
+func (s settings) runsPreStopFirst() bool { return s[preStopVariable] == "Before" }
