@@ -211,7 +211,11 @@ const samplers: Readonly<Record<Key, Sampler>> = {
   rolloutSeconds: eachApp(({ status }) => status?.lastRollout?.durationSeconds),
   rolloutConnections: (resource) => {
     if (!isApp(resource)) return [];
-    const { podsWithoutReport: _pods, ...outcomes } = resource.status?.lastRollout?.connections ?? {};
+    const {
+      podsWithoutReport: _pods,
+      notDrained: _others,
+      ...outcomes
+    } = resource.status?.lastRollout?.connections ?? {};
     return Object.entries(outcomes).map(([outcome, count]) => [{ ...nameOf(resource), outcome }, count]);
   },
   memberReady: (resource) =>

@@ -1,6 +1,7 @@
 /** The `kubectl sluice convert` subcommand. */
 
 import { AppDeployment } from '@sluice/api';
+import { HorizontalPodAutoscaler } from '@sluice/runtime';
 import { Option } from 'commander';
 import { parseManifests } from '../manifests/manifest-files.ts';
 import { readInputs } from '../manifests/read-inputs.ts';
@@ -10,7 +11,8 @@ import type { Invocation, Session } from '../plugin/session.ts';
 import { listRevisions } from '../rollout/execute.ts';
 import type { ConvertOptions } from './convert.ts';
 import { type ConvertResult, convertAll } from './convert-all.ts';
-import { readNamespace } from './sources.ts';
+import { inputsOf } from './inputs.ts';
+import { listIfAllowed, readNamespace } from './sources.ts';
 import { convertToDeployment } from './to-deployment.ts';
 
 /** Exit code for a Deployment with settings that an AppDeployment does not support. */
@@ -89,5 +91,7 @@ async function convert(
 
 async function convertBack(session: Session, name: string): Promise<ReturnType<typeof convertToDeployment>> {
   const app = await getNamed(session, AppDeployment, name);
-  return convertToDeployment(app, await listRevisions(session.client, app));
+  const { client, namespace, warn } = session;
+  const { autoscalers } = inputsOf(await listIfAllowed(client, namespace, HorizontalPodAutoscaler, warn));
+  return convertToDeployment(app, await listRevisions(client, app), autoscalers);
 }

@@ -1,4 +1,5 @@
 import type { AppDeployment } from '@sluice/api';
+import { analyzeApp } from '@sluice/drain';
 import { describe, expect, test } from 'vitest';
 import { templateRejection } from '../../operator/controllers/app-deployment/template/pod-template.ts';
 import type { Manifest } from '../manifests/manifest-files.ts';
@@ -168,15 +169,16 @@ describe('Services', () => {
     expect(convert([deployment(), adopted]).errors).toEqual(['AlreadyMigrated']);
   });
 
-  test('a metrics port under another name is pointed out, because it would be drained', () => {
+  test('a metrics port under another name is not drained', () => {
     const ports = [...web.ports, { name: 'http-metrics', containerPort: 9090 }];
     const published = service({
       ports: [
         { name: 'a', port: 8080 },
-        { name: 'b', port: 9090 },
+        { name: 'metrics', port: 9090 },
       ],
     });
-    expect(convert([deployment({ container: { ports } }), published]).warnings).toEqual(['MetricsPort']);
+    const { app, warnings } = convert([deployment({ container: { ports } }), published]);
+    expect([analyzeApp(app.spec).ports.map(({ mode }) => mode), warnings]).toEqual([['Connection', 'Ignore'], []]);
   });
 });
 
@@ -259,11 +261,11 @@ test.for([
   [{ appProtocol: 'kubernetes.io/h2c' }, 'Request'],
   [{ appProtocol: 'grpc' }, 'Request'],
   [{ name: 'grpc-api' }, 'Request'],
-  [{ name: 'grpc-web' }, undefined],
-  [{ name: 'http' }, undefined],
+  [{ name: 'grpc-web' }, 'Connection'],
+  [{ name: 'http' }, 'Connection'],
 ] as const)('the Service port %j gets the drain mode %s', ([port, mode]) => {
   const { app } = convert([deployment(), service({ ports: [{ port: 80, targetPort: 'http', ...port }] })]);
-  expect(app.spec.drain?.mode).toBe(mode);
+  expect(analyzeApp(app.spec).ports[0]?.mode).toBe(mode);
 });
 
 test('empty and zero fields are read as the API server defaults them', () => {

@@ -1,10 +1,13 @@
 import { AppDeployment } from '@sluice/api';
+import { uninject, withoutDrainAgent, withoutEmpty } from '@sluice/drain';
 import { apiVersionOf, controllerOf, type KubeObject } from '@sluice/runtime';
+import { surroundingsOf } from '../manifests/surroundings.ts';
+import { convertDrain } from './drain-settings.ts';
 import { type Finding, note, warning } from './findings.ts';
 import type { Inputs, Workload } from './inputs.ts';
 import { podFindings } from './pod-findings.ts';
 import { appContainerOf, convertTemplate, versionOf } from './pod-template.ts';
-import { convertPorts, multiplexedPort } from './ports.ts';
+import { convertPorts } from './ports.ts';
 import { relatedFindings, relatedObjects } from './related-objects.ts';
 import { convertRollout } from './rollout-settings.ts';
 import { schemaFindings } from './schema-findings.ts';
@@ -27,22 +30,24 @@ export interface Conversion {
 }
 
 /** Converts a Deployment into an AppDeployment whose pods behave the same, and reports every difference that remains. */
-export function convertDeployment(deployment: Workload, inputs: Inputs, options: ConvertOptions = {}): Conversion {
+export function convertDeployment(given: Workload, inputs: Inputs, options: ConvertOptions = {}): Conversion {
+  const source = withoutDrainAgent(given.spec.template);
+  const deployment = { ...given, spec: { ...given.spec, template: uninject(source) } };
   const { metadata: podMetadata = {}, spec: pod } = deployment.spec.template;
-  const related = relatedObjects(deployment, inputs);
+  const related = relatedObjects(given, inputs);
   const name = options.name ?? related.service?.metadata.name ?? deployment.metadata.name;
   const { namespace } = deployment.metadata;
   const app = appContainerOf(deployment, options.container);
   const { ports, findings: ofPorts } = convertPorts(pod, app, related.service);
   const { template, findings: ofTemplate } = convertTemplate(deployment, app, ports);
   const { settings, findings: ofRollout } = convertRollout(deployment);
-  const multiplexed = multiplexedPort(ports, related.service);
+  const drained = convertDrain(source, surroundingsOf(given, inputs.all), { ports, template });
   const spec = {
     version: versionOf(deployment, app),
     image: app.image,
-    ports,
+    ports: drained.ports,
     ...settings,
-    ...(multiplexed && { drain: { mode: 'Request' } }),
+    ...withoutEmpty({ drain: drained.drain }),
     // A pod that two budgets select cannot be evicted.
     ...(related.budgets.length > 0 && { disruption: { enabled: false } }),
     template,
@@ -57,17 +62,12 @@ export function convertDeployment(deployment: Workload, inputs: Inputs, options:
       ...podFindings({ metadata: podMetadata, pod, app, isDrained: ports.length > 0 }),
       ...ofRollout,
       ...ofPorts,
-      ...(multiplexed ? [requestModeFinding(multiplexed.name)] : []),
+      ...drained.findings,
       ...ofTemplate,
       ...relatedFindings(name, related),
       ...metadataFindings(deployment, options.name === undefined && name !== deployment.metadata.name),
     ],
   };
-}
-
-function requestModeFinding(port: string): Finding {
-  const message = `spec.drain.mode is Request, because the clients of port ${port} use one HTTP/2 connection until the server closes it. The app must shut down gracefully on SIGTERM.`;
-  return note('RequestMode', message);
 }
 
 function metadataFindings(deployment: Workload, hasServiceName: boolean): Finding[] {

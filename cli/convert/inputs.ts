@@ -18,6 +18,7 @@ interface ScaleTarget {
 }
 
 export interface Inputs {
+  readonly all: readonly Manifest[];
   readonly deployments: readonly Workload[];
   readonly services: readonly Service[];
   readonly autoscalers: readonly Autoscaler[];
@@ -82,6 +83,7 @@ export function inputsOf(manifests: readonly Manifest[]): Inputs {
     return selected as T[];
   };
   const inputs: Inputs = {
+    all: manifests,
     deployments: select(shapes.deployment, 'apps/Deployment', 'extensions/Deployment'),
     services: select(shapes.service, '/Service'),
     autoscalers: select(

@@ -53,24 +53,7 @@ export function convertPorts(
       });
     }
   }
-  for (const { name } of ports.filter((one) => one.name.includes(METRICS_PORT) && one.name !== METRICS_PORT)) {
-    const message = `A scraper's open connection to port ${name} delays every drain until its deadline. Rename the port to ${METRICS_PORT}.`;
-    if (ports.length > 1) findings.push(warning('MetricsPort', message));
-  }
   return { ports, findings: [...findings, ...lostSettings(app, ports), ...summary(app, ports, service)] };
-}
-
-/**
- * Returns the first port that serves gRPC or HTTP/2 without TLS, according to its `appProtocol` or to the convention of
- * service meshes for its name.
- */
-export function multiplexedPort(ports: readonly AppPort[], service: Service | undefined): AppPort | undefined {
-  return ports.find(({ name, appProtocol, containerPort, servicePort = containerPort }) => {
-    const published = service?.spec?.ports?.find(({ port }) => port === servicePort);
-    return [appProtocol, name, published?.name].some((text = '') =>
-      /(^|[-/])(grpc(?!-web)|h2c|http2)($|-)/i.test(text),
-    );
-  });
 }
 
 /** Service port names may be longer than container port names, and may consist of digits. */

@@ -41,10 +41,7 @@ export function relatedObjects(deployment: Workload, inputs: Inputs): Related {
     otherServices,
     sharing: inputs.deployments.filter((one) => one !== deployment && isNear(one) && serviceSelects(service, one)),
     adopted: services.find((one) => one.metadata.name === name && controllerOf(one)?.kind === AppDeployment.kind),
-    autoscalers: inputs.autoscalers.filter(isNear).filter(({ spec }) => {
-      const { kind = 'Deployment', name: target } = spec?.scaleTargetRef ?? spec?.targetRef ?? {};
-      return kind === 'Deployment' && target === name;
-    }),
+    autoscalers: inputs.autoscalers.filter(isNear).filter((one) => targets(one, 'Deployment', name)),
     budgets: inputs.budgets.filter((one) => isNear(one) && budgetSelects(one, podLabels(deployment))),
   };
 }
@@ -73,7 +70,8 @@ function budgetSelects({ spec }: PodDisruptionBudget, labels: Labels): boolean {
 /** `name` is the name of the AppDeployment. */
 export function relatedFindings(name: string, related: Related): Finding[] {
   const { service, otherServices, adopted, autoscalers, budgets } = related;
-  const findings = [...serviceFindings(name, related), ...autoscalers.map((one) => autoscalerFinding(name, one))];
+  const target = { apiVersion: apiVersionOf(AppDeployment), kind: AppDeployment.kind, name };
+  const findings = [...serviceFindings(name, related), ...autoscalers.map((one) => autoscalerFinding(one, target))];
   if (adopted !== undefined && service === undefined) {
     const message = `An AppDeployment has already adopted Service ${adopted.metadata.name}. Edit that AppDeployment instead.`;
     findings.push(error('AlreadyMigrated', message));
@@ -144,9 +142,18 @@ function serviceSettings({ metadata, spec = {} }: Service): string[] {
   ];
 }
 
-function autoscalerFinding(name: string, { kind, metadata, spec }: Autoscaler): Finding {
+export function targets({ spec }: Autoscaler, kind: string, name: string): boolean {
+  const target = spec?.scaleTargetRef ?? spec?.targetRef;
+  return (target?.kind ?? 'Deployment') === kind && target?.name === name;
+}
+
+/** Reports an autoscaler that must be pointed at `target`, the workload that the conversion creates. */
+export function autoscalerFinding(
+  { kind, metadata, spec }: Autoscaler,
+  target: { readonly apiVersion: string; readonly kind: string; readonly name: string },
+): Finding {
+  const former = target.kind === AppDeployment.kind ? 'Deployment' : AppDeployment.kind;
   const field = spec?.scaleTargetRef === undefined ? 'targetRef' : 'scaleTargetRef';
-  const target = { apiVersion: apiVersionOf(AppDeployment), kind: AppDeployment.kind, name };
   const scope = metadata.namespace === undefined ? '' : ` -n ${metadata.namespace}`;
   const command = `kubectl${scope} patch ${kind.toLowerCase()} ${metadata.name} --type merge -p '${JSON.stringify({ spec: { [field]: target } })}'`;
   const replicas =
@@ -155,6 +162,6 @@ function autoscalerFinding(name: string, { kind, metadata, spec }: Autoscaler): 
       : ' Set spec.replicas to the current number of pods for the migration, and remove it afterward.';
   return warning(
     'AutoscalerTarget',
-    `${kind} ${metadata.name} targets the Deployment.${replicas} When the AppDeployment is ready, run: ${command}`,
+    `${kind} ${metadata.name} targets the ${former}.${replicas} When the ${target.kind} is ready, run: ${command}`,
   );
 }

@@ -59,3 +59,16 @@ test('a rollout at a gate and a traffic split are refused', () => {
     ['error RolloutNotComplete', 'error TrafficSplit'],
   ]);
 });
+
+test("Reloader's annotation is carried over, and the user's autoscaler is reported", () => {
+  const { app, replicaSets } = running();
+  const annotations = { 'reloader.stakater.com/auto': 'true', 'sluice.dev/rollout': 'promote' };
+  const spec = { scaleTargetRef: { kind: 'AppDeployment', name: 'shop' } };
+  const { yaml = '', report } = convertToDeployment(
+    { ...app, metadata: { ...app.metadata, annotations } },
+    [...replicaSets.values()],
+    [{ apiVersion: 'autoscaling/v2', kind: 'HorizontalPodAutoscaler', metadata: { name: 'own' }, spec }],
+  );
+  expect(parse(yaml).metadata.annotations).toEqual({ 'reloader.stakater.com/auto': 'true' });
+  expect(report).toMatch(/warning AutoscalerTarget: HorizontalPodAutoscaler own .*"kind":"Deployment","name":"shop"/);
+});

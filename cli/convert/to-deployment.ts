@@ -1,12 +1,15 @@
 /** Converts a running AppDeployment back into a Deployment. */
-import type { AppDeployment } from '@sluice/api';
-import type { ReplicaSet } from '@sluice/runtime';
+import { AppDeployment } from '@sluice/api';
+import { withoutEmpty } from '@sluice/drain';
+import { controllerOf, type ReplicaSet } from '@sluice/runtime';
 import { formatManifest } from '../manifests/manifest-files.ts';
 import { hashOf, snapshotsOf } from '../rollout/revisions.ts';
 import type { ConvertResult } from './convert-all.ts';
 import { error, type Finding, findingLines, note, warning } from './findings.ts';
-import type { Labels } from './inputs.ts';
+import type { Autoscaler, Labels } from './inputs.ts';
 import { plainTemplate } from './plain-template.ts';
+import { RESERVED_PREFIX } from './pod-findings.ts';
+import { autoscalerFinding, targets } from './related-objects.ts';
 import { userMetadata } from './server-fields.ts';
 
 /** The label that keeps the Deployment's pods apart from those of the AppDeployment, whose other labels they share. */
@@ -16,6 +19,7 @@ const SELECTOR_LABEL = 'deployment';
 export function convertToDeployment(
   app: AppDeployment,
   replicaSets: readonly ReplicaSet[],
+  autoscalers: readonly Autoscaler[] = [],
 ): Pick<ConvertResult, 'yaml' | 'refused' | 'report'> {
   const { name, namespace = '' } = app.metadata;
   const title = `AppDeployment ${name} -> Deployment ${name}`;
@@ -36,12 +40,18 @@ export function convertToDeployment(
     revisionHistoryLimit,
     template: { ...plain, metadata: { ...plain.metadata, labels: { ...plain.metadata.labels, ...selector } } },
   };
-  const { labels } = userMetadata(app.metadata);
-  const metadata = { name, namespace, ...(labels && { labels }) };
+  const { labels, annotations = {} } = userMetadata(app.metadata);
+  const own = Object.entries(annotations).filter(([key]) => !key.startsWith(RESERVED_PREFIX));
+  const metadata = { name, namespace, ...withoutEmpty({ labels, annotations: Object.fromEntries(own) }) };
+  const retargeted = autoscalers
+    .filter((one) => targets(one, AppDeployment.kind, name) && controllerOf(one)?.uid !== app.metadata.uid)
+    .map((one) => autoscalerFinding(one, { apiVersion: 'apps/v1', kind: 'Deployment', name }));
   return {
     yaml: formatManifest({ apiVersion: 'apps/v1', kind: 'Deployment', metadata, spec }),
     refused: [],
-    report: [title, ...findingLines(lostSettings(app)), ...migrationSteps(app, selector)].join('\n'),
+    report: [title, ...findingLines([...lostSettings(app), ...retargeted]), ...migrationSteps(app, selector)].join(
+      '\n',
+    ),
   };
 }
 

@@ -87,14 +87,19 @@ async function printRewritten(
   else warn('the input contains no Deployment, StatefulSet, DaemonSet or Argo Rollout');
 }
 
-async function catalogImage({ withSession }: Invocation): Promise<string> {
+async function catalogImage({ withSession, warn }: Invocation): Promise<string> {
   try {
     return await withSession(async ({ client, namespace }) => {
       const { metadata, spec } = (await findOperators(client, namespace))[0]?.deployment ?? {};
       // kustomize appends a hash to the name of the ConfigMap.
       const name = spec?.template.spec?.volumes?.find((volume) => volume.name === 'catalog')?.configMap?.name ?? '';
       const catalog = await client.get(ConfigMap, { namespace: metadata?.namespace ?? '', name });
-      return parseImageCatalog(catalog?.data?.['catalog.yaml'] ?? '').drain;
+      const { drain, imagePullSecrets = [] } = parseImageCatalog(catalog?.data?.['catalog.yaml'] ?? '');
+      const secrets = imagePullSecrets.map((secret) => secret.name).join(', ');
+      // They are not added, because the first pull secret of a pod replaces those of its ServiceAccount.
+      if (secrets !== '')
+        warn(`${drain} needs the pull secret ${secrets}. Add it to the pods or to their ServiceAccount`);
+      return drain;
     });
   } catch (error) {
     throw new Error(

@@ -42,7 +42,7 @@ test.each(['Deployment', 'StatefulSet', 'DaemonSet', 'Rollout'])(
   'a %s gets the agent, and uninject restores it',
   async (kind) => {
     const { code, stdout, stderr } = await inject(formatManifest(workload(kind)));
-    expect([code, stderr]).toEqual([0, `${kind} web: drains connections to port 80\n`]);
+    expect([code, stderr]).toEqual([0, expect.stringContaining(`${kind} web: drains connections to port 80\n`)]);
     const { metadata, spec } = templateOf(stdout);
     expect(spec).toMatchObject({
       terminationGracePeriodSeconds: 330,

@@ -94,7 +94,7 @@ function decode(bytes: Uint8Array, source: string): string {
   }
 }
 
-function objectsIn(value: unknown): Manifest[] {
+export function objectsIn(value: unknown): Manifest[] {
   const objects: Manifest[] = [];
   mapObjects(value, (object) => {
     objects.push(object);

@@ -44,3 +44,17 @@ test('pods that admission has skipped are one problem', () => {
     findings: [{ reason: 'DrainSkipped', message: expect.stringContaining('No port.') }],
   });
 });
+
+test('a sidecar that a webhook added after the agent, and a private drain image, are reported', () => {
+  const state = { waiting: { reason: 'ImagePullBackOff' } };
+  const installer = { name: 'sluice-drain', image: 'private/drain', imageID: '', ready: false, restartCount: 0, state };
+  const late = {
+    ...pod({}),
+    spec: { containers: [{ name: 'envoy' }] },
+    status: { initContainerStatuses: [installer] },
+  };
+  expect(assessInjected(workload, [late], new Map(), []).findings).toMatchObject([
+    { reason: 'DrainImage', nextStep: expect.stringContaining('pull secret') },
+    { reason: 'DrainLimited', message: expect.stringContaining('Container envoy was added after the drain agent') },
+  ]);
+});

@@ -3,15 +3,19 @@ import { drainAgent } from '@sluice/contract';
 import {
   AGENT_LABEL,
   DRAIN_COMPLETE,
+  DRAIN_NAME,
   type DrainReport,
   drainDeadlineMs,
+  drainSettings,
   isInjected,
   parseDrainReport,
   SKIPPED_ANNOTATION,
+  unhookedText,
   type Workload,
   workloadOf,
 } from '@sluice/drain';
 import { type KubeClient, Pod, rfc3339 } from '@sluice/runtime';
+import { type ClientNames, clientsText, lookUpClients } from '../inventory/drain-clients.ts';
 import { CoreEvent, newestFirst } from '../inventory/events.ts';
 import { OptionalReads } from '../inventory/optional-reads.ts';
 import { type Assessment, latestWarnings } from './assess.ts';
@@ -55,9 +59,14 @@ export async function readInjectedWorkloads(
     'events',
     client.list(CoreEvent, { namespace, fieldSelector: `reason=${DRAIN_COMPLETE}` }),
   );
+  const names = await lookUpClients(
+    client,
+    namespace,
+    [...reports.values()].filter((one) => one !== undefined),
+  );
   const groups = [...Map.groupBy(pods, (pod) => JSON.stringify(workloadOf(pod)))];
   const sorted = newestFirst(events?.items ?? []);
-  const items = groups.map(([key, own]) => assessInjected(JSON.parse(key), own, reports, sorted));
+  const items = groups.map(([key, own]) => assessInjected(JSON.parse(key), own, reports, sorted, names));
   return { items, notChecked: reads.failures };
 }
 
@@ -81,13 +90,15 @@ export function assessInjected(
   pods: readonly Pod[],
   reports: ReadonlyMap<Pod, DrainReport | undefined>,
   events: readonly CoreEvent[],
+  names?: ClientNames,
 ): Assessment {
   const drains = events.filter(({ metadata, involvedObject: { kind, name } }) => {
     return metadata.namespace === workload.namespace && kind === workload.kind && name === workload.name;
   });
   const findings = [
     ...skippedFindings(pods),
-    ...pods.filter(isDraining).map((pod) => drainFinding(pod, reports.get(pod))),
+    ...agentFindings(pods),
+    ...pods.filter(isDraining).map((pod) => drainFinding(pod, reports.get(pod), names)),
   ];
   const summaries = pods.map((pod) => summarizePod(pod));
   const isSettled = summaries.every(({ status }) => status === 'Ready');
@@ -110,10 +121,28 @@ function skippedFindings(pods: readonly Pod[]): Finding[] {
   );
 }
 
-function drainFinding(pod: Pod, report: DrainReport | undefined): Finding {
+function agentFindings(pods: readonly Pod[]): Finding[] {
+  const unhooked = pods.map(unhookedText).find((text) => text !== undefined);
+  const installer = pods
+    .flatMap(({ status }) => status?.initContainerStatuses ?? [])
+    .find(({ name, state }) => name === DRAIN_NAME && /Image/.test(state?.waiting?.reason ?? ''));
+  const remedy = advice('Correct the image, or add its pull secret to the pods or to their ServiceAccount.');
+  return [
+    ...(installer
+      ? [problem('DrainImage', `The drain agent's image ${installer.image} cannot be pulled.`, remedy)]
+      : []),
+    ...(unhooked ? [notice('DrainLimited', unhooked)] : []),
+  ];
+}
+
+function drainFinding(pod: Pod, report: DrainReport | undefined, names: ClientNames | undefined): Finding {
   const deadlineMs = drainDeadlineMs(pod);
   const connections =
     report === undefined ? 'its connections' : `${report.open} open connections (${report.idle} idle)`;
   const until = deadlineMs === undefined ? '' : `, until ${rfc3339(deadlineMs)} at the latest`;
-  return notice('Draining', `Pod ${pod.metadata.name} is waiting for ${connections}${until}.`);
+  const message = `Pod ${pod.metadata.name} is waiting for ${connections}${until}.`;
+  const [first] = report?.clients ?? [];
+  if (report?.clients === undefined || first === undefined) return notice('Draining', message);
+  const remedy = `If such a client never disconnects, annotate the pod template with ${drainSettings.portModes.key}: "${first.port}=Request", or with "${first.port}=Ignore" for a scraper or peer.`;
+  return notice('Draining', `${message} It is held by ${clientsText(report.clients, names)}.`, advice(remedy));
 }

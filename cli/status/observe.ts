@@ -7,6 +7,7 @@ import {
   type Pod,
   type Resource,
 } from '@sluice/runtime';
+import { heldDrains, lookUpClients } from '../inventory/drain-clients.ts';
 import { CoreEvent, newestFirst } from '../inventory/events.ts';
 import { findOperators } from '../inventory/operator.ts';
 import type { OptionalReads } from '../inventory/optional-reads.ts';
@@ -45,8 +46,11 @@ export async function observe(
   const { events, claims, ...shared } = await readSurroundings(reader, reads, namespace, pods ?? []);
   const podsOf = pods && indexByOwner(pods);
   const [eventsIn, claimsIn] = [byNamespace(events), byNamespace(claims)];
+  const drains = resources.flatMap((one) => (one.kind === 'AppDeployment' ? heldDrains(one.status) : []));
+  const clientNames = await lookUpClients(client, namespace, drains);
   return resources.map((resource, index) => ({
     ...shared,
+    clientNames,
     resource,
     operators,
     pods: podsOf?.(resource),

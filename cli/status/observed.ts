@@ -1,4 +1,5 @@
 import type { Node, PersistentVolumeClaim, Pod } from '@sluice/runtime';
+import type { ClientNames } from '../inventory/drain-clients.ts';
 import type { CoreEvent } from '../inventory/events.ts';
 import type { Installation } from '../inventory/operator.ts';
 import type { SluiceResource } from '../inventory/resources.ts';
@@ -24,4 +25,5 @@ export interface Observed extends Surroundings {
   readonly pods: readonly Pod[] | undefined;
   readonly operators: readonly Installation[] | undefined;
   readonly certificate: Certificate | undefined;
+  readonly clientNames?: ClientNames;
 }

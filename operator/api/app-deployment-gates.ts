@@ -48,21 +48,42 @@ const webhook = object(
   },
 );
 
+const omit = object("Parts of the pod template that the gate's pod does not inherit.", {
+  initContainers: optional(
+    listOf(
+      label('Name of an init container.'),
+      'Init containers to leave out, such as one that waits for this migration.',
+      { max: 16 },
+    ),
+  ),
+  labels: optional(
+    listOf(
+      text('Key of a label.', { max: 317 }),
+      "Labels to leave out, such as one by which the application's anti-affinity repels the pod. NetworkPolicies that select by them no longer apply.",
+      { max: 16 },
+    ),
+  ),
+});
+
 const gate = object(
   'A check that a new revision must pass. Set exactly one of job and webhook.',
   {
     name: label('Name of the gate. Must be unique in the list.'),
     before: choice(
-      'When the gate runs. Pods runs it once per revision, before the revision gets pods. Traffic runs it when new pods are running but receive no traffic yet. NextStep runs it in each canary step that names it.',
+      'When the gate runs. Pods runs it once for new code, before the revision gets pods, and not for a configuration change. Traffic runs it when new pods are running but receive no traffic yet. NextStep runs it in each canary step that names it.',
       ['Pods', 'Traffic', 'NextStep'],
     ),
-    timeoutSeconds: integer('How long the gate may run before it fails, 1 to 86400 seconds.', {
-      min: 1,
-      max: 86_400,
-      default: 600,
-    }),
+    timeoutSeconds: integer(
+      'How long the gate may run before it fails, 1 to 86400 seconds. Its pod has spec.progressDeadlineSeconds to start.',
+      {
+        min: 1,
+        max: 86_400,
+        default: 600,
+      },
+    ),
     job: optional(job),
     webhook: optional(webhook),
+    omit: optional(omit),
   },
   { rules: [{ rule: 'has(self.job) != has(self.webhook)', message: 'must have exactly one of job and webhook' }] },
 );

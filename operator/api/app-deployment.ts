@@ -58,6 +58,12 @@ const port = object('A TCP port of the application.', {
       },
     ),
   ),
+  drainMode: optional(
+    choice(
+      'Overrides drain.mode for this port. Connection and Request are as in drain.mode. Immediate reports the connections but never delays SIGTERM. Ignore is for scrapers and peers, whose connections are neither waited for nor reported as severed.',
+      ['Connection', 'Request', 'Immediate', 'Ignore'],
+    ),
+  ),
 });
 
 const strategy = object(
@@ -212,9 +218,15 @@ const drain = object(
   'Connection draining: how a terminating pod is kept running until its open connections finish.',
   {
     mode: choice(
-      'What a terminating pod waits for before the application receives SIGTERM. Connection waits until all connections have closed. Request does not wait for open connections, and relies on the application to finish its requests after SIGTERM. Hook calls drain.hook so that the application can ask its clients to disconnect, then waits like Connection. Auto is the same as Connection.',
+      'What a terminating pod waits for before the application receives SIGTERM. Connection waits until all connections have closed. Request does not wait for open connections, and relies on the application to finish its requests after SIGTERM. Hook calls drain.hook so that the application can ask its clients to disconnect, then waits like Connection. Auto decides for each port: Request for gRPC and data stores, no draining for scrapers and peers, and otherwise Connection.',
       ['Auto', 'Request', 'Connection', 'Hook'],
       { default: 'Auto' },
+    ),
+    preStop: optional(
+      choice(
+        "When the containers' own preStop hooks run. Before starts them with the drain, and After when it has ended. Auto, which applies if this field is unset, is Before for a hook that fails over in drain mode Auto, and otherwise After.",
+        ['Auto', 'Before', 'After'],
+      ),
     ),
     quietSeconds: integer(
       'How long a terminating pod must receive no new connections before it is considered out of load balancing, 0 to 60 seconds.',
@@ -535,6 +547,11 @@ const outcomes = object(
       'Number of connections that were cut because the pod was lost or killed during its drain, for example by a node failure, an eviction or a forced deletion.',
     ),
     unknown: count('Number of connections whose outcome could not be observed.'),
+    notDrained: optional(
+      count(
+        'Number of connections to ports that are not drained, such as those of scrapers, that were open when the drain ended.',
+      ),
+    ),
     // The default completes a status that was stored without this field. Kubernetes 1.30 would reject every update of it.
     podsWithoutReport: {
       ...count(
@@ -552,6 +569,12 @@ const status = object('Most recently observed state of the AppDeployment.', {
     text(
       'Version that serves all traffic. During a rollout, it is set only once the new pods are available and have replaced all others.',
       { max: 63 },
+    ),
+  ),
+  servingReplicas: optional(
+    integer(
+      'Number of pods that receive traffic when they are ready, which excludes previews and the idle side of a blue-green rollout. The scale subresource reports it.',
+      { min: 0, max: 10_000 },
     ),
   ),
   updatedReplicas: optional(integer('Number of pods that run the current revision.', { min: 0, max: 10_000 })),
@@ -624,6 +647,17 @@ const status = object('Most recently observed state of the AppDeployment.', {
                 count('Number of open connections that have transferred no data for spec.drain.quietSeconds.'),
               ),
               oldestSeconds: optional(count('Age of the oldest open connection, in seconds.')),
+              clients: optional(
+                listOf(
+                  object('A peer whose connections the drain waits for.', {
+                    address: text('IP address of the peer.', { max: 45 }),
+                    port: integer('Port of the draining pod that the peer is connected to.', { min: 1, max: 65535 }),
+                    connections: count('Number of open connections of the peer to that port.'),
+                  }),
+                  'The peers with the most connections that hold the drain. At most 3.',
+                  { max: 3 },
+                ),
+              ),
               deadlineTime: optional(
                 time('Time at which the drain deadline expires and the remaining connections are cut.'),
               ),
@@ -677,7 +711,7 @@ const status = object('Most recently observed state of the AppDeployment.', {
       ),
       aborted: optional(
         object(
-          'Set if the rollout was aborted. The stable revision serves until the spec changes or the rollout is retried ("kubectl sluice rollout retry").',
+          'Set if the rollout was aborted. The stable revision serves until the spec describes other code or the rollout is retried ("kubectl sluice rollout retry").',
           {
             time: time('Time at which the rollout was aborted.'),
             reason: text('Machine-readable reason for the abort, in CamelCase.', { max: 63 }),

@@ -53,11 +53,12 @@ afterAll(async () => {
   cluster.close();
 });
 
-test.each(Object.entries(injectable))(
+test.each(Object.entries<Template>(injectable))(
   'admission and the plugin give the same pod for %s',
   { tags },
   async (_, template) => {
-    const byPlugin = inject(annotated(await admit(template)), IMAGE);
+    const isStateful = template.metadata?.labels?.['statefulset.kubernetes.io/pod-name'] !== undefined;
+    const byPlugin = inject(annotated(await admit(template)), IMAGE, { isStateful });
     if (byPlugin.kind !== 'injected') throw new Error(byPlugin.why);
     const byPolicy = await admit(annotated(template));
     expect(byPolicy).toEqual(await admit(byPlugin.template));

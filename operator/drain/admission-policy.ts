@@ -7,6 +7,7 @@ import type { KubeObject } from '@sluice/runtime';
 import { agentMount, agentVolume, installerFields, restartingProbes, sharedResources } from './agent.ts';
 import {
   AGENT_LABEL,
+  APP_GRACE_ANNOTATION,
   DEADLINE_ANNOTATION,
   DRAIN_ANNOTATION,
   DRAIN_NAME,
@@ -15,7 +16,15 @@ import {
   SAFE_TO_EVICT_ANNOTATION,
   SKIPPED_ANNOTATION,
 } from './names.ts';
-import { requirements, settings } from './requirements.ts';
+import {
+  clientlessRules,
+  clientRules,
+  HANDOVER_HOOK,
+  memberPort,
+  type PortRule,
+  portRuleVariables,
+} from './port-rules.ts';
+import { requirements, settings, UNUSABLE_HOOK } from './requirements.ts';
 
 /** Kubernetes serves v1 from version 1.36. Versions 1.34 and 1.35 serve v1beta1 if it is enabled. */
 export const policyVersions = ['v1', 'v1beta1'] as const;
@@ -40,7 +49,7 @@ const setLabel = (value: string): string =>
   `${when('!has(object.metadata.labels)', set('/metadata/labels', '{}'))} + ${setKey('labels', AGENT_LABEL, `'${value}'`)}`;
 
 /** Each container's own preStop hook as JSON, '' if it has none, or 'invalid'. CEL has no JSON encoder. */
-const ownHooks = `object.spec.containers.map(container,
+const ownHooks = (containers: string): string => `${containers}.map(container,
   !container.?lifecycle.?preStop.hasValue() ? '' : [container.lifecycle.preStop].map(hook,
     size(hook.?exec.?command.orValue([])) > 0 ?
       '{"exec":{"command":[' + hook.exec.command.map(word, strings.quote(word)).join(',') + ']}}' :
@@ -55,9 +64,40 @@ const ownHooks = `object.spec.containers.map(container,
         '{"name":' + strings.quote(header.name) + ',"value":' + strings.quote(header.value) + '}').join(',') + ']') +
       '}}') + ['invalid'])[0])[0])`;
 
-/** The TCP ports of all containers that meet a condition, as strings. This CEL environment has no `flatten`. */
-const declaredPorts = (condition: string): string => `object.spec.containers.map(container, container.?ports.orValue([])
-  .map(port, port.protocol == 'TCP' && ${condition}, string(port.containerPort)).join(',')).join(',').split(',').filter(port, port != '')`;
+/** Splits a list of comma-separated lists into its items. This CEL environment has no `flatten`. */
+const flat = (lists: string): string => `${lists}.join(',').split(',').map(item, item.trim()).filter(item, item != '')`;
+/** Evaluates `value` for each TCP `port` of each `container`. */
+const eachPort = (containers: string, value: string): string =>
+  flat(
+    `${containers}.map(container, container.?ports.orValue([]).map(port, port.protocol == 'TCP', ${value}).join(','))`,
+  );
+const byRules = (rules: readonly PortRule[], otherwise: string): string =>
+  `${rules.flatMap(({ cel, mode }) => (cel === undefined ? [] : `(${cel}) ? '${mode}' :\n`)).join('')}${otherwise}`;
+
+const IS_SIDECAR = "container.?restartPolicy.orValue('') == 'Always'";
+const PORT_NAME = "port.?name.orValue('')";
+const decided = (mode: string): string => `string(port.containerPort) + '=' + (${mode})`;
+const portOf = (entry: string): string => `${entry}.split('=')[0]`;
+
+/** The counterpart of `analyzeDrain`. `decisions` is a list of entries such as `8080=Connection`. */
+const analysis: Readonly<Record<string, string>> = {
+  ...portRuleVariables,
+  sidecars: `variables.initContainers.filter(container, ${IS_SIDECAR})`,
+  general: "variables.mode == 'Request' ? 'Request' : 'Connection'",
+  hasClientPort: `${eachPort('object.spec.containers', `string(${PORT_NAME} != '${METRICS_PORT_NAME}')`)}.exists(item, item == 'true')`,
+  overridden: flat('[variables.portModes]'),
+  derived: `variables.ports != '' ? ${flat('[variables.ports]')}.map(port, port + '=' + variables.general) :
+    variables.mode == 'Auto' ?
+      ${eachPort('(object.spec.containers + variables.sidecars)', decided(byRules([...clientlessRules, ...clientRules], "'Connection'")))} :
+    ${eachPort('object.spec.containers', decided(`${PORT_NAME} == '${METRICS_PORT_NAME}' && variables.hasClientPort ? 'Ignore' : variables.general`))} +
+      ${eachPort('variables.sidecars', decided(byRules(clientlessRules, 'variables.general')))}`,
+  decisions: `variables.overridden + variables.derived.filter(entry, !variables.overridden.exists(other, ${portOf('other')} == ${portOf('entry')}))`,
+  watched: "variables.decisions.filter(entry, !entry.endsWith('=Ignore'))",
+  drainedPorts: `(size(variables.watched) > 0 ? variables.watched : variables.decisions).map(entry, ${portOf('entry')})`,
+  isStoreMember: `variables.isStateful && ${eachPort('(object.spec.containers + variables.sidecars)', `string(${memberPort.cel})`)}.exists(item, item == 'true')`,
+  preStopFirst: `variables.preStop != 'Auto' || variables.mode != 'Auto' ? variables.preStop == 'Before' :
+    variables.ownHooks.exists(hook, hook != '' && (variables.isStoreMember || hook.matches('(?i)${HANDOVER_HOOK}')))`,
+};
 
 const variables: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
@@ -66,10 +106,10 @@ const variables: Readonly<Record<string, string>> = {
       `string(object.metadata.annotations[?'${key}'].orValue('${fallback}'))`,
     ]),
   ),
-  servedPorts: declaredPorts(`port.?name.orValue('') != '${METRICS_PORT_NAME}'`),
-  drainedPorts: `variables.ports != '' ? variables.ports.split(',').map(port, port.trim()) :
-    size(variables.servedPorts) > 0 ? variables.servedPorts : ${declaredPorts('true')}`,
-  ownHooks,
+  initContainers: 'object.spec.?initContainers.orValue([])',
+  ownHooks: ownHooks('object.spec.containers'),
+  sidecarHooks: ownHooks('variables.initContainers'),
+  ...analysis,
   rejection: `${requirements.map(({ cel, message }) => `!(${cel}) ? ${literal(message)} :\n`).join('')}''`,
   app: `(object.spec.containers.filter(container,
     container.?ports.orValue([]).exists(port, string(port.containerPort) in variables.drainedPorts)) + object.spec.containers)[0]`,
@@ -77,42 +117,53 @@ const variables: Readonly<Record<string, string>> = {
 };
 
 const { flags } = drainAgent;
-const command = `['${DRAIN_PROGRAM}', '${drainAgent.wait}'] + variables.drainedPorts.map(port, '${flags.port},' + port).join(',').split(',') +
+const command = (
+  hooks: string,
+): string => `['${DRAIN_PROGRAM}', '${drainAgent.wait}'] + variables.drainedPorts.map(port, '${flags.port},' + port).join(',').split(',') +
   ['${flags.mode}', variables.mode.lowerAscii(), '${flags.quiet}', variables.quiet + 's', '${flags.deadline}', variables.deadline + 's',
     '${flags.message}', string(container.terminationMessagePath)] +
   ${when('container.name == variables.app.name', `['${flags.live}', ':${drainAgent.livePort}'] + ${when("variables.hook != ''", `['${flags.hook}', variables.hook]`)}`)} +
-  ${when("variables.ownHooks[index] != ''", `['${flags.preStop}', variables.ownHooks[index]]`)}`;
+  ${when(`${hooks}[index] != ''`, `['${flags.preStop}', ${hooks}[index]]`)}`;
 
-/** Sets a field in each container that meets the condition. */
-const setInContainers = (field: string, value: string, condition = 'true'): string =>
-  `object.spec.containers.transformList(index, container, ${condition},\n  ${add(`'/spec/containers/' + string(index) + '/${field}'`, value)})`;
-
-const containerPatches = [
-  setInContainers('volumeMounts', '[]', '!has(container.volumeMounts)'),
-  setInContainers('volumeMounts/-', literal(agentMount)),
-  setInContainers('lifecycle', '{}', '!has(container.lifecycle)'),
-  setInContainers('lifecycle/preStop', `{'exec': {'command': ${command}}}`),
-  ...restartingProbes.map((probe) =>
-    setInContainers(
-      `${probe}/terminationGracePeriodSeconds`,
-      '[1, variables.graceSeconds].max()',
-      `has(container.${probe}) && !has(container.${probe}.terminationGracePeriodSeconds)`,
+/** Makes the agent the preStop hook of the containers in a list that are `selected`. `hooks` has their own hooks. */
+function hookPatches(list: string, containers: string, hooks: string, selected: string): string[] {
+  const setField = (field: string, value: string, condition = 'true'): string =>
+    `${containers}.transformList(index, container, ${selected} && ${condition},\n  ${add(`'/spec/${list}/' + string(index) + '/${field}'`, value)})`;
+  return [
+    setField('volumeMounts', '[]', '!has(container.volumeMounts)'),
+    setField('volumeMounts/-', literal(agentMount)),
+    setField('lifecycle', '{}', '!has(container.lifecycle)'),
+    setField('lifecycle/preStop', `{'exec': {'command': ${command(hooks)}}}`),
+    ...restartingProbes.map((probe) =>
+      setField(
+        `${probe}/terminationGracePeriodSeconds`,
+        '[1, variables.graceSeconds].max()',
+        `has(container.${probe}) && !has(container.${probe}.terminationGracePeriodSeconds)`,
+      ),
     ),
-  ),
-];
+  ];
+}
+
+const HAS_SIDECAR_HOOK = `variables.sidecarHooks[index] != '' && !variables.sidecarHooks[index].matches(${UNUSABLE_HOOK})`;
 
 function podPatches(image: string): string[] {
   const installer = '/spec/initContainers/0';
+  const variable = (name: string, value: string): string => `{'name': '${name}', 'value': ${value}}`;
   const evictable = `object.metadata.annotations[?'${SAFE_TO_EVICT_ANNOTATION}'].orValue('')`;
   return [
     setLabel('injected'),
     setKey('annotations', DEADLINE_ANNOTATION, 'variables.deadline'),
+    setKey('annotations', APP_GRACE_ANNOTATION, 'string(variables.graceSeconds)'),
     setKey('annotations', SAFE_TO_EVICT_ANNOTATION, `(${evictable} == '' ? '' : ${evictable} + ',') + '${DRAIN_NAME}'`),
     set('/spec/terminationGracePeriodSeconds', 'int(variables.deadline) + variables.graceSeconds'),
     when('!has(object.spec.volumes)', set('/spec/volumes', '[]')),
     set('/spec/volumes/-', literal(agentVolume)),
+    // The installer shifts the indexes of the init containers, so their patches come first.
+    ...hookPatches('initContainers', 'variables.initContainers', 'variables.sidecarHooks', HAS_SIDECAR_HOOK),
     when('!has(object.spec.initContainers)', set('/spec/initContainers', '[]')),
     set(installer, literal({ ...installerFields, image, resources: {} })),
+    set(`${installer}/env/-`, variable(drainAgent.portModesVariable, "variables.decisions.join(',')")),
+    set(`${installer}/env/-`, variable(drainAgent.preStopVariable, "variables.preStopFirst ? 'Before' : 'After'")),
     ...['requests', 'limits'].map((amounts) =>
       set(
         `${installer}/resources/${amounts}`,
@@ -127,7 +178,7 @@ function podPatches(image: string): string[] {
       '!object.spec.?securityContext.?seccompProfile.hasValue()',
       set(`${installer}/securityContext/seccompProfile`, "{'type': 'RuntimeDefault'}"),
     ),
-    ...containerPatches,
+    ...hookPatches('containers', 'object.spec.containers', 'variables.ownHooks', 'true'),
   ];
 }
 

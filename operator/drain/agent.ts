@@ -1,6 +1,8 @@
 /** Adds the drain agent to a pod template, and removes it. */
 import { drainAgent } from '@sluice/contract';
+import type { DrainPlan } from './analysis.ts';
 import {
+  APP_GRACE_ANNOTATION,
   APP_GRACE_SECONDS,
   DEADLINE_ANNOTATION,
   DRAIN_FOLDER,
@@ -8,7 +10,8 @@ import {
   DRAIN_PROGRAM,
   SAFE_TO_EVICT_ANNOTATION,
 } from './names.ts';
-import { agentFlag, type Container, type PodSpec, type Template } from './pods.ts';
+import { agentFlag, type Container, hasDrainHook, type PodSpec, type Template } from './pods.ts';
+import { isSidecar } from './port-facts.ts';
 import { preStopFlags } from './pre-stop.ts';
 
 export interface DrainSettings {
@@ -16,7 +19,7 @@ export interface DrainSettings {
   readonly image: string;
   /** The name of the container whose agent reports the drain and calls `hookUrl`. */
   readonly container: string;
-  readonly ports: readonly number[];
+  readonly plan: DrainPlan;
   readonly mode: string;
   readonly quietSeconds: number;
   readonly deadlineSeconds: number;
@@ -40,7 +43,7 @@ export const installerFields = {
   args: [drainAgent.install, DRAIN_FOLDER],
   env: [{ name: drainAgent.podUidVariable, valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.uid' } } }],
   volumeMounts: [{ name: DRAIN_NAME, mountPath: DRAIN_FOLDER }],
-  securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
+  securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] }, readOnlyRootFilesystem: true },
 };
 
 /** Adds the drain agent's init container, volume and preStop hooks, and extends the grace period by the deadline. */
@@ -50,14 +53,26 @@ export function withDrainAgent<T extends Template>(template: T, settings: DrainS
   const annotations = {
     ...metadata?.annotations,
     [DEADLINE_ANNOTATION]: String(settings.deadlineSeconds),
+    [APP_GRACE_ANNOTATION]: String(settings.graceSeconds),
     [SAFE_TO_EVICT_ANNOTATION]: evictable.join(','),
   };
   const app = spec.containers.find(({ name }) => name === settings.container);
+  // A native sidecar gets SIGTERM only after the app has exited, but its own preStop hook would run at once.
+  const initContainers = (spec.initContainers ?? []).map((one) =>
+    isSidecar(one) && preStopFlags(one).length > 0
+      ? withDrainHook(withProbeGrace(one, Math.max(1, settings.graceSeconds)), settings)
+      : one,
+  );
+  const { ports, preStopFirst } = settings.plan;
+  const variables = [
+    { name: drainAgent.portModesVariable, value: ports.map(({ port, mode }) => `${port}=${mode}`).join() },
+    { name: drainAgent.preStopVariable, value: preStopFirst ? 'Before' : 'After' },
+  ];
   return {
     ...template,
     metadata: { ...metadata, annotations },
     spec: {
-      ...withInstaller(spec, settings.image, app),
+      ...withInstaller({ ...spec, initContainers }, settings.image, app, variables),
       terminationGracePeriodSeconds: settings.deadlineSeconds + settings.graceSeconds,
       // Every container gets the hook: a sidecar proxy that stopped at once would drop the app's connections.
       containers: spec.containers.map((container) => withDrainHook(container, settings)),
@@ -70,7 +85,12 @@ export function withDrainAgent<T extends Template>(template: T, settings: DrainS
  * namespace that admits the app also admits it, a LimitRange defaults both alike, and the pod's size and QoS class do
  * not change.
  */
-export function withInstaller(pod: PodSpec, image: string, app: Container | undefined): PodSpec {
+export function withInstaller(
+  pod: PodSpec,
+  image: string,
+  app: Container | undefined,
+  variables: NonNullable<Container['env']> = [],
+): PodSpec {
   const shared = (amounts: Readonly<Record<string, string>> | undefined) =>
     Object.fromEntries(Object.entries(amounts ?? {}).filter(([name]) => sharedResources.includes(name)));
   const resources = withoutEmpty({
@@ -81,6 +101,7 @@ export function withInstaller(pod: PodSpec, image: string, app: Container | unde
   const installer: Container = {
     ...installerFields,
     image,
+    env: [...installerFields.env, ...variables],
     ...withoutEmpty({ resources }),
     // Pod Security admission must accept this container even if the app's containers set these fields individually.
     securityContext: {
@@ -96,16 +117,22 @@ export function withInstaller(pod: PodSpec, image: string, app: Container | unde
   };
 }
 
-/** Makes the drain agent the container's preStop hook. The agent runs the container's own hook after the drain. */
+/** Returns the ports on the agent's command line, which needs at least one even if all are ignored. */
+export function watchedPorts({ ports }: DrainPlan): number[] {
+  const drained = ports.filter(({ mode }) => mode !== 'Ignore');
+  return (drained.length > 0 ? drained : ports).map(({ port }) => port);
+}
+
+/** Makes the drain agent the container's preStop hook. The agent also runs the container's own hook. */
 function withDrainHook(container: Container, settings: DrainSettings): Container {
-  const { ports, mode, quietSeconds, deadlineSeconds, hookUrl } = settings;
+  const { plan, mode, quietSeconds, deadlineSeconds, hookUrl } = settings;
   const { name, terminationMessagePath } = container;
   const { flags } = drainAgent;
   const reporting = [flags.live, `:${drainAgent.livePort}`, ...(hookUrl === undefined ? [] : [flags.hook, hookUrl])];
   const command = [
     DRAIN_PROGRAM,
     drainAgent.wait,
-    ...ports.flatMap((port) => [flags.port, String(port)]),
+    ...watchedPorts(plan).flatMap((port) => [flags.port, String(port)]),
     ...[flags.mode, mode.toLowerCase()],
     ...[flags.quiet, `${quietSeconds}s`],
     ...[flags.deadline, `${deadlineSeconds}s`],
@@ -143,11 +170,16 @@ export function drainImageOf(template: { spec?: Partial<PodSpec> } | undefined):
 export function withoutDrainAgent<T extends Template>(template: T): T {
   const { initContainers, volumes, terminationGracePeriodSeconds = 0, ...pod } = template.spec;
   // The annotation is no record of the deadline, because a user may have edited it since.
-  const [deadline] = pod.containers.filter(isHooked).map((one) => agentFlag(one, drainAgent.flags.deadline));
+  const [deadline] = pod.containers.filter(hasDrainHook).map((one) => agentFlag(one, drainAgent.flags.deadline));
   if (deadline === undefined) return template;
-  const graceSeconds = Math.max(0, terminationGracePeriodSeconds - Number.parseInt(deadline, 10));
-  const { annotations: { [SAFE_TO_EVICT_ANNOTATION]: evictable = '', ...annotations } = {}, ...metadata } =
-    template.metadata ?? {};
+  const { annotations: given = {}, ...metadata } = template.metadata ?? {};
+  const { [SAFE_TO_EVICT_ANNOTATION]: evictable = '', [APP_GRACE_ANNOTATION]: recorded, ...annotations } = given;
+  const remainder = terminationGracePeriodSeconds - Number.parseInt(deadline, 10);
+  // If the user has changed the pod's grace period since, it is the one that they want for the app.
+  const isExtended = recorded === undefined ? remainder > 0 : remainder === Number(recorded);
+  const graceSeconds = isExtended ? remainder : (template.spec.terminationGracePeriodSeconds ?? APP_GRACE_SECONDS);
+  const restored = (one: Container): Container =>
+    hasDrainHook(one) ? withoutDrainHook(one, Number(recorded ?? graceSeconds)) : one;
   const ownEvictable = evictable.split(',').filter((name) => name !== '' && name !== DRAIN_NAME);
   return {
     ...template,
@@ -161,14 +193,16 @@ export function withoutDrainAgent<T extends Template>(template: T): T {
     spec: {
       ...pod,
       ...(graceSeconds !== APP_GRACE_SECONDS && { terminationGracePeriodSeconds: graceSeconds }),
-      containers: pod.containers.map((one) => (isHooked(one) ? withoutDrainHook(one, graceSeconds) : one)),
-      ...withoutEmpty({ initContainers: initContainers?.filter(isUsers), volumes: volumes?.filter(isUsers) }),
+      containers: pod.containers.map(restored),
+      ...withoutEmpty({
+        initContainers: initContainers?.filter(isUsers).map(restored),
+        volumes: volumes?.filter(isUsers),
+      }),
     },
   };
 }
 
 const isUsers = ({ name }: { readonly name: string }): boolean => name !== DRAIN_NAME;
-const isHooked = ({ lifecycle }: Container): boolean => lifecycle?.preStop?.exec?.command?.[0] === DRAIN_PROGRAM;
 
 function withoutDrainHook(container: Container, graceSeconds: number): Container {
   const { volumeMounts, lifecycle: { preStop: _, ...hooks } = {}, ...rest } = container;

@@ -8,6 +8,7 @@ export {
   withoutEmpty,
   withProbeGrace,
 } from './agent.ts';
+export { analyzeApp, type DrainPlan, decisionText } from './analysis.ts';
 export { inject, uninject } from './inject.ts';
 export { type PollDrain, pollDrain, shortenDrain } from './live-counts.ts';
 export * from './names.ts';
@@ -15,12 +16,14 @@ export {
   appStatus,
   type Container,
   drainDeadlineMs,
-  drainedPorts,
   drainStartMs,
   isInjected,
   type PodSpec,
   type Template,
+  unhookedText,
 } from './pods.ts';
+export { type PortTarget, SCRAPE_PORT_ANNOTATION, type Surroundings } from './port-facts.ts';
 export { preStopProblem } from './pre-stop.ts';
 export * from './report.ts';
+export { settings as drainSettings } from './requirements.ts';
 export { type Workload, workloadOf } from './workload.ts';

@@ -1,27 +1,30 @@
 /** Adds the drain agent to the pod template of any workload, as configured by its annotations. */
-import { withDrainAgent, withoutDrainAgent, withoutEmpty, withProbeGrace } from './agent.ts';
+import { watchedPorts, withDrainAgent, withoutDrainAgent, withoutEmpty, withProbeGrace } from './agent.ts';
+import { analyzeDrain, type DrainPlan } from './analysis.ts';
 import { AGENT_LABEL, APP_GRACE_SECONDS, DRAIN_ANNOTATION } from './names.ts';
 import type { Template } from './pods.ts';
-import { portsOf, requirements, settingOf, settings } from './requirements.ts';
+import type { Surroundings } from './port-facts.ts';
+import { choicesOf, requirements, settingOf, settings } from './requirements.ts';
 
 export type Injection<T> =
-  | { readonly kind: 'injected'; readonly template: T; readonly ports: readonly number[] }
+  | { readonly kind: 'injected'; readonly template: T; readonly plan: DrainPlan }
   /** The template declines the agent, or cannot have it and does not request it. */
   | { readonly kind: 'skipped'; readonly template: T; readonly why: string }
   | { readonly kind: 'unsupported'; readonly why: string };
 
 /** Adds the agent with the given image. An agent that the template already has is replaced. */
-export function inject<T extends Template>(given: T, image: string): Injection<T> {
+export function inject<T extends Template>(given: T, image: string, surroundings: Surroundings = {}): Injection<T> {
   const template = withoutDrainAgent(given);
   const annotations = template.metadata?.annotations ?? {};
   if (annotations[DRAIN_ANNOTATION] === 'false') {
     return { kind: 'skipped', template: uninject(template), why: `The annotation ${DRAIN_ANNOTATION} is "false".` };
   }
-  const why = requirements.find(({ isMet }) => !isMet(template))?.message;
+  const why = requirements.find(({ isMet }) => !isMet(template, surroundings))?.message;
   const isRequested = Object.keys(annotations).some((key) => key.startsWith(DRAIN_ANNOTATION));
   if (why !== undefined) return isRequested ? { kind: 'unsupported', why } : { kind: 'skipped', template, why };
   const { metadata, spec } = template;
-  const ports = portsOf(template);
+  const plan = analyzeDrain(template, choicesOf(template), surroundings);
+  const ports = watchedPorts(plan);
   const app = spec.containers.find((one) => one.ports?.some(({ containerPort }) => ports.includes(containerPort)));
   const graceSeconds = spec.terminationGracePeriodSeconds ?? APP_GRACE_SECONDS;
   const prepared = {
@@ -32,14 +35,14 @@ export function inject<T extends Template>(given: T, image: string): Injection<T
   const injected = withDrainAgent(prepared, {
     image,
     container: (app ?? spec.containers[0])?.name ?? '',
-    ports,
+    plan,
     mode: settingOf(template, settings.mode),
     quietSeconds: Number(settingOf(template, settings.quiet)),
     deadlineSeconds: Number(settingOf(template, settings.deadline)),
     hookUrl: settingOf(template, settings.hook) || undefined,
     graceSeconds,
   });
-  return { kind: 'injected', template: injected, ports };
+  return { kind: 'injected', template: injected, plan };
 }
 
 /** Removes the agent, its label, and the annotations that request and configure it. */

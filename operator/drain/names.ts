@@ -16,6 +16,8 @@ export const SKIPPED_ANNOTATION = 'sluice.dev/drain-skipped';
  * `sluice.dev/`, which marks the pods that the operator's admission policy lets it modify and delete.
  */
 export const AGENT_LABEL = 'drain.sluice.dev/agent';
+/** Pod annotation with the app's own grace period, to which the pod's grace period adds the deadline. */
+export const APP_GRACE_ANNOTATION = 'drain.sluice.dev/app-grace-seconds';
 /** The pod annotation that lists the `emptyDir` volumes that do not keep the Cluster Autoscaler from removing a node. */
 export const SAFE_TO_EVICT_ANNOTATION = 'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes';
 

@@ -1,6 +1,6 @@
 import { drainAgent } from '@sluice/contract';
 import type { Pod } from '@sluice/runtime';
-import { AGENT_LABEL, DEADLINE_ANNOTATION, METRICS_PORT_NAME } from './names.ts';
+import { AGENT_LABEL, DEADLINE_ANNOTATION, DRAIN_PROGRAM } from './names.ts';
 
 export type PodSpec = NonNullable<Pod['spec']>;
 export type Container = PodSpec['containers'][number];
@@ -19,10 +19,17 @@ export function isInjected({ metadata }: Pod): boolean {
   return metadata.labels?.[AGENT_LABEL] === 'injected';
 }
 
-/** Returns the ports whose connections the drain waits for: all except the metrics port, unless it is the only one. */
-export function drainedPorts(ports: readonly { readonly name?: string; readonly containerPort: number }[]): number[] {
-  const served = ports.filter(({ name }) => name !== METRICS_PORT_NAME);
-  return (served.length > 0 ? served : ports).map(({ containerPort }) => containerPort);
+export function hasDrainHook({ lifecycle }: Container): boolean {
+  return lifecycle?.preStop?.exec?.command?.[0] === DRAIN_PROGRAM;
+}
+
+/** Explains why a container of an injected pod stops before the drain ends, if one does. */
+export function unhookedText(pod: Pod): string | undefined {
+  const container = isInjected(pod) ? pod.spec?.containers.find((one) => !hasDrainHook(one)) : undefined;
+  return (
+    container &&
+    `Container ${container.name} was added after the drain agent, so it receives SIGTERM when the drain starts. If connections pass through it, run it as a native sidecar.`
+  );
 }
 
 /** Returns the value of a flag of the drain agent in the container's preStop hook. */

@@ -2,7 +2,7 @@ import { drainAgent } from '@sluice/contract';
 import type { Container } from './pods.ts';
 
 // A container has only one preStop hook, and the drain agent occupies it. The agent therefore receives the container's
-// own hook as an argument and runs it after the drain. The API server never sees that hook, so it is validated here.
+// own hook as an argument and runs it itself. The API server never sees that hook, so it is validated here.
 
 /** Returns the drain agent's arguments that make it run the container's own preStop hook, if it has one. */
 export function preStopFlags(container: Container): string[] {

@@ -18,7 +18,21 @@ export interface DrainReport {
   readonly deadlineSeconds?: number;
   /** When the report was written, in milliseconds since the epoch. After a drain, this is when the app got SIGTERM. */
   readonly writtenMs?: number;
+  /** The number of open connections to listening ports that are not drained, and the lowest of those ports. */
+  readonly notDrained?: number;
+  readonly notDrainedPorts?: readonly number[];
+  /** The peers that hold the drain, starting with the one that has the most connections. */
+  readonly clients?: readonly DrainClient[];
 }
+
+export interface DrainClient {
+  readonly port: number;
+  readonly address: string;
+  readonly connections: number;
+}
+
+const MAX_CLIENTS = 3;
+const MAX_PORTS = 4;
 
 const phases: ReadonlySet<unknown> = new Set(drainAgent.phases);
 
@@ -37,12 +51,27 @@ export function parseDrainReport(text: string): DrainReport | undefined {
   if (!isCount(drained) || !isCount(closedByApp) || !isCount(open) || !isCount(idle)) return undefined;
   if (typeof oldestSeconds !== 'number' || !isCount(Math.floor(oldestSeconds))) return undefined;
   const writtenMs = Date.parse(String(startedAt)) + Number(seconds) * 1000;
+  const clients = listOf(fields.clients).flatMap(parseClient).slice(0, MAX_CLIENTS);
+  const notDrained = isCount(fields.notDrained) ? fields.notDrained : 0;
+  const notDrainedPorts = listOf(fields.notDrainedPorts).filter(isPort).slice(0, MAX_PORTS);
   return {
     phase: fields.phase as DrainReport['phase'],
     ...{ drained, closedByApp, open, idle, oldestSeconds },
     ...(isCount(deadlineSeconds) && deadlineSeconds > 0 && { deadlineSeconds }),
     ...(Number.isFinite(writtenMs) ? { writtenMs } : {}),
+    ...(notDrained > 0 && { notDrained, notDrainedPorts }),
+    ...(clients.length > 0 && { clients }),
   };
+}
+
+const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
+const isPort = (value: unknown): value is number => isCount(value) && value > 0 && value <= 65_535;
+
+/** The app can forge a report, and the address becomes part of the status and of a field selector. */
+function parseClient(value: unknown): DrainClient[] {
+  const { port, address, connections }: Partial<Record<keyof DrainClient, unknown>> = Object(value);
+  const isAddress = typeof address === 'string' && /^[0-9a-f.:]{2,45}$/.test(address);
+  return isAddress && isPort(port) && isCount(connections) ? [{ port, address, connections }] : [];
 }
 
 function isCount(value: unknown): value is number {
@@ -59,7 +88,9 @@ export const noConnections: ConnectionOutcomes = {
 };
 
 export function addOutcomes(a: ConnectionOutcomes, b: ConnectionOutcomes): ConnectionOutcomes {
+  const notDrained = addCounts(a.notDrained ?? 0, b.notDrained ?? 0);
   return {
+    ...(notDrained > 0 && { notDrained }),
     drained: addCounts(a.drained, b.drained),
     closedByApp: addCounts(a.closedByApp, b.closedByApp),
     severedByDeadline: addCounts(a.severedByDeadline, b.severedByDeadline),
@@ -98,8 +129,8 @@ export function outcomesOf(pod: Pod, lastOpen: number | undefined): ConnectionOu
     if (wasOver || (wasWaiting(pod) && (lastOpen ?? 0) === 0)) return noConnections;
     return { ...noConnections, unknown: lastOpen ?? 0, podsWithoutReport: 1 };
   }
-  const { phase, drained, closedByApp, open } = report;
-  const known = { ...noConnections, drained, closedByApp };
+  const { phase, drained, closedByApp, open, notDrained } = report;
+  const known = { ...noConnections, drained, closedByApp, ...(notDrained !== undefined && { notDrained }) };
   if (phase === 'expired') return { ...known, severedByDeadline: open };
   if (phase !== 'holding') return { ...known, unknown: open };
   // The app exited while the preStop hook was still running. API timestamps have one-second resolution.
@@ -124,8 +155,18 @@ export function outcomesText({
   severedByDeadline,
   severedByNode,
   unknown,
+  notDrained,
 }: ConnectionOutcomes): string {
-  return `${drained} drained, ${closedByApp} closed by the app, ${severedByDeadline + severedByNode} severed, ${unknown} unknown`;
+  return `${drained} drained, ${closedByApp} closed by the app, ${severedByDeadline + severedByNode} severed, ${unknown} unknown${notDrainedText(notDrained)}`;
+}
+
+export function notDrainedText(count = 0): string {
+  return count === 0 ? '' : `, and ${count} to ports that are not drained`;
+}
+
+/** Returns the report in the termination message of a pod's app container, if there is one. */
+export function finalReport(pod: Pod): DrainReport | undefined {
+  return parseDrainReport(appStatus(pod)?.state?.terminated?.message ?? '');
 }
 
 /**

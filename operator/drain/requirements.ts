@@ -1,6 +1,11 @@
 /** What a pod must satisfy to get the drain agent. Each rule exists in TypeScript for the plugin and in CEL for admission. */
+
+import { drainAgent } from '@sluice/contract';
+import { analyzeDrain, type DrainChoices } from './analysis.ts';
 import { DEADLINE_ANNOTATION, DRAIN_ANNOTATION, DRAIN_FOLDER, DRAIN_NAME, SKIPPED_ANNOTATION } from './names.ts';
-import { drainedPorts, type Template } from './pods.ts';
+import type { Template } from './pods.ts';
+import type { Surroundings } from './port-facts.ts';
+import type { PortMode } from './port-rules.ts';
 import { preStopProblem } from './pre-stop.ts';
 
 interface Setting {
@@ -12,6 +17,7 @@ interface Setting {
 }
 
 const PORT = '([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])';
+const PORT_MODE = `${PORT}=(${drainAgent.portModes.join('|')})`;
 
 /** The annotations that configure the agent. They have the ranges and defaults of an AppDeployment's `spec.drain`. */
 export const settings = {
@@ -40,6 +46,19 @@ export const settings = {
     accepts: 'up to 16 port numbers, such as "8080,8443"',
     fallback: '',
   },
+  portModes: {
+    key: 'sluice.dev/drain-port-modes',
+    pattern: `^(${PORT_MODE}(, ?${PORT_MODE}){0,15})?$`,
+    accepts:
+      'up to 16 ports with the mode Connection, Request, Immediate or Ignore, such as "8080=Request,7946=Ignore"',
+    fallback: '',
+  },
+  preStop: {
+    key: 'sluice.dev/drain-pre-stop',
+    pattern: '^(Auto|Before|After)$',
+    accepts: 'Auto, Before or After',
+    fallback: 'Auto',
+  },
   hook: {
     key: 'sluice.dev/drain-hook',
     pattern: `^(http://localhost:${PORT}/[!-~]{0,255})?$`,
@@ -52,23 +71,31 @@ export function settingOf({ metadata }: Template, { key, fallback }: Setting): s
   return metadata?.annotations?.[key] ?? fallback;
 }
 
-/** Returns the ports in the annotation, or else the TCP ports of all containers. The metrics port counts only if it is alone. */
-export function portsOf(template: Template): number[] {
-  const listed = settingOf(template, settings.ports);
-  if (listed !== '') return listed.split(',').map(Number);
-  const declared = template.spec.containers
-    .flatMap(({ ports = [] }) => ports)
-    .filter(({ protocol = 'TCP' }) => protocol === 'TCP');
-  return drainedPorts(declared);
+/** Reads the annotations of a template whose settings are valid. */
+export function choicesOf(template: Template): DrainChoices {
+  const entries = (setting: Setting): string[] => settingOf(template, setting).split(',').filter(Boolean);
+  const portModes = entries(settings.portModes).map((entry) => {
+    const [port, mode] = entry.split('=');
+    return [Number(port), mode as PortMode] as const;
+  });
+  return {
+    mode: settingOf(template, settings.mode),
+    preStop: settingOf(template, settings.preStop),
+    portModes: new Map(portModes),
+    listed: entries(settings.ports).map(Number),
+  };
 }
 
 export interface Requirement {
   /** Says why a pod that fails the requirement gets no agent, and what to do. */
   readonly message: string;
-  readonly isMet: (template: Template) => boolean;
+  readonly isMet: (template: Template, surroundings: Surroundings) => boolean;
   /** The same test for the variables of admission-policy.ts. */
   readonly cel: string;
 }
+
+/** A CEL pattern for a hook that is invalid, or has control characters that CEL's `quote` does not escape as JSON requires. */
+export const UNUSABLE_HOOK = String.raw`r'^invalid$|[\x00-\x1f]|(^|[^\\])(\\\\)*\\[av]'`;
 
 const settingKeys: readonly string[] = Object.values(settings).map(({ key }) => key);
 const knownKeys = [...settingKeys, SKIPPED_ANNOTATION];
@@ -103,7 +130,7 @@ export const requirements: readonly Requirement[] = [
   },
   {
     message: `The pod declares no TCP port. List its ports in the annotation ${settings.ports.key}.`,
-    isMet: (template) => portsOf(template).length > 0,
+    isMet: (template, surroundings) => analyzeDrain(template, choicesOf(template), surroundings).ports.length > 0,
     cel: 'size(variables.drainedPorts) > 0',
   },
   {
@@ -133,7 +160,6 @@ export const requirements: readonly Requirement[] = [
     message:
       "The drain agent cannot run a container's preStop hook. Use exec, sleep, or httpGet with a port that the container declares.",
     isMet: ({ spec }) => spec.containers.every((container) => preStopProblem(container) === undefined),
-    // CEL's `quote` does not escape these control characters as JSON requires.
-    cel: String.raw`variables.ownHooks.all(hook, !hook.matches(r'^invalid$|[\x00-\x1f]|(^|[^\\])(\\\\)*\\[av]'))`,
+    cel: `variables.ownHooks.all(hook, !hook.matches(${UNUSABLE_HOOK}))`,
   },
 ];

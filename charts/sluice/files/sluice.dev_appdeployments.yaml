@@ -117,6 +117,16 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches('^([a-z0-9]([-a-z0-9.]*[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$')
                             message: must be the name of a protocol, such as "http" or "kubernetes.io/h2c"
+                      drainMode:
+                        type: string
+                        description: Overrides drain.mode for this port. Connection and Request are as in drain.mode. Immediate reports the
+                          connections but never delays SIGTERM. Ignore is for scrapers and peers, whose connections are
+                          neither waited for nor reported as severed.
+                        enum:
+                          - Connection
+                          - Request
+                          - Immediate
+                          - Ignore
                   x-kubernetes-validations:
                     - rule: self.all(p, self.exists_one(q, q.containerPort == p.containerPort))
                       message: containerPort must be different for each port
@@ -368,7 +378,8 @@ spec:
                       description: "What a terminating pod waits for before the application receives SIGTERM. Connection waits until all
                         connections have closed. Request does not wait for open connections, and relies on the
                         application to finish its requests after SIGTERM. Hook calls drain.hook so that the application
-                        can ask its clients to disconnect, then waits like Connection. Auto is the same as Connection.
+                        can ask its clients to disconnect, then waits like Connection. Auto decides for each port:
+                        Request for gRPC and data stores, no draining for scrapers and peers, and otherwise Connection.
                         Default: Auto."
                       enum:
                         - Auto
@@ -376,6 +387,15 @@ spec:
                         - Connection
                         - Hook
                       default: Auto
+                    preStop:
+                      type: string
+                      description: When the containers' own preStop hooks run. Before starts them with the drain, and After when it has ended.
+                        Auto, which applies if this field is unset, is Before for a hook that fails over in drain mode
+                        Auto, and otherwise After.
+                      enum:
+                        - Auto
+                        - Before
+                        - After
                     quietSeconds:
                       type: integer
                       description: "How long a terminating pod must receive no new connections before it is considered out of load balancing,
@@ -537,16 +557,17 @@ spec:
                             message: must be lower-case letters, digits and "-", starting and ending with a letter or digit
                       before:
                         type: string
-                        description: When the gate runs. Pods runs it once per revision, before the revision gets pods. Traffic runs it when new
-                          pods are running but receive no traffic yet. NextStep runs it in each canary step that names
-                          it.
+                        description: When the gate runs. Pods runs it once for new code, before the revision gets pods, and not for a
+                          configuration change. Traffic runs it when new pods are running but receive no traffic yet.
+                          NextStep runs it in each canary step that names it.
                         enum:
                           - Pods
                           - Traffic
                           - NextStep
                       timeoutSeconds:
                         type: integer
-                        description: "How long the gate may run before it fails, 1 to 86400 seconds. Default: 600."
+                        description: "How long the gate may run before it fails, 1 to 86400 seconds. Its pod has spec.progressDeadlineSeconds to
+                          start. Default: 600."
                         minimum: 1
                         maximum: 86400
                         format: int32
@@ -633,6 +654,36 @@ spec:
                                   description: Value of the header. $(NAME) is replaced by the value of one of the application's environment variables.
                                   minLength: 1
                                   maxLength: 4096
+                      omit:
+                        type: object
+                        description: Parts of the pod template that the gate's pod does not inherit.
+                        properties:
+                          initContainers:
+                            type: array
+                            description: Init containers to leave out, such as one that waits for this migration.
+                            minItems: 0
+                            maxItems: 16
+                            x-kubernetes-list-type: atomic
+                            items:
+                              type: string
+                              description: Name of an init container.
+                              minLength: 1
+                              maxLength: 63
+                              x-kubernetes-validations:
+                                - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                                  message: must be lower-case letters, digits and "-", starting and ending with a letter or digit
+                          labels:
+                            type: array
+                            description: Labels to leave out, such as one by which the application's anti-affinity repels the pod. NetworkPolicies
+                              that select by them no longer apply.
+                            minItems: 0
+                            maxItems: 16
+                            x-kubernetes-list-type: atomic
+                            items:
+                              type: string
+                              description: Key of a label.
+                              minLength: 1
+                              maxLength: 317
                     x-kubernetes-validations:
                       - rule: has(self.job) != has(self.webhook)
                         message: must have exactly one of job and webhook
@@ -1052,6 +1103,13 @@ spec:
                       type: string
                       description: "AppDeployment only: time at which spec.activityQuery last returned a result."
                       format: date-time
+                servingReplicas:
+                  type: integer
+                  description: Number of pods that receive traffic when they are ready, which excludes previews and the idle side of a
+                    blue-green rollout. The scale subresource reports it.
+                  minimum: 0
+                  maximum: 10000
+                  format: int32
                 updatedReplicas:
                   type: integer
                   description: Number of pods that run the current revision.
@@ -1256,6 +1314,37 @@ spec:
                               minimum: 0
                               maximum: 9007199254740991
                               format: int64
+                            clients:
+                              type: array
+                              description: The peers with the most connections that hold the drain. At most 3.
+                              minItems: 0
+                              maxItems: 3
+                              x-kubernetes-list-type: atomic
+                              items:
+                                type: object
+                                description: A peer whose connections the drain waits for.
+                                required:
+                                  - address
+                                  - port
+                                  - connections
+                                properties:
+                                  address:
+                                    type: string
+                                    description: IP address of the peer.
+                                    minLength: 1
+                                    maxLength: 45
+                                  port:
+                                    type: integer
+                                    description: Port of the draining pod that the peer is connected to.
+                                    minimum: 1
+                                    maximum: 65535
+                                    format: int32
+                                  connections:
+                                    type: integer
+                                    description: Number of open connections of the peer to that port.
+                                    minimum: 0
+                                    maximum: 9007199254740991
+                                    format: int64
                             deadlineTime:
                               type: string
                               description: Time at which the drain deadline expires and the remaining connections are cut.
@@ -1299,6 +1388,13 @@ spec:
                                 unknown:
                                   type: integer
                                   description: Number of connections whose outcome could not be observed.
+                                  minimum: 0
+                                  maximum: 9007199254740991
+                                  format: int64
+                                notDrained:
+                                  type: integer
+                                  description: Number of connections to ports that are not drained, such as those of scrapers, that were open when the
+                                    drain ended.
                                   minimum: 0
                                   maximum: 9007199254740991
                                   format: int64
@@ -1349,6 +1445,13 @@ spec:
                           unknown:
                             type: integer
                             description: Number of connections whose outcome could not be observed.
+                            minimum: 0
+                            maximum: 9007199254740991
+                            format: int64
+                          notDrained:
+                            type: integer
+                            description: Number of connections to ports that are not drained, such as those of scrapers, that were open when the
+                              drain ended.
                             minimum: 0
                             maximum: 9007199254740991
                             format: int64
@@ -1476,8 +1579,8 @@ spec:
                       format: date-time
                     aborted:
                       type: object
-                      description: Set if the rollout was aborted. The stable revision serves until the spec changes or the rollout is retried
-                        ("kubectl sluice rollout retry").
+                      description: Set if the rollout was aborted. The stable revision serves until the spec describes other code or the
+                        rollout is retried ("kubectl sluice rollout retry").
                       required:
                         - time
                         - reason
@@ -1539,6 +1642,13 @@ spec:
                           minimum: 0
                           maximum: 9007199254740991
                           format: int64
+                        notDrained:
+                          type: integer
+                          description: Number of connections to ports that are not drained, such as those of scrapers, that were open when the
+                            drain ended.
+                          minimum: 0
+                          maximum: 9007199254740991
+                          format: int64
                         podsWithoutReport:
                           type: integer
                           description: "Number of pods that terminated without a drain report. The outcomes of their connections are not known.
@@ -1559,7 +1669,7 @@ spec:
         status: {}
         scale:
           specReplicasPath: .spec.replicas
-          statusReplicasPath: .status.replicas
+          statusReplicasPath: .status.servingReplicas
           labelSelectorPath: .status.selector
       additionalPrinterColumns:
         - name: Version

@@ -3,6 +3,7 @@ import type { AppDeployment, OrderBook, SequenceCounter } from '@sluice/api';
 import { MAX_VALUE } from '@sluice/contract';
 import { rfc3339 } from '@sluice/runtime';
 import { Cron } from 'croner';
+import { APP_DRAIN_REMEDY, type ClientNames, clientsText, heldDrains } from '../../inventory/drain-clients.ts';
 import { advice, type Finding, notice, problem } from '../finding.ts';
 import type { Certificate, Observed } from '../observed.ts';
 import { isHibernated } from './availability.ts';
@@ -15,9 +16,10 @@ const CERTIFICATE_NOTICE_MS = 7 * 24 * HOUR_MS;
 const CERTIFICATE_PROBLEM_MS = 6 * HOUR_MS;
 const SNAPSHOT_OVERDUE_MS = HOUR_MS;
 
-export function riskFindings({ resource, certificate, nowMs }: Observed): Finding[] {
+export function riskFindings({ resource, certificate, clientNames, nowMs }: Observed): Finding[] {
   const findings = certificate === undefined ? [] : certificateFindings(certificate, nowMs);
-  if (resource.kind === 'AppDeployment') findings.push(...severedConnections(resource));
+  if (resource.kind === 'AppDeployment')
+    findings.push(...severedConnections(resource), ...heldPods(resource, clientNames));
   if (resource.kind === 'SequenceCounter') findings.push(...exhaustedCounters(resource));
   if (resource.kind === 'OrderBook') findings.push(...fillingVolumes(resource), ...backupGaps(resource));
   if (resource.kind === 'OrderBook' && !isHibernated(resource)) findings.push(...overdueSnapshot(resource, nowMs));
@@ -41,6 +43,12 @@ function certificateFindings(certificate: Certificate, nowMs: number): Finding[]
   // A short-lived certificate is always close to its expiry. cert-manager renews it with a third of its lifetime left.
   const report = leftMs < Math.max(CERTIFICATE_PROBLEM_MS, (notAfterMs - notBeforeMs) / 4) ? problem : notice;
   return [report('CertificateExpiring', `${subject} expires at ${rfc3339(notAfterMs)}.`, next)];
+}
+
+function heldPods({ status }: AppDeployment, names: ClientNames | undefined): Finding[] {
+  return heldDrains(status).map(({ pod, clients = [] }) =>
+    notice('DrainHeld', `The drain of pod ${pod} is held by ${clientsText(clients, names)}.`, advice(APP_DRAIN_REMEDY)),
+  );
 }
 
 function severedConnections({ status }: AppDeployment): Finding[] {

@@ -124,3 +124,17 @@ test('a standby, which completes no drain, retains only recent ones over a month
   }
   expect(drains.named(key)).toHaveLength(1);
 });
+
+test('the event names the ports that were not drained, and the clients that held the drain', async () => {
+  const { clock, create, setState, remove, events } = await start();
+  await create();
+  await remove(330);
+  const clients = [{ address: '10.0.0.7', port: 80, connections: 1 }];
+  const report = { ...finishedReport(0), phase: 'expired', open: 1, notDrained: 20, notDrainedPorts: [8443], clients };
+  await setState({ terminated: { exitCode: 0, message: JSON.stringify(report) } });
+  await remove(0);
+  await clock.advance(3_000);
+  expect(events().join()).toContain(
+    '1 severed, 0 unknown, and 20 to ports that are not drained (8443). The drain was held by 10.0.0.7 on port 80.',
+  );
+});

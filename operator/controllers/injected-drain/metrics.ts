@@ -32,7 +32,7 @@ export function registerInjectedDrainMetrics(registry: Registry, read: () => rea
   const collect = (): void => {
     for (const metric of Object.values(metrics)) metric.reset();
     for (const { workload, pods, open, totals } of read()) {
-      const { podsWithoutReport: _, ...outcomes } = totals;
+      const { podsWithoutReport: _, notDrained: _others, ...outcomes } = totals;
       metrics.pods.set({ ...workload }, pods);
       metrics.open.set({ ...workload }, open);
       for (const [outcome, count] of Object.entries(outcomes)) metrics.connections.inc({ ...workload, outcome }, count);

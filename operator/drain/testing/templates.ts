@@ -12,6 +12,18 @@ const set = (annotations: Record<string, string>, template = pod({})): Template 
   },
 });
 const probe = { tcpSocket: { port: 8080 } };
+const sidecars: Container[] = [
+  { name: 'setup', image: 'setup:1', ports: [{ containerPort: 1 }] },
+  { name: 'logs', image: 'logs:1', restartPolicy: 'Always', ports: [{ name: 'metrics', containerPort: 2020 }] },
+  {
+    name: 'proxy',
+    image: 'nginx:1',
+    restartPolicy: 'Always',
+    ports: [{ name: 'https', containerPort: 8443 }],
+    livenessProbe: { tcpSocket: { port: 8443 } },
+    lifecycle: { preStop: { exec: { command: ['nginx', '-s', 'quit'] } } },
+  },
+];
 
 /** Pod templates that can have the drain agent. */
 export const injectable = {
@@ -60,6 +72,30 @@ export const injectable = {
   'an HTTP hook on a named port': hooked({
     httpGet: { port: 'http', path: '/quit', httpHeaders: [{ name: 'X-Why', value: '"stop"' }] },
   }),
+  'ports of every kind': pod({
+    ports: ['web', 'http-metrics', 'healthz', 'tcp-gossip', 'grpc', 'grpc-web', 'tcp-redis', 'custom'].map(
+      (name, index) => ({ name, containerPort: 7000 + index }),
+    ),
+  }),
+  'a gRPC probe, a scraped port and an exporter': {
+    metadata: { annotations: { 'prometheus.io/port': '9102' } },
+    spec: {
+      containers: [
+        { ...web, ports: [{ containerPort: 7000 }, { containerPort: 9102 }], readinessProbe: { grpc: { port: 7000 } } },
+        { name: 'nginx-exporter', image: 'exporter:1', ports: [{ containerPort: 9113 }] },
+      ],
+    },
+  },
+  'native sidecars with and without a hook': pod({}, { initContainers: sidecars }),
+  'a mode, a port mode and native sidecars': set(
+    { 'drain-mode': 'Request', 'drain-port-modes': '8080=Connection, 7946=Ignore', 'drain-pre-stop': 'Before' },
+    pod({}, { initContainers: sidecars }),
+  ),
+  'a member of a StatefulSet with a hook': {
+    metadata: { labels: { 'statefulset.kubernetes.io/pod-name': 'db-0' } },
+    ...pod({ ports: [{ containerPort: 5432 }], lifecycle: { preStop: { exec: { command: ['/stop.sh'] } } } }),
+  },
+  'a hook that fails over': hooked({ exec: { command: ['/scripts/Failover.sh'] } }),
   'an HTTPS hook on another host': hooked({ httpGet: { host: 'peer', port: 8443, scheme: 'HTTPS' } }),
 } satisfies Record<string, Template>;
 
@@ -75,6 +111,7 @@ export const unsupported: Record<string, [Template, string]> = {
     set({ 'drain-mode': 'Hook', 'drain-hook': 'http://localhost:1@peer/' }),
     'drain-hook must be',
   ],
+  'an unknown port mode': [set({ 'drain-port-modes': '8080=Wait' }), 'drain-port-modes must be'],
   'Hook mode without a hook': [set({ 'drain-mode': 'Hook' }), 'required in Hook mode'],
   'no port': [pod({ ports: [] }), 'no TCP port'],
   'the host network': [pod({}, { hostNetwork: true }), 'hostNetwork'],

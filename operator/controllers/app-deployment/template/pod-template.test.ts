@@ -20,6 +20,7 @@ test('a bare image becomes a drained, restricted pod', () => {
       },
       annotations: {
         'sluice.dev/drain-deadline-seconds': '300',
+        'drain.sluice.dev/app-grace-seconds': '30',
         'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes': 'sluice-drain',
       },
       finalizers: [POD_FINALIZER],
@@ -35,9 +36,17 @@ test('a bare image becomes a drained, restricted pod', () => {
           image: 'sluice/drain:1',
           imagePullPolicy: 'IfNotPresent',
           args: ['install', '/sluice-drain'],
-          env: [{ name: 'SLUICE_POD_UID', valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.uid' } } }],
+          env: [
+            { name: 'SLUICE_POD_UID', valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.uid' } } },
+            { name: 'SLUICE_PORT_MODES', value: '8080=Connection' },
+            { name: 'SLUICE_PRE_STOP', value: 'After' },
+          ],
           volumeMounts: [{ name: 'sluice-drain', mountPath: '/sluice-drain' }],
-          securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
+          securityContext: {
+            allowPrivilegeEscalation: false,
+            capabilities: { drop: ['ALL'] },
+            readOnlyRootFilesystem: true,
+          },
         },
       ],
       containers: [

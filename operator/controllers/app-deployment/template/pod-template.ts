@@ -1,9 +1,9 @@
 import type { AppDeployment } from '@sluice/api';
 import {
   APP_GRACE_SECONDS,
+  analyzeApp,
   type Container,
   DRAIN_NAME,
-  drainedPorts,
   MIN_APP_GRACE_SECONDS,
   type PodSpec,
   preStopProblem,
@@ -118,7 +118,7 @@ export function podTemplate(
     {
       image: drainImage,
       container: APP_CONTAINER,
-      ports: drainedPorts(spec.ports),
+      plan: analyzeApp(spec),
       ...{ mode, quietSeconds, deadlineSeconds },
       hookUrl: hook && hookPort && `http://localhost:${hookPort.containerPort}${hook.path}`,
       graceSeconds: Math.max(MIN_APP_GRACE_SECONDS, template.spec.terminationGracePeriodSeconds ?? APP_GRACE_SECONDS),
