@@ -1,5 +1,5 @@
 /** Relates pods and other children to the Sluice resources that they belong to. */
-import { APP_LABEL } from '@sluice/contract';
+import { APP_LABEL, GATE_OF_LABEL } from '@sluice/contract';
 import { type KubeClient, type KubeObject, Pod } from '@sluice/runtime';
 
 export const NAME_LABEL = 'app.kubernetes.io/name';
@@ -21,6 +21,7 @@ export type ContainerStatus = NonNullable<NonNullable<Pod['status']>['containerS
 type PodCondition = NonNullable<NonNullable<Pod['status']>['conditions']>[number];
 
 export function ownerOf({ metadata: { labels = {} } }: KubeObject): { kind: string; name: string } | undefined {
+  if (labels[GATE_OF_LABEL] !== undefined) return undefined;
   const app = labels[APP_LABEL];
   if (app !== undefined) return { kind: 'AppDeployment', name: app };
   const [kind, name] = [ownerKinds.get(labels[NAME_LABEL] ?? ''), labels[INSTANCE_LABEL]];

@@ -58,9 +58,6 @@ function planAbort(app: AppDeployment, nowMs: number): CommandPlan {
   if (stableRevision === undefined || stableRevision === currentRevision) {
     throw new DeployError(`${app.metadata.name} has no other stable revision to return to`);
   }
-  // An abort requires an accepted spec, unless only its strategy is invalid: in that case the operator still rolls
-  // back.
-  if (rejectionOf(app)?.reason !== 'InvalidStrategy') requireAccepted(app);
   return annotate(requestText(rolloutActions.abort, nowMs), `aborted the rollout of version ${to}`, (after) => {
     return after?.aborted !== undefined;
   });
@@ -143,7 +140,7 @@ export function rejectionMessage(app: AppDeployment): string | undefined {
   return rejection && `the spec of ${app.metadata.name} is not accepted: ${rejection.message}`;
 }
 
-export function requireAccepted(app: AppDeployment): void {
+function requireAccepted(app: AppDeployment): void {
   const message = rejectionMessage(app);
   if (message !== undefined) throw new DeployError(message);
 }

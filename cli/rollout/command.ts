@@ -2,6 +2,7 @@
 import { AppDeployment } from '@sluice/api';
 import { rolloutActions } from '@sluice/contract';
 import type { Command } from 'commander';
+import { heldDrains, lookUpClients } from '../inventory/drain-clients.ts';
 import { outputOption, timeoutOption, type ViewFlags, watchOption } from '../plugin/flags.ts';
 import type { Plugin } from '../plugin/plugin.ts';
 import { getNamed, nameOf } from '../plugin/references.ts';
@@ -12,17 +13,19 @@ import { executeCommand, listRevisions } from './execute.ts';
 import { followRollout } from './follow.ts';
 import { historyOf, historyTable } from './history.ts';
 import { rolloutTree } from './rollout-tree.ts';
+import { requireUnshared } from './shared-config.ts';
 import { planUndo } from './undo-plan.ts';
 
 interface ChangeFlags {
   readonly all?: boolean;
   readonly toRevision?: string;
+  readonly restoreShared?: boolean;
 }
 
 /** A subcommand that changes a rollout. */
 interface Change {
   readonly description: string;
-  readonly option?: readonly [flags: string, description: string];
+  readonly options?: readonly (readonly [flags: string, description: string])[];
   /** If false, the change is written even while the status is out of date. */
   readonly needsStatus?: false;
   readonly plan: (app: AppDeployment, session: Session, flags: ChangeFlags) => CommandPlan | Promise<CommandPlan>;
@@ -37,7 +40,7 @@ const changes: Readonly<Record<string, Change>> = {
   resume: { description: 'Resume a paused rollout.', needsStatus: false, plan: (app) => planPause(app, false) },
   promote: {
     description: 'Complete the current canary or blue-green step.',
-    option: ['--all', 'skip all remaining steps'],
+    options: [['--all', 'skip all remaining steps']],
     plan: (app, { clock }, { all }) =>
       planAction(app, all ? rolloutActions.promoteAll : rolloutActions.promote, clock.now()),
   },
@@ -55,9 +58,15 @@ const changes: Readonly<Record<string, Change>> = {
   },
   undo: {
     description: 'Roll back by restoring the spec of an earlier revision.',
-    option: ['--to-revision <hash>', 'revision to restore (default: the previous revision whose rollout completed)'],
-    plan: async (app, { client, clock }, { toRevision }) =>
-      planUndo(app, await listRevisions(client, app), toRevision, clock.now()),
+    options: [
+      ['--to-revision <hash>', 'revision to restore (default: the previous revision whose rollout completed)'],
+      ['--restore-shared', 'restore the content of a ConfigMap even if other workloads use it'],
+    ],
+    plan: async (app, { client, clock }, { toRevision, restoreShared }) => {
+      const plan = planUndo(app, await listRevisions(client, app), toRevision, clock.now());
+      if (restoreShared !== true) await requireUnshared(client, app, plan);
+      return plan;
+    },
   },
 };
 
@@ -80,8 +89,10 @@ function defineStatus({ action }: Plugin, command: Command): void {
     )
     .action(
       action(async (session, app: string, { watch = true, timeout }: { watch?: boolean; timeout: number }) => {
-        if (watch) await followRollout(session, app, timeout);
-        else session.print(rolloutTree(await getNamed(session, AppDeployment, app), session.clock.now()).join('\n'));
+        if (watch) return followRollout(session, app, timeout);
+        const current = await getNamed(session, AppDeployment, app);
+        const names = await lookUpClients(session.client, session.namespace, heldDrains(current.status));
+        session.print(rolloutTree(current, session.clock.now(), names).join('\n'));
       }),
     );
 }
@@ -103,8 +114,8 @@ function defineHistory({ action }: Plugin, command: Command): void {
 }
 
 function defineChange({ action }: Plugin, command: Command, change: Change): void {
-  const { description, option, needsStatus = true, plan } = change;
-  if (option !== undefined) command.option(...option);
+  const { description, options = [], needsStatus = true, plan } = change;
+  for (const option of options) command.option(...option);
   command
     .description(description)
     .addHelpText(

@@ -1,6 +1,7 @@
 import { AppDeployment } from '@sluice/api';
-import { ConfigMap, pause } from '@sluice/runtime';
+import { ConfigMap, type KubeClient, pause } from '@sluice/runtime';
 import { DeployError } from '../errors.ts';
+import { type ClientNames, heldDrains, lookUpClients } from '../inventory/drain-clients.ts';
 import { PendingError } from '../plugin/errors.ts';
 import { getNamed } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
@@ -13,17 +14,19 @@ const POLL_MS = 500;
 export async function followRollout(session: Session, name: string, timeoutSeconds: number): Promise<void> {
   const { clock, canRedraw, redraw, print, signal } = session;
   const untilMs = clock.monotonic() + timeoutSeconds * 1_000;
-  const changedLines = rolloutLog();
+  const names: ClientNames = new Map();
+  const changedLines = rolloutLog(names);
   let shown = '';
   for (;;) {
     const app = await getNamed(session, AppDeployment, name);
+    await lookUpClients(session.client, session.namespace, heldDrains(app.status), names);
     if (canRedraw) {
-      const tree = rolloutTree(app, clock.now()).join('\n');
+      const tree = rolloutTree(app, clock.now(), names).join('\n');
       if (tree !== shown) redraw(tree);
       shown = tree;
     } else for (const line of changedLines(app, clock.now())) print(line);
     const state = rolloutState(app, undefined, clock.now());
-    if (state.kind !== 'running' && (await hasObservedConfig(session, app))) {
+    if (state.kind !== 'running' && (await hasObservedConfig(session.client, app))) {
       if (state.kind === 'succeeded') return;
       throw new DeployError(state.line);
     }
@@ -34,7 +37,10 @@ export async function followRollout(session: Session, name: string, timeoutSecon
 }
 
 /** Whether the status reflects the app's ConfigMaps, which change without a new generation. Assumed if they cannot be read. */
-async function hasObservedConfig({ client, namespace }: Session, { spec, status }: AppDeployment): Promise<boolean> {
+export async function hasObservedConfig(
+  client: KubeClient,
+  { metadata: { namespace = '' }, spec, status }: AppDeployment,
+): Promise<boolean> {
   const checks = (spec.configMaps ?? []).map(async ({ name }) => {
     const live = await client.get(ConfigMap, { namespace, name }).catch(() => undefined);
     return (

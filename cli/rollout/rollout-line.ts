@@ -1,4 +1,5 @@
 import type { AppDeployment } from '@sluice/api';
+import { notDrainedText } from '@sluice/drain';
 
 /** The state of a rollout according to the AppDeployment's status. */
 export type RolloutState =
@@ -46,7 +47,8 @@ function completedState({ spec, status }: AppDeployment, since: string | undefin
   const rollout = status?.lastRollout;
   const pods = `${status?.readyReplicas ?? 0} of ${spec.replicas} pods at ${spec.version}`;
   if (rollout === undefined || rollout.startTime === since) return { kind: 'succeeded', line: `${pods}, unchanged` };
-  const { drained, closedByApp, severedByDeadline, severedByNode, unknown, podsWithoutReport } = rollout.connections;
+  const { drained, closedByApp, severedByDeadline, severedByNode, unknown, podsWithoutReport, notDrained } =
+    rollout.connections;
   const severed = severedByDeadline + severedByNode;
   const counts = `${pods} after ${rollout.durationSeconds} s; connections: ${drained} drained, ${closedByApp} closed by the app, ${severed} severed`;
   if (severed > 0)
@@ -60,7 +62,7 @@ function completedState({ spec, status }: AppDeployment, since: string | undefin
       line: `${counts}, ${unknown} unknown; ${podsWithoutReport} pods terminated without a drain report`,
     };
   }
-  return { kind: 'succeeded', line: counts };
+  return { kind: 'succeeded', line: counts + notDrainedText(notDrained) };
 }
 
 function runningLine({ spec, status }: AppDeployment, nowMs: number): string {

@@ -1,11 +1,13 @@
 import type { AppDeployment, AppDeploymentStatus, GateStatus } from '@sluice/api';
+import { APP_DRAIN_REMEDY, type ClientNames, clientsText, heldDrains } from '../inventory/drain-clients.ts';
 import { rolloutState } from './rollout-line.ts';
 
 type Revision = NonNullable<AppDeploymentStatus['revisions']>[number];
 type Draining = NonNullable<Revision['draining']>[number];
 
 /** Renders an app's revisions and their draining pods as a human-readable tree. */
-export function rolloutTree({ metadata, spec, status }: AppDeployment, nowMs: number): string[] {
+export function rolloutTree({ metadata, spec, status }: AppDeployment, nowMs: number, names?: ClientNames): string[] {
+  const held = heldDrains(status).map(({ pod, clients = [] }) => `${pod} is held by ${clientsText(clients, names)}.`);
   const progressing = status?.conditions?.find(({ type }) => type === 'Progressing');
   const revisions = status?.revisions ?? [];
   return [
@@ -20,6 +22,7 @@ export function rolloutTree({ metadata, spec, status }: AppDeployment, nowMs: nu
       });
       return [own, ...below];
     }),
+    ...(held.length === 0 ? [] : [...held, APP_DRAIN_REMEDY]),
   ];
 }
 
@@ -29,13 +32,13 @@ const HEARTBEAT_MS = 30_000;
  * Returns a function that renders a rollout for a pipe: first the whole tree, and then only the lines that are new.
  * Connection counts and deadlines change constantly, so they appear only in one summary line every 30 seconds.
  */
-export function rolloutLog(): (app: AppDeployment, nowMs: number) => string[] {
+export function rolloutLog(names?: ClientNames): (app: AppDeployment, nowMs: number) => string[] {
   const keyOf = (line: string): string =>
     line.replace(/^[├└│─ ]+/, '').replace(/( {2}draining): .*|\d+ connections? (?:is|are)/, '$1');
   let shown: ReadonlySet<string> = new Set();
   let printedMs = 0;
   return (app, nowMs) => {
-    const tree = rolloutTree(app, nowMs);
+    const tree = rolloutTree(app, nowMs, names);
     const lines = tree.filter((line) => !shown.has(keyOf(line)));
     if (lines.length === 0 && nowMs - printedMs >= HEARTBEAT_MS) lines.push(rolloutState(app, undefined, nowMs).line);
     if (lines.length > 0) printedMs = nowMs;

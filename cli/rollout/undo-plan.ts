@@ -2,7 +2,7 @@ import type { AppDeployment } from '@sluice/api';
 import { ROLLOUT_ACTION_ANNOTATION, rolloutActions } from '@sluice/contract';
 import { canonicalJson, type ReplicaSet } from '@sluice/runtime';
 import { DeployError } from '../errors.ts';
-import { type CommandPlan, rejectionMessage, rejectionOf, requestText, requireAccepted } from './command-plan.ts';
+import { type CommandPlan, rejectionMessage, rejectionOf, requestText } from './command-plan.ts';
 import { changedFields, conflictWarnings, hashOf, recordedSpec, snapshotsOf } from './revisions.ts';
 
 /**
@@ -16,9 +16,7 @@ export function planUndo(
   revision: string | undefined,
   nowMs: number,
 ): CommandPlan {
-  // Refuse to undo while the strategy is invalid: undo does not change the strategy, so the spec would stay rejected.
-  if (rejectionOf(app)?.reason === 'InvalidStrategy') requireAccepted(app);
-  const { completedRevisions, stableRevision } = app.status ?? {};
+  const { completedRevisions, stableRevision, lastRollout } = app.status ?? {};
   const completed = completedRevisions ?? (stableRevision === undefined ? [] : [stableRevision]);
   const target = selectTarget(app, replicaSets, revision === undefined ? completed : [revision], revision);
   const hash = hashOf(target);
@@ -43,7 +41,10 @@ export function planUndo(
   };
   const hasSteps = spec.strategy.type !== 'Rolling' || spec.gates?.some(({ before }) => before === 'Traffic') === true;
   const skipsSteps = hasSteps && completed.includes(hash);
-  const request = skipsSteps ? requestText(rolloutActions.promoteAll, nowMs, `revision=${hash}`) : undefined;
+  // Without a request, a target that has the code of an aborted rollout would stay aborted.
+  const isRetry = lastRollout?.aborted !== undefined && lastRollout.to === version;
+  const action = skipsSteps ? rolloutActions.promoteAll : rolloutActions.retry;
+  const request = skipsSteps || isRetry ? requestText(action, nowMs, `revision=${hash}`) : undefined;
   const requested = request === undefined ? {} : { [ROLLOUT_ACTION_ANNOTATION]: request };
   const annotations = { ...app.metadata.annotations, ...(!paused && requested) };
   const gated = `revision ${hash} has no completed rollout on record, so it passes through the rollout steps`;
@@ -53,7 +54,8 @@ export function planUndo(
     ...(request !== undefined && { request }),
     message: `${app.spec.paused ? 'resumed and ' : ''}rolling back to version ${version}${paused ? ` and its content of ConfigMap ${Object.keys(snapshots).join(', ')}` : ''}`,
     warnings: [...(hasSteps && !skipsSteps ? [gated] : []), ...conflictWarnings(app, spec, 'rollback')],
-    failureIn: rejectionMessage,
+    // The operator returns to a completed revision even if it rejects another part of the spec.
+    failureIn: (after) => (after.status?.currentRevision === hash ? undefined : rejectionMessage(after)),
   };
 }
 

@@ -1,5 +1,6 @@
 import type { AppDeployment } from '@sluice/api';
-import { RESTART_AT_ANNOTATION, REVISION_LABEL } from '@sluice/contract';
+import { RESTART_AT_ANNOTATION } from '@sluice/contract';
+import type { Job } from '@sluice/runtime';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { cases } from '../../hack/test/tier.ts';
@@ -26,7 +27,7 @@ import { type CommandName, commands, runCommand } from '../testing/simulated-com
 
 // Runs random sequences of user actions against the planner and the plugin's commands, and compares the result with a
 // model of what the user has allowed. Pods of version "bad" never become ready, and the gate x fails for version
-// "no-x".
+// "no-x" and never starts for version "typo-x".
 
 type Action =
   | { readonly kind: 'release'; readonly version: string }
@@ -35,6 +36,7 @@ type Action =
   | { readonly kind: 'command'; readonly name: CommandName }
   | { readonly kind: 'strategy'; readonly strategy: Strategy }
   | { readonly kind: 'removeFirstStep' }
+  | { readonly kind: 'abortWhileRejected'; readonly cause: 'configMap' | 'template' }
   | { readonly kind: 'scale'; readonly replicas: number }
   | { readonly kind: 'wait'; readonly seconds: number }
   | { readonly kind: 'losePod'; readonly index: number };
@@ -44,12 +46,14 @@ interface Model {
   stable: { readonly hash: string; readonly version: string; readonly color: string | undefined };
   /** The revisions whose rollout was aborted and that the user has not requested again. */
   readonly aborted: Set<string>;
+  /** The version that was aborted with any configuration, until the user requests it again. */
+  abortedCode: string | undefined;
   /** Identifies the rollout that `promoted` and `isApproved` belong to. */
   rollout: string;
   promoted: (number | string)[];
   /** Whether the user has promoted, removed or skipped every manual gate of the rollout. */
   isApproved: boolean;
-  /** The revisions that may have pods, because their migration has passed or they only restart another revision. */
+  /** The versions whose migration has passed. */
   readonly migrated: Set<string>;
   /** The number of gate Jobs that have been checked. */
   checkedJobs: number;
@@ -68,7 +72,7 @@ const anyStrategy = fc.oneof(
   { arbitrary: fc.boolean().map((auto) => blueGreen(auto)), weight: 1 },
 );
 const anyRelease = fc
-  .constantFrom('v2', 'v3', 'v1', 'bad', 'no-migrate', 'no-smoke')
+  .constantFrom('v2', 'v3', 'v1', 'bad', 'no-migrate', 'no-smoke', 'typo-migrate')
   .map((version): Action => ({ kind: 'release', version }));
 const anyAction = fc.oneof(
   { arbitrary: anyRelease, weight: 3 },
@@ -82,6 +86,10 @@ const anyAction = fc.oneof(
   },
   { arbitrary: anyStrategy.map((strategy): Action => ({ kind: 'strategy', strategy })), weight: 1 },
   { arbitrary: fc.constant<Action>({ kind: 'removeFirstStep' }), weight: 1 },
+  {
+    arbitrary: fc.constantFrom('configMap', 'template').map((cause): Action => ({ kind: 'abortWhileRejected', cause })),
+    weight: 2,
+  },
   { arbitrary: fc.nat(3).map((replicas): Action => ({ kind: 'scale', replicas })), weight: 3 },
   { arbitrary: fc.constantFrom(608, 3600).map((seconds): Action => ({ kind: 'wait', seconds })), weight: 3 },
   { arbitrary: fc.nat(5).map((index): Action => ({ kind: 'losePod', index })), weight: 1 },
@@ -98,6 +106,9 @@ function manualStepsOf({ strategy, gates }: AppDeployment['spec']): { name: numb
   return gates === undefined ? steps : [{ name: 'smoke', isManual: false }, ...steps];
 }
 
+const versionOf = (pod?: { metadata?: { labels?: Record<string, string> } }) =>
+  pod?.metadata?.labels?.['app.kubernetes.io/version'] ?? '';
+const isMigration = ({ metadata }: Job) => metadata.labels?.['sluice.dev/gate'] === 'migrate';
 const restartAt = ({ metadata }: AppDeployment) => metadata.annotations?.[RESTART_AT_ANNOTATION];
 
 /** Returns the revision that the spec and the ConfigMap describe. */
@@ -125,8 +136,25 @@ function performCommand(cluster: SimulatedCluster, model: Model, name: CommandNa
   if (name === 'promote' && gate !== undefined) model.promoted.push(gate.name);
   if (name === 'promote-all' || name === 'undo') model.isApproved = true;
   if (name === 'promote-all') model.hasSkipped = true;
-  if (name === 'restart' && model.migrated.has(hash)) model.migrated.add(described(cluster));
   if (name === 'retry') model.aborted.delete(before.status?.currentRevision ?? '');
+  if (name === 'retry' || name === 'undo') model.abortedCode = undefined;
+}
+
+/** Breaks the spec, aborts the rollout if there is one, and repairs the spec. */
+function abortWhileRejected(cluster: SimulatedCluster, model: Model, cause: 'configMap' | 'template'): void {
+  const { template = {} } = cluster.app.spec;
+  const { data = {} } = cluster.configMaps.get('settings') ?? {};
+  if (cause === 'configMap') cluster.configMaps.clear();
+  else cluster.edit({ template: { spec: { hostNetwork: true } } });
+  settle(cluster);
+  const { lastRollout, stableRevision, currentRevision } = cluster.app.status ?? {};
+  if (!lastRollout?.completionTime && !lastRollout?.aborted && stableRevision !== currentRevision) {
+    expect(runCommand(cluster, 'abort'), 'nothing prevents an abort').toBeUndefined();
+    settle(cluster);
+    checkPods(cluster, model);
+  }
+  cluster.configure('settings', data);
+  cluster.edit({ template });
 }
 
 function perform(cluster: SimulatedCluster, model: Model, action: Action): void {
@@ -134,6 +162,8 @@ function perform(cluster: SimulatedCluster, model: Model, action: Action): void 
   const steps = strategy.canary?.steps ?? [];
   if (action.kind === 'command') performCommand(cluster, model, action.name);
   const hash = described(cluster);
+  if (action.kind === 'abortWhileRejected') abortWhileRejected(cluster, model, action.cause);
+  if (action.kind === 'release' && action.version !== cluster.app.spec.version) model.abortedCode = undefined;
   if (action.kind === 'release') release(cluster, action.version);
   if (action.kind === 'configure') cluster.configure('settings', { COLOR: action.color });
   if (described(cluster) !== hash) model.aborted.delete(described(cluster));
@@ -183,22 +213,18 @@ function checkGates(cluster: SimulatedCluster, model: Model): void {
   const { gates, app } = cluster;
   for (const pod of cluster.live()) expect(colorOf(cluster, pod), "a pod's snapshot exists").toBeDefined();
   if (app.spec.gates === undefined) return;
-  for (const { gate, revision } of gates.started.slice(model.checkedJobs)) {
-    if (gate === 'migrate') expect([...model.migrated], 'a migration is not repeated').not.toContain(revision);
+  for (const { gate, version } of gates.started.slice(model.checkedJobs)) {
+    if (gate === 'migrate') expect([...model.migrated], 'a migration is not repeated').not.toContain(version);
   }
   model.checkedJobs = gates.started.length;
-  const migrations = [...gates.jobs.values()].filter(
-    ({ metadata }) => metadata.labels?.['sluice.dev/gate'] === 'migrate',
-  );
+  const migrations = [...gates.jobs.values()].filter(isMigration);
   expect(migrations.filter(({ status }) => status === undefined).length, 'one migration at a time').toBeLessThan(2);
-  for (const { metadata, status } of migrations) {
-    if (status?.conditions?.[0]?.type === 'Complete') model.migrated.add(metadata.labels?.[REVISION_LABEL] ?? '');
+  for (const { spec, status } of migrations) {
+    if (status?.conditions?.[0]?.type === 'Complete') model.migrated.add(versionOf(spec?.template));
   }
+  const versions = cluster.live().map(versionOf);
   expect(
-    cluster
-      .live()
-      .map(revisionOfPod)
-      .filter((hash) => !model.migrated.has(hash)),
+    versions.filter((one) => !model.migrated.has(one)),
     'pods follow their migration',
   ).toEqual([]);
   if (!model.hasSkipped) expect(serving(cluster), 'a failed smoke test gets no traffic').not.toHaveProperty('no-smoke');
@@ -207,7 +233,21 @@ function checkGates(cluster: SimulatedCluster, model: Model): void {
 /** Checks the invariants that hold once all pods have started or drained. */
 function checkPods(cluster: SimulatedCluster, model: Model): void {
   const { currentRevision = '', lastRollout } = cluster.app.status ?? {};
-  if (lastRollout?.aborted !== undefined) model.aborted.add(currentRevision);
+  if (lastRollout?.aborted !== undefined) {
+    model.aborted.add(currentRevision);
+    expect(lastRollout.completionTime, 'an abort always completes').toBeDefined();
+    if (lastRollout.to === cluster.app.spec.version && lastRollout.to !== model.stable.version)
+      model.abortedCode = lastRollout.to;
+  }
+  expect(Object.keys(serving(cluster)), 'aborted code gets no traffic until it is retried').not.toContain(
+    model.abortedCode,
+  );
+  const awaited = lastRollout?.aborted ? [] : (lastRollout?.gates ?? []).map(({ job }) => job);
+  const leftOver = cluster.gates.running().filter((job) => {
+    const isMigrating = isMigration(job) && cluster.gates.pods.get(job.metadata.name)?.status?.phase === 'Running';
+    return !isMigrating && !awaited.includes(job.metadata.name);
+  });
+  expect(leftOver, 'no Job outlives its purpose').toEqual([]);
   const revisions = cluster.live().map(revisionOfPod);
   expect(
     revisions.filter((hash) => model.aborted.has(hash)),
@@ -231,10 +271,11 @@ test('any sequence of user actions does what the user meant', () => {
       const model: Model = {
         stable,
         aborted: new Set(),
+        abortedCode: undefined,
         rollout: '',
         promoted: [],
         isApproved: true,
-        migrated: new Set([stable.hash]),
+        migrated: new Set([stable.version]),
         checkedJobs: cluster.gates.started.length,
         hasSkipped: false,
       };

@@ -84,6 +84,12 @@ spec:
         object.status.?containerStatuses.orValue([]) == oldObject.status.?containerStatuses.orValue([]) &&
         object.status.?conditions.orValue([]).filter(one, one.type != 'sluice.dev/serving') ==
           oldObject.status.?conditions.orValue([]).filter(one, one.type != 'sluice.dev/serving')
+    # An update of a release gate's pod that changes only its deadline, which the API server allows only to be shortened.
+    - name: isGateTimeout
+      expression: >-
+        variables.resource == '/pods' && request.operation == 'UPDATE' && 'sluice.dev/gate-of' in variables.labelsBefore &&
+        size(object.spec) == size(oldObject.spec) && oldObject.spec.all(field,
+          field == 'activeDeadlineSeconds' || (field in object.spec && object.spec[field] == oldObject.spec[field]))
     - name: pod
       expression: >-
         object != null && variables.resource == 'apps/statefulsets' ? [object.spec.template.spec] : []
@@ -128,8 +134,8 @@ spec:
       message: the Sluice operator may not delete ServiceAccounts, Roles or RoleBindings
     - expression: >-
         variables.resource != '/pods' || request.operation == 'DELETE' ||
-        (request.operation == 'UPDATE' && object.spec == oldObject.spec)
-      message: the Sluice operator may not create pods or change their spec
+        (request.operation == 'UPDATE' && (object.spec == oldObject.spec || variables.isGateTimeout))
+      message: the Sluice operator may not create pods or change their spec, except for the deadline of a release gate
     - expression: >-
         variables.pod.all(pod,
           !(has(pod.hostNetwork) && pod.hostNetwork) && !(has(pod.hostPID) && pod.hostPID) && !(has(pod.hostIPC) && pod.hostIPC) &&

@@ -18,6 +18,9 @@ export const rolloutActions = {
 
 /** Label on the pods of an AppDeployment. Its value is the AppDeployment's name. */
 export const APP_LABEL = 'sluice.dev/app-deployment';
+
+/** Label of a release gate's pod. Its value is the AppDeployment's name. */
+export const GATE_OF_LABEL = 'sluice.dev/gate-of';
 /** Label on every object that belongs to a revision. Its value is the revision hash. */
 export const REVISION_LABEL = 'sluice.dev/revision';
 /**

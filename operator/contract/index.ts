@@ -7,6 +7,7 @@ export * from './drain.ts';
 export * from './failure-line.ts';
 export * from './faults.ts';
 export * from './order-book.ts';
+export * from './pod-references.ts';
 export * from './program.ts';
 export * from './protocol/index.ts';
 export * from './publishing.ts';

@@ -210,6 +210,23 @@ describe('a compromised operator account', () => {
     await expect(admit('other')).rejects.toThrow('may not write subresources');
   });
 
+  it("can shorten the deadline of a gate's pod, but change nothing else in the spec of a pod", async () => {
+    const spec = {
+      activeDeadlineSeconds: 600,
+      automountServiceAccountToken: false,
+      containers: [{ name: 'c', image: 'x' }],
+    };
+    for (const [name, label] of Object.entries({ gate: 'sluice.dev/gate-of', replica: 'sluice.dev/app-deployment' })) {
+      const metadata = { namespace, name, labels: { [label]: 'shop' } };
+      await client.create(Pod, { apiVersion: 'v1', kind: 'Pod', metadata, spec });
+    }
+    const patch = (name: string, more = {}) =>
+      operator.client.mergePatch(Pod, { namespace, name }, { spec: { activeDeadlineSeconds: 60, ...more } });
+    await expect(patch('replica')).rejects.toThrow('may not create pods or change their spec');
+    await expect(patch('gate', { containers: [{ name: 'c', image: 'y' }] })).rejects.toThrow('change their spec');
+    expect((await patch('gate')).spec?.activeDeadlineSeconds).toBe(60);
+  });
+
   it.for(['app-deployment', 'sequence-counter', 'order-book', 'order-book-backup'])(
     'can delete a pod of %s, which another controller owns',
     async (app) => {

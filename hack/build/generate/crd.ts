@@ -53,7 +53,9 @@ export function customResourceDefinition(kind: KindDefinition) {
             ...(isScalable(kind) && {
               scale: {
                 specReplicasPath: '.spec.replicas',
-                statusReplicasPath: '.status.replicas',
+                statusReplicasPath: kind.status.properties?.servingReplicas
+                  ? '.status.servingReplicas'
+                  : '.status.replicas',
                 labelSelectorPath: '.status.selector',
               },
             }),

@@ -17,10 +17,11 @@ import { revisionFor, stableHash } from './revisions/revision-hash.ts';
 import { acceptedRevision, type Revision, revisionsOf, stableRevision } from './revisions/revisions.ts';
 import { pendingAction } from './rollout/actions.ts';
 import { evaluateAnalysis } from './rollout/analysis.ts';
-import { type Rollout, type StepState, stepStateOf } from './rollout/current-step.ts';
+import { noStep, type Rollout, type StepState, stepStateOf } from './rollout/current-step.ts';
 import { rolloutFailure } from './rollout/progress.ts';
 import { type RolloutLimits, resolveLimits } from './rollout/replica-counts.ts';
-import { currentRollout } from './rollout/rollout-status.ts';
+import { rollbackDespite } from './rollout/rollback.ts';
+import { currentRollout, suspendedRollout } from './rollout/rollout-status.ts';
 import { isSplit, SPREAD_SECONDS, type Step, smokeTestSteps, stepsOf } from './rollout/steps.ts';
 import { analysisRejection, gateRejection, previewRejection, weightRejection } from './rollout/validate-strategy.ts';
 import { templateRejection } from './template/pod-template.ts';
@@ -32,8 +33,10 @@ import { backendsOf, isRouted } from './traffic/traffic-split.ts';
 export interface Model {
   /** Why the spec cannot be applied. Undefined if it is accepted, or if the app is being deleted. */
   readonly rejection: Rejection | undefined;
-  /** Whether the rollout is suspended because the spec is rejected or paused. */
+  /** Whether the rollout is suspended because the spec is rejected or paused. A rollback still proceeds. */
   readonly isHeld: boolean;
+  /** The earlier revision that becomes the current and stable one although the spec is rejected. */
+  readonly returnsTo: Revision | undefined;
   /** The hash of the revision that the spec describes. */
   readonly hash: string;
   readonly current: Revision;
@@ -85,19 +88,27 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
   const isDeleting = app.metadata.deletionTimestamp !== undefined;
   const rejected = isDeleting ? undefined : (rejection ?? rejectionOf(observed, hash, size));
   const isPaused = rejected !== undefined || app.spec.paused;
-  const rollout = isPaused ? app.status?.lastRollout : currentRollout(app, hash, all, size.desired, nowMs);
-  const stable = stableRevision(others, app, hash);
+  const returnsTo = rejected && rollbackDespite(rejected, app, hash, all);
+  const rollout = isPaused
+    ? suspendedRollout(app, returnsTo, all, nowMs)
+    : currentRollout(app, hash, all, size.desired, nowMs);
+  // A suspended spec may describe the stable revision while the rollout of another one is still in effect.
+  const isRevertSuspended = isPaused && last !== current;
+  const stable = stableRevision(isRevertSuspended ? all : others, app, hash);
   const beforePods = runsBeforePods(observed, current, others, rollout);
-  const stepState = currentStepState(observed, { current, others, stable, rollout, beforePods, size, isPaused, nowMs });
+  const stepState =
+    returnsTo === undefined
+      ? currentStepState(observed, { current, others, stable, rollout, beforePods, size, isPaused, nowMs })
+      : { ...noStep, rollbackTarget: returnsTo };
   const isAborted = stepState.statusFields.aborted !== undefined;
-  // A rollback takes precedence over a pause, and over an invalid strategy, which does not affect the child objects.
-  const blocksRollback = rejected !== undefined && rejected.reason !== 'InvalidStrategy';
-  const isHeld = isAborted ? blocksRollback || stepState.rollbackTarget === undefined : isPaused;
+  // A rollback takes precedence over a pause.
+  const isHeld = isAborted ? rejected !== undefined || stepState.rollbackTarget === undefined : isPaused;
   const inForce = specInForce(app, hash, last, rejected === undefined);
   const available = all.find(({ revision }) => revision === inForce.revision)?.available ?? 0;
   return {
     rejection: rejected,
     isHeld,
+    returnsTo,
     hash,
     current,
     others,
@@ -112,7 +123,7 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
     backends: isSplit(app.spec)
       ? backendsOf({ app, current, others, stable, stepState, rollout, desired: size.desired })
       : undefined,
-    routedUntilMs: routedUntilMs(observed, stepState, hash),
+    routedUntilMs: routedUntilMs(observed, stepState),
     rollout,
     beforePods,
     stepState,
@@ -122,14 +133,10 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
 /** The maximum time to wait for a Gateway to confirm that it no longer routes to an aborted revision. */
 const MAX_ROUTED_MS = 30_000;
 
-function routedUntilMs(
-  { app, route }: Observed,
-  { statusFields, rollbackTarget }: StepState,
-  hash: string,
-): number | undefined {
+function routedUntilMs({ app, route }: Observed, { statusFields, rollbackTarget }: StepState): number | undefined {
   if (statusFields.aborted === undefined || rollbackTarget === undefined || !isSplit(app.spec) || route === undefined)
     return undefined;
-  const isRouteReverted = isRouted(route, revisionName(app.metadata.name, hash), 0);
+  const isRouteReverted = isRouted(route, revisionName(app.metadata.name, rollbackTarget.revision), 100);
   return Date.parse(statusFields.aborted.time) + (isRouteReverted ? SPREAD_SECONDS * 1_000 : MAX_ROUTED_MS);
 }
 

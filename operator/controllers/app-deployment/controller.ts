@@ -31,6 +31,7 @@ import { isOrphaning } from '../framework/orphaning.ts';
 import { type Kind, reconcileKind } from '../framework/reconcile-kind.ts';
 import { releaseOversized } from '../framework/release-oversized.ts';
 import type { ShortenDrains } from './drain/aborted-drains.ts';
+import type { UpdateGatePods } from './gates/gate-pods.ts';
 import { appOfPod, POD_FINALIZER, podSelector, SERVING_CONDITION } from './names.ts';
 import { cachedPods, listRevisions, type Observed, observe } from './observe.ts';
 import { activityObserver } from './observe-activity.ts';
@@ -87,6 +88,7 @@ export function appDeploymentController({
     perform: (ctx, app, effect) => {
       if (effect.kind === 'ShortenDrains') return shortenDrains(effect);
       if (effect.kind === 'LabelPods') return labelPods(ctx, app, effect);
+      if (effect.kind === 'UpdateGatePods') return patchPods(ctx, effect.updates);
       return effect.kind === 'ReleasePods' ? releaseCounted(ctx, app, effect) : admitClients(ctx, effect);
     },
   };
@@ -122,12 +124,20 @@ async function shortenDrains({ pods, seconds }: ShortenDrains): Promise<void> {
   await Promise.all(pods.map((pod) => shortenDrain(pod, seconds)));
 }
 
-/** Labels the observed pods. The UID in the patch keeps it from applying to a newer pod with the same name. */
-async function labelPods({ client, signal }: ReconcileContext, app: AppDeployment, { pods }: LabelPods): Promise<void> {
-  const labels = podSelector(app.metadata.name);
-  for (const pod of pods) {
+function labelPods(ctx: ReconcileContext, app: AppDeployment, { pods }: LabelPods): Promise<void> {
+  const patch = { metadata: { labels: podSelector(app.metadata.name) } };
+  return patchPods(
+    ctx,
+    pods.map((pod) => ({ pod, patch })),
+  );
+}
+
+/** Patches the observed pods. The UID in the patch keeps it from applying to a newer pod with the same name. */
+async function patchPods({ client, signal }: ReconcileContext, updates: UpdateGatePods['updates']): Promise<void> {
+  for (const { pod, patch } of updates) {
     try {
-      await client.mergePatch(Pod, keyOf(pod), { metadata: { uid: pod.metadata.uid, labels } }, { signal });
+      const metadata = { ...patch.metadata, uid: pod.metadata.uid };
+      await client.mergePatch(Pod, keyOf(pod), { ...patch, metadata }, { signal });
     } catch (error) {
       if (!(error instanceof KubeApiError && error.status === 404)) throw error;
     }

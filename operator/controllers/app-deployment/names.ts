@@ -1,4 +1,4 @@
-import { APP_LABEL, REVISION_LABEL } from '@sluice/contract';
+import { APP_LABEL, GATE_OF_LABEL, REVISION_LABEL } from '@sluice/contract';
 import type { KubeObject, ObjectKey } from '@sluice/runtime';
 import { ownerByLabels, podLabels } from '../children/labels.ts';
 
@@ -9,8 +9,10 @@ export const APP_CONTAINER = 'app';
 export const DIGESTS_ANNOTATION = 'sluice.dev/meaning';
 /** Annotation of a ReplicaSet whose revision must not get pods until it has passed its gates. */
 export const AWAITS_GATES_ANNOTATION = 'sluice.dev/awaits-gates';
-/** Label of a gate's pod. Its value is the AppDeployment's name. */
-export const GATE_OF_LABEL = 'sluice.dev/gate-of';
+/** ReplicaSet annotation that lists the code hashes whose migrations have passed. It outlasts their own ReplicaSets. */
+export const MIGRATED_ANNOTATION = 'sluice.dev/migrated-code';
+/** Annotation of the ReplicaSet of an aborted revision, from which a lost status is recovered. */
+export const ABORTED_ANNOTATION = 'sluice.dev/aborted';
 /** Pod finalizer that keeps a terminated pod until the connections in its drain report have been counted. */
 export const POD_FINALIZER = 'sluice.dev/drain-report';
 /** Readiness gate for pods that must start without traffic. The operator sets the condition when they may serve. */
@@ -33,9 +35,10 @@ export function revisionSelector(name: string, revision: string): Record<string,
   return { ...podSelector(name), [REVISION_LABEL]: revision };
 }
 
-/** Returns the key of the app that a pod's labels name, if any. */
+/** Returns the key of the app that a pod's labels name, if any. A gate's pod has these labels but is not one of the app's. */
 export function appOfPod(pod: KubeObject): ObjectKey[] {
   const { namespace = '', labels } = pod.metadata;
+  if (labels?.[GATE_OF_LABEL] !== undefined) return [];
   const name = labels?.[APP_LABEL];
   return name === undefined ? ownerByLabels('app-deployment')(pod) : [{ namespace, name }];
 }

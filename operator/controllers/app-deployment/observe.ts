@@ -21,7 +21,7 @@ import { type ObservedRoutes, observeRoutes } from '../children/routes.ts';
 import { planSettings } from '../framework/failure-reporting.ts';
 import { listLive } from '../framework/live-list.ts';
 import { type PinnedConfig, pinConfig, readConfigMaps } from './config/pin-config.ts';
-import type { ObservedGates } from './gates/gate-runs.ts';
+import type { ObservedGates } from './gates/gate-pods.ts';
 import { observeGates } from './gates/observe-gates.ts';
 import { appLabels, appOfPod, podSelector } from './names.ts';
 import { podState } from './pods.ts';

@@ -13,6 +13,8 @@ import { type ShortenDrains, shortenedDrains } from './drain/aborted-drains.ts';
 import { drainLimited } from './drain/mesh-proxy.ts';
 import type { Retirement } from './drain/terminating-pods.ts';
 import { ignoredActionEvents, ignoredSigtermEvents, rolloutEvents } from './events.ts';
+import { gatePodUpdates, type UpdateGatePods } from './gates/gate-pods.ts';
+import { phaseOf } from './gates/gate-runs.ts';
 import { gateEvents, gateStatusFields, isBarred, obsoleteJobs } from './gates/plan-gates.ts';
 import type { Observed } from './observe.ts';
 import { isHidden, podState, revisionOfPod } from './pods.ts';
@@ -20,8 +22,16 @@ import { portsKnownMs, wantedChildren } from './resources/desired.ts';
 import { deletion, ownPods, surplusChildren } from './resources/obsolete.ts';
 import type { Revision } from './revisions/revisions.ts';
 import { podsToRestart } from './rollout/pod-restart.ts';
-import { nextAvailableMs, nextDeadlineStart, type Progress, progressOf, stallAtMs } from './rollout/progress.ts';
+import {
+  isRolledBack,
+  nextAvailableMs,
+  nextDeadlineStart,
+  type Progress,
+  progressOf,
+  stallAtMs,
+} from './rollout/progress.ts';
 import { nextSizes, sizesWhileSuspended } from './rollout/replica-counts.ts';
+import { withRecoveredAbort } from './rollout/rollback.ts';
 import { updatedRollout } from './rollout/rollout-status.ts';
 import { statusOf } from './status.ts';
 import { exclusiveRevision } from './traffic/cutover.ts';
@@ -47,7 +57,7 @@ export interface LabelPods {
   readonly pods: readonly Pod[];
 }
 
-export type AppEffect = ReleasePods | AdmitClients | LabelPods | ShortenDrains;
+export type AppEffect = ReleasePods | AdmitClients | LabelPods | ShortenDrains | UpdateGatePods;
 export type AppPlan = KindPlan<AppDeploymentStatus, AppEffect>;
 
 /**
@@ -72,7 +82,8 @@ export const POLL_MS = 2000;
  * time, and is the reason why its first plan could not be applied, such as a template that the API server rejected or a
  * name conflict.
  */
-export function plan(observed: Observed, nowMs: number, rejection?: Rejection): AppPlan {
+export function plan(given: Observed, nowMs: number, rejection?: Rejection): AppPlan {
+  const observed = withRecoveredAbort(given, nowMs);
   const { app } = observed;
   if (isOrphaning(app)) return orphaningPlan;
   const model = assess(observed, nowMs, rejection);
@@ -85,14 +96,15 @@ export function plan(observed: Observed, nowMs: number, rejection?: Rejection): 
   const progressInput = { ...model, observed, isAccepted, desired, planned, nowMs };
   const progress = progressOf(progressInput);
   const deadlineStartTime = nextDeadlineStart(progressInput, model.rollout);
-  const isOver = progress.kind === 'complete' || (progress.kind === 'aborted' && progress.isOver);
+  const isOver = progress.kind === 'complete' || isRolledBack(progressInput);
   const statusFields = {
     ...model.stepState.statusFields,
     ...gateStatusFields(observed, model, isOver),
     ...(deadlineStartTime !== undefined && { deadlineStartTime }),
   };
   const rollout = updatedRollout(model.rollout, statusFields, isOver, retirement, nowMs);
-  const currentRevision = isAccepted && !app.spec.paused ? hash : app.status?.currentRevision;
+  const currentRevision =
+    isAccepted && !app.spec.paused ? hash : (model.returnsTo?.revision ?? app.status?.currentRevision);
   const idle = idleStateOf(app, observed.activityResult, nowMs);
   const status = statusOf({
     ...model,
@@ -115,9 +127,8 @@ export function plan(observed: Observed, nowMs: number, rejection?: Rejection): 
     delete: [
       ...ownPods(observed, [...retirement.delete, ...podsToRestart(observed, model, sizes, nowMs)]),
       ...surplusChildren(observed, model),
-      ...(model.isHeld
-        ? []
-        : [...obsoleteJobs(observed, model), ...obsoleteSnapshots(observed), ...obsoleteReloadTarget(observed)]),
+      ...obsoleteJobs(observed, model),
+      ...(model.isHeld ? [] : [...obsoleteSnapshots(observed), ...obsoleteReloadTarget(observed)]),
     ],
     status,
     finalizer: true,
@@ -132,15 +143,20 @@ export function plan(observed: Observed, nowMs: number, rejection?: Rejection): 
       ...admitted(observed, model, nowMs),
       ...labeled(model),
       ...shortenedDrains(observed, model),
+      ...gatePodUpdates(observed),
     ],
     ...nextRequeue(observed, model, progress, nowMs, [idle.recheckMs, ...configDelays(observed, status, nowMs)]),
   };
 }
 
-/** Returns the effect that admits traffic to the current revision's gated pods, if the rollout allows it. */
+/** Returns the effect that admits traffic to the gated pods of the revision that should serve, if the rollout allows it. */
 function admitted({ pods }: Observed, { hash, isHeld, stepState }: Model, nowMs: number): AdmitClients[] {
-  if (isHeld || stepState.rollbackTarget !== undefined || stepState.step?.isHidden === true) return [];
-  const waiting = pods.filter((pod) => revisionOfPod(pod) === hash && podState(pod, nowMs) === 'live' && isHidden(pod));
+  const { rollbackTarget, step } = stepState;
+  if (rollbackTarget === undefined && (isHeld || step?.isHidden === true)) return [];
+  const revision = rollbackTarget?.revision ?? hash;
+  const waiting = pods.filter(
+    (pod) => revisionOfPod(pod) === revision && podState(pod, nowMs) === 'live' && isHidden(pod),
+  );
   return waiting.length === 0 ? [] : [{ kind: 'AdmitClients', pods: waiting }];
 }
 
@@ -164,11 +180,12 @@ function allowedSizes(
   nowMs: number,
 ): Map<string, number> {
   if (selection.isSwitching) return new Map(all.map(({ revision, requested }) => [revision, requested]));
-  if (!isHeld) {
+  if (!isHeld || stepState.rollbackTarget !== undefined) {
     const target = stepState.rollbackTarget ?? current;
     const others = all.filter((one) => one !== target);
     const sizes = nextSizes(target, others, limits);
-    if (routedUntilMs !== undefined && nowMs < routedUntilMs) sizes.set(current.revision, current.requested);
+    if (routedUntilMs !== undefined && nowMs < routedUntilMs)
+      for (const { revision, requested } of others) sizes.set(revision, requested);
     return sizes;
   }
   const existing = all.filter((one) => one.replicaSet !== undefined && !barred.includes(one));
@@ -199,7 +216,8 @@ function nextRequeue(
 ): { requeueAfterMs?: number } {
   const moments: number[] = delaysMs.flatMap((ms) => (ms === undefined ? [] : [nowMs + ms]));
   // No watch reports the connection counts of draining pods or the state of a gate's pod.
-  if (retirement.draining > 0 || progress.kind === 'gate') moments.push(nowMs + POLL_MS);
+  const hasRunningGate = progress.kind === 'gate' || observed.jobs.some((job) => phaseOf(job) === 'Running');
+  if (retirement.draining > 0 || hasRunningGate) moments.push(nowMs + POLL_MS);
   if (stepState.wakeAtMs !== undefined) moments.push(stepState.wakeAtMs);
   if (selection.wakeAtMs !== undefined) moments.push(selection.wakeAtMs);
   if (routedUntilMs !== undefined && routedUntilMs > nowMs) moments.push(routedUntilMs);

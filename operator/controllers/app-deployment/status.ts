@@ -32,6 +32,7 @@ export interface StatusInput {
    * that revision is suspended.
    */
   readonly currentRevision: string | undefined;
+  readonly returnsTo?: Revision | undefined;
   readonly accepted: ConditionInput;
   readonly progress: Progress;
   readonly limits: Pick<RolloutLimits, 'desired' | 'maxUnavailable'>;
@@ -51,13 +52,15 @@ export function statusOf(input: StatusInput): AppDeploymentStatus {
   const { app, current, others, retirement, rollout, currentRevision, exposure, nowMs } = input;
   const generation = app.metadata.generation ?? 0;
   const all = [current, ...others];
+  const selected = all.filter(({ revision }) => revision === (input.exclusiveRevision ?? revision));
   const readyReplicas = sum(all, ({ ready }) => ready);
   const revisions = all
     .map((revision) => revisionStatus(input, revision, readyReplicas))
     .filter((revision) => revision !== undefined);
   const known = revisions.flatMap(({ draining = [] }) => draining.map(({ openConnections = 0 }) => openConnections));
   const isComplete = rollout?.completionTime !== undefined && rollout.aborted === undefined && !rollout.withoutPods;
-  const stable = isComplete ? currentRevision : stableHash(app.status, current.revision);
+  const stable =
+    isComplete || input.returnsTo !== undefined ? currentRevision : stableHash(app.status, current.revision);
   const aborted = rollout?.aborted === undefined ? undefined : currentRevision;
   const completed = completedRevisions(app.status, all, { stable, aborted });
   const handledRequest = requestOf(app);
@@ -69,6 +72,7 @@ export function statusOf(input: StatusInput): AppDeploymentStatus {
     observedGeneration: generation,
     conditions: setConditions(kept, next, generation, nowMs),
     replicas: sum(all, (revision) => revision.live),
+    servingReplicas: sum(selected, ({ live, hidden }) => live - hidden),
     readyReplicas,
     updatedReplicas: current.live,
     availableReplicas: sum(all, ({ available }) => available),

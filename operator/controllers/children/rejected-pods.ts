@@ -1,7 +1,14 @@
-import { type Condition, Event, KubeApiError, type ReconcileContext, type StatefulSet } from '@sluice/runtime';
+import {
+  type Condition,
+  Event,
+  KubeApiError,
+  type KubeObject,
+  type ReconcileContext,
+  type StatefulSet,
+} from '@sluice/runtime';
 import { truncateMessage } from '../sanitize-text.ts';
 
-// When the API server rejects a pod, for example because of a ResourceQuota, the StatefulSet controller reports it only in an event.
+// When the API server rejects a pod, for example because of a ResourceQuota, the StatefulSet and Job controllers report it only in an event.
 
 /**
  * How long a StatefulSet may lack a pod before the operator reads its events for a rejection, and how often the
@@ -23,19 +30,27 @@ export function lacksPods(statefulSet: StatefulSet | undefined): statefulSet is 
  * missing, none was rejected, or the events cannot be read.
  */
 export async function podRejection(
-  { client, signal, nowMs }: ReconcileContext,
+  ctx: ReconcileContext,
   statefulSet: StatefulSet | undefined,
   condition: Condition | undefined,
 ): Promise<string | undefined> {
   if (!lacksPods(statefulSet) || condition === undefined || condition.status === 'True') return undefined;
   const sinceMs = Date.parse(condition.lastTransitionTime);
-  if (!(nowMs - sinceMs >= REJECTED_PODS_MS)) return undefined;
-  const { namespace = '', uid } = statefulSet.metadata;
+  return ctx.nowMs - sinceMs >= REJECTED_PODS_MS ? lastRejection(ctx, statefulSet, sinceMs - SLACK_MS) : undefined;
+}
+
+/** The API server's latest reason for rejecting a pod of `owner`. Undefined if there is none or the events cannot be read. */
+export async function lastRejection(
+  { client, signal }: ReconcileContext,
+  owner: KubeObject,
+  sinceMs = 0,
+): Promise<string | undefined> {
+  const { namespace = '', uid } = owner.metadata;
   try {
     const fieldSelector = `regarding.uid=${uid},reason=FailedCreate`;
     const { items } = await client.list(Event, { namespace, fieldSelector, signal });
     const latest = items
-      .filter((event) => lastSeenMs(event) >= sinceMs - SLACK_MS)
+      .filter((event) => lastSeenMs(event) >= sinceMs)
       .toSorted((a, b) => lastSeenMs(a) - lastSeenMs(b))
       .at(-1);
     return latest?.note === undefined ? undefined : truncateMessage(latest.note);

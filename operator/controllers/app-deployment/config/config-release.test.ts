@@ -1,9 +1,9 @@
+import { referencedNames, renameReferences } from '@sluice/contract';
 import { describe, expect, test } from 'vitest';
 import { colorOf, configured, gatedCluster, migrateAndSmoke } from '../testing/gated.ts';
 import { condition, settle } from '../testing/settled.ts';
 import type { SimulatedCluster } from '../testing/simulated-cluster.ts';
 import { canary, manual, request, rollOut, serving, wait } from '../testing/strategies.ts';
-import { referencedNames, renameConfigMaps } from './references.ts';
 
 const colors = (cluster: SimulatedCluster) =>
   cluster
@@ -18,23 +18,23 @@ function paint(cluster: SimulatedCluster, color: string): void {
 }
 
 describe('a ConfigMap in spec.configMaps', () => {
-  test('is released with the steps and gates, and an abort restores its earlier content', () => {
+  test('is released with the steps and the smoke test, and an abort restores its earlier content', () => {
     const cluster = gatedCluster({ ...configured, gates: migrateAndSmoke, strategy: canary(manual(33)) });
     paint(cluster, 'blue');
-    expect([colors(cluster), cluster.gates.started.length]).toEqual([['blue', 'red', 'red'], 4]);
+    expect([colors(cluster), cluster.gates.started.length]).toEqual([['blue', 'red', 'red'], 3]);
     request(cluster, 'abort');
     cluster.pods.delete(podNames(cluster)[0] ?? '');
     settle(cluster);
     expect(colors(cluster)).toEqual(['red', 'red', 'red']);
   });
 
-  test('starts no rollout when only its metadata changes, and no migration when its earlier content returns', () => {
+  test('starts no rollout when only its metadata changes, and no migration when its content changes', () => {
     const cluster = gatedCluster({ ...configured, gates: migrateAndSmoke.slice(0, 1) });
     const before = podNames(cluster);
     paint(cluster, 'red');
     expect(podNames(cluster)).toEqual(before);
     for (const color of ['blue', 'red']) paint(cluster, color);
-    expect([colors(cluster), cluster.gates.started.length]).toEqual([['red', 'red', 'red'], 2]);
+    expect([colors(cluster), cluster.gates.started.length]).toEqual([['red', 'red', 'red'], 1]);
   });
 
   test('keeps one immutable snapshot for each retained revision', () => {
@@ -79,7 +79,7 @@ test('every kind of reference is found, and only those to ConfigMaps are renamed
       { env: [{ valueFrom: { configMapKeyRef: { name, key: 'a' } } }, { valueFrom: { secretKeyRef: { name: 'd' } } }] },
     ],
   });
-  expect(renameConfigMaps(podWith('a'), new Map([['a', 'a-1']]))).toEqual(podWith('a-1'));
+  expect(renameReferences(podWith('a'), 'ConfigMap', new Map([['a', 'a-1']]))).toEqual(podWith('a-1'));
   expect(referencedNames(podWith('a'), 'ConfigMap')).toEqual(['a', 'other']);
   expect(referencedNames(podWith('a'), 'Secret')).toEqual(['a', 'b', 'c', 'd']);
 });

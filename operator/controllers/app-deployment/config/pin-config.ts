@@ -4,9 +4,9 @@
  */
 import { createHash } from 'node:crypto';
 import type { AppDeployment } from '@sluice/api';
+import { referencedNames, renameReferences } from '@sluice/contract';
 import { ConfigMap, canonicalJson, type ReconcileContext } from '@sluice/runtime';
 import type { Rejection } from '../../framework/acceptance.ts';
-import { referencedNames, renameConfigMaps } from './references.ts';
 
 /** The interval at which the ConfigMaps are read. A watch would have to cache every ConfigMap of the cluster. */
 export const CONFIG_POLL_MS = 10_000;
@@ -36,7 +36,7 @@ export function pinConfig({ metadata: { name }, spec }: AppDeployment, configMap
   if (sources.length === 0 || spec.template?.spec === undefined) return { spec, sources };
   const names = new Map(sources.map(({ source, snapshot }) => [source.metadata.name, snapshot]));
   return {
-    spec: { ...spec, template: { ...spec.template, spec: renameConfigMaps(spec.template.spec, names) } },
+    spec: { ...spec, template: { ...spec.template, spec: renameReferences(spec.template.spec, 'ConfigMap', names) } },
     sources,
   };
 }

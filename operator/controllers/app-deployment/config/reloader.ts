@@ -5,13 +5,13 @@
  */
 import { createHash } from 'node:crypto';
 import type { AppDeployment, AppDeploymentStatus } from '@sluice/api';
+import { referencedNames } from '@sluice/contract';
 import { Deployment, type PlannedApply, type PlannedDelete, rfc3339 } from '@sluice/runtime';
 import { restrictedContainer, restrictedPod } from '../../children/pod-security.ts';
 import { APP_CONTAINER } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { metadata } from '../resources/objects.ts';
 import { deletion } from '../resources/obsolete.ts';
-import { referencedNames } from './references.ts';
 
 /** The annotations that select what to watch. Reloader accepts them on a workload and on its pod template. */
 const SELECTING_ANNOTATION = /(^|\.)reloader\.stakater\.com\/(auto|search|reload)$/;

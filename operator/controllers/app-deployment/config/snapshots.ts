@@ -1,8 +1,8 @@
+import { referencedNames } from '@sluice/contract';
 import { ConfigMap, type PlannedApply, type PlannedDelete } from '@sluice/runtime';
 import type { Observed } from '../observe.ts';
 import { metadata } from '../resources/objects.ts';
 import { deletion } from '../resources/obsolete.ts';
-import { referencedNames } from './references.ts';
 
 /** Builds the immutable copies of the ConfigMaps in `spec.configMaps`. */
 export function wantedSnapshots({ app, config }: Observed): PlannedApply[] {

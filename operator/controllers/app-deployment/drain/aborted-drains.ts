@@ -16,11 +16,15 @@ const ABORT_DEADLINE_SECONDS = 30;
  * Returns the effect that moves clients off an aborted revision. Kubernetes cannot shorten a running preStop hook, so
  * the agents are told directly.
  */
-export function shortenedDrains({ app, pods, live }: Observed, { hash, stepState }: Model): ShortenDrains[] {
-  if (stepState.rollbackTarget === undefined) return [];
+export function shortenedDrains({ app, pods, live }: Observed, { all, last, stepState }: Model): ShortenDrains[] {
+  const { rollbackTarget, statusFields } = stepState;
+  if (rollbackTarget === undefined || statusFields.aborted === undefined) return [];
+  const aborted = all.filter((one) => one !== rollbackTarget && (one === last || one.hasSpecCode));
   const { abortDeadlineSeconds: seconds = ABORT_DEADLINE_SECONDS } = app.spec.drain;
   const late = pods.filter(
-    (pod) => revisionOfPod(pod) === hash && (live.get(pod.metadata.name)?.deadlineSeconds ?? 0) > seconds,
+    (pod) =>
+      aborted.some(({ revision }) => revision === revisionOfPod(pod)) &&
+      (live.get(pod.metadata.name)?.deadlineSeconds ?? 0) > seconds,
   );
   return late.length === 0 ? [] : [{ kind: 'ShortenDrains', pods: late, seconds }];
 }

@@ -141,8 +141,10 @@ function drainingEntry(pod: Pod, known: DrainEntry | undefined, { live }: Retire
   const openConnections = report?.open ?? known?.openConnections;
   const idleConnections = report?.idle ?? known?.idleConnections;
   const oldestSeconds = report === undefined ? known?.oldestSeconds : Math.floor(report.oldestSeconds);
+  const clients = report === undefined ? known?.clients : report.clients;
   return {
     pod: pod.metadata.name,
+    ...(clients === undefined ? {} : { clients: [...clients] }),
     ...(openConnections === undefined ? {} : { openConnections }),
     ...(idleConnections === undefined ? {} : { idleConnections }),
     ...(oldestSeconds === undefined ? {} : { oldestSeconds }),

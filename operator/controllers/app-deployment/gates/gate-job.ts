@@ -1,20 +1,22 @@
 /** Builds the Job that runs a gate. */
 import type { AppDeployment, Gate } from '@sluice/api';
-import { drainAgent, REVISION_LABEL } from '@sluice/contract';
+import { drainAgent, GATE_OF_LABEL, REVISION_LABEL } from '@sluice/contract';
 import { agentMount, type Container, DRAIN_PROGRAM, type PodSpec, withInstaller } from '@sluice/drain';
 import { Job, type PlannedApply } from '@sluice/runtime';
-import { APP_CONTAINER, GATE_OF_LABEL, revisionName } from '../names.ts';
+import { revisionName } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { metadata } from '../resources/objects.ts';
+import { codeHash } from '../revisions/code-hash.ts';
 import { templateWithoutAgent, withPullSecrets } from '../template/pod-template.ts';
 import { mainPort } from '../traffic/traffic-split.ts';
-import { BEFORE_LABEL, GATE_LABEL, ROLLOUT_ANNOTATION } from './names.ts';
+import { inheritedPod } from './inheritance.ts';
+import { BEFORE_LABEL, CODE_LABEL, GATE_LABEL, ROLLOUT_ANNOTATION, TIMEOUT_ANNOTATION } from './names.ts';
 
 /** A readiness gate that is never set, so that no Service routes to a gate's pod although it has the template's labels. */
 const NEVER_READY = 'sluice.dev/never-ready';
 /**
- * The kubelet enforces the timeout, because it keeps the pod and its log. The Job controller deletes the pod, so its own
- * deadline comes this much later, and matters only for a pod that is never created or scheduled.
+ * The kubelet ends a gate, because it keeps the pod and its log. The Job controller deletes the pod, so its own deadline
+ * comes this much later. Both deadlines cover starting and running, until `gatePodUpdates` shortens the pod's.
  */
 const JOB_DEADLINE_MARGIN_SECONDS = 30;
 /** A gate that has timed out gets this long to exit after SIGTERM. */
@@ -30,65 +32,66 @@ export interface GateRequest {
 /** Builds a Job that runs once. It is never updated, because a Job's template is immutable. */
 export function gateJob(observed: Observed, { gate, job, revision, rolloutStart }: GateRequest): PlannedApply {
   const { app } = observed;
-  const { labels, annotations } = app.spec.template?.metadata ?? {};
-  // With this label, the pod would count as one of the app's own.
-  const own = Object.entries(labels ?? {}).filter(
-    ([key, value]) => key !== 'app.kubernetes.io/name' || value !== 'app-deployment',
-  );
+  const limitSeconds = app.spec.progressDeadlineSeconds + gate.timeoutSeconds;
+  const labels = {
+    [REVISION_LABEL]: revision,
+    [CODE_LABEL]: codeHash(app.spec),
+    [GATE_LABEL]: gate.name,
+    [BEFORE_LABEL]: gate.before,
+  };
   const object: Job = {
     apiVersion: 'batch/v1',
     kind: 'Job',
     metadata: {
-      ...metadata(app, job, { [REVISION_LABEL]: revision, [GATE_LABEL]: gate.name, [BEFORE_LABEL]: gate.before }),
-      // Reloader would otherwise run the Job again whenever a Secret changes.
-      annotations: { [ROLLOUT_ANNOTATION]: rolloutStart, 'reloader.stakater.com/auto': 'false' },
+      ...metadata(app, job, labels),
+      annotations: {
+        [ROLLOUT_ANNOTATION]: rolloutStart,
+        [TIMEOUT_ANNOTATION]: String(gate.timeoutSeconds),
+        // Reloader would otherwise run the Job again whenever a Secret changes.
+        'reloader.stakater.com/auto': 'false',
+      },
     },
     spec: {
       backoffLimit: 0,
-      activeDeadlineSeconds: gate.timeoutSeconds + JOB_DEADLINE_MARGIN_SECONDS,
-      template: {
-        metadata: {
-          labels: { ...Object.fromEntries(own), [GATE_OF_LABEL]: app.metadata.name, [GATE_LABEL]: gate.name },
-          annotations: {
-            ...annotations,
-            'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false',
-            'karpenter.sh/do-not-disrupt': 'true',
-          },
-        },
-        spec: gatePod(observed, gate, revision),
-      },
+      activeDeadlineSeconds: limitSeconds + JOB_DEADLINE_MARGIN_SECONDS,
+      template: gateTemplate(observed, gate, revision, limitSeconds),
     },
   };
   return { resource: Job, object, once: true };
 }
 
-/**
- * Derives the gate's pod from the revision's, so that it has the same identity, volumes and security context. Other
- * containers are left out, because they would keep the Job from completing.
- */
-function gatePod({ app, config, drainImage, platform = {} }: Observed, gate: Gate, revision: string): PodSpec {
-  const { spec } = templateWithoutAgent(app.metadata.name, revision, config.spec, platform);
-  const {
-    containers: [own],
-    topologySpreadConstraints: _,
-    affinity: { podAntiAffinity, ...affinity } = {},
-    ...rest
-  } = spec;
-  const container = gateContainer(app, gate, revision, own ?? { name: APP_CONTAINER });
+/** Derives the gate's pod from the revision's. It has the same labels, so that the same NetworkPolicies apply to it. */
+function gateTemplate(
+  { app, config, drainImage, platform = {} }: Observed,
+  gate: Gate,
+  revision: string,
+  limitSeconds: number,
+): NonNullable<Job['spec']>['template'] {
+  const source = inheritedPod(templateWithoutAgent(app.metadata.name, revision, config.spec, platform), gate);
+  const container = gateContainer(app, gate, revision, source.app);
   const pod: PodSpec = {
-    ...rest,
-    affinity,
+    ...source.pod,
     containers: [container],
     restartPolicy: 'Never',
-    activeDeadlineSeconds: gate.timeoutSeconds,
+    activeDeadlineSeconds: limitSeconds,
     terminationGracePeriodSeconds: GRACE_SECONDS,
     readinessGates: [{ conditionType: NEVER_READY }],
   };
-  return gate.webhook === undefined ? pod : withPullSecrets(withInstaller(pod, drainImage, container), platform);
+  return {
+    metadata: {
+      labels: { ...source.labels, [GATE_OF_LABEL]: app.metadata.name, [GATE_LABEL]: gate.name },
+      annotations: {
+        ...source.annotations,
+        'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false',
+        'karpenter.sh/do-not-disrupt': 'true',
+      },
+    },
+    spec: gate.webhook === undefined ? pod : withPullSecrets(withInstaller(pod, drainImage, container), platform),
+  };
 }
 
 function gateContainer(app: AppDeployment, gate: Gate, revision: string, own: Container): Container {
-  const { ports, lifecycle, readinessProbe, livenessProbe, startupProbe, restartPolicy, command, args, ...rest } = own;
+  const { command, ...rest } = own;
   const facts = factsOf(app, revision);
   const variables = {
     SLUICE_REVISION: revision,

@@ -1,10 +1,12 @@
 /** Determines the state of gates from their Jobs and from what the status has recorded. */
 
 import type { AppDeployment, AppDeploymentStatus, Gate, GateStatus } from '@sluice/api';
-import { controllerOf, type Job, type Pod } from '@sluice/runtime';
+import type { Job, Pod } from '@sluice/runtime';
 import { truncateMessage } from '../../sanitize-text.ts';
-import { podProblemOf } from '../rollout/pod-problems.ts';
-import { BEFORE_LABEL, gateJobName, ROLLOUT_ANNOTATION } from './names.ts';
+import { codeHash } from '../revisions/code-hash.ts';
+import { podProblemOf, runningInitContainer } from '../rollout/pod-problems.ts';
+import { gateStartMs, type ObservedGates, podOfJob, timeoutSecondsOf } from './gate-pods.ts';
+import { BEFORE_LABEL, CODE_LABEL, GATE_LABEL, gateJobName, ROLLOUT_ANNOTATION } from './names.ts';
 
 /** A gate whose Job has yet to be created. */
 interface PendingRun extends Pick<GateStatus, 'name' | 'job' | 'message'> {
@@ -15,12 +17,6 @@ interface PendingRun extends Pick<GateStatus, 'name' | 'job' | 'message'> {
 }
 
 export type GateRun = GateStatus | PendingRun;
-
-export interface ObservedGates {
-  readonly jobs: readonly Job[];
-  /** The pods of the Jobs. They are not cached, and are read only during a rollout in which a Job has not passed. */
-  readonly gatePods: readonly Pod[];
-}
 
 type Jobs = ObservedGates & { readonly app: AppDeployment };
 type Rollout = NonNullable<AppDeploymentStatus['lastRollout']>;
@@ -52,31 +48,54 @@ export function blockingRun(runs: readonly GateRun[]): GateRun | undefined {
 }
 
 function runOf(observed: Jobs, rollout: Rollout | undefined, gate: Gate, name: string): GateRun {
-  const recorded = rollout?.gates?.find(({ job }) => job === name);
+  const isMigration = gate.before === 'Pods';
+  const recorded = rollout?.gates?.find((one) => one.job === name || (isMigration && one.name === gate.name));
   if (recorded !== undefined) return refreshed(observed, recorded);
   const job = observed.jobs.find(({ metadata }) => metadata.name === name);
-  const isMigration = gate.before === 'Pods';
   if (job !== undefined) {
     // A retry repeats a smoke test, which has new pods to test. It repeats a migration only if that has failed.
     const counts =
-      job.metadata.annotations?.[ROLLOUT_ANNOTATION] === rollout?.startTime ||
-      (isMigration && phaseOf(job) !== 'Failed');
-    if (counts) return statusOf(gate.name, job, observed.gatePods);
+      job.metadata.annotations?.[ROLLOUT_ANNOTATION] === rollout?.startTime || (isMigration && hasBegun(observed, job));
+    if (counts) return statusOf(observed, gate.name, job);
   }
   const pending = { name: gate.name, job: name, phase: 'Pending', gate } as const;
+  if (!isMigration) return { ...pending, blocker: job };
+  const migrations = observed.jobs.filter(isMigrationJob);
+  const code = codeHash(observed.app.spec);
+  const ofSameCode = migrations.find((one) => {
+    const { labels = {} } = one.metadata;
+    return labels[CODE_LABEL] === code && labels[GATE_LABEL] === gate.name && hasBegun(observed, one);
+  });
+  if (ofSameCode !== undefined) return statusOf(observed, gate.name, ofSameCode);
   // Two migrations must not run at once, and interrupting one could leave it half done.
-  const other = isMigration
-    ? observed.jobs.find((one) => one.metadata.labels?.[BEFORE_LABEL] === 'Pods' && phaseOf(one) === 'Running')
-    : undefined;
+  const other = migrations.find((one) => phaseOf(one) === 'Running');
   if (other === undefined) return { ...pending, blocker: job };
   return { ...pending, blocker: other, message: `Job ${other.metadata.name} must finish first.` };
 }
 
+export function isMigrationJob({ metadata }: Job): boolean {
+  return metadata.labels?.[BEFORE_LABEL] === 'Pods';
+}
+
+/** How long a pod without a known problem may be about to start. Its status lags behind the kubelet. */
+const STARTING_MS = 30_000;
+
+/** Whether the Job has passed, or its command runs or may be starting right now. */
+export function hasBegun({ gatePods, gatesReadMs }: ObservedGates, job: Job): boolean {
+  const phase = phaseOf(job);
+  if (phase !== 'Running') return phase === 'Passed';
+  const pod = podOfJob(job, gatePods);
+  if (pod === undefined) return false;
+  if (gateStartMs(pod) !== undefined) return true;
+  const isNew = gatesReadMs - Date.parse(pod.status?.startTime ?? '') < STARTING_MS;
+  return isNew && podProblemOf(pod) === undefined;
+}
+
 /** Updates a recorded run. A result is final, so a finished Job may be deleted without repeating the gate. */
-export function refreshed({ jobs, gatePods }: Jobs, recorded: GateStatus): GateStatus {
+export function refreshed(observed: Jobs, recorded: GateStatus): GateStatus {
   if (recorded.phase !== 'Running') return recorded;
-  const job = jobs.find(({ metadata }) => metadata.name === recorded.job);
-  if (job !== undefined) return statusOf(recorded.name, job, gatePods);
+  const job = observed.jobs.find(({ metadata }) => metadata.name === recorded.job);
+  if (job !== undefined) return statusOf(observed, recorded.name, job);
   return { ...recorded, phase: 'Failed', message: 'Its Job was deleted before the result was known.' };
 }
 
@@ -89,12 +108,27 @@ function conditionOf({ status }: Job, type: string) {
   return status?.conditions?.find((one) => one.type === type && one.status === 'True');
 }
 
-function statusOf(name: string, job: Job, pods: readonly Pod[]): GateStatus {
+function statusOf(observed: Jobs, name: string, job: Job): GateStatus {
   const run = { name, job: job.metadata.name, phase: phaseOf(job) };
-  const pod = pods.find((one) => controllerOf(one)?.uid === job.metadata.uid);
+  const pod = podOfJob(job, observed.gatePods);
   if (run.phase === 'Failed') return { ...run, ...failureOf(job, pod) };
-  const problem = run.phase === 'Running' && pod !== undefined ? podProblemOf(pod) : undefined;
-  return problem === undefined ? run : { ...run, message: truncateMessage(problem) };
+  // The Job's status follows that of its pod, which may have been deleted in between.
+  const hasFinished = (job.status?.succeeded ?? 0) + (job.status?.failed ?? 0) > 0;
+  if (run.phase === 'Passed' || hasFinished || gateStartMs(pod) !== undefined) return run;
+  const why = pod === undefined ? observed.gateRejections.get(run.job) : whyNotStarted(pod);
+  const { progressDeadlineSeconds } = observed.app.spec;
+  const isLate =
+    observed.gatesReadMs - Date.parse(job.metadata.creationTimestamp ?? '') >= progressDeadlineSeconds * 1000;
+  if (!isLate) return why === undefined ? run : { ...run, message: truncateMessage(why) };
+  const message = `It did not start within ${progressDeadlineSeconds} s. ${why ?? ''}`.trimEnd();
+  return { ...run, phase: 'Failed', message: truncateMessage(message) };
+}
+
+function whyNotStarted(pod: Pod): string | undefined {
+  const problem = podProblemOf(pod);
+  const initializing = runningInitContainer(pod);
+  if (problem !== undefined || initializing === undefined) return problem;
+  return `Init container ${initializing} is still running. If it waits for this gate, add it to the gate's omit.initContainers.`;
 }
 
 function failureOf(job: Job, pod: Pod | undefined): Pick<GateStatus, 'message' | 'log'> {
@@ -105,7 +139,7 @@ function failureOf(job: Job, pod: Pod | undefined): Pick<GateStatus, 'message' |
   const log = ended?.message?.trimEnd().split('\n').slice(-LOG_LINES).join('\n').slice(-MAX_LOG_LENGTH).toWellFormed();
   const causes = [
     [reason, conditionOf(job, 'Failed')?.reason].includes('DeadlineExceeded') &&
-      `It timed out after ${job.spec?.template.spec?.activeDeadlineSeconds} s.`,
+      `It timed out after ${timeoutSecondsOf(job)} s.`,
     reason && `${reason}: ${message}`,
     ended && `It exited with code ${ended.exitCode}${ended.reason === 'Error' ? '' : ` (${ended.reason})`}.`,
   ];

@@ -5,6 +5,10 @@ import type { Gate } from '@sluice/api';
 export const GATE_LABEL = 'sluice.dev/gate';
 /** Job label with the gate's `before` field. */
 export const BEFORE_LABEL = 'sluice.dev/gate-before';
+/** Job label with the code hash of its revision. */
+export const CODE_LABEL = 'sluice.dev/code';
+/** Job annotation with the gate's `timeoutSeconds`. */
+export const TIMEOUT_ANNOTATION = 'sluice.dev/gate-timeout-seconds';
 /** Job annotation with the `startTime` of the rollout that created it. */
 export const ROLLOUT_ANNOTATION = 'sluice.dev/rollout-start';
 

@@ -10,7 +10,7 @@ import type { Revision } from '../revisions/revisions.ts';
 import type { Rollout } from '../rollout/current-step.ts';
 import { awaitsGates } from './before-pods.ts';
 import { gateJob } from './gate-job.ts';
-import { blockingRun, phaseOf, refreshed } from './gate-runs.ts';
+import { blockingRun, hasBegun, isMigrationJob, phaseOf, refreshed, runsOf } from './gate-runs.ts';
 
 /** Whether a revision must have no pods, because it awaits a gate, or has failed one and serves no client. */
 export function isBarred(
@@ -34,27 +34,46 @@ export function dueJobs(observed: Observed, { hash, current, rollout, stepState,
   return [gateJob(observed, { gate: run.gate, job: run.job, revision: hash, rolloutStart: rollout.startTime })];
 }
 
-/** Returns the finished Jobs whose revision is gone, and the Job of an earlier attempt that has the name of the due one. */
-export function obsoleteJobs({ jobs }: Observed, { all, stepState }: Model): PlannedDelete[] {
+/**
+ * Returns the running Jobs that nobody waits for, the finished Jobs whose revision is gone, and the Job of an earlier
+ * attempt that has the name of the due one.
+ */
+export function obsoleteJobs(observed: Observed, model: Model): PlannedDelete[] {
+  const { all, stepState, isHeld } = model;
   const run = blockingRun(stepState.gateRuns);
-  const isExpired = (job: Job): boolean =>
-    phaseOf(job) !== 'Running' && !all.some(({ revision }) => revision === job.metadata.labels?.[REVISION_LABEL]);
+  const isExpired = ({ metadata }: Job): boolean =>
+    !all.some(({ revision }) => revision === metadata.labels?.[REVISION_LABEL]);
   const isReplaced = ({ metadata }: Job): boolean => run?.phase === 'Pending' && run.job === metadata.name;
-  return jobs.filter((job) => isExpired(job) || isReplaced(job)).map((job) => deletion(Job, job));
+  const finished = isHeld ? [] : observed.jobs.filter((job) => phaseOf(job) !== 'Running');
+  const obsolete = finished.filter((job) => isExpired(job) || isReplaced(job));
+  return [...abandonedJobs(observed, model), ...obsolete].map((job) => deletion(Job, job));
 }
 
-/** Returns the next `lastRollout.gates`. A rollout that is over does not report the gates that it did not wait for. */
-export function gateStatusFields(
-  observed: Observed,
-  { rollout, beforePods, stepState }: Model,
-  isOver: boolean,
-): Pick<Rollout, 'gates'> {
+/** A migration that has begun is never abandoned, because interrupting it could leave it half done. */
+function abandonedJobs(observed: Observed, { hash, rollout, stepState, beforePods, isHeld }: Model): Job[] {
+  const { step, statusFields, rollbackTarget } = stepState;
+  const isCanceled = statusFields.aborted !== undefined || rollbackTarget !== undefined;
+  // A suspended rollout still needs its gates when it continues.
+  if (isHeld && !isCanceled) return [];
+  const ofStep = step === undefined ? [] : runsOf(observed, hash, rollout, step.gates, step.hash);
+  const awaited = isCanceled ? [] : [...beforePods, ...ofStep].filter(({ phase }) => phase === 'Running');
+  return observed.jobs.filter((job) => {
+    if (phaseOf(job) !== 'Running' || awaited.some((run) => run.job === job.metadata.name)) return false;
+    return !(isMigrationJob(job) && hasBegun(observed, job));
+  });
+}
+
+/** Returns the next `lastRollout.gates`. It omits the gates that the rollout has stopped waiting for. */
+export function gateStatusFields(observed: Observed, model: Model, isOver: boolean): Pick<Rollout, 'gates'> {
+  const { rollout, beforePods, stepState } = model;
+  const abandoned = abandonedJobs(observed, model).map(({ metadata }) => metadata.name);
   const recorded = rollout?.gates?.map((one) => refreshed(observed, one)) ?? [];
   const runs = [...recorded, ...beforePods, ...stepState.gateRuns].filter(
     (run): run is GateStatus => run.phase !== 'Pending',
   );
-  const gates = [...new Map(runs.map((run) => [run.name, run])).values()].filter(({ name, phase }) => {
-    return !(isOver && phase === 'Running') && observed.app.spec.gates?.some((gate) => gate.name === name);
+  const gates = [...new Map(runs.map((run) => [run.name, run])).values()].filter(({ name, job, phase }) => {
+    const isDropped = phase === 'Running' && (isOver || abandoned.includes(job));
+    return !isDropped && observed.app.spec.gates?.some((gate) => gate.name === name);
   });
   return gates.length === 0 ? {} : { gates };
 }

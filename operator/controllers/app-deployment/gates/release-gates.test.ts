@@ -252,9 +252,8 @@ describe("a gate's pod", () => {
       serviceAccountName,
       automountServiceAccountToken,
       securityContext,
-      activeDeadlineSeconds: 60,
     });
-    expect(job?.metadata?.labels).toEqual({ app: 'shop', 'sluice.dev/gate-of': 'shop', 'sluice.dev/gate': 'check' });
+    expect(job?.metadata?.labels).not.toHaveProperty(['sluice.dev/revision']);
     expect(job?.spec?.readinessGates).toHaveLength(1);
     expect(job?.spec?.containers).toEqual([
       {

@@ -1,16 +1,19 @@
 import type { AppDeployment } from '@sluice/api';
 import { drainImageOf } from '@sluice/drain';
 import type { PlannedApply, Service } from '@sluice/runtime';
+import { HTTPRoute } from '../../children/http-route.ts';
 import { desiredRoutes } from '../../children/routes.ts';
 import { planSettings } from '../../framework/failure-reporting.ts';
 import type { Model } from '../assess.ts';
 import { wantedReloadTarget } from '../config/reloader.ts';
 import { wantedSnapshots } from '../config/snapshots.ts';
+import { hasMigrations, migratedCode } from '../gates/before-pods.ts';
 import { blockingRun } from '../gates/gate-runs.ts';
 import { dueJobs } from '../gates/plan-gates.ts';
-import { revisionName } from '../names.ts';
+import { ABORTED_ANNOTATION, AWAITS_GATES_ANNOTATION, MIGRATED_ANNOTATION, revisionName } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { hasPodsWithPorts, isOrphan, isServed, type Revision } from '../revisions/revisions.ts';
+import { abortRecord } from '../rollout/rollback.ts';
 import { podTemplate } from '../template/pod-template.ts';
 import { exclusiveRevision, narrowed } from '../traffic/cutover.ts';
 import { selectorOfRevision } from '../traffic/selectors.ts';
@@ -65,7 +68,7 @@ export function wantedChildren(
 
 function sizedCurrent(
   observed: Observed,
-  { hash, current: { replicaSet }, others, stepState, beforePods }: Model,
+  { hash, current: { replicaSet }, all, others, stepState, beforePods }: Model,
   size: number,
 ): PlannedApply {
   const { app, config, digests, drainImage, platform } = observed;
@@ -82,14 +85,15 @@ function sizedCurrent(
     isHidden,
   });
   const snapshots = Object.fromEntries(config.sources.map(({ source, snapshot }) => [source.metadata.name, snapshot]));
-  const awaitsGates = blockingRun(beforePods) !== undefined;
-  return currentReplicaSet(
-    app,
-    { revision: hash, digests, selector, awaitsGates, snapshots },
-    template,
-    size,
-    replicaSet,
-  );
+  const { rollbackTarget, statusFields } = stepState;
+  const migrated = hasMigrations(app) ? migratedCode(all) : [];
+  const marks = {
+    ...(blockingRun(beforePods) !== undefined && { [AWAITS_GATES_ANNOTATION]: 'true' }),
+    ...(migrated.length > 0 && { [MIGRATED_ANNOTATION]: migrated.join() }),
+    ...(statusFields.aborted &&
+      rollbackTarget && { [ABORTED_ANNOTATION]: abortRecord(statusFields.aborted, rollbackTarget.revision) }),
+  };
+  return currentReplicaSet(app, { revision: hash, digests, selector, marks, snapshots }, template, size, replicaSet);
 }
 
 /**
@@ -202,18 +206,36 @@ function resized(
   });
 }
 
-/** Builds the app's Ingress or HTTPRoute. It is left unchanged while the rollout is suspended. */
+/** Builds the app's Ingress or HTTPRoute. While the rollout is suspended, only a rollback changes it. */
 function routeObjects(observed: Observed, model: Model): PlannedApply[] {
   const { app } = observed;
   const { exposure, isHeld, current, stepState } = model;
   const { expose } = exposure;
-  if (expose === undefined || isHeld) return [];
+  if (isHeld) return revertedRoute(observed, stepState.rollbackTarget);
+  if (expose === undefined) return [];
   const { name } = app.metadata;
   const port = mainPort(app);
   const match = stepState.step !== undefined && current.available > 0 ? app.spec.strategy.canary?.match : undefined;
   const preview = match && { match, to: { name: revisionName(name, current.revision), port } };
   const rules = routeRules(expose, model.backends ?? [{ name, port }], preview, sessionsOf(app, current.revision));
   return desiredRoutes({ metadata: metadata(app, name, {}), port, rules }, expose, observed);
+}
+
+/** Sends all requests of the existing route to `target`. The route is not built again, because the spec is rejected. */
+function revertedRoute({ app, route, services }: Observed, target: Revision | undefined): PlannedApply[] {
+  const port = target?.ports[0]?.servicePort;
+  if (route?.spec?.rules === undefined || target === undefined || port === undefined) return [];
+  const own = revisionName(app.metadata.name, target.revision);
+  const name = services.some((one) => one.metadata.name === own) ? own : app.metadata.name;
+  const backends = route.spec.rules.flatMap(({ backendRefs }) => backendRefs);
+  if (backends.every((one) => one.name === name || one.name === app.metadata.name)) return [];
+  const object: HTTPRoute = {
+    apiVersion: route.apiVersion,
+    kind: route.kind,
+    metadata: { ...metadata(app, route.metadata.name, {}), annotations: route.metadata.annotations ?? {} },
+    spec: { ...route.spec, rules: route.spec.rules.map((rule) => ({ ...rule, backendRefs: [{ name, port }] })) },
+  };
+  return [{ resource: HTTPRoute, object, observed: route }];
 }
 
 function sessionsOf({ metadata: { name }, spec }: AppDeployment, revision: string): Sessions | undefined {

@@ -15,6 +15,7 @@ import {
   AWAITS_GATES_ANNOTATION,
   appLabels,
   DIGESTS_ANNOTATION,
+  MIGRATED_ANNOTATION,
   PREVIEW_LABEL,
   podSelector,
   revisionName,
@@ -41,7 +42,8 @@ interface RevisionRecord {
   readonly revision: string;
   readonly digests: SpecDigests;
   readonly selector: Selector;
-  readonly awaitsGates: boolean;
+  /** The annotations that record the state of its gates and its abort. */
+  readonly marks: Readonly<Record<string, string>>;
   /** The names of the snapshots, by the names of their ConfigMaps. */
   readonly snapshots: Readonly<Record<string, string>>;
 }
@@ -49,7 +51,7 @@ interface RevisionRecord {
 /** Builds the ReplicaSet of the revision that the spec describes. `observed` is the existing ReplicaSet, if any. */
 export function currentReplicaSet(
   app: AppDeployment,
-  { revision, digests, selector, awaitsGates, snapshots }: RevisionRecord,
+  { revision, digests, selector, marks, snapshots }: RevisionRecord,
   template: PodTemplate,
   replicas: number,
   observed: ReplicaSet | undefined,
@@ -66,7 +68,7 @@ export function currentReplicaSet(
         [DIGESTS_ANNOTATION]: digestsText(digests),
         [SHARED_ANNOTATION]: sharedText(app.spec),
         ...specAnnotation(app),
-        ...(awaitsGates && { [AWAITS_GATES_ANNOTATION]: 'true' }),
+        ...marks,
         ...(Object.keys(snapshots).length > 0 && { [SNAPSHOTS_ANNOTATION]: canonicalJson(snapshots) }),
       },
     },
@@ -94,6 +96,7 @@ const revisionAnnotations = [
   SHARED_ANNOTATION,
   REVISION_SPEC_ANNOTATION,
   AWAITS_GATES_ANNOTATION,
+  MIGRATED_ANNOTATION,
   SNAPSHOTS_ANNOTATION,
 ];
 

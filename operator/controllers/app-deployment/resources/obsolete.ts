@@ -22,12 +22,10 @@ export function surplusChildren(
   { hash, all, others, isHeld, inForce: { shared }, limits, exposure: { expose } }: Model,
 ): PlannedDelete[] {
   const { app, services, autoscalers, disruptionBudgets } = observed;
-  const expired = isHeld
-    ? []
-    : history(
-        app,
-        others.filter(({ revision }) => revision !== limits.stable),
-      );
+  // Until the status names another revision, the ReplicaSet of an aborted one is the record of its code.
+  const aborted = app.status?.lastRollout?.aborted && app.status.currentRevision;
+  const candidates = others.filter(({ revision }) => revision !== limits.stable && revision !== aborted);
+  const expired = isHeld ? [] : history(app, candidates);
   const served = new Set([hash, ...all.filter(isServed).map(({ revision }) => revision)]);
   const isWorker = shared?.ports.length === 0 && !hasPodsWithPorts(all);
   const idleServices = services.filter(({ metadata: { labels, name } }) => {

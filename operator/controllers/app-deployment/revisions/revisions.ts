@@ -2,12 +2,13 @@ import { controllerOf, type Pod, type ReplicaSet } from '@sluice/runtime';
 import { isReady } from '../../children/pod-ready.ts';
 import { APP_CONTAINER, revisionName } from '../names.ts';
 import type { Observed } from '../observe.ts';
-import { isAvailable, isPrepared, podState, revisionOfPod } from '../pods.ts';
+import { isAvailable, isHidden, isPrepared, podState, revisionOfPod } from '../pods.ts';
 import { VERSION_ANNOTATION } from '../resources/objects.ts';
 import { appPorts, portsOfPods, type Shared, sharedBy } from '../resources/shared-settings.ts';
 import { podProblemOf } from '../rollout/pod-problems.ts';
 import type { RevisionSize } from '../rollout/replica-counts.ts';
 import type { AppPort } from '../traffic/service-ports.ts';
+import { codeHash, recordedCodeHash } from './code-hash.ts';
 import { revisionOfSet, stableHash } from './revision-hash.ts';
 
 /** The observed state of one revision of an AppDeployment: its ReplicaSet, settings and pod counts. */
@@ -16,6 +17,8 @@ export interface Revision extends RevisionSize {
   readonly replicaSet: ReplicaSet | undefined;
   readonly version: string;
   readonly image: string;
+  /** Whether the revision differs from the spec at most in its configuration. See `codeHash`. */
+  readonly hasSpecCode: boolean;
   /**
    * This revision's settings for the Service, PodDisruptionBudget and autoscaler that all revisions share, if known.
    */
@@ -26,6 +29,8 @@ export interface Revision extends RevisionSize {
   readonly pods: number;
   /** The number of live pods whose containers are ready, regardless of readiness gates. */
   readonly prepared: number;
+  /** The number of live pods from which the operator's readiness gate keeps traffic. */
+  readonly hidden: number;
   /** The number of pods whose containers may still be running, including draining pods. */
   readonly running: number;
   /** A persistent problem that keeps one of the revision's pods from serving, if any. */
@@ -40,10 +45,22 @@ export function revisionsOf(
 ): { current: Revision; others: Revision[] } {
   const sets = new Map(observed.replicaSets.map((replicaSet) => [revisionOfSet(replicaSet), replicaSet]));
   const known = new Set([hash, ...sets.keys(), ...observed.pods.map(revisionOfPod)]);
-  const all = [...known].map((revision) => revisionFrom(observed, revision, sets.get(revision), nowMs));
+  const all = [...known].map((revision): Revision => {
+    const state = revisionFrom(observed, revision, sets.get(revision), nowMs);
+    return { ...state, hasSpecCode: revision === hash || hasCodeOf(observed.app.spec, state) };
+  });
   const [current, ...others] = all;
   if (current === undefined) throw new Error('the revision that the spec describes is missing from the list');
   return { current, others: others.sort((a, b) => a.createdMs - b.createdMs) };
+}
+
+type RevisionState = Omit<Revision, 'hasSpecCode'>;
+
+/** A very large template is not recorded, in which case the version and the image decide. */
+function hasCodeOf(spec: Observed['app']['spec'], { version, image, replicaSet }: RevisionState): boolean {
+  if (replicaSet === undefined || version !== spec.version || image !== spec.image) return false;
+  const recorded = recordedCodeHash(replicaSet);
+  return recorded === undefined || recorded === codeHash(spec);
 }
 
 function revisionFrom(
@@ -51,7 +68,7 @@ function revisionFrom(
   revision: string,
   replicaSet: ReplicaSet | undefined,
   nowMs: number,
-): Revision {
+): RevisionState {
   const { name } = app.metadata;
   const own = pods.filter((pod) => revisionOfPod(pod) === revision);
   const live = own.filter((pod) => podState(pod, nowMs, lostNodes) === 'live');
@@ -72,6 +89,7 @@ function revisionFrom(
     ready: live.filter(isReady).length,
     available: live.filter((pod) => isAvailable(pod, app.spec, nowMs)).length,
     prepared: live.filter(isPrepared).length,
+    hidden: live.filter(isHidden).length,
     pods: own.length,
     running: own.filter((pod) => podState(pod, nowMs, lostNodes) !== 'ended').length,
     podProblem: live.map((pod) => (isReady(pod) ? undefined : podProblemOf(pod))).find((text) => text !== undefined),
@@ -86,17 +104,14 @@ export function acceptedRevision(revisions: readonly Revision[], { status }: Obs
   return existing.find(({ revision }) => revision === status?.currentRevision) ?? used.toSorted(byService).at(0);
 }
 
-/**
- * Returns the revision that an aborted rollout reverts to, which is the one whose rollout completed last. Undefined if
- * there is none, or if it is the revision that the spec describes.
- */
+/** Returns the candidate that an aborted rollout reverts to, which is the one whose rollout completed last. */
 export function stableRevision(
-  others: readonly Revision[],
+  candidates: readonly Revision[],
   { status }: Observed['app'],
   specRevision: string,
 ): Revision | undefined {
   const hash = stableHash(status, specRevision);
-  return others.find(({ revision, replicaSet }) => revision === hash && replicaSet !== undefined);
+  return candidates.find(({ revision, replicaSet }) => revision === hash && replicaSet !== undefined);
 }
 
 /** Returns the version of the revision with the most ready pods. Undefined if no pod is ready. */

@@ -43,7 +43,7 @@ export interface StepState {
   readonly step: Step | undefined;
   /** The percentage of Gateway requests that the new revision should receive now. */
   readonly weight?: number;
-  /** The revision to roll back to. Undefined if the rollout is not aborted, or if that revision no longer exists. */
+  /** The revision to roll back to. Undefined if there is no rollback, or if that revision no longer exists. */
   readonly rollbackTarget: Revision | undefined;
   /** The fields to report in `status.lastRollout`. */
   readonly statusFields: Pick<Rollout, 'steps' | 'stepsDone' | 'stepHashes' | 'stepTime' | 'aborted'>;
@@ -55,7 +55,7 @@ export interface StepState {
   readonly wakeAtMs: number | undefined;
 }
 
-const noStep: StepState = {
+export const noStep: StepState = {
   step: undefined,
   rollbackTarget: undefined,
   statusFields: {},

@@ -42,12 +42,9 @@ export function isCrashLooping({ status }: Pod, restartThreshold: number | undef
 export function whyUnavailable(pod: Pod): string | undefined {
   const podProblem = podProblemOf(pod);
   if (podProblem !== undefined) return podProblem;
-  const { metadata, spec, status } = pod;
-  const sidecars = spec?.initContainers?.filter((one) => one.restartPolicy === 'Always').map(({ name }) => name) ?? [];
-  const initializing = status?.initContainerStatuses?.find(({ state, name }) => {
-    return state?.running !== undefined && !sidecars.includes(name);
-  });
-  if (initializing !== undefined) return `${metadata.name}: init container ${initializing.name} is still running.`;
+  const { metadata, status } = pod;
+  const initializing = runningInitContainer(pod);
+  if (initializing !== undefined) return `${metadata.name}: init container ${initializing} is still running.`;
   const all = statusesOf(status);
   const [waiting] = waitingOf(all);
   if (waiting !== undefined) return `${metadata.name}: ${stateText(waiting)}`;
@@ -59,6 +56,14 @@ export function whyUnavailable(pod: Pod): string | undefined {
   if (crashed !== undefined) return `${metadata.name}: ${crashText(crashed)}`;
   const isSeen = all.length > 0 || status?.conditions?.some(({ type }) => type === 'PodScheduled') === true;
   return isSeen ? undefined : `${metadata.name}: the pod has not been scheduled yet.`;
+}
+
+/** Returns the name of the init container that the pod waits for, if any. */
+export function runningInitContainer({ spec, status }: Pod): string | undefined {
+  const sidecars = spec?.initContainers?.filter((one) => one.restartPolicy === 'Always').map(({ name }) => name) ?? [];
+  return status?.initContainerStatuses?.find(
+    ({ state, name }) => state?.running !== undefined && !sidecars.includes(name),
+  )?.name;
 }
 
 /** Returns all container statuses. Init containers come first, because the other containers wait for them. */

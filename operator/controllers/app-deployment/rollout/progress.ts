@@ -19,8 +19,8 @@ export type Progress =
   /** All pods of the current step are up, and the step has not ended yet. */
   | { readonly kind: 'step'; readonly text: string }
   | { readonly kind: 'gate'; readonly run: GateRun }
-  /** The rollout is being reverted to version `serves`. `isOver` is true when only that version's pods remain. */
-  | { readonly kind: 'aborted'; readonly serves: string | undefined; readonly isOver: boolean }
+  /** The rollout is being reverted to version `serves`. */
+  | { readonly kind: 'aborted'; readonly serves: string | undefined }
   /** The rollout is complete, but pods are missing after a scale-up, a crash or a move to another node. */
   | { readonly kind: 'waiting' }
   | { readonly kind: 'paused' }
@@ -47,9 +47,8 @@ export function progressOf(input: ProgressInput): Progress {
   const { observed, current, others, retirement, isAccepted, desired, planned, stepState, nowMs } = input;
   const { app } = observed;
   if (!isAccepted) return { kind: 'held' };
-  if (stepState.statusFields.aborted !== undefined) {
-    return { kind: 'aborted', serves: stepState.rollbackTarget?.version, isOver: isRolledBack(input) };
-  }
+  if (stepState.statusFields.aborted !== undefined)
+    return { kind: 'aborted', serves: stepState.rollbackTarget?.version };
   if (app.spec.paused) return { kind: 'paused' };
   const rejection = rejectionOf(current);
   if (rejection !== undefined) return { kind: 'rejected', why: rejection };
@@ -76,7 +75,13 @@ function stepText({ step, statusFields: { steps, stepsDone = 0 }, waitsFor }: St
 }
 
 /** Whether the rollback is complete: the stable revision is fully available, and no other pods remain. */
-function isRolledBack({ stepState: { rollbackTarget }, current, others, desired, retirement }: ProgressInput): boolean {
+export function isRolledBack({
+  stepState: { rollbackTarget },
+  current,
+  others,
+  desired,
+  retirement,
+}: ProgressInput): boolean {
   if (rollbackTarget === undefined || retirement.pending > 0) return false;
   return (
     isFullyAvailable(rollbackTarget, desired) &&

@@ -1,12 +1,11 @@
 import type { AppDeployment } from '@sluice/api';
-import { rolloutActions } from '@sluice/contract';
 import { addOutcomes, noConnections } from '@sluice/drain';
 import { rfc3339 } from '@sluice/runtime';
 import type { Retirement } from '../drain/terminating-pods.ts';
 import { stableHash } from '../revisions/revision-hash.ts';
 import { type Revision, servedVersion } from '../revisions/revisions.ts';
-import { pendingAction } from './actions.ts';
 import type { Rollout, StepState } from './current-step.ts';
+import { staysAborted } from './rollback.ts';
 
 /**
  * Returns the latest rollout, or a new one if the spec describes another revision, an aborted rollout is retried, or a
@@ -20,16 +19,29 @@ export function currentRollout(
   nowMs: number,
 ): Rollout | undefined {
   const { lastRollout, currentRevision } = app.status ?? {};
-  const startsAgain =
-    lastRollout?.aborted === undefined
-      ? lastRollout?.withoutPods === true && desired > 0
-      : pendingAction(app, hash) === rolloutActions.retry;
-  const from = servedVersion(revisions);
-  const started = { ...(from !== undefined && { from }), to: app.spec.version, startTime: rfc3339(nowMs) };
-  const rollout = currentRevision === hash && !startsAgain ? lastRollout : { ...started, connections: noConnections };
-  if (rollout === undefined || rollout.completionTime !== undefined || rollout.aborted !== undefined) return rollout;
+  if (staysAborted(app, hash, revisions)) return lastRollout;
+  const startsAgain = lastRollout?.aborted !== undefined || (lastRollout?.withoutPods === true && desired > 0);
+  const rollout =
+    currentRevision === hash && !startsAgain ? lastRollout : newRollout(app.spec.version, revisions, nowMs);
+  if (rollout === undefined || rollout.completionTime !== undefined) return rollout;
   const isUnproven = desired === 0 && hash !== stableHash(app.status, hash);
   return isUnproven ? { ...rollout, withoutPods: true } : rollout;
+}
+
+/** Returns the latest rollout of an app whose spec is paused or rejected, or a new one if a return to `target` starts. */
+export function suspendedRollout(
+  { status }: AppDeployment,
+  target: Revision | undefined,
+  revisions: readonly Revision[],
+  nowMs: number,
+): Rollout | undefined {
+  const isStarting = target !== undefined && target.revision !== status?.currentRevision;
+  return isStarting ? newRollout(target.version, revisions, nowMs) : status?.lastRollout;
+}
+
+function newRollout(to: string, revisions: readonly Revision[], nowMs: number): Rollout {
+  const from = servedVersion(revisions);
+  return { ...(from !== undefined && { from }), to, startTime: rfc3339(nowMs), connections: noConnections };
 }
 
 /** Updates a rollout's status with its progress and the connections counted since the observed status. */

@@ -30,6 +30,7 @@ const podShape: Readonly<Record<string, Shape>> = {
 const containerShape: Readonly<Record<string, Shape>> = {
   env: 'list',
   ports: 'list',
+  volumeDevices: 'list',
   volumeMounts: 'list',
   lifecycle: 'object',
   resources: 'object',

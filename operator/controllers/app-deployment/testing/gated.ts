@@ -2,6 +2,7 @@ import type { AppDeployment, Gate } from '@sluice/api';
 import type { Pod } from '@sluice/runtime';
 import { behavior, settle } from './settled.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';
+import type { GateResult } from './simulated-jobs.ts';
 
 type Spec = AppDeployment['spec'];
 
@@ -19,11 +20,15 @@ export const configured: Partial<Spec> = {
   template: { spec: { containers: [{ name: 'app', envFrom: [{ configMapRef: { name: 'settings' } }] }] } },
 };
 
-/** Returns a settled cluster in which the gate `x` fails for version `no-x`, and hangs for version `slow-x`. */
+const resultsByPrefix: Readonly<Record<string, GateResult>> = { no: 'fail', slow: 'hang', typo: 'noImage' };
+
+/** Returns a settled cluster in which the gate `x` fails for version `no-x`, hangs for `slow-x`, and never starts for `typo-x`. */
 export function gatedCluster(spec: Partial<Spec>): SimulatedCluster {
   const cluster = new SimulatedCluster(behavior, { image: 'shop:v1', ...spec });
-  cluster.gates.resultOf = (name, version) =>
-    version === `no-${name}` ? 'fail' : version === `slow-${name}` ? 'hang' : 'pass';
+  cluster.gates.resultOf = (name, version) => {
+    const [prefix = '', gateName] = version.split('-');
+    return (gateName === name && resultsByPrefix[prefix]) || 'pass';
+  };
   cluster.configure('settings', { COLOR: 'red' });
   settle(cluster);
   return cluster;

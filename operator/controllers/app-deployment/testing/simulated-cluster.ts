@@ -21,7 +21,13 @@ import { isReady } from '../../children/pod-ready.ts';
 import type { Rejection } from '../../framework/acceptance.ts';
 import { endedStatus, finishedReport, runningStatus, scalePods } from '../../testing/cluster/pod-lifecycle.ts';
 import { pinConfig } from '../config/pin-config.ts';
-import { APP_CONTAINER, AWAITS_GATES_ANNOTATION, podSelector, SERVING_CONDITION } from '../names.ts';
+import {
+  ABORTED_ANNOTATION,
+  APP_CONTAINER,
+  AWAITS_GATES_ANNOTATION,
+  podSelector,
+  SERVING_CONDITION,
+} from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { type AppPlan, plan } from '../plan.ts';
 import { isHidden, isPrepared, podState, revisionOfPod } from '../pods.ts';
@@ -54,7 +60,7 @@ export class SimulatedCluster {
   readonly configMaps = new Map<string, ConfigMap>();
   readonly snapshots = new Map<string, ConfigMap>();
   readonly deployments = new Map<string, Deployment>();
-  readonly gates = new SimulatedJobs();
+  readonly gates = new SimulatedJobs(() => this.nowMs);
   /** The route as the operator wrote it. `seenRoute` adds the status from the Gateway. */
   route: HTTPRoute | undefined;
   private taken: HTTPRoute | undefined;
@@ -145,8 +151,7 @@ export class SimulatedCluster {
       config,
       snapshots: [...this.snapshots.values()],
       reloadTarget: [...this.deployments.values()][0],
-      jobs: [...this.gates.jobs.values()],
-      gatePods: [...this.gates.pods.values()],
+      ...this.gates.observe(),
       digests: digestsOf(config.spec),
       replicaSets: [...this.replicaSets.values()],
       pods: [...this.pods.values()],
@@ -195,7 +200,14 @@ export class SimulatedCluster {
       ),
       ...planned.delete.map((one) => () => this.delete(one.object, one.gracePeriodSeconds)),
       () => this.write(planned),
-      ...planned.after.flatMap(({ kind, pods }) => {
+      ...planned.after.flatMap((effect) => {
+        if (effect.kind === 'UpdateGatePods')
+          return effect.updates.map(
+            ({ pod, patch }) =>
+              () =>
+                this.gates.patch(pod, patch),
+          );
+        const { kind, pods } = effect;
         if (kind === 'ShortenDrains') return [];
         const perform = { ReleasePods: this.release, AdmitClients: this.admit, LabelPods: this.label }[kind];
         return pods.map((pod) => () => perform.call(this, pod));
@@ -238,7 +250,11 @@ export class SimulatedCluster {
   private stored<T extends KubeObject>(object: KubeObject, before: T | undefined): T {
     this.serial += 1;
     // Keep annotations that other field managers have set.
-    const { [AWAITS_GATES_ANNOTATION]: _, ...kept } = before?.metadata.annotations ?? {};
+    const {
+      [AWAITS_GATES_ANNOTATION]: _,
+      [ABORTED_ANNOTATION]: _aborted,
+      ...kept
+    } = before?.metadata.annotations ?? {};
     const annotations = { ...kept, ...object.metadata.annotations };
     const metadata = {
       creationTimestamp: before?.metadata.creationTimestamp ?? rfc3339(this.nowMs),

@@ -1,20 +1,34 @@
-import { controllerReference, type Job, type Pod } from '@sluice/runtime';
+import { controllerReference, type Job, type Pod, rfc3339 } from '@sluice/runtime';
+import type { ObservedGates, PodPatch } from '../gates/gate-pods.ts';
 
-export type GateResult = 'pass' | 'fail' | 'hang';
+/** How a gate's Job behaves. The last three never start: their image is missing, an init container hangs, or a quota refuses them. */
+export type GateResult = 'pass' | 'fail' | 'hang' | 'noImage' | 'initializing' | 'noQuota';
+
+type ContainerState = NonNullable<NonNullable<NonNullable<Pod['status']>['containerStatuses']>[number]['state']>;
 
 /** Simulates the Job controller and the pods of gates. */
 export class SimulatedJobs {
   readonly jobs = new Map<string, Job>();
+  /** The pods by the name of their Job. */
   readonly pods = new Map<string, Pod>();
   /** Every Job that was ever created, in order. */
   readonly started: { gate: string; version: string; revision: string }[] = [];
   /** Whether all Jobs keep running. */
   isHeld = false;
   resultOf: (gate: string, version: string) => GateResult = () => 'pass';
+  readonly #rejections = new Map<string, string>();
+  readonly #now: () => number;
+
+  constructor(now: () => number) {
+    this.#now = now;
+  }
 
   create(job: Job): void {
-    if (this.jobs.has(job.metadata.name)) return;
-    this.jobs.set(job.metadata.name, job);
+    const { name } = job.metadata;
+    if (this.jobs.has(name)) return;
+    this.jobs.set(name, job);
+    this.pods.delete(name);
+    this.#rejections.delete(name);
     this.started.push(factsOf(job));
   }
 
@@ -22,27 +36,67 @@ export class SimulatedJobs {
     return [...this.jobs.values()].filter(({ status }) => status === undefined);
   }
 
-  /** Ends the running Jobs that do not hang. */
+  observe(): ObservedGates {
+    const jobs = [...this.jobs.values()];
+    return { jobs, gatePods: [...this.pods.values()], gateRejections: this.#rejections, gatesReadMs: this.#now() };
+  }
+
+  patch({ metadata }: Pod, patch: PodPatch): void {
+    const pod = [...this.pods.values()].find((one) => one.metadata.name === metadata.name);
+    if (pod?.spec === undefined) return;
+    const labels = Object.entries(pod.metadata.labels ?? {}).filter(([key]) => patch.metadata?.labels[key] !== null);
+    pod.metadata.labels = Object.fromEntries(labels);
+    pod.spec = { ...pod.spec, ...patch.spec };
+  }
+
+  /** Starts the pods of the running Jobs, and ends those that do not hang. */
   run(): void {
     for (const job of this.running()) {
       const { gate, version } = factsOf(job);
       const result = this.resultOf(gate, version);
-      if (this.isHeld || result === 'hang') continue;
-      job.status = { conditions: [{ type: result === 'pass' ? 'Complete' : 'Failed', status: 'True' }] };
-      const terminated =
-        result === 'pass'
-          ? { exitCode: 0 }
-          : { exitCode: 3, reason: 'Error', message: `starting\n${gate} is broken\n` };
-      const status = { name: 'app', image: '', imageID: '', ready: false, restartCount: 0, state: { terminated } };
-      const metadata = { name: `${job.metadata.name}-x`, ownerReferences: [controllerReference(job)] };
-      this.pods.set(metadata.name, {
-        apiVersion: 'v1',
-        kind: 'Pod',
-        metadata,
-        status: { containerStatuses: [status] },
-      });
+      if (result === 'noQuota') {
+        this.#rejections.set(job.metadata.name, 'Error creating: exceeded quota: pods');
+        continue;
+      }
+      const pod = this.pods.get(job.metadata.name) ?? this.#createPod(job);
+      const startedAt = pod.status?.containerStatuses?.[0]?.state?.running?.startedAt ?? rfc3339(this.#now());
+      const report = (phase: string, state: ContainerState, more: Pod['status'] = {}): void => {
+        const startTime = pod.status?.startTime ?? rfc3339(this.#now());
+        pod.status = { phase, startTime, containerStatuses: [containerStatus('app', state)], ...more };
+      };
+      if (result === 'noImage') report('Pending', { waiting: { reason: 'ImagePullBackOff' } });
+      else if (result === 'initializing') {
+        const initContainerStatuses = [containerStatus('wait', { running: {} })];
+        report('Pending', { waiting: { reason: 'PodInitializing' } }, { initContainerStatuses });
+      } else if (this.isHeld || result === 'hang') report('Running', { running: { startedAt } });
+      else {
+        job.status = { conditions: [{ type: result === 'pass' ? 'Complete' : 'Failed', status: 'True' }] };
+        const failure = { exitCode: 3, reason: 'Error', message: `starting\n${gate} is broken\n` };
+        if (result === 'pass') report('Succeeded', { terminated: { startedAt, exitCode: 0 } });
+        else report('Failed', { terminated: { startedAt, ...failure } });
+      }
     }
   }
+
+  #createPod(job: Job): Pod {
+    const { metadata, spec } = structuredClone(job.spec?.template ?? {});
+    const pod: Pod = {
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: {
+        name: `${job.metadata.name}-x`,
+        labels: metadata?.labels ?? {},
+        ownerReferences: [controllerReference(job)],
+      },
+      ...(spec && { spec }),
+    };
+    this.pods.set(job.metadata.name, pod);
+    return pod;
+  }
+}
+
+function containerStatus(name: string, state: ContainerState) {
+  return { name, image: '', imageID: '', ready: false, restartCount: 0, state };
 }
 
 function factsOf({ metadata, spec }: Job): SimulatedJobs['started'][number] {

@@ -1,0 +1,106 @@
+/** Keeps aborts and rollbacks in effect when the configuration changes, the spec is rejected or the status is lost. */
+import type { AppDeployment } from '@sluice/api';
+import { rolloutActions } from '@sluice/contract';
+import { noConnections } from '@sluice/drain';
+import type { Rejection } from '../../framework/acceptance.ts';
+import { ABORTED_ANNOTATION } from '../names.ts';
+import type { Observed } from '../observe.ts';
+import { isInRollbackWindow } from '../revisions/history.ts';
+import { revisionFor } from '../revisions/revision-hash.ts';
+import { type Revision, revisionsOf } from '../revisions/revisions.ts';
+import { isFields } from '../template/validate-shape.ts';
+import { pendingAction, requestOf } from './actions.ts';
+import type { Rollout } from './current-step.ts';
+
+/**
+ * Whether the abort of the last rollout also applies to `hash`, the revision of the spec. That is the case for the same
+ * revision, and for the same code with another configuration unless the stable revision runs that code too.
+ */
+export function staysAborted(app: AppDeployment, hash: string, revisions: readonly Revision[]): boolean {
+  const { lastRollout, currentRevision = '', stableRevision } = app.status ?? {};
+  if (lastRollout?.aborted === undefined) return false;
+  // A retry names the revision that the user saw, which a configuration change may have replaced since.
+  if ([hash, currentRevision].some((one) => pendingAction(app, one) === rolloutActions.retry)) return false;
+  if (currentRevision === hash) return true;
+  const sameCode = revisions.filter(({ hasSpecCode }) => hasSpecCode).map(({ revision }) => revision);
+  const isUndo = pendingAction(app, hash) === rolloutActions.promoteAll;
+  return !isUndo && sameCode.includes(currentRevision) && !sameCode.includes(stableRevision ?? '');
+}
+
+/**
+ * Returns the earlier revision to return to although the spec is rejected. This only scales existing ReplicaSets, so it
+ * uses nothing from that spec. A return that would have to pass through steps waits until the spec is accepted.
+ */
+export function rollbackDespite(
+  { reason }: Rejection,
+  app: AppDeployment,
+  hash: string,
+  revisions: readonly Revision[],
+): Revision | undefined {
+  const { completedRevisions = [], currentRevision, stableRevision, lastRollout } = app.status ?? {};
+  if (app.spec.paused) return undefined;
+  const completed = completedRevisions.flatMap((one) =>
+    revisions.filter(({ revision, replicaSet }) => revision === one && replicaSet !== undefined),
+  );
+  // Without its ConfigMap, the spec describes no revision, and only its code shows where the user wants to return.
+  const isOtherCode = revisions.some(({ revision, hasSpecCode }) => revision === currentRevision && !hasSpecCode);
+  const isByCode = reason === 'ConfigMapNotFound' && isOtherCode;
+  const wanted = completed.find(({ revision, hasSpecCode }) => (isByCode ? hasSpecCode : revision === hash));
+  if (wanted !== undefined && wanted.revision !== currentRevision && skipsSteps(app, wanted.revision)) return wanted;
+  const isUnderWay = currentRevision === stableRevision && lastRollout?.completionTime === undefined;
+  return isUnderWay ? completed.find(({ revision }) => revision === stableRevision) : undefined;
+}
+
+function skipsSteps(app: AppDeployment, revision: string): boolean {
+  return (
+    app.spec.strategy.type === 'Rolling' ||
+    revision === app.status?.stableRevision ||
+    isInRollbackWindow(app, revision) ||
+    pendingAction(app, revision) === rolloutActions.promoteAll
+  );
+}
+
+/** Returns the value of `ABORTED_ANNOTATION` for a revision whose abort returns to the revision `stable`. */
+export function abortRecord({ time, reason, message }: NonNullable<Rollout['aborted']>, stable: string): string {
+  return JSON.stringify({ stable, time, reason, message });
+}
+
+/**
+ * Restores an abort from its ReplicaSet's annotation if the status was lost, as it is when a backup tool restores the
+ * app. The record counts only while the stable revision alone has replicas, because a later rollout may not remove it.
+ */
+export function withRecoveredAbort(observed: Observed, nowMs: number): Observed {
+  const { app, digests, replicaSets } = observed;
+  if (app.status?.lastRollout !== undefined) return observed;
+  const { current, others } = revisionsOf(observed, revisionFor(digests, replicaSets), nowMs);
+  const [stable, ...more] = [current, ...others].filter(({ requested }) => requested > 0);
+  if (stable === undefined || more.length > 0) return observed;
+  for (const { revision, version, replicaSet, hasSpecCode } of [current, ...others]) {
+    const aborted = parseAbort(replicaSet?.metadata.annotations?.[ABORTED_ANNOTATION], stable.revision);
+    if (aborted === undefined || !hasSpecCode) continue;
+    const handledRequest = requestOf(app);
+    const status = {
+      ...app.status,
+      currentRevision: revision,
+      stableRevision: stable.revision,
+      // An earlier retry is still in the annotation, and must not be handled again.
+      ...(handledRequest !== undefined && { handledRequest }),
+      lastRollout: { to: version, startTime: aborted.time, aborted, connections: noConnections },
+    };
+    return { ...observed, app: { ...app, status } };
+  }
+  return observed;
+}
+
+function parseAbort(text: string | undefined, stable: string): Rollout['aborted'] {
+  let record: unknown;
+  try {
+    record = JSON.parse(text ?? 'null');
+  } catch {
+    return undefined;
+  }
+  if (!isFields(record) || record.stable !== stable) return undefined;
+  const { time, reason, message } = record;
+  const isValid = typeof time === 'string' && typeof reason === 'string' && typeof message === 'string';
+  return isValid ? { time, reason, message } : undefined;
+}
