@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { checkout } from '../../hack/local/checkout/checkout.ts';
-import { appYaml, directoryWith } from '../testing/app-directory.ts';
+import { appYaml, directoryWith, ordinaryProject } from '../testing/app-directory.ts';
 import { readManifests } from './app-manifests.ts';
 
 const { samples } = checkout;
@@ -43,10 +43,29 @@ test('app.yaml takes precedence over other manifests', async () => {
   expect(await readManifests([directory], samples)).toMatchObject([{ name: 'shop' }]);
 });
 
-test('for a Deployment, the error gives a convert command that overwrites no input', async () => {
-  const directory = await directoryWith({ Dockerfile, 'app.yaml': 'kind: Deployment', 'svc.yaml': 'kind: Service' });
+test('an ordinary folder is converted with its Service, and the ConfigMap that it uses is applied', async () => {
+  const directory = await directoryWith({
+    Dockerfile,
+    ...ordinaryProject,
+    'k8s/unused.yaml': 'apiVersion: v1\nkind: Secret',
+  });
+  expect(await readManifests([directory], samples)).toMatchObject([
+    {
+      object: { kind: 'AppDeployment', spec: { ports: [{ containerPort: 8080, servicePort: 80 }] } },
+      configMaps: [{ metadata: { name: 'settings' } }],
+      notes: [
+        expect.stringContaining('as an AppDeployment'),
+        expect.stringContaining('unused.yaml has other objects (Secret)'),
+      ],
+    },
+  ]);
+});
+
+test('for several Deployments, the error gives a convert command that overwrites no input', async () => {
+  const files = { Dockerfile, 'app.yaml': 'kind: Deployment\n---\nkind: Deployment', 'svc.yaml': 'kind: Service' };
+  const directory = await directoryWith(files);
   await expect(readManifests([directory], samples)).rejects.toThrow(
-    `kubectl sluice convert -f '${directory}/app.yaml' -f '${directory}/svc.yaml' > '${directory}/appdeployment.yaml'`,
+    `kubectl sluice convert NAME -f '${directory}/app.yaml' -f '${directory}/svc.yaml' > '${directory}/appdeployment.yaml'`,
   );
 });
 

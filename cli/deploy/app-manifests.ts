@@ -2,11 +2,14 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { AppDeployment } from '@sluice/api';
+import { referencedNames } from '@sluice/contract';
+import { convertAll } from '../convert/convert-all.ts';
+import { findingLines } from '../convert/findings.ts';
 import { DeployError } from '../errors.ts';
 import { isObject, type Manifest, parseManifests } from '../manifests/manifest-files.ts';
 import { shellWord } from '../shell-word.ts';
 
-/** An app to deploy: a directory with a Dockerfile and the manifest of an AppDeployment. */
+/** An app to deploy: a directory with a Dockerfile and the manifest of an AppDeployment or a Deployment. */
 export interface AppManifest {
   readonly name: string;
   /** The build context. */
@@ -16,7 +19,11 @@ export interface AppManifest {
   readonly object: Pick<AppDeployment, 'apiVersion' | 'kind' | 'metadata'> & {
     readonly spec: Partial<AppDeployment['spec']>;
   };
-  /** Notices about other objects in the manifest's file. */
+  /** The ConfigMaps in the directory that the pod template refers to. */
+  readonly configMaps: readonly Manifest[];
+  /** The name of the Deployment that `object` was converted from, if the directory has no AppDeployment. */
+  readonly convertedFrom: string | undefined;
+  /** Notices about the conversion and about objects that are not applied. */
   readonly notes: readonly string[];
 }
 
@@ -57,61 +64,117 @@ async function readApp(argument: string, samples: Samples): Promise<AppManifest>
   if (!existsSync(join(path, 'Dockerfile'))) {
     throw new DeployError(`${path} has no Dockerfile. Add one, or use kubectl apply to deploy an existing image`);
   }
-  const { file, manifest, others } = await findManifest(path);
+  const { found, unreadable } = await readObjects(path);
+  const { file, manifest, convertedFrom, notes } = findApp(path, found) ?? convertApp(path, found, unreadable);
   const object = checked(manifest, file);
   const directory = await realpath(path);
   const { name } = object.metadata;
-  const kinds = [...new Set(others.map(({ kind }) => kind))].join(', ');
-  const notes = kinds === '' ? [] : [`${file} has other objects (${kinds}), which you must apply with kubectl`];
-  return { name, directory, isSample: samples.get(name) === directory, object, notes };
+  const configMaps = referencedNames(object.spec.template?.spec, 'ConfigMap').map((one) => findConfigMap(one, found));
+  const applied = configMaps.flatMap((one) => (one.length === 1 ? one : []));
+  const isUsed = (one: Found): boolean =>
+    applied.includes(one) ||
+    ['AppDeployment', 'Deployment'].includes(one.manifest.kind) ||
+    (convertedFrom !== undefined && nameOf(one) === name && one.manifest.kind === 'Service');
+  const others = found.filter((one) => !isUsed(one) && (one.file === file || convertedFrom !== undefined));
+  const skipped = [
+    ...Map.groupBy([...others, ...configMaps.filter((one) => one.length > 1).flat()], (one) => one.file),
+  ].map(([where, objects]) => {
+    const kinds = [...new Set(objects.map((one) => one.manifest.kind))].join(', ');
+    return `${where} has other objects (${kinds}), which you must apply with kubectl`;
+  });
+  return {
+    name,
+    directory,
+    isSample: samples.get(name) === directory,
+    object,
+    configMaps: applied.map((one) => one.manifest),
+    convertedFrom,
+    notes: [...notes, ...skipped],
+  };
 }
 
 interface Found {
   readonly file: string;
   readonly manifest: Manifest;
-  readonly others: readonly Manifest[];
 }
 
-/** Returns the AppDeployment in app.yaml, or else the only one in the app's YAML files. */
-async function findManifest(directory: string): Promise<Found> {
+interface FoundApp extends Found {
+  readonly convertedFrom?: string;
+  readonly notes: readonly string[];
+}
+
+const nameOf = ({ manifest: { metadata } }: Found): unknown => (isObject(metadata) ? metadata.name : undefined);
+
+/** Several definitions, such as one for each environment, are left for the user to choose from. */
+function findConfigMap(name: string, found: readonly Found[]): Found[] {
+  return found.filter((one) => one.manifest.kind === 'ConfigMap' && nameOf(one) === name);
+}
+
+/** YAML files other than app.yaml, such as templates, may not be parseable. That matters only if no app is found. */
+async function readObjects(directory: string): Promise<{ found: Found[]; unreadable: string[] }> {
   const found: Found[] = [];
-  // Other YAML files, such as templates, may not be parseable. That matters only if no file has an AppDeployment.
   const unreadable: string[] = [];
-  const preferred = join(directory, 'app.yaml');
   for (const file of await yamlFiles(directory)) {
     try {
-      const objects = parseManifests(await readFile(file), file);
-      for (const manifest of objects) found.push({ file, manifest, others: objects.filter((one) => one !== manifest) });
+      found.push(...parseManifests(await readFile(file), file).map((manifest) => ({ file, manifest })));
     } catch (error) {
-      if (file === preferred) throw error;
+      if (file === join(directory, 'app.yaml')) throw error;
       unreadable.push((error as Error).message);
     }
   }
-  const apps = found.filter(({ manifest }) => manifest.kind === 'AppDeployment');
-  const [app, ...more] = apps.some(({ file }) => file === preferred)
-    ? apps.filter(({ file }) => file === preferred)
-    : apps;
-  if (app !== undefined && more.length === 0) return app;
-  if (app !== undefined) {
-    const files = [...new Set([app, ...more].map(({ file }) => file))].join(', ');
-    throw new DeployError(`found several AppDeployments in ${files}. Put only the one to deploy in ${preferred}`);
-  }
-  throw new DeployError([noManifestMessage(directory, found), ...unreadable].join('\n'));
+  return { found, unreadable };
 }
 
-function noManifestMessage(directory: string, found: readonly Found[]): string {
-  const deployment = found.find(({ manifest }) => manifest.kind === 'Deployment');
+/** Returns the AppDeployment in app.yaml, or else the only one in the app's YAML files. */
+function findApp(directory: string, found: readonly Found[]): FoundApp | undefined {
+  const preferred = join(directory, 'app.yaml');
+  const all = found.filter(({ manifest }) => manifest.kind === 'AppDeployment');
+  const apps = all.some(({ file }) => file === preferred) ? all.filter(({ file }) => file === preferred) : all;
+  if (apps.length <= 1) return apps[0] && { ...apps[0], notes: [] };
+  const files = [...new Set(apps.map(({ file }) => file))].join(', ');
+  throw new DeployError(`found several AppDeployments in ${files}. Put only the one to deploy in ${preferred}`);
+}
+
+/** Converts the directory's only Deployment. An unreadable file may have its Service, so there must be none. */
+function convertApp(directory: string, found: readonly Found[], unreadable: readonly string[]): FoundApp {
+  const [deployment, ...more] = found.filter(({ manifest }) => manifest.kind === 'Deployment');
   if (deployment === undefined) {
-    return `${directory} has no AppDeployment manifest. Add one as ${join(directory, 'app.yaml')}`;
+    const message = `${directory} has no AppDeployment manifest and no Deployment. Add one as ${join(directory, 'app.yaml')}`;
+    throw new DeployError([message, ...unreadable].join('\n'));
   }
+  if (more.length > 0 || unreadable.length > 0) {
+    const cause = more.length > 0 ? 'has several Deployments' : 'has files that cannot be read';
+    throw new DeployError(
+      [
+        `${directory} ${cause}. Convert the one to deploy: ${convertCommand(directory, found, more.length > 0)}`,
+        ...unreadable,
+      ].join('\n'),
+    );
+  }
+  const [conversion] = convertAll(found.map(({ manifest }) => manifest)).conversions;
+  const findings = conversion?.findings.filter(({ severity }) => severity !== 'note') ?? [];
+  if (conversion === undefined || findings.some(({ severity }) => severity === 'error'))
+    throw new DeployError(
+      [`the Deployment in ${deployment.file} cannot be converted:`, ...findingLines(findings)].join('\n'),
+    );
+  const heading = `${deployment.file}: deploying Deployment ${conversion.deployment} as an AppDeployment. To keep that manifest, run: ${convertCommand(directory, found, false)}`;
+  return {
+    file: deployment.file,
+    manifest: { ...conversion.object },
+    convertedFrom: conversion.deployment,
+    notes: [[heading, ...findingLines(findings)].join('\n')],
+  };
+}
+
+const convertedKinds = ['Deployment', 'Service', 'HorizontalPodAutoscaler', 'PodDisruptionBudget'];
+
+function convertCommand(directory: string, found: readonly Found[], needsName: boolean): string {
   const related = found.filter(({ manifest }) => convertedKinds.includes(manifest.kind));
   const inputs = [...new Set(related.map(({ file }) => `-f ${shellWord(file)}`))].join(' ');
   // The shell truncates the output file before the command reads it, so never suggest an existing file.
   const output = existsSync(join(directory, 'app.yaml')) ? 'appdeployment.yaml' : 'app.yaml';
-  return `${deployment.file} has a Deployment, but deploy-apps needs an AppDeployment. To convert it, run: kubectl sluice convert ${inputs} > ${shellWord(join(directory, output))}`;
+  return `kubectl sluice convert ${needsName ? 'NAME ' : ''}${inputs} > ${shellWord(join(directory, output))}`;
 }
-
-const convertedKinds = ['Deployment', 'Service', 'HorizontalPodAutoscaler', 'PodDisruptionBudget'];
 
 async function yamlFiles(directory: string): Promise<string[]> {
   const lists = manifestDirectories.map(async (name) => {

@@ -1,6 +1,6 @@
 /** The requests with which deploy-apps checks the cluster and writes AppDeployments. */
 import { AppDeployment } from '@sluice/api';
-import { apiVersionOf, KubeApiError, type KubeClient, Namespace } from '@sluice/runtime';
+import { apiVersionOf, ConfigMap, Deployment, KubeApiError, type KubeClient, Namespace } from '@sluice/runtime';
 import { DeployError } from '../errors.ts';
 import type { AppManifest } from './app-manifests.ts';
 import type { Destination } from './destination.ts';
@@ -24,16 +24,52 @@ export async function requireOperator({ cluster, context, local }: Destination):
   }
 }
 
-/** Validates every object with a server-side dry run before applying any of them. */
-export async function applyAll(client: KubeClient, objects: readonly AppManifest['object'][]): Promise<void> {
-  for (const name of new Set(objects.map(({ metadata }) => metadata.namespace ?? ''))) {
-    await ensureNamespace(client, name);
+export type Applied = Pick<AppManifest, 'object' | 'configMaps'>;
+
+/** Validates every AppDeployment with a server-side dry run before applying anything. */
+export async function applyAll(
+  client: KubeClient,
+  apps: readonly Applied[],
+  note: (line: string) => void,
+): Promise<void> {
+  for (const [name, own] of Map.groupBy(apps, ({ object }) => object.metadata.namespace ?? '')) {
+    await ensureNamespace(
+      client,
+      name,
+      own.every(({ object }) => object.spec.template?.podDefaults !== 'Kubernetes'),
+    );
   }
-  for (const object of objects) await validateWithDryRun(client, object);
-  for (const object of objects) await client.apply(AppDeployment, object, { fieldManager: FIELD_MANAGER });
+  for (const { object } of apps) await validateWithDryRun(client, object);
+  for (const { object, configMaps } of apps) {
+    for (const configMap of configMaps) await applyConfigMap(client, configMap as unknown as ConfigMap, note);
+    await client.apply(AppDeployment, object, { fieldManager: FIELD_MANAGER });
+  }
 }
 
-async function ensureNamespace(client: KubeClient, name: string): Promise<void> {
+/** Leaves a ConfigMap alone if another tool has given it other values, or if the user may not write it. */
+async function applyConfigMap(client: KubeClient, object: ConfigMap, note: (line: string) => void): Promise<void> {
+  try {
+    await client.apply(ConfigMap, object, { fieldManager: FIELD_MANAGER, force: false });
+  } catch (error) {
+    const message = `ConfigMap ${object.metadata.name} was not applied: ${(error as Error).message}`;
+    if (!hasStatus(error, 409) && !hasStatus(error, 403)) throw new DeployError(message);
+    note(`${message}. Apply it with kubectl if the cluster should have this content`);
+  }
+}
+
+/** Refuses to start a converted app beside its running Deployment, whose Service it would have to adopt. */
+export async function requireNoDeployment(client: KubeClient, namespace: string, name: string): Promise<void> {
+  const running = await client.get(Deployment, { namespace, name }).catch((error: unknown) => {
+    if (!hasStatus(error, 403)) throw error;
+  });
+  if (running === undefined) return;
+  throw new DeployError(
+    `Deployment ${name} is running in namespace ${namespace}. To migrate it without downtime, run: kubectl sluice convert ${name} -n ${namespace}`,
+  );
+}
+
+/** Pods with the defaults of Kubernetes rarely meet the restricted standard, so their namespace only audits it. */
+async function ensureNamespace(client: KubeClient, name: string, isRestricted: boolean): Promise<void> {
   try {
     if ((await client.get(Namespace, { namespace: '', name })) !== undefined) return;
   } catch (error) {
@@ -41,7 +77,7 @@ async function ensureNamespace(client: KubeClient, name: string): Promise<void> 
     if (hasStatus(error, 403)) return;
     throw error;
   }
-  const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
+  const labels = { [`pod-security.kubernetes.io/${isRestricted ? 'enforce' : 'audit'}`]: 'restricted' };
   await client.apply(
     Namespace,
     { apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels } },

@@ -4,14 +4,14 @@ import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { delimiter, join, resolve } from 'node:path';
 import { AppDeployment } from '@sluice/api';
-import { eventually, type KubeClient, Namespace, Pod } from '@sluice/runtime';
+import { ConfigMap, eventually, type KubeClient, Namespace, Pod } from '@sluice/runtime';
 import { beforeAll, expect, inject, onTestFinished, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { LONG_TAG } from '../../hack/test/tier.ts';
 import { appDeploymentController } from '../../operator/controllers/app-deployment/controller.ts';
 import { simulateKubelet } from '../../operator/controllers/app-deployment/testing/kubelet.ts';
 import { startController } from '../../operator/controllers/testing/start-controller.ts';
-import { appYaml, directoryWith } from '../testing/app-directory.ts';
+import { appYaml, directoryWith, ordinaryProject } from '../testing/app-directory.ts';
 
 // The API server and the controller are real. docker and kind are scripts that record their arguments, because these
 // tests have no container engine. test-e2e/own-app.test.ts uses the real programs.
@@ -33,10 +33,10 @@ beforeAll(async () => {
 });
 
 /** Creates a namespace, an app's directory, and a kubeconfig whose current context has that namespace. */
-async function setUp(context: string) {
+async function setUp(context: string, files: Record<string, string> = { 'app.yaml': appYaml('shop') }) {
   const namespace = `own-app-${randomBytes(4).toString('hex')}`;
   await client.create(Namespace, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } });
-  const directory = await directoryWith({ Dockerfile: 'FROM scratch\n', 'app.yaml': appYaml('shop') });
+  const directory = await directoryWith({ Dockerfile: 'FROM scratch\n', ...files });
   const tools = await directoryWith({ docker: TOOL, kind: TOOL, calls: '' });
   const config = parse(await readFile(inject('kubeconfig'), 'utf8'));
   const contexts = [{ name: context, context: { ...config.contexts[0].context, namespace } }];
@@ -93,6 +93,17 @@ test('only our samples deploy: any directory is built, pushed and rolled out, an
   const [build, ...rest] = await calls();
   expect(build).toContain(`--build-arg VERSION=1.0.0 --platform linux/arm64 ${directory}`);
   expect(rest.at(-1)).toBe(`docker push ${image}`);
+});
+
+test('an ordinary folder with a Deployment and a ConfigMap deploys into a new namespace', async () => {
+  const { namespace: existing, start } = await setUp('production', ordinaryProject);
+  const namespace = `${existing}-new`;
+  onTestFinished(await simulateKubelet(client, namespace));
+  expect(await start([...REGISTRY, '--namespace', namespace]).result).toMatchObject({
+    code: 0,
+    output: expect.stringContaining('1 of 1 pods at 1.0.0'),
+  });
+  expect((await client.get(ConfigMap, { namespace, name: 'settings' }))?.data).toEqual({ COLOR: 'red' });
 });
 
 test('without a registry, the image is loaded into the kind cluster of the context', { tags: [LONG_TAG] }, async () => {

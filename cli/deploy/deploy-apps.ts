@@ -1,12 +1,12 @@
 import { AppDeployment } from '@sluice/api';
 import { systemClock } from '@sluice/runtime';
 import { type AppManifest, readManifests } from './app-manifests.ts';
-import { applyAll, requireOperator } from './apply.ts';
+import { applyAll, requireNoDeployment, requireOperator } from './apply.ts';
 import { type Destination, type DestinationRequest, openDestination } from './destination.ts';
 import { type AppOutcome, follow } from './follow.ts';
 import { buildImage, deliverImage, type Image, type ImageOptions } from './images.ts';
 import { type Checkout, loadCheckout } from './load-checkout.ts';
-import { planRelease, type Release, type ReleaseRequest, releaseObject } from './release.ts';
+import { planRelease, type Release, type ReleaseRequest, releaseConfigMaps, releaseObject } from './release.ts';
 
 export type { AppOutcome };
 
@@ -48,6 +48,8 @@ export async function deployApps(options: DeployOptions): Promise<AppOutcome[]> 
 async function readRelease(destination: Destination, app: AppManifest, options: DeployOptions): Promise<Release> {
   const namespace = options.namespace ?? app.object.metadata.namespace ?? destination.namespace;
   const running = await destination.cluster.client.get(AppDeployment, { namespace, name: app.name });
+  if (running === undefined && app.convertedFrom !== undefined)
+    await requireNoDeployment(destination.cluster.client, namespace, app.convertedFrom);
   return planRelease(app, namespace, running, options);
 }
 
@@ -82,14 +84,17 @@ async function rollOut(
     reportBuild('built');
   }
   const isLoaded = options.registry === undefined;
-  const objects = [...images].map(([release, { reference }]) => releaseObject(release, reference, isLoaded));
+  const apps = [...images].map(([release, { reference }]) => ({
+    object: releaseObject(release, reference, isLoaded),
+    configMaps: releaseConfigMaps(release),
+  }));
   if (dryRun !== undefined) {
-    for (const object of objects) dryRun(object);
+    for (const { object, configMaps } of apps) for (const one of [...configMaps, object]) dryRun(one);
     return notWatched('not applied:');
   }
   for (const [{ app }, image] of images)
     await deliverImage(image, destination, options, (line) => report(app.name, line));
-  await applyAll(cluster.client, objects);
+  await applyAll(cluster.client, apps, note);
   if (options.wait === false) return notWatched('not waiting; applied');
   return Promise.all(releases.map((one) => follow({ clock: systemClock, cluster, report, note, signal }, one)));
 }

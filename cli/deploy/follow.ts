@@ -1,5 +1,6 @@
 import { AppDeployment } from '@sluice/api';
 import { type Clock, type Cluster, pause } from '@sluice/runtime';
+import { hasObservedConfig } from '../rollout/follow.ts';
 import { podProblem, rolloutState } from '../rollout/rollout-line.ts';
 import { crashReport } from './crash-report.ts';
 import type { Release } from './release.ts';
@@ -7,6 +8,8 @@ import type { Release } from './release.ts';
 const POLL_MS = 500;
 /** If a new spec is not observed within this time, the operator is assumed to be down. */
 const OPERATOR_MS = 60_000;
+
+const POD_SECURITY_REMEDY = "Set the pod's securityContext accordingly, or pass another --namespace";
 
 export interface AppOutcome {
   readonly app: string;
@@ -51,7 +54,10 @@ export async function follow(
       const crash = await crashReport(cluster, app);
       if (crash.length > 0) note(`${name}: ${crash.join('\n  ')}`);
     }
-    if (state.kind !== 'running') return outcome(state.kind === 'succeeded', line);
+    if (state.kind !== 'running' && (await hasObservedConfig(cluster.client, app)))
+      return outcome(state.kind === 'succeeded', line);
+    // Waiting cannot help, unlike with a quota or an image that is still being pushed.
+    if (problem?.includes('violates PodSecurity')) return outcome(false, `${line}. ${POD_SECURITY_REMEDY}`);
     const isUnseen = (app.status?.observedGeneration ?? 0) < (app.metadata.generation ?? 0);
     if (isUnseen && clock.monotonic() - started > OPERATOR_MS) {
       const limit = `${OPERATOR_MS / 1000} s`;

@@ -14,7 +14,15 @@ function applied(
   { running, isSample = false, isLoaded = false, ...request }: Case,
 ) {
   const object = { apiVersion: 'sluice.dev/v1alpha1', kind: 'AppDeployment', metadata: { name: 'shop' }, spec };
-  const app = { name: 'shop', directory: '/shop', isSample, object, notes: [] };
+  const app = {
+    name: 'shop',
+    directory: '/shop',
+    isSample,
+    object,
+    configMaps: [],
+    convertedFrom: undefined,
+    notes: [],
+  };
   const stored = running && ({ ...object, spec: { version: '1.0.0', replicas: 1, ...running } } as AppDeployment);
   return releaseObject(planRelease(app, 'team', stored, request), 'built:1', isLoaded).spec;
 }
@@ -47,4 +55,11 @@ test("containers with the manifest's image get the built one, which is not pulle
     containers: [{ name: 'app', imagePullPolicy: 'IfNotPresent' }, proxy],
   });
   expect(applied(spec, {}).template?.spec?.containers).toEqual(pod.containers);
+});
+
+test('a gate whose job.image equals spec.image gets the built image', () => {
+  const gates = ['shop', 'curl'].map(
+    (image) => ({ name: image, before: 'Pods', timeoutSeconds: 1, job: { image } }) as const,
+  );
+  expect(applied({ image: 'shop', gates }, {}).gates?.map(({ job }) => job?.image)).toEqual(['built:1', 'curl']);
 });

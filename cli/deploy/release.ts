@@ -1,5 +1,6 @@
 /** Decides what to apply for an app, from its manifest, the running resource and the flags. */
-import type { AppDeployment } from '@sluice/api';
+import type { AppDeployment, Gate } from '@sluice/api';
+import type { Manifest } from '../manifests/manifest-files.ts';
 import type { AppManifest } from './app-manifests.ts';
 import { deployTarget, type Request, requestedVersion, type Target } from './deploy-target.ts';
 
@@ -57,7 +58,7 @@ export function planRelease(
  */
 export function releaseObject(release: Release, image: string, isLoaded: boolean): AppManifest['object'] {
   const { app, namespace, running, target, request } = release;
-  const { replicas: _, template, ...spec } = app.object.spec;
+  const { replicas: _, template, gates, ...spec } = app.object.spec;
   // The autoscaler may change the count during the build, so writing the earlier count would revert its decision.
   const isAutoscaled = spec.autoscaling !== undefined && running?.spec.autoscaling !== undefined;
   const leavesReplicas = isAutoscaled && request.replicas === undefined && target.replicas > 0;
@@ -70,9 +71,20 @@ export function releaseObject(release: Release, image: string, isLoaded: boolean
       image,
       ...(!leavesReplicas && { replicas: target.replicas }),
       ...(template && { template: withImage(template, spec.image, image, isLoaded) }),
+      ...(gates && {
+        gates: Array.isArray(gates) ? gates.map((gate) => withGateImage(gate, spec.image, image)) : gates,
+      }),
       ...(request.strategy && { strategy: strategies[request.strategy] as AppDeployment['spec']['strategy'] }),
     },
   };
+}
+
+export function releaseConfigMaps({ app, namespace }: Release): Manifest[] {
+  return app.configMaps.map((one) => ({ ...one, metadata: { ...Object(one.metadata), namespace } }));
+}
+
+function withGateImage(gate: Gate, before: string | undefined, image: string): Gate {
+  return before !== undefined && gate.job?.image === before ? { ...gate, job: { ...gate.job, image } } : gate;
 }
 
 type Template = NonNullable<AppDeployment['spec']['template']>;

@@ -24,3 +24,24 @@ spec:
   ports: [{ name: http, containerPort: 8080 }]
 `;
 }
+
+/** The manifests of a project that does not know Sluice, by path. */
+export const ordinaryProject: Readonly<Record<string, string>> = {
+  'k8s/deployment.yaml': `apiVersion: apps/v1
+kind: Deployment
+metadata: { name: shop }
+spec:
+  selector: { matchLabels: { app: shop } }
+  template:
+    metadata: { labels: { app: shop } }
+    spec:
+      containers:
+        - { name: shop, image: "shop:1.0.0", ports: [{ containerPort: 8080 }], envFrom: [{ configMapRef: { name: settings } }] }
+`,
+  'k8s/service.yaml': `apiVersion: v1
+kind: Service
+metadata: { name: shop }
+spec: { selector: { app: shop }, ports: [{ port: 80, targetPort: 8080 }] }
+`,
+  'k8s/settings.yaml': 'apiVersion: v1\nkind: ConfigMap\nmetadata: { name: settings }\ndata: { COLOR: red }\n',
+};
