@@ -16,8 +16,11 @@ export async function demote(
   if (book.status?.recovery?.phase === 'Standby')
     throw new Error(`OrderBook ${name} is already a standby. Check that the context selects the primary's cluster`);
   checkPhase(book, 'demote');
+  const isFenced = book.status?.phase === 'Fenced';
   if (dryRun) {
     showPreflight(session, book, 'demote');
+    const standbyCheck = `To check the standby, run "kubectl sluice book promote --dry-run" in its cluster.`;
+    session.progress((isFenced && currentCondition(book, 'Ready')?.message) || standbyCheck);
     return session.print(`OrderBook ${name} was not changed (dry run).`);
   }
   const demoted = await requestTransition(session, book, {
@@ -27,6 +30,7 @@ export async function demote(
     isDone: ({ status }) => status?.transition?.type === 'Demotion' && status.transition.phase !== 'Pausing',
   });
   session.print(`OrderBook ${name} accepts no more orders. ${currentCondition(demoted, 'Transitioning')?.message}`);
+  if (isFenced) return;
   session.print(
     `To resume here instead, run: kubectl annotate ob/${name} -n ${namespace} ${bookRequests.keyOf('demote')}-`,
   );

@@ -14,8 +14,15 @@ interface Flags {
 /** Throws if the operator would not act on a hibernation request now, which would then take effect unexpectedly later. */
 export function checkHibernation({ book, leaderLease }: LiveBook): void {
   rejectStalled(book);
+  const { name } = book.metadata;
+  const { recovery, transition } = book.status ?? {};
+  if (recovery?.phase === 'Standby') throw new Error(`OrderBook ${name} is a standby, which cannot hibernate`);
+  if (transition !== undefined && transition.phase !== 'Checking') {
+    const operation = transition.type === 'Demotion' ? 'demotion' : 'restore';
+    throw new Error(`OrderBook ${name} cannot hibernate until its ${operation} has ended or is withdrawn`);
+  }
   if (leaderLease?.spec?.renewTime !== undefined) return;
-  throw new Error(`OrderBook ${book.metadata.name} has not started yet. Try again when it is ready`);
+  throw new Error(`OrderBook ${name} has not started yet. Try again when it is ready`);
 }
 
 function hibernationProgress({ book, members }: LiveBook): Progress<OrderBook> {
@@ -41,13 +48,22 @@ export async function hibernate(session: Session, reference: string, { timeout }
     session.warn(`the backups may be incomplete (${backedUp.reason}): ${backedUp.message}`);
 }
 
+/** The phases in which an order book runs as it should without becoming ready. */
+const neverReady: readonly string[] = ['Standby', 'Demoted'];
+
 export async function wake(session: Session, reference: string, { timeout }: Flags): Promise<void> {
   const key = keyOf(await getNamed(session, OrderBook, reference));
   const annotations = bookRequests.patch({ hibernate: undefined, wakeAtMs: session.clock.now() });
   await session.client.mergePatch(OrderBook, key, { metadata: { annotations } });
-  await waitFor(session, { what: `ob/${key.name} to be ready`, timeoutSeconds: timeout }, async () => {
-    const book = await getNamed(session, OrderBook, key.name);
-    return currentCondition(book, 'Ready')?.reason === 'Hibernated' ? waitingOn(undefined) : readiness(book);
-  });
-  session.print(`OrderBook ${key.name} is ready.`);
+  const { status } = await waitFor<OrderBook>(
+    session,
+    { what: `ob/${key.name} to be ready`, timeoutSeconds: timeout },
+    async () => {
+      const book = await getNamed(session, OrderBook, key.name);
+      if (neverReady.includes(book.status?.phase ?? '')) return { done: book };
+      return currentCondition(book, 'Ready')?.reason === 'Hibernated' ? waitingOn(undefined) : readiness(book);
+    },
+  );
+  const phase = status?.phase ?? '';
+  session.print(`OrderBook ${key.name} is ${neverReady.includes(phase) ? `awake, in phase ${phase}` : 'ready'}.`);
 }

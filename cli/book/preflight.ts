@@ -8,7 +8,7 @@ export function checkPhase(book: OrderBook, operation: BookOperation): void {
   if (refusal !== undefined) throw new Error(`cannot ${operation} OrderBook ${book.metadata.name}: ${refusal}`);
 }
 
-function refusalOf({ status }: OrderBook, operation: BookOperation): string | undefined {
+function refusalOf({ metadata, status }: OrderBook, operation: BookOperation): string | undefined {
   const isPromotion = operation === 'promote';
   switch (status?.phase) {
     case 'Deleting':
@@ -28,6 +28,9 @@ function refusalOf({ status }: OrderBook, operation: BookOperation): string | un
         : 'a restore in place is in progress';
     }
     case 'Hibernated':
+      return operation === 'demote'
+        ? `it is hibernated. Run "kubectl sluice book wake ${metadata.name}" first`
+        : undefined;
     case 'Fenced':
     case 'DataLost':
     case 'Restoring':

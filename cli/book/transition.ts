@@ -22,7 +22,7 @@ export interface TransitionRequest {
   readonly isDone: (book: OrderBook) => boolean;
 }
 
-const REFUSALS = ['InvalidRequest', 'RestoreRefused', 'DemotionRefused', 'PromotedEarly'];
+const REFUSALS = ['InvalidRequest', 'RestoreRefused', 'DemotionRefused'];
 
 /** Sets the annotation and follows the `Transitioning` condition. A refused request is withdrawn. */
 export async function requestTransition(
@@ -39,11 +39,14 @@ export async function requestTransition(
     const latest = await getNamed(session, OrderBook, name);
     if (isDone(latest)) return { done: latest };
     const state = currentCondition(latest, 'Transitioning');
+    // The request stays, so that the order book keeps reporting the orders that only it has.
+    if (state?.reason === 'PromotedEarly') throw new Error(state.message);
     if (state === undefined || state.message === earlier?.message)
       return { waiting: 'the operator has not responded yet' };
     if (!REFUSALS.includes(state.reason)) return { waiting: state.message };
     await annotate(session, book, { [kind]: undefined });
-    throw new Error(state.message);
+    // A second line of the message says how to withdraw the request, which has just been done.
+    throw new Error(state.message.split('\n')[0]);
   };
   await annotate(session, book, request);
   return waitFor(session, { what: `ob/${name} ${what}`, timeoutSeconds }, progress).catch((error: unknown) => {

@@ -47,7 +47,8 @@ export function conditionFindings(resource: SluiceResource): Record<Role, Findin
     const message = [condition.message, ...(reason === 'RolloutAborted' ? failedGateLog(resource) : [])].join('\n');
     const isRepeated =
       !rootTypes.includes(type) && conditions.some((one) => rootTypes.includes(one.type) && one.reason === reason);
-    const role = isRepeated ? undefined : roleOf(resource.kind, condition);
+    const role =
+      isRepeated || followsFromDemotion(conditions, condition) ? undefined : roleOf(resource.kind, condition);
     if (role === undefined) continue;
     const next = adviceFor(resource, condition, role === 'notice');
     findings[role].push(
@@ -55,6 +56,12 @@ export function conditionFindings(resource: SluiceResource): Record<Role, Findin
     );
   }
   return findings;
+}
+
+/** The backups of a demoted order book are meant to be fenced, and `Ready` already reports the demotion. */
+function followsFromDemotion(conditions: readonly Condition[], { type, reason }: Condition): boolean {
+  const isDemoted = conditions.some((one) => one.type === 'Ready' && one.reason === 'Demoted');
+  return isDemoted && (reason === 'HistoryFenced' || (type === 'Transitioning' && reason === 'Demoted'));
 }
 
 function failedGateLog(resource: SluiceResource): string[] {

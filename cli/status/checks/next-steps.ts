@@ -19,7 +19,10 @@ const dataLoss = advice(
   'Reattach the original volumes if they exist. Otherwise, restore a backup or accept the loss as the message describes.',
   'kubectl sluice backup list $name',
 );
-const replaced = advice('Send clients to the promoted order book, and recreate this one as its standby.');
+const replaced = advice(
+  'Send clients to the promoted order book, and demote this one. It becomes a standby unless it has orders that the other lacks.',
+  'kubectl sluice book demote $name',
+);
 const wake = advice('Wake the order book when you need it.', 'kubectl sluice book wake $book');
 const follow = advice('Wait for the rollout.', 'kubectl sluice rollout status $name');
 
@@ -56,12 +59,16 @@ export const adviceByReason: ReadonlyMap<string, Advice> = new Map(
     ),
     StandbyFails: advice('Correct spec.bootstrap.recovery or its Secrets.', 'kubectl logs $name-0 -c recover'),
     CheckingFence: advice(
-      'Restore the backup pod and its target. To start without the check, remove spec.backup.',
+      'Restore the backup pod and its target. To start without the check, make sure that no standby was or will be promoted, and remove spec.backup.',
       BACKUP_LOGS,
     ),
-    Demoted: advice('In the cluster of the standby, promote it.', 'kubectl sluice book promote $name'),
-    PromotedEarly: replaced,
-    AlreadyPromoted: replaced,
+    Demoted: advice(
+      'Promote the standby in its cluster, unless you have done so. This order book then becomes its standby.',
+    ),
+    PromotedEarly: advice('Save the orders that only this order book has before you delete its volumes.'),
+    AlreadyPromoted: advice(
+      'Find out whether the promoted order book still exists, and continue as the message describes.',
+    ),
     Fenced: replaced,
     HistoryFenced: replaced,
     Hibernated: wake,

@@ -11,6 +11,7 @@ import {
 import { describeProblem } from '../../children/backup-report.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { Explanation } from '../lifecycle/explanation.ts';
+import { readReport } from '../members/members.ts';
 import type { Observed } from '../observed.ts';
 import { dataShapeOf } from '../trading/data-shape.ts';
 import { type Recovery, type Restored, recoveryId, restoredIn } from './recovery.ts';
@@ -20,7 +21,10 @@ import { type Recovery, type Restored, recoveryId, restoredIn } from './recovery
 
 /** A running primary advances its backups at least every 30 seconds, even while it is idle. */
 const STALE_MS = 300_000;
-const RECREATE = 'If the primary has another UID now, delete this order book and recreate it as a standby.';
+const RECREATE =
+  'If the primary was recreated and has another UID now, delete this order book and recreate it as a standby.';
+const AFTER_FENCE =
+  'The primary is fenced, so the promotion cannot be withdrawn. If the primary has a fence timeout, the standby waits that long before it starts.';
 
 export interface StandbyState extends Explanation {
   /** The state that the standby has reached. */
@@ -65,6 +69,7 @@ export function assessStandby(
   }
   if (obstacle !== undefined)
     return state('StandbyFails', truncateMessage(`The standby cannot be promoted. ${obstacle}`));
+  if (hasFence) return state('Promoting', AFTER_FENCE);
   if (isPromoting) return state('Promoting', 'Fencing the primary and restoring its last backups.');
   if (position?.time === undefined) return state('Progressing', 'Reading the backups of the primary.');
   if (nowMs - Date.parse(position.time) > STALE_MS) {
@@ -91,7 +96,10 @@ export function fenced({ book, lease, backup }: Observed, lackData: boolean): Ex
   const { name, namespace } = book.metadata;
   const cause =
     fenceCheck?.writer?.isSuperseded === true ? 'a restore in place has closed' : 'a standby was promoted from';
-  const message = `The order book rejects all commands, because ${cause} its backups, ${location}. If its successor no longer exists, delete the object "fenced" there. To make it a standby, run: kubectl sluice book demote ${name} -n ${namespace}`;
+  const taken = BigInt(fenceCheck?.successor?.sequence ?? Number.MAX_SAFE_INTEGER);
+  const isAhead = BigInt(readReport(lease)?.sequence ?? 0) > taken;
+  const missing = isAhead ? ` Its volumes hold the only copy of the commands after ${taken}.` : '';
+  const message = `The order book rejects all commands, because ${cause} its backups, ${location}.${missing} If its successor no longer exists, delete the object "fenced" there. To make it a standby, run: kubectl sluice book demote ${name} -n ${namespace}`;
   return { reason: 'Fenced', message: truncateMessage(message) };
 }
 
@@ -103,7 +111,7 @@ export function checkingFence({ book, members, backup }: Observed, leader: strin
   if (book.spec.backup === undefined || (checkRequest ?? paused) === undefined) return undefined;
   const waiting = 'The order book rejects commands until its backup pod has checked that no standby was promoted.';
   const remedy =
-    ' The backup pod cannot reach the backup target; see the BackedUp condition. To accept orders without the check, remove spec.backup.';
+    ' The backup pod cannot reach the backup target; see the BackedUp condition. To accept orders without the check, make sure that no standby was or will be promoted, and remove spec.backup.';
   const hasFailed = backupReport.read(backup.lease).failedRequests !== undefined;
   return { reason: 'CheckingFence', message: hasFailed ? waiting + remedy : waiting };
 }

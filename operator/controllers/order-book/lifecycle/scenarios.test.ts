@@ -254,6 +254,36 @@ describe('remedies', options, () => {
     await reaches(east, 'DataLost');
   });
 
+  test('a promotion after an undone one issues none of its order IDs again', async () => {
+    const { user, east, west, act, reaches, serves, createStandby } = await sites();
+    const firstIds: number[] = [];
+    for (const _ of [1, 2]) {
+      await createStandby();
+      await act(west, 'promote');
+      await serves(west);
+      firstIds.push(sequenceOf(west));
+      await reaches(east, 'Fenced');
+      await user.remove(west, { withVolumes: true });
+      await followRemedy(user, east);
+      await serves(east);
+    }
+    expect(firstIds.map((id) => Math.floor(id / 1e10))).toEqual([1, 2]);
+  });
+
+  test('a standby whose volume cannot grow is told to be recreated, and a fenced book that it has the only copy', async () => {
+    const { east, west, act, reaches, serves, wait, createStandby } = await sites();
+    await createStandby();
+    await act(west, 'expand the volumes');
+    await reaches(west, 'GrowthNotSupported', 'VolumeSized');
+    expect(west.condition('VolumeSized')?.message).toContain('recreate it as a standby');
+    east.startOutage('target', 60_000);
+    await act(west, 'promote');
+    await serves(west);
+    await reaches(east, 'Fenced');
+    await wait(15);
+    expect(east.condition('Ready')?.message).toContain('hold the only copy of the commands after');
+  });
+
   test('a lost status neither repeats a restore nor returns to the earlier timeline', async () => {
     const { east, act, until, serves, wait } = await sites();
     await act(east, 'restore in place');

@@ -218,8 +218,8 @@ function waysToRestore({ metadata, spec, status }: OrderBook, loss: Loss, histor
 
 function neverFilled({ metadata }: OrderBook, folder: string): string {
   const [namespace, name, uid] = folder.split('/');
-  const source = `{namespace: ${namespace}, orderBookName: ${name}${uid ? `, uid: ${uid}` : ''}}`;
-  return `Volume ${claimName(metadata.name, 0)} is empty, because it was waiting for the data of ${folder}. To continue as a standby or to restore that data, delete this OrderBook and its PersistentVolumeClaims, and apply it with spec.bootstrap.recovery: ${source}.`;
+  const source = `{standby: true, namespace: ${namespace}, orderBookName: ${name}${uid ? `, uid: ${uid}` : ''}}`;
+  return `Volume ${claimName(metadata.name, 0)} is empty, because it was waiting for the data of ${folder}. To continue as a standby, delete this OrderBook and its PersistentVolumeClaims, and apply it with spec.bootstrap.recovery: ${source}, plus the target and encryption of those backups. Without standby, it becomes a second primary with a copy of that data.`;
 }
 
 function waysToContinue(

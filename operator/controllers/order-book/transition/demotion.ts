@@ -44,7 +44,10 @@ export function advanceDemotion(observed: Observed, current: Transition, facts: 
   if (failed?.needsUser === true) return following(demoted, `${becoming} ${failed.problem}`);
   const trial = trialOf(observed, current);
   if ('done' in trial) return following({ ...demoted, phase: 'DeletingVolumes' }, becoming);
-  return following(demoted, `${becoming} ${trial.waiting} If the primary now backs up elsewhere, ${RECREATE}. ${UNDO}`);
+  return following(
+    demoted,
+    `${becoming} That needs the first backup of the new primary. ${trial.waiting} If this lasts because the primary backs up elsewhere, ${RECREATE}. ${UNDO}`,
+  );
 }
 
 /** Whether a standby can tell that no command is missing, and so continues the sequence numbers without a gap. */

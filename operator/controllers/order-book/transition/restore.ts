@@ -59,7 +59,7 @@ const WITHDRAWN: Step = { next: undefined, state: undefined };
 
 function refuse(current: Transition, problem = ''): Step {
   if (current.phase !== 'Checking') return WITHDRAWN;
-  const message = `Nothing was changed. ${problem} To cancel the restore, remove the annotation ${bookRequests.keyOf('restore')}.`;
+  const message = `Nothing was changed. ${problem}\nTo cancel the restore, remove the annotation ${bookRequests.keyOf('restore')}.`;
   return { next: current, state: { reason: 'RestoreRefused', message } };
 }
 

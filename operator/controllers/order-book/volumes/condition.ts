@@ -42,7 +42,8 @@ export function volumeSized(observed: Observed): ConditionInput {
   const claims = claimsInUse(observed);
   if (claims.length === 0) return no('NoVolume', 'Waiting for the PersistentVolumeClaims to be created.');
   const outdated = claimsToReplace(observed);
-  if (outdated[0] !== undefined && book.spec.replicas === 1) return irreplaceable(outdated[0], observed);
+  if (outdated[0] !== undefined && (book.spec.replicas === 1 || isStandby(book)))
+    return irreplaceable(outdated[0], observed);
   if (outdated.length > 0) {
     const names = outdated.map(({ metadata }) => metadata.name).join(', ');
     return no('Replacing', `Replacing ${names}, one at a time and only while all other members are healthy.`);
@@ -112,9 +113,16 @@ function growing(claim: PersistentVolumeClaim, size: string): ConditionInput | u
   );
 }
 
+/** A standby has one pod, whatever its `spec.replicas`. */
+function isStandby({ status }: Observed['book']): boolean {
+  return status?.recovery?.phase === 'Standby';
+}
+
 function irreplaceable({ metadata, spec }: PersistentVolumeClaim, { book }: Observed): ConditionInput {
   const { size, storageClassName: wanted = spec?.storageClassName } = book.spec.storage;
-  const remedy = 'Revert the change, or set spec.replicas to 3 until the volume has been replaced.';
+  const remedy = isStandby(book)
+    ? 'Revert the change, or delete this order book and its PersistentVolumeClaim, and recreate it as a standby.'
+    : 'Revert the change, or set spec.replicas to 3 until the volume has been replaced.';
   if (wanted !== spec?.storageClassName)
     return no(
       'OtherStorageClass',

@@ -6,11 +6,12 @@ const UNARCHIVED_COMMANDS = 10_000_000_000;
 
 /**
  * Prepares `restored` to continue a history whose primary did not stop in an orderly way. That primary may have issued
- * order IDs that never reached the backups, so the sequence numbers skip all that it could have used.
+ * order IDs that never reached the backups, so the sequence numbers skip all that it could have used. Each of
+ * the `undone` promotions from that history has used a further range.
  */
-export function skipUnarchived(restored: Restored): Restored {
+export function skipUnarchived(restored: Restored, undone: number): Restored {
   const { exchange, sequence: toSequence = exchange.sequence } = restored;
-  exchange.sequence += UNARCHIVED_COMMANDS;
+  exchange.sequence += (1 + undone) * UNARCHIVED_COMMANDS;
   exchange.lastRestore = { sequence: exchange.sequence, toSequence };
   return { ...restored, sequence: toSequence };
 }
@@ -18,5 +19,5 @@ export function skipUnarchived(restored: Restored): Restored {
 /** Returns the result of a restore in place, with the skip if the members of `replaced` were lost instead of paused. */
 export async function afterReplaced(restored: Restored, replaced: Archive): Promise<Restored> {
   const { hasStopped } = await replaced.fence.notes.read((await replaced.contents()).end);
-  return hasStopped ? restored : skipUnarchived(restored);
+  return hasStopped ? restored : skipUnarchived(restored, await replaced.fence.notes.promotions());
 }

@@ -2,6 +2,7 @@ import type { Target } from '../target.ts';
 
 const DIRECTORY = 'writer/';
 const STOP = /^stopped-(\d+)-[\w-]+$/;
+const PROMOTION = 'promoted-';
 const TIMEOUT = /^timeout-(\d{1,5})$/;
 
 /** The state of a primary, as far as its successor needs to know it. */
@@ -50,6 +51,17 @@ export class WriterNotes {
       Number(STOP.exec(name)?.[1]) === sequence && !names.includes(resumptionOf(name));
     const timeouts = names.map((name) => Number(TIMEOUT.exec(name)?.[1] ?? 0));
     return { hasStopped: names.some(isFinal), timeoutSeconds: Math.max(0, ...timeouts) };
+  }
+
+  /** Records that the standby `recoveryId` takes over. Unlike the fence, this note stays if the promotion is undone. */
+  async recordPromotion(recoveryId: string): Promise<void> {
+    const name = PROMOTION + recoveryId;
+    if (!(await this.list()).includes(name)) await this.target.write(this.directory + name, new Uint8Array(0));
+  }
+
+  /** Counts the standbys that have taken over from this history. All but the holder of the fence were undone. */
+  async promotions(): Promise<number> {
+    return (await this.list()).filter((name) => name.startsWith(PROMOTION)).length;
   }
 
   private async list(): Promise<string[]> {

@@ -122,7 +122,7 @@ export class Standby {
 
   /** Resolves to undefined while a primary with a fence timeout may still accept commands. */
   private async takeOver(): Promise<Restored | undefined> {
-    const { clock, ownFolder } = this.options;
+    const { clock, ownFolder, recoveryId } = this.options;
     const { archive } = this;
     this.fencedMs ??= clock.monotonic();
     const restored = { ...(await this.copy.catchUp()), history: archive.history };
@@ -130,8 +130,10 @@ export class Standby {
     const { hasStopped, timeoutSeconds } = await archive.fence.notes.read(sequence);
     const waitMs = hasStopped || timeoutSeconds === 0 ? 0 : CLOCK_RATE * 1_000 * timeoutSeconds + IN_FLIGHT_MS;
     if (clock.monotonic() - this.fencedMs < waitMs) return undefined;
+    await archive.fence.notes.recordPromotion(recoveryId);
+    const undone = Math.max(0, (await archive.fence.notes.promotions()) - 1);
     await archive.fence.nameSuccessor({ folder: ownFolder, sequence });
-    return hasStopped ? restored : skipUnarchived(restored);
+    return hasStopped ? restored : skipUnarchived(restored, undone);
   }
 
   private async report(): Promise<StandbyDirectives> {
@@ -152,9 +154,11 @@ function nextTimeline(history: string, histories: readonly string[]): string | u
   return latest && (nextTimeline(history, others) ?? latest);
 }
 
-async function alreadyPromoted({ fence, description }: Archive): Promise<CodedError> {
+async function alreadyPromoted({ fence, description, path }: Archive): Promise<CodedError> {
   const { successor } = await fence.inspect();
   const promoted = successor === undefined ? '' : `, and backs up to ${successor.folder}`;
-  const message = `Another standby was promoted from ${description}${promoted}. Delete this order book, and recreate it as a standby of the current primary.`;
+  const undo = `delete ${path}/fenced from the backup target, after which this standby continues`;
+  const otherwise = successor === undefined ? undo : `restore a new one from its backups. If it has none, ${undo}`;
+  const message = `Another standby was promoted from ${description}${promoted}. Delete this order book, and recreate it as a standby of the current primary. If the promoted order book no longer exists, ${otherwise}.`;
   return new CodedError(errors.backupFenced, message);
 }
