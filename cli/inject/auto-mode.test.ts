@@ -153,6 +153,12 @@ test.each([60, 300, 400])('an application keeps a grace period that was set to %
   expect(periods).toEqual([seconds, seconds + 300]);
 });
 
+test('a pod whose drain waits for nothing keeps its grace period, until it gets more replicas', () => {
+  const { object, spec } = rewrite([workload(ports({ http: 80 }), stateful(1))]);
+  const scaled = rewrite([{ ...object, spec: { ...object?.spec, replicas: 2 } }]);
+  expect([spec?.terminationGracePeriodSeconds, scaled.spec?.terminationGracePeriodSeconds]).toEqual([31, 330]);
+});
+
 test('the agent complies with a policy that requires a read-only root filesystem', () => {
   expect(
     rewrite([workload(ports({ http: 80 }))]).spec?.initContainers?.[0]?.securityContext?.readOnlyRootFilesystem,

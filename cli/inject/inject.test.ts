@@ -34,7 +34,7 @@ function workload(kind = 'Deployment', { annotations = {}, pod = {}, metadata = 
     apiVersion: kind === 'Rollout' ? 'argoproj.io/v1alpha1' : 'apps/v1',
     kind,
     metadata: { name: 'web', ...metadata },
-    spec: { template },
+    spec: { replicas: 2, template },
   };
 }
 

@@ -4,7 +4,14 @@
  */
 import { drainAgent } from '@sluice/contract';
 import type { KubeObject } from '@sluice/runtime';
-import { agentMount, agentVolume, installerFields, restartingProbes, sharedResources } from './agent.ts';
+import {
+  agentMount,
+  agentVolume,
+  installerFields,
+  NO_WAIT_SECONDS,
+  restartingProbes,
+  sharedResources,
+} from './agent.ts';
 import {
   AGENT_LABEL,
   APP_GRACE_ANNOTATION,
@@ -94,6 +101,7 @@ const analysis: Readonly<Record<string, string>> = {
   decisions: `variables.overridden + variables.derived.filter(entry, !variables.overridden.exists(other, ${portOf('other')} == ${portOf('entry')}))`,
   watched: "variables.decisions.filter(entry, !entry.endsWith('=Ignore'))",
   drainedPorts: `(size(variables.watched) > 0 ? variables.watched : variables.decisions).map(entry, ${portOf('entry')})`,
+  longestDrain: `variables.watched.exists(entry, !entry.endsWith('=Immediate')) ? variables.deadline : '${NO_WAIT_SECONDS}'`,
   isStoreMember: `variables.isStateful && ${eachPort('(object.spec.containers + variables.sidecars)', `string(${memberPort.cel})`)}.exists(item, item == 'true')`,
   preStopFirst: `variables.preStop != 'Auto' || variables.mode != 'Auto' ? variables.preStop == 'Before' :
     variables.ownHooks.exists(hook, hook != '' && (variables.isStoreMember || hook.matches('(?i)${HANDOVER_HOOK}')))`,
@@ -120,7 +128,7 @@ const { flags } = drainAgent;
 const command = (
   hooks: string,
 ): string => `['${DRAIN_PROGRAM}', '${drainAgent.wait}'] + variables.drainedPorts.map(port, '${flags.port},' + port).join(',').split(',') +
-  ['${flags.mode}', variables.mode.lowerAscii(), '${flags.quiet}', variables.quiet + 's', '${flags.deadline}', variables.deadline + 's',
+  ['${flags.mode}', variables.mode.lowerAscii(), '${flags.quiet}', variables.quiet + 's', '${flags.deadline}', variables.longestDrain + 's',
     '${flags.message}', string(container.terminationMessagePath)] +
   ${when('container.name == variables.app.name', `['${flags.live}', ':${drainAgent.livePort}'] + ${when("variables.hook != ''", `['${flags.hook}', variables.hook]`)}`)} +
   ${when(`${hooks}[index] != ''`, `['${flags.preStop}', ${hooks}[index]]`)}`;
@@ -155,7 +163,7 @@ function podPatches(image: string): string[] {
     setKey('annotations', DEADLINE_ANNOTATION, 'variables.deadline'),
     setKey('annotations', APP_GRACE_ANNOTATION, 'string(variables.graceSeconds)'),
     setKey('annotations', SAFE_TO_EVICT_ANNOTATION, `(${evictable} == '' ? '' : ${evictable} + ',') + '${DRAIN_NAME}'`),
-    set('/spec/terminationGracePeriodSeconds', 'int(variables.deadline) + variables.graceSeconds'),
+    set('/spec/terminationGracePeriodSeconds', 'int(variables.longestDrain) + variables.graceSeconds'),
     when('!has(object.spec.volumes)', set('/spec/volumes', '[]')),
     set('/spec/volumes/-', literal(agentVolume)),
     // The installer shifts the indexes of the init containers, so their patches come first.

@@ -73,7 +73,7 @@ export function withDrainAgent<T extends Template>(template: T, settings: DrainS
     metadata: { ...metadata, annotations },
     spec: {
       ...withInstaller({ ...spec, initContainers }, settings.image, app, variables),
-      terminationGracePeriodSeconds: settings.deadlineSeconds + settings.graceSeconds,
+      terminationGracePeriodSeconds: longestDrainSeconds(settings) + settings.graceSeconds,
       // Every container gets the hook: a sidecar proxy that stopped at once would drop the app's connections.
       containers: spec.containers.map((container) => withDrainHook(container, settings)),
     },
@@ -117,6 +117,17 @@ export function withInstaller(
   };
 }
 
+/** The deadline of a drain that waits for nothing. The agent requires a positive one. */
+export const NO_WAIT_SECONDS = 1;
+
+/**
+ * An app may use the pod's whole grace period after SIGTERM, as PostgreSQL does while a client stays connected. That
+ * period therefore includes the deadline only if a port can hold the drain.
+ */
+function longestDrainSeconds({ plan, deadlineSeconds }: DrainSettings): number {
+  return plan.ports.some(({ mode }) => mode === 'Connection' || mode === 'Request') ? deadlineSeconds : NO_WAIT_SECONDS;
+}
+
 /** Returns the ports on the agent's command line, which needs at least one even if all are ignored. */
 export function watchedPorts({ ports }: DrainPlan): number[] {
   const drained = ports.filter(({ mode }) => mode !== 'Ignore');
@@ -125,7 +136,7 @@ export function watchedPorts({ ports }: DrainPlan): number[] {
 
 /** Makes the drain agent the container's preStop hook. The agent also runs the container's own hook. */
 function withDrainHook(container: Container, settings: DrainSettings): Container {
-  const { plan, mode, quietSeconds, deadlineSeconds, hookUrl } = settings;
+  const { plan, mode, quietSeconds, hookUrl } = settings;
   const { name, terminationMessagePath } = container;
   const { flags } = drainAgent;
   const reporting = [flags.live, `:${drainAgent.livePort}`, ...(hookUrl === undefined ? [] : [flags.hook, hookUrl])];
@@ -135,7 +146,7 @@ function withDrainHook(container: Container, settings: DrainSettings): Container
     ...watchedPorts(plan).flatMap((port) => [flags.port, String(port)]),
     ...[flags.mode, mode.toLowerCase()],
     ...[flags.quiet, `${quietSeconds}s`],
-    ...[flags.deadline, `${deadlineSeconds}s`],
+    ...[flags.deadline, `${longestDrainSeconds(settings)}s`],
     ...(terminationMessagePath === undefined ? [] : [flags.message, terminationMessagePath]),
     ...(name === settings.container ? reporting : []),
     ...preStopFlags(container),
