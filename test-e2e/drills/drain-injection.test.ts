@@ -1,14 +1,14 @@
 import { AGENT_LABEL, DRAIN_ANNOTATION } from '@sluice/drain';
 import { Lease, Pod } from '@sluice/runtime';
 import { expect } from 'vitest';
-import { run } from '../../hack/local/cluster/command.ts';
-import { clusterEnv } from '../../hack/local/cluster/env.ts';
 import { loadCondaImage } from '../../hack/local/cluster/from-source/conda-image.ts';
 import { openPort } from '../../hack/local/deploy/expose.ts';
 import { startArgoRollouts } from '../../hack/test/servers/controllers.ts';
 import { waitFor, waitForKubectl } from '../fixtures/cluster.ts';
 import { type Drill, drill } from '../fixtures/drill.ts';
 import { kubectlSluice } from '../fixtures/plugin.ts';
+import { selectOnly } from '../fixtures/variables.ts';
+import { compareDefaults, kubectlWith } from './drain-injection/default-settings.ts';
 import { nginx, nginxFiles, packages, redis, type Server, workload } from './drain-injection/servers.ts';
 
 const CLIENTS = 20;
@@ -29,11 +29,6 @@ const cases: readonly Case[] = [
   { name: 'daemon', kind: 'DaemonSet', server: nginx },
 ];
 
-async function kubectlWith(namespace: string, input: string, verb: string): Promise<void> {
-  const { env, context } = await clusterEnv();
-  await run('kubectl', ['--context', context, '-n', namespace, verb, '-f', '-'], { env, input });
-}
-
 /** Replaces a workload's pods while clients use them, and returns the number of severed connections. */
 async function rollOut(
   { client, namespace }: Drill,
@@ -44,7 +39,9 @@ async function rollOut(
 ): Promise<number> {
   const name = `${one.name}-${method}`;
   const release = async (version: string): Promise<void> => {
-    const annotations = { version, ...(method === 'annotation' && { [DRAIN_ANNOTATION]: 'true' }) };
+    // By default, the only pod of a StatefulSet does not wait for its clients.
+    const mode = one.kind === 'StatefulSet' && { 'sluice.dev/drain-mode': 'Connection' };
+    const annotations = { version, ...mode, ...(method === 'annotation' && { [DRAIN_ANNOTATION]: 'true' }) };
     const manifest = JSON.stringify(workload(one.kind, name, image, one.server, annotations));
     await kubectlWith(
       namespace,
@@ -114,51 +111,61 @@ async function drainedByMetrics({ client, kubectl, namespace }: Drill): Promise<
   return Object.fromEntries([...text.matchAll(series)].map(([, name, count]) => [name, Number(count)]));
 }
 
+/** Compares the ways to add the agent on each kind of workload. */
+async function compareMethods(context: Drill, image: string): Promise<{ results: object; check(): void }> {
+  const { client, kubectl, namespace, cleanUp } = context;
+  cleanUp.defer(await startArgoRollouts(kubectl));
+  const { stdout: policy } = await kubectlSluice(namespace, ['inject-policy']);
+  await kubectlWith(namespace, policy, 'apply');
+  cleanUp.defer(() => kubectlWith(namespace, policy, 'delete'));
+  await waitFor('the policy is in effect', async () => {
+    const { template } = workload('Deployment', 'probe', image, nginx, { [DRAIN_ANNOTATION]: 'true' }).spec;
+    const pod = { ...template, apiVersion: 'v1', kind: 'Pod', metadata: { ...template.metadata, name: 'probe' } };
+    return ((await client.raw('POST', `/api/v1/namespaces/${namespace}/pods?dryRun=All`, pod)) as Pod).metadata
+      .labels?.[AGENT_LABEL];
+  });
+
+  const methods: readonly Method[] = ['none', 'annotation', 'plugin'];
+  const results = await context.rounds('rollouts', methods.length, async (round, step) => {
+    const method = methods[round] as Method;
+    step.update(`drain agent: ${method}`);
+    const severed = cases.map(async (one, index) => [
+      one.name,
+      await rollOut(context, image, method, one, FIRST_NODE_PORT + index),
+    ]);
+    return [method, Object.fromEntries(await Promise.all(severed))];
+  });
+  const severed = Object.fromEntries(results);
+  const drained = await waitForKubectl('the operator has counted every drain', async () => {
+    const counts = await drainedByMetrics(context);
+    return Object.values(counts).filter((count) => count >= CLIENTS).length === 2 * cases.length && counts;
+  });
+  const events = await kubectl('-n', namespace, 'describe', 'deployment', 'nginx-annotation');
+  await kubectl('-n', namespace, 'delete', 'deployments,statefulsets,daemonsets,rollouts', '--all');
+  const all = (count: number) => Object.fromEntries(cases.map(({ name }) => [name, count]));
+  return {
+    results: { clients: CLIENTS, severed, drained },
+    check() {
+      expect(severed).toEqual({ none: all(CLIENTS), annotation: all(0), plugin: all(0) });
+      expect(events).toMatch(/DrainComplete .* 0 severed/);
+    },
+  };
+}
+
 drill(
-  'third-party servers keep their connections through a rollout with the drain agent, and only with it',
+  'third-party servers keep their connections through a rollout with the drain agent, and never fare worse',
   ['app-deployment'],
   async (context) => {
-    const { client, kubectl, namespace, cleanUp } = context;
-    const image = await loadCondaImage(packages);
-    cleanUp.defer(await startArgoRollouts(kubectl));
-    const { stdout: policy } = await kubectlSluice(namespace, ['inject-policy']);
-    await kubectlWith(namespace, policy, 'apply');
-    cleanUp.defer(() => kubectlWith(namespace, policy, 'delete'));
-    await kubectlWith(
-      namespace,
-      JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'files' }, data: nginxFiles }),
-      'apply',
-    );
-    await waitFor('the policy is in effect', async () => {
-      const { template } = (
-        workload('Deployment', 'probe', image, nginx, { [DRAIN_ANNOTATION]: 'true' }) as { spec: { template: Pod } }
-      ).spec;
-      const pod = { ...template, apiVersion: 'v1', kind: 'Pod', metadata: { ...template.metadata, name: 'probe' } };
-      return ((await client.raw('POST', `/api/v1/namespaces/${namespace}/pods?dryRun=All`, pod)) as Pod).metadata
-        .labels?.[AGENT_LABEL];
-    });
-
-    const methods: readonly Method[] = ['none', 'annotation', 'plugin'];
-    const results = await context.rounds('rollouts', methods.length, async (round, step) => {
-      const method = methods[round] as Method;
-      step.update(`drain agent: ${method}`);
-      const severed = cases.map(async (one, index) => [
-        one.name,
-        await rollOut(context, image, method, one, FIRST_NODE_PORT + index),
-      ]);
-      return [method, Object.fromEntries(await Promise.all(severed))];
-    });
-    const severed = Object.fromEntries(results);
-    const drained = await waitForKubectl('the operator has counted every drain', async () => {
-      const counts = await drainedByMetrics(context);
-      return Object.values(counts).filter((count) => count >= CLIENTS).length === 2 * cases.length && counts;
-    });
-    context.report({ clients: CLIENTS, severed, drained });
-    const all = (count: number) => Object.fromEntries(cases.map(({ name }) => [name, count]));
-    expect(severed).toEqual({ none: all(CLIENTS), annotation: all(0), plugin: all(0) });
-    expect(await kubectl('-n', namespace, 'describe', 'deployment', 'nginx-annotation')).toMatch(
-      /DrainComplete .* 0 severed/,
-    );
-    await kubectl('-n', namespace, 'delete', 'deployments,statefulsets,daemonsets,rollouts', '--all');
+    const conda = await loadCondaImage(packages);
+    const files = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'files' }, data: nginxFiles };
+    await kubectlWith(context.namespace, JSON.stringify(files), 'apply');
+    const parts = selectOnly(['methods', 'defaults'], String);
+    const methods = parts.includes('methods') ? await compareMethods(context, conda) : undefined;
+    const defaults = parts.includes('defaults')
+      ? await compareDefaults(context, { conda, nodeApp: context.images['node-app'] })
+      : undefined;
+    context.report({ ...methods?.results, defaults: defaults?.results });
+    methods?.check();
+    defaults?.check();
   },
 );

@@ -3,20 +3,27 @@ import { createClient } from '@redis/client';
 import { attempt } from '../../../hack/local/cluster/command.ts';
 import { CONDA_PREFIX } from '../../../hack/local/cluster/from-source/conda-image.ts';
 
-export const packages = ['nginx=1', 'redis-server=8'];
+export const packages = ['nginx=1', 'redis-server=8', 'postgresql=17', 'bash=5'];
 /** How long a client uses its connection. It must outlast the start of all new pods. */
 const SECONDS = 90;
 const BYTES_PER_SECOND = 100;
 const download = 'x'.repeat(SECONDS * BYTES_PER_SECOND);
 
-export const nginxFiles = {
-  download,
-  'nginx.conf': `daemon off; pid /tmp/nginx.pid; events {}
+const nginxConfig = (servers: string): string => `daemon off; pid /tmp/nginx.pid; events {}
     http {
       access_log off; postpone_output 0;
       ${['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path /tmp/${name};`).join(' ')}
-      server { listen 8080; location = /download { root /files; limit_rate ${BYTES_PER_SECOND}; } location / { return 200; } }
-    }`,
+      ${servers}
+    }`;
+
+export const nginxFiles = {
+  download,
+  'nginx.conf': nginxConfig(`
+    server { listen 8080; location = /download { root /files; limit_rate ${BYTES_PER_SECOND}; } location / { return 200; } }
+    server { listen 9113; default_type "text/plain; version=0.0.4"; return 200 "nginx_up 1\\n"; }`),
+  'proxy.conf': nginxConfig(
+    'server { listen 8081; location / { proxy_pass http://127.0.0.1:8080; proxy_buffering off; } }',
+  ),
 };
 
 export interface Server {
@@ -44,7 +51,7 @@ export const nginx: Server = {
   hold: async (port) => (await curl(port, '/download')).stdout === download,
 };
 
-async function succeeds(port: number, command: string[]): Promise<boolean> {
+export async function succeeds(port: number, command: string[]): Promise<boolean> {
   const client = createClient({
     socket: { host: '127.0.0.1', port, reconnectStrategy: false },
     commandOptions: { timeout: 0 },
@@ -59,13 +66,29 @@ async function succeeds(port: number, command: string[]): Promise<boolean> {
 }
 
 export const redis: Server = {
-  command: [`${CONDA_PREFIX}/bin/redis-server`, '--port', '8080', '--protected-mode', 'no', '--save', ''],
+  command: [
+    `${CONDA_PREFIX}/bin/redis-server`,
+    '--port',
+    '8080',
+    '--protected-mode',
+    'no',
+    '--save',
+    '',
+    '--dir',
+    '/tmp',
+  ],
   responds: (port) => succeeds(port, ['PING']),
   hold: (port) => succeeds(port, ['BLPOP', 'jobs', String(SECONDS)]),
 };
 
 /** Returns the manifest of a workload. A StatefulSet has one replica, because it replaces the next pod only after a drain. */
-export function workload(kind: string, name: string, image: string, { command }: Server, annotations: object): object {
+export function workload(
+  kind: string,
+  name: string,
+  image: string,
+  { command }: Pick<Server, 'command'>,
+  annotations: object,
+) {
   const container = {
     name: 'server',
     image,
