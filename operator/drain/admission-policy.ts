@@ -101,7 +101,7 @@ const analysis: Readonly<Record<string, string>> = {
   decisions: `variables.overridden + variables.derived.filter(entry, !variables.overridden.exists(other, ${portOf('other')} == ${portOf('entry')}))`,
   watched: "variables.decisions.filter(entry, !entry.endsWith('=Ignore'))",
   drainedPorts: `(size(variables.watched) > 0 ? variables.watched : variables.decisions).map(entry, ${portOf('entry')})`,
-  longestDrain: `variables.watched.exists(entry, !entry.endsWith('=Immediate')) ? variables.deadline : '${NO_WAIT_SECONDS}'`,
+  longestDrain: `size(variables.watched) > 0 && variables.watched.all(entry, entry.endsWith('=Immediate')) ? '${NO_WAIT_SECONDS}' : variables.deadline`,
   isStoreMember: `variables.isStateful && ${eachPort('(object.spec.containers + variables.sidecars)', `string(${memberPort.cel})`)}.exists(item, item == 'true')`,
   preStopFirst: `variables.preStop != 'Auto' || variables.mode != 'Auto' ? variables.preStop == 'Before' :
     variables.ownHooks.exists(hook, hook != '' && (variables.isStoreMember || hook.matches('(?i)${HANDOVER_HOOK}')))`,

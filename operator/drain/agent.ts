@@ -122,10 +122,12 @@ export const NO_WAIT_SECONDS = 1;
 
 /**
  * An app may use the pod's whole grace period after SIGTERM, as PostgreSQL does while a client stays connected. That
- * period therefore includes the deadline only if a port can hold the drain.
+ * period therefore does not include the deadline if the drain ends at once.
  */
 function longestDrainSeconds({ plan, deadlineSeconds }: DrainSettings): number {
-  return plan.ports.some(({ mode }) => mode === 'Connection' || mode === 'Request') ? deadlineSeconds : NO_WAIT_SECONDS;
+  const drained = plan.ports.filter(({ mode }) => mode !== 'Ignore');
+  const isImmediate = drained.length > 0 && drained.every(({ mode }) => mode === 'Immediate');
+  return isImmediate ? NO_WAIT_SECONDS : deadlineSeconds;
 }
 
 /** Returns the ports on the agent's command line, which needs at least one even if all are ignored. */

@@ -38,6 +38,13 @@ func TestADrainWithOnlyImmediatePortsEndsAtOnce(t *testing.T) {
 	}
 }
 
+func TestADrainWithOnlyIgnoredPortsWaitsForEndpointsToPropagate(t *testing.T) {
+	track := newTracker(rules{mode: modeAuto, portModes: map[uint16]portMode{9090: portIgnore}, settle: 5 * second, deadline: 60 * second}, 0)
+	if first, later := track.observe(0, nil), track.observe(5*second, nil); first != phaseHolding || later != phaseFinished {
+		t.Errorf("the phases are %s and %s", first, later)
+	}
+}
+
 func TestTheReportNamesTheBusiestHoldersWithinItsSize(t *testing.T) {
 	track := newTracker(rules{mode: modeConnection, deadline: 60 * second}, 0)
 	var conns []conn

@@ -2,6 +2,8 @@ package main
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 )
 
@@ -60,14 +62,11 @@ func (r rules) modeOf(port uint16) portMode {
 	return portConnection
 }
 
-// delays reports whether any port can hold the drain. If none can, the drain ends at once.
+// delays reports whether the drain waits for endpoint changes to propagate. It also does if every port is ignored, in
+// case one of them has clients after all.
 func (r rules) delays() bool {
-	for _, m := range r.portModes {
-		if m == portConnection || m == portRequest {
-			return true
-		}
-	}
-	return len(r.portModes) == 0
+	modes := slices.Collect(maps.Values(r.portModes))
+	return !slices.Contains(modes, portImmediate) || slices.Contains(modes, portConnection) || slices.Contains(modes, portRequest)
 }
 
 type phase string

@@ -254,7 +254,7 @@ export const rolloutsBugs: readonly SeededBug[] = [
     name: 'the installer declares no resources, so a quota rejects the pod',
     guarantee: 'rollouts',
     file: 'operator/drain/agent.ts',
-    edits: [['image, ...withoutEmpty({ resources }),', 'image,']],
+    edits: [['...variables], ...withoutEmpty({ resources }),', '...variables],']],
     caughtBy: {
       file: `${appDeployment}/template/pod-template.test.ts`,
       test: 'the drain agent installer declares the resources of the app, so it passes the same quotas',
