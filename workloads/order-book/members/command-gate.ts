@@ -124,7 +124,9 @@ export class CommandGate {
     this.view = view;
     this.isCutOff = false;
     this.seekClearance();
-    if (check !== undefined && clearance.isGranted) await lineage.record(check);
+    // A volume can be replaced while the members reject commands, and the new one must not forget the histories.
+    const isNewVolume = view.mayHaveHistory && lineage.folders.length === 0;
+    if (check !== undefined && (clearance.isGranted || isNewVolume)) await lineage.record(check);
   }
 
   /** Handles a failure to reach the API server, which leaves the member without a way to request a check. */

@@ -96,7 +96,9 @@ function requestDigest({ metadata, spec }: OrderBook): string {
 
 /** Identifies the restore request of this OrderBook; see `backupVariables.recoveryId`. */
 export function recoveryId(book: OrderBook): string {
-  return `${currentHistory(book)}-${requestDigest(book)}`;
+  // A data loss that is accepted during the restore starts a new timeline, but the restored volume must still count.
+  const history = book.status?.transition === undefined ? book.metadata.uid : currentHistory(book);
+  return `${history}-${requestDigest(book)}`;
 }
 
 function recoverContainerOf({ metadata }: OrderBook, pods: readonly Pod[]) {

@@ -1,3 +1,4 @@
+import { truncateMessage } from '../../sanitize-text.ts';
 import { isRecovering } from '../backup/recovery.ts';
 import { isServing, podFailureOf } from '../members/members.ts';
 import type { Facts } from '../model.ts';
@@ -12,6 +13,12 @@ export function podProblem({ pods, podRejection }: Observed, isStandby = false):
   if (podRejection !== undefined) return { reason: 'PodRejected', message: podRejection };
   const starting = isStandby ? pods.filter((pod) => !isRecovering(pod)) : pods;
   return starting.map(podFailureOf).find((failure) => failure !== undefined);
+}
+
+/** Explains a data loss. Once it is accepted, the members should start, so the message also says why one does not. */
+export function dataStop(observed: Observed, { data: { stop } }: Facts): Explanation | undefined {
+  const problem = stop?.reason === 'DataLossAccepted' ? podProblem(observed) : undefined;
+  return stop && problem ? { ...stop, message: truncateMessage(`${stop.message} ${problem.message}`) } : stop;
 }
 
 export function pendingMembers(observed: Observed): Explanation {

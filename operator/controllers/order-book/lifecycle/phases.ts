@@ -5,7 +5,7 @@ import type { Facts, Lifecycle } from '../model.ts';
 import type { Observed } from '../observed.ts';
 import { isDeletionDue } from './deletion.ts';
 import type { Explanation } from './explanation.ts';
-import { pendingMembers, podProblem, serving, volumeFull } from './members-state.ts';
+import { dataStop, pendingMembers, podProblem, serving, volumeFull } from './members-state.ts';
 
 export interface PhaseRule {
   readonly phase: BookPhase;
@@ -65,7 +65,7 @@ export const phaseRules: readonly PhaseRule[] = [
     phase: 'DataLost',
     meaning: 'The volumes lack acknowledged commands, or may. The members wait for a decision.',
     next: { Closing: 'restore', Progressing: 'loss accepted' },
-    explain: (_, { data }) => data.stop,
+    explain: dataStop,
   },
   {
     phase: 'Pausing',

@@ -57,6 +57,41 @@ describe('two writers', options, () => {
     await reaches(east, 'Fenced');
   });
 
+  test('a reapplied primary is restored in place, and the standby of its earlier UID is promoted', async () => {
+    const { east, west, record, act, until, reaches, serves, wait, createStandby } = await sites();
+    await createStandby();
+    await act(east, 'delete and reapply');
+    await serves(east);
+    await wait(20);
+    await act(east, 'restore in place');
+    await until(() => east.book?.status?.timeline === 2);
+    await serves(east);
+    await act(west, 'promote');
+    await reaches(west, 'StandbyFails');
+    await wait(60);
+    expect([record.isServing(east), record.isServing(west)]).toEqual([true, false]);
+  });
+
+  test('all volumes of a demoted book are replaced, and it is reapplied after the promotion', async () => {
+    const { east, west, act, until, reaches, serves, createStandby } = await sites({
+      replicas: 3,
+      storageClass: 'offline',
+    });
+    await createStandby();
+    await act(east, 'demote');
+    await reaches(east, 'Demoted');
+    const claims = claimUids(east);
+    await act(east, 'change the storage class');
+    await until(() => claimUids(east).filter((uid) => !claims.includes(uid)).length === 3);
+    await reaches(east, 'AsSpecified', 'VolumeSized');
+    await until(() => east.condition('Ready')?.message.includes('Promote the standby now') === true);
+    await act(east, 'delete and reapply');
+    await serves(east);
+    await act(west, 'promote');
+    await serves(west);
+    await reaches(east, 'Fenced');
+  });
+
   test('a promotion that writes the fence first stops the restore, and the volume is kept', async () => {
     const { east, west, act, until, reaches, serves, createStandby } = await sites();
     await createStandby();
@@ -282,6 +317,31 @@ describe('remedies', options, () => {
     await reaches(east, 'Fenced');
     await wait(15);
     expect(east.condition('Ready')?.message).toContain('hold the only copy of the commands after');
+  });
+
+  test.each([false, true])('a standby loses its volume as it starts (after a switchover: %s)', async (hasSwitched) => {
+    const { user, east, west, act, until, reaches, serves, createStandby, switchOver } = await sites();
+    await createStandby();
+    if (hasSwitched) await switchOver(east);
+    const standby = hasSwitched ? east : west;
+    await act(standby, 'promote');
+    await until(() => standby.kubelet.members.some(({ volume }) => volume.log !== undefined));
+    await act(standby, 'lose a volume');
+    await reaches(standby, 'DataLost');
+    expect(await followRemedy(user, standby)).toBe(true);
+    await serves(standby);
+  });
+
+  test('an accepted data loss does not hide why the member fails', async () => {
+    const { user, west, act, until, reaches, createStandby } = await sites();
+    await createStandby();
+    await act(west, 'promote');
+    await until(() => west.kubelet.members.some(({ volume }) => volume.log !== undefined));
+    await act(west, 'lose a volume');
+    await reaches(west, 'DataLost');
+    await act(west, 'list a symbol again with another tick');
+    await followRemedy(user, west);
+    await until(() => west.condition('Ready')?.message.includes('SLUICE_SYMBOL_CHANGED') === true);
   });
 
   test('a lost status neither repeats a restore nor returns to the earlier timeline', async () => {

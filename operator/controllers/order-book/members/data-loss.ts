@@ -51,6 +51,11 @@ interface Loss {
   readonly lostAfter?: bigint;
 }
 
+const LOST_DURING_RESTORE = {
+  cause: 'The first volume was lost just after the restore or promotion, and may have held the first new orders.',
+  outcome: 'continue from the restored backups again',
+};
+
 /** Detects lost data and checks whether a user has accepted the loss. Has no side effects. */
 export function assessData(inputs: Inputs): DataState {
   const observed = withoutRemovedMembers(inputs);
@@ -77,8 +82,10 @@ export function assessData(inputs: Inputs): DataState {
   const isStillAccepted =
     isLossAccepted(leader) && (chosen === undefined || members.some((one) => idOf(one) === chosen));
   if (isStillAccepted) return accepted(timeline, chosen, directives);
-  const loss = lostVoters(observed) ?? shortVolume(book, lease, acknowledged, restored !== undefined);
-  if (loss === undefined) return { stop: undefined, timeline, annotations };
+  const found = lostVoters(observed) ?? shortVolume(book, lease, acknowledged, restored !== undefined);
+  if (found === undefined) return { stop: undefined, timeline, annotations };
+  const isRestoring = known === undefined && book.spec.bootstrap !== undefined;
+  const loss = isRestoring ? { ...found, ...LOST_DURING_RESTORE } : found;
   const { uid = '' } = restored?.metadata ?? {};
   // The same backup can be restored twice, so the incident of a restore also names the Lease.
   const incident = [timeline, acknowledged, ...(restored === undefined ? [] : [uid.slice(0, 8)])].join('-');
@@ -86,12 +93,14 @@ export function assessData(inputs: Inputs): DataState {
   if (loss.reason === 'RestoreUnverified' && confirmRestore === incident) {
     return { stop: undefined, timeline, annotations: leaderDirectives.write({ ...directives, confirmedRestore: uid }) };
   }
-  if (loss.outcome !== undefined && acceptDataLoss === incident && !isIrrevocable(book.status?.transition)) {
+  const isBeingReplaced = isIrrevocable(book.status?.transition) && !isRestoring;
+  if (loss.outcome !== undefined && acceptDataLoss === incident && !isBeingReplaced) {
     return accepted(Math.min(timeline + 1, MAX_TIMELINE), loss.survivor, directives);
   }
   const source = restored === undefined ? historyUid(book, timeline) : history;
-  const advice =
+  const ofData =
     awaited === undefined ? [loss.cause, ...waysToRestore(book, loss, source)] : [neverFilled(book, awaited)];
+  const advice = isRestoring ? [loss.cause] : ofData;
   const message = truncateMessage([...advice, ...waysToContinue(book, loss, incident)].join(' '));
   return { stop: { reason: loss.reason, message }, lostAfter: loss.lostAfter, timeline, annotations };
 }

@@ -71,7 +71,9 @@ export class FenceWatch {
     const running = { isResuming: requests.length > 0, timeoutSeconds };
     const writer = { ...running, stop: await this.stopToRecord(questions) };
     const lineage = earlier.map((folder) => this.archive.other(folder));
-    const others = await Promise.all(lineage.map((archive) => this.inspectEarlier(archive, running)));
+    const inspectAll = () => Promise.all(lineage.map((archive) => this.inspectEarlier(archive, running)));
+    let others = await inspectAll();
+    if (isClosing && (await closeFollowed(others.flat()))) others = await inspectAll();
     await this.archive.fence.notes.record(writer);
     if (isClosing && !others.flat().some(isPromoted)) await this.archive.fence.supersede();
     const own = await inspect(this.archive);
@@ -113,6 +115,17 @@ export class FenceWatch {
     const later = laterTimeline(archive.history, await archive.siblings());
     return later === undefined ? [inspected] : [inspected, await inspect(archive.sibling(later))];
   }
+}
+
+/**
+ * Closes the earlier histories from which a standby could still be promoted, and resolves to whether there were any. A
+ * restore in place deletes the volumes, and with them the record that their fences apply to this order book.
+ */
+async function closeFollowed(histories: readonly Inspected[]): Promise<boolean> {
+  if (histories.some(isPromoted)) return false;
+  const open = histories.filter(({ holder, hasStandby }) => holder === undefined && hasStandby);
+  for (const { archive } of open) await archive.fence.supersede();
+  return open.length > 0;
 }
 
 async function inspect(archive: Archive): Promise<Inspected> {
