@@ -118,7 +118,11 @@ async function main(): Promise<number> {
   // The progress lines on the screen. They are created on the first progress report, so that notices appear above them.
   const steps = new Map<string, Step>();
   const stop = new AbortController();
-  process.once('SIGINT', () => stop.abort());
+  const cancel = new AbortController();
+  process.once('SIGINT', () => {
+    stop.abort();
+    cancel.abort(new Error('interrupted. Nothing was applied'));
+  });
   let hasTimedOut = false;
   const expire = (): void => {
     hasTimedOut = true;
@@ -143,11 +147,12 @@ async function main(): Promise<number> {
       report,
       note: (line) => screen.line(line),
       signal: stop.signal,
+      cancel: cancel.signal,
     });
   } catch (error) {
     for (const step of steps.values()) step.fail('');
     console.error(`deploy-apps: ${(error as Error).message}`);
-    return 1;
+    return error === cancel.signal.reason ? EXIT_INTERRUPTED : 1;
   }
   for (const { app, succeeded, line } of outcomes) {
     if (succeeded === false) steps.get(app)?.fail(line);

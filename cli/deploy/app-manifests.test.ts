@@ -51,7 +51,10 @@ test('an ordinary folder is converted with its Service, and the ConfigMap that i
   });
   expect(await readManifests([directory], samples)).toMatchObject([
     {
-      object: { kind: 'AppDeployment', spec: { ports: [{ containerPort: 8080, servicePort: 80 }] } },
+      object: {
+        kind: 'AppDeployment',
+        spec: { ports: [{ containerPort: 8080, servicePort: 80 }], configMaps: [{ name: 'settings' }] },
+      },
       configMaps: [{ metadata: { name: 'settings' } }],
       notes: [
         expect.stringContaining('as an AppDeployment'),

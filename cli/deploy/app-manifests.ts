@@ -86,7 +86,7 @@ async function readApp(argument: string, samples: Samples): Promise<AppManifest>
     name,
     directory,
     isSample: samples.get(name) === directory,
-    object,
+    object: convertedFrom === undefined ? object : tracking(object, applied),
     configMaps: applied.map((one) => one.manifest),
     convertedFrom,
     notes: [...notes, ...skipped],
@@ -104,6 +104,14 @@ interface FoundApp extends Found {
 }
 
 const nameOf = ({ manifest: { metadata } }: Found): unknown => (isObject(metadata) ? metadata.name : undefined);
+
+const MAX_TRACKED = 10;
+
+/** Lists the ConfigMaps in `spec.configMaps`, so that deploying an edited one replaces the pods. */
+function tracking(object: AppManifest['object'], configMaps: readonly Found[]): AppManifest['object'] {
+  const names = configMaps.slice(0, MAX_TRACKED).map((one) => ({ name: String(nameOf(one)) }));
+  return names.length === 0 ? object : { ...object, spec: { ...object.spec, configMaps: names } };
+}
 
 /** Several definitions, such as one for each environment, are left for the user to choose from. */
 function findConfigMap(name: string, found: readonly Found[]): Found[] {
@@ -157,12 +165,16 @@ function convertApp(directory: string, found: readonly Found[], unreadable: read
     throw new DeployError(
       [`the Deployment in ${deployment.file} cannot be converted:`, ...findingLines(findings)].join('\n'),
     );
+  const serviceFile = found.find(({ manifest }) => manifest.kind === 'Service')?.file ?? '';
+  // Nothing is adopted, because the Deployment is not running.
+  const unadopted = `The operator creates a plain ClusterIP Service. For the type and other settings of yours, run afterward: kubectl apply -f ${shellWord(serviceFile)}`;
+  const warnings = findings.map((one) => (one.code === 'ServiceSettings' ? { ...one, message: unadopted } : one));
   const heading = `${deployment.file}: deploying Deployment ${conversion.deployment} as an AppDeployment. To keep that manifest, run: ${convertCommand(directory, found, false)}`;
   return {
     file: deployment.file,
     manifest: { ...conversion.object },
     convertedFrom: conversion.deployment,
-    notes: [[heading, ...findingLines(findings)].join('\n')],
+    notes: [[heading, ...findingLines(warnings)].join('\n')],
   };
 }
 

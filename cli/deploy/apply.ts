@@ -1,11 +1,22 @@
 /** The requests with which deploy-apps checks the cluster and writes AppDeployments. */
 import { AppDeployment } from '@sluice/api';
-import { apiVersionOf, ConfigMap, Deployment, KubeApiError, type KubeClient, Namespace } from '@sluice/runtime';
+import {
+  apiVersionOf,
+  ConfigMap,
+  canonicalJson,
+  Deployment,
+  KubeApiError,
+  type KubeClient,
+  keyOf,
+  Namespace,
+} from '@sluice/runtime';
 import { DeployError } from '../errors.ts';
 import type { AppManifest } from './app-manifests.ts';
 import type { Destination } from './destination.ts';
 
 const FIELD_MANAGER = 'deploy-apps';
+/** The field manager of the content that "kubectl sluice rollout undo" restores. */
+const UNDO_MANAGER = 'sluice';
 const API_PATH = `/apis/${apiVersionOf(AppDeployment)}`;
 
 const hasStatus = (error: unknown, status: number): boolean => error instanceof KubeApiError && error.status === status;
@@ -41,19 +52,36 @@ export async function applyAll(
   }
   for (const { object } of apps) await validateWithDryRun(client, object);
   for (const { object, configMaps } of apps) {
-    for (const configMap of configMaps) await applyConfigMap(client, configMap as unknown as ConfigMap, note);
+    for (const configMap of configMaps as unknown as readonly ConfigMap[]) {
+      const { name } = configMap.metadata;
+      const hasChanged = await applyConfigMap(client, configMap, note);
+      if (hasChanged && !object.spec.configMaps?.some((one) => one.name === name))
+        note(`ConfigMap ${name} has changed, which replaces no pod unless you list it in spec.configMaps`);
+    }
     await client.apply(AppDeployment, object, { fieldManager: FIELD_MANAGER });
   }
 }
 
-/** Leaves a ConfigMap alone if another tool has given it other values, or if the user may not write it. */
-async function applyConfigMap(client: KubeClient, object: ConfigMap, note: (line: string) => void): Promise<void> {
+/**
+ * Resolves to whether it changed an existing ConfigMap. Leaves it alone if another tool has given it other values, or if the
+ * user may not write it.
+ */
+async function applyConfigMap(client: KubeClient, object: ConfigMap, note: (line: string) => void): Promise<boolean> {
+  const apply = (force: boolean): Promise<ConfigMap> =>
+    client.apply(ConfigMap, object, { fieldManager: FIELD_MANAGER, force });
   try {
-    await client.apply(ConfigMap, object, { fieldManager: FIELD_MANAGER, force: false });
+    const before = await client.get(ConfigMap, keyOf(object));
+    const after = await apply(false).catch((error: unknown) => {
+      const managers = error instanceof KubeApiError ? error.conflicts.map(({ manager }) => manager) : [];
+      if (managers.length > 0 && managers.every((manager) => manager === UNDO_MANAGER)) return apply(true);
+      throw error;
+    });
+    return before !== undefined && canonicalJson(before.data ?? {}) !== canonicalJson(after.data ?? {});
   } catch (error) {
     const message = `ConfigMap ${object.metadata.name} was not applied: ${(error as Error).message}`;
     if (!hasStatus(error, 409) && !hasStatus(error, 403)) throw new DeployError(message);
     note(`${message}. Apply it with kubectl if the cluster should have this content`);
+    return false;
   }
 }
 

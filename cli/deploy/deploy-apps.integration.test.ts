@@ -19,6 +19,7 @@ import { appYaml, directoryWith, ordinaryProject } from '../testing/app-director
 const TOOL = `#!/bin/sh
 echo "$(basename "$0") $*" >> "$(dirname "$0")/calls"
 if [ "$1" = "$FAILS" ]; then echo "denied: $1" >&2; exit 1; fi
+if [ "$FAILS" = interrupted ] && [ "$1" = build ]; then kill -INT $PPID; fi
 if [ "$2" = inspect ]; then echo sha256:0123456789abcdef; fi
 `;
 const REGISTRY = ['--registry', 'registry.test/team'];
@@ -96,7 +97,7 @@ test('only our samples deploy: any directory is built, pushed and rolled out, an
 });
 
 test('an ordinary folder with a Deployment and a ConfigMap deploys into a new namespace', async () => {
-  const { namespace: existing, start } = await setUp('production', ordinaryProject);
+  const { namespace: existing, directory, start } = await setUp('production', ordinaryProject);
   const namespace = `${existing}-new`;
   onTestFinished(await simulateKubelet(client, namespace));
   expect(await start([...REGISTRY, '--namespace', namespace]).result).toMatchObject({
@@ -104,6 +105,30 @@ test('an ordinary folder with a Deployment and a ConfigMap deploys into a new na
     output: expect.stringContaining('1 of 1 pods at 1.0.0'),
   });
   expect((await client.get(ConfigMap, { namespace, name: 'settings' }))?.data).toEqual({ COLOR: 'red' });
+
+  // `rollout undo` writes the ConfigMap like this.
+  const key = { namespace, name: 'settings' };
+  await client.apply(
+    ConfigMap,
+    { apiVersion: 'v1', kind: 'ConfigMap', metadata: key, data: { COLOR: 'old' } } as ConfigMap,
+    { fieldManager: 'sluice' },
+  );
+  await writeFile(
+    join(directory, 'k8s/settings.yaml'),
+    ordinaryProject['k8s/settings.yaml']?.replace('red', 'blue') ?? '',
+  );
+  const again = await start([...REGISTRY, '--namespace', namespace]).result;
+  expect(again).toMatchObject({ code: 0, output: expect.not.stringContaining('unchanged') });
+  expect((await client.get(ConfigMap, key))?.data).toEqual({ COLOR: 'blue' });
+});
+
+test('Ctrl-C during the build applies nothing', async () => {
+  const { start, app } = await setUp('production');
+  expect(await start(REGISTRY, 'interrupted').result).toEqual({
+    code: 130,
+    output: expect.stringContaining('Nothing was applied'),
+  });
+  expect(await app()).toBeUndefined();
 });
 
 test('without a registry, the image is loaded into the kind cluster of the context', { tags: [LONG_TAG] }, async () => {

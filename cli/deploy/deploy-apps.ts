@@ -25,6 +25,8 @@ export interface DeployOptions extends ReleaseRequest, DestinationRequest, Image
   readonly note?: (line: string) => void;
   /** Stops waiting for the rollouts when it is aborted. The rollouts themselves continue. */
   readonly signal?: AbortSignal;
+  /** If it is aborted before the first object is applied, the deployment rejects with its reason. */
+  readonly cancel?: AbortSignal;
 }
 
 /**
@@ -78,6 +80,7 @@ async function rollOut(
   }
   const images = new Map<Release, Image>();
   for (const release of releases) {
+    options.cancel?.throwIfAborted();
     const reportBuild = (line: string): void => report(release.app.name, line);
     reportBuild('building');
     images.set(release, await buildImage(release, surroundings, options, reportBuild));
@@ -92,8 +95,11 @@ async function rollOut(
     for (const { object, configMaps } of apps) for (const one of [...configMaps, object]) dryRun(one);
     return notWatched('not applied:');
   }
-  for (const [{ app }, image] of images)
+  for (const [{ app }, image] of images) {
+    options.cancel?.throwIfAborted();
     await deliverImage(image, destination, options, (line) => report(app.name, line));
+  }
+  options.cancel?.throwIfAborted();
   await applyAll(cluster.client, apps, note);
   if (options.wait === false) return notWatched('not waiting; applied');
   return Promise.all(releases.map((one) => follow({ clock: systemClock, cluster, report, note, signal }, one)));

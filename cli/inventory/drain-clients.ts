@@ -47,4 +47,4 @@ export function clientsText(clients: readonly DrainClient[], names: ClientNames 
 }
 
 export const APP_DRAIN_REMEDY =
-  'If such a client never disconnects, set the drainMode of its port in spec.ports to Request, or to Ignore for a scraper or peer.';
+  'If such a client never disconnects, set the drainMode of its port in spec.ports to Request, or to Ignore for a scraper or peer. That affects only new pods.';

@@ -13,14 +13,18 @@ test('undo names the other application before it restores a ConfigMap that both 
   const client = {
     get: async (resource: unknown, { name }: { name: string }) =>
       resource === ConfigMap ? (cluster.configMaps.get(name) ?? cluster.snapshots.get(name)) : undefined,
-    list: async (resource: unknown) => ({ items: resource === AppDeployment ? [cluster.app, other] : [] }),
+    list: async ({ kind }: { kind: string }) => ({
+      items: { [AppDeployment.kind]: [cluster.app, other], CronJob: [other] }[kind] ?? [],
+    }),
   } as unknown as KubeClient;
   const check = () => requireUnshared(client, cluster.app, planCommand(cluster, 'undo'));
   rollOut(cluster, 'v2');
   await expect(check()).resolves.toBeUndefined();
   cluster.configure('settings', { COLOR: 'blue' });
   settle(cluster);
-  await expect(check()).rejects.toThrow('restoring ConfigMap settings would also affect AppDeployment billing');
+  await expect(check()).rejects.toThrow(
+    'restoring ConfigMap settings would also affect AppDeployment billing, CronJob billing',
+  );
 });
 
 test('undo works while the strategy is invalid, and correcting it does not bring the undone version back', () => {

@@ -1,12 +1,31 @@
 /** Finds the other workloads that an undo would change, because it writes earlier content back to a ConfigMap. */
 import { AppDeployment } from '@sluice/api';
 import { referencedNames } from '@sluice/contract';
-import { workloadOf } from '@sluice/drain';
-import { ConfigMap, canonicalJson, type KubeClient, Pod } from '@sluice/runtime';
+import {
+  ConfigMap,
+  canonicalJson,
+  controllerOf,
+  Deployment,
+  Job,
+  type KubeClient,
+  type KubeObject,
+  Pod,
+  ReplicaSet,
+  type Resource,
+  StatefulSet,
+} from '@sluice/runtime';
 import { DeployError } from '../errors.ts';
 import { OptionalReads } from '../inventory/optional-reads.ts';
-import { ownerOf } from '../inventory/pods.ts';
 import type { CommandPlan } from './command-plan.ts';
+
+const workloadKinds: readonly Resource[] = [
+  AppDeployment,
+  Deployment,
+  StatefulSet,
+  { ...Deployment, kind: 'DaemonSet', plural: 'daemonsets' },
+  { ...Job, kind: 'CronJob', plural: 'cronjobs' },
+  Pod,
+];
 
 /** Throws a DeployError that names the other users of each ConfigMap whose content the plan changes. */
 export async function requireUnshared(client: KubeClient, app: AppDeployment, { restore }: CommandPlan): Promise<void> {
@@ -19,29 +38,26 @@ export async function requireUnshared(client: KubeClient, app: AppDeployment, { 
   for (const [name, snapshot] of Object.entries(restore?.snapshots ?? {})) {
     const content = await contentOf(name);
     if (content === undefined || content === (await contentOf(snapshot))) continue;
-    const apps = await reads.attempt('AppDeployments', client.list(AppDeployment, { namespace }));
-    const pods = await reads.attempt('pods', client.list(Pod, { namespace }));
-    const users = otherUsers(name, appName, apps?.items ?? [], pods?.items ?? []);
+    const lists = await Promise.all(
+      workloadKinds.map(async (resource) => {
+        const list = await reads.attempt(resource.plural, client.list(resource, { namespace }));
+        return (list?.items ?? []).map((object) => ({ ...object, kind: resource.kind }));
+      }),
+    );
+    const users = lists
+      .flat()
+      .filter((one) => isOtherUser(one, name, appName))
+      .map(({ kind, metadata }) => `${kind} ${metadata.name}`);
     if (users.length === 0) continue;
     throw new DeployError(
-      `nothing was changed, because restoring ConfigMap ${name} would also affect ${users.join(', ')}. Pass --restore-shared to do that, or set the version and image of ${appName} back to keep the ConfigMap`,
+      `nothing was changed, because restoring ConfigMap ${name} would also affect ${users.join(', ')}. Pass --restore-shared to do that. To roll back only the code, set the version and image of ${appName} back`,
     );
   }
 }
 
-function otherUsers(
-  configMap: string,
-  appName: string,
-  apps: readonly AppDeployment[],
-  pods: readonly Pod[],
-): string[] {
-  const usesIt = (spec: unknown): boolean => referencedNames(spec, 'ConfigMap').includes(configMap);
-  const ofApps = apps
-    .filter(({ metadata, spec }) => metadata.name !== appName && usesIt(spec.template?.spec))
-    .map(({ metadata }) => `AppDeployment ${metadata.name}`);
-  const ofPods = pods
-    .filter((pod) => ownerOf(pod)?.kind !== AppDeployment.kind && pod.status?.phase === 'Running' && usesIt(pod.spec))
-    .map(workloadOf)
-    .map(({ kind, name }) => `${kind} ${name}`);
-  return [...new Set([...ofApps, ...ofPods])];
+/** An object that another one controls, such as the pod of a Deployment, is named through that controller. */
+function isOtherUser(object: KubeObject & { readonly spec?: unknown }, configMap: string, appName: string): boolean {
+  const isSelf = object.kind === AppDeployment.kind && object.metadata.name === appName;
+  const isListedOwner = [...workloadKinds, ReplicaSet, Job].some(({ kind }) => kind === controllerOf(object)?.kind);
+  return !isSelf && !isListedOwner && referencedNames(object.spec, 'ConfigMap').includes(configMap);
 }

@@ -198,7 +198,7 @@ export function ignoredSigtermSeconds(pod: Pod): number | undefined {
 }
 
 export function sigtermIgnoredText(pod: string, seconds: number): string {
-  return `The app in pod ${pod} did not exit on SIGTERM and was killed ${seconds} s after its connections drained.`;
+  return `The app in pod ${pod} did not exit on SIGTERM and was killed ${seconds} s after its drain ended.`;
 }
 
 /** Exit codes for SIGKILL and SIGTERM. During a drain, they mean that the container was stopped before the deadline. */

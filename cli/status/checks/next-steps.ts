@@ -35,6 +35,7 @@ export const adviceByReason: ReadonlyMap<string, Advice> = new Map(
     FieldContested: advice('Stop the other writer from changing the field.'),
     VolumeInUse: advice('Restore under another name, or remove spec.bootstrap to continue from the existing volumes.'),
     ReconcileFailed: advice('Report this bug with a support bundle.', 'kubectl sluice report $resource --logs'),
+    ConfigMapNotFound: advice('Create the ConfigMap, or remove it from spec.configMaps.'),
     PodRejected: admission,
     ReplicaFailure: admission,
     RollingOut: follow,

@@ -20,7 +20,7 @@ import { evaluateAnalysis } from './rollout/analysis.ts';
 import { noStep, type Rollout, type StepState, stepStateOf } from './rollout/current-step.ts';
 import { rolloutFailure } from './rollout/progress.ts';
 import { type RolloutLimits, resolveLimits } from './rollout/replica-counts.ts';
-import { rollbackDespite } from './rollout/rollback.ts';
+import { restoringUntilMs, rollbackDespite } from './rollout/rollback.ts';
 import { currentRollout, suspendedRollout } from './rollout/rollout-status.ts';
 import { isSplit, SPREAD_SECONDS, type Step, smokeTestSteps, stepsOf } from './rollout/steps.ts';
 import { analysisRejection, gateRejection, previewRejection, weightRejection } from './rollout/validate-strategy.ts';
@@ -48,6 +48,8 @@ export interface Model {
   readonly inForce: SpecInForce;
   readonly retirement: Retirement;
   readonly limits: RolloutLimits;
+  /** See the function of the same name. */
+  readonly restoringUntilMs: number | undefined;
   readonly exposure: Exposure;
   readonly selection: Selection;
   /** Whether a Service that is annotated for adoption keeps its own selector, because too few pods are available. */
@@ -105,6 +107,8 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
   const isHeld = isAborted ? rejected !== undefined || stepState.rollbackTarget === undefined : isPaused;
   const inForce = specInForce(app, hash, last, rejected === undefined);
   const available = all.find(({ revision }) => revision === inForce.revision)?.available ?? 0;
+  const limits = limitsOf(size, stepState, stable?.revision);
+  const restoredMs = stepState.rollbackTarget === undefined ? restoringUntilMs(others, stable, nowMs) : undefined;
   return {
     rejection: rejected,
     isHeld,
@@ -117,7 +121,11 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
     inForce,
     awaitsAdoption: observed.serviceToAdopt !== undefined && available < Math.max(1, size.desired),
     retirement: retire({ pods, revisions: app.status?.revisions ?? [], live, lostNodes, nowMs }),
-    limits: limitsOf(size, stepState, stable?.revision),
+    limits:
+      restoredMs === undefined
+        ? limits
+        : { ...limits, kept: Math.max(limits.kept ?? 0, Math.min(size.desired, stable?.requested ?? 0)) },
+    restoringUntilMs: restoredMs,
     exposure: isHeld ? exposureBefore(app) : exposureOf({ ...observed, primary: app, nowMs }),
     selection: selectionOf(observed, nowMs),
     backends: isSplit(app.spec)

@@ -11,7 +11,7 @@ export const DIGESTS_ANNOTATION = 'sluice.dev/meaning';
 export const AWAITS_GATES_ANNOTATION = 'sluice.dev/awaits-gates';
 /** ReplicaSet annotation that lists the code hashes whose migrations have passed. It outlasts their own ReplicaSets. */
 export const MIGRATED_ANNOTATION = 'sluice.dev/migrated-code';
-/** Annotation of the ReplicaSet of an aborted revision, from which a lost status is recovered. */
+/** Annotation of the ReplicaSet of an aborted revision. It outlasts the status of that rollout. */
 export const ABORTED_ANNOTATION = 'sluice.dev/aborted';
 /** Pod finalizer that keeps a terminated pod until the connections in its drain report have been counted. */
 export const POD_FINALIZER = 'sluice.dev/drain-report';

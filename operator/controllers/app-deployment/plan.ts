@@ -209,7 +209,7 @@ function released({ release }: Retirement): ReleasePods[] {
 
 function nextRequeue(
   observed: Observed,
-  { retirement, current, stepState, routedUntilMs, exposure, selection }: Model,
+  { retirement, current, stepState, routedUntilMs, restoringUntilMs, exposure, selection }: Model,
   progress: Progress,
   nowMs: number,
   delaysMs: readonly (number | undefined)[] = [],
@@ -219,6 +219,7 @@ function nextRequeue(
   const hasRunningGate = progress.kind === 'gate' || observed.jobs.some((job) => phaseOf(job) === 'Running');
   if (retirement.draining > 0 || hasRunningGate) moments.push(nowMs + POLL_MS);
   if (stepState.wakeAtMs !== undefined) moments.push(stepState.wakeAtMs);
+  if (restoringUntilMs !== undefined) moments.push(restoringUntilMs);
   if (selection.wakeAtMs !== undefined) moments.push(selection.wakeAtMs);
   if (routedUntilMs !== undefined && routedUntilMs > nowMs) moments.push(routedUntilMs);
   const exposureRetryMs = exposureRequeueMs(exposure);

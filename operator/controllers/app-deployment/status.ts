@@ -242,8 +242,9 @@ function progressing(input: StatusInput): Omit<ConditionInput, 'type'> {
 function abortedText({ rollout }: StatusInput, version: string | undefined): string {
   const { reason = '', message = '' } = rollout?.aborted ?? {};
   const serves = version === undefined ? '' : ` The stable version is ${version}.`;
+  const remedy = version === rollout?.to ? 'Correct the configuration or the template' : 'Roll out another version';
   return truncateMessage(
-    `The rollout of version ${rollout?.to} was aborted (${reason}): ${message}${serves} Roll out another version, or run "kubectl sluice rollout retry".`,
+    `The rollout of version ${rollout?.to} was aborted (${reason}): ${message}${serves} ${remedy}, or run "kubectl sluice rollout retry".`,
   );
 }
 

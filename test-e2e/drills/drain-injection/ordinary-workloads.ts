@@ -17,7 +17,7 @@ export interface Images {
   readonly nodeApp: string;
 }
 
-export interface Session {
+interface Session {
   /** The node port of the workload's clients. The next one is free for its scraper. */
   readonly port: number;
   readonly cleanUp: AsyncDisposableStack;

@@ -25,7 +25,7 @@ export const lostStateBugs: readonly SeededBug[] = [
     name: 'one annotation accepts every later data loss',
     guarantee: 'backups',
     file: `${controller}/members/data-loss.ts`,
-    edits: [['acceptDataLoss === incident && !isIrrevocable(', 'acceptDataLoss !== undefined && !isIrrevocable(']],
+    edits: [['acceptDataLoss === incident && !isBeingReplaced', 'acceptDataLoss !== undefined && !isBeingReplaced']],
     caughtBy: {
       file: `${controller}/members/data-loss.test.ts`,
       test: 'one member > accepting a loss starts a timeline with separate backups, and does not apply to a later loss',

@@ -2,6 +2,7 @@ import type { Pod } from '@sluice/runtime';
 import type { Model } from '../assess.ts';
 import type { Observed } from '../observe.ts';
 import { revisionOfPod } from '../pods.ts';
+import { recordedAbort } from '../rollout/rollback.ts';
 
 /** Tells the drain agents of `pods` to end their drains `seconds` after they began. */
 export interface ShortenDrains {
@@ -18,8 +19,11 @@ const ABORT_DEADLINE_SECONDS = 30;
  */
 export function shortenedDrains({ app, pods, live }: Observed, { all, last, stepState }: Model): ShortenDrains[] {
   const { rollbackTarget, statusFields } = stepState;
-  if (rollbackTarget === undefined || statusFields.aborted === undefined) return [];
-  const aborted = all.filter((one) => one !== rollbackTarget && (one === last || one.hasSpecCode));
+  const isAborting = rollbackTarget !== undefined && statusFields.aborted !== undefined;
+  const aborted = all.filter((one) => {
+    const isAbortedNow = isAborting && one !== rollbackTarget && (one === last || one.hasSpecCode);
+    return isAbortedNow || recordedAbort(one.replicaSet) !== undefined;
+  });
   const { abortDeadlineSeconds: seconds = ABORT_DEADLINE_SECONDS } = app.spec.drain;
   const late = pods.filter(
     (pod) =>

@@ -82,7 +82,7 @@ test('an app that ignores SIGTERM is named in one event, when its pod is counted
       type: 'Warning',
       reason: 'SigtermIgnored',
       action: 'Drain',
-      note: 'The app in pod a did not exit on SIGTERM and was killed 63 s after its connections drained. Other pods with the same problem: 1.',
+      note: 'The app in pod a did not exit on SIGTERM and was killed 63 s after its drain ended. Other pods with the same problem: 1.',
     },
   ]);
   const counted = revision(pods.map(({ metadata: { name } }) => ({ pod: name, connections: noConnections })));

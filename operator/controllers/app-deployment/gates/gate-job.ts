@@ -10,7 +10,15 @@ import { codeHash } from '../revisions/code-hash.ts';
 import { templateWithoutAgent, withPullSecrets } from '../template/pod-template.ts';
 import { mainPort } from '../traffic/traffic-split.ts';
 import { inheritedPod } from './inheritance.ts';
-import { BEFORE_LABEL, CODE_LABEL, GATE_LABEL, ROLLOUT_ANNOTATION, TIMEOUT_ANNOTATION } from './names.ts';
+import {
+  BEFORE_LABEL,
+  CODE_LABEL,
+  DIGEST_ANNOTATION,
+  GATE_LABEL,
+  gateDigest,
+  ROLLOUT_ANNOTATION,
+  TIMEOUT_ANNOTATION,
+} from './names.ts';
 
 /** A readiness gate that is never set, so that no Service routes to a gate's pod although it has the template's labels. */
 const NEVER_READY = 'sluice.dev/never-ready';
@@ -46,6 +54,7 @@ export function gateJob(observed: Observed, { gate, job, revision, rolloutStart 
       ...metadata(app, job, labels),
       annotations: {
         [ROLLOUT_ANNOTATION]: rolloutStart,
+        [DIGEST_ANNOTATION]: gateDigest(gate),
         [TIMEOUT_ANNOTATION]: String(gate.timeoutSeconds),
         // Reloader would otherwise run the Job again whenever a Secret changes.
         'reloader.stakater.com/auto': 'false',

@@ -60,6 +60,22 @@ test('an abort stops a smoke test, but not a migration that is running', () => {
   expect(running).toEqual([0, 1]);
 });
 
+test('a gate that has not started is replaced when it is corrected, and one that runs is not', () => {
+  const created = (['noImage', 'hang'] as const).map((result) => {
+    const cluster = releaseWith(result);
+    cluster.edit({ gates: [{ ...gate('migrate', 'Pods'), job: { image: 'corrected' } }] });
+    settle(cluster);
+    expect(condition(cluster, 'Progressing')?.reason).toBe('GateRunning');
+    return cluster.gates.running().map(({ spec }) => spec?.template.spec?.containers[0]?.image);
+  });
+  expect(created).toEqual([['corrected'], ['shop:v2']]);
+});
+
+test('a gate cannot omit an init container that does not exist', () => {
+  const cluster = gatedCluster({ gates: [{ ...gate('migrate', 'Pods'), omit: { initContainers: ['wiat'] } }] });
+  expect(condition(cluster, 'Accepted')?.message).toContain('omits the init container "wiat"');
+});
+
 test('a pause stops no gate', () => {
   const cluster = gatedCluster({ gates: migrateAndSmoke });
   rollOut(cluster, 'slow-smoke');

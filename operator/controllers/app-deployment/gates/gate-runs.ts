@@ -6,7 +6,15 @@ import { truncateMessage } from '../../sanitize-text.ts';
 import { codeHash } from '../revisions/code-hash.ts';
 import { podProblemOf, runningInitContainer } from '../rollout/pod-problems.ts';
 import { gateStartMs, type ObservedGates, podOfJob, timeoutSecondsOf } from './gate-pods.ts';
-import { BEFORE_LABEL, CODE_LABEL, GATE_LABEL, gateJobName, ROLLOUT_ANNOTATION } from './names.ts';
+import {
+  BEFORE_LABEL,
+  CODE_LABEL,
+  DIGEST_ANNOTATION,
+  GATE_LABEL,
+  gateDigest,
+  gateJobName,
+  ROLLOUT_ANNOTATION,
+} from './names.ts';
 
 /** A gate whose Job has yet to be created. */
 interface PendingRun extends Pick<GateStatus, 'name' | 'job' | 'message'> {
@@ -50,15 +58,17 @@ export function blockingRun(runs: readonly GateRun[]): GateRun | undefined {
 function runOf(observed: Jobs, rollout: Rollout | undefined, gate: Gate, name: string): GateRun {
   const isMigration = gate.before === 'Pods';
   const recorded = rollout?.gates?.find((one) => one.job === name || (isMigration && one.name === gate.name));
-  if (recorded !== undefined) return refreshed(observed, recorded);
   const job = observed.jobs.find(({ metadata }) => metadata.name === name);
+  const pending = { name: gate.name, job: name, phase: 'Pending', gate } as const;
+  if (job !== undefined && recorded?.phase !== 'Failed' && wasCorrected(observed, job, gate))
+    return { ...pending, blocker: job };
+  if (recorded !== undefined) return refreshed(observed, recorded);
   if (job !== undefined) {
     // A retry repeats a smoke test, which has new pods to test. It repeats a migration only if that has failed.
     const counts =
       job.metadata.annotations?.[ROLLOUT_ANNOTATION] === rollout?.startTime || (isMigration && hasBegun(observed, job));
     if (counts) return statusOf(observed, gate.name, job);
   }
-  const pending = { name: gate.name, job: name, phase: 'Pending', gate } as const;
   if (!isMigration) return { ...pending, blocker: job };
   const migrations = observed.jobs.filter(isMigrationJob);
   const code = codeHash(observed.app.spec);
@@ -71,6 +81,12 @@ function runOf(observed: Jobs, rollout: Rollout | undefined, gate: Gate, name: s
   const other = migrations.find((one) => phaseOf(one) === 'Running');
   if (other === undefined) return { ...pending, blocker: job };
   return { ...pending, blocker: other, message: `Job ${other.metadata.name} must finish first.` };
+}
+
+/** Whether a user has edited a gate whose Job has not started, for example to correct its image. */
+function wasCorrected(observed: Jobs, job: Job, gate: Gate): boolean {
+  const digest = job.metadata.annotations?.[DIGEST_ANNOTATION];
+  return digest !== undefined && digest !== gateDigest(gate) && phaseOf(job) === 'Running' && !hasBegun(observed, job);
 }
 
 export function isMigrationJob({ metadata }: Job): boolean {

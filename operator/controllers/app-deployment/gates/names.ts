@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { Gate } from '@sluice/api';
+import { canonicalJson } from '@sluice/runtime';
 
 /** Label of a Job and its pod with the gate's name. */
 export const GATE_LABEL = 'sluice.dev/gate';
@@ -7,6 +8,8 @@ export const GATE_LABEL = 'sluice.dev/gate';
 export const BEFORE_LABEL = 'sluice.dev/gate-before';
 /** Job label with the code hash of its revision. */
 export const CODE_LABEL = 'sluice.dev/code';
+/** Job annotation with the result of `gateDigest`. */
+export const DIGEST_ANNOTATION = 'sluice.dev/gate-digest';
 /** Job annotation with the gate's `timeoutSeconds`. */
 export const TIMEOUT_ANNOTATION = 'sluice.dev/gate-timeout-seconds';
 /** Job annotation with the `startTime` of the rollout that created it. */
@@ -18,4 +21,9 @@ export function gateJobName(app: string, revision: string, { name, before }: Gat
     .update(JSON.stringify([app, revision, name, before, step]))
     .digest('hex');
   return `${`${app}-${name}`.slice(0, 52)}-${digest.slice(0, 10)}`;
+}
+
+/** Returns a digest that changes whenever a user edits the gate. */
+export function gateDigest(gate: Gate): string {
+  return createHash('sha256').update(canonicalJson(gate)).digest('hex').slice(0, 10);
 }

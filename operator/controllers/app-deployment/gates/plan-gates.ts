@@ -46,7 +46,13 @@ export function obsoleteJobs(observed: Observed, model: Model): PlannedDelete[] 
   const isReplaced = ({ metadata }: Job): boolean => run?.phase === 'Pending' && run.job === metadata.name;
   const finished = isHeld ? [] : observed.jobs.filter((job) => phaseOf(job) !== 'Running');
   const obsolete = finished.filter((job) => isExpired(job) || isReplaced(job));
-  return [...abandonedJobs(observed, model), ...obsolete].map((job) => deletion(Job, job));
+  // A gate that the status shows as running would fail if its Job were missing, so the status must drop it first.
+  const { gates = [], completionTime } = observed.app.status?.lastRollout ?? {};
+  const recorded = completionTime === undefined ? gates.filter(({ phase }) => phase === 'Running') : [];
+  const abandoned = abandonedJobs(observed, model).filter(
+    ({ metadata }) => !recorded.some(({ job }) => job === metadata.name),
+  );
+  return [...abandoned, ...obsolete].map((job) => deletion(Job, job));
 }
 
 /** A migration that has begun is never abandoned, because interrupting it could leave it half done. */

@@ -12,6 +12,7 @@ import {
 } from '@sluice/runtime';
 import { childMetadata, withUserMetadata } from '../../children/labels.ts';
 import {
+  ABORTED_ANNOTATION,
   AWAITS_GATES_ANNOTATION,
   appLabels,
   DIGESTS_ANNOTATION,
@@ -95,6 +96,7 @@ const revisionAnnotations = [
   DIGESTS_ANNOTATION,
   SHARED_ANNOTATION,
   REVISION_SPEC_ANNOTATION,
+  ABORTED_ANNOTATION,
   AWAITS_GATES_ANNOTATION,
   MIGRATED_ANNOTATION,
   SNAPSHOTS_ANNOTATION,

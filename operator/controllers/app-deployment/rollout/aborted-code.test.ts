@@ -1,8 +1,9 @@
+import { RESTART_AT_ANNOTATION } from '@sluice/contract';
 import { describe, expect, test } from 'vitest';
 import { colorOf, configured, gate, gatedCluster } from '../testing/gated.ts';
 import { condition, settle } from '../testing/settled.ts';
 import type { SimulatedCluster } from '../testing/simulated-cluster.ts';
-import { blueGreen, canary, manual, request, rollOut, serving, step, wait } from '../testing/strategies.ts';
+import { blueGreen, canary, manual, release, request, rollOut, serving, step, wait } from '../testing/strategies.ts';
 
 function paint(cluster: SimulatedCluster, color: string): void {
   cluster.configure('settings', { COLOR: color });
@@ -161,4 +162,45 @@ test('the scale subresource of a blue-green rollout counts the pods that take tr
   expect(cluster.app.status).toMatchObject({ replicas: 4, servingReplicas: 2 });
   request(cluster, 'promote');
   expect(cluster.app.status).toMatchObject({ replicas: 4, servingReplicas: 2 });
+});
+
+test('a fix that follows an abort at once removes the aborted pods first, with their short deadline', () => {
+  const cluster = gatedCluster({ ...configured, replicas: 2, strategy: canary(manual(50)) });
+  rollOut(cluster, 'v2');
+  cluster.requestAction('abort');
+  cluster.reconcile();
+  cluster.replicaSetController();
+  release(cluster, 'bad');
+  for (let round = 0; round < 3; round++) cluster.reconcile();
+  for (const name of cluster.pods.keys()) cluster.kubelet(name);
+  cluster.reconcile();
+  cluster.replicaSetController();
+  expect(serving(cluster)).toEqual({ v1: 2 });
+  const pods = cluster.draining();
+  const report = {
+    phase: 'holding',
+    drained: 0,
+    closedByApp: 0,
+    open: 1,
+    idle: 0,
+    oldestSeconds: 1,
+    deadlineSeconds: 300,
+  } as const;
+  for (const { metadata } of pods) cluster.drainReports.set(metadata.name, report);
+  expect(cluster.reconcile().after).toContainEqual({ kind: 'ShortenDrains', pods, seconds: 30 });
+});
+
+test('a restart in the middle of a second replaces each pod once', () => {
+  const cluster = abortedCanary({ replicas: 1 });
+  cluster.tick(0.25);
+  const annotations = {
+    ...cluster.app.metadata.annotations,
+    [RESTART_AT_ANNOTATION]: new Date(cluster.nowMs).toISOString(),
+  };
+  cluster.app = { ...cluster.app, metadata: { ...cluster.app.metadata, annotations } };
+  const ended = cluster.ended.size;
+  cluster.reconcile();
+  cluster.replicaSetController();
+  settle(cluster);
+  expect(cluster.ended.size - ended).toBe(1);
 });

@@ -193,6 +193,7 @@ function atStep(input: StepInput, stepsDone: number, since: string | undefined):
     return { ...starting, waitsFor: 'is waiting for the Gateway to accept the route' };
   const stepTime = since ?? rfc3339(nowMs);
   const endsAtMs = Date.parse(stepTime) + step.pauseSeconds * 1_000;
+  const promotion = step.autoPromote ? '' : ', and then waits for manual promotion';
   const moments = [...(nowMs < endsAtMs ? [endsAtMs] : []), ...(step.analysis.length > 0 ? [nowMs + MEASURE_MS] : [])];
   return {
     step,
@@ -201,7 +202,9 @@ function atStep(input: StepInput, stepsDone: number, since: string | undefined):
     gateRuns: input.gateRunsOf(step),
     statusFields: { ...statusFields, stepTime },
     waitsFor:
-      nowMs < endsAtMs ? `is paused until ${rfc3339(endsAtMs)}` : remainingWait(step, input.analysisResultOf(step)),
+      nowMs < endsAtMs
+        ? `is paused until ${rfc3339(endsAtMs)}${promotion}`
+        : remainingWait(step, input.analysisResultOf(step)),
     wakeAtMs: moments.length === 0 ? undefined : Math.min(...moments),
   };
 }

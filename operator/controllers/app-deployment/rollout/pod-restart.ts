@@ -9,7 +9,8 @@ import type { Revision } from '../revisions/revisions.ts';
 /** Returns the time of the last restart that a user or Reloader requested, in milliseconds since the epoch. 0 if there is none. */
 export function restartAtMs({ metadata, status }: AppDeployment): number {
   const times = [metadata.annotations?.[RESTART_AT_ANNOTATION], status?.lastReload?.time];
-  return Math.max(...times.map((time) => Date.parse(time ?? '') || 0));
+  // Creation times are truncated to seconds, so a replacement from the same second would look older than the request.
+  return Math.ceil(Math.max(...times.map((time) => Date.parse(time ?? '') || 0)) / 1000) * 1000;
 }
 
 /**

@@ -1,7 +1,8 @@
 /** Keeps aborts and rollbacks in effect when the configuration changes, the spec is rejected or the status is lost. */
 import type { AppDeployment } from '@sluice/api';
-import { rolloutActions } from '@sluice/contract';
+import { parseJson, rolloutActions } from '@sluice/contract';
 import { noConnections } from '@sluice/drain';
+import type { ReplicaSet } from '@sluice/runtime';
 import type { Rejection } from '../../framework/acceptance.ts';
 import { ABORTED_ANNOTATION } from '../names.ts';
 import type { Observed } from '../observe.ts';
@@ -67,7 +68,7 @@ export function abortRecord({ time, reason, message }: NonNullable<Rollout['abor
 
 /**
  * Restores an abort from its ReplicaSet's annotation if the status was lost, as it is when a backup tool restores the
- * app. The record counts only while the stable revision alone has replicas, because a later rollout may not remove it.
+ * app. The record counts only while the stable revision alone has replicas, because it outlasts later rollouts.
  */
 export function withRecoveredAbort(observed: Observed, nowMs: number): Observed {
   const { app, digests, replicaSets } = observed;
@@ -76,8 +77,8 @@ export function withRecoveredAbort(observed: Observed, nowMs: number): Observed 
   const [stable, ...more] = [current, ...others].filter(({ requested }) => requested > 0);
   if (stable === undefined || more.length > 0) return observed;
   for (const { revision, version, replicaSet, hasSpecCode } of [current, ...others]) {
-    const aborted = parseAbort(replicaSet?.metadata.annotations?.[ABORTED_ANNOTATION], stable.revision);
-    if (aborted === undefined || !hasSpecCode) continue;
+    const { stable: target, aborted } = recordedAbort(replicaSet) ?? {};
+    if (aborted === undefined || target !== stable.revision || !hasSpecCode) continue;
     const handledRequest = requestOf(app);
     const status = {
       ...app.status,
@@ -92,15 +93,32 @@ export function withRecoveredAbort(observed: Observed, nowMs: number): Observed 
   return observed;
 }
 
-function parseAbort(text: string | undefined, stable: string): Rollout['aborted'] {
-  let record: unknown;
-  try {
-    record = JSON.parse(text ?? 'null');
-  } catch {
-    return undefined;
-  }
-  if (!isFields(record) || record.stable !== stable) return undefined;
-  const { time, reason, message } = record;
+/** How long after an abort the next rollout waits for the stable revision's pods, which may never become ready. */
+const RESTORING_MS = 120_000;
+
+/**
+ * Returns the time until which the stable revision keeps all its pods because an aborted one still has some, in
+ * milliseconds since the epoch. The next rollout would otherwise remove the pods that are about to replace those.
+ */
+export function restoringUntilMs(
+  others: readonly Revision[],
+  stable: Revision | undefined,
+  nowMs: number,
+): number | undefined {
+  if (stable === undefined || stable.podProblem !== undefined) return undefined;
+  const aborts = others.flatMap((one) =>
+    one !== stable && one.requested > 0 ? (recordedAbort(one.replicaSet) ?? []) : [],
+  );
+  return aborts.map(({ aborted }) => Date.parse(aborted.time) + RESTORING_MS).find((untilMs) => untilMs > nowMs);
+}
+
+/** Parses `ABORTED_ANNOTATION`. Returns undefined if it is missing or malformed. */
+export function recordedAbort(
+  replicaSet: ReplicaSet | undefined,
+): { readonly stable: unknown; readonly aborted: NonNullable<Rollout['aborted']> } | undefined {
+  const record = parseJson(replicaSet?.metadata.annotations?.[ABORTED_ANNOTATION]);
+  if (!isFields(record)) return undefined;
+  const { stable, time, reason, message } = record;
   const isValid = typeof time === 'string' && typeof reason === 'string' && typeof message === 'string';
-  return isValid ? { time, reason, message } : undefined;
+  return isValid ? { stable, aborted: { time, reason, message } } : undefined;
 }

@@ -36,7 +36,14 @@ export function previewRejection({ metadata: { name }, spec }: AppDeployment): s
 }
 
 /** Returns why a gate would never run or could not keep traffic from the new pods, or undefined if all gates can run. */
-export function gateRejection({ gates = [], strategy, ports }: Spec): string | undefined {
+export function gateRejection({ gates = [], strategy, ports, template }: Spec): string | undefined {
+  for (const { name, omit } of gates) {
+    const missing = omit?.initContainers?.find(
+      (one) => !template?.spec?.initContainers?.some((init) => init.name === one),
+    );
+    if (missing !== undefined)
+      return `Gate ${name} omits the init container "${missing}", which is not in spec.template.`;
+  }
   const named = strategy.canary?.steps.flatMap((step) => step.gates ?? []) ?? [];
   const unknown = named.find((name) => !gates.some((gate) => gate.name === name && gate.before === 'NextStep'));
   if (unknown !== undefined)

@@ -83,7 +83,7 @@ test('a real API server accepts what injection, revisions and gates make of any 
   const { job: _, ...hook } = gate('hook', 'Pods');
   const gates = [
     gate('migrate', 'Pods'),
-    { ...hook, webhook: { url: 'https://tests.example' }, omit: { initContainers: ['setup'] } },
+    { ...hook, webhook: { url: 'https://tests.example' }, omit: { labels: ['app'] } },
   ];
   let accepted = 0;
   await fc.assert(
