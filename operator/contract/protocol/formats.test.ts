@@ -90,6 +90,7 @@ describe('the released format of', () => {
     hasLog: ['has-log', false, 'false'],
     follows: ['follows', true, 'true'],
     logPosition: ['log-position', { term: 2, index: 90 }, '2/90'],
+    knownVoters: ['known-voters', ['spot-0.a', 'spot-1.b'], 'spot-0.a,spot-1.b'],
     region: ['region', 'eu', 'eu'],
     diskUsed: ['disk-used', 0, '0'],
     fsyncMs: ['fsync-ms', 4, '4'],
@@ -164,6 +165,7 @@ it('a member writes the empty string for a value that it does not have', () => {
   const unset = Object.fromEntries(Object.keys(memberReport.fields).map((name) => [name, undefined]));
   expect(memberReport.write(unset)).toEqual({
     'sluice.dev/log-position': '',
+    'sluice.dev/known-voters': '',
     'sluice.dev/region': '',
     'sluice.dev/fsync-ms': '',
     'sluice.dev/fence-renewal-request': '',

@@ -28,6 +28,8 @@ export const memberReport = codec({
   hasLog: field(quorumKeys.hasLog, type.flag),
   follows: field(quorumKeys.follows, type.flag),
   logPosition: field(quorumKeys.logPosition, type.orEmpty(logPosition)),
+  /** The IDs of the voters according to the member's log, while it knows no leader. */
+  knownVoters: field('sluice.dev/known-voters', type.orEmpty(type.list)),
   region: field(quorumKeys.region, type.orEmpty(type.nonEmptyText)),
   diskUsed: field(quorumKeys.diskUsed, type.percentage),
   fsyncMs: volatileField(quorumKeys.fsyncMs, type.orEmpty(type.milliseconds)),

@@ -128,12 +128,14 @@ export class MemberAgent {
     if (status === undefined) return false;
     const { member: id, members, leader, last, committed, told } = status;
     const composition = compositionOf(status);
+    const isLeaderless = leader === '' && last > 0;
     const own = {
       pin: keys.pin,
       id,
       hasLog: last > 0,
       follows: isOpen && leader !== '' && committed - told < LATE_ENTRIES,
-      logPosition: leader === '' && last > 0 ? { term: status.lastTerm ?? 0, index: last } : undefined,
+      logPosition: isLeaderless ? { term: status.lastTerm ?? 0, index: last } : undefined,
+      knownVoters: isLeaderless ? members?.flatMap(({ member, votes }) => (votes ? [member] : [])) : undefined,
       sequence: BigInt(quorum.lastSequence),
       version,
       region,

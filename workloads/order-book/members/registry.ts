@@ -39,6 +39,8 @@ export interface MemberReport {
   readonly follows: boolean;
   /** The member's last Raft log entry, while it knows of no leader. */
   readonly logPosition?: LogPosition | undefined;
+  /** The IDs of the voters according to that log, while it knows of no leader. */
+  readonly knownVoters?: readonly string[] | undefined;
   readonly sequence: bigint;
   readonly version: string;
   /** The region of the member's node, or empty if unknown. */
@@ -149,12 +151,13 @@ export class MemberRegistry {
   async publish(own: MemberReport): Promise<void> {
     const { pod, clock } = this.options;
     const read = await this.latest(pod);
-    const { gate, logPosition, fsyncMs, divergedAt, ...others } = own;
+    const { gate, logPosition, knownVoters, fsyncMs, divergedAt, ...others } = own;
     const { lineage, checkRequest, renewalRequest, paused } = gate ?? {};
     // Name every optional field, so that an undefined one clears the value that was reported before.
     const annotations = memberReport.write({
       ...others,
       logPosition,
+      knownVoters,
       fsyncMs,
       divergedAt,
       lineage,

@@ -332,6 +332,15 @@ describe('remedies', options, () => {
     await serves(standby);
   });
 
+  test('an order book that is applied again on one of its three volumes reports the lost quorum', async () => {
+    const { user, east, act, reaches, serves } = await sites({ replicas: 3 });
+    await act(east, 'delete and reapply');
+    await act(east, 'lose two volumes');
+    await reaches(east, 'QuorumLost');
+    expect(await followRemedy(user, east)).toBe(true);
+    await serves(east);
+  });
+
   test('an accepted data loss does not hide why the member fails', async () => {
     const { user, west, act, until, reaches, createStandby } = await sites();
     await createStandby();

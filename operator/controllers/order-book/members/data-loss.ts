@@ -165,7 +165,7 @@ function shortVolume(
 /** Returns the loss if so many Raft voters have lost their volumes that no majority can form. */
 function lostVoters({ book, lease, members }: Inputs): Loss | undefined {
   const { name } = book.metadata;
-  const voters = votersIn(lease).filter(({ pod }) => ordinalOf(name, pod) !== undefined);
+  const voters = votersIn(lease, members).filter(({ pod }) => ordinalOf(name, pod) !== undefined);
   const lost = voters.filter((voter) => members.some((member) => replaces(member, voter)));
   if (lost.length === 0 || lost.length * 2 < voters.length) return undefined;
   const lostPods = new Set(lost.map(({ pod }) => pod));
@@ -195,15 +195,17 @@ interface Voter {
   readonly id: string | undefined;
 }
 
-function votersIn(lease: Lease | undefined): Voter[] {
+function votersIn(lease: Lease | undefined, members: readonly Lease[]): Voter[] {
   const withId = (id: string): Voter => ({ pod: id.slice(0, id.lastIndexOf('.')), id });
   const { voterIds, voters, first } = leaderReport.read(lease);
   // Ignore a voter list from an earlier timeline. The first leader after an accepted data loss reports its sequence
   // number and its voters in separate writes.
   if ((voterIds?.timeline ?? 1) < reportedTimeline(lease?.metadata.annotations)) return [];
   if (voterIds !== undefined) return voterIds.ids.map(withId);
-  const pods = voters?.slice(0, 9);
-  return pods?.map((pod) => ({ pod, id: undefined })) ?? (first === undefined ? [] : [withId(first)]);
+  if (voters !== undefined) return voters.slice(0, 9).map((pod) => ({ pod, id: undefined }));
+  if (first !== undefined) return [withId(first)];
+  // The Lease is newer than the volumes, for example because the OrderBook was deleted and applied again.
+  return memberReport.read(members.toSorted(byPosition).at(-1)).knownVoters?.map(withId) ?? [];
 }
 
 /** Whether the pod of `voter` now runs on another volume. */
