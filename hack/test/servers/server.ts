@@ -81,7 +81,8 @@ export async function startBroker(recipe: ServerRecipe): Promise<BrokerServer> {
     wipe: () => rm(data, { recursive: true, force: true }),
     stop: async () => {
       await running?.stop();
-      await rm(directory, { recursive: true, force: true });
+      // The child processes of a server that had to be killed may still be writing files.
+      await rm(directory, { recursive: true, force: true, maxRetries: 20 });
     },
   };
   try {
