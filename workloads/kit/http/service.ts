@@ -191,6 +191,8 @@ function measureRequests(app: FastifyInstance, registry: Registry): void {
   const measureOfRoute = memoized(({ method, url }: RouteConfig) => measureOf(String(method), url));
   const measureUnmatched = memoized((method: string) => measureOf(method, 'unmatched'));
   app.addHook('onResponse', (request, reply, done) => {
+    // A forwarded request is counted by the process to which the client sent it.
+    if (isFromPeer(request.raw)) return done();
     const { url, config } = request.routeOptions;
     const measure = url === undefined ? measureUnmatched(request.method) : measureOfRoute(config);
     measure(reply.statusCode, reply.elapsedTime / 1000);

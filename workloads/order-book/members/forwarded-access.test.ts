@@ -11,21 +11,24 @@ const loopback = { host: '127.0.0.1', port: 0 };
 function createMember() {
   const { accessLog, lines } = recordAccess();
   const log = createLogger('test', 'silent');
+  const registry = createRegistry();
   const app = createService({
     name: 'a',
     version: '1',
     log,
     accessLog,
-    registry: createRegistry(),
+    registry,
     health: createHealth(),
   });
   app.post('/orders', async () => ({}));
   onTestFinished(() => app.close());
-  return { app, lines };
+  const counted = async () =>
+    (await registry.getSingleMetric('http_requests_total')?.get())?.values.map(({ value }) => value);
+  return { app, lines, counted };
 }
 
 test.for([{}, { 'x-request-id': 'checkout-42' }])(
-  'a follower and the leader log one request ID, given %o',
+  'a follower and the leader log one request ID, and only the follower counts it, given %o',
   async (headers) => {
     const keys = { ...createProcessKey('book'), isPeer: () => true };
     const [leader, follower] = [createMember(), createMember()];
@@ -40,6 +43,7 @@ test.for([{}, { 'x-request-id': 'checkout-42' }])(
     const requestId = headers['x-request-id'] ?? response.headers.get('x-request-id');
     expect(follower.lines).toMatchObject([{ requestId, status: 200 }]);
     expect(leader.lines).toMatchObject([{ requestId, status: 200, forwarded: true }]);
+    expect([await follower.counted(), await leader.counted()]).toEqual([[1], []]);
   },
 );
 

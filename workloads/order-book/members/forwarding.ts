@@ -1,4 +1,4 @@
-import { type IncomingHttpHeaders, type IncomingMessage, request as send } from 'node:http';
+import { type IncomingMessage, request as send } from 'node:http';
 import { Socket } from 'node:net';
 import { finished, Readable } from 'node:stream';
 import { PEER_PORT } from '@sluice/contract';
@@ -18,6 +18,14 @@ import { type Clock, every, pause } from '@sluice/runtime/clock';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { errors, isNotLeader } from '../errors.ts';
 import type { MemberStatus } from '../log/book-store.ts';
+import {
+  DELIVERY_HEADER,
+  type Delivery,
+  deliveryAfter,
+  deliveryOf,
+  isRejectedUnseen,
+  type LeaderResponse,
+} from './delivery.ts';
 import { LeaderQueue } from './leader-queue.ts';
 import { podOf } from './membership.ts';
 
@@ -62,13 +70,8 @@ const HOP_BY_HOP = new Set([
   'trailer',
   'upgrade',
   'proxy-connection',
+  DELIVERY_HEADER,
 ]);
-/**
- * Matches responses, in any of the API formats, that mean the request had no effect and can be retried on any member.
- */
-const NOT_APPLIED = /SLUICE_(NOT_LEADER|STOPPING)\b|"code":-10(01|16)\b/;
-/** Matches responses from a leader that lost the replicated log while an order was in flight. */
-const UNKNOWN = /SLUICE_OUTCOME_UNKNOWN\b|"code":-1007\b/;
 /**
  * The idle timeout of a forwarded request. A request waits for up to ELECTION_MS instead while it is advancing in the
  * leader's queue, or if it cannot be retried and the leader has not been replaced.
@@ -84,15 +87,6 @@ const LAST_RESPONSE_MS = 50;
  * thousands of results may be in flight, and a client that misses one has to determine the outcome itself.
  */
 const LAST_RESULTS_MS = 250;
-
-/** What is known about a request that received no final response. */
-type Delivery = 'not taken' | 'unknown';
-
-interface LeaderResponse {
-  readonly status: number;
-  readonly headers: IncomingHttpHeaders;
-  readonly body: Buffer;
-}
 
 /** An in-flight request to another member. */
 interface ForwardedRequest {
@@ -131,8 +125,8 @@ export function addForwarding(app: FastifyInstance, options: ForwardingOptions):
     isForLeader(request);
   /** Request bodies that were read for forwarding, but are handled locally because this member became the leader. */
   const bodies = new WeakMap<FastifyRequest, Buffer>();
-  app.addHook('onRequest', async (request, reply) => {
-    if (member().leads || !mayForward(request)) return undefined;
+  /** Resolves to whether the response was sent. */
+  const forwardAsFollower = async (request: FastifyRequest, reply: FastifyReply): Promise<boolean> => {
     if (isEnding()) agent.maxSockets = READY_CONNECTIONS;
     const body = await readBody(request.raw, MAX_BODY_BYTES).catch((error: unknown) => {
       // Close the connection instead of waiting for the rest of the body.
@@ -140,9 +134,14 @@ export function addForwarding(app: FastifyInstance, options: ForwardingOptions):
       throw error;
     });
     const response = await forward(request, body, options, agent, queue, () => member().leads);
-    if (response !== undefined) return relayResponse(reply, response);
-    bodies.set(request, body);
-    return undefined;
+    if (response === undefined) bodies.set(request, body);
+    else relayResponse(reply, response);
+    return response !== undefined;
+  };
+  app.addHook('onRequest', (request, reply, done) => {
+    if (isFromPeer(request.raw)) reply.header(DELIVERY_HEADER, 'final');
+    if (member().leads || !mayForward(request)) done();
+    else forwardAsFollower(request, reply).then((isSent) => isSent || done(), done);
   });
   app.addHook('preParsing', (request, _reply, payload, done) => {
     const body = bodies.get(request);
@@ -152,6 +151,7 @@ export function addForwarding(app: FastifyInstance, options: ForwardingOptions):
   // A member can lose the leadership while it handles a request, which then has had no effect. The request cannot be
   // parsed twice, so it is forwarded even if this member is elected again. Other errors reach the API's error handler.
   const forwardRejected = (error: unknown, request: FastifyRequest, reply: FastifyReply): Promise<unknown> => {
+    if (isFromPeer(request.raw)) reply.header(DELIVERY_HEADER, deliveryAfter(error));
     if (!isNotLeader(error) || !mayForward(request) || error instanceof NoLeaderError) throw error;
     const body = request.rawBody ?? Buffer.alloc(0);
     return forward(request, body, options, agent, queue).then((response) => response && relayResponse(reply, response));
@@ -265,7 +265,10 @@ async function forward(
   for (let tries = 0; !canHandleHere(); tries++) {
     const id = leaderOf(options, tries);
     const outcome = id === undefined ? 'not taken' : await sendToLeader(id);
-    if (typeof outcome === 'object') return outcome;
+    if (typeof outcome === 'object') {
+      if (mayBeDone && isRejectedUnseen(outcome)) throw new CodedError(errors.outcomeUnknown);
+      return outcome;
+    }
     // After one attempt has an unknown outcome, no later attempt can prove that the request had no effect.
     mayBeDone ||= outcome === 'unknown' && request.method !== 'GET';
     const isLate = clock.monotonic() > until;
@@ -338,18 +341,14 @@ export function sendToPeer(
   outgoing.once('response', (response) => {
     const { statusCode: status = 502 } = response;
     readBody(response).then(
-      (content) => resolve(deliveryOf(status, content) ?? { status, headers: response.headers, body: content }),
+      (content) => {
+        const received = { status, headers: response.headers, body: content };
+        resolve(deliveryOf(received) ?? received);
+      },
       () => resolve('unknown'),
     );
     response.on('data', () => chunks++);
   });
   outgoing.end(body);
   return { outcome, isSent, hasProgressed, abandon };
-}
-
-function deliveryOf(status: number, body: Buffer): Delivery | undefined {
-  if (status !== 503) return undefined;
-  const text = body.toString('utf8');
-  if (UNKNOWN.test(text)) return 'unknown';
-  return NOT_APPLIED.test(text) ? 'not taken' : undefined;
 }
