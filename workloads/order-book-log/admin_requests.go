@@ -38,12 +38,16 @@ type status struct {
 	// Writes and WriteMicros are the totals of writeTimer.
 	Writes      uint64 `json:"writes"`
 	WriteMicros int64  `json:"writeMicros"`
+	// RoundTripMicros is the round-trip time by which the timeouts are extended.
+	RoundTripMicros int64 `json:"roundTripMicros"`
 }
 
 type memberStatus struct {
 	Member  string `json:"member"`
 	Address string `json:"address"`
 	Votes   bool   `json:"votes"`
+	// Lag is the number of committed entries that a follower lacks. Only the leader reports it.
+	Lag *uint64 `json:"lag,omitempty"`
 }
 
 // changeTimeout limits the wait for a membership change to start. An earlier change may have to be committed first.
@@ -132,7 +136,7 @@ func (m *member) status() (*status, error) {
 	if err := configuration.Error(); err != nil {
 		return nil, err
 	}
-	found := &status{role: m.role(), Member: m.identity.Member}
+	found := &status{role: m.role(), Member: m.identity.Member, RoundTripMicros: m.roundTrips.longest().Microseconds()}
 	found.Last, found.LastTerm = lastEntry(m.raft)
 	found.Writes, found.WriteMicros = m.store.writes.totals(time.Now())
 	found.Committed = max(m.raft.CommitIndex(), m.transport.committed.Load())
@@ -148,7 +152,11 @@ func (m *member) status() (*status, error) {
 	}
 	for _, server := range configuration.Configuration().Servers {
 		_, address, _ := strings.Cut(string(server.Address), "@")
-		found.Members = append(found.Members, memberStatus{string(server.ID), address, server.Suffrage == raft.Voter})
+		one := memberStatus{Member: string(server.ID), Address: address, Votes: server.Suffrage == raft.Voter}
+		if m.raft.State() == raft.Leader {
+			one.Lag = m.lags.of(server.ID, found.Committed, time.Now().Add(-m.electionTimeout()))
+		}
+		found.Members = append(found.Members, one)
 	}
 	return found, nil
 }

@@ -12,7 +12,7 @@ import (
 // voter and elects itself.
 func startWithGatedStore(t *testing.T, leading chan bool) (*raft.Raft, *gatedStore, scriptedLeader) {
 	stream := listenAs(t, "member", keyFiles{})
-	network, disk, snapshots := newTransport(stream, hclog.NewNullLogger(), interceptNothing), newGatedStore(), raft.NewInmemSnapshotStore()
+	network, disk, snapshots := newTransport(stream, hclog.NewNullLogger(), new(roundTrips), interceptNothing), newGatedStore(), raft.NewInmemSnapshotStore()
 	m := &member{identity: stream.identity, settings: settings{heartbeatTimeout: time.Hour, log: hclog.NewNullLogger()}}
 	if leading != nil {
 		m.heartbeatTimeout = 25 * time.Millisecond

@@ -18,9 +18,8 @@ const timeoutStagger = 3 * commitTimeout
 // watchLeaderTimeout starts an election when the leader has been unresponsive for the heartbeat timeout. Followers take
 // turns, in an order that all members know.
 func (m *member) watchLeaderTimeout(network raft.WithPreVote) {
-	half := m.heartbeatTimeout / 2
-	for m.sleep(half - time.Since(m.lastLeaderContact())) {
-		contact := m.lastLeaderContact()
+	for m.sleep(m.leaderTimeout()/2 - time.Since(m.lastLeaderContact())) {
+		half, contact := m.leaderTimeout()/2, m.lastLeaderContact()
 		if time.Since(contact) < half {
 			continue
 		}
@@ -33,7 +32,7 @@ func (m *member) watchLeaderTimeout(network raft.WithPreVote) {
 		}
 		// Count the second half from now, not from the last contact. If all members were paused together, this gives the
 		// leader time to make contact again.
-		if !m.sleep(half + time.Duration(max(turn, 0))*timeoutStagger) {
+		if !m.sleep(half + time.Duration(max(turn, 0))*m.plusRoundTrips(timeoutStagger, 2)) {
 			return
 		}
 		if isUnresponsive(raft.Candidate) {
@@ -77,7 +76,7 @@ func (m *member) winsPreVote(network raft.WithPreVote, term uint64) bool {
 			}
 		}()
 	}
-	deadline := time.After(m.heartbeatTimeout)
+	deadline := time.After(m.leaderTimeout())
 	for range voters / 2 {
 		select {
 		case <-grants:
@@ -97,7 +96,7 @@ func (m *member) preVoteAgainstUnresponsiveLeader(rpc raft.RPC) bool {
 	if !isPreVote || r == nil || r.State() != raft.Follower || request.Term <= r.CurrentTerm() {
 		return false
 	}
-	if _, leader := r.LeaderWithID(); leader == "" || time.Since(m.lastLeaderContact()) < m.heartbeatTimeout/2 {
+	if _, leader := r.LeaderWithID(); leader == "" || time.Since(m.lastLeaderContact()) < m.leaderTimeout()/2 {
 		return false
 	}
 	if !isVoter(r, request.ID) || compareWithOwnLog(r, request.LastLogIndex, request.LastLogTerm) < 0 {

@@ -18,7 +18,7 @@ type settings struct {
 	folder, book, name        string
 	listen, advertise, socket string
 	keys                      keyFiles
-	// A follower starts an election after this long without contact from the leader.
+	// A follower starts an election after this long without contact from the leader. See leaderTimeout.
 	heartbeatTimeout time.Duration
 	// A leader transfers leadership after this long without a message from its order book.
 	bookTimeout  time.Duration
@@ -28,10 +28,6 @@ type settings struct {
 	log      hclog.Logger
 	fail     func(error)
 }
-
-// electionTimeout is the timeout of the Raft library, which applies when there is no leader to watch. It leaves each
-// follower time for its turn in watchLeaderTimeout.
-func (s settings) electionTimeout() time.Duration { return 2 * s.heartbeatTimeout }
 
 const (
 	keptSnapshots = 2
@@ -60,6 +56,9 @@ type member struct {
 	logs      raft.LogStore
 	snapshots raft.SnapshotStore
 	machine   *machine
+
+	roundTrips roundTrips
+	lags       followerLags
 
 	mu      sync.Mutex
 	session *session // nil: no book is connected
@@ -109,9 +108,9 @@ func openMember(s settings) (*member, error) {
 	if err != nil {
 		return nil, err
 	}
-	m.transport = newTransport(stream, s.log.Named("peers"), m.intercept)
+	m.transport = newTransport(stream, s.log.Named("peers"), &m.roundTrips, m.intercept)
 	leading := make(chan bool, 8)
-	if m.raft, err = raft.NewRaft(m.config(leading), installingMachine{m.machine, m}, m.logs, m.store, m.snapshots, m.transport); err != nil {
+	if m.raft, err = raft.NewRaft(m.config(leading), installingMachine{m.machine, m}, m.logs, m.store, m.snapshots, measuredTransport{m.transport, m}); err != nil {
 		return nil, err
 	}
 	m.running.Store(m.raft)
@@ -129,7 +128,7 @@ func openMember(s settings) (*member, error) {
 // intercept handles the requests that the library would handle incorrectly, and reports whether it has responded.
 func (m *member) intercept(rpc raft.RPC) bool {
 	m.stopIfDiverged(rpc.Command)
-	return m.skipRedundantSnapshot(rpc) || m.voteForUnknownVoter(rpc) || m.preVoteAgainstUnresponsiveLeader(rpc)
+	return m.skipRedundantSnapshot(rpc) || m.voteForUnknownVoter(rpc) || m.preVoteAgainstUnresponsiveLeader(rpc) || m.skipRepeatedTransfer(rpc)
 }
 
 func (m *member) config(leading chan<- bool) *raft.Config {

@@ -24,13 +24,13 @@ func within(t *testing.T, what string, outcome <-chan error) error {
 
 func TestPipelineShutsDownAfterARejection(t *testing.T) {
 	stream := listenAs(t, "follower", keyFiles{})
-	follower := newTransport(stream, hclog.NewNullLogger(), interceptNothing)
+	follower := newTransport(stream, hclog.NewNullLogger(), new(roundTrips), interceptNothing)
 	go func() {
 		for rpc := range follower.Consumer() {
 			rpc.Respond(&raft.AppendEntriesResponse{Success: false}, nil)
 		}
 	}()
-	leader := newTransport(listenAs(t, "leader", keyFiles{}), hclog.NewNullLogger(), interceptNothing)
+	leader := newTransport(listenAs(t, "leader", keyFiles{}), hclog.NewNullLogger(), new(roundTrips), interceptNothing)
 	entries, err := leader.AppendEntriesPipeline("follower", addressOf("follower", stream.listener.Addr().String()))
 	if err != nil {
 		t.Fatal(err)

@@ -76,7 +76,7 @@ func (m *member) watchLeaderExit(ended <-chan closedConnection) {
 			address, leader := m.raft.LeaderWithID()
 			isLeader := leader != "" && (last.pod == "" || strings.HasPrefix(string(leader), last.pod+"."))
 			// A leader sends continuously, so a connection that has long been idle predates the leader's last restart.
-			if !isLeader || time.Since(last.lastRead) > m.electionTimeout() || !isPortClosed(address, last.from) {
+			if !isLeader || time.Since(last.lastRead) > m.electionTimeout() || !isPortClosed(address, last.from, m.plusRoundTrips(probeTimeout, 1)) {
 				continue
 			}
 			// Check for recent contact from the leader, because the probe of its port can time out, for example on a
@@ -95,7 +95,7 @@ func (m *member) campaignInTurn(leader raft.ServerID, term uint64) {
 	if turn < 0 {
 		return
 	}
-	for until := time.Now().Add(time.Duration(turn) * campaignStagger); time.Now().Before(until); time.Sleep(voteDecisionTime / 5) {
+	for until := time.Now().Add(time.Duration(turn) * m.plusRoundTrips(campaignStagger, 2)); time.Now().Before(until); time.Sleep(voteDecisionTime / 5) {
 		if m.raft.CurrentTerm() == term {
 			continue
 		}
@@ -112,7 +112,7 @@ func (m *member) campaignInTurn(leader raft.ServerID, term uint64) {
 
 // isPortClosed reports whether the leader's port is unreachable at the IP address that the leader connected from. A hung
 // process still accepts connections. DNS is not used, because it may still return a pod's previous address.
-func isPortClosed(leader raft.ServerAddress, from net.IP) bool {
+func isPortClosed(leader raft.ServerAddress, from net.IP, timeout time.Duration) bool {
 	_, hostAndPort, _ := strings.Cut(string(leader), "@")
 	_, port, err := net.SplitHostPort(hostAndPort)
 	if err != nil {
@@ -120,7 +120,7 @@ func isPortClosed(leader raft.ServerAddress, from net.IP) bool {
 	}
 	for _, wait := range probeDelays {
 		time.Sleep(wait)
-		conn, err := net.DialTimeout("tcp", net.JoinHostPort(from.String(), port), probeTimeout)
+		conn, err := net.DialTimeout("tcp", net.JoinHostPort(from.String(), port), timeout)
 		if err != nil {
 			return true
 		}

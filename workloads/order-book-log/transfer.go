@@ -19,6 +19,21 @@ func (m *member) transferLeadershipTo(target raft.Server) error {
 	return m.raft.LeadershipTransferToServer(target.ID, target.Address).Error()
 }
 
+// skipRepeatedTransfer responds to a transfer request that this member has already acted on, and reports whether it did. The
+// library would abandon the election, or the leadership that it has just won, and start another.
+func (m *member) skipRepeatedTransfer(rpc raft.RPC) bool {
+	r := m.running.Load()
+	if _, isTransfer := rpc.Command.(*raft.TimeoutNowRequest); !isTransfer || r == nil {
+		return false
+	}
+	_, leader := r.LeaderWithID()
+	isRepeated := r.State() == raft.Leader || r.State() == raft.Candidate && leader == ""
+	if isRepeated {
+		rpc.Respond(&raft.TimeoutNowResponse{}, nil)
+	}
+	return isRepeated
+}
+
 // probe returns an error unless `target` responds to a request within the election timeout.
 func (m *member) probe(target raft.Server) error {
 	outcome := make(chan error, 1)

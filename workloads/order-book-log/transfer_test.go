@@ -46,3 +46,19 @@ func TestATransferToAnUnavailableMemberRejectsNoEntry(t *testing.T) {
 		})
 	}
 }
+
+func TestARepeatedTransferRequestStartsNoSecondElection(t *testing.T) {
+	leader, sender := startFollower(t, t.TempDir())
+	if failure := leader.respondTo(adminRequest{Do: "bootstrap"}).Error; failure != nil {
+		t.Fatal(failure)
+	}
+	commits := func() bool { return leader.raft.Barrier(0).Error() == nil }
+	eventually(t, "the member leads", commits)
+	term := leader.raft.CurrentTerm()
+	request := &raft.TimeoutNowRequest{RPCHeader: headerFrom("leader")}
+	must(t, sender.network.TimeoutNow("", sender.to, request, &raft.TimeoutNowResponse{}))
+	eventually(t, "the member still leads", commits)
+	if now := leader.raft.CurrentTerm(); now != term {
+		t.Errorf("the term rose from %d to %d", term, now)
+	}
+}

@@ -15,9 +15,9 @@ const (
 	peerTimeout = 10 * time.Second
 	// voteTimeout limits requests over new connections. A vote that arrives later is too late for any election.
 	voteTimeout = time.Second
-	// transferResponseTime is the time within which a running member responds to a leadership transfer request.
+	// transferResponseTime is the time within which a running member responds to a leadership transfer request, apart from the round trip.
 	transferResponseTime = 200 * time.Millisecond
-	// voteResponseTime is the time within which a running member grants or denies its vote.
+	// voteResponseTime is the time within which a running member grants or denies its vote, apart from the round trip.
 	voteResponseTime = 50 * time.Millisecond
 	// readyConnections is the number of connections that a new leader uses to each other member.
 	readyConnections = 3
@@ -37,15 +37,16 @@ type transport struct {
 	committed *atomic.Uint64
 	// lastHeartbeat is the time at which the fast path (see acknowledgeHeartbeats) last acknowledged a heartbeat.
 	lastHeartbeat *atomic.Pointer[time.Time]
+	roundTrips    *roundTrips
 	closed        <-chan struct{}
 }
 
 // newTransport calls intercept for each request on its way to the library, which does not receive the request if intercept returns true.
-func newTransport(stream *peers, logger hclog.Logger, intercept func(raft.RPC) bool) transport {
+func newTransport(stream *peers, logger hclog.Logger, trips *roundTrips, intercept func(raft.RPC) bool) transport {
 	t := transport{
 		raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{Stream: stream, MaxPool: readyConnections, Timeout: peerTimeout, Logger: logger}),
 		raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{Stream: outgoingOnly{stream}, Timeout: voteTimeout, Logger: logger}),
-		make(chan raft.RPC), new(atomic.Uint64), new(atomic.Pointer[time.Time]), stream.closed,
+		make(chan raft.RPC), new(atomic.Uint64), new(atomic.Pointer[time.Time]), trips, stream.closed,
 	}
 	go t.forwardToRaft(intercept)
 	return t
@@ -137,7 +138,7 @@ func (p *pipeline) AppendEntries(request *raft.AppendEntriesRequest, response *r
 
 // RequestVote implements raft.Transport.
 func (t transport) RequestVote(id raft.ServerID, to raft.ServerAddress, request *raft.RequestVoteRequest, response *raft.RequestVoteResponse) error {
-	return firstSuccess(response, func(into *raft.RequestVoteResponse) error {
+	return firstSuccess(t.patience(voteResponseTime), response, func(into *raft.RequestVoteResponse) error {
 		return t.NetworkTransport.RequestVote(id, to, request, into)
 	},
 		func(into *raft.RequestVoteResponse) error { return t.fresh.RequestVote(id, to, request, into) })
@@ -149,12 +150,18 @@ func (t transport) RequestPreVote(id raft.ServerID, to raft.ServerAddress, reque
 		return t.NetworkTransport.RequestPreVote(id, to, request, into)
 	}
 	fresh := func(into *raft.RequestPreVoteResponse) error { return t.fresh.RequestPreVote(id, to, request, into) }
-	return firstSuccess(response, pooled, fresh)
+	return firstSuccess(t.patience(voteResponseTime), response, pooled, fresh)
+}
+
+// patience returns how long to wait for a response over a pooled connection.
+func (t transport) patience(responseTime time.Duration) time.Duration {
+	return responseTime + 2*t.roundTrips.longest()
 }
 
 // firstSuccess sends a request over a pooled connection, and also over a new one if that attempt fails or is slow. It uses the
-// first successful response. A member gives the same response to a duplicate request.
-func firstSuccess[Response any](response *Response, pooled, fresh func(into *Response) error) error {
+// first successful response. A member gives the same response to a duplicate request. The pooled connection goes first, because
+// network policies block new connections from a pod that has been deleted from the API server.
+func firstSuccess[Response any](patience time.Duration, response *Response, pooled, fresh func(into *Response) error) error {
 	type outcome struct {
 		response Response
 		err      error
@@ -173,7 +180,7 @@ func firstSuccess[Response any](response *Response, pooled, fresh func(into *Res
 		}
 		*response = found.response
 		return nil
-	case <-time.After(voteResponseTime):
+	case <-time.After(patience):
 	}
 	go begin(fresh)
 	found := <-outcomes
@@ -184,13 +191,15 @@ func firstSuccess[Response any](response *Response, pooled, fresh func(into *Res
 	return found.err
 }
 
-// keepConnected keeps pooled connections to all members open. Otherwise, orders would wait for new connections when
-// this member campaigns or becomes the leader.
+// keepConnected keeps pooled connections to all members open, and measures the round trip on them. Otherwise, orders
+// would wait for new connections when this member campaigns or becomes the leader.
 func (m *member) keepConnected() {
 	// pending holds the members that have not yet responded to an earlier round.
 	var pending sync.Map
 	for m.sleep(connectEvery) {
-		for _, server := range m.raft.GetConfiguration().Configuration().Servers {
+		servers := m.raft.GetConfiguration().Configuration().Servers
+		m.roundTrips.retain(servers)
+		for _, server := range servers {
 			if string(server.ID) == m.identity.Member {
 				continue
 			}
@@ -200,6 +209,7 @@ func (m *member) keepConnected() {
 			go func() {
 				defer pending.Delete(server.ID)
 				m.transport.connect(server)
+				m.updateElectionTimeout()
 			}()
 		}
 	}
@@ -210,30 +220,28 @@ func noOpRequest() *raft.RequestVoteRequest {
 	return &raft.RequestVoteRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}, LeadershipTransfer: true}
 }
 
-// connect fills the connection pool.
+// connect fills the connection pool, and then measures a request that needs no handshake.
 func (t transport) connect(to raft.Server) {
+	ping := func() error {
+		return t.NetworkTransport.RequestVote(to.ID, to.Address, noOpRequest(), &raft.RequestVoteResponse{})
+	}
 	var all sync.WaitGroup
+	var hasFailed atomic.Bool
 	for range readyConnections {
-		all.Go(func() { t.NetworkTransport.RequestVote(to.ID, to.Address, noOpRequest(), &raft.RequestVoteResponse{}) })
+		all.Go(func() { hasFailed.CompareAndSwap(false, ping() != nil) })
 	}
 	all.Wait()
+	if sent := time.Now(); !hasFailed.Load() && ping() == nil {
+		t.roundTrips.record(to.ID, time.Since(sent))
+	}
 }
 
-// TimeoutNow implements raft.Transport. It tells another member to start an election. It does not use a pooled and a
-// new connection at once, because the second request would abort the election that the first started. It tries the
-// pooled one first, because network policies block new connections from a pod that has been deleted from the API
-// server.
+// TimeoutNow implements raft.Transport. It tells another member to start an election. It waits longer for the pooled connection
+// than a vote request does, because a member without skipRepeatedTransfer starts an election for each copy of the request.
 func (t transport) TimeoutNow(id raft.ServerID, to raft.ServerAddress, request *raft.TimeoutNowRequest, response *raft.TimeoutNowResponse) error {
-	pooled := make(chan error, 1)
-	go func() { pooled <- t.NetworkTransport.TimeoutNow(id, to, request, &raft.TimeoutNowResponse{}) }()
-	select {
-	case err := <-pooled:
-		if err == nil {
-			return nil
-		}
-	case <-time.After(transferResponseTime):
-	}
-	return t.fresh.TimeoutNow(id, to, request, response)
+	pooled := func(into *raft.TimeoutNowResponse) error { return t.NetworkTransport.TimeoutNow(id, to, request, into) }
+	fresh := func(into *raft.TimeoutNowResponse) error { return t.fresh.TimeoutNow(id, to, request, into) }
+	return firstSuccess(t.patience(transferResponseTime), response, pooled, fresh)
 }
 
 // Close implements raft.WithClose.

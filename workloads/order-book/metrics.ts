@@ -59,6 +59,12 @@ export const orderBookMetrics = defineMetrics({
     help: 'Whether this member is the leader, which processes orders (1), or not (0).',
     labels: [],
   },
+  replicationLag: {
+    type: 'gauge',
+    name: 'sluice_orderbook_replication_lag_entries',
+    help: 'Number of committed log entries that a follower lacks, by its pod. An entry is a batch of commands. Only the leader reports it.',
+    labels: ['follower'],
+  },
   pending: {
     type: 'gauge',
     name: 'sluice_orderbook_pending_commands',

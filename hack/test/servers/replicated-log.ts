@@ -7,6 +7,7 @@ import { goBinary, writeContents } from '../../build/images/contents.ts';
 import { orderBookLog } from '../../build/images/sources.ts';
 import { freePorts } from '../control-plane/free-ports.ts';
 import { BUNDLES_VARIABLE } from '../programs.ts';
+import { openDistantLink } from './distant-link.ts';
 import { type BrokerServer, startBroker } from './server.ts';
 
 /**
@@ -33,6 +34,8 @@ export interface LogServerOptions {
   readonly data?: string;
   /** Wrapper command that runs the sidecar, for example in another mount namespace. */
   readonly within?: readonly string[];
+  /** The round-trip time of the connections that other members open to this one. */
+  readonly roundTripMs?: number;
 }
 
 let program: Promise<string> | undefined;
@@ -68,10 +71,12 @@ export async function startLog({
   segmentMiB,
   data,
   within = [],
+  roundTripMs,
 }: LogServerOptions): Promise<LogServer> {
   const path = await logProgram();
   const [port = 0] = await freePorts(1);
-  const address = `${host}:${port}`;
+  const link = roundTripMs === undefined ? undefined : await openDistantLink(host, port, roundTripMs);
+  const address = `${host}:${link?.port ?? port}`;
   let socket = '';
   const server = await startBroker({
     name: 'log',
@@ -79,13 +84,15 @@ export async function startLog({
     command: async (directory) => {
       socket = join(directory, 'socket');
       const place = data ?? join(directory, 'data');
-      const own = ['--book', book, '--name', name, '--data', place, '--socket', socket, '--listen', address];
+      const own = ['--book', book, '--name', name, '--data', place, '--socket', socket, '--listen', `${host}:${port}`];
       if (segmentMiB !== undefined) own.push('--segment-mib', String(segmentMiB));
       return [...within, path, ...own, '--advertise', address, '--message', join(directory, 'message'), ...flags];
     },
     ready: () => acceptsConnections(socket),
   });
-  return Object.assign(server, { socket, address });
+  const stopServer = server.stop.bind(server);
+  const stop = (): Promise<void> => stopServer().finally(() => link?.close());
+  return Object.assign(server, { socket, address, stop });
 }
 
 function acceptsConnections(path: string): Promise<boolean> {

@@ -30,6 +30,8 @@ export interface BookStore {
   readonly log: CommandLog;
   /** This member's status. Absent if the book is not replicated. */
   readonly member?: MemberStatus;
+  /** On the leader of a replicated book: the number of committed log entries that each follower lacks, by member ID. */
+  followerLags?(): ReadonlyMap<string, number>;
   /** Starts a background snapshot if one is due. Called when the exchange has just applied a complete group commit. */
   snapshotIfDue(): void;
   /**

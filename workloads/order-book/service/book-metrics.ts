@@ -4,6 +4,7 @@ import type { Exchange } from '../exchange/exchange.ts';
 import type { BookStore } from '../log/book-store.ts';
 import type { Sequencer } from '../log/sequencer.ts';
 import { BUY, SELL } from '../matching/book.ts';
+import { podOf } from '../members/membership.ts';
 import { type BookMetrics, DEPTH_LEVELS, orderBookMetrics } from '../metrics.ts';
 
 /**
@@ -38,7 +39,13 @@ export function observeBook(metrics: BookMetrics, store: BookStore, sequencer: S
     metrics.journalUp.set(sequencer.failure === undefined ? 1 : 0);
   };
   Object.assign(metrics.openOrders, { collect });
+  Object.assign(metrics.replicationLag, { collect: () => observeLags(metrics, store) });
   Object.assign(metrics.trades, { collect: tradesSince(metrics, exchange) });
+}
+
+function observeLags({ replicationLag }: BookMetrics, store: BookStore): void {
+  replicationLag.reset();
+  for (const [member, lag] of store.followerLags?.() ?? []) replicationLag.set({ follower: podOf(member) }, lag);
 }
 
 const sides = [

@@ -57,10 +57,11 @@ const member = (leads: number, sequence: number): Exported[] => [
   ['sluice_orderbook_publish_up', constant(leads)],
   requests(1),
 ];
+const followerLag: Exported = ['sluice_orderbook_replication_lag_entries', constant(10), { follower: 'spot-1' }];
 const pods: readonly (readonly [namespace: string, pod: string, name: string, series: readonly Exported[]])[] = [
   ['sluice-system', 'sluice-operator-6c8-aaaaa', 'sluice', operator],
   ['sluice-system', 'sluice-operator-6c8-bbbbb', 'sluice', operator],
-  ['a', 'spot-0', 'spot', member(1, 100)],
+  ['a', 'spot-0', 'spot', [...member(1, 100), followerLag]],
   ['a', 'spot-1', 'spot', member(0, 90)],
   ['a', 'spot-backup-0', 'spot', [['sluice_orderbook_backup_lag_seconds', constant(4)]]],
   ['a', 'spot-1-0', 'spot-1', member(1, 500)],
@@ -121,7 +122,7 @@ const expectations: Expectations = [
   [panel('OrderBook', 'State', { name: '="hibernated"' }), { '': 2 }],
   [panel('OrderBook', 'Open orders', spot), { '': 7 }],
   [panel('OrderBook', 'Open orders', { ...inA, name: '=~"(spot|spot-1)"' }), { '': 14 }],
-  [panel('OrderBook', 'Replication lag', spot), { [`${SPOT}, pod="spot-0"`]: 0, [`${SPOT}, pod="spot-1"`]: 10 }],
+  [panel('OrderBook', 'Replication lag', spot), { 'namespace="a", follower="spot-1"': 10 }],
   [panel('OrderBook', 'Backup delay', spot), { [SPOT]: 4 }],
   [panel('OrderBook', 'Broker accepts trades', spot), { [SPOT]: 1 }],
   [panel('OrderBook', 'Publishing failures', spot), { [SPOT]: 0 }],

@@ -5,7 +5,7 @@ import { publisherMetrics } from '../../../../workloads/order-book/publishing/me
 import { bookFailovers } from './annotations.ts';
 import { type DashboardDefinition, lines, needing, number, stacked } from './dashboard.ts';
 import { healthPanels, processRow, resourceVariables, serviceRow } from './parts.ts';
-import { lowest, orZero, promql, type Query, queriesOf, state } from './promql.ts';
+import { orZero, promql, type Query, queriesOf, state } from './promql.ts';
 import { backupPods, bookPods, leadersOf } from './sources.ts';
 
 const book = orderBookMetrics;
@@ -16,9 +16,6 @@ const ofLeader = queriesOf(leadersOf(bookPods, book.leads));
 const ofBackup = queriesOf(backupPods);
 const perBook = { by: ['namespace', 'name'] } as const;
 const legend = '{{namespace}}/{{name}}';
-
-const newestSequence = value(book.sequence, 'max', { by: ['cluster', 'namespace', 'name'] });
-const memberSequence = value(book.sequence, 'max', { by: ['cluster', 'namespace', 'name', 'pod'] });
 
 const perSymbol = ['cluster', 'namespace', 'name', 'symbol'] as const;
 const best = (side: 'bid' | 'ask'): Query =>
@@ -126,12 +123,12 @@ export const orderBookDashboard: DashboardDefinition = {
         ),
         lines(
           'Replication lag',
-          'Number of commands by which each member trails the most up-to-date member. It is the lowest recent value, because members are scraped at different times.',
+          'Number of committed log entries that each follower lacks, according to the leader. An entry is a batch of commands.',
           'count',
           [
             {
-              query: lowest(promql`${newestSequence} - ignoring (pod) group_right ${memberSequence}`),
-              legend: '{{namespace}}/{{pod}}',
+              query: value(book.replicationLag, 'max', { by: ['namespace', 'follower'] }),
+              legend: '{{namespace}}/{{follower}}',
             },
           ],
         ),

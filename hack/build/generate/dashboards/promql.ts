@@ -93,11 +93,6 @@ export function orZero(query: Query, like?: Query): Query {
   return like === undefined ? promql`${query} or vector(0)` : promql`${query} or 0 * ${like}`;
 }
 
-/** The lowest value of `query` during the window. */
-export function lowest(query: Query): Query {
-  return (scope) => `min_over_time((${query(scope)})[${scope.window}:5s])`;
-}
-
 /** Defines a gauge that Sluice does not declare itself, such as `process_resident_memory_bytes`. */
 export function gaugeOf(name: string): Gauge & { labels: readonly [] } {
   return { type: 'gauge', name, help: '', labels: [] };

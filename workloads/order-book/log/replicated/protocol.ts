@@ -64,7 +64,17 @@ export interface LogStatus extends Role {
   /** The log writes since the sidecar started, and their total duration including a write in progress. */
   readonly writes?: number;
   readonly writeMicros?: number;
-  readonly members: readonly { readonly member: string; readonly address: string; readonly votes: boolean }[] | null;
+  /** The round-trip time to the farthest member, by which the sidecar extends its timeouts. 0 until it is measured. */
+  readonly roundTripMicros?: number;
+  readonly members: readonly LogMember[] | null;
+}
+
+interface LogMember {
+  readonly member: string;
+  readonly address: string;
+  readonly votes: boolean;
+  /** The number of committed entries that the member lacks. Only the leader reports it, for followers that have responded. */
+  readonly lag?: number;
 }
 
 /**

@@ -378,3 +378,21 @@ test('malformed input on the socket affects only the sender', async () => {
   expect(first.notebook.isLeading).toBe(true);
   await first.write('afterwards');
 });
+
+test('the leader reports the lag of a hung follower, and none for a healthy one', async () => {
+  const [leader, healthy, hung] = await start();
+  const ids = [await healthy.id(), await hung.id()];
+  const lags = async () => {
+    const status = await leader.log.ask({ do: 'status' });
+    return ids.map((id) => status?.members?.find(({ member }) => member === id)?.lag);
+  };
+  await expect.poll(lags, { timeout: 20_000 }).toEqual([0, 0]);
+  process.kill(hung.server.pid, 'SIGSTOP');
+  try {
+    for (let entry = 0; entry < 20; entry++) await insist(`entry ${entry}`);
+    await expect.poll(lags, { timeout: 20_000 }).toEqual([0, expect.toSatisfy((lag) => lag >= 20)]);
+  } finally {
+    process.kill(hung.server.pid, 'SIGCONT');
+  }
+  await expect.poll(lags, { timeout: 20_000 }).toEqual([0, 0]);
+});

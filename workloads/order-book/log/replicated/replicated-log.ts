@@ -98,6 +98,8 @@ export class ReplicatedLog implements CommandLog {
   role: Role = { role: 'Follower', term: 0, leader: '' };
   /** The IDs of the other members, as of the last `status` response. */
   others: readonly string[] = [];
+  /** The response to the latest `status` request. */
+  lastStatus: LogStatus | undefined;
   private readonly options: ReplicatedLogOptions;
   private position = beginning;
   /** The index of the last log entry that the replica applied. */
@@ -384,7 +386,10 @@ export class ReplicatedLog implements CommandLog {
         if (message.role !== 'Leader') this.setLeads(false);
         return;
       case 'answer':
-        if (message.status !== undefined) this.others = othersIn(message.status);
+        if (message.status !== undefined) {
+          this.others = othersIn(message.status);
+          this.lastStatus = message.status;
+        }
         this.pendingRequests.get(message.id)?.(message);
         this.pendingRequests.delete(message.id);
         return;

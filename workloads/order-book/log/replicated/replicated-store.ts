@@ -103,6 +103,11 @@ export class ReplicatedStore implements BookStore, Replica {
     return { id, leads, leader: isConnected ? role.leader : '', others, isConnected };
   }
 
+  followerLags(): ReadonlyMap<string, number> {
+    const members = (this.log.isLeading && this.log.lastStatus?.members) || [];
+    return new Map(members.flatMap(({ member, lag }) => (lag === undefined ? [] : [[member, lag]])));
+  }
+
   async open(events: StoreEvents): Promise<void> {
     this.events = events;
     if (this.log.isLeading) this.lead();

@@ -87,7 +87,9 @@ export async function join(leader: Member, member: Member): Promise<void> {
   await leader.log.ask({ do: 'add', member: id, address: member.server.address });
   await until(`${id} has the log`, async () => {
     const [ahead, behind] = await Promise.all([leader, member].map(({ log }) => log.ask({ do: 'status' })));
-    return ahead !== undefined && behind !== undefined && behind.committed >= ahead.committed;
+    // A leader steps down if it promotes a member whose first response is still on its way.
+    const hasResponded = ahead?.members?.some((one) => one.member === id && one.lag !== undefined) === true;
+    return hasResponded && behind !== undefined && behind.committed >= ahead.committed;
   });
   await leader.log.ask({ do: 'promote', member: id });
 }
