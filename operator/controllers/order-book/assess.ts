@@ -71,7 +71,12 @@ function factsOf(observed: Observed, nowMs: number, earlierRejection: Rejection 
     firstFailedCheck(operation, observed, { rejection, fence, data, throttled });
   const transition = advance(
     observed,
-    { failedCheck, isRecovering: recovery.isRunning, lostAfter: data.lostAfter },
+    {
+      failedCheck,
+      isRecovering: recovery.isRunning,
+      lostAfter: data.lostAfter,
+      isQuorumLost: data.stop?.reason === 'QuorumLost',
+    },
     nowMs,
   );
   const isInTransition =

@@ -341,6 +341,18 @@ describe('remedies', options, () => {
     await serves(east);
   });
 
+  test('a refused demotion of such an order book names the lost quorum', async () => {
+    const { east, west, act, reaches, serves, createStandby } = await sites({ replicas: 3 });
+    await createStandby();
+    await act(east, 'delete and reapply');
+    await act(east, 'lose two volumes');
+    await act(west, 'promote');
+    await serves(west);
+    await reaches(east, 'Fenced');
+    await act(east, 'demote');
+    await reaches(east, 'DemotionRefused', 'Transitioning');
+  });
+
   test('an accepted data loss does not hide why the member fails', async () => {
     const { user, west, act, until, reaches, createStandby } = await sites();
     await createStandby();

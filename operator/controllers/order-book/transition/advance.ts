@@ -34,7 +34,8 @@ function isSameRequest({ book }: Observed, current: Transition, { type, source }
 }
 
 function begin({ book, lease }: Observed, { type, source }: Request, facts: Circumstances, nowMs: number): Step {
-  const hasServed = (book.status?.sequence ?? readReport(lease) ?? facts.lostAfter) !== undefined;
+  const hasServed =
+    facts.isQuorumLost === true || (book.status?.sequence ?? readReport(lease) ?? facts.lostAfter) !== undefined;
   if (!hasServed) {
     const message =
       'An order book that has not accepted commands yet, such as a standby, cannot be restored in place or demoted. Remove the annotation.';

@@ -22,6 +22,8 @@ export interface Circumstances {
   readonly isRecovering: boolean;
   /** The last command on the volumes, if the members have stopped because they lack later ones. */
   readonly lostAfter: bigint | undefined;
+  /** Whether a member still has the data, but too few do to elect a leader. */
+  readonly isQuorumLost?: boolean;
 }
 
 export function at(next: Transition, message: string): Step {
