@@ -254,3 +254,16 @@ test('a member that restarts during an API server outage rejoins, and a failed r
   await until('it has read the other Leases', () => add.mock.calls.length > 0);
   expect(follower.keys.isPeer(other.keys.pin)).toBe(true);
 }, 60_000);
+
+test('only the leader exports the replication lag, for each follower', async () => {
+  members = [...(await startPods(3, undefined, undefined, { adminPort: 0 })).members];
+  await place(leaderOf(), 'first');
+  const lagsOf = async ({ name, book }: Member) => {
+    const text = await (await fetch(`http://${hostOf(name)}:${book.adminPort}/metrics`)).text();
+    return text.match(/(?<=^sluice_orderbook_replication_lag_entries).*/gm)?.toSorted() ?? [];
+  };
+  const followers = members.filter((member) => member !== leaderOf());
+  await expect
+    .poll(() => Promise.all([leaderOf(), ...followers].map(lagsOf)), { timeout: 20_000 })
+    .toEqual([followers.map(({ name }) => `{follower="${name}"} 0`), [], []]);
+});
