@@ -122,7 +122,10 @@ const expectations: Expectations = [
   [panel('OrderBook', 'State', { name: '="hibernated"' }), { '': 2 }],
   [panel('OrderBook', 'Open orders', spot), { '': 7 }],
   [panel('OrderBook', 'Open orders', { ...inA, name: '=~"(spot|spot-1)"' }), { '': 14 }],
-  [panel('OrderBook', 'Replication lag', spot), { 'namespace="a", follower="spot-1"': 10 }],
+  [
+    panel('OrderBook', 'Replication lag', spot),
+    { 'namespace="a", pod="spot-0"': 0, 'namespace="a", follower="spot-1", pod="spot-1"': 10 },
+  ],
   [panel('OrderBook', 'Backup delay', spot), { [SPOT]: 4 }],
   [panel('OrderBook', 'Broker accepts trades', spot), { [SPOT]: 1 }],
   [panel('OrderBook', 'Publishing failures', spot), { [SPOT]: 0 }],

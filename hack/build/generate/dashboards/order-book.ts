@@ -12,6 +12,8 @@ const book = orderBookMetrics;
 const backup = backupMetrics;
 const publisher = publisherMetrics;
 const { quantile, rate, value } = queriesOf(bookPods);
+const leads = value(book.leads, 'max', { by: ['namespace', 'pod'] });
+const followerLag = value(book.replicationLag, 'max', { by: ['namespace', 'follower'] });
 const ofLeader = queriesOf(leadersOf(bookPods, book.leads));
 const ofBackup = queriesOf(backupPods);
 const perBook = { by: ['namespace', 'name'] } as const;
@@ -119,16 +121,19 @@ export const orderBookDashboard: DashboardDefinition = {
         stacked(
           'Leader',
           'One band per order book, in the color of the member that leads it. After a leader change, two bands can overlap until the next scrape.',
-          [{ query: value(book.leads, 'max', { by: ['namespace', 'pod'] }), legend: '{{namespace}}/{{pod}}' }],
+          [{ query: leads, legend: '{{namespace}}/{{pod}}' }],
         ),
         lines(
           'Replication lag',
-          'Number of committed log entries that each follower lacks, according to the leader. An entry is a batch of commands.',
+          'Number of committed log entries that each member lacks, according to the leader. An entry is a batch of commands.',
           'count',
           [
             {
-              query: value(book.replicationLag, 'max', { by: ['namespace', 'follower'] }),
-              legend: '{{namespace}}/{{follower}}',
+              query: orZero(
+                promql`label_replace(${followerLag}, "pod", "$1", "follower", "(.+)")`,
+                promql`(${leads} == 1)`,
+              ),
+              legend: '{{namespace}}/{{pod}}',
             },
           ],
         ),
