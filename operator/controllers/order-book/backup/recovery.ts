@@ -119,11 +119,16 @@ export function restoredIn(value: unknown): Restored | undefined {
   return result && { ...result, sequence: String(result.sequence) };
 }
 
-function volumeInUse({ metadata }: OrderBook, claims: readonly PersistentVolumeClaim[]): Rejection | undefined {
+function volumeInUse({ metadata, spec }: OrderBook, claims: readonly PersistentVolumeClaim[]): Rejection | undefined {
   // The init container verifies that a volume which was waiting for its data is still empty.
   if (claims.every((claim) => claimRecords.read(claim).awaitedHistory !== undefined)) return undefined;
   const names = claims.map((claim) => claim.metadata.name).join(', ');
-  const message = `Cannot restore: an earlier OrderBook ${metadata.name} left the PersistentVolumeClaims ${names}. To restore, delete them or choose another name. To continue from their data, remove spec.bootstrap.`;
+  // The CRD does not let a standby lose its bootstrap before a promotion.
+  const remedy =
+    spec.bootstrap?.recovery.standby === true
+      ? 'delete this OrderBook and apply it without spec.bootstrap, which makes it a primary'
+      : 'remove spec.bootstrap';
+  const message = `Cannot restore: an earlier OrderBook ${metadata.name} left the PersistentVolumeClaims ${names}. To restore, delete them or choose another name. To continue from their data, ${remedy}.`;
   return { reason: 'VolumeInUse', message };
 }
 

@@ -353,6 +353,21 @@ describe('remedies', options, () => {
     await reaches(east, 'DemotionRefused', 'Transitioning');
   });
 
+  test('a standby is reapplied on a volume whose promotion the operator has not seen', async () => {
+    const { user, west, act, reaches, serves, wait, createStandby } = await sites({
+      fenceTimeoutSeconds: 60,
+      operatorDelayMs: 2_000,
+    });
+    await createStandby();
+    await act(west, 'promote');
+    await wait(3);
+    west.startOutage('operator', 90_000);
+    await act(west, 'delete and reapply');
+    await reaches(west, 'VolumeInUse');
+    expect(await followRemedy(user, west)).toBe(true);
+    await serves(west);
+  });
+
   test('an accepted data loss does not hide why the member fails', async () => {
     const { user, west, act, until, reaches, createStandby } = await sites();
     await createStandby();

@@ -90,7 +90,10 @@ export const actions = {
     const { book, kubelet } = site;
     const hasData = [...kubelet.volumes.values()].some(({ log }) => log !== undefined && log.length > 0);
     // Without its resource and its volumes, an order book is gone, and the same manifest creates a new one.
-    if (!hasData && book?.status?.recovery === undefined && book?.status?.transition === undefined) return;
+    const { recovery, transition } = book?.status ?? {};
+    const isUntouched =
+      transition === undefined || (transition.phase === 'Checking' && site.condition('Ready')?.reason !== 'DataLost');
+    if (!hasData && recovery === undefined && isUntouched) return;
     if (await user.remove(site)) await user.reapply(site);
   },
   'create the standby': (user, site) => user.createStandby(site),

@@ -78,12 +78,16 @@ export class ClientRecord {
     this.acceptedLosses.add(site);
   }
 
-  /** A log that continues from less data reuses order IDs, which the user accepts with the loss. */
   startedLog(site: Site, log: Log): void {
     this.note(`${site.name} starts a log at command ${log.exchange.sequence}`);
     site.unpublished = 0;
+    this.continueAfterLoss(site, log, log.exchange.sequence);
+  }
+
+  /** A log that continues from less data reuses order IDs, which the user accepts with the loss. */
+  private continueAfterLoss(site: Site, log: Log, last: number): void {
     if (!this.acceptedLosses.delete(site)) return;
-    for (const id of this.issued.keys()) if (id > log.exchange.sequence) this.issued.delete(id);
+    for (const id of this.issued.keys()) if (id > last) this.issued.delete(id);
     this.lastAcknowledged.delete(log);
   }
 
@@ -107,6 +111,8 @@ export class ClientRecord {
   acknowledged(site: Site, log: Log): void {
     const id = log.exchange.sequence;
     if (!this.isServing(site)) this.note(`${site.name} acknowledges orders from ID ${id}`);
+    // The log may have started before the user accepted the loss.
+    this.continueAfterLoss(site, log, id - 1);
     const issuer = this.issued.get(id);
     if (issuer !== undefined) this.fail(`an order ID was issued twice: ${id}, by ${issuer.name} and ${site.name}`);
     this.issued.set(id, site);
