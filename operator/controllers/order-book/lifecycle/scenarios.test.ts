@@ -305,7 +305,7 @@ describe('remedies', options, () => {
     expect(firstIds.map((id) => Math.floor(id / 1e10))).toEqual([1, 2]);
   });
 
-  test('a standby whose volume cannot grow is told to be recreated, and a fenced book that it has the only copy', async () => {
+  test("the status has a remedy for a standby's fixed volume, and reports the commands that only a fenced book has", async () => {
     const { east, west, act, reaches, serves, wait, createStandby } = await sites();
     await createStandby();
     await act(west, 'expand the volumes');
