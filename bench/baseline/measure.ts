@@ -1,6 +1,7 @@
 import { join } from 'node:path';
+import type { HttpLoad } from '../load/http.ts';
+import type { Figures as LoadFigures } from '../load/recorder.ts';
 import { type PinnedServer, runBeside, startPinned, startPinnedBook } from '../order-book/pinned-book.ts';
-import type { HttpFigures, HttpLoad } from '../order-book/rest/http-load.ts';
 import type { Figures, Round } from './compare.ts';
 
 const WARM_UP_SECONDS = 5;
@@ -8,7 +9,7 @@ const WARM_UP_SECONDS = 5;
 const LATENCY_RATE = 2_000;
 
 /** Runs one turn of load against a server. */
-type Load = (change: Partial<HttpLoad>) => Promise<HttpFigures>;
+type Load = (change: Partial<HttpLoad>) => Promise<LoadFigures>;
 
 /** Starts the control and both APIs, and measures them in alternating turns. Rejects if any request fails. */
 export async function measureRounds(count: number, progress: (line: string) => void): Promise<Round[]> {
@@ -17,8 +18,9 @@ export async function measureRounds(count: number, progress: (line: string) => v
     servers.defer(server.stop);
     const turn: HttpLoad = { port: server.port, connections: 64, rate: 0, warmUpSeconds: 0.5, seconds: 1 };
     const load: Load = async (change) => {
-      const figures = await runBeside<HttpFigures>(generator, { ...turn, ...options, ...change });
-      const { answered, failed, rejected } = figures;
+      const figures = await runBeside<LoadFigures>(generator, { ...turn, ...options, ...change });
+      const { done, failed, rejected } = figures;
+      const answered = done + failed + rejected;
       if (answered === 0) throw new Error(`The ${name} sent no response during a turn. Use an idle machine.`);
       if (failed + rejected > 0) throw new Error(`The ${name} refused ${failed + rejected} of ${answered} requests.`);
       return figures;
@@ -28,9 +30,9 @@ export async function measureRounds(count: number, progress: (line: string) => v
     return load;
   };
   const orders = { mix: 'orders', seed: 1 };
-  const fastify = await startPinned(join(import.meta.dirname, '../order-book/rest-control.ts'), ['fastify']);
-  const control = await warmUp('control', fastify, 'rest-load.ts', orders);
-  const book = await warmUp('order book', await startPinnedBook(), 'rest-load.ts', orders);
+  const fastify = await startPinned(join(import.meta.dirname, '../order-book/rest/rest-control.ts'), ['fastify']);
+  const control = await warmUp('control', fastify, 'rest/rest-load.ts', orders);
+  const book = await warmUp('order book', await startPinnedBook(), 'rest/rest-load.ts', orders);
   const numbers = await startPinned(join(import.meta.dirname, '../sequence-counter/server.ts'), ['sluice-token']);
   const [, token] = numbers.greeting.trim().split(' ');
   const counter = await warmUp('counter', numbers, '../sequence-counter/load.ts', { token });

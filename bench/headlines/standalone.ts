@@ -1,8 +1,8 @@
 import { join } from 'node:path';
+import type { Figures } from '../load/recorder.ts';
 import { NO_SNAPSHOTS, runLoad, type Server, startAlone, startThree, warmUp } from '../order-book/binary-servers.ts';
 import { type PinnedServer, runBeside, startPinned, startPinnedBook } from '../order-book/pinned-book.ts';
-import type { HttpFigures } from '../order-book/rest/http-load.ts';
-import { httpTrial, type RunTrial } from './sustain.ts';
+import { type RunTrial, trialOf } from './sustain.ts';
 
 // The servers that run as local processes.
 
@@ -22,7 +22,7 @@ function httpTarget({ port, stop }: PinnedServer, program: string, more: object)
     // Only the first trial meets a new server. Every trial has a new client.
     const warmUp = ++trials > 1 && { warmUpSeconds: 2 };
     const load = { port, connections: CONNECTIONS, rate, seconds, seed: trials, ...warmUp, ...more };
-    return httpTrial(await runBeside<HttpFigures>(program, load));
+    return trialOf(await runBeside<Figures>(program, load));
   };
   return { run, stop };
 }
@@ -46,10 +46,7 @@ function startMembers(members: Members, flags: readonly string[]): Promise<Serve
 export async function startBinary(members: Members): Promise<Target> {
   const server = await startMembers(members, []);
   await runLoad(server, 0, 1, true);
-  const run: RunTrial = async (rate, seconds) => {
-    const { perSecond, p50, p99, done, rejected } = await runLoad(server, rate, seconds, true);
-    return { perSecond, p50, p99, rejectedShare: rejected / (done + rejected), failed: 0 };
-  };
+  const run: RunTrial = async (rate, seconds) => trialOf(await runLoad(server, rate, seconds, true));
   return { run, stop: server.stop };
 }
 

@@ -1,4 +1,4 @@
-import type { HttpFigures } from '../order-book/rest/http-load.ts';
+import type { Figures } from '../load/recorder.ts';
 
 /** What a load generator observed. Times are in milliseconds, and count from the scheduled time of a request. */
 export interface Trial {
@@ -62,7 +62,6 @@ export async function sustain(run: RunTrial, seconds: number, report: (line: str
   return best;
 }
 
-/** Converts the figures of an HTTP load. */
-export function httpTrial({ perSecond, p50, p99, rejected, answered, failed }: HttpFigures): Trial {
-  return { perSecond, p50, p99, rejectedShare: rejected / answered, failed };
+export function trialOf({ perSecond, p50, p99, done, rejected, failed }: Figures): Trial {
+  return { perSecond, p50, p99, rejectedShare: rejected / (done + rejected + failed), failed };
 }

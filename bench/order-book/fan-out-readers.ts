@@ -1,4 +1,5 @@
-import { quantiles } from '../../hack/test/statistics/statistics.ts';
+import { waitUntil } from '../load/pacer.ts';
+import { Recorder } from '../load/recorder.ts';
 
 /**
  * Combined results of all WebSocket subscribers to the `level2` channel, measured for `seconds` after the order load's
@@ -25,18 +26,16 @@ export interface FanOutReaders {
 }
 
 async function read({ port, count, warmUpSeconds, seconds }: FanOutReaders): Promise<FanOutFigures> {
-  const delays: number[] = [];
+  const recorder = new Recorder({ rate: 0, seconds, warmUpSeconds });
   let bytes = 0;
   let dropped = 0;
-  const begin = Date.now() + warmUpSeconds * 1_000;
-  const end = begin + seconds * 1_000;
   const onMessage = (text: string): void => {
-    const now = Date.now();
-    if (now < begin || now >= end) return;
+    const nowMs = performance.now();
+    if (nowMs < recorder.beginMs) return;
     bytes += text.length;
     // Extract the send time from a level2 update without parsing the JSON.
     const at = text.indexOf('"time":"') + 8;
-    if (at >= 8) delays.push(now - Date.parse(text.slice(at, at + 24)));
+    if (at >= 8) recorder.record(nowMs - (Date.now() - Date.parse(text.slice(at, at + 24))), 'done', nowMs);
   };
   const sockets = Array.from({ length: count }, () => {
     const socket = new WebSocket(`ws://127.0.0.1:${port}/feed`);
@@ -46,15 +45,11 @@ async function read({ port, count, warmUpSeconds, seconds }: FanOutReaders): Pro
     socket.addEventListener('message', ({ data }) => onMessage(String(data)));
     return socket;
   });
-  await new Promise((resolve) => setTimeout(resolve, end - Date.now()));
-  const figures = {
-    messagesPerSecond: delays.length / seconds,
-    megabytesPerSecond: bytes / seconds / 1e6,
-    dropped,
-  };
+  await waitUntil(recorder.endMs);
+  const { perSecond, p50, p99 } = recorder.figures();
+  const figures = { messagesPerSecond: perSecond, megabytesPerSecond: bytes / seconds / 1e6, dropped, p50, p99 };
   for (const socket of sockets) socket.close();
-  const [p50, p99] = quantiles(delays, [0.5, 0.99]);
-  return { ...figures, p50, p99 };
+  return figures;
 }
 
 const figures = await read(JSON.parse(process.argv[2] ?? '') as FanOutReaders);

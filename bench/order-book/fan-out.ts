@@ -1,8 +1,8 @@
 import { median } from '../../hack/test/statistics/statistics.ts';
+import { type Figures, WARM_UP_SECONDS } from '../load/recorder.ts';
 import type { FanOutFigures, FanOutReaders } from './fan-out-readers.ts';
 import { conditionsLine, writeSection } from './page.ts';
 import { runBeside, startPinnedBook } from './pinned-book.ts';
-import { type HttpFigures, WARM_UP_SECONDS } from './rest/http-load.ts';
 import type { RestLoad } from './rest/rest-orders.ts';
 
 // Measures the cost of feed subscribers: sends durable orders at a constant rate while 0, 1 and 100 WebSocket clients
@@ -15,7 +15,7 @@ const counts = [0, 1, 100];
 
 interface Trial {
   readonly count: number;
-  readonly orders: HttpFigures;
+  readonly orders: Figures;
   /** The combined results of the WebSocket subscribers. Undefined in the trial without subscribers. */
   readonly readers: FanOutFigures | undefined;
   /** Fraction of its core that the order book used, including the warm-up. */
@@ -29,7 +29,7 @@ async function measure(count: number, seed: number): Promise<Trial> {
   const following: FanOutReaders = { port, count, seconds, warmUpSeconds: WARM_UP_SECONDS };
   const before = book.cpuSeconds();
   const [orders, readers] = await Promise.all([
-    runBeside<HttpFigures>('rest/rest-load.ts', load),
+    runBeside<Figures>('rest/rest-load.ts', load),
     count === 0 ? undefined : runBeside<FanOutFigures>('fan-out-readers.ts', following),
   ]);
   const bookCpu = (book.cpuSeconds() - before) / (seconds + WARM_UP_SECONDS);

@@ -1,6 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { until } from '../../workloads/order-book/log/replicated/testing/until.ts';
 import { leaderAmong, type Member, place, startPods } from '../../workloads/order-book/members/testing/pods.ts';
+import { repeatInLanes } from '../load/pacer.ts';
 
 /** An event that makes the leader lose leadership. */
 export interface LeaderChange {
@@ -33,16 +34,18 @@ export async function silencesAt(change: LeaderChange, times: number): Promise<n
   let lastMs = 0;
   let longestMs = 0;
   let isOver = false;
-  const clients = members.map(async (member) => {
-    while (!isOver) {
-      if (/^\d+$/.test((await place(member, `order-${orders++}`)) ?? '')) {
+  const clients = repeatInLanes(
+    members.length,
+    () => !isOver,
+    async (lane) => {
+      if (/^\d+$/.test((await place(members[lane] as Member, `order-${orders++}`)) ?? '')) {
         longestMs = Math.max(longestMs, performance.now() - lastMs);
         lastMs = performance.now();
         answers++;
       }
       await pause(PAUSE_MS);
-    }
-  });
+    },
+  );
   const silences: number[] = [];
   while (silences.length < times) {
     await pause(SETTLE_MS);
@@ -58,7 +61,7 @@ export async function silencesAt(change: LeaderChange, times: number): Promise<n
     await change.end?.(leader);
   }
   isOver = true;
-  await Promise.all(clients);
+  await clients;
   await Promise.all(members.map((member) => member.stop()));
   return silences;
 }

@@ -1,8 +1,9 @@
 import { join } from 'node:path';
 import { median } from '../../hack/test/statistics/statistics.ts';
 import { RECORD_BYTES } from '../../workloads/order-book/exchange/record.ts';
+import type { Figures } from '../load/recorder.ts';
 import { NO_SNAPSHOTS, programOf, runLoad, type Server, startAlone, startThree, warmUp } from './binary-servers.ts';
-import { closedLoop, type FlowFigures, openLoop, withLog } from './log/flows.ts';
+import { closedLoop, openLoop, withLog } from './log/flows.ts';
 import { jetStreamLog } from './log/jetstream-log.ts';
 import { raftLog } from './log/raft-log.ts';
 import { cpuSeconds } from './one-core.ts';
@@ -23,7 +24,7 @@ const withoutEngine = await programOf(join(import.meta.dirname, 'members-control
  * Runs a closed-loop load against a reduced three-member order book, as a control. `less` selects the reduction:
  * another server program, or followers that run only their Raft sidecars.
  */
-async function measureControl(less: Parameters<typeof startThree>[1]): Promise<FlowFigures> {
+async function measureControl(less: Parameters<typeof startThree>[1]): Promise<Figures> {
   const server = await startThree(NO_SNAPSHOTS, less);
   await warmUp(server, 0);
   const figures = await runLoad(server, 0, seconds);
@@ -56,17 +57,17 @@ function note<T>(all: Map<string, T[]>, key: string, value: T): void {
 }
 
 const conditions = await conditionsLine();
-const trials = new Map<string, FlowFigures[]>();
+const trials = new Map<string, Figures[]>();
 /** CPU microseconds per command. */
 const costs = new Map<string, number[]>();
 
-function record(title: string, loop: string, figures: FlowFigures): void {
+function record(title: string, loop: string, figures: Figures): void {
   note(trials, `${title} | ${loop}`, figures);
   console.error(`${title}, ${loop}: ${JSON.stringify(figures)}`);
 }
 
 /** Returns the results of every round for one server and load. */
-const trialsOf = (title: string, loop: string): readonly FlowFigures[] => trials.get(`${title} | ${loop}`) ?? [];
+const trialsOf = (title: string, loop: string): readonly Figures[] => trials.get(`${title} | ${loop}`) ?? [];
 
 /**
  * Measures one load and resolves to commands per second. Each load gets a new order book, because the open orders of
@@ -106,8 +107,8 @@ async function measureLog({ title, engine }: (typeof logs)[number], half: number
   record(title, LOG_HALF, await withLog(engine, false, (log) => openLoop(log, half, seconds)));
 }
 
-const leaders: FlowFigures[] = [];
-const engineless: FlowFigures[] = [];
+const leaders: Figures[] = [];
+const engineless: Figures[] = [];
 for (let round = 1; round <= rounds; round++) {
   console.error(`round ${round} of ${rounds}`);
   await measureBook({ title: ONE, start: startAlone });
@@ -117,10 +118,9 @@ for (let round = 1; round <= rounds; round++) {
   leaders.push(await measureControl({ haveBooks: false }));
 }
 
-const middle = (figures: readonly FlowFigures[], name: keyof FlowFigures): number =>
-  median(figures.map((one) => one[name]));
+const middle = (figures: readonly Figures[], name: keyof Figures): number => median(figures.map((one) => one[name]));
 /** Computes ratios within each round, because the speed of the machine varies between rounds. */
-const ratio = (name: keyof FlowFigures, ours: readonly FlowFigures[], others: readonly FlowFigures[]): string =>
+const ratio = (name: keyof Figures, ours: readonly Figures[], others: readonly Figures[]): string =>
   ratiosText(ours.map((one, round) => one[name] / (others[round]?.[name] ?? 0)));
 const replicated = trialsOf(THREE, CLOSED);
 const logAlone = trialsOf(LOG, LOG_CLOSED);

@@ -1,4 +1,5 @@
 import { type Cluster, ConfigMap, type KubeObject, type Resource, Service } from '@sluice/runtime';
+import { generateLoad } from '../load/pacer.ts';
 import { namespace } from './testbed.ts';
 
 export interface Widget extends KubeObject {
@@ -34,13 +35,9 @@ export async function createAll(cluster: Cluster, names: readonly string[], para
 
 /** Creates a Widget for one of `names` every `everyMs`, regardless of how long each request takes. */
 export async function createPaced(cluster: Cluster, names: readonly string[], everyMs: number): Promise<void> {
-  const start = performance.now();
-  await Promise.all(
-    names.map(async (name, index) => {
-      await new Promise((resolve) => setTimeout(resolve, Math.max(0, start + index * everyMs - performance.now())));
-      await createWidget(cluster, name);
-    }),
-  );
+  const plan = { rate: 1_000 / everyMs, seconds: (names.length * everyMs) / 1_000, warmUpSeconds: 0 };
+  const remaining = [...names];
+  await generateLoad(plan, names.length, () => createWidget(cluster, remaining.shift() as string).then(() => 'done'));
 }
 
 const isReady = ({ metadata, status }: Widget): boolean =>

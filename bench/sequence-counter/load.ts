@@ -1,4 +1,4 @@
-import { type HttpLoad, runHttpLoad } from '../order-book/rest/http-load.ts';
+import { type HttpLoad, runHttpLoad } from '../load/http.ts';
 
 export interface CounterLoad extends HttpLoad {
   /** Bearer token, or an empty string for none. */
@@ -12,6 +12,6 @@ const head = `POST /v1/next HTTP/1.1\r\nhost: 127.0.0.1:${load.port}\r\n${author
 const run = process.pid.toString(36);
 const figures = await runHttpLoad(load, (index) => {
   let asked = 0;
-  return { next: () => `${head}${run}-${index}-${asked++}\r\n\r\n`, answered: () => undefined };
+  return { next: () => `${head}${run}-${index}-${asked++}\r\n\r\n` };
 });
 process.stdout.write(`${JSON.stringify(figures)}\n`, () => process.exit(0));

@@ -3,9 +3,9 @@ import { run } from '../../hack/local/cluster/command.ts';
 import { startPostgres } from '../../hack/test/servers/postgres.ts';
 import { startRedis } from '../../hack/test/servers/redis.ts';
 import { median } from '../../hack/test/statistics/statistics.ts';
+import { type Figures, WARM_UP_SECONDS } from '../load/recorder.ts';
 import { conditionsLine, ratiosText, writeSection } from '../order-book/page.ts';
 import { runBeside, startPinned } from '../order-book/pinned-book.ts';
-import { type HttpFigures, WARM_UP_SECONDS } from '../order-book/rest/http-load.ts';
 import type { CounterLoad } from './load.ts';
 import { rawPostgres, rawRedis } from './raw.ts';
 
@@ -59,8 +59,8 @@ const raw = [
   ],
 ] as const;
 
-const measured = new Map<string, Partial<HttpFigures>[]>();
-function note(key: string, figures: Partial<HttpFigures>): void {
+const measured = new Map<string, Partial<Figures>[]>();
+function note(key: string, figures: Partial<Figures>): void {
   const all = [...(measured.get(key) ?? []), figures];
   measured.set(key, all);
   console.error(`round ${all.length} of ${rounds}, ${key}: ${JSON.stringify(figures)}`);
@@ -73,7 +73,7 @@ async function start(kind: string, address: string) {
   const program = `../sequence-counter/${kind.endsWith('client') ? 'client-load' : 'load'}.ts`;
   return {
     stop: server.stop,
-    runLoad: (change: Partial<CounterLoad> = {}) => runBeside<HttpFigures>(program, { ...load, ...change }),
+    runLoad: (change: Partial<CounterLoad> = {}) => runBeside<Figures>(program, { ...load, ...change }),
   };
 }
 
@@ -120,7 +120,7 @@ for (let round = 1; round <= rounds; round++) {
 }
 await Promise.all(Object.values(stores).map((store) => store.stop()));
 
-const allOf = (key: string, figure: keyof HttpFigures): number[] =>
+const allOf = (key: string, figure: keyof Figures): number[] =>
   (measured.get(key) ?? []).map((one) => one[figure] ?? Number.NaN);
 const perSecond = (key: string): number => Math.round(median(allOf(key, 'perSecond')));
 function row(key: string, name: string): string {

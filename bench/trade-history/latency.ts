@@ -1,12 +1,11 @@
 import { Agent, request } from 'node:http';
 import { text } from 'node:stream/consumers';
-import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '@sluice/runtime/clock';
 import { startPostgres } from '../../hack/test/servers/postgres.ts';
-import { quantiles } from '../../hack/test/statistics/statistics.ts';
 import { patience, read, startHistory } from '../../workloads/trade-history/testing/drill/environment.ts';
+import { sendWhenDue } from '../load/pacer.ts';
+import { type Figures, Recorder } from '../load/recorder.ts';
 import { runBeside, startPinnedBook } from '../order-book/pinned-book.ts';
-import type { HttpFigures } from '../order-book/rest/http-load.ts';
 import { compare, keep, natsServer } from './compare.ts';
 
 const SECONDS = 20;
@@ -50,7 +49,9 @@ function send(port: number, path: string, headers: Record<string, string>, body?
 
 /** Sends orders in an open loop. Half of them trade. Resolves to the p99 of acknowledgements and of reading a fill after one. */
 async function trade(ports: Ports, rate: number): Promise<[acknowledgeMs: number, readMs: number]> {
-  const [acknowledged, readable]: [number[], number[]] = [[], []];
+  const plan = { rate, seconds: SECONDS, warmUpSeconds: 0 };
+  const acknowledged = new Recorder(plan);
+  const readable = new Recorder(plan);
   const order = async (count: number, dueMs: number): Promise<void> => {
     const headers = { 'sluice-account': `trader-${count % (ACCOUNTS + 1)}` };
     const terms = { symbol: 'BTC-EUR', side: count % 2 === 0 ? 'sell' : 'buy', price: '100', quantity: '1' };
@@ -59,7 +60,7 @@ async function trade(ports: Ports, rate: number): Promise<[acknowledgeMs: number
     );
     const sinceMs = performance.now();
     if (id === undefined) throw new Error('an order was rejected');
-    acknowledged.push(sinceMs - dueMs);
+    acknowledged.record(dueMs);
     if (count % READ_EVERY !== 1 || status !== 'filled') return;
     const response = await send(ports.history, `/v1/history/fills?orderId=${id}`, {
       ...headers,
@@ -67,16 +68,14 @@ async function trade(ports: Ports, rate: number): Promise<[acknowledgeMs: number
     });
     if (JSON.parse(response).fills?.length !== 1)
       throw new Error(`the history lacks the fill of order ${id}: ${response}`);
-    readable.push(performance.now() - sinceMs);
+    readable.record(sinceMs);
   };
-  const [startMs, orders]: [number, Promise<void>[]] = [performance.now(), []];
-  for (let count = 0; count < rate * SECONDS; count++) {
-    const dueMs = startMs + (1_000 * count) / rate;
-    if (dueMs > performance.now()) await pause(Math.max(1, dueMs - performance.now()));
-    orders.push(order(count, dueMs));
-  }
+  const orders: Promise<void>[] = [];
+  await sendWhenDue(acknowledged, (count, dueMs) => {
+    for (let index = 0; index < count; index++) orders.push(order(orders.length, dueMs(index)));
+  });
   await Promise.all(orders);
-  return [...quantiles(acknowledged, [0.99]), ...quantiles(readable, [0.99])];
+  return [acknowledged.figures().p99, readable.figures().p99];
 }
 
 export async function measureFillLatency(cleanUp: AsyncDisposableStack, rounds: number): Promise<string[]> {
@@ -89,10 +88,7 @@ export async function measureReads(cleanUp: AsyncDisposableStack, rounds: number
   const ports = await startAll(cleanUp);
   const readP99 = async (rate: number): Promise<number> => {
     const load = { port: ports.history, connections: ACCOUNTS, seconds: SECONDS - 5, warmUpSeconds: 3, rate: 100 };
-    const [figures] = await Promise.all([
-      runBeside<HttpFigures>('../trade-history/reader.ts', load),
-      trade(ports, rate),
-    ]);
+    const [figures] = await Promise.all([runBeside<Figures>('../trade-history/reader.ts', load), trade(ports, rate)]);
     if (figures.failed + figures.rejected > 0) throw new Error(`${figures.failed + figures.rejected} reads failed`);
     return figures.p99;
   };

@@ -2,28 +2,8 @@ import { seededRandom } from '@sluice/runtime/testing';
 import { type BinaryClient, connectBinary } from '../../../workloads/order-book/api/binary/client.ts';
 import { FRAME_BYTES, writeFrame } from '../../../workloads/order-book/api/binary/command-frame.ts';
 import { REPEATED, RESPONSE_BYTES } from '../../../workloads/order-book/api/binary/response-frame.ts';
-import { sendWhenDue } from '../open-loop.ts';
-
-/**
- * Results of one load run. Times are in milliseconds. In an open loop, latency is measured from a command's scheduled
- * time.
- */
-export interface BinaryFigures {
-  readonly perSecond: number;
-  readonly p50: number;
-  readonly p99: number;
-  readonly p999: number;
-  /** Number of responses, including those during the warm-up. */
-  readonly total: number;
-  /** Number of responses that report success: the order was placed, traded, canceled or modified. */
-  readonly done: number;
-  /** Number of commands rejected by the order book's rules, such as canceling an order that is already filled. */
-  readonly rejected: number;
-  /**
-   * Fraction of one core used by the load generator. Near 1, the generator is the bottleneck rather than the server.
-   */
-  readonly loadCpu: number;
-}
+import { sendWhenDue, waitUntil } from '../../load/pacer.ts';
+import { Recorder } from '../../load/recorder.ts';
 
 export interface BinaryLoad {
   readonly port: number;
@@ -47,18 +27,10 @@ export interface BinaryLoad {
 const WARM_UP_SECONDS = 2;
 /** Maximum number of commands in flight per connection. Must be a power of two. */
 const RING = 1 << 20;
-/** Width of a latency histogram bucket: 10 µs. */
-const STEP_MS = 0.01;
-const STEPS = 200_000;
 /** Cancellations and modifications target one of this many most recent orders. */
 const RECENT = 1_000;
 /** The number of orders per account that a steady load has placed and not canceled yet. */
 const STEADY_ORDERS = 25_000;
-
-const counts = new Uint32Array(STEPS + 1);
-const tally = { answered: 0, total: 0, done: 0, rejected: 0 };
-/** The time at which the warm-up ended. */
-let started = Number.POSITIVE_INFINITY;
 
 /**
  * Generates the commands of one account: half are orders around a fixed price, and the rest cancel or modify earlier
@@ -137,31 +109,15 @@ class Sender {
 
   private count(view: DataView, count: number): void {
     const now = performance.now();
-    tally.total += count;
     for (let index = 0; index < count; index++) {
       const due = this.due[this.answered++ & (RING - 1)] as number;
-      // In an open loop, a command that was scheduled during the warm-up belongs to it.
-      if ((load.rate === 0 ? now : due) < started) continue;
       // A duplicate order is cheaper to process than a new one and would skew the results.
       if (view.getUint8(index * RESPONSE_BYTES + REPEATED) === 1)
         throw new Error('An earlier load has placed this order.');
       const isDone = view.getUint16(index * RESPONSE_BYTES + 2, true) === 0;
-      tally.answered++;
-      if (isDone) tally.done++;
-      else tally.rejected++;
-      const step = Math.min(STEPS, Math.floor((now - due) / STEP_MS));
-      counts[step] = (counts[step] as number) + 1;
+      recorder.record(due, isDone ? 'done' : 'rejected', now);
     }
   }
-}
-
-function quantile(share: number): number {
-  let left = share * tally.answered;
-  for (const [step, count] of counts.entries()) {
-    left -= count;
-    if (left <= 0) return step * STEP_MS;
-  }
-  return STEPS * STEP_MS;
 }
 
 const load = JSON.parse(process.argv[2] ?? '') as BinaryLoad;
@@ -174,24 +130,13 @@ for (const [index, sender] of senders.entries()) {
   await sender.connect(load.port, `load-${load.seed}-${index}`, load.rate === 0 ? again : () => undefined);
 }
 
-let turn = 0;
-if (load.rate === 0) for (const sender of senders) again(sender, load.depth);
-else sendWhenDue(load.rate, (count, dueMs) => senders[turn++ % senders.length]?.send(count, dueMs));
-await new Promise((resolve) => setTimeout(resolve, WARM_UP_SECONDS * 1_000));
-started = performance.now();
-const cpuBefore = process.cpuUsage();
-await new Promise((resolve) => setTimeout(resolve, load.seconds * 1_000));
-const elapsed = (performance.now() - started) / 1_000;
-const { user, system } = process.cpuUsage(cpuBefore);
-const figures: BinaryFigures = {
-  perSecond: Math.round(tally.answered / elapsed),
-  p50: quantile(0.5),
-  p99: quantile(0.99),
-  p999: quantile(0.999),
-  total: tally.total,
-  done: tally.done,
-  rejected: tally.rejected,
-  loadCpu: (user + system) / 1e6 / elapsed,
-};
-console.log(JSON.stringify(figures));
+const recorder = new Recorder({ ...load, warmUpSeconds: WARM_UP_SECONDS });
+if (load.rate === 0) {
+  for (const sender of senders) again(sender, load.depth);
+  await waitUntil(recorder.endMs);
+} else {
+  let turn = 0;
+  await sendWhenDue(recorder, (count, dueMs) => senders[turn++ % senders.length]?.send(count, dueMs));
+}
+console.log(JSON.stringify(recorder.figures()));
 process.exit(0);

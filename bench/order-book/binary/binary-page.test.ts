@@ -5,7 +5,18 @@ const trial = (rate: number, perSecond: number): BinaryTrial => ({
   target: 'book',
   rate,
   serverCpu: 1,
-  figures: { perSecond, p50: 1, p99: 2, p999: 3, total: 500_000, done: 30, rejected: 10, loadCpu: 0.4 },
+  figures: {
+    perSecond,
+    p50: 1,
+    p99: 2,
+    p999: 3,
+    max: 4,
+    failed: 0,
+    total: 500_000,
+    done: 30,
+    rejected: 10,
+    loadCpu: 0.4,
+  },
 });
 
 it('shows the median of the rounds, a row for each server and loop', () => {

@@ -1,12 +1,12 @@
 import { median } from '../../../hack/test/statistics/statistics.ts';
-import type { BinaryFigures } from './binary-load.ts';
+import type { Figures } from '../../load/recorder.ts';
 
 /** Results of one load run against a newly started server. */
 export interface BinaryTrial {
   readonly target: string;
   /** Commands per second of an open loop; 0 in a closed loop. */
   readonly rate: number;
-  readonly figures: BinaryFigures;
+  readonly figures: Figures;
   /** CPU seconds used by the server, including the warm-up. */
   readonly serverCpu: number;
 }

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
+import type { Figures } from '../../load/recorder.ts';
 import { conditionsLine, writeSection } from '../page.ts';
 import { type PinnedServer, runBeside, startPinned, startPinnedBook } from '../pinned-book.ts';
-import type { BinaryFigures, BinaryLoad } from './binary-load.ts';
+import type { BinaryLoad } from './binary-load.ts';
 import { type BinaryTrial, binarySection } from './binary-page.ts';
 
 const rounds = Number(process.env.ROUNDS || 3);
@@ -44,7 +45,7 @@ async function measure({ name, start }: Target, rate: number, seed: number): Pro
   const server = await start();
   const load: BinaryLoad = { port: server.port, connections, seconds, rate, depth, seed };
   const before = server.cpuSeconds();
-  const figures = await runBeside<BinaryFigures>('binary/binary-load.ts', load);
+  const figures = await runBeside<Figures>('binary/binary-load.ts', load);
   const serverCpu = server.cpuSeconds() - before;
   await server.stop();
   return { target: name, rate, figures, serverCpu };

@@ -1,6 +1,8 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { RECORD_BYTES } from '../../../workloads/order-book/exchange/record.ts';
+import { generateLoad, repeatInLanes } from '../../load/pacer.ts';
+import type { Latency } from '../../load/recorder.ts';
 import type { OrderFlow } from './journal-flow.ts';
 
 /** Submits a batch of command records and resolves when all of them are acknowledged. */
@@ -14,6 +16,8 @@ const BATCH = 1_024;
 const IN_FLIGHT = 12;
 /** Records per batch in the open loop. At one million per second, a batch is sent every 0.25 ms. */
 const SMALL_BATCH = 256;
+/** More batches than the open loop sends during the longest pause of the book. */
+const OPEN_LANES = 4_096;
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
@@ -40,10 +44,11 @@ export function makeBatches(flow: OrderFlow, records: number, size: number, rest
 export async function closedLoop(submit: Submit, batches: readonly Uint8Array[]): Promise<number> {
   const started = performance.now();
   let next = 0;
-  const lane = async (): Promise<void> => {
-    for (let batch = batches[next++]; batch !== undefined; batch = batches[next++]) await submit(batch);
-  };
-  await Promise.all(Array.from({ length: IN_FLIGHT }, lane));
+  await repeatInLanes(
+    IN_FLIGHT,
+    () => next < batches.length,
+    () => submit(batches[next++] as Uint8Array),
+  );
   return (performance.now() - started) / 1_000;
 }
 
@@ -54,26 +59,10 @@ export function play(submit: Submit, flow: OrderFlow, records: number, resting: 
 /** Returns the interval between batches in the open loop, in milliseconds, and the size of a batch in bytes. */
 export const pace = (rate: number) => ({ everyMs: (SMALL_BATCH / rate) * 1_000, bytes: SMALL_BATCH * RECORD_BYTES });
 
-/**
- * Sends batches on a fixed schedule of `rate` records per second, without waiting for acknowledgements. Resolves to the
- * sorted latencies in milliseconds, from each batch's scheduled time to its acknowledgement.
- */
-export async function openLoop(submit: Submit, flow: OrderFlow, rate: number, seconds: number): Promise<Float64Array> {
+/** Sends batches on a fixed schedule of `rate` records per second, without waiting for acknowledgements. */
+export function openLoop(submit: Submit, flow: OrderFlow, rate: number, seconds: number): Promise<Latency> {
   const batches = makeBatches(flow, rate * seconds, SMALL_BATCH);
-  const latencies = new Float64Array(batches.length);
-  const { everyMs } = pace(rate);
-  const started = performance.now();
-  const answers: Promise<void>[] = [];
-  for (const [index, batch] of batches.entries()) {
-    const due = started + index * everyMs;
-    // Timers are too coarse, so spin the event loop until the batch is due. Acknowledgements are still processed
-    // meanwhile.
-    while (performance.now() < due) await new Promise((resolve) => setImmediate(resolve));
-    const answered = (): void => {
-      latencies[index] = performance.now() - due;
-    };
-    answers.push(submit(batch).then(answered));
-  }
-  await Promise.all(answers);
-  return latencies.sort();
+  const plan = { rate: rate / SMALL_BATCH, seconds, warmUpSeconds: 0, spins: true };
+  let next = 0;
+  return generateLoad(plan, OPEN_LANES, () => submit(batches[next++] as Uint8Array).then(() => 'done'));
 }

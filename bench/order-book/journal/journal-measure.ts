@@ -3,10 +3,11 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { median } from '../../../hack/test/statistics/statistics.ts';
+import type { Latency } from '../../load/recorder.ts';
 import { openBook, SHAPE } from './journal-book.ts';
 import { OrderFlow } from './journal-flow.ts';
 import { openLoop, pace, play, type Submit } from './journal-load.ts';
-import { type JournalFigures, type Latency, summary } from './journal-section.ts';
+import type { JournalFigures } from './journal-section.ts';
 import type { WriterTask } from './journal-writer.ts';
 
 export interface JournalTask {
@@ -51,11 +52,11 @@ async function measure(): Promise<JournalMeasured> {
   for (let round = 0; round < rounds; round++) rates.push(ROUND / (await play(submit, flow, ROUND, false)));
   const halfLoad = median(rates) / 2;
   const latencies: Latency[] = [];
-  for (let round = 0; round < rounds; round++) latencies.push(summary(await openLoop(submit, flow, halfLoad, seconds)));
-  const calm = summary(await openLoop(submit, flow, CALM, seconds));
+  for (let round = 0; round < rounds; round++) latencies.push(await openLoop(submit, flow, halfLoad, seconds));
+  const calm = await openLoop(submit, flow, CALM, seconds);
   await stop();
   const nothing: Submit = () => new Promise((resolve) => setImmediate(resolve));
-  const control = summary(await openLoop(nothing, new OrderFlow(7, SHAPE), halfLoad, seconds));
+  const control = await openLoop(nothing, new OrderFlow(7, SHAPE), halfLoad, seconds);
   const thread = await threadAlone(halfLoad);
   const whileSnapshot = await loadWhileSnapshots(halfLoad);
   return { rates, halfLoad, latencies, calm, control, thread, whileSnapshot };
@@ -88,7 +89,7 @@ async function threadAlone(halfLoad: number): Promise<Latency> {
       waiting.push(resolve);
       if (underWay.length === 0) send();
     });
-  const latency = summary(await openLoop(submit, new OrderFlow(7, SHAPE), halfLoad, seconds));
+  const latency = await openLoop(submit, new OrderFlow(7, SHAPE), halfLoad, seconds);
   await worker.terminate();
   rmSync(path);
   return latency;
@@ -96,7 +97,7 @@ async function threadAlone(halfLoad: number): Promise<Latency> {
 
 async function loadWhileSnapshots(halfLoad: number): Promise<Latency> {
   const { submit, flow, stop } = await warmBook('snapshots', 1_000_000);
-  const latency = summary(await openLoop(submit, flow, halfLoad, seconds));
+  const latency = await openLoop(submit, flow, halfLoad, seconds);
   await stop();
   return latency;
 }

@@ -1,11 +1,5 @@
-import { median, quantiles } from '../../../hack/test/statistics/statistics.ts';
-
-export interface Latency {
-  readonly p50: number;
-  readonly p99: number;
-  readonly p999: number;
-  readonly max: number;
-}
+import { median } from '../../../hack/test/statistics/statistics.ts';
+import type { Latency } from '../../load/recorder.ts';
 
 export interface JournalFigures {
   readonly conditions: string;
@@ -22,11 +16,6 @@ export interface JournalFigures {
   readonly disk: Latency;
   readonly whileSnapshot: Latency;
   readonly recovery: { readonly seconds: number; readonly open: number; readonly sequence: number };
-}
-
-export function summary(latencies: Float64Array): Latency {
-  const [p50, p99, p999, max] = quantiles(latencies, [0.5, 0.99, 0.999, 1]);
-  return { p50, p99, p999, max };
 }
 
 const millions = (rate: number): string => (rate / 1e6).toFixed(2);

@@ -2,11 +2,12 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import type { Latency } from '../../load/recorder.ts';
 import { runBundled } from '../bundled.ts';
 import { conditionsLine, writeSection } from '../page.ts';
 import { pace } from './journal-load.ts';
 import type { JournalMeasured, JournalTask } from './journal-measure.ts';
-import { type JournalFigures, journalSection, type Latency, summary } from './journal-section.ts';
+import { type JournalFigures, journalSection } from './journal-section.ts';
 
 const rounds = Number(process.env.ROUNDS || 5);
 const seconds = Number(process.env.SECONDS || 3);
@@ -27,7 +28,7 @@ async function diskAlone(directory: string, halfLoad: number): Promise<Latency> 
   const { stdout } = await run(process.execPath, [program, directory, `${bytes}`, `${everyMs}`, `${seconds}`], {
     maxBuffer: 1 << 24,
   });
-  return summary(Float64Array.from(JSON.parse(stdout) as number[]).sort());
+  return JSON.parse(stdout) as Latency;
 }
 
 async function recovery(directory: string): Promise<JournalFigures['recovery']> {

@@ -1,19 +1,11 @@
 import { randomBytes } from 'node:crypto';
-import { quantiles } from '../../../hack/test/statistics/statistics.ts';
 import { RECORD_BYTES } from '../../../workloads/order-book/exchange/record.ts';
 import { MAX_GROUP } from '../../../workloads/order-book/log/sequencer.ts';
-import { sendWhenDue } from '../open-loop.ts';
+import { generateLoad, sendWhenDue } from '../../load/pacer.ts';
+import { type Figures, Recorder } from '../../load/recorder.ts';
 import type { Engine, LogUnderTest } from './log-under-test.ts';
 
-const WARM_UP_MS = 1_000;
-
-/** Throughput and latency of a replicated log after its warm-up. Latencies are in milliseconds. */
-export interface FlowFigures {
-  /** Commands per second. */
-  readonly perSecond: number;
-  readonly p50: number;
-  readonly p99: number;
-}
+const WARM_UP_SECONDS = 1;
 
 /** A closed loop that keeps `underWay` batches of `bytes` in flight. */
 export interface ClosedLoop {
@@ -37,51 +29,32 @@ export async function withLog<T>(
 
 type Writer = Pick<LogUnderTest, 'write'>;
 
-export async function closedLoop(log: Writer, { bytes, underWay }: ClosedLoop, seconds: number): Promise<FlowFigures> {
+/** The throughput is in commands per second. */
+export async function closedLoop(log: Writer, { bytes, underWay }: ClosedLoop, seconds: number): Promise<Figures> {
   const batch = randomBytes(bytes);
-  const times: number[] = [];
-  const from = performance.now() + WARM_UP_MS;
-  const to = from + seconds * 1_000;
-  const writer = async (): Promise<void> => {
-    for (let started = performance.now(); started < to; started = performance.now()) {
-      await log.write(batch);
-      if (started >= from) times.push(performance.now() - started);
-    }
-  };
-  await Promise.all(Array.from({ length: underWay }, writer));
-  const [p50, p99] = quantiles(times, [0.5, 0.99]);
-  return { perSecond: (times.length * bytes) / RECORD_BYTES / seconds, p50, p99 };
+  const plan = { rate: 0, seconds, warmUpSeconds: WARM_UP_SECONDS };
+  const figures = await generateLoad(plan, underWay, () => log.write(batch).then(() => 'done'));
+  return { ...figures, perSecond: (figures.perSecond * bytes) / RECORD_BYTES };
 }
 
-/**
- * Sends `rate` commands per second without waiting for the log, as an order book's clients do. Latency is measured from
- * a command's scheduled time.
- */
-export async function openLoop(log: Writer, rate: number, seconds: number): Promise<FlowFigures> {
+/** Sends `rate` commands per second. Those that are due together form a batch, as in an order book. */
+export async function openLoop(log: Writer, rate: number, seconds: number): Promise<Figures> {
   const commands = randomBytes(MAX_GROUP * RECORD_BYTES);
-  const times: number[] = [];
+  const recorder = new Recorder({ rate, seconds, warmUpSeconds: WARM_UP_SECONDS });
   const writes: Promise<void>[] = [];
-  const from = performance.now() + WARM_UP_MS;
-  const to = from + seconds * 1_000;
-  const { promise: isOver, resolve, reject } = Promise.withResolvers<void>();
-  let inTime = 0;
   const write = async (first: number, count: number, dueMs: (index: number) => number): Promise<void> => {
     await log.write(commands.subarray(0, count * RECORD_BYTES));
-    const now = performance.now();
-    if (now >= from && now < to) inTime += count;
-    for (let index = first; index < first + count; index++) if (dueMs(index) >= from) times.push(now - dueMs(index));
+    const nowMs = performance.now();
+    for (let index = first; index < first + count; index++) recorder.record(dueMs(index), 'done', nowMs);
   };
-  const stop = sendWhenDue(rate, (count, dueMs) => {
+  await sendWhenDue(recorder, (count, dueMs) => {
     for (let first = 0; first < count; first += MAX_GROUP) {
       const written = write(first, Math.min(MAX_GROUP, count - first), dueMs);
-      written.catch(reject);
+      // A failure is reported below, so that the caller can stop the members.
+      written.catch(() => undefined);
       writes.push(written);
     }
-    if (performance.now() >= to) resolve();
   });
-  await isOver.finally(stop);
-  // Wait for outstanding writes so that the slowest ones count toward the latencies.
   await Promise.all(writes);
-  const [p50, p99] = quantiles(times, [0.5, 0.99]);
-  return { perSecond: inTime / seconds, p50, p99 };
+  return recorder.figures();
 }

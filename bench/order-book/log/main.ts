@@ -2,8 +2,9 @@ import { randomBytes } from 'node:crypto';
 import { pause, systemClock } from '@sluice/runtime/clock';
 import { median } from '../../../hack/test/statistics/statistics.ts';
 import { RECORD_BYTES } from '../../../workloads/order-book/exchange/record.ts';
+import type { Figures } from '../../load/recorder.ts';
 import { conditionsLine, writeSection } from '../page.ts';
-import { closedLoop, type FlowFigures, withLog } from './flows.ts';
+import { closedLoop, withLog } from './flows.ts';
 import { jetStreamLog } from './jetstream-log.ts';
 import type { Engine, LogUnderTest } from './log-under-test.ts';
 import { raftLog } from './raft-log.ts';
@@ -21,12 +22,12 @@ const engines = [raftLog, jetStreamLog];
 
 interface Trial {
   readonly engine: string;
-  readonly flows: readonly FlowFigures[];
+  readonly flows: readonly Figures[];
   readonly silenceMs: number;
 }
 
 async function measure(engine: Engine): Promise<Trial> {
-  const measured: FlowFigures[] = [];
+  const measured: Figures[] = [];
   await withLog(engine, false, async (log) => {
     for (const flow of flows) measured.push(await closedLoop(log, flow, seconds));
   });
@@ -66,7 +67,7 @@ function section(conditions: string, trials: readonly Trial[]): string {
   const rows = engines.map(({ name }) => {
     const group = trials.filter(({ engine }) => engine === name);
     const ofFlows = flows.flatMap((_, index) => {
-      const middle = (value: (flow: FlowFigures) => number): number =>
+      const middle = (value: (flow: Figures) => number): number =>
         median(group.flatMap((trial) => trial.flows.slice(index, index + 1).map(value)));
       return [
         Math.round(middle(({ perSecond }) => perSecond) / 1_000),

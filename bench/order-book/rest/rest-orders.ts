@@ -1,5 +1,6 @@
 import { type FlowStep, orderFlow } from '../../../workloads/order-book-verification/load/order-flow.ts';
-import { type HttpFigures, type HttpLoad, type Requests, runHttpLoad } from './http-load.ts';
+import { type HttpLoad, type Requests, runHttpLoad } from '../../load/http.ts';
+import type { Figures } from '../../load/recorder.ts';
 
 export interface RestLoad extends HttpLoad {
   /** `orders` sends new orders only. `flow` mixes orders, cancellations and modifications, as on a trading day. */
@@ -35,11 +36,11 @@ class Orders implements Requests {
     }
   }
 
-  answered(status: number, answer: string, body: number): void {
+  received(status: number, response: string, body: number): void {
     const { step } = this;
     if (step?.action === 'place' && status < 300) {
-      const from = answer.indexOf('"id":"', body) + 6;
-      if (!this.onlyOrders) this.ids.set(step.ref, answer.slice(from, answer.indexOf('"', from)));
+      const from = response.indexOf('"id":"', body) + 6;
+      if (!this.onlyOrders) this.ids.set(step.ref, response.slice(from, response.indexOf('"', from)));
     } else if (step?.action === 'cancel') {
       this.ids.delete(step.ref);
     }
@@ -57,6 +58,6 @@ class Orders implements Requests {
   }
 }
 
-export function runRestLoad(load: RestLoad): Promise<HttpFigures> {
+export function runRestLoad(load: RestLoad): Promise<Figures> {
   return runHttpLoad(load, (index) => new Orders(load, index));
 }

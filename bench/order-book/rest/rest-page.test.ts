@@ -6,7 +6,7 @@ const trial = (perSecond: number, failed = 0): RestTrial => ({
   mix: 'orders',
   rate: 0,
   serverCpu: 1,
-  figures: { perSecond, p50: 1, p99: 2, p999: 3, answered: 10, total: 20_000, rejected: 0, failed, loadCpu: 0.4 },
+  figures: { perSecond, p50: 1, p99: 2, p999: 3, max: 4, done: 10, total: 20_000, rejected: 0, failed, loadCpu: 0.4 },
 });
 
 it('shows the median of the rounds and the total number of failures', () => {

@@ -1,7 +1,6 @@
 import { median } from '../../../hack/test/statistics/statistics.ts';
+import { type Figures, WARM_UP_SECONDS } from '../../load/recorder.ts';
 import { ratiosText } from '../page.ts';
-import type { HttpFigures } from './http-load.ts';
-import { WARM_UP_SECONDS } from './http-load.ts';
 
 /** Results of one load run against a newly started server. */
 export interface RestTrial {
@@ -9,7 +8,7 @@ export interface RestTrial {
   readonly mix: string;
   /** Requests per second of an open loop; 0 in a closed loop. */
   readonly rate: number;
-  readonly figures: HttpFigures;
+  readonly figures: Figures;
   /** CPU seconds used by the server, including the warm-up. */
   readonly serverCpu: number;
 }
@@ -43,8 +42,7 @@ export function restSection({ conditions, trials, rounds, seconds, connections }
   const groups = Map.groupBy(trials, ({ target, mix, rate }) => [target, mix, rate].join(' '));
   const rows = [...groups.values()].map((group) => {
     const [first] = group;
-    const middle = (value: (figures: HttpFigures) => number): number =>
-      median(group.map(({ figures }) => value(figures)));
+    const middle = (value: (figures: Figures) => number): number => median(group.map(({ figures }) => value(figures)));
     const rate = first?.rate ?? 0;
     return [
       NAMES[first?.target ?? ''] ?? first?.target,

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
+import type { Figures } from '../../load/recorder.ts';
 import { conditionsLine, writeSection } from '../page.ts';
 import { type PinnedServer, runBeside, startPinned, startPinnedBook } from '../pinned-book.ts';
-import type { HttpFigures } from './http-load.ts';
 import type { RestLoad } from './rest-orders.ts';
 import { type RestTrial, restSection } from './rest-page.ts';
 
@@ -35,7 +35,7 @@ async function measure(target: Target, run: Target['runs'][number], seed: number
   const server = await target.start();
   const load: RestLoad = { ...run, port: server.port, seconds, seed };
   const before = server.cpuSeconds();
-  const figures = await runBeside<HttpFigures>('rest/rest-load.ts', load);
+  const figures = await runBeside<Figures>('rest/rest-load.ts', load);
   const serverCpu = server.cpuSeconds() - before;
   await server.stop();
   return { target: target.name, mix: run.mix, rate: run.rate, figures, serverCpu };
