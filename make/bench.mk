@@ -5,7 +5,7 @@ export RESOURCES ROUNDS ONLY IDLE
 
 bench: bench-runtime bench-micro bench-engine bench-journal bench-log bench-members bench-rest bench-binary bench-readers bench-publish bench-counter ## Run the runtime, order book and counter benchmarks in turn; takes about an hour
 
-headlines: $(READY) ## Measure the figures of the README and the speed targets, and write them to both pages [DURATION=60 ROUNDS=3 ONLY=standalone]
+headlines: $(READY) ## Measure the figures of the README and the speed targets, and write them to both pages [DURATION=60 ROUNDS=3 ONLY=standalone|etcd]
 	@$(NODE) bench/headlines/main.ts
 
 baseline: $(READY) ## Compare API throughput and latency with the stored baseline; RECORD=1 replaces it [ROUNDS=5]

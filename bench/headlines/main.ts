@@ -5,15 +5,17 @@ import { attempt } from '../../hack/local/cluster/command.ts';
 import { choiceVariable, countVariable } from '../../test-e2e/fixtures/variables.ts';
 import { leaderChanges, silencesAt } from '../order-book/leader-changes.ts';
 import { conditionsLine, writeSection } from '../order-book/page.ts';
+import { deploySystems } from '../replicated/deploy.ts';
+import { measureRounds, type Round } from '../replicated/measure.ts';
+import { etcdSection } from '../replicated/page.ts';
 import { type Headlines, readmeSection, targetsSection } from './page.ts';
-import { measureSecured } from './secured.ts';
 import { type Members, snapshotCost, startBinary, startCounter, startRest, type Target } from './standalone.ts';
 import { type Sustained, sustain } from './sustain.ts';
 
 const FULL_SECONDS = 60;
 const seconds = countVariable('DURATION', FULL_SECONDS, 600);
 const rounds = countVariable('ROUNDS', 3, 100);
-const isStandalone = choiceVariable('ONLY', ['all', 'standalone']) === 'standalone';
+const only = choiceVariable('ONLY', ['all', 'standalone', 'etcd']);
 const screen = createScreen(systemClock, process.stderr);
 
 function sustained(title: string, start: () => Promise<Target>): Promise<Sustained> {
@@ -43,7 +45,16 @@ async function rollOut(): Promise<NonNullable<Headlines['rollouts']>> {
   return JSON.parse(stdout);
 }
 
+async function compareWithEtcd(): Promise<Round[]> {
+  await using cleanUp = new AsyncDisposableStack();
+  return await measureRounds(await deploySystems(screen, cleanUp), rounds, screen);
+}
+
 const conditions = await conditionsLine();
+if (only === 'etcd') {
+  console.log(etcdSection(conditions, await compareWithEtcd()));
+  process.exit(0);
+}
 // The local processes are measured first, because even an idle cluster takes CPU time from them.
 const standalone = {
   counter: await sustained('numbers', startCounter),
@@ -57,19 +68,23 @@ const changes = {
   kill: await interruptions('kill'),
   hang: await interruptions('hang'),
 };
-const onKind = isStandalone
-  ? undefined
-  : { rates: await measureSecured(screen, seconds), rollouts: await during(screen, 'rollouts', rollOut) };
+const onKind =
+  only === 'standalone'
+    ? undefined
+    : { replicated: await compareWithEtcd(), rollouts: await during(screen, 'rollouts', rollOut) };
 const headlines: Headlines = {
   ...onKind,
   conditions,
   seconds,
-  rates: { ...standalone, ...onKind?.rates },
+  rates: standalone,
   snapshots,
   leaderChanges: changes,
 };
 console.log(targetsSection(headlines));
+const comparison = onKind && etcdSection(conditions, onKind.replicated);
+if (comparison !== undefined) console.log(`\n${comparison}`);
 if (seconds >= FULL_SECONDS) {
+  if (comparison !== undefined) await writeSection('etcd', comparison);
   await writeSection('targets', targetsSection(headlines));
   await writeSection('headlines', readmeSection(headlines));
 }

@@ -20,6 +20,7 @@ const pages = {
   readers: 'order-book',
   publish: 'order-book',
   targets: 'targets',
+  etcd: 'targets',
   headlines: '../../README',
   counter: 'sequence-counter',
 } as const;
@@ -54,4 +55,12 @@ export async function conditionsLine(): Promise<string> {
 export function ratiosText(ratios: readonly number[]): string {
   const { median, min, max } = spread(ratios);
   return `${median.toFixed(2)} (${min.toFixed(2)} to ${max.toFixed(2)})`;
+}
+
+export function countText(value: number): string {
+  return Math.round(value).toLocaleString('en');
+}
+
+export function tableText(head: string, rule: string, rows: readonly (readonly string[])[]): string {
+  return [head, rule, ...rows.map((cells) => `| ${cells.join(' | ')} |`)].join('\n');
 }

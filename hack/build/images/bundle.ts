@@ -13,8 +13,6 @@ export interface BundleOptions extends Pick<InputOptions, 'external'> {
   readonly entry: string;
   /** Whether the bundle references a source map file, which is returned in `map`. Defaults to false. */
   readonly hasMap?: boolean;
-  /** Whether to shorten the code, at the cost of readable stack traces. Defaults to false. */
-  readonly isMinified?: boolean;
   /** Modules that are left out. The bundle imports each from a file `<name>.js` next to itself. */
   readonly separate?: readonly string[];
 }
@@ -25,13 +23,12 @@ export interface BundleOptions extends Pick<InputOptions, 'external'> {
  * an unresolved import.
  */
 export async function bundle(options: BundleOptions): Promise<OutputChunk> {
-  const { root, entry, external = [], hasMap = false, isMinified = false, separate = [] } = options;
+  const { root, entry, external = [], hasMap = false, separate = [] } = options;
   const plugins = separate.map((path) => separateModule(resolve(root, path)));
   const input = { cwd: root, input: resolve(root, entry), external, plugins };
   const [chunk] = await runBundler(input, {
     codeSplitting: false,
     sourcemap: hasMap,
-    ...(isMinified && { minify: true }),
   });
   return chunk;
 }
