@@ -3,7 +3,11 @@ package main
 import (
 	"bufio"
 	"net"
+	"time"
 )
+
+// followInterval is the minimum interval between deliveries to a client. Each one wakes the order book that relays it, and the client.
+const followInterval = 100 * time.Millisecond
 
 // follow serves a client that keeps a copy of the log elsewhere, such as a backup. It streams all entries after `at`,
 // and then each new entry as it is committed. The client proposes nothing and never blocks the log. If it falls so far
@@ -27,6 +31,7 @@ func (m *member) follow(conn net.Conn, in *bufio.Reader, out *frameWriter, at ui
 		if err = out.flush(); err != nil {
 			return err
 		}
+		time.Sleep(followInterval)
 		next, ok := m.machine.committed(at, s)
 		switch {
 		case !ok:

@@ -41,6 +41,7 @@ type measuredTransport struct {
 
 // AppendEntries implements raft.Transport.
 func (t measuredTransport) AppendEntries(id raft.ServerID, to raft.ServerAddress, request *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse) error {
+	t.delayHeartbeat(id, request)
 	var committed uint64
 	if r := t.member.running.Load(); r != nil {
 		committed = r.CommitIndex()

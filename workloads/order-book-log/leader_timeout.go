@@ -32,7 +32,7 @@ func (m *member) watchLeaderTimeout(network raft.WithPreVote) {
 		}
 		// Count the second half from now, not from the last contact. If all members were paused together, this gives the
 		// leader time to make contact again.
-		if !m.sleep(half + time.Duration(max(turn, 0))*m.plusRoundTrips(timeoutStagger, 2)) {
+		if !m.sleep(half + time.Duration(max(turn, 0))*m.roundTrips.extend(timeoutStagger, 2)) {
 			return
 		}
 		if isUnresponsive(raft.Candidate) {

@@ -47,6 +47,7 @@ func main() {
 		os.Exit(2)
 	}
 	s.fail = func(err error) { exitWithError(s.log, message, err) }
+	reduceWakeUps()
 	if err := run(s); err != nil {
 		s.fail(err)
 	}

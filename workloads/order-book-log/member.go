@@ -232,6 +232,8 @@ func (m *member) watch(leading <-chan bool) {
 	}))
 	ticker := time.NewTicker(m.bookTimeout / 8)
 	defer ticker.Stop()
+	// Only a leader checks its order book.
+	ticker.Stop()
 	book := liveness{timeout: m.bookTimeout}
 	book.seen(time.Now(), false)
 	transferLeadership := func(why string) {
@@ -249,7 +251,9 @@ func (m *member) watch(leading <-chan bool) {
 			return
 		case isLeader := <-leading:
 			m.store.leads.Store(isLeader)
+			ticker.Stop()
 			if isLeader {
+				ticker.Reset(m.bookTimeout / 8)
 				book.seen(time.Now(), false)
 				m.beginEpoch()
 			}

@@ -53,14 +53,14 @@ func (r *roundTrips) longest() (longest time.Duration) {
 	return min(longest, maxRoundTrip)
 }
 
-// plusRoundTrips extends a timeout that is right for a network without latency.
-func (m *member) plusRoundTrips(timeout time.Duration, count time.Duration) time.Duration {
-	return timeout + count*m.roundTrips.longest()
+// extend adds `count` round trips to a timeout that is right for a network without latency.
+func (r *roundTrips) extend(timeout time.Duration, count time.Duration) time.Duration {
+	return timeout + count*r.longest()
 }
 
 // leaderTimeout is the time without contact after which a follower replaces the leader. A leader sends its next heartbeat
 // only after the response to the last one.
-func (m *member) leaderTimeout() time.Duration { return m.plusRoundTrips(m.heartbeatTimeout, 2) }
+func (m *member) leaderTimeout() time.Duration { return m.roundTrips.extend(m.heartbeatTimeout, 2) }
 
 // electionTimeout is the timeout of the Raft library, which limits an election and a leadership transfer. It leaves each
 // follower time for its turn in watchLeaderTimeout.

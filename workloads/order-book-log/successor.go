@@ -76,7 +76,7 @@ func (m *member) watchLeaderExit(ended <-chan closedConnection) {
 			address, leader := m.raft.LeaderWithID()
 			isLeader := leader != "" && (last.pod == "" || strings.HasPrefix(string(leader), last.pod+"."))
 			// A leader sends continuously, so a connection that has long been idle predates the leader's last restart.
-			if !isLeader || time.Since(last.lastRead) > m.electionTimeout() || !isPortClosed(address, last.from, m.plusRoundTrips(probeTimeout, 1)) {
+			if !isLeader || time.Since(last.lastRead) > m.electionTimeout() || !isPortClosed(address, last.from, m.roundTrips.extend(probeTimeout, 1)) {
 				continue
 			}
 			// Check for recent contact from the leader, because the probe of its port can time out, for example on a
@@ -95,7 +95,7 @@ func (m *member) campaignInTurn(leader raft.ServerID, term uint64) {
 	if turn < 0 {
 		return
 	}
-	for until := time.Now().Add(time.Duration(turn) * m.plusRoundTrips(campaignStagger, 2)); time.Now().Before(until); time.Sleep(voteDecisionTime / 5) {
+	for until := time.Now().Add(time.Duration(turn) * m.roundTrips.extend(campaignStagger, 2)); time.Now().Before(until); time.Sleep(voteDecisionTime / 5) {
 		if m.raft.CurrentTerm() == term {
 			continue
 		}

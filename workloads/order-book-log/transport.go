@@ -21,7 +21,6 @@ const (
 	voteResponseTime = 50 * time.Millisecond
 	// readyConnections is the number of connections that a new leader uses to each other member.
 	readyConnections = 3
-	connectEvery     = 2 * time.Second
 )
 
 // transport extends the Raft network transport to retry election requests over a new connection when a pooled one fails
@@ -38,7 +37,9 @@ type transport struct {
 	// lastHeartbeat is the time at which the fast path (see acknowledgeHeartbeats) last acknowledged a heartbeat.
 	lastHeartbeat *atomic.Pointer[time.Time]
 	roundTrips    *roundTrips
-	closed        <-chan struct{}
+	// pipelines holds the open *pipeline to each follower, by raft.ServerID.
+	pipelines *sync.Map
+	closed    <-chan struct{}
 }
 
 // newTransport calls intercept for each request on its way to the library, which does not receive the request if intercept returns true.
@@ -46,7 +47,7 @@ func newTransport(stream *peers, logger hclog.Logger, trips *roundTrips, interce
 	t := transport{
 		raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{Stream: stream, MaxPool: readyConnections, Timeout: peerTimeout, Logger: logger}),
 		raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{Stream: outgoingOnly{stream}, Timeout: voteTimeout, Logger: logger}),
-		make(chan raft.RPC), new(atomic.Uint64), new(atomic.Pointer[time.Time]), trips, stream.closed,
+		make(chan raft.RPC), new(atomic.Uint64), new(atomic.Pointer[time.Time]), trips, new(sync.Map), stream.closed,
 	}
 	go t.forwardToRaft(intercept)
 	return t
@@ -108,37 +109,9 @@ func withoutResponse(command any) raft.RPC {
 // Consumer implements raft.Transport.
 func (t transport) Consumer() <-chan raft.RPC { return t.incoming }
 
-// AppendEntriesPipeline implements raft.Transport.
-func (t transport) AppendEntriesPipeline(id raft.ServerID, to raft.ServerAddress) (raft.AppendPipeline, error) {
-	inner, err := t.NetworkTransport.AppendEntriesPipeline(id, to)
-	if err != nil {
-		return nil, err
-	}
-	return &pipeline{AppendPipeline: inner}, nil
-}
-
-// pipeline shuts down when the follower rejects entries. The library stops reading responses at that point, but may
-// keep sending and would block forever. The follower would then receive heartbeats but no more entries
-// (hashicorp/raft#612).
-type pipeline struct {
-	raft.AppendPipeline
-	last, beforeLast raft.AppendFuture
-}
-
-// AppendEntries implements raft.AppendPipeline. At most two requests are in flight, so the second-to-last one already
-// has its response.
-func (p *pipeline) AppendEntries(request *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
-	if sent := p.beforeLast; sent != nil && (sent.Error() != nil || !sent.Response().Success) {
-		return nil, raft.ErrPipelineShutdown
-	}
-	sent, err := p.AppendPipeline.AppendEntries(request, response)
-	p.beforeLast, p.last = p.last, sent
-	return sent, err
-}
-
 // RequestVote implements raft.Transport.
 func (t transport) RequestVote(id raft.ServerID, to raft.ServerAddress, request *raft.RequestVoteRequest, response *raft.RequestVoteResponse) error {
-	return firstSuccess(t.patience(voteResponseTime), response, func(into *raft.RequestVoteResponse) error {
+	return firstSuccess(t.roundTrips.extend(voteResponseTime, 2), response, func(into *raft.RequestVoteResponse) error {
 		return t.NetworkTransport.RequestVote(id, to, request, into)
 	},
 		func(into *raft.RequestVoteResponse) error { return t.fresh.RequestVote(id, to, request, into) })
@@ -150,12 +123,7 @@ func (t transport) RequestPreVote(id raft.ServerID, to raft.ServerAddress, reque
 		return t.NetworkTransport.RequestPreVote(id, to, request, into)
 	}
 	fresh := func(into *raft.RequestPreVoteResponse) error { return t.fresh.RequestPreVote(id, to, request, into) }
-	return firstSuccess(t.patience(voteResponseTime), response, pooled, fresh)
-}
-
-// patience returns how long to wait for a response over a pooled connection.
-func (t transport) patience(responseTime time.Duration) time.Duration {
-	return responseTime + 2*t.roundTrips.longest()
+	return firstSuccess(t.roundTrips.extend(voteResponseTime, 2), response, pooled, fresh)
 }
 
 // firstSuccess sends a request over a pooled connection, and also over a new one if that attempt fails or is slow. It uses the
@@ -191,49 +159,9 @@ func firstSuccess[Response any](patience time.Duration, response *Response, pool
 	return found.err
 }
 
-// keepConnected keeps pooled connections to all members open, and measures the round trip on them. Otherwise, orders
-// would wait for new connections when this member campaigns or becomes the leader.
-func (m *member) keepConnected() {
-	// pending holds the members that have not yet responded to an earlier round.
-	var pending sync.Map
-	for m.sleep(connectEvery) {
-		servers := m.raft.GetConfiguration().Configuration().Servers
-		m.roundTrips.retain(servers)
-		for _, server := range servers {
-			if string(server.ID) == m.identity.Member {
-				continue
-			}
-			if _, isPending := pending.LoadOrStore(server.ID, true); isPending {
-				continue
-			}
-			go func() {
-				defer pending.Delete(server.ID)
-				m.transport.connect(server)
-				m.updateElectionTimeout()
-			}()
-		}
-	}
-}
-
 // noOpRequest requests a vote for the obsolete term 0. No request is handled faster, and this one has no effect.
 func noOpRequest() *raft.RequestVoteRequest {
 	return &raft.RequestVoteRequest{RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax}, LeadershipTransfer: true}
-}
-
-// connect fills the connection pool, and then measures a request that needs no handshake.
-func (t transport) connect(to raft.Server) {
-	ping := func() error {
-		return t.NetworkTransport.RequestVote(to.ID, to.Address, noOpRequest(), &raft.RequestVoteResponse{})
-	}
-	var all sync.WaitGroup
-	var hasFailed atomic.Bool
-	for range readyConnections {
-		all.Go(func() { hasFailed.CompareAndSwap(false, ping() != nil) })
-	}
-	all.Wait()
-	if sent := time.Now(); !hasFailed.Load() && ping() == nil {
-		t.roundTrips.record(to.ID, time.Since(sent))
-	}
 }
 
 // TimeoutNow implements raft.Transport. It tells another member to start an election. It waits longer for the pooled connection
@@ -241,7 +169,7 @@ func (t transport) connect(to raft.Server) {
 func (t transport) TimeoutNow(id raft.ServerID, to raft.ServerAddress, request *raft.TimeoutNowRequest, response *raft.TimeoutNowResponse) error {
 	pooled := func(into *raft.TimeoutNowResponse) error { return t.NetworkTransport.TimeoutNow(id, to, request, into) }
 	fresh := func(into *raft.TimeoutNowResponse) error { return t.fresh.TimeoutNow(id, to, request, into) }
-	return firstSuccess(t.patience(transferResponseTime), response, pooled, fresh)
+	return firstSuccess(t.roundTrips.extend(transferResponseTime, 2), response, pooled, fresh)
 }
 
 // Close implements raft.WithClose.
