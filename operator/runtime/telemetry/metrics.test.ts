@@ -1,3 +1,4 @@
+import type { Gauge } from 'prom-client';
 import { expect, it } from 'vitest';
 import { countWith, createMetrics, createRegistry, defineMetrics, observeMany, observeWith } from './metrics.ts';
 
@@ -46,4 +47,11 @@ it('updating a metric with fixed labels is equivalent to the public API', async 
     text.split('\n').filter((line) => new RegExp(`^${prefix}_(total|seconds)`).test(line));
   expect(linesOf('a').length).toBeGreaterThan(10);
   expect(linesOf('a_fast').map((line) => line.replace('a_fast', 'a'))).toEqual(linesOf('a'));
+});
+
+it('the event loop lag excludes the interval between samples', async () => {
+  const gauge = createRegistry().getSingleMetric('nodejs_eventloop_lag_p99_seconds') as Gauge;
+  // prom-client reports a sample that came 50 ms late in this way.
+  gauge.set({}, 0.25);
+  expect((await gauge.get()).values).toMatchObject([{ value: expect.closeTo(0.05) }]);
 });

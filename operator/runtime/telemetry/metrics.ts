@@ -123,6 +123,17 @@ function add<L extends string>(histogram: Histogram<L>, series: Observed, value:
 /** Creates a registry that contains the default process and Node metrics (`process_*`, `nodejs_*`). */
 export function createRegistry(): Registry {
   const registry = new Registry();
-  collectDefaultMetrics({ register: registry });
+  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: LAG_SAMPLE_MS });
+  for (const statistic of ['min', 'max', 'mean', 'p50', 'p90', 'p99'])
+    excludeSampleInterval(registry.getSingleMetric(`nodejs_eventloop_lag_${statistic}_seconds`) as Gauge);
   return registry;
+}
+
+/** At prom-client's default of 10 ms, sampling the event loop takes most of the CPU time of an idle process. */
+const LAG_SAMPLE_MS = 200;
+
+/** prom-client sets these gauges to the time between two samples. The lag is the part that exceeds the interval. */
+function excludeSampleInterval(gauge: Gauge): void {
+  const set = gauge.set.bind(gauge);
+  gauge.set = (_labels: unknown, seconds = 0) => set(Math.max(0, Number(seconds) - LAG_SAMPLE_MS / 1_000));
 }
