@@ -19,7 +19,7 @@ import { backupFromOptions } from './backup/standalone/flags.ts';
 import { startBackupThread } from './backup/standalone/thread.ts';
 import { errors } from './errors.ts';
 import { bookCommand, type Flags, historyFromOptions } from './flags.ts';
-import { inlineMore } from './matching/tuning.ts';
+import { inlineMore, keepOptimizedCode } from './matching/tuning.ts';
 import { joinMembers } from './members/join.ts';
 import { pageMode } from './page/routes.ts';
 import { publishFromOptions } from './publishing/flags.ts';
@@ -38,6 +38,7 @@ async function main(): Promise<void> {
     return;
   }
   inlineMore();
+  keepOptimizedCode();
   const flags = bookCommand(version).parse().opts<Flags>();
   const config = await readSymbols(flags.symbols);
   const auth = authFromOptions(flags) ?? config.auth;

@@ -14,3 +14,12 @@ export function inlineMore(): void {
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=9000');
   setFlagsFromString('--max-inlined-bytecode-size-absolute=12000');
 }
+
+/**
+ * Keeps optimized code through a quiet period. By default, V8's idle garbage collection frees the hidden classes of
+ * requests and discards all code that depends on them, so the next burst runs at two thirds of the speed.
+ */
+export function keepOptimizedCode(): void {
+  setFlagsFromString('--no-memory-reducer-favors-memory');
+  setFlagsFromString('--retain-maps-for-n-gc=100');
+}
