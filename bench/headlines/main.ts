@@ -47,7 +47,7 @@ async function rollOut(): Promise<NonNullable<Headlines['rollouts']>> {
 
 async function compareWithEtcd(): Promise<Round[]> {
   await using cleanUp = new AsyncDisposableStack();
-  return await measureRounds(await deploySystems(screen, cleanUp), rounds, screen);
+  return await measureRounds(await deploySystems(screen, cleanUp), 3 * rounds, screen);
 }
 
 const conditions = await conditionsLine();

@@ -22,7 +22,7 @@ const ACCOUNTS = 64;
 const CLIENT_PORT = 8080;
 /** New orders fill the book, so the benchmark needs more room than the defaults give. */
 const limits = {
-  maxOpenOrders: 1_000_000,
+  maxOpenOrders: 2_000_000,
   maxPending: 10_000,
   maxOrdersPerAccount: 100_000,
   ordersPerSecondPerAccount: 100_000,

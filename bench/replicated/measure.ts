@@ -38,10 +38,11 @@ export type Round = Readonly<Record<TargetName, Measured>>;
 
 export const CONNECTIONS = 64;
 export const PACED_RATE = 200;
-export const SECONDS = 10;
-/** The three members of a new order book compile their code on the same cores. */
-const FIRST_WARM_UP_SECONDS = 30;
-const IDLE_SECONDS = 20;
+/** Trials are short, so that the speed of the machine changes little between those that a ratio compares. */
+export const SECONDS = 5;
+/** V8 compiles the code of three new members during their first 60,000 requests or so. */
+const FIRST_WARM_UP_SECONDS = 60;
+const IDLE_SECONDS = 10;
 
 /** Measures every target in each of `count` interleaved rounds. Rejects if a request fails. */
 export async function measureRounds(deployed: Deployed, count: number, screen: Screen): Promise<Round[]> {
@@ -64,7 +65,7 @@ export async function measureRounds(deployed: Deployed, count: number, screen: S
     } as const;
     const credentials = system === 'secured' ? deployed.credentials : {};
     const usedSeconds = startCpuMeter(name);
-    const figures = await deployed.run({ ...load, ...credentials, warmUpSeconds: 2, ...plan });
+    const figures = await deployed.run({ ...load, ...credentials, warmUpSeconds: 1, ...plan });
     const { perSecond, p50, failed, total } = figures;
     if (failed > 0) throw new Error(`${title}: ${failed} of ${total} requests failed.`);
     const cpuMicros = Math.round((1e6 * usedSeconds()) / total);
@@ -72,23 +73,23 @@ export async function measureRounds(deployed: Deployed, count: number, screen: S
     return { ...figures, cpuMicros };
   };
   const round = async (): Promise<Round> => {
-    const loaded = await forEachTarget(async (name) => ({
-      peak: await trial(name, { rate: 0, seconds: SECONDS }),
-      paced: await trial(name, { rate: PACED_RATE, seconds: SECONDS }),
-    }));
+    const peaks = await forEachTarget((name) => trial(name, { rate: 0, seconds: SECONDS }));
+    const paced = await forEachTarget((name) => trial(name, { rate: PACED_RATE, seconds: SECONDS }));
     // Leave time for the garbage collection that follows the last load.
     await pause(1_000 * SECONDS);
     const meters = await forEachTarget(async (name) => startCpuMeter(name));
     await pause(1_000 * IDLE_SECONDS);
     return forEachTarget(async (name) => ({
-      ...loaded[name],
+      peak: peaks[name],
+      paced: paced[name],
       idleMillicores: (1_000 * meters[name]()) / IDLE_SECONDS,
     }));
   };
 
   await during(screen, 'warm-up', async () => {
     for (const name of ['book', 'secured'] as const) await trial(name, { rate: 0, seconds: FIRST_WARM_UP_SECONDS });
-    for (const name of ['counter', 'etcd', 'grpc'] as const) await trial(name, { rate: 0, seconds: SECONDS });
+    for (const name of ['counter', 'etcd', 'grpc'] as const)
+      await trial(name, { rate: 0, seconds: FIRST_WARM_UP_SECONDS / 4 });
   });
   const rounds: Round[] = [];
   while (rounds.length < count) rounds.push(await during(screen, `round ${rounds.length + 1} of ${count}`, round));
