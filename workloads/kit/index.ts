@@ -51,9 +51,11 @@ export {
   withScheme,
 } from './tls/certificate.ts';
 export { type ClientCertificate, clientCertificateProblem, clientTlsOptions } from './tls/client-tls.ts';
+export { createFrameDecoder, encodeFrame, exchangeFrames } from './tls/frames.ts';
 export { PeerAgent, type PeerKeys, type Place } from './tls/peer-agent.ts';
 export {
   isFromPeer,
+  openLink,
   openLog,
   openPeerPort,
   openTunnel,

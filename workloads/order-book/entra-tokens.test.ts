@@ -7,7 +7,8 @@ import { entraAuth, entraToken } from '../kit/testing/entra-issuer.ts';
 import { connectOrders } from './api/binary/client.ts';
 import { Gateway, good } from './api/rest/testing/gateway.ts';
 import { opened } from './api/streams/testing/upgrade.ts';
-import { addForwarding } from './members/forwarding.ts';
+import { Forwarding } from './members/forwarding/forwarding.ts';
+import { forwardEverything } from './members/testing/forward-everything.ts';
 
 const GROUPS = [170, 200];
 const gateway = new Gateway();
@@ -43,14 +44,13 @@ test.for(GROUPS)('an Entra token with %i groups is forwarded to the leader', asy
   const peerPort = await openPeerPort(leader, { host: '127.0.0.1', port: 0, registry: createRegistry(), keys });
   onTestFinished(async () => void (await peerPort.stopStep.run()));
   const follower = createMember('follower');
-  addForwarding(follower, {
+  new Forwarding(follower, {
     ...{ clock: systemClock, keys, hostOf: () => '127.0.0.1', port: peerPort.port },
     member: () => ({ id: 'book-0.a', leads: false, leader: 'book-1.a', others: [], isConnected: true }),
-    ...{ isForLeader: () => true, isRepeatable: () => false, isEnding: () => false },
+    ...forwardEverything,
   });
   const address = await follower.listen({ host: '127.0.0.1', port: 0 });
   const response = await fetch(`${address}/caller`, {
-    method: 'POST',
     headers: headerOf(entraToken(groups, { sub: 'alice' })),
   });
   expect(await response.json()).toEqual({ member: 'leader', subject: 'alice' });
@@ -78,7 +78,7 @@ function createMember(member = 'leader'): FastifyInstance {
   const auth = createTokenVerifier({ config: entraAuth.jwt, registry });
   const log = createLogger('test', 'silent');
   const app = createService({ name: member, version: '1', log, registry, health: createHealth(), auth });
-  app.post('/caller', async ({ caller }) => ({ member, subject: caller?.subject }));
+  app.get('/caller', async ({ caller }) => ({ member, subject: caller?.subject }));
   onTestFinished(() => app.close());
   return app;
 }

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { randomUUID } from 'node:crypto';
-import type { IncomingMessage } from 'node:http';
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import type { Clock } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
@@ -64,8 +64,7 @@ export class AccessLog {
   /** Assigns the request its ID. Only a request that bypasses fastify's hooks needs an explicit call. */
   begin(request: FastifyRequest, reply: FastifyReply): void {
     const { raw, method, routeOptions } = request;
-    const given = raw.headers[REQUEST_ID_HEADER];
-    const requestId = typeof given === 'string' && REQUEST_ID.test(given) ? given : this.newRequestId();
+    const requestId = this.requestIdOf(raw.headers);
     // A member that forwards the request copies its headers, so the leader logs the same ID.
     raw.headers[REQUEST_ID_HEADER] = requestId;
     reply.header(REQUEST_ID_HEADER, requestId);
@@ -86,12 +85,32 @@ export class AccessLog {
     if (pending === undefined) return;
     this.pending.delete(raw);
     const { request, startedMs, fields } = pending;
-    const durationMs = Math.round((this.clock.monotonic() - startedMs) * 100) / 100;
-    this.write('request', { ...fields, subject: request.caller?.subject, status, durationMs });
+    this.write('request', { ...fields, subject: request.caller?.subject, status, durationMs: this.msSince(startedMs) });
+  }
+
+  /** Logs a forwarded request that bypasses fastify. `handle` must set the line's `status`, and must not reject. */
+  async logForwarded<T>(
+    headers: IncomingHttpHeaders,
+    fields: AccessFields,
+    handle: (line: AccessFields) => Promise<T>,
+  ): Promise<T> {
+    const startedMs = this.clock.monotonic();
+    const line = { requestId: this.requestIdOf(headers), protocol: 'http', ...fields, forwarded: true };
+    const result = await this.handling.run(line, handle, line);
+    this.write('request', { ...line, durationMs: this.msSince(startedMs) });
+    return result;
   }
 
   /** Writes a line directly, as protocols other than HTTP do. */
   write(message: string, fields: AccessFields): void {
     this.log.info(fields, message);
+  }
+
+  private requestIdOf({ [REQUEST_ID_HEADER]: given }: IncomingHttpHeaders): string {
+    return typeof given === 'string' && REQUEST_ID.test(given) ? given : this.newRequestId();
+  }
+
+  private msSince(startedMs: number): number {
+    return Math.round((this.clock.monotonic() - startedMs) * 100) / 100;
   }
 }

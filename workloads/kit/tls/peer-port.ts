@@ -1,4 +1,4 @@
-import { type IncomingMessage, request } from 'node:http';
+import { type IncomingHttpHeaders, type IncomingMessage, request } from 'node:http';
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { systemClock } from '@sluice/runtime/clock';
@@ -47,11 +47,14 @@ export interface PeerPortOptions {
    * reader has. Without this handler, such connections are refused.
    */
   readonly onReader?: (socket: Socket, after: number) => void;
+  /** Handles a connection opened with `openLink`, which closes with the port. Without this handler, it is refused. */
+  readonly onLink?: (socket: Socket) => void;
 }
 
 /** Protocols that a connection can upgrade to: the value of `upgrade`, and the header that carries the argument. */
 const TUNNEL = { protocol: 'sluice-tunnel', header: 'sluice-client-address' } as const;
 const LOG = { protocol: 'sluice-log', header: 'sluice-after-entry' } as const;
+const LINK = { protocol: 'sluice-link' } as const;
 
 /**
  * Serves the routes of `app` to peers on a dedicated port. Tokens are required as on the service port. Rejects if the
@@ -59,7 +62,7 @@ const LOG = { protocol: 'sluice-log', header: 'sluice-after-entry' } as const;
  */
 export async function openPeerPort(
   app: FastifyInstance,
-  { host, port, registry, keys, onTunnel, onReader }: PeerPortOptions,
+  { host, port, registry, keys, onTunnel, onReader, onLink }: PeerPortOptions,
 ): Promise<PeerPort> {
   await app.ready();
   const tls = {
@@ -99,25 +102,38 @@ export async function openPeerPort(
     if (keys.isReader?.(pin) === true) readers.add(socket);
     else socket.destroy();
   });
-  if (onTunnel !== undefined || onReader !== undefined) {
-    server.on('upgrade', ({ headers }: IncomingMessage, socket: Socket, head: Buffer) => {
-      const { protocol, header } = readers.has(socket) ? LOG : TUNNEL;
-      const argument = String(headers[header] ?? '');
-      const handle = protocol === LOG.protocol ? onReader && (() => onReader(socket, Number(argument))) : onTunnel;
-      if (handle === undefined || headers.upgrade !== protocol) {
-        socket.destroy();
-        return;
-      }
-      socket.write(`HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: ${protocol}\r\n\r\n`);
-      if (head.length > 0) socket.unshift(head);
-      handle(socket, argument);
-    });
-  }
+  const links = new Set<Socket>();
+  const takeLink = (socket: Socket): void => {
+    links.add(socket.once('close', () => links.delete(socket)));
+    onLink?.(socket);
+  };
+  const handlerOf = (headers: IncomingHttpHeaders, socket: Socket): (() => void) | undefined => {
+    // A reader may open only the log, and only a reader may.
+    if (readers.has(socket) !== (headers.upgrade === LOG.protocol)) return undefined;
+    switch (headers.upgrade) {
+      case LOG.protocol:
+        return onReader && (() => onReader(socket, Number(headers[LOG.header] ?? '')));
+      case TUNNEL.protocol:
+        return onTunnel && (() => onTunnel(socket, String(headers[TUNNEL.header] ?? '')));
+      case LINK.protocol:
+        return onLink && (() => takeLink(socket));
+      default:
+        return undefined;
+    }
+  };
+  server.on('upgrade', ({ headers }: IncomingMessage, socket: Socket, head: Buffer) => {
+    const handle = handlerOf(headers, socket);
+    if (handle === undefined) return void socket.destroy();
+    socket.write(`HTTP/1.1 101 Switching Protocols\r\nconnection: upgrade\r\nupgrade: ${headers.upgrade}\r\n\r\n`);
+    if (head.length > 0) socket.unshift(head);
+    handle();
+  });
   const listensOn = await listen(server, port, host);
   const close = (): Promise<void> =>
     new Promise((resolve) => {
       server.close(() => resolve());
       server.closeAllConnections();
+      for (const link of links) link.destroy();
     });
   return { port: listensOn, stopStep: { name: 'peer port', run: close } };
 }
@@ -127,7 +143,7 @@ export async function openPeerPort(
  * tunnels.
  */
 export function openTunnel(keys: PeerKeys, to: Place, address: string): Promise<Socket> {
-  return open(keys, to, TUNNEL, address);
+  return open(keys, to, { upgrade: TUNNEL.protocol, [TUNNEL.header]: address });
 }
 
 /**
@@ -135,12 +151,17 @@ export function openTunnel(keys: PeerKeys, to: Place, address: string): Promise<
  * `openTunnel`.
  */
 export function openLog(keys: PeerKeys, to: Place, after: number): Promise<Socket> {
-  return open(keys, to, LOG, String(after));
+  return open(keys, to, { upgrade: LOG.protocol, [LOG.header]: String(after) });
 }
 
-function open(keys: PeerKeys, to: Place, { protocol, header }: typeof TUNNEL | typeof LOG, argument: string) {
+/** Opens a connection for many concurrent requests. Rejects like `openTunnel`. */
+export function openLink(keys: PeerKeys, to: Place): Promise<Socket> {
+  return open(keys, to, { upgrade: LINK.protocol });
+}
+
+function open(keys: PeerKeys, to: Place, upgrade: IncomingHttpHeaders) {
   return new Promise<Socket>((resolve, reject) => {
-    const headers = { connection: 'upgrade', upgrade: protocol, [header]: argument };
+    const headers = { connection: 'upgrade', ...upgrade };
     const agent = new PeerAgent(keys, { keepAlive: false });
     const outgoing = request({ ...to, agent, headers, timeout: CONNECT_MS });
     outgoing.once('timeout', () =>
@@ -149,7 +170,7 @@ function open(keys: PeerKeys, to: Place, { protocol, header }: typeof TUNNEL | t
     outgoing.once('error', reject);
     outgoing.once('response', (response) => {
       response.resume();
-      reject(new Error(`peer ${to.host} rejected the connection upgrade to ${protocol}`));
+      reject(new Error(`peer ${to.host} rejected the connection upgrade to ${upgrade.upgrade}`));
     });
     outgoing.once('upgrade', (_response, socket: Socket, head: Buffer) => {
       if (head.length > 0) socket.unshift(head);

@@ -22,6 +22,8 @@ export interface MemberStatus {
   readonly others: readonly string[];
   /** Whether the Raft sidecar is connected and can report the leader. If not, any other member may be the leader. */
   readonly isConnected: boolean;
+  /** The round-trip time to the farthest member. Default: 0. */
+  readonly roundTripMs?: number;
 }
 
 /** The state of an order book, and the command log from which it is derived. */

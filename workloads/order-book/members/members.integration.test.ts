@@ -1,6 +1,5 @@
-import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
-import { type ClientRequest, request as send } from 'node:http';
+import { request as send } from 'node:http';
 import { fenceKeys, quorumKeys } from '@sluice/contract';
 import { afterEach, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { logProgram } from '../../../hack/test/servers/replicated-log.ts';
@@ -8,6 +7,7 @@ import { LONG_TAG } from '../../../hack/test/tier.ts';
 import { connectOrders, type Order, type OrderClient } from '../api/binary/client.ts';
 import { until } from '../log/replicated/testing/until.ts';
 import { digest } from '../log/snapshot.ts';
+import { PeerConnections } from './forwarding/peer-connections.ts';
 import { hostOf, leaderAmong, Member, type Pods, place, startPods } from './testing/pods.ts';
 
 let members: Member[] = [];
@@ -114,12 +114,15 @@ test('a member that loses the response from the leader retries only idempotent r
   const { book } = members.find((member) => member !== leaderOf()) as Member;
   let tries = 0;
   let lostTries = 1;
-  const loseFirst = (message: unknown): void => {
-    const { request } = message as { request: ClientRequest };
-    if (request.hasHeader('sluice-account') && ++tries <= lostTries) request.emit('error', new Error('lost'));
-  };
-  subscribe('http.client.response.finish', loseFirst);
-  onTestFinished(() => void unsubscribe('http.client.response.finish', loseFirst));
+  const { send: sendToLeader } = PeerConnections.prototype;
+  const lossy = vi.spyOn(PeerConnections.prototype, 'send').mockImplementation(function (
+    this: PeerConnections,
+    ...args
+  ) {
+    const sent = sendToLeader.apply(this, args);
+    return { ...sent, outcome: sent.outcome.then((outcome) => (++tries <= lostTries ? 'unknown' : outcome)) };
+  });
+  onTestFinished(() => lossy.mockRestore());
   const terms = { symbol: 'BTC-EUR', side: 'buy', quantity: '0.001' };
   const own = { ...terms, price: '100.00' };
   const legs = { stop: { stopPrice: '200.00', clientOrderId: 's' }, limit: { price: '100.00', clientOrderId: 'l' } };

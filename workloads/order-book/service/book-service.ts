@@ -31,7 +31,8 @@ import { ReplicatedStore } from '../log/replicated/replicated-store.ts';
 import { Sequencer } from '../log/sequencer.ts';
 import { SNAPSHOT_EVERY, Store, type StoreOptions } from '../log/store.ts';
 import type { CommandGate } from '../members/command-gate.ts';
-import { connectToLeader, type ForwardingOptions, type LeaderRoute } from '../members/forwarding.ts';
+import type { LeaderRoute } from '../members/forwarding/leader-route.ts';
+import { connectToLeader } from '../members/forwarding/tunnel.ts';
 import { LogReader } from '../members/log-reader.ts';
 import type { BookMetrics } from '../metrics.ts';
 import type { PageMode } from '../page/routes.ts';
@@ -111,7 +112,7 @@ export interface MemberOptions {
   readonly gate?: Pick<CommandGate, 'attach' | 'rejection' | 'opened'>;
 }
 
-interface MemberPeers extends Pick<ForwardingOptions, 'keys' | 'hostOf'> {
+interface MemberPeers extends Pick<LeaderRoute, 'keys' | 'hostOf'> {
   readonly port: number;
 }
 
@@ -196,7 +197,7 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
   const { history, apiKeySecret, publicMarketData, page, isLoopbackOnly } = options;
   const { directory } = options.store;
   const route = leaderRoute(store, options.member?.peers, clock);
-  const app = createHttpApis(
+  const { app, forwarding } = createHttpApis(
     { ...shared, history, apiKeySecret, publicMarketData, page, isLoopbackOnly, route, directory },
     admission,
   );
@@ -258,6 +259,7 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
       ...{ host, registry, onReader },
       ...member.peers,
       ...(onTunnel && { onTunnel }),
+      ...(forwarding && { onLink: forwarding.onLink }),
     });
     stopSteps.unshift(peerPort.stopStep);
     stopsWith('log reader', () => reader.close());

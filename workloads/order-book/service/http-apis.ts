@@ -4,7 +4,7 @@ import type { Clock } from '@sluice/runtime/clock';
 import type { FastifyInstance } from 'fastify';
 import type { Admission } from '../admission/admission.ts';
 import { createOrderGateway } from '../admission/order-gateway.ts';
-import { addFreshReads, type FreshReadsOptions, isForLeader, reached } from '../api/fresh-reads.ts';
+import { addFreshReads, type FreshReadsOptions, isForLeader, reached, SEQUENCE_HEADER } from '../api/fresh-reads.ts';
 import { type HistoryAddress, HistoryProxy } from '../api/history-proxy.ts';
 import { HistoryTokens } from '../api/keys/history-tokens.ts';
 import { KeyAuthentication } from '../api/keys/key-authentication.ts';
@@ -16,12 +16,19 @@ import { isRepeatable } from '../api/repeatable.ts';
 import { addRoutes } from '../api/rest/routes.ts';
 import { addMarketData } from '../api/streams/market-data.ts';
 import type { BookStore } from '../log/book-store.ts';
-import { addForwarding, addressOf, type LeaderRoute } from '../members/forwarding.ts';
-import { LeaderSequence } from '../members/leader-sequence.ts';
+import { Forwarding } from '../members/forwarding/forwarding.ts';
+import { addressOf, type LeaderRoute } from '../members/forwarding/leader-route.ts';
+import { LeaderSequence } from '../members/forwarding/leader-sequence.ts';
 import { VolumeFile } from '../members/volume-file.ts';
 import { rejectForeignHosts } from '../page/hosts.ts';
 import { addPageRoutes, type PageMode } from '../page/routes.ts';
 import type { Publication } from '../publishing/publication.ts';
+
+interface HttpApis {
+  readonly app: FastifyInstance;
+  /** Undefined unless the book has a route to other members. */
+  readonly forwarding: Forwarding | undefined;
+}
 
 interface HttpApisOptions extends Omit<ServiceOptions, 'name'> {
   readonly store: BookStore;
@@ -39,7 +46,7 @@ interface HttpApisOptions extends Omit<ServiceOptions, 'name'> {
 const PUBLIC_LIMITS = { connections: 3_500, connectionsPerAddress: 2_750 };
 
 /** Creates the HTTP server with the routes of all APIs, without starting to listen. */
-export function createHttpApis(options: HttpApisOptions, admission: Admission): FastifyInstance {
+export function createHttpApis(options: HttpApisOptions, admission: Admission): HttpApis {
   const { version, log, accessLog, auth, registry, health, store, publication, route, directory } = options;
   const { clock, exchange, sequencer, listed } = admission.options;
   const reads = { clock, exchange, sequencer, barrier: async () => store.log.barrier?.() };
@@ -54,6 +61,19 @@ export function createHttpApis(options: HttpApisOptions, admission: Admission): 
     admitsWithoutToken: authentication.admits,
   });
   if (options.isLoopbackOnly === true) rejectForeignHosts(app);
+  const forwarding =
+    route &&
+    new Forwarding(app, {
+      ...route,
+      onSend: (reply) => void reply.header(SEQUENCE_HEADER, String(exchange.sequence)),
+      accessLog,
+      apiKeys: keys,
+      isSecured: secured,
+      isForLeader,
+      isRepeatable,
+      hasUnknownKey: authentication.hasUnknownKey,
+      isEnding: () => health.draining,
+    });
   authentication.attach(app);
   addPageRoutes(app, options.page ?? 'off');
   leaderSequence?.serve(app);
@@ -64,7 +84,6 @@ export function createHttpApis(options: HttpApisOptions, admission: Admission): 
   const history = options.history && new HistoryProxy(options.history, exchange, tokens);
   app.addHook('onClose', async () => history?.close());
 
-  if (route !== undefined) addForwarding(app, { ...route, isForLeader, isRepeatable, isEnding: () => health.draining });
   // A client of an unreplicated book needs sequence numbers only to wait for the trade history.
   if (store.log.barrier !== undefined || publication?.hasEvents || history !== undefined)
     addFreshReads(app, reads, secured);
@@ -75,7 +94,7 @@ export function createHttpApis(options: HttpApisOptions, admission: Admission): 
   const firstSequence = firstMessage(store, clock);
   const armedFile = new VolumeFile(join(directory, 'cancel-on-disconnect.json'));
   addMarketData(app, { ...shared, registry, auth, accessLog, armedFile, peers, firstSequence });
-  return app;
+  return { app, forwarding };
 }
 
 function createKeys({ auth, apiKeySecret, route }: HttpApisOptions, reads: FreshReadsOptions) {

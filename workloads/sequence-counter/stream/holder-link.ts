@@ -1,12 +1,11 @@
 import { connect, type TLSSocket } from 'node:tls';
-import { type ProcessKey, pinOfPeer } from '@sluice/kit';
+import { createFrameDecoder, encodeFrame, type ProcessKey, pinOfPeer } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
 import type { HolderEndpoint } from '../core/record.ts';
 import type { Grant } from '../core/value.ts';
 import { splitRanges } from '../core/value.ts';
 import type { RemoteSource } from '../gateway/dispenser.ts';
-import { createFrameDecoder, encodeFrame } from './frames.ts';
 import {
   decodeGrant,
   type Hello,

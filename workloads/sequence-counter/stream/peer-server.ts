@@ -1,11 +1,10 @@
 import type { Socket } from 'node:net';
 import { createServer, type TLSSocket } from 'node:tls';
-import { listen, type ProcessKey, pinOfPeer } from '@sluice/kit';
+import { createFrameDecoder, encodeFrame, listen, type ProcessKey, pinOfPeer } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
 import type { CloseReason } from '@sluice/runtime/serve';
 import type { Logger } from '@sluice/runtime/telemetry';
 import type { Grant } from '../core/value.ts';
-import { createFrameDecoder, encodeFrame } from './frames.ts';
 import {
   encodeGrant,
   encodeRejection,

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { connect as connectTcp } from 'node:net';
 import { connect, createSecureContext } from 'node:tls';
-import { CodedError, createProcessKey, pinOf } from '@sluice/kit';
+import { CodedError, createProcessKey, encodeFrame, pinOf } from '@sluice/kit';
 import { systemClock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
 import fc from 'fast-check';
@@ -9,7 +9,6 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Grant } from '../core/value.ts';
 import { splitRanges, valuesOf } from '../core/value.ts';
 import { counterErrors } from '../errors.ts';
-import { createFrameDecoder, encodeFrame } from './frames.ts';
 import { HolderLink } from './holder-link.ts';
 import { createPeerServer, type PeerServer } from './peer-server.ts';
 
@@ -28,25 +27,6 @@ it('every generated certificate loads, whatever its signature length, and has th
     expect(loaded.verify(loaded.publicKey)).toBe(true);
     createSecureContext({ key, cert: certificate });
   }
-});
-
-describe('frames', () => {
-  it('are decoded however the stream is split into chunks', () => {
-    fc.assert(
-      fc.property(fc.array(fc.jsonValue(), { maxLength: 8 }), fc.integer({ min: 1, max: 9 }), (messages, size) => {
-        const received: unknown[] = [];
-        const decode = createFrameDecoder((message) => received.push(message));
-        const bytes = Buffer.concat(messages.map(encodeFrame));
-        for (let at = 0; at < bytes.length; at += size) decode(bytes.subarray(at, at + size));
-        expect(received).toEqual(JSON.parse(JSON.stringify(messages)));
-      }),
-    );
-  });
-
-  it('are rejected before they are buffered if they are too long', () => {
-    const decode = createFrameDecoder(() => undefined);
-    expect(() => decode(Buffer.from([0x7f, 0xff, 0xff, 0xff]))).toThrow(RangeError);
-  });
 });
 
 it('ranges are split without loss, overlap or reordering', () => {

@@ -9,7 +9,7 @@ export const membersBugs: readonly SeededBug[] = [
   {
     name: 'a follower forwards an order without a client order ID to the leader twice',
     guarantee: 'high availability',
-    file: `${members}/forwarding.ts`,
+    file: `${members}/forwarding/retries.ts`,
     edits: [['(isLate || !mayRepeat())', 'isLate']],
     caughtBy: {
       file: `${members}/members.integration.test.ts`,
@@ -17,42 +17,42 @@ export const membersBugs: readonly SeededBug[] = [
     },
   },
   {
-    name: 'a follower buffers a request body of unlimited size',
+    name: 'the leader trusts an API key that a lagging follower has verified',
     guarantee: 'high availability',
-    file: `${members}/forwarding.ts`,
-    edits: [['bytes += chunk.length;', '']],
+    file: `${members}/forwarding/command-handlers.ts`,
+    edits: [['return apiKeys.get(id);', 'return undefined;']],
     caughtBy: {
-      file: `${members}/forwarding.test.ts`,
-      test: 'a body without Content-Length is rejected as soon as it exceeds the limit',
+      file: `${service}/forwarded-commands.integration.test.ts`,
+      test: 'the leader refuses a revoked key that a lagging follower has verified',
     },
   },
   {
     name: 'a follower keeps waiting for an unresponsive leader after a new one is elected',
     guarantee: 'high availability',
-    file: `${members}/forwarding.ts`,
+    file: `${members}/forwarding/retries.ts`,
     edits: [['=> !isSent() || mayRepeat();', '=> !isSent();']],
     caughtBy: {
-      file: `${members}/forwarding.test.ts`,
+      file: `${members}/forwarding/forwarding.test.ts`,
       test: 'retryable requests go to a new leader immediately, and other requests wait for their response',
     },
   },
   {
     name: 'a follower sends an abandoned request to the old leader',
     guarantee: 'high availability',
-    file: `${members}/forwarding.ts`,
+    file: `${members}/forwarding/http-request.ts`,
     edits: [["'not taken'); outgoing.destroy();", "'not taken');"]],
     caughtBy: {
-      file: `${members}/forwarding.test.ts`,
+      file: `${members}/forwarding/forwarding.test.ts`,
       test: 'an order that waited for a connection goes to the next leader, and never to the old one',
     },
   },
   {
     name: 'a binary client of a follower keeps waiting for a former leader',
     guarantee: 'high availability',
-    file: `${members}/forwarding.ts`,
+    file: `${members}/forwarding/tunnel.ts`,
     edits: [['return closeOnLeaderChange(route, id, socket);', 'return socket;']],
     caughtBy: {
-      file: `${members}/forwarding.test.ts`,
+      file: `${members}/forwarding/forwarding.test.ts`,
       test: 'a binary tunnel to an unresponsive leader closes after a failover, once the received results are delivered',
     },
   },

@@ -31,7 +31,7 @@ export interface KeyAuthenticationOptions {
 
 /**
  * Authenticates the requests of a secured book that have no token. A signature covers the body, so it is verified after
- * the body has been read. For a request that is forwarded, the leader does so.
+ * the body has been read. For a command that is forwarded, the leader checks again that the key exists.
  */
 export class KeyAuthentication {
   private readonly options: KeyAuthenticationOptions;
@@ -53,6 +53,12 @@ export class KeyAuthentication {
     // A made-up key must not cost a forwarded request.
     this.unverified.set(request, keys.checkIssued(id));
     return true;
+  };
+
+  /** Whether the request names an API key that is not in this member's state. */
+  readonly hasUnknownKey = (request: FastifyRequest): boolean => {
+    const id = this.unverified.get(request);
+    return id !== undefined && this.options.keys?.find(id) === undefined;
   };
 
   attach(app: FastifyInstance): void {

@@ -99,8 +99,9 @@ export class ReplicatedStore implements BookStore, Replica {
   }
 
   get member(): MemberStatus {
-    const { member: id = '', isLeading: leads, isConnected, role, others } = this.log;
-    return { id, leads, leader: isConnected ? role.leader : '', others, isConnected };
+    const { member: id = '', isLeading: leads, isConnected, role, others, lastStatus } = this.log;
+    const roundTripMs = (lastStatus?.roundTripMicros ?? 0) / 1_000;
+    return { id, leads, leader: isConnected ? role.leader : '', others, isConnected, roundTripMs };
   }
 
   followerLags(): ReadonlyMap<string, number> {

@@ -2,10 +2,11 @@ import { CodedError, codedErrorOf, createHealth, createProcessKey, createService
 import { systemClock } from '@sluice/runtime/clock';
 import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
 import { expect, onTestFinished, test } from 'vitest';
-import { sendBinanceError } from '../api/binance/rejections.ts';
-import { sendCoinbaseError } from '../api/coinbase/rejections.ts';
-import { errors } from '../errors.ts';
-import { addForwarding } from './forwarding.ts';
+import { sendBinanceError } from '../../api/binance/rejections.ts';
+import { sendCoinbaseError } from '../../api/coinbase/rejections.ts';
+import { errors } from '../../errors.ts';
+import { forwardEverything } from '../testing/forward-everything.ts';
+import { Forwarding } from './forwarding.ts';
 
 const loopback = { host: '127.0.0.1', port: 0 };
 const keys = { ...createProcessKey('book'), isPeer: () => true };
@@ -20,10 +21,11 @@ function createMember(failures: Failure[], forwarding?: { leads: boolean; port?:
   onTestFinished(() => app.close());
   if (forwarding !== undefined) {
     const { leads, port = 0 } = forwarding;
-    addForwarding(app, {
+    new Forwarding(app, {
       ...{ clock: systemClock, keys, hostOf: () => loopback.host, port },
       member: () => ({ id: 'book-0.a', leads, leader: 'book-1.a', others: [], isConnected: true }),
-      ...{ isForLeader: () => true, isRepeatable: ({ url }) => url.endsWith('?repeatable'), isEnding: () => false },
+      ...forwardEverything,
+      isRepeatable: ({ url }) => url.endsWith('?repeatable'),
     });
   }
   for (const [format, send] of Object.entries(formats)) {

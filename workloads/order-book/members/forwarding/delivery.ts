@@ -1,6 +1,6 @@
 /** Tells a forwarding member whether the leader's response is final, whatever the format of the API. */
 import type { IncomingHttpHeaders } from 'node:http';
-import { errors, hasCode } from '../errors.ts';
+import { errors, hasCode } from '../../errors.ts';
 
 /** What is known about a request that received no final response. */
 export type Delivery = 'not taken' | 'unknown';
@@ -8,7 +8,22 @@ export type Delivery = 'not taken' | 'unknown';
 export interface LeaderResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
-  readonly body: Buffer;
+  /** A handler's text, which the follower's hooks may still convert, or the final bytes of an HTTP response. */
+  readonly body: string | Buffer;
+}
+
+/** The response, or the request's `Delivery` if the other member gave no final response. */
+export type Outcome = LeaderResponse | Delivery;
+
+/** An in-flight request to another member. */
+export interface ForwardedRequest {
+  readonly outcome: Promise<Outcome>;
+  /** Returns whether the other member may have received the request. */
+  isSent(): boolean;
+  /** Returns whether any part of the response has arrived since the last call. */
+  hasProgressed(): boolean;
+  /** Stops waiting for the response. If the request has not been sent yet, it never will be. */
+  abandon(): void;
 }
 
 /** On responses to another member: a `Delivery`, or `final`. */
@@ -23,7 +38,7 @@ export function deliveryAfter(error: unknown): Delivery | 'final' {
 /** Returns undefined if the response is final. */
 export function deliveryOf({ status, headers, body }: LeaderResponse): Delivery | undefined {
   if (status !== 503) return undefined;
-  const reported = headers[DELIVERY_HEADER] ?? deliveryOfOlderLeader(body.toString('utf8'));
+  const reported = headers[DELIVERY_HEADER] ?? deliveryOfOlderLeader(String(body));
   return reported === 'not taken' || reported === 'unknown' ? reported : undefined;
 }
 

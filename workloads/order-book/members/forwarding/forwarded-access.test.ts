@@ -3,8 +3,9 @@ import { createHealth, createProcessKey, createService, openPeerPort } from '@sl
 import { systemClock } from '@sluice/runtime/clock';
 import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
 import { expect, onTestFinished, test } from 'vitest';
-import { recordAccess } from '../../kit/testing/record-access.ts';
-import { addForwarding } from './forwarding.ts';
+import { recordAccess } from '../../../kit/testing/record-access.ts';
+import { forwardEverything } from '../testing/forward-everything.ts';
+import { Forwarding } from './forwarding.ts';
 
 const loopback = { host: '127.0.0.1', port: 0 };
 
@@ -20,7 +21,6 @@ function createMember() {
     registry,
     health: createHealth(),
   });
-  app.post('/orders', async () => ({}));
   onTestFinished(() => app.close());
   const counted = async () =>
     (await registry.getSingleMetric('http_requests_total')?.get())?.values.map(({ value }) => value);
@@ -32,13 +32,15 @@ test.for([{}, { 'x-request-id': 'checkout-42' }])(
   async (headers) => {
     const keys = { ...createProcessKey('book'), isPeer: () => true };
     const [leader, follower] = [createMember(), createMember()];
+    leader.app.post('/orders', async () => ({}));
     const peerPort = await openPeerPort(leader.app, { ...loopback, registry: createRegistry(), keys });
     onTestFinished(async () => void (await peerPort.stopStep.run()));
-    addForwarding(follower.app, {
+    new Forwarding(follower.app, {
       ...{ clock: systemClock, keys, hostOf: () => loopback.host, port: peerPort.port },
       member: () => ({ id: 'book-0.a', leads: false, leader: 'book-1.a', others: [], isConnected: true }),
-      ...{ isForLeader: () => true, isRepeatable: () => false, isEnding: () => false },
+      ...forwardEverything,
     });
+    follower.app.post('/orders', async () => ({}));
     const response = await fetch(`${await follower.app.listen(loopback)}/orders`, { method: 'POST', headers });
     const requestId = headers['x-request-id'] ?? response.headers.get('x-request-id');
     expect(follower.lines).toMatchObject([{ requestId, status: 200 }]);

@@ -7,7 +7,7 @@ interface QueuePosition {
 
 /**
  * Distinguishes a busy leader from a lost request. The leader handles a member's requests in order, so retrying one that
- * only waits for its turn would move it to the back of the queue, and would cost a new connection.
+ * only waits for its turn would move it to the back of the queue.
  */
 export class LeaderQueue {
   private sent = 0;

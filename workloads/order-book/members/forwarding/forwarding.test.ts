@@ -7,12 +7,14 @@ import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
 import { VirtualClock } from '@sluice/runtime/testing';
 import type { FastifyInstance } from 'fastify';
 import { expect, onTestFinished, test } from 'vitest';
-import { freePorts } from '../../../hack/test/control-plane/free-ports.ts';
-import { errors } from '../errors.ts';
-import type { MemberStatus } from '../log/book-store.ts';
-import { until } from '../log/replicated/testing/until.ts';
-import { addForwarding, connectToLeader } from './forwarding.ts';
-import { hostOf } from './testing/pods.ts';
+import { freePorts } from '../../../../hack/test/control-plane/free-ports.ts';
+import { errors } from '../../errors.ts';
+import type { MemberStatus } from '../../log/book-store.ts';
+import { until } from '../../log/replicated/testing/until.ts';
+import { forwardEverything } from '../testing/forward-everything.ts';
+import { hostOf } from '../testing/pods.ts';
+import { Forwarding } from './forwarding.ts';
+import { connectToLeader } from './tunnel.ts';
 
 const keys = { ...createProcessKey('book'), isPeer: () => true };
 
@@ -32,11 +34,11 @@ async function startMember(clock: Clock = systemClock) {
   let waits = 0;
   // Forwarding calls `isForLeader` once per request while the member is not the leader.
   const isForLeader = (): boolean => ++waits > 0;
-  addForwarding(app, {
+  new Forwarding(app, {
+    ...forwardEverything,
     ...route,
     isForLeader,
     isRepeatable: ({ url }) => url === '/repeatable',
-    isEnding: () => false,
   });
   app.post('/echo', async ({ body }) => body);
   app.get('/echo', async () => ({ read: true }));

@@ -1,19 +1,14 @@
 import { PeerAgent } from '@sluice/kit';
 import { pause } from '@sluice/runtime/clock';
 import type { FastifyInstance } from 'fastify';
-import {
-  addressOf,
-  ELECTION_MS,
-  type LeaderRoute,
-  leaderOf,
-  NoLeaderError,
-  RETRY_MS,
-  sendToPeer,
-} from './forwarding.ts';
+import { sendToPeer } from './http-request.ts';
+import { addressOf, ELECTION_MS, type LeaderRoute, leaderOf, NoLeaderError, RETRY_MS } from './leader-route.ts';
 
 const REQUEST = { method: 'HEAD', url: '/peers/sequence', headers: {} };
 const HEADER = 'sluice-leader-sequence';
 const TIMEOUT_MS = 500;
+/** An attempt may need two round trips to connect, one for the request, and one for the leader's read barrier. */
+const ROUND_TRIPS = 4;
 
 /**
  * Gives any member a sequence number that includes every acknowledged command (Raft's read index). A member that has
@@ -72,7 +67,8 @@ export class LeaderSequence {
     const id = leaderOf(route, this.tries++);
     if (id === undefined) return undefined;
     const { outcome, abandon } = sendToPeer(REQUEST, Buffer.alloc(0), this.agent, addressOf(id, route));
-    const response = await outcome.finally(route.clock.setTimer(TIMEOUT_MS, abandon));
+    const timeoutMs = TIMEOUT_MS + ROUND_TRIPS * (route.member().roundTripMs ?? 0);
+    const response = await outcome.finally(route.clock.setTimer(timeoutMs, abandon));
     const sequence = typeof response === 'object' ? response.headers[HEADER] : undefined;
     return sequence === undefined ? undefined : Number(sequence);
   }
