@@ -73,7 +73,8 @@ export function assessStandby(
   if (isPromoting) return state('Promoting', 'Fencing the primary and restoring its last backups.');
   if (position?.time === undefined) return state('Progressing', 'Reading the backups of the primary.');
   if (nowMs - Date.parse(position.time) > STALE_MS) {
-    const message = `The standby has not advanced since ${position.time}. Check that the primary is running and still backs up to this target with UID ${position.uid}. ${RECREATE}`;
+    const { name, namespace } = book.metadata;
+    const message = `The standby has not advanced since ${position.time}. Check that the primary is running and still backs up to this target with UID ${position.uid}. ${RECREATE} If the primary is lost, run: kubectl sluice book promote ${name} -n ${namespace}`;
     return state('StandbyStale', message);
   }
   return state('Standby', 'The standby follows the backups of its primary and accepts no orders.');

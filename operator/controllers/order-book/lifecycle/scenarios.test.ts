@@ -368,6 +368,18 @@ describe('remedies', options, () => {
     await serves(west);
   });
 
+  test('a promoted order book is reapplied without its volume, and its stale standby takes over', async () => {
+    const { user, east, west, act, until, reaches, serves, createStandby, switchOver } = await sites();
+    await createStandby();
+    await switchOver(east);
+    await act(west, 'delete and reapply');
+    await act(west, 'lose a volume');
+    await reaches(west, 'AlreadyPromoted');
+    await until(() => east.condition('Ready')?.reason === 'StandbyStale', 400);
+    expect(await followRemedy(user, east)).toBe(true);
+    await serves(east);
+  });
+
   test('an accepted data loss does not hide why the member fails', async () => {
     const { user, west, act, until, reaches, createStandby } = await sites();
     await createStandby();

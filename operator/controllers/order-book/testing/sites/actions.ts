@@ -1,5 +1,6 @@
-import { bookRequestKeys, standbyKeys, transitionKeys } from '@sluice/contract';
+import { bookRequestKeys, leaderReport, standbyKeys, transitionKeys } from '@sluice/contract';
 import { type KubeObject, keyOf, Lease, PersistentVolumeClaim, Pod, type Resource } from '@sluice/runtime';
+import { awaitedHistory } from '../../lifecycle/records.ts';
 import type { Outage } from './host.ts';
 import type { Site } from './site.ts';
 import { BALANCES, SYMBOLS, type User } from './user.ts';
@@ -16,8 +17,30 @@ async function remove(site: Site, resource: Resource, object: KubeObject | undef
   await site.userClient.delete(resource, keyOf(object), { preconditions: { uid: object.metadata.uid ?? '' } });
 }
 
+// Without its resource and its volumes, an order book is gone, and the same manifest creates a new one. The user and the
+// faults therefore never destroy both. The operator gets no such protection.
+
+/** Whether the manifest or one of `claims` shows that the order book has existed before. */
+function hasTrace({ book, kubelet }: Site, claims: readonly PersistentVolumeClaim[]): boolean {
+  const kept = claims.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  const hasData = kept.some(({ metadata }) => (kubelet.volumes.get(metadata.uid ?? '')?.length ?? 0) > 0);
+  return hasData || awaitedHistory(kept) !== undefined || book?.spec.bootstrap !== undefined;
+}
+
+/** Whether the resource knows nothing about its volumes yet, as just after it was applied again. */
+function isUninformed({ book, model, key }: Site): boolean {
+  const { sequence, recovery, transition, phase } = book?.status ?? {};
+  const hasReport = leaderReport.has(model.peek(Lease, { ...key, name: `${key.name}-leader` }), 'sequence');
+  return !hasReport && phase !== 'DataLost' && [sequence, recovery, transition].every((fact) => fact === undefined);
+}
+
 async function loseVolume(site: Site, claim: KubeObject | undefined): Promise<void> {
   if (claim === undefined) return;
+  const others = site.model
+    .objects(PersistentVolumeClaim)
+    .filter(({ metadata }) => metadata.uid !== claim.metadata.uid);
+  if (isUninformed(site) && !hasTrace(site, others)) return;
+  site.hasLostVolume = true;
   const pod = claim.metadata.name.replace('data-', '');
   site.kubelet.kill((name) => name === pod);
   site.kubelet.volumes.delete(claim.metadata.uid ?? '');
@@ -87,13 +110,7 @@ export const actions = {
   },
   'correct the spec': (user, site) => user.correct(site),
   'delete and reapply': async (user, site) => {
-    const { book, kubelet } = site;
-    const hasData = [...kubelet.volumes.values()].some(({ log }) => log !== undefined && log.length > 0);
-    // Without its resource and its volumes, an order book is gone, and the same manifest creates a new one.
-    const { recovery, transition } = book?.status ?? {};
-    const isUntouched =
-      transition === undefined || (transition.phase === 'Checking' && site.condition('Ready')?.reason !== 'DataLost');
-    if (!hasData && recovery === undefined && isUntouched) return;
+    if (site.hasLostVolume && !hasTrace(site, site.model.objects(PersistentVolumeClaim))) return;
     if (await user.remove(site)) await user.reapply(site);
   },
   'create the standby': (user, site) => user.createStandby(site),

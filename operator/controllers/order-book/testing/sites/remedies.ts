@@ -28,6 +28,11 @@ const remedies: readonly Remedy[] = [
   { offer: /delete the object "fenced"/, suits: hasNoData, act: undoPromotion },
   { offer: /recreate it as a standby|To continue as a standby/, suits: hasBackups, act: recreateAsStandby },
   { offer: /kubectl sluice book demote/, act: (user, site) => user.request(site, transitionKeys.demote) },
+  {
+    offer: /If the primary is lost, run: kubectl sluice book promote/,
+    suits: (other) => other.condition('Ready')?.reason === 'AlreadyPromoted',
+    act: (user, site) => user.request(site, standbyKeys.promote),
+  },
   { offer: /apply it without spec\.bootstrap/, act: reapplyWithoutBootstrap },
   { offer: /remove spec\.bootstrap/, act: (user, site) => user.edit(site, ({ bootstrap: _, ...spec }) => spec) },
   {
@@ -36,11 +41,21 @@ const remedies: readonly Remedy[] = [
   },
   // The message offers a restore and the acceptance of the loss. The last digit decides which one the user takes.
   { offer: /--in-place --to-sequence (\d*[02468])\b/, act: (user, site, [, last]) => user.restore(site, Number(last)) },
+  // This site has fenced the other and then lost its promotion. The other's message offers to undo that, which loses nothing.
+  {
+    offer: /it was waiting for the data/,
+    suits: offersUndo,
+    act: (user, site) => undoPromotion(user, user.world.other(site)),
+  },
   { offer: /(\S+accept-data-loss)=(\S+)/, act: acceptLoss },
 ];
 
 function isPromotable(site: Site): boolean {
   return ['Standby', 'StandbyStale'].includes(site.condition('Ready')?.reason ?? '');
+}
+
+function offersUndo(site: Site): boolean {
+  return site.condition('Ready')?.message.includes('delete the object "fenced"') === true;
 }
 
 function hasBackups(site: Site): boolean {

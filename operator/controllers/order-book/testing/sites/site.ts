@@ -41,6 +41,7 @@ export class Site implements Host {
   readonly sidecars: Sidecars;
   unpublished = 0;
   usedBytes = 0;
+  hasLostVolume = false;
   private readonly downUntil = new Map<Outage, number>();
   private readonly controllers: readonly Part[];
   private stopOperator: (() => void) | undefined;
