@@ -219,7 +219,7 @@ export const membersBugs: readonly SeededBug[] = [
     name: 'the pods of current Raft members are removed',
     guarantee: 'high availability',
     file: `${controller}/members/replication.ts`,
-    edits: [['Math.max(members, ...ordinals.map((ordinal) => ordinal + 1))', 'members']],
+    edits: [['Math.max(replicas, reported)', 'replicas']],
     caughtBy: {
       file: `${controller}/members/replication.test.ts`,
       test: 'the desired number of members and pods > a member of the Raft group keeps its pod',

@@ -88,9 +88,9 @@ function withControlledPods(observed: Observed): Observed {
 function childrenInput(observed: Observed, model: Model, pods: Pods, rolling: RollingStep | undefined): ChildrenInput {
   // A spec without an image is rejected, and then nothing is applied.
   const { image = '', report, isolation, isReplicated, recovery, standby, nodes, data } = model;
-  const { book, statefulSet, lease, backup, source, claimHolder, platform } = observed;
+  const { book, statefulSet, backup, source, claimHolder, platform } = observed;
   const annotations = transitionAnnotations(book);
-  const size = recovery.isRunning ? singleMember : sizeOf(book, statefulSet, lease);
+  const size = recovery.isRunning ? singleMember : sizeOf(observed);
   const place = recovery.isRunning ? recoveryTarget(book, source) : undefined;
   return {
     image,

@@ -35,7 +35,7 @@ export function isDeletionDue({ book, statefulSet, claims }: Observed, nowMs: nu
  * removed, and so must the record of what they hold.
  */
 export function finalize(observed: Observed, { claimRecords }: Model): BookPlan {
-  const { book, statefulSet, claims, images, platform, lease, backup } = observed;
+  const { book, statefulSet, claims, images, platform, backup } = observed;
   const nothing = { before: [], delete: [], status: undefined, events: [], after: [] };
   const waiting = { ...nothing, finalizer: true, requeueAfterMs: WAIT_FOR_OTHERS_MS };
   if (statefulSet === undefined || isOrphaning(book)) return { ...nothing, apply: [], finalizer: false };
@@ -45,7 +45,7 @@ export function finalize(observed: Observed, { claimRecords }: Model): BookPlan 
   if (retentionSettled(book, statefulSet, claims)) return { ...nothing, apply: [], finalizer: false };
   // The StatefulSet is about to be deleted, so keep its image. Only the retention policy still needs to change.
   const image = requestedImage(statefulSet) ?? images[book.spec.version] ?? '';
-  const size = sizeOf(book, statefulSet, lease);
+  const size = sizeOf(observed);
   const unused = settleUnusedClaims(book, statefulSet, claims, size.pods);
   const children = childrenOf(book, {
     image,

@@ -380,6 +380,14 @@ describe('remedies', options, () => {
     await serves(east);
   });
 
+  test('an order book of three members is reapplied with one', async () => {
+    const { user, east, serves } = await sites({ replicas: 3 });
+    await user.remove(east);
+    await user.reapply(east, (spec) => ({ ...spec, replicas: 1 }));
+    await serves(east);
+    expect(east.book?.status?.members).toHaveLength(1);
+  });
+
   test('an accepted data loss does not hide why the member fails', async () => {
     const { user, west, act, until, reaches, createStandby } = await sites();
     await createStandby();

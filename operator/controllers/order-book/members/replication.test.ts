@@ -36,7 +36,7 @@ describe('the desired number of members and pods', () => {
     ['a removed member loses its pod', book(1), setOf(3), lease('spot-0'), { members: 1, pods: 1 }],
     ['foreign pod names are ignored', book(3), setOf(3), lease('spot-12,other-8,,x'), { members: 3, pods: 3 }],
   ])('%s', (_case, wanted, statefulSet, leader, size) => {
-    expect(sizeOf(wanted, statefulSet, leader)).toEqual(size);
+    expect(sizeOf({ book: wanted, statefulSet, lease: leader, members: [] })).toEqual(size);
   });
 });
 

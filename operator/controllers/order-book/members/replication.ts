@@ -15,6 +15,7 @@ import {
 import type { ConditionInput, Lease, StatefulSet } from '@sluice/runtime';
 import type { ContainerResources } from '../../children/container-resources.ts';
 import { fromField, restrictedContainer } from '../../children/pod-security.ts';
+import type { Observed } from '../observed.ts';
 import { quantityBytes } from '../quantity.ts';
 import { TOPOLOGY_LABELS } from './members.ts';
 
@@ -57,18 +58,27 @@ export interface Size {
   readonly pods: number;
 }
 
-export function sizeOf(
-  { metadata: { name }, spec }: OrderBook,
-  statefulSet: StatefulSet | undefined,
-  leaderLease: Lease | undefined,
-): Size {
-  const known = leaderReport.read(leaderLease).members ?? [];
-  const ordinals = known.map((pod) => ordinalOf(name, pod)).filter((ordinal) => ordinal !== undefined);
+export function sizeOf(observed: Pick<Observed, 'book' | 'statefulSet' | 'lease' | 'members'>): Size {
+  const { book, statefulSet, lease } = observed;
+  const podsFor = (names: readonly string[]): number =>
+    Math.max(0, ...names.map((pod) => (ordinalOf(book.metadata.name, pod) ?? -1) + 1));
+  const { replicas } = book.spec;
+  const reported = podsFor(leaderReport.read(lease).members ?? []);
+  if (reported > 0) return { members: replicas, pods: Math.max(replicas, reported) };
+
   // A single-member OrderBook first imports its journal into the replicated log. New members cannot join before that,
   // so the OrderBook stays at one member.
-  const isAlone = ordinals.length === 0 && statefulSet?.spec?.replicas === 1;
-  const members = isAlone ? 1 : spec.replicas;
-  return { members, pods: Math.max(members, ...ordinals.map((ordinal) => ordinal + 1)) };
+  const running = statefulSet?.spec?.replicas ?? 0;
+  const members = running === 1 ? 1 : replicas;
+  // The volumes can be older than the Lease, and have more voters than the spec. Those must elect a leader first.
+  const voters = observed.members.flatMap((member) => memberReport.read(member).knownVoters ?? []).map(podOfMember);
+  const hasLog = observed.members.some((member) => memberReport.read(member).hasLog === true);
+  return { members, pods: Math.max(members, podsFor(voters), hasLog ? running : 0) };
+}
+
+/** A member's ID is the name of its pod, a dot and an identifier of its volume. */
+export function podOfMember(id: string): string {
+  return id.slice(0, id.lastIndexOf('.'));
 }
 
 /** Returns the names of the pods that are Raft voters, or an empty list if they are not known. */
