@@ -5,7 +5,7 @@ export const serviceMetrics = defineMetrics({
   requests: {
     type: 'counter',
     name: 'http_requests_total',
-    help: 'Total number of completed HTTP requests, by method, route pattern and status code. A request that another member forwarded is counted only there.',
+    help: 'Total number of completed HTTP requests, by method, route pattern and status code. A forwarded request is counted only by the member that received it from the client.',
     labels: ['method', 'route', 'code'],
   },
   requestSeconds: {

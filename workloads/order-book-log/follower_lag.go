@@ -19,7 +19,12 @@ type positionReport struct {
 
 func (f *followerLags) record(id raft.ServerID, report positionReport) { f.reports.Store(id, report) }
 
-// of returns the number of committed entries that a follower lacks, or nil if it has never responded. Entries that were committed
+// expect starts to count for a follower that has not responded yet, which lacks at least what is committed from now on.
+func (f *followerLags) expect(id raft.ServerID, committed uint64) {
+	f.reports.LoadOrStore(id, positionReport{committed: committed, last: committed})
+}
+
+// of returns the number of committed entries that a follower lacks, or nil if nothing was sent to it. Entries that were committed
 // after its last report count only if the report predates `silentSince`, because a healthy follower has most likely received them.
 func (f *followerLags) of(id raft.ServerID, committed uint64, silentSince time.Time) *uint64 {
 	found, exists := f.reports.Load(id)
@@ -46,6 +51,7 @@ func (t measuredTransport) AppendEntries(id raft.ServerID, to raft.ServerAddress
 	if r := t.member.running.Load(); r != nil {
 		committed = r.CommitIndex()
 	}
+	t.member.lags.expect(id, committed)
 	err := t.transport.AppendEntries(id, to, request, response)
 	if err == nil {
 		t.member.lags.record(id, positionReport{committed, response.LastLog, time.Now()})

@@ -94,7 +94,7 @@ export const orderBookMetrics = defineMetrics({
   rateLimited: {
     type: 'counter',
     name: 'sluice_orderbook_rate_limited_total',
-    help: 'Total number of requests rejected because the account exceeded its rate limit.',
+    help: 'Total number of commands rejected because the account exceeded its rate limit.',
     labels: [],
   },
   journalUp: {

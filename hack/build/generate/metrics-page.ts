@@ -105,6 +105,7 @@ function page(): string {
     'Every Sluice pod serves `/metrics` on port 9090, named `metrics`. Node.js programs also export the standard `process_*` and `nodejs_*`',
     'metrics. The provided Prometheus configuration adds the labels `namespace`, `pod`, `node`, `app` (the type of workload) and `name`',
     '(the name of the resource). For dashboards and alerts, see [Monitoring](../operations/monitoring.md).',
+    'The `nodejs_eventloop_lag_*` statistics cover the time since the last scrape, with one sample every 200 ms.',
   ];
   for (const { title, about, metrics } of sections) {
     const rows = metrics.map(({ name, type, labels, help }) => [

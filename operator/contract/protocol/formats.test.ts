@@ -44,6 +44,7 @@ describe('the released format of', () => {
     diskUsed: ['disk-used', 100, '100'],
     first: ['first-member', 'spot-0.a', 'spot-0.a'],
     members: ['quorum', ['spot-0', 'spot-1'], 'spot-0,spot-1'],
+    caughtUp: ['caught-up', ['spot-1', 'spot-2'], 'spot-1,spot-2'],
     voters: ['voters', ['spot-0'], 'spot-0'],
     voterIds: ['voter-ids', { timeline: 2, ids: ['spot-0.a', 'spot-1.b'] }, '2:spot-0.a,spot-1.b'],
     timeline: ['timeline', 2, '2'],

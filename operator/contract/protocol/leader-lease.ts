@@ -29,6 +29,8 @@ export const leaderReport = codec({
   tradesWaiting: field(reportKeys.tradesWaiting, type.paddedDecimal),
   eventsAcknowledged: field(reportKeys.eventsAcknowledged, type.decimal),
   isVolumeFull: field(reportKeys.volumeFull, type.marker),
+  /** The pods of the followers that lack at most the log entries in flight. */
+  caughtUp: volatileField('sluice.dev/caught-up', type.list),
   volumeBytes: volatileField(reportKeys.volumeBytes, type.count()),
   diskUsed: field(quorumKeys.diskUsed, type.percentage),
   // Not validated, because a member may bootstrap a new log if this is undefined.

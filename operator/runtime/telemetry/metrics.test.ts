@@ -55,3 +55,8 @@ it('the event loop lag excludes the interval between samples', async () => {
   gauge.set({}, 0.25);
   expect((await gauge.get()).values).toMatchObject([{ value: expect.closeTo(0.05) }]);
 });
+
+it('a scrape without a new sample of the event loop reports no invalid lag', async () => {
+  const lines = (await createRegistry().metrics()).match(/^nodejs_eventloop_lag_\w+_seconds .*/gm) ?? [];
+  expect(lines.map((line) => line.split(' ')[1])).toEqual(Array(7).fill('0'));
+});

@@ -124,16 +124,24 @@ function add<L extends string>(histogram: Histogram<L>, series: Observed, value:
 export function createRegistry(): Registry {
   const registry = new Registry();
   collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: LAG_SAMPLE_MS });
-  for (const statistic of ['min', 'max', 'mean', 'p50', 'p90', 'p99'])
-    excludeSampleInterval(registry.getSingleMetric(`nodejs_eventloop_lag_${statistic}_seconds`) as Gauge);
+  const gaugeOf = (name: string): Gauge => registry.getSingleMetric(`nodejs_eventloop_lag_${name}_seconds`) as Gauge;
+  for (const name of ['min', 'max', 'mean', 'p50', 'p90', 'p99']) correctLag(gaugeOf(name), LAG_SAMPLE_MS / 1_000);
+  correctLag(gaugeOf('stddev'), 0);
   return registry;
 }
 
 /** At prom-client's default of 10 ms, sampling the event loop takes most of the CPU time of an idle process. */
 const LAG_SAMPLE_MS = 200;
 
-/** prom-client sets these gauges to the time between two samples. The lag is the part that exceeds the interval. */
-function excludeSampleInterval(gauge: Gauge): void {
+/**
+ * prom-client sets these gauges to the time between two samples, of which the lag is the part that exceeds the interval.
+ * Without a sample since the last scrape, it sets NaN, nearly 0 or 2^63 ns. The gauge then keeps its value.
+ */
+function correctLag(gauge: Gauge, intervalSeconds: number): void {
   const set = gauge.set.bind(gauge);
-  gauge.set = (_labels: unknown, seconds = 0) => set(Math.max(0, Number(seconds) - LAG_SAMPLE_MS / 1_000));
+  gauge.set = (_labels: unknown, value?: unknown) => {
+    const seconds = Number(value);
+    const hasSample = seconds >= intervalSeconds / 2 && seconds < 2 ** 62 / 1e9;
+    if (hasSample) set(Math.max(0, seconds - intervalSeconds));
+  };
 }

@@ -10,7 +10,8 @@ const MAX_NAME_LENGTH = 64;
 export function reportIgnored(reply: FastifyReply, ...names: readonly string[]): void {
   if (names.length === 0) return;
   const shown = names.slice(0, MAX_NAMES).map((name) => name.slice(0, MAX_NAME_LENGTH).replaceAll(/[^\w.@!-]/g, '?'));
-  reply.header('sluice-ignored', [reply.getHeader('sluice-ignored') ?? [], shown].flat().join(', '));
+  const earlier = reply.getHeader('sluice-ignored')?.toString().split(', ') ?? [];
+  reply.header('sluice-ignored', [...new Set([...earlier, ...shown])].join(', '));
 }
 
 /** Reports the query parameters that a route's query schema does not list. Routes without one pay nothing. */

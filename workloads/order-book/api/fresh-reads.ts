@@ -44,7 +44,7 @@ export interface FreshReadsOptions {
  */
 export function isForLeader({ method, headers, routeOptions }: FastifyRequest): boolean {
   if (routeOptions.config.peersOnly === true) return false;
-  if (method !== 'GET') return method !== 'HEAD' && method !== 'OPTIONS';
+  if (method !== 'GET' && method !== 'HEAD') return method !== 'OPTIONS';
   return routeOptions.config.readsOrders === true && headers[MIN_SEQUENCE_HEADER] === undefined;
 }
 
@@ -64,7 +64,7 @@ export function addFreshReads(app: FastifyInstance, options: FreshReadsOptions, 
   };
   // Hooks use callbacks, so that an order pays for no promise.
   app.addHook('preHandler', (request, _reply, done) => {
-    if (request.method !== 'GET') return done();
+    if (request.method !== 'GET' && request.method !== 'HEAD') return done();
     const wait = async (): Promise<void> => {
       const least = minSequenceOf(request);
       const isAnonymous = secured && request.caller === undefined;

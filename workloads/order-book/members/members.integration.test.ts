@@ -269,4 +269,13 @@ test('only the leader exports the replication lag, for each follower', async () 
   await expect
     .poll(() => Promise.all([leaderOf(), ...followers].map(lagsOf)), { timeout: 20_000 })
     .toEqual([followers.map(({ name }) => `{follower="${name}"} 0`), [], []]);
+
+  // The next leader never gets a response from this one.
+  const lost = leaderOf();
+  await lost.server.kill();
+  const next = await until('a new leader', () => followers.find(({ book }) => book.store.member?.leads));
+  await place(next, 'second');
+  await expect
+    .poll(async () => (await lagsOf(next)).join(), { timeout: 20_000 })
+    .toMatch(new RegExp(`"${lost.name}"} [1-9]`));
 });

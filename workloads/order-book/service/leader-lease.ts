@@ -3,6 +3,7 @@ import type { ShutdownStep } from '@sluice/kit';
 import { type Clock, systemClock } from '@sluice/runtime/clock';
 import { isConflict, type KubeClient, Lease } from '@sluice/runtime/kube';
 import type { Logger } from '@sluice/runtime/telemetry';
+import { podOf } from '../members/membership.ts';
 import type { PublicationReport } from '../publishing/publication.ts';
 import type { BookService } from './book-service.ts';
 import type { VolumeUsage } from './volume-usage.ts';
@@ -19,6 +20,7 @@ interface MemberState {
   readonly publication: PublicationReport | undefined;
   readonly isVolumeFull?: boolean;
   readonly volume?: VolumeUsage | undefined;
+  readonly caughtUp?: readonly string[] | undefined;
 }
 
 export interface LeaderLeaseOptions {
@@ -91,7 +93,7 @@ export class LeaderLease {
 
   private next(read: Lease, holder: string, nowMs: number): Lease {
     const { identity, version, state, fence } = this.options;
-    const { sequence, epoch, publication, isVolumeFull, volume } = state();
+    const { sequence, epoch, publication, isVolumeFull, volume, caughtUp } = state();
     if (this.active?.sequence !== sequence) this.active = { sequence, atMs: nowMs };
     const takesOver = read.spec?.holderIdentity !== identity && holder !== '';
     // metav1.MicroTime requires six fractional digits.
@@ -107,6 +109,7 @@ export class LeaderLease {
       ...(isLossAccepted(annotations) && { timeline: currentTimeline(annotations) }),
       ...(volume !== undefined && { volumeBytes: volume.bytes, diskUsed: Math.round(100 * volume.used) }),
       // An undefined value removes the annotation, which may describe an earlier process.
+      caughtUp,
       found: undefined,
       standby: undefined,
       fencedLocation: fence?.location,
@@ -138,6 +141,11 @@ function publicationFields(publication: PublicationReport | undefined): ValuesOf
   };
 }
 
+function caughtUpPods(store: BookService['store']): string[] | undefined {
+  const close = [...(store.followerLags?.() ?? [])].filter(([, entries]) => entries <= store.log.depth);
+  return close.length === 0 ? undefined : close.map(([member]) => podOf(member));
+}
+
 /**
  * Starts reporting the service's state through the leader Lease, for use in a pod. Returns the step that releases the
  * Lease.
@@ -156,6 +164,7 @@ export function startLeaderLease(
       publication: publication(),
       isVolumeFull: isVolumeFull(),
       volume: volumeUsage(),
+      caughtUp: caughtUpPods(store),
     }),
   });
   leader.start();

@@ -1,7 +1,8 @@
 import type { OrderBook, OrderBookStatus } from '@sluice/api';
-import type { ConditionInput, Lease } from '@sluice/runtime';
+import { leaderReport } from '@sluice/contract';
+import type { ConditionInput } from '@sluice/runtime';
 import type { Observed } from '../observed.ts';
-import { type Follower, isNumber, membersOf, type Report, readFollower } from './members.ts';
+import { type Follower, isNumber, isServing, membersOf, type Report, readFollower } from './members.ts';
 import { votersOf } from './replication.ts';
 
 /** The parts of the OrderBook status that can change with every order or publish attempt. */
@@ -38,7 +39,7 @@ export function throttledStatus(
   const moved = counted || reworded;
   const held = moved && highWaterDueInMs > 0;
   const shown = held && report !== undefined && sequence !== undefined ? { ...report, sequence } : report;
-  const followers = held ? storedFollowers(book) : reportedFollowers(members, report);
+  const followers = held ? storedFollowers(book) : reportedFollowers({ pods, lease, members }, report);
   const lags = [...followers.values()].map(({ lag = '0' }) => BigInt(lag));
   const slowest = lags.reduce((most, lag) => (lag > most ? lag : most), 0n);
   const shownWaiting = held && publishes ? (tradesWaiting ?? waiting) : waiting;
@@ -56,11 +57,19 @@ export function throttledStatus(
   };
 }
 
-function reportedFollowers(members: readonly Lease[], report: Report | undefined): Map<string, Follower> {
+function reportedFollowers(
+  { pods, lease, members }: Pick<Observed, 'pods' | 'lease' | 'members'>,
+  report: Report | undefined,
+): Map<string, Follower> {
+  const { caughtUp = [] } = leaderReport.read(lease);
   const reported = new Map<string, Follower>();
-  for (const lease of members) {
-    const follower = readFollower(lease, report);
-    if (follower !== undefined && lease.metadata.name !== report?.holder) reported.set(lease.metadata.name, follower);
+  for (const member of members) {
+    const { name } = member.metadata;
+    const follower = readFollower(member, report);
+    if (follower === undefined || name === report?.holder) continue;
+    // A follower reports less often than the leader, so their sequence numbers differ even if it keeps up.
+    const keepsUp = caughtUp.includes(name) && pods.some((pod) => pod.metadata.name === name && isServing(pod));
+    reported.set(name, keepsUp ? { ...follower, lag: '0' } : follower);
   }
   return reported;
 }

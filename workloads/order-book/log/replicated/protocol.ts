@@ -73,7 +73,7 @@ interface LogMember {
   readonly member: string;
   readonly address: string;
   readonly votes: boolean;
-  /** The number of committed entries that the member lacks. Only the leader reports it, for followers that have responded. */
+  /** The number of committed entries that the member lacks. Only the leader reports it. */
   readonly lag?: number;
 }
 

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { Readable } from 'node:stream';
 import { isFromPeer, isOverAdminSocket, receivedTimeOf } from '@sluice/kit';
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify';
 import { isNotLeader } from '../../errors.ts';
@@ -73,7 +74,9 @@ export class Forwarding {
   /** Whether the leader must also do the checks that precede the handler. */
   private mustProxy(request: FastifyRequest): boolean {
     const { member, hasUnknownKey } = this.options;
-    return (request.method === 'GET' || hasUnknownKey(request)) && !member().leads && this.mayForward(request);
+    return (
+      (!COMMAND_METHODS.has(request.method) || hasUnknownKey(request)) && !member().leads && this.mayForward(request)
+    );
   }
 
   /** Replaces the handler of a command with one that runs it on the leader. */
@@ -113,7 +116,7 @@ export class Forwarding {
     const { clock, member, isRepeatable, isEnding } = this.options;
     // Fix the time before any wait for a leader. A call's signature has been verified, which did so already.
     if (call === undefined) receivedTimeOf(request.raw, clock);
-    const isRead = request.method === 'GET';
+    const isRead = !COMMAND_METHODS.has(request.method);
     return this.retries.forward({
       isRead,
       mayRepeat: () => isRead || isRepeatable(request, request.rawBody ?? Buffer.alloc(0)),
@@ -133,10 +136,11 @@ export class Forwarding {
 }
 
 /** Gives the reply the status and headers of the leader's response, and returns the body to send. */
-function relay(reply: FastifyReply, { status, headers, body }: LeaderResponse): string | Buffer {
+function relay(reply: FastifyReply, { status, headers, body }: LeaderResponse): string | Buffer | Readable {
   reply
     .code(status)
     .headers(headers)
     .serializer((payload: unknown) => payload as string);
-  return body;
+  // Fastify keeps the leader's content-length in the response to HEAD only if the payload is a stream.
+  return reply.request.method === 'HEAD' ? Readable.from([]) : body;
 }

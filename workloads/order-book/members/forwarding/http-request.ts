@@ -13,7 +13,6 @@ const HOP_BY_HOP = new Set([
   'trailer',
   'upgrade',
   'proxy-connection',
-  'content-length',
   'expect',
   DELIVERY_HEADER,
 ]);
