@@ -24,7 +24,7 @@ func (f *followerLags) expect(id raft.ServerID, committed uint64) {
 	f.reports.LoadOrStore(id, positionReport{committed: committed, last: committed})
 }
 
-// of returns the number of committed entries that a follower lacks, or nil if nothing was sent to it. Entries that were committed
+// of returns the number of committed entries that a follower lacks, or nil if that is unknown. Entries that were committed
 // after its last report count only if the report predates `silentSince`, because a healthy follower has most likely received them.
 func (f *followerLags) of(id raft.ServerID, committed uint64, silentSince time.Time) *uint64 {
 	found, exists := f.reports.Load(id)
@@ -32,6 +32,9 @@ func (f *followerLags) of(id raft.ServerID, committed uint64, silentSince time.T
 		return nil
 	}
 	report := found.(positionReport)
+	if report.received.IsZero() && committed <= report.last {
+		return nil
+	}
 	if report.received.After(silentSince) {
 		committed = report.committed
 	}

@@ -229,9 +229,7 @@ export const membersBugs: readonly SeededBug[] = [
     name: 'new members start before the journal is imported into the replicated log',
     guarantee: 'high availability',
     file: `${controller}/members/replication.ts`,
-    edits: [
-      ['const members = isAlone ? 1 : spec.replicas;', 'const members = isAlone ? spec.replicas : spec.replicas;'],
-    ],
+    edits: [['const members = running === 1 ? 1 : replicas;', 'const members = replicas;']],
     caughtBy: {
       file: `${controller}/members/replication.test.ts`,
       test: 'the desired number of members and pods > a single member imports its journal first',

@@ -88,7 +88,7 @@ export async function join(leader: Member, member: Member): Promise<void> {
   await until(`${id} has the log`, async () => {
     const [ahead, behind] = await Promise.all([leader, member].map(({ log }) => log.ask({ do: 'status' })));
     // A leader steps down if it promotes a member whose first response is still on its way.
-    const hasResponded = ahead?.members?.some((one) => one.member === id && one.lag !== undefined) === true;
+    const hasResponded = ahead?.members?.some((one) => one.member === id && one.lag === 0) === true;
     return hasResponded && behind !== undefined && behind.committed >= ahead.committed;
   });
   await leader.log.ask({ do: 'promote', member: id });
