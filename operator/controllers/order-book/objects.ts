@@ -3,6 +3,7 @@ import {
   BINARY_PORT,
   backupName,
   bookVariables,
+  claimRecords,
   LOG_PORT,
   METRICS_PORT,
   PEER_PORT,
@@ -92,6 +93,8 @@ export interface ChildrenInput {
   readonly backup: Pick<BackupInput, 'live' | 'isPaused' | 'timeline' | 'requests' | 'annotations'>;
   /** The backups to restore from. Set only while the first member must be restored. */
   readonly recovery: RecoverySource | undefined;
+  /** The history whose data the claims are waiting for. */
+  readonly awaitedHistory?: string | undefined;
   /** The annotations that the operator sets on the leader Lease for data loss, promotion and suspect nodes. */
   readonly leaseAnnotations: Readonly<Record<string, string>>;
 }
@@ -210,11 +213,15 @@ export function adminSocketWanted(book: OrderBook, image: string, statefulSet: S
 const onDeleteStrategy = { type: 'OnDelete', rollingUpdate: null } as unknown as { type: string };
 
 function statefulSet(book: OrderBook, input: ChildrenInput): PlannedApply {
-  const { templateStorage, isolation, size } = input;
+  const { templateStorage, isolation, size, awaitedHistory } = input;
   const { name } = book.metadata;
   const { deletionPolicy } = book.spec;
   const { requested } = templateStorage;
-  const records = { ...lifecycleRecord(book), ...(requested !== undefined && { [TEMPLATE_ANNOTATION]: requested }) };
+  const records = {
+    ...lifecycleRecord(book),
+    ...claimRecords.write({ awaitedHistory }),
+    ...(requested !== undefined && { [TEMPLATE_ANNOTATION]: requested }),
+  };
   const metadata = withRequestedImage(
     withIsolationAnnotation(isolation, bookChild(book, name)),
     input.image,

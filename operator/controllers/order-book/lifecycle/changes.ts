@@ -111,6 +111,7 @@ function childrenInput(observed: Observed, model: Model, pods: Pods, rolling: Ro
       annotations: annotations.backup,
     },
     recovery: place && { place, claimHolder },
+    awaitedHistory: model.claimRecords.awaitedHistory,
     leaseAnnotations: { ...data.annotations, ...standby?.annotations, ...nodes.annotations, ...annotations.leader },
   };
 }

@@ -10,13 +10,14 @@ import type { Observed } from '../observed.ts';
 import { isIrrevocable } from '../transition/request.ts';
 import { templateStorage, unrecordedClaims } from '../volumes/claims.ts';
 import { retentionSettled, settleUnusedClaims } from '../volumes/retention.ts';
+import { awaitedHistory } from './records.ts';
 
-/** How long a deletion waits for a transition to replace the volumes. */
+/** How long a deletion waits for the volumes to be replaced. */
 const TRANSITION_MS = 120_000;
 const WAIT_FOR_OTHERS_MS = 1_000;
 
 /**
- * Whether the OrderBook is being deleted and may go. A transition first replaces the volumes that are to be retained.
+ * Whether the OrderBook is being deleted and may go. A replacement of the volumes that are to be retained finishes first.
  * Otherwise there could be none, and the same manifest would start an empty primary.
  */
 export function isDeletionDue({ book, statefulSet, claims }: Observed, nowMs: number): boolean {
@@ -25,7 +26,10 @@ export function isDeletionDue({ book, statefulSet, claims }: Observed, nowMs: nu
   const { transition } = book.status ?? {};
   const canContinue = statefulSet !== undefined && statefulSet.metadata.deletionTimestamp === undefined;
   const hasNewVolume = transition?.phase === 'Recovering' && claims.length > 0;
-  const isReplacing = book.spec.deletionPolicy === 'Retain' && isIrrevocable(transition) && !hasNewVolume;
+  const lacksAwaitingClaim =
+    claims.length === 0 && book.spec.bootstrap === undefined && awaitedHistory({ claims, statefulSet }) !== undefined;
+  const needsNewVolume = lacksAwaitingClaim || (isIrrevocable(transition) && !hasNewVolume);
+  const isReplacing = book.spec.deletionPolicy === 'Retain' && needsNewVolume;
   return !isReplacing || !canContinue || nowMs - Date.parse(deletionTimestamp) >= TRANSITION_MS;
 }
 

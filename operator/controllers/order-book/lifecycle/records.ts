@@ -1,6 +1,5 @@
 import type { OrderBook } from '@sluice/api';
 import { claimRecords, type LifecycleRecord, statefulSetRecords, type ValuesOf } from '@sluice/contract';
-import type { PersistentVolumeClaim } from '@sluice/runtime';
 import type { Recovery } from '../backup/recovery.ts';
 import { historyUid } from '../names.ts';
 import type { Observed } from '../observed.ts';
@@ -34,20 +33,26 @@ interface ClaimFacts {
 }
 
 /** Returns what the claims must record. An undefined `restoredFrom` leaves the record of each claim as it is. */
-export function claimRecordsOf({ book, claims }: Observed, { recovery, data, hasReport }: ClaimFacts): ClaimRecords {
+export function claimRecordsOf(observed: Observed, { recovery, data, hasReport }: ClaimFacts): ClaimRecords {
+  const { book } = observed;
   const { namespace, name } = book.metadata;
   const restoredFrom = recovery.stamp;
   if (data.lostAfter !== undefined && book.spec.backup !== undefined) {
     const own = `${namespace}/${name}/${historyUid(book, data.timeline)}`;
-    return { restoredFrom, awaitedHistory: awaitedHistory(claims) ?? own };
+    return { restoredFrom, awaitedHistory: awaitedHistory(observed) ?? own };
   }
   if (hasReport) return { restoredFrom };
-  return { restoredFrom, awaitedHistory: recovery.isRunning ? bootstrapFolder(book) : awaitedHistory(claims) };
+  return { restoredFrom, awaitedHistory: recovery.isRunning ? bootstrapFolder(book) : awaitedHistory(observed) };
 }
 
-/** Returns the history whose data the claims are waiting for, if they belong to a standby or an unfinished restore. */
-export function awaitedHistory(claims: readonly PersistentVolumeClaim[]): string | undefined {
-  return claims.map((claim) => claimRecords.read(claim).awaitedHistory).find((folder) => folder !== undefined);
+/**
+ * Returns the history whose data the claims are waiting for, if they belong to a standby or an unfinished restore. The
+ * StatefulSet has a copy, because an empty claim can be replaced.
+ */
+export function awaitedHistory({ claims, statefulSet }: Pick<Observed, 'claims' | 'statefulSet'>): string | undefined {
+  return [...claims, statefulSet]
+    .map((object) => claimRecords.read(object).awaitedHistory)
+    .find((folder) => folder !== undefined);
 }
 
 /** Returns the directory of the backups that `spec.bootstrap` names. Its UID may be missing. */

@@ -2,7 +2,7 @@ import { standbyKeys, transitionKeys } from '@sluice/contract';
 import { PersistentVolumeClaim } from '@sluice/runtime';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { type ActionName, actions } from '../testing/sites/actions.ts';
-import { perform } from '../testing/sites/play.ts';
+import { perform, play } from '../testing/sites/play.ts';
 import { followRemedy } from '../testing/sites/remedies.ts';
 import type { Site } from '../testing/sites/site.ts';
 import { BALANCES, type Setup } from '../testing/sites/user.ts';
@@ -386,6 +386,41 @@ describe('remedies', options, () => {
     await user.reapply(east, (spec) => ({ ...spec, replicas: 1 }));
     await serves(east);
     expect(east.book?.status?.members).toHaveLength(1);
+  });
+
+  test('an unfinished restore is remembered when the operator replaces its unbound claim', async () => {
+    const { user, east, act, until, reaches } = await sites({ storageClass: 'offline', operatorDelayMs: 2_000 });
+    await act(east, 'restore in place');
+    await until(() => east.book?.status?.phase === 'DeletingVolumes');
+    await act(east, 'mistype the size');
+    await act(east, 'delete and reapply');
+    await reaches(east, 'Unschedulable');
+    await user.correct(east);
+    await reaches(east, 'DataLost');
+  });
+
+  test('a demotion that waits for a member says why that member cannot run', async () => {
+    const { east, act, until, reaches, wait } = await sites({ replicas: 3, storageClass: 'rounding' });
+    await act(east, 'demote');
+    await reaches(east, 'Demoted');
+    await act(east, 'mistype the size');
+    await wait(12);
+    await act(east, 'lose two volumes');
+    await act(east, 'power off');
+    await until(() => /stop accepting.*unbound/.test(east.condition('Transitioning')?.message ?? ''));
+  });
+
+  test('a demoted order book has a way out if the new primary lists one of its symbols with another tick', async () => {
+    const { record } = await play({
+      setup: { replicas: 1, storageClass: 'fixed', publishes: false, operatorDelayMs: 2_000, fenceTimeoutSeconds: 60 },
+      steps: [
+        { at: 'standby', action: 'create the standby', waitS: 30 },
+        { at: 'primary', action: 'lose a volume', waitS: 12 },
+        { at: 'primary', action: 'delete and reapply', waitS: 2 },
+        { at: 'primary', action: 'list a symbol again with another tick', amount: 0.94, waitS: 4 },
+      ],
+    });
+    expect(record.failure, record.trace.join('\n')).toBeUndefined();
   });
 
   test('an accepted data loss does not hide why the member fails', async () => {

@@ -67,7 +67,7 @@ export function assessData(inputs: Inputs): DataState {
   const known = leaderReport.read(lease).sequence ?? (isNumber(stored) ? BigInt(stored) : undefined);
   const acknowledged = known ?? 0n;
   // The volumes of a standby or an unfinished restore must not start an empty order book.
-  const awaited = known === undefined ? awaitedHistory(observed.claims) : undefined;
+  const awaited = known === undefined ? awaitedHistory(observed) : undefined;
   const restored = lease !== undefined && isRestored(lease.metadata) ? lease : undefined;
   const history = backupHistory(observed, timeline);
   const directives: Directives = {

@@ -46,7 +46,7 @@ export function advanceDemotion(observed: Observed, current: Transition, facts: 
   if ('done' in trial) return following({ ...demoted, phase: 'DeletingVolumes' }, becoming);
   return following(
     demoted,
-    `${becoming} That needs the first backup of the new primary. ${trial.waiting} If this lasts because the primary backs up elsewhere, ${RECREATE}. ${UNDO}`,
+    `${becoming} That needs the first backup of the new primary. ${trial.waiting} If this lasts because the primary backs up elsewhere or the spec cannot be corrected, ${RECREATE}. ${UNDO}`,
   );
 }
 

@@ -19,6 +19,7 @@ test.each([
   };
   const observed = {
     book: { metadata: { name: 'spot' }, spec: specOf({ replicas: 1, publish: publishTo('trades') }) },
+    pods: [],
     members: [{ metadata: { name: 'spot-0', annotations: { [transitionKeys.paused]: 'id/9' } } }],
     lease: { metadata: { annotations }, spec: { holderIdentity: 'spot-0' } },
   };

@@ -8,6 +8,7 @@ import {
   type RestoreCheckResult,
 } from '@sluice/contract';
 import { describeProblem, readBackup } from '../../children/backup-report.ts';
+import { podProblem } from '../lifecycle/members-state.ts';
 import { readReport } from '../members/members.ts';
 import type { Observed } from '../observed.ts';
 import { dataShapeOf } from '../trading/data-shape.ts';
@@ -45,10 +46,11 @@ export function trialOf(observed: Observed, transition: Transition): Awaited<Tri
  * Returns the last command of the order book once no member can accept another. A member that has not confirmed could
  * still become the leader, so a majority is not enough.
  */
-export function finalSequence(
-  { book, statefulSet, members, lease }: Observed,
-  { id, phase }: Transition,
-): Awaited<bigint> {
+export function finalSequence(observed: Observed, { id, phase }: Transition): Awaited<bigint> {
+  const { book, statefulSet, members, lease } = observed;
+  const waitFor = (what: string): Awaited<bigint> => ({
+    waiting: `Waiting for ${what}. ${podProblem(observed)?.message ?? ''}`.trimEnd(),
+  });
   const count = Math.max(book.spec.replicas, statefulSet?.spec?.replicas ?? 0);
   const names = Array.from({ length: count }, (_, ordinal) => memberName(book.metadata.name, ordinal));
   const sequenceOf = (name: string): bigint | undefined => {
@@ -56,7 +58,7 @@ export function finalSequence(
     return paused?.id === id ? paused.sequence : undefined;
   };
   const missing = names.filter((name) => sequenceOf(name) === undefined);
-  if (missing.length > 0) return { waiting: `Waiting for ${missing.join(', ')} to stop accepting commands.` };
+  if (missing.length > 0) return waitFor(`${missing.join(', ')} to stop accepting commands`);
   const last = names.map((name) => sequenceOf(name) ?? 0n).reduce((a, b) => (a > b ? a : b));
   const report = readReport(lease);
   // A stream that both sites share moves on after the promotion, and this order book has nothing left to add to it.
@@ -64,9 +66,9 @@ export function finalSequence(
   const isPublished = report?.publication?.state === 'ok' && report.publication.waiting === '0';
   // The outbox is deleted with the volumes.
   if (book.spec.publish !== undefined && (!isPublished || BigInt(report.sequence) < last))
-    return { waiting: 'Waiting for the broker to acknowledge the last trades.' };
+    return waitFor('the broker to acknowledge the last trades');
   if (BigInt(report?.publication?.eventsAcknowledged ?? last) < last)
-    return { waiting: 'Waiting for the broker to acknowledge the last account events.' };
+    return waitFor('the broker to acknowledge the last account events');
   return { done: last };
 }
 

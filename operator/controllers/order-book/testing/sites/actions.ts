@@ -24,7 +24,11 @@ async function remove(site: Site, resource: Resource, object: KubeObject | undef
 function hasTrace({ book, kubelet }: Site, claims: readonly PersistentVolumeClaim[]): boolean {
   const kept = claims.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   const hasData = kept.some(({ metadata }) => (kubelet.volumes.get(metadata.uid ?? '')?.length ?? 0) > 0);
-  return hasData || awaitedHistory(kept) !== undefined || book?.spec.bootstrap !== undefined;
+  return (
+    hasData ||
+    awaitedHistory({ claims: kept, statefulSet: undefined }) !== undefined ||
+    book?.spec.bootstrap !== undefined
+  );
 }
 
 /** Whether the resource knows nothing about its volumes yet, as just after it was applied again. */

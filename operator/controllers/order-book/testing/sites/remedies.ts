@@ -1,6 +1,7 @@
+import { isDeepStrictEqual } from 'node:util';
 import { bookRequestKeys, standbyKeys, transitionKeys } from '@sluice/contract';
 import type { Site } from './site.ts';
-import type { User } from './user.ts';
+import { SYMBOLS, type User } from './user.ts';
 
 interface Remedy {
   /** The words of a message that offer the remedy. */
@@ -18,7 +19,7 @@ const remedies: readonly Remedy[] = [
   },
   {
     offer: /StorageClass \S+ does not exist|SLUICE_(SYMBOL|BALANCES)_CHANGED|spec\.(balances|symbols)|unbound|9\.9\.9/,
-    act: (user, site) => user.correct(site),
+    act: correctSpec,
   },
   { offer: /Promote the standby now|To continue as a standby/, suits: isPromotable, act: promoteOther },
   {
@@ -66,6 +67,16 @@ function hasNoData(site: Site): boolean {
   const { phase } = site.book?.status ?? {};
   const isEmpty = [...site.kubelet.volumes.values()].every(({ length, restored }) => length === 0 && !restored);
   return phase === undefined || (isEmpty && phase !== 'Promoting' && site.book?.status?.backup === undefined);
+}
+
+async function correctSpec(user: User, site: Site, { input: message }: RegExpExecArray): Promise<void> {
+  await user.correct(site);
+  const wasRefused = !isDeepStrictEqual(site.book?.spec.symbols.map(tickOf), SYMBOLS.map(tickOf));
+  if (wasRefused && message.includes('the spec cannot be corrected')) await recreateAsStandby(user, site);
+}
+
+function tickOf({ tickSize }: { readonly tickSize: string }): string {
+  return tickSize;
 }
 
 async function undoPromotion(user: User, site: Site): Promise<void> {
