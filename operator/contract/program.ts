@@ -67,6 +67,11 @@ export function ordinalOf(name: string, member: string, most = 9): number | unde
   return /^\d$/.test(text) && Number(text) < most ? Number(text) : undefined;
 }
 
+/** Returns the pod of a Raft member, whose ID is the name of its pod, a dot and an identifier of its volume. */
+export function podOf(id: string): string {
+  return id.slice(0, id.lastIndexOf('.'));
+}
+
 /**
  * Formats a number for an annotation, zero-padded to 20 digits. JSON numbers lose precision above 2^53. Strings of
  * equal length sort in numeric order, which lets the admission policy detect a lowered high-water mark with a CEL

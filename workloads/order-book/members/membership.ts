@@ -1,4 +1,4 @@
-import { MAX_VOTERS } from '@sluice/contract';
+import { MAX_VOTERS, podOf } from '@sluice/contract';
 import type { AdminRequest, LogStatus } from '../log/replicated/protocol.ts';
 
 /** The state that a member publishes to the other members. */
@@ -78,11 +78,6 @@ export function healthySuccessor(status: LogStatus, registry: Registry): string 
     .filter((pod) => !suspects.includes(pod))
     .map((pod) => switchoverTarget(status, { ...registry, switchover: pod }))
     .find((id) => id !== undefined);
-}
-
-/** The pod name in a member ID. */
-export function podOf(id: string): string {
-  return id.slice(0, id.lastIndexOf('.'));
 }
 
 /**

@@ -10,13 +10,14 @@ import {
   memberName,
   memberReport,
   ordinalOf,
+  podOf,
 } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import { type KubeClient, Lease } from '@sluice/runtime/kube';
 import { parseFingerprints } from '../log/replicated/fingerprint.ts';
 import type { GateReport, GateView } from './command-gate.ts';
 import { gateView } from './gate-view.ts';
-import { podOf, type RegisteredMember, type Registry } from './membership.ts';
+import type { RegisteredMember, Registry } from './membership.ts';
 
 export interface RegistryOptions {
   readonly client: Pick<KubeClient, 'get' | 'replace'>;

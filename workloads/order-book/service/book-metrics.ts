@@ -1,10 +1,10 @@
+import { podOf } from '@sluice/contract';
 import { createMetrics, type createRegistry } from '@sluice/runtime/telemetry';
 import type { SymbolConfig } from '../exchange/command.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import type { BookStore } from '../log/book-store.ts';
 import type { Sequencer } from '../log/sequencer.ts';
 import { BUY, SELL } from '../matching/book.ts';
-import { podOf } from '../members/membership.ts';
 import { type BookMetrics, DEPTH_LEVELS, orderBookMetrics } from '../metrics.ts';
 
 /**

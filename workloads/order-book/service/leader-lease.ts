@@ -1,9 +1,15 @@
-import { currentTimeline, isLossAccepted, leaderReport, patchAnnotations, type ValuesOf } from '@sluice/contract';
+import {
+  currentTimeline,
+  isLossAccepted,
+  leaderReport,
+  patchAnnotations,
+  podOf,
+  type ValuesOf,
+} from '@sluice/contract';
 import type { ShutdownStep } from '@sluice/kit';
 import { type Clock, systemClock } from '@sluice/runtime/clock';
 import { isConflict, type KubeClient, Lease } from '@sluice/runtime/kube';
 import type { Logger } from '@sluice/runtime/telemetry';
-import { podOf } from '../members/membership.ts';
 import type { PublicationReport } from '../publishing/publication.ts';
 import type { BookService } from './book-service.ts';
 import type { VolumeUsage } from './volume-usage.ts';

@@ -9,6 +9,7 @@ import {
   MAX_TIMELINE,
   memberReport,
   ordinalOf,
+  podOf,
   reportedTimeline,
   type ValuesOf,
 } from '@sluice/contract';
@@ -19,7 +20,6 @@ import { claimName, historyUid } from '../names.ts';
 import type { Observed } from '../observed.ts';
 import { isIrrevocable } from '../transition/request.ts';
 import { isNumber } from './members.ts';
-import { podOfMember } from './replication.ts';
 
 // The members stop by themselves when data is missing. The operator explains the stop and relays a user's decision to continue.
 // See docs/development/decisions/0037-data-loss-detection.md.
@@ -197,7 +197,7 @@ interface Voter {
 }
 
 function votersIn(lease: Lease | undefined, members: readonly Lease[]): Voter[] {
-  const withId = (id: string): Voter => ({ pod: podOfMember(id), id });
+  const withId = (id: string): Voter => ({ pod: podOf(id), id });
   const { voterIds, voters, first } = leaderReport.read(lease);
   // Ignore a voter list from an earlier timeline. The first leader after an accepted data loss reports its sequence
   // number and its voters in separate writes.

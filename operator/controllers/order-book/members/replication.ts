@@ -10,6 +10,7 @@ import {
   memberReport,
   ordinalOf,
   PEER_PORT,
+  podOf,
   variables,
 } from '@sluice/contract';
 import type { ConditionInput, Lease, StatefulSet } from '@sluice/runtime';
@@ -71,14 +72,9 @@ export function sizeOf(observed: Pick<Observed, 'book' | 'statefulSet' | 'lease'
   const running = statefulSet?.spec?.replicas ?? 0;
   const members = running === 1 ? 1 : replicas;
   // The volumes can be older than the Lease, and have more voters than the spec. Those must elect a leader first.
-  const voters = observed.members.flatMap((member) => memberReport.read(member).knownVoters ?? []).map(podOfMember);
+  const voters = observed.members.flatMap((member) => memberReport.read(member).knownVoters ?? []).map(podOf);
   const hasLog = observed.members.some((member) => memberReport.read(member).hasLog === true);
   return { members, pods: Math.max(members, podsFor(voters), hasLog ? running : 0) };
-}
-
-/** A member's ID is the name of its pod, a dot and an identifier of its volume. */
-export function podOfMember(id: string): string {
-  return id.slice(0, id.lastIndexOf('.'));
 }
 
 /** Returns the names of the pods that are Raft voters, or an empty list if they are not known. */

@@ -1,9 +1,8 @@
-import { PEER_PORT } from '@sluice/contract';
+import { PEER_PORT, podOf } from '@sluice/contract';
 import { CodedError, type PeerKeys, type Place } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
 import { errors } from '../../errors.ts';
 import type { MemberStatus } from '../../log/book-store.ts';
-import { podOf } from '../membership.ts';
 
 /** The dependencies that are needed to reach the leader. */
 export interface LeaderRoute {

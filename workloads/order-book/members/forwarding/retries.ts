@@ -1,7 +1,7 @@
+import { podOf } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { pause } from '@sluice/runtime/clock';
 import { errors } from '../../errors.ts';
-import { podOf } from '../membership.ts';
 import { type ForwardedRequest, isRejectedUnseen, type LeaderResponse, type Outcome } from './delivery.ts';
 import { LeaderQueue } from './leader-queue.ts';
 import { ELECTION_MS, isReplaced, type LeaderRoute, leaderOf, NoLeaderError, RETRY_MS } from './leader-route.ts';
