@@ -25,6 +25,11 @@ export const errors = defineErrors({
     status: 410,
     title: 'The member does not have the account events after the requested position',
   },
+  timelineChanged: {
+    code: 'SLUICE_TIMELINE_CHANGED',
+    status: 412,
+    title: 'The request depends on the state before a restore or a data loss',
+  },
   malformedApiKey: { code: 'SLUICE_MALFORMED_API_KEY', status: 401, title: 'The API key has an invalid format' },
   invalidApiKey: { code: 'SLUICE_INVALID_API_KEY', status: 401, title: 'The API key is unknown or has been revoked' },
   readOnlyApiKey: { code: 'SLUICE_READ_ONLY_API_KEY', status: 403, title: 'The API key is read-only' },

@@ -9,7 +9,7 @@ declare module 'fastify' {
   interface FastifyContextConfig {
     /** Whether the route reads an account's orders. Its response must reflect every previously acknowledged command. */
     readsOrders?: boolean;
-    /** The route's response is the same for every account, so the header that names the account is optional. */
+    /** The header that names the account is optional on this route. */
     ignoresAccount?: boolean;
   }
 }

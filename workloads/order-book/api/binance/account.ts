@@ -1,39 +1,43 @@
+import { createHash } from 'node:crypto';
 import { CodedError } from '@sluice/kit';
+import type { Clock } from '@sluice/runtime/clock';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { errors } from '../../errors.ts';
-import { accountOf } from '../streams/account.ts';
+import { accountOf, optionalAccountOf } from '../streams/account.ts';
 import { padAmount } from './amount.ts';
 import { commissionView, ratesView } from './commissions.ts';
 import type { BinanceOrdersOptions } from './orders.ts';
 import { about, flagOf, parametersOf, required, symbolOf } from './parameters.ts';
 import { binanceName } from './symbols.ts';
 
-const WITHOUT_BALANCES = {
-  makerCommission: 0,
-  takerCommission: 0,
+const SPOT_ACCOUNT = {
   buyerCommission: 0,
   sellerCommission: 0,
-  canTrade: true,
   canWithdraw: false,
   canDeposit: false,
+  brokered: false,
+  requireSelfTradePrevention: false,
+  preventSor: false,
   accountType: 'SPOT',
-  balances: [],
   permissions: ['SPOT'],
 };
 
 /** Adds the Binance-compatible routes for the balances and fee rates of an account. */
-export function addBinanceAccount(app: FastifyInstance, { exchange, symbols, secured }: BinanceOrdersOptions): void {
+export function addBinanceAccount(
+  app: FastifyInstance,
+  clock: Clock,
+  { exchange, symbols, secured }: BinanceOrdersOptions,
+): void {
   const accountOfRequest = (request: FastifyRequest): string => accountOf(request, secured, 'x-mbx-apikey');
 
   const { schema, config } = about("get the account's balances and fee rates", [], ['omitZeroBalances']);
   app.get('/account', { schema, config: { ...config, ignoresAccount: true } }, async (request) => {
     const { ledger } = exchange;
-    if (!ledger.isOn) {
-      // Released versions respond with an empty list, but they have no signed API keys.
-      if (request.apiKey === undefined) return WITHOUT_BALANCES;
-      throw new CodedError(errors.balancesDisabled);
-    }
-    const account = accountOfRequest(request);
+    // Without balances, released versions respond with an empty list, but they have no signed API keys.
+    if (!ledger.isOn && request.apiKey !== undefined) throw new CodedError(errors.balancesDisabled);
+    const account = ledger.isOn
+      ? accountOfRequest(request)
+      : (optionalAccountOf(request, secured, 'x-mbx-apikey') ?? '');
     const omitsZero = flagOf(parametersOf(request), 'omitZeroBalances') === true;
     const balances = ledger.balancesOf(account).filter(({ available, held }) => !omitsZero || available + held > 0);
     // Rates differ by symbol. A client that reserves the highest ones never underestimates a fee.
@@ -41,11 +45,14 @@ export function addBinanceAccount(app: FastifyInstance, { exchange, symbols, sec
     const maker = Math.max(0, ...rates.map((rate) => rate.maker));
     const taker = Math.max(0, ...rates.map((rate) => rate.taker));
     return {
-      ...WITHOUT_BALANCES,
+      ...SPOT_ACCOUNT,
+      uid: createHash('sha256').update(account).digest().readUIntBE(0, 6),
+      // The book does not record when an account last changed.
+      updateTime: clock.now(),
       makerCommission: Math.ceil(maker / 100),
       takerCommission: Math.ceil(taker / 100),
       commissionRates: ratesView({ maker, taker }),
-      canTrade: request.apiKey?.readOnly !== true,
+      canTrade: request.apiKey?.readOnly !== true && !exchange.blocked.has(account),
       balances: balances.map(({ asset, available, held }) => ({
         asset: asset.name,
         free: padAmount(asset.format(available)),

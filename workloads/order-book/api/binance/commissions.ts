@@ -34,6 +34,6 @@ function orderRatesView({ maker, taker }: Rates): object {
   return { maker: rateText(maker), taker: rateText(taker) };
 }
 
-function rateText(partsPerMillion: number): string {
+export function rateText(partsPerMillion: number): string {
   return padAmount(decimalText(partsPerMillion, 6));
 }

@@ -4,6 +4,7 @@ import { Reason } from '../../matching/reports.ts';
 import type { EventOrder } from '../../publishing/events/account-event.ts';
 import { REASONS } from '../rest/views.ts';
 import { padAmount } from './amount.ts';
+import { clientIdOf } from './client-id.ts';
 import { binanceName } from './symbols.ts';
 import { modeOf, statusOf, typeOf } from './views.ts';
 
@@ -19,7 +20,7 @@ export function binanceOrderOf(order: EventOrder) {
     symbol: binanceName(order.symbol),
     orderId: Number(order.id),
     orderListId: Number(pairId ?? -1),
-    clientOrderId: order.clientOrderId ?? '',
+    clientOrderId: clientIdOf(order),
     price: price === undefined ? zeroLike(stopPrice) : padAmount(price),
     origQty: padAmount(quantity),
     executedQty: padAmount(filled),

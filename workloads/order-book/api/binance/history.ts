@@ -2,6 +2,7 @@ import type { FastifyInstance } from 'fastify';
 import type { Exchange } from '../../exchange/exchange.ts';
 import { MIN_SEQUENCE_HEADER } from '../fresh-reads.ts';
 import type { HistoryProxy } from '../history-proxy.ts';
+import { amountText } from './amount.ts';
 import { bookTickerView, requestedMarkets } from './market.ts';
 import { about, parametersOf } from './parameters.ts';
 import type { BinanceSymbols } from './symbols.ts';
@@ -32,7 +33,9 @@ export function addBinanceHistory(
     const complete = (ticker: { readonly symbol: string }): object[] => {
       const market = symbols.find(ticker.symbol);
       if (parameters.symbolStatus && (market === undefined || !markets.includes(market))) return [];
-      return [{ ...ticker, ...(market && parameters.type !== 'MINI' && bookTickerView(market)) }];
+      if (market === undefined || parameters.type === 'MINI') return [ticker];
+      const lastQty = amountText(market.lot, market.latestTrades(1)[0]?.quantity ?? 0);
+      return [{ ...ticker, ...bookTickerView(market), lastQty }];
     };
     const edit = (body: string): string => {
       const tickers = JSON.parse(body);

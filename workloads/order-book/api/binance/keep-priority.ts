@@ -3,6 +3,7 @@ import { parseQuantity } from '../../admission/order-request.ts';
 import type { Order } from '../../exchange/order.ts';
 import { accountOf } from '../streams/account.ts';
 import { amountText } from './amount.ts';
+import { clientIdOf } from './client-id.ts';
 import { type BinanceOrdersOptions, findOrder } from './orders.ts';
 import { about, parametersOf, required } from './parameters.ts';
 import { BinanceError } from './rejections.ts';
@@ -26,7 +27,8 @@ export function addKeepPriority(app: FastifyInstance, options: BinanceOrdersOpti
       const parameters = parametersOf(request);
       const account = accountOf(request, secured, 'x-mbx-apikey');
       const old = findOrder(exchange, symbols, account, parameters);
-      const { id, market, clientOrderId } = old;
+      const { id, market } = old;
+      const clientOrderId = clientIdOf(old);
       const quantity = required(parameters, 'newQty');
       const lots = parseQuantity(quantity, market);
       if ((parameters.newClientOrderId || clientOrderId) !== clientOrderId)

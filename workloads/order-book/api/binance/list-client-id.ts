@@ -14,6 +14,6 @@ export function withListClientId(body: OcoBody, listId: string, nonce: string): 
   return { ...body, stop: { ...stop, clientOrderId: idOf('s') }, limit: { ...limit, clientOrderId: idOf('l') } };
 }
 
-export function listClientIdOf(stop: Order): string {
-  return GENERATED.exec(stop.clientOrderId)?.[1] ?? '';
+export function listClientIdOf(stop: Pick<Order, 'id' | 'clientOrderId'>): string {
+  return GENERATED.exec(stop.clientOrderId)?.[1] ?? `sluice-list-${stop.id}`;
 }

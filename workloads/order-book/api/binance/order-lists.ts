@@ -7,11 +7,11 @@ import { ownOrder } from '../../admission/rejections.ts';
 import type { Order } from '../../exchange/order.ts';
 import { accountOf } from '../streams/account.ts';
 import { listClientIdOf, withListClientId } from './list-client-id.ts';
-import { type BinanceOrdersOptions, detailOf, displayOf, selfTradeOf, sideOf } from './orders.ts';
+import { type BinanceOrdersOptions, cancelledView, detailOf, displayOf, selfTradeOf, sideOf } from './orders.ts';
 import { about, type Parameters, parametersOf, required, symbolOf } from './parameters.ts';
 import { BinanceError } from './rejections.ts';
 import type { BinanceSymbols } from './symbols.ts';
-import { listedOrderView, orderView, placedView } from './views.ts';
+import { orderView, placedView } from './views.ts';
 
 /** One of the two orders of a Binance order list (an OCO pair), normalized from the parameters of either OCO route. */
 interface Leg {
@@ -47,7 +47,7 @@ export function addOrderLists(app: FastifyInstance, options: BinanceOrdersOption
     if (identified === undefined) reportIgnored(reply, 'listClientOrderId');
     const { stop, limit } = await gateway.placeOco(account(request), identified ?? body);
     const list = listView([stop.order, limit.order]);
-    const named = { ...list, listClientOrderId };
+    const named = listClientOrderId === '' ? list : { ...list, listClientOrderId };
     return detail === 'ACK' ? named : { ...named, orderReports: reportsOf(stop, limit, detail) };
   };
 
@@ -109,7 +109,7 @@ export function addOrderLists(app: FastifyInstance, options: BinanceOrdersOption
     const orders = find(request);
     return {
       ...listView(orders),
-      orderReports: orders.map((order) => listedOrderView(exchange, order)),
+      orderReports: orders.map((order) => cancelledView(exchange, order)),
     };
   });
 }

@@ -8,7 +8,9 @@ import type { Exchange } from '../../exchange/exchange.ts';
 import type { Order } from '../../exchange/order.ts';
 import type { SelfTrade } from '../../exchange/terms.ts';
 import type { HistoryProxy } from '../history-proxy.ts';
+import { checkQuoteOrder } from '../quote-orders.ts';
 import { accountOf } from '../streams/account.ts';
+import { clientIdOf, orderIdIn } from './client-id.ts';
 import { NO_FEES, orderCommissionView } from './commissions.ts';
 import { about, flagOf, type Parameters, parametersOf, required, symbolOf } from './parameters.ts';
 import { BinanceError } from './rejections.ts';
@@ -50,7 +52,10 @@ export function addBinanceOrders(app: FastifyInstance, options: BinanceOrdersOpt
     async (request) => {
       const parameters = parametersOf(request);
       const detail = detailOf(parameters);
-      const { order, trades } = await gateway.place(account(request), placeBody(parameters, symbols));
+      const owner = account(request);
+      const body = placeBody(parameters, symbols);
+      checkQuoteOrder(exchange, owner, body);
+      const { order, trades } = await gateway.place(owner, body);
       return placedView(order, trades, detail);
     },
   );
@@ -73,7 +78,8 @@ export function addBinanceOrders(app: FastifyInstance, options: BinanceOrdersOpt
       try {
         return listedOrderView(exchange, findOrder(exchange, symbols, account(request), parametersOf(request)));
       } catch (error) {
-        if (history?.hasMoreOrders && hasCode(error, errors.orderNotFound)) return history.findOrder(request, reply);
+        if (history?.hasMoreOrders && hasCode(error, errors.orderNotFound))
+          return history.findOrder(request, reply, historyPathOf(request));
         throw error;
       }
     },
@@ -104,7 +110,7 @@ export function addBinanceOrders(app: FastifyInstance, options: BinanceOrdersOpt
 }
 
 export function cancelledView(exchange: Exchange, order: Order): object {
-  return { ...listedOrderView(exchange, order), origClientOrderId: order.clientOrderId, transactTime: order.updatedMs };
+  return { ...listedOrderView(exchange, order), origClientOrderId: clientIdOf(order), transactTime: order.updatedMs };
 }
 
 /**
@@ -125,11 +131,26 @@ export function findOrder(
   }
   const order =
     orderId === undefined
-      ? exchange.orders.byClientId(account, parseClientOrderId(origClientOrderId))
+      ? findByClientId(exchange, account, parseClientOrderId(origClientOrderId))
       : exchange.orders.ofAccount(account, parseOrderId(orderId));
   if (order !== undefined && order.market === market) return order;
   if (code === -2011) throw new BinanceError(code, 'Unknown order sent.');
   throw rejectionError({ kind: 'rejected', rejection: 'orderNotFound' });
+}
+
+function findByClientId({ orders }: Exchange, account: string, clientId: string): Order | undefined {
+  const named = orders.byClientId(account, clientId);
+  const id = orderIdIn(clientId);
+  if (named !== undefined || id === undefined) return named;
+  const order = orders.ofAccount(account, id);
+  return order?.clientOrderId === '' ? order : undefined;
+}
+
+/** The trade history does not store generated client order IDs, so it gets the order ID too. */
+function historyPathOf(request: FastifyRequest): string {
+  const { orderId, origClientOrderId } = parametersOf(request);
+  const id = orderId === undefined ? orderIdIn(origClientOrderId) : undefined;
+  return id === undefined ? request.url : `${request.url}&orderId=${id}`;
 }
 
 /** Converts Binance parameters to an order request for the gateway, which validates it further. */

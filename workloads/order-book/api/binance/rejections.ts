@@ -151,7 +151,7 @@ export function binanceRejectionOf(error: BinanceError | CodedError): BinanceRej
   let msg = text ?? error.message;
   // These start with Binance's text, which clients search for, followed by Sluice's explanation.
   if (text?.startsWith('Filter')) msg = `${text}. ${error.message}`;
-  if (mapping === UNKNOWN_OUTCOME) msg = `${text} ${error.message}`;
+  if (mapping === UNKNOWN_OUTCOME || mapping === BINANCE_MAPPINGS.noLiquidity) msg = `${text} ${error.message}`;
   // Binance responds with 400 to any rejected order. Only server errors, rate limits, authentication and origin
   // failures, unknown routes and code -1000 keep their own status.
   const hasOwnStatus = error.status >= 500 || error.status === 401 || error.status === 429;

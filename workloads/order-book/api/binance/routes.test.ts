@@ -86,7 +86,7 @@ test('a form that is labeled as JSON is read as a form, and JSON still as JSON',
 test("a route or parameter that is not served is refused in Binance's format", async () => {
   const { url, call } = await startFundedBook([]);
   const refusal = { code: -1020, msg: expect.any(String) };
-  for (const path of ['/sapi/v1/asset/tradeFee', '/fapi/v2/account', '/api/v1/ping', '/api/v3/ticker/tradingDay'])
+  for (const path of ['/sapi/v1/asset/assetDetail', '/fapi/v2/account', '/api/v1/ping', '/api/v3/ticker/tradingDay'])
     expect(await (await fetch(`${url}${path}`)).json(), path).toEqual(refusal);
   expect(await call('a', 'POST orderList/oco?quoteOrderQty=1')).toEqual(refusal);
 });

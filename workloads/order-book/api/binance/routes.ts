@@ -21,9 +21,9 @@ export function addMarketRoutes(app: FastifyInstance, clock: Clock, options: Bin
 }
 
 /** Adds the routes that read or change an account's state in the book. */
-export function addAccountRoutes(app: FastifyInstance, options: BinanceOrdersOptions): void {
+export function addAccountRoutes(app: FastifyInstance, clock: Clock, options: BinanceOrdersOptions): void {
   addBinanceOrders(app, options);
-  addBinanceAccount(app, options);
+  addBinanceAccount(app, clock, options);
   addOrderLists(app, options);
   addCancelReplace(app, options);
   addKeepPriority(app, options);

@@ -9,9 +9,8 @@ const OTHER_APIS = ['/api', '/sapi', '/fapi', '/dapi', '/eapi', '/papi'];
 /** Clients add these to any request, also where no signature is checked. */
 const SIGNING = new Set(['timestamp', 'recvWindow', 'signature']);
 
-/** ccxt reads these lists when it loads the markets. The book has no wallets, margin pairs or futures. */
+/** ccxt reads these lists when it loads the markets. The book has no margin pairs or futures. */
 const EMPTY_LISTS = {
-  '/sapi/v1/capital/config/getall': [],
   '/sapi/v1/margin/allPairs': [],
   '/sapi/v1/margin/isolated/allPairs': [],
   '/fapi/v1/exchangeInfo': { symbols: [] },

@@ -8,6 +8,7 @@ import { BUY } from '../../matching/book.ts';
 import { Reason } from '../../matching/reports.ts';
 import { assetsOf } from '../streams/assets.ts';
 import { amountText, padAmount } from './amount.ts';
+import { clientIdOf } from './client-id.ts';
 import { binanceName } from './symbols.ts';
 
 export const ORDER_TYPES = ['LIMIT', 'LIMIT_MAKER', 'MARKET', 'STOP_LOSS', 'STOP_LOSS_LIMIT'] as const;
@@ -32,7 +33,7 @@ export function orderView(order: Order) {
     symbol: binanceName(market.config.name),
     orderId: order.id,
     orderListId: -1,
-    clientOrderId: order.clientOrderId,
+    clientOrderId: clientIdOf(order),
     price: amountText(tick, order.price),
     origQty: amountText(lot, order.quantity),
     executedQty: amountText(lot, order.filled),
@@ -84,7 +85,7 @@ export function placedView(order: Order, trades: readonly Trade[], detail: strin
     symbol: binanceName(market.config.name),
     orderId: order.id,
     orderListId: -1,
-    clientOrderId: order.clientOrderId,
+    clientOrderId: clientIdOf(order),
     transactTime: order.updatedMs,
   };
   if (detail === 'ACK') return ack;

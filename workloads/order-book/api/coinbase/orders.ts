@@ -8,7 +8,7 @@ import { found, marketOf, ownOrder } from '../../admission/rejections.ts';
 import { errors } from '../../errors.ts';
 import type { Exchange } from '../../exchange/exchange.ts';
 import type { Order } from '../../exchange/order.ts';
-import { accountOf } from '../streams/account.ts';
+import { accountOf, optionalAccountOf } from '../streams/account.ts';
 import { sendJsonText } from '../streams/json-text.ts';
 import { orderView, PREVENTION_MODES } from './views.ts';
 
@@ -88,11 +88,23 @@ export function addCoinbaseOrders(app: FastifyInstance, options: CoinbaseOrdersO
     '/accounts',
     {
       schema: {
-        summary: 'Coinbase-compatible: list accounts (always empty, because the order book does not track balances)',
+        summary: "Coinbase-compatible: list the account's balances",
       },
       config: { ignoresAccount: true },
     },
-    async () => [],
+    async (request) => {
+      const owner = optionalAccountOf(request, secured, 'cb-access-key');
+      if (owner === undefined) return [];
+      return exchange.ledger.balancesOf(owner).map(({ asset, available, held }) => ({
+        id: asset.name,
+        currency: asset.name,
+        balance: asset.format(available + held),
+        available: asset.format(available),
+        hold: asset.format(held),
+        profile_id: owner,
+        trading_enabled: !exchange.blocked.has(owner),
+      }));
+    },
   );
 
   app.get<{ Params: { id: string } }>(

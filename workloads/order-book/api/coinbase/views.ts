@@ -7,6 +7,7 @@ import { BUY, CALL, HALTED, SELL } from '../../matching/book.ts';
 import { Reason } from '../../matching/reports.ts';
 import { assetsOf } from '../streams/assets.ts';
 import { isoTime, sideName } from './encode.ts';
+import { fillFeesOf } from './fill-fees.ts';
 
 export const PREVENTION_MODES: Readonly<Record<string, SelfTrade>> = {
   dc: 'decrement',
@@ -37,7 +38,7 @@ export function orderView(order: Order): object {
     ...(stopPrice > 0 && { stop: order.side === SELL ? 'loss' : 'entry', stop_price: tick.format(stopPrice) }),
     created_at: isoTime(order.createdMs),
     ...(isClosed && { done_at: isoTime(order.updatedMs), done_reason: doneReason(order) }),
-    fill_fees: '0',
+    fill_fees: fillFeesOf(order),
     filled_size: lot.format(order.filled),
     // The traded value may be unknown for an order that an older version filled.
     ...(order.traded !== undefined && { executed_value: tradedValue(market, order.traded) }),

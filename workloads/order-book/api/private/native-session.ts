@@ -8,11 +8,13 @@ import { type AccountEvent, formatPosition, type Position } from '../../publishi
 import { balanceView, orderView } from '../rest/views.ts';
 import type { Connection } from '../streams/connection.ts';
 import type { Client, Session } from '../streams/connections.ts';
+import type { TimelineOptions } from '../timeline.ts';
 import type { Attendee } from './presence.ts';
 import type { PrivateStreams } from './private-streams.ts';
+import { positionSuffix } from './stream-position.ts';
 import type { Subscriber, Subscription } from './subscription.ts';
 
-export interface NativeSessionOptions {
+export interface NativeSessionOptions extends TimelineOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly exchange: Exchange;
@@ -31,12 +33,14 @@ export class NativeSession implements Session, Subscriber {
   readonly isAuthorized: () => boolean;
   private readonly options: NativeSessionOptions;
   private readonly request: StreamRequest;
+  private readonly suffix: string;
   private subscription: Subscription | undefined;
 
   constructor(options: NativeSessionOptions, connection: Connection, client: Client, request: StreamRequest) {
     this.options = options;
     this.connection = connection;
     this.request = request;
+    this.suffix = positionSuffix(options);
     this.account = request.account;
     this.isAuthorized = client.hasValidKey ?? (() => true);
     // The first message promises that the other members are prepared for this one's failure.
@@ -106,6 +110,8 @@ export class NativeSession implements Session, Subscriber {
   }
 
   private send(type: string, fields: object, position = { sequence: this.options.exchange.sequence, index: 0 }): void {
-    this.connection.send(Buffer.from(JSON.stringify({ type, position: formatPosition(position), ...fields })));
+    this.connection.send(
+      Buffer.from(JSON.stringify({ type, position: formatPosition(position) + this.suffix, ...fields })),
+    );
   }
 }

@@ -2,13 +2,14 @@ import { CodedError, serviceErrors, type TokenVerifier } from '@sluice/kit';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import * as Type from 'typebox';
 import { errors } from '../../errors.ts';
-import { formatPosition, isBefore, type Position, parsePosition } from '../../publishing/events/account-event.ts';
+import { formatPosition, isBefore, type Position } from '../../publishing/events/account-event.ts';
 import { type FreshReadsOptions, reached } from '../fresh-reads.ts';
 import type { KeyVerifier } from '../keys/key-verifier.ts';
 import { accountHeader, accountOf } from '../rest/request.ts';
 import type { Connections } from '../streams/connections.ts';
 import { clientOf, webSocketRoute } from '../streams/websocket-route.ts';
 import { NativeSession, type NativeSessionOptions, type StreamRequest } from './native-session.ts';
+import { POSITION_PATTERN, parseStreamPosition } from './stream-position.ts';
 
 interface NativeStreamOptions extends NativeSessionOptions, Omit<FreshReadsOptions, 'barrier'> {
   readonly connections: Connections;
@@ -21,8 +22,7 @@ const querystring = Type.Object(
     after: Type.Optional(
       Type.String({
         description: 'The position of the last message received. Without it, the stream starts with a snapshot.',
-        // An unescaped "+" arrives as a space.
-        pattern: '^\\d{1,15}([+ ]\\d{1,10})?$',
+        pattern: POSITION_PATTERN,
       }),
     ),
     cancelOnDisconnect: Type.Optional(
@@ -37,7 +37,7 @@ export function addNativeStream(app: FastifyInstance, options: NativeStreamOptio
   const { connections, auth, keys } = options;
   const requestOf = (request: FastifyRequest): StreamRequest => {
     const { after, cancelOnDisconnect = false } = request.query as Type.Static<typeof querystring>;
-    const position = after === undefined ? undefined : parsePosition(after.replace(' ', '+'));
+    const position = after === undefined ? undefined : parseStreamPosition(after, options);
     return { account: accountOf(request, auth !== undefined), after: position, cancelOnDisconnect };
   };
   const summary = "Receive the account's orders, fills and balances over WebSocket";

@@ -18,6 +18,8 @@ import type { BookStore } from '../../log/book-store.ts';
 import type { PublicationStatus } from '../../publishing/publication.ts';
 import { restoreView } from '../../publishing/trade-message.ts';
 import type { HistoryProxy } from '../history-proxy.ts';
+import { checkQuoteOrder } from '../quote-orders.ts';
+import { addTimeline, type TimelineOptions } from '../timeline.ts';
 import { type AdminRoutesOptions, addAdminRoutes } from './admin-routes.ts';
 import { addBalanceRoutes } from './balance-routes.ts';
 import { findOrders, type OrdersQuery, statusesOf } from './find-orders.ts';
@@ -41,7 +43,7 @@ import {
 import { errorsOf, listOrdersErrors, readOrderErrors, symbolErrors } from './route-errors.ts';
 import { depthView, memberView, orderView, symbolView, tradeView } from './views.ts';
 
-export interface RoutesOptions extends AdminRoutesOptions {
+export interface RoutesOptions extends AdminRoutesOptions, Pick<TimelineOptions, 'leaseTimeline'> {
   readonly gateway: OrderGateway;
   /** Symbols that accept new orders. */
   readonly listed: ReadonlySet<string>;
@@ -67,8 +69,9 @@ const idParams = Type.Object({
 });
 const symbolQuery = Type.String({ maxLength: 256, description: 'The name of the symbol, such as BTC-EUR.' });
 
-/** Adds all routes of the order book's native REST API. */
+/** Adds all routes of the order book's native REST API, and the timeline header of every API. */
 export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
+  addTimeline(app, options);
   addOrderEntry(app, options);
   addCancelAll(app, options);
   addOrderQueries(app, options);
@@ -84,7 +87,7 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
   });
 }
 
-function addOrderEntry(app: FastifyInstance, { gateway, secured }: RoutesOptions): void {
+function addOrderEntry(app: FastifyInstance, { gateway, exchange, secured }: RoutesOptions): void {
   const headers = secured ? {} : accountHeader;
   app.post<{ Body: PlaceBody }>(
     '/v1/orders',
@@ -99,7 +102,9 @@ function addOrderEntry(app: FastifyInstance, { gateway, secured }: RoutesOptions
     },
     async (request, reply) => {
       rejectInvalidBody(request);
-      const accepted = await gateway.place(accountOf(request, secured), request.body);
+      const account = accountOf(request, secured);
+      checkQuoteOrder(exchange, account, request.body);
+      const accepted = await gateway.place(account, request.body);
       reply.code(accepted.repeated ? 200 : 201);
       return acceptedView(accepted);
     },

@@ -19,3 +19,12 @@ export function accountOf(request: FastifyRequest, isSecured: boolean, keyHeader
   if (name !== undefined) return accountOfName(name);
   throw new CodedError(errors.invalidAccount, `The ${keyHeader} header is required. Set it to the account name.`);
 }
+
+/** Like `accountOf`, for the routes that also serve a request that names no valid account. */
+export function optionalAccountOf(...request: Parameters<typeof accountOf>): string | undefined {
+  try {
+    return accountOf(...request);
+  } catch {
+    return undefined;
+  }
+}

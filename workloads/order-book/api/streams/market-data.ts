@@ -21,8 +21,9 @@ import { addAccountRoutes, addMarketRoutes } from '../binance/routes.ts';
 import { BinanceSession, BinanceStreams } from '../binance/session.ts';
 import { BinanceSymbols } from '../binance/symbols.ts';
 import { checkTimeUnit, withTimeUnit } from '../binance/time-unit.ts';
-import { addUnsupportedApis } from '../binance/unsupported.ts';
+import { addUnsupportedApis, checkRequests } from '../binance/unsupported.ts';
 import { addUserData } from '../binance/user-data/routes.ts';
+import { addBinanceWallet } from '../binance/wallet.ts';
 import { CoinbaseChannels } from '../coinbase/channels.ts';
 import { addCoinbaseMarket } from '../coinbase/market.ts';
 import { addCoinbaseOrders } from '../coinbase/orders.ts';
@@ -33,6 +34,7 @@ import type { KeyVerifier } from '../keys/key-verifier.ts';
 import { addNativeStream } from '../private/native-stream.ts';
 import { PrivateStreams, type PrivateStreamsOptions } from '../private/private-streams.ts';
 import { FORM_TYPE } from '../repeatable.ts';
+import type { TimelineOptions } from '../timeline.ts';
 import { CandleFeeds } from './candles/candle-feeds.ts';
 import { CONNECTION_LIMITS, type ConnectionLimits } from './connection.ts';
 import { Connections } from './connections.ts';
@@ -40,7 +42,7 @@ import { Hub } from './hub.ts';
 import { streamMetrics } from './metrics.ts';
 import { addIgnoredHeader, clientOf, webSocketRoute } from './websocket-route.ts';
 
-export interface MarketDataOptions extends Pick<PrivateStreamsOptions, 'peers' | 'armedFile'> {
+export interface MarketDataOptions extends TimelineOptions, Pick<PrivateStreamsOptions, 'peers' | 'armedFile'> {
   readonly clock: Clock;
   readonly log: Logger;
   /** The access log. If absent, requests are not logged. */
@@ -127,10 +129,16 @@ function addBinance(
     addMarketRoutes(scope, clock, routeOptions);
     scope.register(async (orders) => {
       describeRoutes(orders, { ...keyHeader('x-mbx-apikey', auth), readsOrders: true });
-      addAccountRoutes(orders, routeOptions);
+      addAccountRoutes(orders, clock, routeOptions);
     });
   };
   app.register(api, { prefix: '/api/v3' });
+  const wallet = async (scope: FastifyInstance): Promise<void> => {
+    describeRoutes(scope, { ...keyHeader('x-mbx-apikey', auth), readsOrders: true });
+    checkRequests(scope);
+    addBinanceWallet(scope, routeOptions);
+  };
+  app.register(wallet, { prefix: '/sapi/v1' });
 
   const summary = 'Binance-compatible: subscribe to market data streams over WebSocket';
   const route = webSocketRoute(summary, connections, async (request, reply) => {

@@ -1,6 +1,7 @@
 import type { Exchange } from '../../../exchange/exchange.ts';
 import type { Order } from '../../../exchange/order.ts';
 import type { AccountEvent } from '../../../publishing/events/account-event.ts';
+import { clientIdOf } from '../client-id.ts';
 import { listClientIdOf } from '../list-client-id.ts';
 import { binanceName } from '../symbols.ts';
 
@@ -31,9 +32,9 @@ export class ListStatuses {
       l: isDone ? 'ALL_DONE' : 'EXEC_STARTED',
       L: isDone ? 'ALL_DONE' : 'EXECUTING',
       r: 'NONE',
-      C: stop === undefined ? '' : listClientIdOf(stop),
+      C: listClientIdOf(stop ?? { id: listId, clientOrderId: '' }),
       T: timeMs,
-      O: [stop, limit].map((leg, index) => ({ s, i: listId + index, c: leg?.clientOrderId ?? '' })),
+      O: [stop, limit].map((leg, index) => ({ s, i: listId + index, c: clientIdOf(leg ?? { id: listId + index }) })),
     };
   }
 

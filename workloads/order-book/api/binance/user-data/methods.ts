@@ -4,7 +4,7 @@ import { BinanceError } from '../rejections.ts';
 type Route = readonly [method: 'GET' | 'POST' | 'PUT' | 'DELETE', path: string];
 
 /** The methods of Binance's WebSocket API that have the parameters and the result of a REST route. */
-const ROUTES: ReadonlyMap<string, Route> = new Map(
+export const ROUTES: ReadonlyMap<string, Route> = new Map(
   Object.entries({
     ping: ['GET', 'ping'],
     time: ['GET', 'time'],

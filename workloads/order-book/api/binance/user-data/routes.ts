@@ -14,7 +14,7 @@ import { type WsApiOptions, WsApiSession } from './ws-api.ts';
 /** Orders arrive on these connections, so the limit for subscription requests would be too low. */
 const WS_API_MESSAGES_PER_SECOND = 1_000;
 
-interface UserDataOptions extends Omit<WsApiOptions, 'app'> {
+interface UserDataOptions extends Omit<WsApiOptions, 'app' | 'returnRateLimits'> {
   readonly connections: Connections;
   readonly peers?: PeerRoute | undefined;
 }
@@ -29,11 +29,12 @@ export function addUserData(app: FastifyInstance, options: UserDataOptions): voi
     if (authorization !== undefined) await auth?.verify(authorization);
   });
   app.get('/ws-api/v3', { ...route, config: { open: true } }, (socket, request) => {
-    const { ip, headers } = request;
+    const { ip, headers, query } = request;
+    const returnRateLimits = !/^false$/i.test(String((query as Record<string, unknown>).returnRateLimits));
     const authorization = auth && headers.authorization;
     const client = { address: ip, authorization, messagesPerSecond: WS_API_MESSAGES_PER_SECOND };
     connections.open('binance', socket, withTimeUnit(client, request), (connection) => {
-      return new WsApiSession({ ...options, app }, connection, client);
+      return new WsApiSession({ ...options, app, returnRateLimits }, connection, client);
     });
   });
   addListenKeys(app, options);

@@ -46,7 +46,12 @@ async function listenKeyRequest(method: string, apiKey: string, query = '', url 
 
 test("reports an account's transfers, orders, fills with commissions, and balances, and no other account's", async () => {
   const [key, client] = [await venue.createKey('maker'), await connect()];
-  expect(await client.request(SUBSCRIBE, signed(key))).toEqual({ id: 1, status: 200, result: { subscriptionId: 0 } });
+  expect(await client.request(SUBSCRIBE, signed(key))).toEqual({
+    id: 1,
+    status: 200,
+    result: { subscriptionId: 0 },
+    rateLimits: [],
+  });
   await venue.fund('taker');
   await venue.transfer('maker', 'EUR', '500');
   const { orderId } = (await client.request('order.place', signed(key, { ...ORDER, newClientOrderId: 'a' }))).result;

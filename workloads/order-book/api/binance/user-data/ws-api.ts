@@ -9,7 +9,7 @@ import type { PrivateStreams } from '../../private/private-streams.ts';
 import type { Subscription } from '../../private/subscription.ts';
 import type { Connection } from '../../streams/connection.ts';
 import type { Client, Session } from '../../streams/connections.ts';
-import { required } from '../parameters.ts';
+import { flagOf, required } from '../parameters.ts';
 import { BinanceError, binanceRejectionOf } from '../rejections.ts';
 import { userDataSubscriber } from './events.ts';
 import { callRoute, type Response, type RestRequest, routeOf } from './methods.ts';
@@ -28,6 +28,8 @@ export interface WsApiOptions {
   readonly streams: PrivateStreams;
   readonly auth: TokenVerifier | undefined;
   readonly keys?: KeyVerifier | undefined;
+  /** Whether responses have `rateLimits`, unless a request specifies otherwise. */
+  readonly returnRateLimits: boolean;
 }
 
 /** `keyId` is absent for a token, and on a book without authentication. */
@@ -75,9 +77,15 @@ export class WsApiSession implements Session {
   message(text: string): void {
     const receivedMs = this.options.clock.now();
     let id: RequestId = null;
+    let { returnRateLimits } = this.options;
+    // The book has none of Binance's request weights and order counts, so the list is empty.
+    const reply = (response: Response): void =>
+      this.send({ id, ...response, ...(returnRateLimits && { rateLimits: [] }) });
     try {
       const request = parseRequest(text);
       id = request.id;
+      const params = paramsOf(request);
+      returnRateLimits = flagOf(params, 'returnRateLimits') ?? returnRateLimits;
       if (this.pending >= MAX_PENDING) {
         const message = `Too many requests: ${MAX_PENDING} are awaiting a response on this connection.`;
         throw new BinanceError(-1003, message, { status: 429 });
@@ -85,12 +93,12 @@ export class WsApiSession implements Session {
       this.pending++;
       const respond = (response: Response): void => {
         this.pending--;
-        this.send({ id, ...response });
+        reply(response);
       };
-      const start = (): Promise<void> => this.start(request, receivedMs, respond);
+      const start = (): Promise<void> => this.start(request, params, receivedMs, respond);
       this.started = this.started.then(start).catch((error: unknown) => respond(this.failure(error)));
     } catch (error) {
-      this.send({ id, ...this.failure(error) });
+      reply(this.failure(error));
     }
   }
 
@@ -99,9 +107,14 @@ export class WsApiSession implements Session {
     this.subscriptions.clear();
   }
 
-  private async start(request: Request, receivedMs: number, respond: (response: Response) => void): Promise<void> {
+  private async start(
+    request: Request,
+    params: Params,
+    receivedMs: number,
+    respond: (response: Response) => void,
+  ): Promise<void> {
     const method = required({ method: typeof request.method === 'string' ? request.method : '' }, 'method');
-    const [name, params] = [method.replace(/^v3\//, ''), paramsOf(request)];
+    const name = method.replace(/^v3\//, '');
     const succeed = (result: unknown): void => respond({ status: 200, result });
     switch (name) {
       case 'session.logon':
@@ -191,7 +204,7 @@ export class WsApiSession implements Session {
       apiKey: this.logon?.apiKey ?? null,
       authorizedSince: this.logon?.sinceMs ?? null,
       connectedSince: this.connectedMs,
-      returnRateLimits: false,
+      returnRateLimits: this.options.returnRateLimits,
       serverTime: this.options.clock.now(),
       userDataStream: this.subscriptions.size > 0,
     };
