@@ -1,6 +1,7 @@
 import { type Call, Caller, type CallerOptions } from '@sluice/http-client';
 import type { ApiKey, Balance, CreatedApiKey, NewApiKey, NewTransfer, Transfer } from './accounts.ts';
 import type { AcceptedOrder, Depth, NewOrder, NewQuoteOrder, Order, Trade } from './orders.ts';
+import { Session } from './session.ts';
 import { type ApiKeyCredentials, createSigner, type Signer } from './signing.ts';
 import { followStream } from './stream.ts';
 import type { StreamMessage, StreamOptions } from './stream-messages.ts';
@@ -29,6 +30,8 @@ export interface OrderBookClientOptions extends CallerOptions {
    * client's reads also reflect the commands up to that number.
    */
   readonly sequence?: number;
+  /** The `timeline` of the client that `sequence` comes from. */
+  readonly timeline?: string | undefined;
   /**
    * Timeout of a single request in ms. The default is only 2,000, because a hung order book member keeps its
    * connections open, and another member has become the leader within that time.
@@ -45,22 +48,25 @@ const TIMEOUT_MS = 2_000;
 export class OrderBookClient {
   private readonly options: OrderBookClientOptions;
   private readonly caller: Caller;
-  private highestSequence: number;
+  private readonly session: Session;
   private signer: Promise<Signer> | undefined;
 
   constructor(options: OrderBookClientOptions) {
     if (options.apiKey !== undefined && options.token !== undefined)
       throw new RangeError('set only one of the options "apiKey" and "token"');
     this.options = options;
-    this.highestSequence = options.sequence ?? 0;
-    this.caller = new Caller({ ...options, timeoutMs: options.timeoutMs ?? TIMEOUT_MS }, ({ headers }) => {
-      this.highestSequence = Math.max(this.highestSequence, Number(headers.get('sluice-sequence')));
-    });
+    this.session = new Session(options);
+    this.caller = new Caller({ ...options, timeoutMs: options.timeoutMs ?? TIMEOUT_MS }, this.session.observe);
   }
 
-  /** The highest command sequence number seen in any response. */
+  /** The highest command sequence number seen in any response on the current `timeline`. */
   get sequence(): number {
-    return this.highestSequence;
+    return this.session.sequence;
+  }
+
+  /** The timeline that `sequence` belongs to. A restore or a data loss starts a new one. */
+  get timeline(): string | undefined {
+    return this.session.timeline;
   }
 
   place(order: NewOrder | NewQuoteOrder): Promise<AcceptedOrder> {
@@ -133,7 +139,7 @@ export class OrderBookClient {
         retryTimeoutMs,
         headers: async (path) => this.caller.headersOf(await requestFor(path)),
         get: async (address, path) =>
-          new Caller({ ...this.options, addresses: address, timeoutMs, retryTimeoutMs: 0 }).call(
+          new Caller({ ...this.options, addresses: address, timeoutMs, retryTimeoutMs: 0 }, this.session.observe).call(
             await requestFor(path),
           ),
       },
@@ -200,11 +206,10 @@ export class OrderBookClient {
 
   /** Adds the account, the read consistency and the signature. */
   private async prepare(request: Call): Promise<Call> {
-    const { account, consistency, apiKey, recvWindowMs } = this.options;
+    const { account, apiKey, recvWindowMs } = this.options;
     const headers = {
       ...(account !== undefined && { 'sluice-account': account }),
-      ...(request.method === 'GET' &&
-        consistency === 'session' && { 'sluice-min-sequence': String(this.highestSequence) }),
+      ...this.session.headers(request.method),
     };
     this.signer ??= apiKey && createSigner(apiKey, recvWindowMs);
     const signer = await this.signer;
