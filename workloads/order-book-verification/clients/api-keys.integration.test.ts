@@ -1,4 +1,7 @@
+import { join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { run } from '../../../hack/local/cluster/command.ts';
+import { pythonWith } from '../../../hack/test/python-env.ts';
 import { LONG_TAG } from '../../../hack/test/tier.ts';
 import { startSecuredBook } from '../../order-book/api/keys/testing/secured-book.ts';
 import { asAdmin, createKey } from '../../order-book/api/keys/testing/signing.ts';
@@ -39,4 +42,20 @@ describe.each(['hmac', 'ed25519'] as const)('with an %s key on a secured book', 
     expect((await api.depth('BTCEUR')).data.bids).toHaveLength(1);
     expect((await api.cancelOrder('BTCEUR', { orderId })).data.status).toBe('CANCELED');
   });
+});
+
+test('a client order ID with ":" and "/" works as on Binance, where the signature covers the bytes sent', {
+  tags: LONG_TAG,
+  timeout: 300_000,
+}, async () => {
+  const folder = join(import.meta.dirname, 'python');
+  const python = pythonWith(join(folder, 'clients.txt'));
+  const { address } = await startSecuredBook();
+  const { id, secret } = await createKey(address, 'hmac');
+  const output = await run(python, [join(folder, 'client_ids.py'), new URL(address).host, id, secret]);
+  // python-binance signs a form before it is percent-encoded, which Binance's change log of 2025-12-17 rules out.
+  expect(JSON.parse(output)).toEqual({ form: -1022, webSocket: 'a:b/c', query: 'a:b/c' });
+  const official = new (load('@binance/connector').Spot)(id, secret, { baseURL: address });
+  const terms = { price: '7', quantity: '1', newClientOrderId: 'd:e/f' };
+  expect((await official.newOrder('BTCEUR', 'BUY', 'LIMIT', terms)).data.clientOrderId).toBe('d:e/f');
 });

@@ -87,3 +87,17 @@ test("python-binance's kline and ticker sockets deliver a message", { tags: LONG
     { e: '24hrMiniTicker', v: '1.00000000' },
   ]);
 });
+
+test("ccxt's fetchTradingFee and npm binance's getBalances return the true values", async () => {
+  const { url, limit } = await startFundedBook();
+  const ccxt = await ccxtAt(url);
+  expect(await ccxt.fetchTradingFee('BTC/EUR')).toMatchObject({ maker: 0.001, taker: 0.002 });
+  expect(await ccxt.fetchTradingFees()).toMatchObject({ 'XAU/EUR': { maker: 0, taker: 0.00255 } });
+  await limit('alice', 'BUY', 1, 100);
+  const client = new (load('binance').MainClient)({ api_key: 'alice', api_secret: 'unused', baseUrl: url });
+  expect(await client.getBalances()).toMatchObject([
+    { coin: 'BTC', free: '10.00000000' },
+    { coin: 'EUR', free: '900.00000000', locked: '100.00000000' },
+    { coin: 'XAU', free: '0.00000000' },
+  ]);
+});
