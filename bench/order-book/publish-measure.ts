@@ -1,7 +1,3 @@
-import * as brokers from '../../workloads/order-book/publishing/create-broker.ts';
-import * as outbox from '../../workloads/order-book/publishing/outbox.ts';
-import * as reader from '../../workloads/order-book/publishing/outbox-reader.ts';
-import * as publisher from '../../workloads/order-book/publishing/publisher.ts';
 import { BookRig, waitFor } from '../../workloads/order-book/publishing/testing/rig.ts';
 
 export interface PublishTask {
@@ -18,9 +14,8 @@ export interface PublishFigures {
 const SEGMENT_BYTES = 8 * 1024 * 1024;
 
 async function measure({ url, trades }: PublishTask): Promise<PublishFigures> {
-  const program = { outbox, reader, publisher, brokers };
   const options = { url, subject: 'trades', trades, segmentBytes: SEGMENT_BYTES, keepBytes: 1 << 30 };
-  const book = new BookRig(program, options);
+  const book = new BookRig(options);
   try {
     const before = process.cpuUsage();
     const started = performance.now();

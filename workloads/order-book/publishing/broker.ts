@@ -1,13 +1,14 @@
-import type { NatsConnection } from '@nats-io/transport-node';
-import type { ClientCertificate } from '@sluice/kit';
+import { type ClientCertificate, CodedError } from '@sluice/kit';
+import { errors } from '../errors.ts';
 import type { BrokerKind } from './broker-url.ts';
+import type { SizeLimit } from './size-limit.ts';
 import type { PublishedTrade } from './trade-message.ts';
 
 /**
  * A broker stream that holds the trades or the account events of one order book. The broker is the source of truth: each session reads the
  * position to resume from, and each append requires that nothing else was written in between.
  */
-export interface Broker<Session = BrokerSession> {
+export interface Broker {
   readonly kind: BrokerKind;
   /** A description for use in messages. It contains no secrets. */
   readonly description: string;
@@ -15,46 +16,35 @@ export interface Broker<Session = BrokerSession> {
    * Connects, creates the stream if it does not exist, and reads its last message. Rejects if any step fails. `signal`
    * aborts the attempt.
    */
-  connect(signal: AbortSignal): Promise<Session>;
+  connect(signal: AbortSignal): Promise<BrokerSession>;
 }
 
-export interface Connection {
+export type StreamName = 'trades' | 'account events';
+
+/** Consecutive trades, which each broker stores in its own layout, or JSON that ends in or after trade or command `through`. */
+export type Message = readonly PublishedTrade[] | { readonly text: string; readonly through: number };
+
+/** The last message of a stream, or else the trade or command at which the broker knows that it ended, or else 0. */
+export type StreamEnd = string | number;
+
+export interface BrokerSession {
+  readonly end: StreamEnd;
   /** Resolves when the connection is lost. */
   readonly lost: Promise<void>;
+  /** Returns the limit on the size of the next message. */
+  limit(): SizeLimit;
+  /** Prepares the stream for appends. It affects other clients, so call it only if `end` belongs to this order book. */
+  claim?(): Promise<void>;
+  /**
+   * Appends a message after `end` or after the previous append, which may still be in flight. Resolves when the broker
+   * acknowledges it. Rejects if it does not, or if the stream does not end where expected. The session is then unusable.
+   */
+  append(message: Message): Promise<void>;
   close(): Promise<void>;
 }
 
-/** Sends a command to Redis. */
-export type Send = (...words: string[]) => Promise<unknown>;
-
-/** Opens one kind of stream on a new connection, for each kind of broker. */
-export interface OpenSession<Stream> {
-  readonly nats: (connection: NatsConnection, options: BrokerOptions) => Promise<Stream>;
-  readonly redis: (send: Send, options: BrokerOptions) => Promise<Stream>;
-}
-
-export type BrokerSession = TradeStream & Connection;
-
-export interface TradeStream {
-  /** The number of the last trade in the stream, or 0 if there is none. */
-  readonly lastNumber: number;
-  /** The last trade in the stream, if the broker still retains it. */
-  readonly lastTrade: PublishedTrade | undefined;
-  /** The maximum number of trades in one append. */
-  readonly batch: number;
-  /** Throws a CodedError if the broker's size limit is too small for a message with only this trade. Absent if there is no limit. */
-  checkSize?(trade: PublishedTrade): void;
-  /**
-   * Appends trades that follow the last trade of the stream or of the previous append, which may still be in flight.
-   * Resolves when the broker acknowledges them. Rejects if it does not, or if the stream does not end where expected.
-   * The session is then unusable, and a new one must read the stream's position again.
-   */
-  append(trades: readonly PublishedTrade[]): Promise<void>;
-  /** Like `append`, but moves the end of a stream that is not empty to trade `number` without adding trades. */
-  skipThrough(number: number): Promise<void>;
-}
-
 export interface BrokerOptions {
+  readonly content: StreamName;
   readonly url: URL;
   /** The host of `url`, and the hosts of other servers in the same cluster. */
   readonly hosts: readonly string[];
@@ -68,7 +58,7 @@ export interface BrokerOptions {
   readonly clientCertificate?: ClientCertificate | undefined;
   /** The number of stream replicas in a NATS cluster. */
   readonly replicas: number;
-  /** The stream's retention limit. JetStream uses `maxBytes`, and Redis uses `maxTrades`. */
+  /** The stream's retention limit. `maxTrades` replaces `maxBytes` for trades in Redis. */
   readonly maxBytes: number;
   readonly maxTrades: number;
 }
@@ -76,10 +66,29 @@ export interface BrokerOptions {
 /** The address of a broker and the means to authenticate. */
 export type BrokerAccess = Pick<BrokerOptions, 'url' | 'hosts' | 'credentials' | 'ca' | 'clientCertificate'>;
 
-/** The maximum number of trades in one append, unless the broker has a lower limit. */
-export const LARGEST_BATCH = 1_000;
 /** The timeout for requests to a broker. */
 export const BROKER_TIMEOUT_MS = 5_000;
+
+export function textOf(message: Message): string {
+  return 'text' in message ? message.text : JSON.stringify({ trades: message });
+}
+
+/**
+ * Returns a function that runs each append only after the previous one has succeeded. If another publisher's message
+ * took the place of one, the next would find the stream at the expected position without continuing that message.
+ */
+export function createAppendQueue(): (append: () => Promise<unknown>) => Promise<void> {
+  let previous: Promise<unknown> = Promise.resolve();
+  return async (append) => {
+    previous = previous.then(append);
+    await previous;
+  };
+}
+
+export function foreignStream(description: string, content: StreamName): CodedError {
+  const message = `The last message of the ${description} contains no ${content}, so another client is writing to it. Use a dedicated stream for the ${content} of this order book.`;
+  return new CodedError(errors.publishForeign, message);
+}
 
 /** Returns the user and password from the credentials file or else from the URL, or undefined if neither has them. */
 export function loginOf({ url, credentials }: BrokerAccess): { user: string; password: string } | undefined {

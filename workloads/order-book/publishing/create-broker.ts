@@ -1,26 +1,29 @@
-import type { Broker, BrokerOptions, Connection, OpenSession, TradeStream } from './broker.ts';
+import type { Broker, BrokerOptions, StreamName } from './broker.ts';
 import { brokerKind } from './broker-url.ts';
-import { createJetStream, openJetStreamTrades } from './jetstream.ts';
-import { createRedis, openRedisTrades } from './redis.ts';
+import { connectJetStream } from './jetstream.ts';
+import { connectRedis } from './redis.ts';
 
 /** The configuration of a broker client, as plain data that can be passed to a worker thread. */
-export interface BrokerTarget extends Omit<BrokerOptions, 'url' | 'hosts'> {
+export interface BrokerTarget extends Omit<BrokerOptions, 'url' | 'hosts' | 'content'> {
   readonly url: string;
 }
 
-export const openTradeSession: OpenSession<TradeStream> = { nats: openJetStreamTrades, redis: openRedisTrades };
+const adapters = {
+  nats: { noun: 'subject', connect: connectJetStream },
+  redis: { noun: 'stream', connect: connectRedis },
+};
 
-/** Creates a client for the trades at `target.url`, which must have been validated with `brokerUrlProblem`. */
-export function createBroker(target: BrokerTarget): Broker {
-  return createBrokerOf(openTradeSession, target);
-}
-
-/** Like `createBroker`, for the kind of stream that `open` opens. */
-export function createBrokerOf<Stream>(open: OpenSession<Stream>, target: BrokerTarget): Broker<Stream & Connection> {
+/** Creates a client for a stream at `target.url`, which must have been validated with `brokerUrlProblem`. */
+export function createBroker(target: BrokerTarget, content: StreamName = 'trades'): Broker {
   const urls = target.url.split(',').map((text) => new URL(text));
   const [url] = urls;
   const kind = url === undefined ? undefined : brokerKind(url);
-  if (url === undefined || kind === undefined) throw new Error('the broker URL is not a NATS or Redis URL');
-  const options = { ...target, url, hosts: urls.map(({ host }) => host) };
-  return kind === 'nats' ? createJetStream(options, open.nats) : createRedis(options, open.redis);
+  if (url === undefined || kind === undefined) throw new Error('the broker URL has an unsupported scheme');
+  const hosts = urls.map(({ host }) => host);
+  const { noun, connect } = adapters[kind];
+  return {
+    kind,
+    description: `${noun} ${target.subject} of ${url.protocol}//${hosts.join(',')}`,
+    connect: (signal) => connect({ ...target, url, hosts, content }, signal),
+  };
 }

@@ -5,10 +5,6 @@ import { connect } from '@nats-io/transport-node';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { startNats } from '../../../hack/test/servers/nats.ts';
 import type { BrokerServer } from '../../../hack/test/servers/server.ts';
-import * as brokers from './create-broker.ts';
-import * as outbox from './outbox.ts';
-import * as reader from './outbox-reader.ts';
-import * as publisher from './publisher.ts';
 import { readStream, withJetStream } from './testing/consumer.ts';
 import { messageOf } from './testing/made-up-trades.ts';
 import { BookRig, waitFor } from './testing/rig.ts';
@@ -29,10 +25,7 @@ async function startBook(limits: Partial<StreamConfig>, trades: number) {
   const connection = await connect({ servers: nats.url });
   await (await jetstreamManager(connection)).streams.add({ ...limits, name: subject, subjects: [subject] });
   await connection.close();
-  const book = new BookRig(
-    { outbox, reader, publisher, brokers },
-    { url: nats.url, subject, trades, segmentBytes: 1 << 20 },
-  );
+  const book = new BookRig({ url: nats.url, subject, trades, segmentBytes: 1 << 20 });
   onTestFinished(() => book.remove());
   await book.start();
   return {
@@ -41,7 +34,7 @@ async function startBook(limits: Partial<StreamConfig>, trades: number) {
       withJetStream(nats.url, subject, (manager, name) => manager.streams.update(name, { max_msg_size: bytes })),
     expectPublished: async (first = 1): Promise<void> => {
       await book.published();
-      const expected = Array.from({ length: book.outbox.queued - first + 1 }, (_, index) => messageOf(first + index));
+      const expected = Array.from({ length: book.queued - first + 1 }, (_, index) => messageOf(first + index));
       expect((await readStream(nats.url, subject)).slice(-expected.length)).toEqual(expected);
     },
   };

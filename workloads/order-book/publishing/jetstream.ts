@@ -6,6 +6,7 @@ import {
   jetstreamManager,
   RetentionPolicy,
   StorageType,
+  type StreamConfig,
   type StreamInfo,
 } from '@nats-io/jetstream';
 import { connect, credsAuthenticator, type NatsConnection } from '@nats-io/transport-node';
@@ -13,40 +14,27 @@ import { CodedError } from '@sluice/kit';
 import { errors } from '../errors.ts';
 import {
   BROKER_TIMEOUT_MS,
-  type Broker,
   type BrokerAccess,
   type BrokerOptions,
-  type Connection,
+  type BrokerSession,
+  createAppendQueue,
   loginOf,
-  type OpenSession,
-  type TradeStream,
+  textOf,
 } from './broker.ts';
-import { batchSize, checkMessageSize, checkSizeLimit, sizeLimitOf } from './jetstream-size-limit.ts';
-import { parseTrade } from './trade-message.ts';
+import { type SizeLimit, strictestLimit } from './size-limit.ts';
 
-export function createJetStream<Stream>(
-  options: BrokerOptions,
-  open: OpenSession<Stream>['nats'],
-): Broker<Stream & Connection> {
-  const { url, hosts, subject } = options;
-  return {
-    kind: 'nats',
-    description: `subject ${subject} of ${url.protocol}//${hosts.join(',')}`,
-    connect: async (signal) => {
-      const connection = await connect(connectionOptions(options));
-      const giveUp = (): void => void connection.close();
-      signal.addEventListener('abort', giveUp);
-      try {
-        const lost = connection.closed().then(() => undefined);
-        return { ...(await open(connection, options)), lost, close: () => connection.close() };
-      } catch (error) {
-        await connection.close();
-        throw error;
-      } finally {
-        signal.removeEventListener('abort', giveUp);
-      }
-    },
-  };
+/** The bytes that JetStream counts against `max_bytes` for each stored message, besides subject, headers and body. */
+const RECORD_OVERHEAD_BYTES = 34;
+
+export async function connectJetStream(options: BrokerOptions, signal: AbortSignal): Promise<BrokerSession> {
+  const connection = await connect(connectionOptions(options));
+  signal.addEventListener('abort', () => void connection.close());
+  try {
+    return await openSession(connection, options);
+  } catch (error) {
+    await connection.close();
+    throw error;
+  }
 }
 
 export function connectionOptions(options: BrokerAccess): Parameters<typeof connect>[0] {
@@ -69,56 +57,48 @@ export function connectionOptions(options: BrokerAccess): Parameters<typeof conn
   };
 }
 
-/** Finds or creates the stream, and reads its last message. `content` names what the stream holds. */
-export async function openStream(
-  connection: NatsConnection,
-  options: BrokerOptions,
-  content: string,
-): Promise<StreamInfo & { readonly lastMessage: string | undefined }> {
-  const manager = await jetstreamManager(connection, { timeout: BROKER_TIMEOUT_MS });
-  const info = await streamOf(manager, options, content);
-  const message = await manager.streams.getMessage(info.config.name, { last_by_subj: options.subject });
-  return { ...info, lastMessage: message?.string() };
-}
-
 /**
- * A message is a batch, `{"trades": […]}`, on the only subject of a dedicated stream. Each message states the sequence that
+ * A message is a batch on the only subject of a dedicated stream. Each message states the sequence that
  * the stream must be at, so the server rejects one that is late, repeated or from a second publisher. Nats-Msg-Id is not used: the server
  * acknowledges a remembered ID as a duplicate even after the message was purged, which would lose a trade.
  */
-export async function openJetStreamTrades(connection: NatsConnection, options: BrokerOptions): Promise<TradeStream> {
+async function openSession(connection: NatsConnection, options: BrokerOptions): Promise<BrokerSession> {
   const { subject } = options;
-  const { config, state, lastMessage } = await openStream(connection, options, 'trades');
-  const end = endOf(lastMessage, config.name);
+  const manager = await jetstreamManager(connection, { timeout: BROKER_TIMEOUT_MS });
+  const { config, state } = await streamOf(manager, options);
+  const last = await manager.streams.getMessage(config.name, { last_by_subj: subject });
   const client = jetstream(connection, { timeout: BROKER_TIMEOUT_MS });
-  // If a limit is lowered later, the broker rejects an append. That ends the session, and the next one reads the new limit.
-  const limit = sizeLimitOf(config, connection.info?.max_payload);
-  checkSizeLimit(limit, state.last_seq);
+  const enqueue = createAppendQueue();
   let lastSequence = state.last_seq;
-  let before: Promise<unknown> = Promise.resolve();
-  const publish = async (message: string): Promise<void> => {
-    const expect = { streamName: config.name, lastSequence };
-    lastSequence++;
-    // Wait for the previous append. If another publisher's message took its place in the stream, this append would
-    // pass the sequence check, but its trades might not directly follow those of that message.
-    const sent = before.then(() => {
-      checkMessageSize(limit, expect.lastSequence, message);
-      return client.publish(subject, message, { expect, timeout: BROKER_TIMEOUT_MS });
-    });
-    before = sent;
-    await sent;
-  };
   return {
-    ...end,
-    batch: batchSize(limit),
-    checkSize: (trade) => checkMessageSize(limit, lastSequence, JSON.stringify({ trades: [trade] })),
-    append: (trades) => publish(JSON.stringify({ trades })),
-    skipThrough: (number) => publish(JSON.stringify({ trades: [], skippedThrough: String(number) })),
+    end: last?.string() ?? 0,
+    lost: connection.closed().then(() => undefined),
+    // If a limit is lowered later, the broker rejects an append. That ends the session, and the next one reads the new limit.
+    limit: () => sizeLimitOf(config, connection.info?.max_payload ?? 0, lastSequence),
+    append: (message) => {
+      const text = textOf(message);
+      const expect = { streamName: config.name, lastSequence };
+      lastSequence++;
+      return enqueue(() => client.publish(subject, text, { expect, timeout: BROKER_TIMEOUT_MS }));
+    },
+    close: () => connection.close(),
   };
 }
 
-async function streamOf(manager: JetStreamManager, options: BrokerOptions, content: string): Promise<StreamInfo> {
-  const { subject, replicas, maxBytes } = options;
+/** `max_bytes` counts as a limit, because the stream acknowledges a message that exceeds it and then discards that message. */
+function sizeLimitOf(config: StreamConfig, maxPayload: number, lastSequence: number): SizeLimit {
+  const headers = `NATS/1.0\r\nNats-Expected-Stream: ${config.name}\r\nNats-Expected-Last-Sequence: ${lastSequence}\r\n\r\n`;
+  const overheadBytes = Buffer.byteLength(headers);
+  const recordBytes = RECORD_OVERHEAD_BYTES + Buffer.byteLength(config.subjects[0] ?? '');
+  return strictestLimit([
+    { setting: "the stream's max_msg_size", bytes: config.max_msg_size, overheadBytes },
+    { setting: "the stream's max_bytes", bytes: config.max_bytes, overheadBytes: overheadBytes + recordBytes },
+    { setting: "the server's max_payload", bytes: maxPayload, overheadBytes },
+  ]);
+}
+
+async function streamOf(manager: JetStreamManager, options: BrokerOptions): Promise<StreamInfo> {
+  const { subject, replicas, maxBytes, content } = options;
   let name: string;
   try {
     name = await manager.streams.find(subject);
@@ -148,18 +128,4 @@ async function streamOf(manager: JetStreamManager, options: BrokerOptions, conte
   if (unfit === undefined) return info;
   const message = `Cannot publish ${content} to stream ${name}: ${unfit}. Use a dedicated stream with file storage, the limits retention policy and no max_age, or choose an unused subject so that the order book creates one.`;
   throw new CodedError(errors.publishStream, message);
-}
-
-function endOf(text: string | undefined, stream: string): Pick<TradeStream, 'lastNumber' | 'lastTrade'> {
-  if (text === undefined) return { lastNumber: 0, lastTrade: undefined };
-  try {
-    const { trades, skippedThrough } = JSON.parse(text) as { trades?: unknown; skippedThrough?: unknown };
-    const lastTrade = Array.isArray(trades) ? parseTrade(trades.at(-1)) : undefined;
-    const lastNumber = Number(lastTrade?.number ?? skippedThrough);
-    if (Number.isInteger(lastNumber) && lastNumber > 0) return { lastNumber, lastTrade };
-  } catch {
-    // The message is not a JSON object, which is reported below.
-  }
-  const message = `The last message of stream ${stream} contains no trades, so another client is writing to the stream. Use a dedicated stream for this order book.`;
-  throw new CodedError(errors.publishForeign, message);
 }

@@ -243,21 +243,21 @@ async function checkFailingDisk(): Promise<void> {
 
 async function checkTrim(): Promise<void> {
   const disk = new MemoryDisk();
-  const outbox = await written(disk, 14);
-  // The outbox retains two acknowledged trades, so trades from 6 on must remain when 7 are acknowledged. Each file
-  // holds three trades.
+  const outbox = await written(disk, 15);
+  // The outbox retains two trades before the last acknowledged one, so trades from 5 on must remain when 7 are
+  // acknowledged. Each file holds three trades.
   for (const [acknowledged, first] of [
     [0, 1],
     [4, 1],
     [7, 4],
-    [14, 13],
+    [15, 13],
   ] as const) {
     await outbox.trim(acknowledged);
-    await expectTrades(disk, first, 14, `${acknowledged} acknowledged`);
+    await expectTrades(disk, first, 15, `${acknowledged} acknowledged`);
     equal(outbox.first, first, 'oldest trade kept');
   }
-  await outboxOf(disk, 2, 14).outbox.open();
-  await expectTrades(disk, 13, 14, 'replayed from before what was trimmed');
+  await outboxOf(disk, 2, 15).outbox.open();
+  await expectTrades(disk, 13, 15, 'replayed from before what was trimmed');
 }
 
 async function rejects(promise: Promise<unknown>, code: string, what: string): Promise<void> {

@@ -6,6 +6,7 @@ import type { ExchangeListener } from '../exchange/listener.ts';
 import type { Trade } from '../exchange/trade.ts';
 import { tradesOf } from '../exchange/trade-count.ts';
 import { type Disk, type DiskFile, isDiskFull } from '../log/journal/disk.ts';
+import { OutboxBase, type OutboxBaseOptions } from './outbox-base.ts';
 import { OutboxQueue } from './outbox-queue.ts';
 import {
   encodeOutboxHeader,
@@ -17,41 +18,25 @@ import {
 } from './outbox-segment.ts';
 import { readTrade, sealTrades, TRADE_BYTES } from './trade-record.ts';
 
-export interface OutboxOptions {
+export interface OutboxOptions extends OutboxBaseOptions {
   readonly disk: Disk;
-  readonly directory: string;
   /** The file size, in bytes, at which a new file is started. */
   readonly segmentBytes: number;
-  /** How many bytes of acknowledged trades to retain, in case the broker loses trades that it acknowledged. */
-  readonly keepBytes: number;
   /** Waits before a write to a full disk is retried. */
   readonly pause: () => Promise<void>;
-  /** Called when all trades up to this number have been written to files. */
-  readonly onWritten?: (number: number) => void;
 }
 
 /**
- * The on-disk queue of an order book's trades that await publication. Trades are numbered consecutively across all
- * symbols: a trade's number is the sum of the per-symbol trade sequences.
- *
- * The files are derived data. Journal replay regenerates trades that are missing from the end, provided that `sync` was
- * called before each snapshot. Regenerated trades are compared with those already in the files.
- *
- * Call `listen` before the journal is replayed, `open` afterward, and then `flush` after each commit.
+ * The outbox of trades. They are numbered consecutively across all symbols: a trade's number is the sum of the per-symbol
+ * trade sequences. Writes never block matching, and replayed trades are compared with those already in the files.
  */
-export class Outbox {
-  /** The number of the oldest retained trade. */
-  first = 1;
-  /** `queued` is the number of the last trade queued, and `written` that of the last trade written to a file. */
+export class Outbox extends OutboxBase<OutboxOptions> {
+  /** The number of the last trade queued. */
   queued = 0;
-  written = 0;
-  private readonly options: OutboxOptions;
   /** The maximum number of trades in one file. */
   private readonly capacity: number;
   /** The number of the first trade that this outbox ever held. */
   private origin = 1;
-  /** The first trade number of each file, in ascending order. */
-  private starts: number[] = [];
   /** The number of the last trade in the files at startup. Trades up to it are compared instead of appended. */
   private found = 0;
   /** The first trade number of the file being written, or undefined if the next trade starts a new file. */
@@ -61,18 +46,13 @@ export class Outbox {
   private isOpen = false;
   private running: Promise<void> | undefined;
   private full: CodedError | undefined;
-  private broken: CodedError | undefined;
   private compared: { readonly start: number; readonly bytes: Uint8Array } | undefined;
 
   constructor(options: OutboxOptions) {
-    this.options = options;
+    super(options);
     this.capacity = Math.max(1, Math.floor(options.segmentBytes / TRADE_BYTES));
   }
 
-  /**
-   * Returns a listener that queues the trades of `exchange` from its current state on. Discards trades queued for a
-   * previous exchange.
-   */
   listen(exchange: Exchange): ExchangeListener {
     this.pending.clear();
     this.queued = tradesOf(exchange);
@@ -90,7 +70,7 @@ export class Outbox {
     const replayedFrom = this.written + 1;
     await this.find(replayedFrom);
     this.isOpen = true;
-    await this.writeThrough(this.queued);
+    await this.writeAll();
     this.compared = undefined;
     if (this.found > this.queued) throw differs(directory, this.queued + 1);
     if (this.tail === undefined) await this.startFile(this.queued + 1);
@@ -98,60 +78,37 @@ export class Outbox {
     this.confirm(this.queued);
   }
 
-  /** The size in bytes of the trades that are retained or waiting to be written. */
-  get bytes(): number {
-    return (this.queued - this.first + 1) * TRADE_BYTES;
+  /** The number of the oldest retained trade. */
+  get first(): number {
+    return this.starts[0] ?? this.origin;
   }
 
-  /** The number of bytes waiting to be written. It grows when the disk is full or slow. */
+  bytesFrom(number: number): number {
+    return (this.queued - Math.max(number, this.first) + 1) * TRADE_BYTES;
+  }
+
   get pendingBytes(): number {
     return (this.queued - this.written) * TRADE_BYTES;
   }
 
-  /** The error that permanently stopped writes, if any. */
-  get failure(): CodedError | undefined {
-    return this.broken;
-  }
-
-  /** Starts writing the queued trades. */
   flush(): void {
-    if (!this.isOpen || this.running !== undefined || this.pending.isEmpty || this.broken !== undefined) return;
+    if (!this.isOpen || this.running !== undefined || this.pending.isEmpty || this.failure !== undefined) return;
     const from = this.written + 1;
     const bytes = this.pending.take();
     this.running = this.store(from, bytes)
-      .catch((error: unknown) => {
-        this.broken = outboxFailure(this.options.directory, error);
-      })
+      .catch((error) => this.fail(error))
       .finally(() => {
         this.running = undefined;
         this.flush();
       });
   }
 
-  /** Resolves when every trade queued so far is on stable storage. Order book snapshots wait for this. */
-  async sync(): Promise<void> {
-    // Never retry after a failure: the kernel may have dropped the unwritten data and report success the next time.
-    if (this.broken !== undefined) throw this.broken;
-    await this.writeThrough(this.queued);
-    try {
-      await this.file?.datasync();
-    } catch (error) {
-      this.broken = outboxFailure(this.options.directory, error);
-      throw this.broken;
-    }
+  protected async syncFiles(): Promise<void> {
+    await this.file?.datasync();
   }
 
-  /** Deletes files whose trades the broker has all acknowledged, but retains the last `keepBytes` of those trades. */
-  async trim(acknowledged: number): Promise<void> {
-    const { disk, keepBytes } = this.options;
-    const needed = acknowledged + 1 - Math.ceil(keepBytes / TRADE_BYTES);
-    for (;;) {
-      const [oldest, next] = this.starts;
-      if (oldest === undefined || next === undefined || next > needed) return;
-      this.starts.shift();
-      this.first = next;
-      await disk.remove(this.pathOf(oldest));
-    }
+  protected remove(start: number): Promise<void> {
+    return this.options.disk.remove(this.pathOf(start));
   }
 
   async close(): Promise<void> {
@@ -165,7 +122,6 @@ export class Outbox {
     this.starts = outboxStarts(await disk.list(directory));
     const [oldest, newest] = [this.starts[0], this.starts.at(-1)];
     if (oldest === undefined || newest === undefined) {
-      this.first = replayedFrom;
       this.origin = replayedFrom;
       this.found = replayedFrom - 1;
       return;
@@ -180,7 +136,6 @@ export class Outbox {
     const head = this.pathOf(oldest);
     const header = readOutboxHeader(await disk.read(head));
     if (header?.first !== oldest) throw damaged(head);
-    this.first = oldest;
     this.origin = header.origin;
     this.found = newest - 1 + tradesIn(bytes.length);
     // If trades are missing between the last file and the replayed journal, start a new file. The missing trades affect
@@ -191,15 +146,13 @@ export class Outbox {
   /** Queues a trade in memory only, because the order book is in the middle of a command. */
   private enqueue(symbol: number, trade: Trade): void {
     this.queued++;
-    // After a permanent write failure, drop the trade. A restart regenerates it from the journal, which retains it
-    // because snapshots have stopped.
-    if (this.broken !== undefined) return;
-    this.pending.push(symbol, trade);
+    if (this.failure === undefined) this.pending.push(symbol, trade);
   }
 
-  private async writeThrough(number: number): Promise<void> {
-    while (this.written < number) {
-      if (this.broken !== undefined) throw this.broken;
+  protected async writeAll(): Promise<void> {
+    const { queued } = this;
+    while (this.written < queued) {
+      if (this.failure !== undefined) throw this.failure;
       if (this.full !== undefined) throw this.full;
       if (!this.isOpen) throw new Error('the outbox is not open yet');
       this.flush();
@@ -224,7 +177,7 @@ export class Outbox {
 
   private confirm(number: number): void {
     this.written = number;
-    this.options.onWritten?.(number);
+    this.progress.setWritten(number);
   }
 
   /** Returns the free space, in bytes, of the file that trade `number` will be written to. */
@@ -239,7 +192,7 @@ export class Outbox {
   }
 
   private async append(number: number, bytes: Uint8Array): Promise<void> {
-    const { disk, directory, pause } = this.options;
+    const { disk, pause } = this.options;
     for (;;) {
       try {
         if (this.isFull(number)) await this.startFile(number);
@@ -250,8 +203,7 @@ export class Outbox {
         return;
       } catch (error) {
         if (!isDiskFull(error)) throw error;
-        const message = `The disk that holds ${directory} is full, so unpublished trades are buffered in memory. Free some space or expand the volume.`;
-        this.full = new CodedError(errors.diskFull, message, { cause: error });
+        this.full = this.diskFull();
         await pause();
       }
     }
@@ -342,11 +294,4 @@ export function damaged(path: string, number?: number): CodedError {
   const what = number === undefined ? 'its header' : `trade ${number}`;
   const message = `${path} is damaged: ${what} fails its checksum. Nothing was changed. Restore the file, or delete the trades-*.log files to publish from the next trade.`;
   return new CodedError(errors.outboxDamaged, message);
-}
-
-export function outboxFailure(directory: string, error: unknown): CodedError {
-  if (error instanceof CodedError) return error;
-  const reason = error instanceof Error ? error.message : String(error);
-  const message = `The outbox in ${directory} could not be written (${reason}). No trades are lost, because a restart regenerates them from the journal. Check the disk, then restart the order book.`;
-  return new CodedError(errors.outboxFailed, message, { cause: error });
 }

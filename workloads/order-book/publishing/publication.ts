@@ -10,12 +10,13 @@ import type { CommandLog } from '../log/command-log.ts';
 import { type Disk, disk as realDisk } from '../log/journal/disk.ts';
 import type { Sequencer } from '../log/sequencer.ts';
 import type { StoreOptions } from '../log/store.ts';
-import { EventPublication } from './events/event-publication.ts';
+import type { StreamName } from './broker.ts';
+import { EventOutbox } from './events/event-outbox.ts';
+import { startHeartbeat } from './events/heartbeat.ts';
 import { publisherMetrics } from './metrics.ts';
 import { Outbox } from './outbox.ts';
+import type { OutboxBase } from './outbox-base.ts';
 import type { FileTarget } from './secret-files.ts';
-import { SharedProgress } from './shared-progress.ts';
-import { TRADE_BYTES } from './trade-record.ts';
 
 export interface PublicationOptions {
   readonly clock: Clock;
@@ -38,18 +39,15 @@ export interface ThreadData {
   readonly directory: string;
   readonly symbols: readonly SymbolConfig[];
   readonly lastRestore: Exchange['lastRestore'];
-  readonly memory: SharedArrayBuffer;
   readonly target: FileTarget;
-  readonly events: { readonly subject: string; readonly memory: SharedArrayBuffer } | undefined;
+  readonly streams: readonly { name: StreamName; subject: string; memory: SharedArrayBuffer }[];
 }
-
-export type StreamName = 'trades' | 'account events';
 
 export type FromThread =
   | { readonly kind: 'publishing' | 'standby'; readonly stream: StreamName }
   | { readonly kind: 'waiting'; readonly stream: StreamName; readonly code: string; readonly errorMessage: string }
   | { readonly kind: 'skipped'; readonly stream: StreamName; readonly after: number; readonly through: number }
-  | { readonly kind: 'forgotten'; readonly trades: number };
+  | { readonly kind: 'lost'; readonly stream: StreamName; readonly count: number };
 
 export interface PublicationStatus {
   /** `ok`, `standby` while another member publishes, or the code of the error that prevents publishing. */
@@ -82,17 +80,22 @@ const DISK_PAUSE_MS = 500;
 const RESTART_PAUSE_MS = 1_000;
 const DRAIN_MS = 5_000;
 
-function createOutbox(
-  {
-    clock,
-    directory,
-    keepBytes,
-    disk = realDisk,
-  }: Pick<PublicationOptions, 'clock' | 'directory' | 'keepBytes' | 'disk'>,
-  onWritten: (number: number) => void,
-): Outbox {
+interface Stream {
+  readonly name: StreamName;
+  readonly subject: string;
+  readonly outbox: OutboxBase;
+}
+
+function createOutboxes(options: Omit<PublicationOptions, 'log' | 'registry'>) {
+  const { clock, directory, keepBytes, maxOutboxBytes, target, eventsSubject, disk = realDisk } = options;
   const pause = (): Promise<void> => new Promise((resolve) => clock.setTimer(DISK_PAUSE_MS, resolve));
-  return new Outbox({ disk, directory, keepBytes, segmentBytes: SEGMENT_BYTES, pause, onWritten });
+  const trades = new Outbox({ disk, directory, keepBytes, segmentBytes: SEGMENT_BYTES, pause });
+  const streams: Stream[] = [{ name: 'trades', subject: target.subject, outbox: trades }];
+  if (eventsSubject === undefined) return { streams, trades };
+  // The backlog of events is measured in whole files, so they must be much smaller than its limit.
+  const events = new EventOutbox({ directory, keepBytes, fileBytes: Math.min(SEGMENT_BYTES, maxOutboxBytes / 8) });
+  streams.push({ name: 'account events', subject: eventsSubject, outbox: events });
+  return { streams, trades, events };
 }
 
 /**
@@ -101,12 +104,13 @@ function createOutbox(
  */
 export class Publication {
   private readonly options: PublicationOptions;
-  private readonly outbox: Outbox;
-  private readonly progress = new SharedProgress();
+  private readonly streams: readonly Stream[];
+  private readonly trades: Outbox;
+  private readonly events: EventOutbox | undefined;
   private symbols: readonly SymbolConfig[] = [];
   private lastRestore: Exchange['lastRestore'];
   private worker: Worker | undefined;
-  private readonly events: EventPublication | undefined;
+  private stopHeartbeat: (() => void) | undefined;
   private readonly states = new Map<StreamName, StreamState>();
   private exchange: Exchange | undefined;
   private isLeading = false;
@@ -122,9 +126,11 @@ export class Publication {
     this.metrics.lostTrades.inc(0);
     // `up` is registered first, so its collect hook updates all gauges before they are scraped.
     Object.assign(this.metrics.up, { collect: () => this.observe() });
-    this.outbox = createOutbox(options, (number) => this.progress.setWritten(number));
-    this.events = options.eventsSubject === undefined ? undefined : new EventPublication(options);
-    for (const stream of this.events === undefined ? (['trades'] as const) : (['trades', 'account events'] as const))
+    const { streams, trades, events } = createOutboxes(options);
+    this.streams = streams;
+    this.trades = trades;
+    this.events = events;
+    for (const { name: stream } of streams)
       this.states.set(stream, { state: errors.brokerUnavailable.code, errorMessage: undefined });
   }
 
@@ -133,23 +139,21 @@ export class Publication {
     return {
       listeners: (exchange) => {
         this.exchange = exchange;
-        return [this.outbox, this.events?.outbox].flatMap((outbox) => outbox?.listen(exchange) ?? []);
+        return this.streams.map(({ outbox }) => outbox.listen(exchange));
       },
       beforeSnapshot: async () => {
-        await this.outbox.sync();
-        await this.events?.outbox.sync();
+        for (const { outbox } of this.streams) await outbox.sync();
       },
     };
   }
 
   /** Starts writing to the outboxes. The store must have caught up. Rejects with the outbox's coded errors. */
   async start(sequencer: Sequencer, log: Pick<CommandLog, 'barrier'> = {}): Promise<void> {
-    await this.outbox.open();
-    this.events?.progress.setStandby(true);
-    this.events?.start(log);
+    for (const { outbox } of this.streams) await outbox.open();
+    for (const { outbox } of this.streams) outbox.progress.setStandby(true);
+    this.stopHeartbeat = this.events && startHeartbeat(this.options.clock, this.events, log);
     sequencer.onApplied.add(() => {
-      this.outbox.flush();
-      this.events?.flush();
+      for (const { outbox } of this.streams) outbox.flush();
       this.trim();
       // A follower's thread must be current before a failover, which would otherwise wait for its restart.
       if (this.worker !== undefined && this.exchange !== undefined) this.useSymbols(this.exchange);
@@ -160,10 +164,9 @@ export class Publication {
   async lead(exchange: Exchange): Promise<void> {
     this.isLeading = true;
     // The broker may have trades from the previous leader that are not yet in this member's outbox files.
-    await this.outbox.sync();
+    await this.trades.sync();
     if (!this.isLeading) return;
-    this.progress.setStandby(false);
-    this.events?.progress.setStandby(false);
+    for (const { outbox } of this.streams) outbox.progress.setStandby(false);
     this.useSymbols(exchange);
   }
 
@@ -173,8 +176,7 @@ export class Publication {
    */
   follow(exchange: Exchange): void {
     this.isLeading = false;
-    this.progress.setStandby(true);
-    this.events?.progress.setStandby(true);
+    for (const { outbox } of this.streams) outbox.progress.setStandby(true);
     if (this.worker === undefined) this.useSymbols(exchange);
   }
 
@@ -184,17 +186,21 @@ export class Publication {
 
   /** The error that stopped an outbox. Only a restart clears it. */
   get failure(): CodedError | undefined {
-    return this.outbox.failure ?? this.events?.outbox.failure;
+    return this.trades.failure ?? this.events?.failure;
   }
 
   /** Returns the error with which to reject orders that could trade, or undefined if they can be accepted. */
   rejection(): CodedError | undefined {
-    const { outbox, events, options } = this;
     if (this.failure !== undefined) return this.failure;
-    const waiting = outbox.queued - this.acknowledged();
-    const hasRoom = waiting * TRADE_BYTES + (events?.backlogBytes ?? 0) < options.maxOutboxBytes;
-    if (hasRoom && outbox.pendingBytes + (events?.outbox.pendingBytes ?? 0) < MAX_PENDING_BYTES) return undefined;
-    const more = events === undefined ? '' : ` and the account events of ${this.eventsLag()} commands`;
+    let backlogBytes = 0;
+    let pendingBytes = 0;
+    for (const { outbox } of this.streams) {
+      backlogBytes += outbox.bytesFrom(outbox.progress.acknowledged() + 1);
+      pendingBytes += outbox.pendingBytes;
+    }
+    if (backlogBytes < this.options.maxOutboxBytes && pendingBytes < MAX_PENDING_BYTES) return undefined;
+    const waiting = this.trades.queued - this.acknowledged();
+    const more = this.hasEvents ? ` and the account events of ${this.eventsLag()} commands` : '';
     const errorMessage = `The outbox is full: ${waiting} trades${more} are waiting to be published to the broker (publishing state: ${this.worstState().state}). New orders are rejected until publishing catches up. Cancellations are still accepted.`;
     return new CodedError(errors.publishBacklog, errorMessage);
   }
@@ -202,7 +208,7 @@ export class Publication {
   status(): PublicationStatus {
     return {
       state: this.worstState().state,
-      last: String(this.outbox.queued),
+      last: String(this.trades.queued),
       acknowledged: String(this.acknowledged()),
       ...(this.events !== undefined && { eventsAcknowledged: String(this.events.progress.acknowledged()) }),
     };
@@ -216,26 +222,25 @@ export class Publication {
     const { state, errorMessage } = this.worstState();
     if (state !== 'ok' && errorMessage === undefined) return undefined;
     const { eventsAcknowledged } = this.status();
-    const waiting = this.outbox.queued - this.acknowledged();
+    const waiting = this.trades.queued - this.acknowledged();
     return { state, waiting, errorMessage, ...(eventsAcknowledged !== undefined && { eventsAcknowledged }) };
   }
 
   /** Publishes the remaining trades for at most a few seconds, then stops the thread. */
   async stop(): Promise<void> {
     this.stopped = true;
-    this.events?.stop();
+    this.stopHeartbeat?.();
     const { worker } = this;
     if (worker === undefined) return;
     const exited = once(worker, 'exit');
-    this.outbox.flush();
+    this.trades.flush();
     worker.postMessage(DRAIN_MS);
     await exited;
   }
 
   /** Closes the outbox. Call it after closing the store, whose final snapshot waits for the outbox. */
-  close(): Promise<void> {
-    this.events?.outbox.close();
-    return this.outbox.close();
+  async close(): Promise<void> {
+    for (const { outbox } of this.streams) await outbox.close();
   }
 
   private worstState(): StreamState {
@@ -256,7 +261,7 @@ export class Publication {
    * broker, only the trades already deleted from the outbox are known to be acknowledged.
    */
   private acknowledged(): number {
-    return Math.max(this.progress.acknowledged(), this.outbox.first - 1);
+    return Math.max(this.trades.progress.acknowledged(), this.trades.first - 1);
   }
 
   /**
@@ -276,14 +281,13 @@ export class Publication {
 
   private startThread(): void {
     if (this.stopped || this.worker !== undefined) return;
-    const { directory, target, clock, log, eventsSubject: subject = '' } = this.options;
+    const { directory, target, clock, log } = this.options;
     const workerData: ThreadData = {
       directory,
       target,
       symbols: this.symbols,
       lastRestore: this.lastRestore,
-      memory: this.progress.memory,
-      events: this.events && { subject, memory: this.events.progress.memory },
+      streams: this.streams.map(({ name, subject, outbox }) => ({ name, subject, memory: outbox.progress.memory })),
     };
     const worker = new Worker(new URL(source, import.meta.url), { workerData });
     this.worker = worker;
@@ -323,20 +327,20 @@ export class Publication {
         log.warn({ after, through }, `the stream skips the ${stream} from the time when another site was the primary`);
         break;
       }
-      case 'forgotten':
-        this.metrics.forgotten.inc(message.trades);
-        this.metrics.lostTrades.inc(message.trades);
-        log.warn({ trades: message.trades }, 'the broker lost trades that it had acknowledged; publishing them again');
+      case 'lost': {
+        const { stream, count } = message;
+        const lost = stream === 'trades' ? { trades: count } : { commands: count };
+        this.metrics.forgotten.inc(lost.trades ?? 0);
+        this.metrics.lostTrades.inc(lost.trades ?? 0);
+        log.warn(lost, `the broker lost ${stream} that it had acknowledged; publishing them again`);
+      }
     }
   }
 
   private trim(): void {
     if (this.trimming) return;
     this.trimming = true;
-    Promise.all([
-      this.outbox.trim(this.progress.acknowledged()),
-      this.events?.outbox.trim(this.events.progress.acknowledged()),
-    ])
+    Promise.all(this.streams.map(({ outbox }) => outbox.trim(outbox.progress.acknowledged())))
       .catch((error: unknown) =>
         this.options.log.warn({ err: error }, 'cannot delete an outbox file whose content is published'),
       )
@@ -347,8 +351,8 @@ export class Publication {
 
   private observe(): void {
     this.metrics.up.set(['ok', 'standby'].includes(this.status().state) ? 1 : 0);
-    this.metrics.lag.set(this.outbox.queued - this.acknowledged());
-    this.metrics.outboxBytes.set(this.outbox.bytes + (this.events?.outbox.bytesAfter(0) ?? 0));
+    this.metrics.lag.set(this.trades.queued - this.acknowledged());
+    this.metrics.outboxBytes.set(this.streams.reduce((sum, { outbox }) => sum + outbox.bytesFrom(0), 0));
     this.metrics.eventsLag.set(this.eventsLag());
   }
 }
@@ -358,13 +362,12 @@ export async function replayIntoOutboxes<T>(
   options: Omit<PublicationOptions, 'log' | 'registry'>,
   start: (listeners: CreateListeners) => Promise<T>,
 ): Promise<T> {
-  const trades = createOutbox(options, () => undefined);
-  const events = options.eventsSubject === undefined ? undefined : new EventPublication(options).outbox;
-  const store = await start((exchange) => [trades, events].flatMap((outbox) => outbox?.listen(exchange) ?? []));
-  await trades.open();
-  for (const outbox of [trades, events]) {
-    await outbox?.sync();
-    await outbox?.close();
+  const { streams } = createOutboxes(options);
+  const store = await start((exchange) => streams.map(({ outbox }) => outbox.listen(exchange)));
+  for (const { outbox } of streams) {
+    await outbox.open();
+    await outbox.sync();
+    await outbox.close();
   }
   return store;
 }

@@ -4,10 +4,10 @@ import { runInNewContext } from 'node:vm';
 import type { Clock } from '@sluice/runtime/clock';
 import { expect, onTestFinished, test } from 'vitest';
 import type { BrokerSession } from './broker.ts';
-import type { OutboxReader } from './outbox-reader.ts';
+import type { Feed } from './feed.ts';
 import { Publisher } from './publisher.ts';
 import { SharedProgress } from './shared-progress.ts';
-import type { PublishedTrade } from './trade-message.ts';
+import { NO_LIMIT } from './size-limit.ts';
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
@@ -44,37 +44,41 @@ function start({ isStandby = false, isDown = false } = {}) {
   };
   const source = new SharedProgress();
   source.setStandby(isStandby);
-  const seen = { connects: 0, acknowledged: 0, state: '', lose: (): void => undefined };
+  const seen = { connects: 0, state: '', lose: (): void => undefined };
   const connect = async (): Promise<BrokerSession> => {
     seen.connects++;
     if (isDown) throw new Error('connection refused');
     const { promise: lost, resolve } = Promise.withResolvers<void>();
     seen.lose = resolve;
     return {
-      lastNumber: 0,
-      lastTrade: undefined,
-      skipThrough: async () => undefined,
-      batch: 1,
+      end: 0,
+      limit: () => NO_LIMIT,
       lost,
       append: async () => {},
       close: async () => {},
     };
   };
-  const reader = { bounds: async () => ({ first: 1, origin: 1 }), read: async () => [{}], close: async () => {} };
+  let position = 0;
+  const next = async () => {
+    if (position === source.written()) return undefined;
+    position++;
+    return { message: [], lingerMs: 0 };
+  };
+  const feed: Feed = {
+    content: 'trades',
+    positionOf: () => 0,
+    skip: () => undefined,
+    resume: async () => ({ position: () => position, next }),
+    close: () => undefined,
+  };
   const publisher = new Publisher({
     clock,
     source,
     broker: { kind: 'redis', description: 'test broker', connect },
-    directory: 'outbox',
-    reader: reader as unknown as OutboxReader,
-    view: () => ({}) as PublishedTrade,
-    onAcknowledged: (number) => {
-      seen.acknowledged = number;
-    },
+    feed,
     onState: ({ state }) => {
       seen.state = state;
     },
-    onTradesLost: () => undefined,
   });
   onTestFinished(async () => {
     const stopped = publisher.stop(0);
@@ -99,7 +103,7 @@ test('appends over one connection retain no memory', async () => {
   const { source, seen, until } = start();
   const append = async (): Promise<void> => {
     source.setWritten(source.written() + 1);
-    await until(() => seen.acknowledged === source.written());
+    await until(() => source.acknowledged() === source.written());
   };
   expect(await retainedBytesPerRound(append)).toBeLessThan(MAX_BYTES_PER_ROUND);
   expect(seen.connects).toBe(1);

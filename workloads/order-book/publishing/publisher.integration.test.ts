@@ -2,66 +2,26 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { jetstream } from '@nats-io/jetstream';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { freePorts } from '../../../hack/test/control-plane/free-ports.ts';
 import { startNats } from '../../../hack/test/servers/nats.ts';
 import { startRedis } from '../../../hack/test/servers/redis.ts';
 import type { BrokerServer } from '../../../hack/test/servers/server.ts';
-import * as brokers from './create-broker.ts';
-import * as outbox from './outbox.ts';
-import * as reader from './outbox-reader.ts';
-import * as publisher from './publisher.ts';
-import { checkDense, readStream, withJetStream, withRedis } from './testing/consumer.ts';
+import { checkDense, readStream, withJetStream } from './testing/consumer.ts';
 import { messageOf } from './testing/made-up-trades.ts';
-import { checks } from './testing/publisher-checks.ts';
 import { BookRig, waitFor } from './testing/rig.ts';
 
-const program = { outbox, reader, publisher, brokers };
 let nats: BrokerServer;
-let redis: BrokerServer;
 let streams = 0;
-const brokerOf = (kind: 'nats' | 'redis'): BrokerServer => (kind === 'nats' ? nats : redis);
 const newSubject = (): string => `trades.s${++streams}`;
 
 beforeAll(async () => {
   const [server] = await startNats();
   if (server === undefined) throw new Error('no server was started');
   nats = server;
-  redis = await startRedis();
 });
 afterAll(async () => {
   await nats?.stop();
-  await redis?.stop();
-});
-
-describe.each(['nats', 'redis'] as const)('%s', (kind) => {
-  it.each(Object.entries(checks))('%s', (_, check) => {
-    return check({ program, broker: brokerOf(kind), subject: newSubject() });
-  });
-
-  it('publishing stops when another client writes to the stream', async () => {
-    const { url } = brokerOf(kind);
-    const subject = newSubject();
-    const book = new BookRig(program, { url, subject });
-    await book.start();
-    await book.trade(10);
-    await book.published();
-    await book.abandon();
-    if (kind === 'redis') await withRedis(url, (send) => send(['XADD', subject, '11-0', 'greeting', 'hello']));
-    else
-      await withJetStream(url, subject, (_manager, _name, connection) => {
-        return jetstream(connection).publish(subject, 'hello');
-      });
-    const again = new BookRig(program, { url, subject, directory: book.directory, trades: 20 });
-    await again.start();
-    await waitFor(
-      'the rejection',
-      () => again.codes.at(-1) === 'SLUICE_PUBLISH_FOREIGN',
-      () => again.codes,
-    );
-    await again.remove();
-  });
 });
 
 describe('TLS and passwords', () => {
@@ -80,13 +40,13 @@ describe('TLS and passwords', () => {
     const subject = newSubject();
     const ca = readFileSync(certificate, 'utf8');
     for (const wrong of [{ ca, credentials: 'book:wrong' }, { credentials: 'book:secret' }]) {
-      const book = new BookRig(program, { url, subject, trades: 3, ...wrong });
+      const book = new BookRig({ url, subject, trades: 3, ...wrong });
       await book.start();
       await waitFor('a rejection', () => book.codes.length > 0);
       expect(book.codes).toEqual(['SLUICE_BROKER_UNAVAILABLE']);
       await book.remove();
     }
-    const book = new BookRig(program, { url, subject, trades: 3, ca, credentials: 'book:secret\n' });
+    const book = new BookRig({ url, subject, trades: 3, ca, credentials: 'book:secret\n' });
     await book.start();
     await book.published();
     expect(book.codes).toEqual(['ok']);
@@ -124,7 +84,7 @@ describe('TLS and passwords', () => {
 
 it('a stream with memory storage or a maximum age is rejected with the reason', async () => {
   const subject = newSubject();
-  const first = new BookRig(program, { url: nats.url, subject });
+  const first = new BookRig({ url: nats.url, subject });
   await first.start();
   await first.trade(1);
   await first.published();
@@ -133,7 +93,7 @@ it('a stream with memory storage or a maximum age is rejected with the reason', 
     const { config } = await manager.streams.info(name);
     await manager.streams.update(name, { ...config, max_age: 3_600_000_000_000 });
   });
-  const book = new BookRig(program, { url: nats.url, subject, trades: 1 });
+  const book = new BookRig({ url: nats.url, subject, trades: 1 });
   await book.start();
   await waitFor(
     'the rejection',
@@ -150,7 +110,7 @@ it('no trade is lost or duplicated when the stream leader of three NATS servers 
   const servers = await startNats(3);
   const url = servers.map((server) => server.url).join(',');
   const subject = newSubject();
-  const book = new BookRig(program, { url, subject, replicas: 3 });
+  const book = new BookRig({ url, subject, replicas: 3 });
   try {
     await book.start();
     await book.trade(200);

@@ -1,116 +1,216 @@
 import { CodedError } from '@sluice/kit';
+import { type Clock, pause } from '@sluice/runtime/clock';
 import { errors } from '../errors.ts';
-import type { BrokerSession } from './broker.ts';
-import { missing, type OutboxReader } from './outbox-reader.ts';
-import { PublisherLoop, type PublisherLoopOptions, watchLoss } from './publisher-loop.ts';
-import { isSameTrade, type TradeView } from './trade-message.ts';
+import { BROKER_TIMEOUT_MS, type Broker, type BrokerSession } from './broker.ts';
+import type { Feed, Skip } from './feed.ts';
+import type { Handover } from './handover-record.ts';
+import type { SharedProgress } from './shared-progress.ts';
 
+const FIRST_PAUSE_MS = 100;
+const MAX_PAUSE_MS = 5_000;
+/** How often a standby member reads the broker's position, so that it can trim its own outbox. */
+const STANDBY_MS = 5_000;
 /** The maximum number of appends in flight. */
 const WINDOW = 4;
 
-export interface PublisherOptions extends PublisherLoopOptions<BrokerSession> {
-  readonly directory: string;
-  readonly reader: OutboxReader;
-  readonly view: TradeView;
-  /**
-   * Called with the number of the last trade that the broker holds. The number decreases if the broker loses trades.
-   */
-  readonly onAcknowledged: (number: number) => void;
-  /** Called with the number of acknowledged trades that the broker has lost. They are published again. */
-  readonly onTradesLost: (trades: number) => void;
+export type PublisherState =
+  | { readonly state: 'publishing' }
+  | { readonly state: 'standby' }
+  /** Publishing failed with `error` and will be retried. */
+  | { readonly state: 'waiting'; readonly error: CodedError };
+
+export interface PublisherOptions {
+  readonly clock: Clock;
+  readonly broker: Broker;
+  readonly feed: Feed;
+  readonly source: SharedProgress;
+  readonly readHandover?: () => Promise<Handover | undefined>;
+  /** Called on each state change and each error. */
+  readonly onState: (state: PublisherState) => void;
+  /** Called with the number of acknowledged trades or commands that the broker has lost. They are published again. */
+  readonly onLost?: (count: number) => void;
+  readonly onSkip?: (skip: Skip) => void;
 }
 
 /**
- * Publishes the trades of an outbox to a broker, exactly once and in order. Each session resumes from the position that
- * the broker reports, never from state in this process. If this order book cannot have written the stream, or the
- * stream lacks trades that the outbox no longer has, publishing stops until an administrator fixes the problem.
+ * Publishes an outbox to a broker, exactly once and in order. It runs one session after another, with a growing pause
+ * after each failure. Each session resumes from the position that the broker reports, never from state in this process.
  *
- * In a replicated order book, only the leader publishes. A stale leader is harmless, because the broker accepts a trade
- * only directly after its predecessor.
+ * In a replicated order book, only the leader publishes. A stale leader is harmless, because the broker accepts a
+ * message only directly after its predecessor.
  */
-export class Publisher extends PublisherLoop<BrokerSession, PublisherOptions> {
-  protected readonly items = 'Trades';
-  private acknowledged = 0;
+export class Publisher {
+  private readonly options: PublisherOptions;
+  private stopping = false;
+  private pauseMs = FIRST_PAUSE_MS;
+  private readonly running: Promise<void>;
+  /** Aborted when the drain timeout expires. */
+  private readonly ended = new AbortController();
+  private session: BrokerSession | undefined;
 
-  override async stop(drainMs: number): Promise<void> {
-    await super.stop(drainMs);
-    await this.options.reader.close();
+  constructor(options: PublisherOptions) {
+    this.options = options;
+    this.running = this.run();
   }
 
-  protected follow(session: BrokerSession): void {
-    this.confirm(Math.min(session.lastNumber, this.options.source.written()));
+  /** Publishes the rest of the outbox for at most `drainMs`, and then stops. */
+  async stop(drainMs: number): Promise<void> {
+    const { clock, source } = this.options;
+    this.stopping = true;
+    source.wake();
+    const cancel = clock.setTimer(drainMs, () => {
+      this.ended.abort();
+      void this.session?.close();
+    });
+    await this.running;
+    cancel();
   }
 
-  protected async publish(session: BrokerSession, onProgress: () => void): Promise<void> {
-    const next = await this.resumePosition(session);
-    this.confirm(next - 1);
-    await this.checkSize(session, next);
-    this.options.onState({ state: 'publishing' });
-    await this.send(session, next, onProgress);
-  }
-
-  /**
-   * Returns the number of the first trade that the broker lacks. Throws if the stream does not match this order book.
-   */
-  private async resumePosition({ lastNumber, lastTrade }: BrokerSession): Promise<number> {
-    const { broker, reader, source, view, directory } = this.options;
-    const { first, origin } = await reader.bounds();
-    const written = source.written();
-    if (lastNumber > written) {
-      const message = `The ${broker.description} ends at trade ${lastNumber}, but the order book has only ${written} trades. The stream belongs to another order book, or this one was restored to an earlier time or promoted without the last commands of its primary. Publishing is stopped. Use a new, dedicated stream, or restore the order book's newer data.`;
-      throw new CodedError(errors.publishAhead, message);
-    }
-    const next = lastNumber === 0 ? origin : lastNumber + 1;
-    if (next < first) throw missing(directory, next);
-    if (lastTrade !== undefined && lastNumber >= first) {
-      const [stored] = await reader.read(lastNumber, 1, written);
-      if (stored !== undefined && !isSameTrade(view(lastNumber, stored), lastTrade)) {
-        const message = `Trade ${lastNumber} in the ${broker.description} differs from the order book's trade with that number. The stream belongs to another order book, or this one was restored to an earlier time or promoted without the last commands of its primary. Publishing is stopped. Use a new, dedicated stream, or restore the order book's newer data.`;
-        throw new CodedError(errors.publishDiffers, message);
-      }
-    }
-    return next;
-  }
-
-  /**
-   * Throws if the next trade exceeds the broker's size limit. The check runs before the session is reported as healthy,
-   * so that the publisher's state does not flap between healthy and failed.
-   */
-  private async checkSize(session: BrokerSession, next: number): Promise<void> {
-    const { reader, source, view } = this.options;
-    if (session.checkSize === undefined || next > source.written()) return;
-    const [stored] = await reader.read(next, 1, source.written());
-    if (stored !== undefined) session.checkSize(view(next, stored));
-  }
-
-  /** Sends trades with up to `WINDOW` appends in flight. New trades accumulate into the next batch in the meantime. */
-  private async send(session: BrokerSession, from: number, onProgress: () => void): Promise<void> {
-    const { reader, source, view } = this.options;
-    const unlessLost = watchLoss(session, () => source.wake());
-    const inFlight: { readonly last: number; readonly done: Promise<void> }[] = [];
-    let next = from;
+  private async run(): Promise<void> {
     for (;;) {
-      while (inFlight.length < WINDOW && next <= source.written() && !source.isStandby()) {
-        const stored = await reader.read(next, session.batch, source.written());
-        const number = next;
-        next += stored.length;
-        const done = this.withTimeout(session.append(stored.map((trade, index) => view(number + index, trade))));
+      try {
+        if ((await this.runSession()) === 'skipped') continue;
+        if (!this.stopping) await this.standBy();
+        if (this.stopping) return;
+        continue;
+      } catch (error) {
+        this.options.onState({ state: 'waiting', error: this.coded(error) });
+      }
+      if (this.stopping) return;
+      await pause(this.options.clock, this.pauseMs, this.ended.signal).catch(() => undefined);
+      this.pauseMs = Math.min(this.pauseMs * 2, MAX_PAUSE_MS);
+    }
+  }
+
+  /** Waits until this member must publish, the publisher stops, or it is time to poll the broker again. */
+  private async standBy(): Promise<void> {
+    const { clock, source } = this.options;
+    let isOver = false;
+    // The timer calls `source.wake` to resolve the pending `source.above` call, which would otherwise stay registered
+    // until the next write.
+    const cancel = clock.setTimer(STANDBY_MS, () => {
+      isOver = true;
+      source.wake();
+    });
+    while (source.isStandby() && !this.stopping && !isOver) await source.above(Number.POSITIVE_INFINITY);
+    cancel();
+  }
+
+  private async runSession(): Promise<'skipped' | 'ended'> {
+    const { source, feed, readHandover } = this.options;
+    const handover = await readHandover?.();
+    const session = await this.connect();
+    this.session = session;
+    try {
+      const skip = handover && feed.skip(session.end, handover);
+      if (skip !== undefined) await this.skip(session, skip);
+      else if (source.isStandby()) this.follow(session);
+      else await this.publish(session);
+      return skip === undefined ? 'ended' : 'skipped';
+    } finally {
+      this.session = undefined;
+      await Promise.all([session.close(), feed.close()]);
+    }
+  }
+
+  /**
+   * When each site has its own subjects, a site that is promoted again finds its streams where it left them. What lies in
+   * between is in the other site's streams, and was never in this outbox. Only the member that restored the data has the
+   * handover record, so it stores the skip even while it is a follower, and any leader can continue from there.
+   */
+  private async skip(session: BrokerSession, skip: Skip): Promise<void> {
+    if (session.claim !== undefined) await this.withTimeout(session.claim());
+    await this.withTimeout(session.append(skip));
+    this.options.onSkip?.(skip);
+  }
+
+  /** Records how far another member has published. */
+  private follow({ end }: BrokerSession): void {
+    const { source, feed, onState } = this.options;
+    const position = feed.positionOf(end);
+    if (position !== undefined) this.confirm(Math.min(position, source.written()));
+    onState({ state: 'standby' });
+  }
+
+  /** Resolves when this member is on standby, or is stopping and has published everything. Rejects on the first failure. */
+  private async publish(session: BrokerSession): Promise<void> {
+    const { source, feed, clock, onState } = this.options;
+    const cursor = await feed.resume(session.end);
+    if (session.claim !== undefined) await this.withTimeout(session.claim());
+    this.confirm(cursor.position());
+    const unlessLost = watchLoss(session, () => source.wake());
+    const inFlight: { readonly through: number; readonly done: Promise<void> }[] = [];
+    for (let isFirst = true; ; isFirst = false) {
+      const next = source.isStandby() ? undefined : await cursor.next(session.limit());
+      // A message that cannot be read or is too large has failed by now, so the state does not flap.
+      if (isFirst) onState({ state: 'publishing' });
+      if (next !== undefined) {
+        const done = this.withTimeout(session.append(next.message));
         done.catch(() => undefined);
-        inFlight.push({ last: next - 1, done });
+        inFlight.push({ through: cursor.position(), done });
+        if (next.lingerMs > 0) await pause(clock, next.lingerMs);
+        else if (inFlight.length < WINDOW) continue;
       }
       const oldest = inFlight.shift();
       if (oldest !== undefined) {
         await unlessLost(oldest.done);
-        this.confirm(oldest.last);
-        onProgress();
+        this.confirm(oldest.through);
+        this.pauseMs = FIRST_PAUSE_MS;
       } else if (this.stopping || source.isStandby()) return;
-      else await unlessLost(source.above(next - 1));
+      else await unlessLost(source.above(cursor.position()));
     }
   }
 
-  private confirm(number: number): void {
-    if (number < this.acknowledged) this.options.onTradesLost(this.acknowledged - number);
-    this.acknowledged = number;
-    this.options.onAcknowledged(number);
+  private confirm(position: number): void {
+    const { source, onLost } = this.options;
+    if (position < source.acknowledged()) onLost?.(source.acknowledged() - position);
+    source.setAcknowledged(position);
   }
+
+  private async connect(): Promise<BrokerSession> {
+    const controller = new AbortController();
+    const cancel = this.options.clock.setTimer(BROKER_TIMEOUT_MS, () => controller.abort());
+    try {
+      return await this.options.broker.connect(controller.signal);
+    } finally {
+      cancel();
+    }
+  }
+
+  private withTimeout(promise: Promise<void>): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const cancel = this.options.clock.setTimer(BROKER_TIMEOUT_MS, () => {
+        reject(new Error(`no acknowledgement within ${BROKER_TIMEOUT_MS / 1_000} s`));
+      });
+      promise.then(resolve, reject).finally(cancel);
+    });
+  }
+
+  private coded(error: unknown): CodedError {
+    if (error instanceof CodedError) return error;
+    const reason = error instanceof Error ? error.message.trim() : String(error);
+    const message = `Cannot publish to the ${this.options.broker.description} (${reason}). The ${this.options.feed.content} wait in the outbox while the order book retries.`;
+    return new CodedError(errors.brokerUnavailable, message, { cause: error });
+  }
+}
+
+/**
+ * Returns a function that waits for a promise and rejects once the connection was lost; it serves one wait at a time. `Promise.race` with
+ * `session.lost` would leak, because every race stays attached to that promise until the session ends.
+ */
+function watchLoss(session: BrokerSession, onLost: () => void): (promise: Promise<void>) => Promise<void> {
+  let loss: Error | undefined;
+  let interrupt: ((error: Error) => void) | undefined;
+  void session.lost.then(() => {
+    loss = new Error('the connection was lost');
+    interrupt?.(loss);
+    onLost();
+  });
+  return (promise) =>
+    new Promise((resolve, reject) => {
+      interrupt = reject;
+      promise.then(resolve, reject);
+      // Defer the rejection, so that a broker acknowledgment that has already arrived still resolves the wait.
+      if (loss !== undefined) queueMicrotask(() => reject(loss));
+    });
 }

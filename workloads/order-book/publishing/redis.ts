@@ -1,22 +1,18 @@
 import { createClient } from '@redis/client';
-import { CodedError, clientTlsOptions } from '@sluice/kit';
-import { errors } from '../errors.ts';
+import { clientTlsOptions } from '@sluice/kit';
 import {
   BROKER_TIMEOUT_MS,
-  type Broker,
   type BrokerAccess,
   type BrokerOptions,
-  type Connection,
-  LARGEST_BATCH,
+  type BrokerSession,
+  createAppendQueue,
+  foreignStream,
   loginOf,
-  type OpenSession,
-  type Send,
-  type TradeStream,
 } from './broker.ts';
-import { type PublishedTrade, parseTrade } from './trade-message.ts';
+import { NO_LIMIT } from './size-limit.ts';
 
 /** The start of a script that fails unless the stream ends at the ID in ARGV[1]. XADD alone would allow gaps. */
-export const REQUIRE_LAST_ID = `
+const REQUIRE_LAST_ID = `
 local last = '0-0'
 if redis.call('EXISTS', KEYS[1]) == 1 then
   local info = redis.call('XINFO', 'STREAM', KEYS[1])
@@ -24,50 +20,56 @@ if redis.call('EXISTS', KEYS[1]) == 1 then
     if info[i] == 'last-generated-id' then last = info[i + 1] end
   end
 end
-if last ~= ARGV[1] then return redis.error_reply('STREAM ends at ' .. last .. ', not at ' .. ARGV[1]) end`;
+if last ~= ARGV[1] then return redis.error_reply('STREAM ends at ' .. last .. ', not at ' .. ARGV[1]) end
+`;
 
-/** Appends trades. ARGV holds the expected last ID, the length to trim to, the first trade's number, and the trades. */
-const APPEND = `${REQUIRE_LAST_ID}
+// In the following scripts, ARGV[2] is the new last ID and ARGV[3] the retention limit. The entries follow.
+
+const APPEND_TRADES = `
+local before = string.match(ARGV[2], '^%d+') - #ARGV
 for i = 4, #ARGV do
-  redis.call('XADD', KEYS[1], 'MAXLEN', '~', ARGV[2], string.format('%.0f-0', ARGV[3] + i - 4), 'trade', ARGV[i])
+  redis.call('XADD', KEYS[1], 'MAXLEN', '~', ARGV[3], string.format('%.0f-0', before + i), 'trade', ARGV[i])
+end`;
+const SKIP_TRADES = `redis.call('XSETID', KEYS[1], ARGV[2])`;
+const APPEND_EVENTS = `redis.call('XADD', KEYS[1], ARGV[2], 'batch', ARGV[4])`;
+
+/** A trim does a bounded amount of work, and returns 0 if there is no more to do. */
+const TRIM_TRADES = `
+-- An ACL may deny XTRIM, which publishing does not otherwise need.
+return tonumber(redis.pcall('XTRIM', KEYS[1], 'MAXLEN', '~', ARGV[3])) or 0`;
+const TRIM_EVENTS = `
+local lowest = string.match(ARGV[2], '%d+$') - ARGV[3]
+for i = 1, 10000 do
+  local oldest = redis.call('XRANGE', KEYS[1], '-', '+', 'COUNT', 1)[1]
+  if not oldest or tonumber(string.match(oldest[1], '%d+$')) >= lowest then return 0 end
+  redis.call('XDEL', KEYS[1], oldest[1])
 end
-return redis.status_reply('OK')`;
+return 1`;
 
-/** Sets the last ID to ARGV[2] without adding an entry. */
-const SKIP = `${REQUIRE_LAST_ID}
-return redis.call('XSETID', KEYS[1], ARGV[2])`;
+type Send = (words: string[]) => Promise<unknown>;
 
-export function createRedis<Stream>(
-  options: BrokerOptions,
-  open: OpenSession<Stream>['redis'],
-): Broker<Stream & Connection> {
-  const { url, subject } = options;
-  return {
-    kind: 'redis',
-    description: `stream ${subject} of ${url.protocol}//${url.host}`,
-    connect: async (signal) => {
-      const client = createClient(clientOptions(options));
-      const lost = new Promise<void>((resolve) => {
-        client.on('error', () => resolve());
-        client.on('end', () => resolve());
-      });
-      const close = (): void => {
-        if (client.isOpen) client.destroy();
-      };
-      signal.addEventListener('abort', close);
-      try {
-        await client.connect();
-        const send = (...words: string[]): Promise<unknown> => client.sendCommand(words);
-        const session = await open(send, options);
-        return { ...session, lost, close: async () => close() };
-      } catch (error) {
-        close();
-        throw error;
-      } finally {
-        signal.removeEventListener('abort', close);
-      }
-    },
+interface StreamInfo {
+  readonly 'last-generated-id': string;
+  readonly 'last-entry': readonly [id: string, fields: readonly [name: string, text: string]] | null;
+}
+
+export async function connectRedis(options: BrokerOptions, signal: AbortSignal): Promise<BrokerSession> {
+  const client = createClient(clientOptions(options));
+  const lost = new Promise<void>((resolve) => {
+    client.on('error', () => resolve());
+    client.on('end', () => resolve());
+  });
+  const close = async (): Promise<void> => {
+    if (client.isOpen) client.destroy();
   };
+  signal.addEventListener('abort', close);
+  try {
+    await client.connect();
+    return { ...(await openStream((words) => client.sendCommand(words), options)), lost, close };
+  } catch (error) {
+    await close();
+    throw error;
+  }
 }
 
 export function clientOptions(options: BrokerAccess): Parameters<typeof createClient>[0] {
@@ -89,59 +91,51 @@ export function clientOptions(options: BrokerAccess): Parameters<typeof createCl
   };
 }
 
-/** Each entry is one trade, with the ID `<number>-0` and JSON in its only field, `trade`. */
-export async function openRedisTrades(send: Send, options: BrokerOptions): Promise<TradeStream> {
-  const { subject, maxTrades } = options;
-  const exists = await send('EXISTS', subject);
-  const info = exists === 1 ? await send('XINFO', 'STREAM', subject) : undefined;
-  const last = info === undefined ? { id: '0-0' } : lastEntry(info, subject);
-  let expected = last.id;
+/**
+ * An entry is one trade with the ID `<number>-0`, or a batch of events with the ID `<command>-<bytes>`. Batches differ
+ * widely in size, so MAXLEN could not bound their stream, and the ID counts the bytes up to its entry instead.
+ */
+async function openStream(send: Send, options: BrokerOptions): Promise<Omit<BrokerSession, 'lost' | 'close'>> {
+  const { subject, content, maxTrades, maxBytes } = options;
+  const hasTrades = content === 'trades';
+  const exists = (await send(['EXISTS', subject])) === 1;
+  const info = exists ? ((await send(['XINFO', 'STREAM', subject])) as StreamInfo) : undefined;
+  let lastId = info?.['last-generated-id'] ?? '0-0';
+  const run = (script: string, id: string, entries: readonly string[] = []): Promise<unknown> => {
+    const parameters = [lastId, id, `${hasTrades ? maxTrades : maxBytes}`, ...entries];
+    lastId = id;
+    return send(['EVAL', REQUIRE_LAST_ID + script, '1', subject, ...parameters]);
+  };
+  const enqueue = createAppendQueue();
   return {
-    lastNumber: Number(last.id.slice(0, -2)),
-    lastTrade: last.trade,
-    batch: LARGEST_BATCH,
-    append: async (trades) => {
-      const [first] = trades;
-      if (first === undefined) return;
-      const previous = expected;
-      expected = `${trades.at(-1)?.number}-0`;
-      const texts = trades.map((trade) => JSON.stringify(trade));
-      await send('EVAL', APPEND, '1', subject, previous, String(maxTrades), first.number, ...texts);
+    end: info === undefined ? 0 : endOf(info, options),
+    limit: () => NO_LIMIT,
+    // At `maxmemory`, an append fails before it trims. It must not trim first, because Redis lets a script that has
+    // already written exceed the limit.
+    claim: async () => {
+      while ((await run(hasTrades ? TRIM_TRADES : TRIM_EVENTS, lastId)) !== 0);
     },
-    skipThrough: async (number) => {
-      const previous = expected;
-      expected = `${number}-0`;
-      await send('EVAL', SKIP, '1', subject, previous, expected);
+    append: async (message) => {
+      if (!('text' in message)) {
+        const entries = message.map((trade) => JSON.stringify(trade));
+        await run(APPEND_TRADES, `${message.at(-1)?.number}-0`, entries);
+      } else if (hasTrades) {
+        await run(SKIP_TRADES, `${message.through}-0`);
+      } else {
+        await enqueue(() => {
+          const bytes = Number(lastId.split('-')[1]) + Buffer.byteLength(message.text);
+          return run(APPEND_EVENTS + TRIM_EVENTS, `${message.through}-${bytes}`, [message.text]);
+        });
+      }
     },
   };
 }
 
-interface LastEntry {
-  readonly id: string;
-  readonly trade?: PublishedTrade;
-}
-
-function lastEntry(info: unknown, subject: string): LastEntry {
-  const fields = typeof info === 'object' && info !== null ? (info as Record<string, unknown>) : {};
-  const id = fields['last-generated-id'];
-  if (typeof id !== 'string' || !/^\d{1,16}-0$/.test(id)) throw foreign(subject, String(id));
-  const entry = fields['last-entry'];
-  if (!Array.isArray(entry) || entry[0] !== id) return { id };
-  const words: unknown = entry[1];
-  const trade = Array.isArray(words) && words[0] === 'trade' ? parseText(words[1]) : undefined;
-  if (trade === undefined) throw foreign(subject, id);
-  return { id, trade };
-}
-
-function parseText(text: unknown): PublishedTrade | undefined {
-  try {
-    return parseTrade(JSON.parse(String(text)));
-  } catch {
-    return undefined;
-  }
-}
-
-function foreign(subject: string, id: string): CodedError {
-  const message = `Entry ${id} of stream ${subject} is not a trade, so another client is writing to the stream. Use a dedicated stream for this order book.`;
-  return new CodedError(errors.publishForeign, message);
+/** Redis keeps the last ID of a stream even if its entries are deleted. */
+function endOf(info: StreamInfo, { subject, content }: BrokerOptions): BrokerSession['end'] {
+  const { 'last-generated-id': id, 'last-entry': entry } = info;
+  if (content === 'trades' && !id.endsWith('-0')) throw foreignStream(`stream ${subject}`, content);
+  if (entry?.[0] !== id) return Number.parseInt(id, 10);
+  const [, text] = entry[1];
+  return content === 'trades' ? `{"trades":[${text}]}` : text;
 }

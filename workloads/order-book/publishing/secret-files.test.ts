@@ -3,7 +3,6 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { openTradeSession } from './create-broker.ts';
 import { createBrokerWithFiles } from './secret-files.ts';
 
 let folder = '';
@@ -37,7 +36,7 @@ it('secret files are reread for each session: first missing, then present, then 
   const address = server.address();
   const port = typeof address === 'object' && address !== null ? address.port : 0;
   const credentialsFile = join(folder, 'login');
-  const broker = createBrokerWithFiles(openTradeSession, {
+  const broker = createBrokerWithFiles('trades', {
     url: `redis://127.0.0.1:${port}`,
     subject: 'trades',
     credentialsFile,
@@ -62,7 +61,7 @@ it('secret files are reread for each session: first missing, then present, then 
 it('a client certificate is not read without its marker file', async () => {
   const [certFile, keyFile, markerFile] = [join(folder, 'tls.crt'), join(folder, 'tls.key'), join(folder, 'marker')];
   for (const file of [certFile, keyFile]) writeFileSync(file, 'malformed');
-  const broker = createBrokerWithFiles(openTradeSession, {
+  const broker = createBrokerWithFiles('trades', {
     url: `rediss://127.0.0.1:${(server.address() as AddressInfo).port}`,
     ...{ subject: 'trades', credentialsFile: undefined, caFile: undefined, replicas: 1, maxBytes: 1, maxTrades: 1 },
     clientCertificateFiles: { certFile, keyFile, markerFile },

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { type CertificateFiles, type ClientCertificate, CodedError } from '@sluice/kit';
 import { errors } from '../errors.ts';
-import type { Broker, Connection, OpenSession } from './broker.ts';
-import { type BrokerTarget, createBrokerOf } from './create-broker.ts';
+import type { Broker, StreamName } from './broker.ts';
+import { type BrokerTarget, createBroker } from './create-broker.ts';
 import { checkedCa, checkedClientCertificate, checkedCredentials } from './credentials.ts';
 
 export interface ClientCertificateFiles extends CertificateFiles {
@@ -24,11 +24,11 @@ export interface FileTarget extends Omit<BrokerTarget, 'credentials' | 'ca' | 'c
  * Creates a broker whose secret files are read for each session. A Secret that appears late or is rotated therefore
  * needs no restart, and a missing file does not prevent the order book from accepting orders.
  */
-export function createBrokerWithFiles<Stream>(
-  open: OpenSession<Stream>,
+export function createBrokerWithFiles(
+  content: StreamName,
   { credentialsFile, caFile, clientCertificateFiles, ...target }: FileTarget,
-): Broker<Stream & Connection> {
-  const { description, kind } = createBrokerOf(open, target);
+): Broker {
+  const { description, kind } = createBroker(target, content);
   return {
     kind,
     description,
@@ -39,7 +39,7 @@ export function createBrokerWithFiles<Stream>(
           : checkedCredentials(await read('credentials', credentialsFile), kind);
       const ca = caFile === undefined ? undefined : checkedCa(await read('CA certificates', caFile));
       const clientCertificate = clientCertificateFiles && (await readClientCertificate(clientCertificateFiles));
-      return createBrokerOf(open, { ...target, credentials, ca, clientCertificate }).connect(signal);
+      return createBroker({ ...target, credentials, ca, clientCertificate }, content).connect(signal);
     },
   };
 }

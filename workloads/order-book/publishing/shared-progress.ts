@@ -1,5 +1,3 @@
-import type { OutboxProgress } from './publisher-loop.ts';
-
 const WRITTEN = 0;
 const ACKNOWLEDGED = 1;
 const CONFIRMED = 2;
@@ -9,7 +7,7 @@ const STANDBY = 1;
  * The numbers of the last written and last acknowledged trades, or commands for account events. The main thread and the publisher thread share them in
  * memory, which avoids a message for each update.
  */
-export class SharedProgress implements OutboxProgress {
+export class SharedProgress {
   readonly memory: SharedArrayBuffer;
   private readonly numbers: BigInt64Array;
   /** Element 0 is a change counter that waiters block on. Element 1 is 1 while another member publishes. */
@@ -57,6 +55,7 @@ export class SharedProgress implements OutboxProgress {
     this.wake();
   }
 
+  /** Resolves when `written` exceeds `number`, or soon after `wake` or a setter other than `setAcknowledged` is called. */
   async above(number: number): Promise<void> {
     const signals = Atomics.load(this.signals, 0);
     // Read `written` after the change counter, so that a concurrent update cannot cause a lost wakeup.

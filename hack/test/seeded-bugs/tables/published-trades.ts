@@ -21,8 +21,8 @@ export const publishedTradesBugs: readonly SeededBug[] = [
   {
     name: 'outbox files are deleted before their trades are acknowledged',
     guarantee: 'published trades',
-    file: `${publishing}/outbox.ts`,
-    edits: [['const needed = acknowledged + 1 -', 'const needed = this.written + 1 -']],
+    file: `${publishing}/outbox-base.ts`,
+    edits: [['const [oldest, next] =', 'acknowledged = this.written;\nconst [oldest, next] =']],
     caughtBy: {
       file: `${publishing}/outbox.test.ts`,
       test: 'files are deleted once their trades are acknowledged, except for the retained trades',
@@ -68,8 +68,8 @@ export const publishedTradesBugs: readonly SeededBug[] = [
   {
     name: 'the outbox accepts writes after a failed sync',
     guarantee: 'published trades',
-    file: `${publishing}/outbox.ts`,
-    edits: [['if (this.broken !== undefined) throw this.broken;\n    await', 'await']],
+    file: `${publishing}/outbox-base.ts`,
+    edits: [['await this.writeAll();', 'this.failure = undefined;\nawait this.writeAll();']],
     caughtBy: {
       file: `${publishing}/outbox.test.ts`,
       test: 'trades are buffered while the disk is full, and a failed sync is permanent',
@@ -79,14 +79,9 @@ export const publishedTradesBugs: readonly SeededBug[] = [
     name: 'the publisher resumes from its in-memory position instead of that of the broker',
     guarantee: 'published trades',
     file: `${publishing}/publisher.ts`,
-    edits: [
-      [
-        'const next = lastNumber === 0 ? origin : lastNumber + 1;',
-        'const next = this.acknowledged > 0 ? this.acknowledged + 1 : lastNumber === 0 ? origin : lastNumber + 1;',
-      ],
-    ],
+    edits: [['feed.resume(session.end)', 'feed.resume(source.acknowledged() || session.end)']],
     caughtBy: {
-      file: `${publishing}/publisher.integration.test.ts`,
+      file: `${publishing}/contract.integration.test.ts`,
       test: 'nats > a broker that lost all trades receives them again if the outbox still has them',
     },
   },
@@ -98,15 +93,15 @@ export const publishedTradesBugs: readonly SeededBug[] = [
       ['const expect = { streamName: config.name, lastSequence };', 'const expect = { streamName: config.name };'],
     ],
     caughtBy: {
-      file: `${publishing}/publisher.integration.test.ts`,
+      file: `${publishing}/contract.integration.test.ts`,
       test: 'nats > two concurrent publishers of one order book publish each trade once',
     },
   },
   {
     name: 'batches ignore the max_msg_size of the stream',
     guarantee: 'published trades',
-    file: `${publishing}/jetstream-size-limit.ts`,
-    edits: [['config.max_msg_size, overhead: 0', '0, overhead: 0']],
+    file: `${publishing}/jetstream.ts`,
+    edits: [['bytes: config.max_msg_size', 'bytes: 0']],
     caughtBy: {
       file: `${publishing}/jetstream-size-limit.integration.test.ts`,
       test: 'a limit that no trade fits is reported before the first trade',
@@ -116,14 +111,9 @@ export const publishedTradesBugs: readonly SeededBug[] = [
     name: 'a Redis append does not check the last entry of the stream',
     guarantee: 'published trades',
     file: `${publishing}/redis.ts`,
-    edits: [
-      [
-        "APPEND, '1', subject, previous, String(maxTrades)",
-        "APPEND.replace('last ~= ARGV[1]', 'false'), '1', subject, previous, String(maxTrades)",
-      ],
-    ],
+    edits: [['REQUIRE_LAST_ID + script', 'script']],
     caughtBy: {
-      file: `${publishing}/publisher.integration.test.ts`,
+      file: `${publishing}/contract.integration.test.ts`,
       test: 'redis > a stream that is deleted during a session is recreated with all trades',
     },
   },

@@ -14,7 +14,7 @@ export interface RecordHandoverOptions {
 
 /**
  * Resolves to the result of `untilPromoted`. If this standby is a demoted primary, it also records where it stopped and
- * where it takes over, so that its streams can continue; see publishing/handover.ts. Unreadable backups of the demoted
+ * where it takes over, so that its streams can continue; see publishing/publisher.ts. Unreadable backups of the demoted
  * book never prevent a promotion.
  */
 export async function recordHandover(

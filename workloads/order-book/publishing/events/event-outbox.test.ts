@@ -98,6 +98,6 @@ test('the files stay bounded for a month, and keep what the broker lacks', async
     placeUntil(5 * hour + 50);
     await outbox.trim(5 * hour);
   }
-  expect(outbox.bytesAfter(0)).toBeLessThan(12_000);
+  expect(outbox.bytesFrom(0)).toBeLessThan(12_000);
   expect(accepted(directory, 3_650).slice(-60)).toEqual(range(3_591, 3_650));
 });

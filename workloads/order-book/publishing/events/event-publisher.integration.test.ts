@@ -110,7 +110,7 @@ test('a command is split to fit the size limit, and a new leader continues in it
   book.exchange.apply(place({ side: 1, quantity: 50, extra: { ...NO_EXTRA, displayQuantity: 1 } }), 1);
   book.exchange.apply(place({ account: 'b', quantity: 50 }), 1);
   await limit({ max_msg_size: 600 });
-  await expect(book.publish(target)).rejects.toThrow('Raise max_msg_size');
+  await expect(book.publish(target)).rejects.toThrow('max_msg_size of 600 bytes');
   await limit({ max_msg_size: 4_096, max_msgs: 6, discard: 'new' });
   await expect(book.publish(target)).rejects.toThrow('maximum messages');
   expect((await readBatches(target)).at(-1)?.through).toMatch(/^3\+\d+$/);

@@ -6,29 +6,35 @@ import { type PublishedTrade, parseTrade } from '../trade-message.ts';
 
 /** Reads all trades from the stream of `subject`, in stream order, as an ordinary consumer would. */
 export async function readStream(url: string, subject: string): Promise<PublishedTrade[]> {
-  const texts = url.startsWith('nats') ? await readJetStream(url, subject) : await readRedis(url, subject);
-  return texts.map((value) => {
+  const messages = await readMessages(url, subject);
+  const values = url.startsWith('redis') ? messages : messages.flatMap((one) => (one as { trades: unknown[] }).trades);
+  return values.map((value) => {
     const trade = parseTrade(value);
     if (trade === undefined) throw new Error(`not a trade: ${JSON.stringify(value)}`);
     return trade;
   });
 }
 
-/** Deletes the stream of `subject`, as an administrator of the broker might. */
-export async function deleteStream(url: string, subject: string): Promise<void> {
-  if (url.startsWith('nats')) await withJetStream(url, subject, (manager, name) => manager.streams.delete(name));
-  else await withRedis(url, (send) => send(['DEL', subject]));
+/** Reads and parses all messages of a stream. */
+export function readMessages(url: string, subject: string): Promise<unknown[]> {
+  return url.startsWith('nats') ? readJetStream(url, subject) : readRedis(url, subject);
+}
+
+/** Appends a message as another client of the broker would. */
+export async function writeForeign(url: string, subject: string): Promise<void> {
+  if (url.startsWith('redis')) await withRedis(url, (send) => send(['XADD', subject, '*', 'greeting', 'hello']));
+  else await withJetStream(url, subject, (manager) => manager.jetstream().publish(subject, 'hello'));
 }
 
 function readJetStream(url: string, subject: string): Promise<unknown[]> {
   return withJetStream(url, subject, async (manager, name) => {
     const { first_seq: first, last_seq: last } = (await manager.streams.info(name)).state;
-    const trades: unknown[] = [];
-    for (let seq = first; seq <= last; seq++) {
+    const messages: unknown[] = [];
+    for (let seq = Math.max(1, first); seq <= last; seq++) {
       const message = await manager.streams.getMessage(name, { seq });
-      if (message !== null) trades.push(...(message.json() as { trades: unknown[] }).trades);
+      if (message !== null) messages.push(message.json());
     }
-    return trades;
+    return messages;
   });
 }
 
@@ -36,9 +42,10 @@ function readRedis(url: string, subject: string): Promise<unknown[]> {
   return withRedis(url, async (send) => {
     const entries = (await send(['XRANGE', subject, '-', '+'])) as [string, string[]][];
     return entries.map(([id, [field, text]]) => {
-      const trade = JSON.parse(String(text)) as { number: string };
-      if (field !== 'trade' || id !== `${trade.number}-0`) throw new Error(`entry ${id} has trade ${trade.number}`);
-      return trade;
+      const value = JSON.parse(String(text)) as { number?: string };
+      assert.equal(field, value.number === undefined ? 'batch' : 'trade');
+      if (field === 'trade') assert.equal(id, `${value.number}-0`);
+      return value;
     });
   });
 }
@@ -74,7 +81,7 @@ export async function withRedis<T>(
 }
 
 /** Throws unless `trades` has exactly the numbers `first` through `last`, in order. */
-export function checkDense(trades: readonly PublishedTrade[], first: number, last: number): void {
+export function checkDense(trades: readonly Pick<PublishedTrade, 'number'>[], first: number, last: number): void {
   const expected = last - first + 1;
   for (const [index, { number }] of trades.entries()) {
     if (Number(number) !== first + index) {

@@ -2,15 +2,19 @@ import assert from 'node:assert/strict';
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BrokerServer } from '../../../../hack/test/servers/server.ts';
+import { listing } from '../../exchange/testing/command-flow.ts';
+import type { StreamName } from '../broker.ts';
+import { createBroker } from '../create-broker.ts';
+import { deleteStream, readBatches } from '../events/testing/read-batches.ts';
 import type { PublishedTrade } from '../trade-message.ts';
-import { checkDense, deleteStream, readStream } from './consumer.ts';
+import { checkDense, readStream, writeForeign } from './consumer.ts';
 import { startCuttingProxy } from './cutting-proxy.ts';
 import { messageOf } from './made-up-trades.ts';
-import { type BookOptions, BookRig, type PublisherProgram, waitFor } from './rig.ts';
+import { type BookOptions, BookRig, waitFor } from './rig.ts';
 
-/** A real broker and the publisher implementation to test against it. */
+/** A real broker and what to publish to it. */
 interface BrokerFixture {
-  readonly program: PublisherProgram;
+  readonly content: StreamName;
   readonly broker: BrokerServer;
   /** The subject of a stream that no other test uses. */
   readonly subject: string;
@@ -18,7 +22,7 @@ interface BrokerFixture {
 
 export type Check = (fixture: BrokerFixture) => Promise<void>;
 
-/** Checks of the publishing guarantees under failures of the order book or the broker. */
+/** The contract that every broker fulfills for trades and for account events, under failures of either side. */
 export const checks: Readonly<Record<string, Check>> = {
   'a broker that is killed and restarted loses and duplicates no trade': (fixture) =>
     withBook(fixture, {}, async (book) => {
@@ -99,25 +103,37 @@ export const checks: Readonly<Record<string, Check>> = {
       await expectStream(fixture, 1, 310);
     }),
 
-  'a trade that is missing from both the broker and the outbox stops publishing with an error': (fixture) =>
-    withBook(fixture, { keepBytes: 0 }, async (book) => {
-      for (let part = 0; part < 5; part++) {
-        await trade(book, 100);
-        await book.published();
-      }
-      await trade(book, 1);
+  'a stream that ends before the oldest item of the outbox stops publishing with an error': async (fixture) => {
+    await withBook(fixture, { trades: 10 }, (book) => book.published());
+    await withBook(fixture, { snapshot: 20, trades: 10 }, (book) => rejected(book, 'SLUICE_PUBLISH_GAP'));
+    await expectStream(fixture, 1, 10);
+  },
+
+  'publishing stops when another client writes to the stream': (fixture) =>
+    withBook(fixture, { trades: 10 }, async (book) => {
       await book.published();
-      await loseEverything(fixture.broker);
+      await writeForeign(fixture.broker.url, fixture.subject);
       await trade(book, 10);
-      await rejected(book, 'SLUICE_PUBLISH_GAP');
-      await expectNothing(fixture);
+      await rejected(book, 'SLUICE_PUBLISH_FOREIGN');
+    }),
+
+  'neither a follower nor a deposed leader that is behind disturbs the leader': (fixture) =>
+    withBook(fixture, { trades: 10 }, async (book) => {
+      await book.published();
+      const states = book.states.length;
+      const follower = await new BookRig({ ...optionsOf(fixture), trades: 10 }).start({ isStandby: true });
+      await follower.published().finally(() => follower.remove());
+      await withBook(fixture, { trades: 5 }, (deposed) => rejected(deposed, 'SLUICE_PUBLISH_AHEAD'));
+      await trade(book, 10);
+      await book.published();
+      equal(book.states.length, states, 'state changes of the leader');
     }),
 
   'a stream that is deleted during a session is recreated with all trades': (fixture) =>
     withBook(fixture, {}, async (book) => {
       await trade(book, 300);
       await book.published();
-      await deleteStream(fixture.broker.url, fixture.subject);
+      await deleteStream(optionsOf(fixture));
       await trade(book, 10);
       await book.published();
       await expectStream(fixture, 1, 310);
@@ -135,22 +151,8 @@ export const checks: Readonly<Record<string, Check>> = {
       }),
     ),
 
-  'appends after a rejected append are rejected too, however the other publisher batched its trades': async (
-    fixture,
-  ) => {
-    const { program, broker, subject } = fixture;
-    const target = { url: broker.url, subject, replicas: 1, maxBytes: 1 << 28, maxTrades: 1e7 };
-    const { connect } = program.brokers.createBroker({ ...target, credentials: undefined, ca: undefined });
-    const [late, first] = [await connect(new AbortController().signal), await connect(new AbortController().signal)];
-    await first.append(messages(1, 10));
-    const appends = await Promise.allSettled([late.append(messages(1, 5)), late.append(messages(6, 12))]);
-    equal(appends.map(({ status }) => status).join(), 'rejected,rejected', 'appends');
-    await Promise.all([late.close(), first.close()]);
-    await expectStream(fixture, 1, 10);
-  },
-
   'an order book that is killed and replayed resumes from the position of the broker': async (fixture) => {
-    const book = await new BookRig(fixture.program, optionsOf(fixture)).start();
+    const book = await new BookRig(optionsOf(fixture)).start();
     try {
       await trade(book, 500);
       await waitFor('some trades to be acknowledged', () => book.acknowledged > 0);
@@ -195,12 +197,45 @@ export const checks: Readonly<Record<string, Check>> = {
   },
 };
 
+/** Checks that apply only to trades. Event files do not record where the outbox began, so a new stream has no gap. */
+export const tradeChecks: Readonly<Record<string, Check>> = {
+  'a trade that is missing from both the broker and the outbox stops publishing with an error': (fixture) =>
+    withBook(fixture, { keepBytes: 0 }, async (book) => {
+      for (let part = 0; part < 5; part++) {
+        await trade(book, 100);
+        await book.published();
+      }
+      await trade(book, 1);
+      await book.published();
+      await loseEverything(fixture.broker);
+      await trade(book, 10);
+      await rejected(book, 'SLUICE_PUBLISH_GAP');
+      await expectNothing(fixture);
+    }),
+
+  'appends after a rejected append are rejected too, however the other publisher batched its trades': async (
+    fixture,
+  ) => {
+    const { broker, subject } = fixture;
+    const target = { url: broker.url, subject, replicas: 1, maxBytes: 1 << 28, maxTrades: 1e7 };
+    const { connect } = createBroker({ ...target, credentials: undefined, ca: undefined });
+    const [late, first] = [await connect(new AbortController().signal), await connect(new AbortController().signal)];
+    await late.claim?.();
+    await first.claim?.();
+    await first.append(messages(1, 10));
+    const appends = await Promise.allSettled([late.append(messages(1, 5)), late.append(messages(6, 12))]);
+    equal(appends.map(({ status }) => status).join(), 'rejected,rejected', 'appends');
+    await Promise.all([late.close(), first.close()]);
+    await expectStream(fixture, 1, 10);
+  },
+};
+
 async function withBook(
   fixture: BrokerFixture,
   options: Partial<BookOptions>,
   use: (book: BookRig) => Promise<void>,
 ): Promise<void> {
-  const book = new BookRig(fixture.program, { ...optionsOf(fixture), ...options });
+  const book = new BookRig({ ...optionsOf(fixture), ...options });
   try {
     await book.start();
     await use(book);
@@ -213,8 +248,8 @@ function messages(first: number, last: number): PublishedTrade[] {
   return Array.from({ length: last - first + 1 }, (_, index) => messageOf(first + index));
 }
 
-function optionsOf({ broker, subject }: BrokerFixture): BookOptions {
-  return { url: broker.url, subject };
+function optionsOf({ broker, subject, content }: BrokerFixture): BookOptions {
+  return { url: broker.url, subject, content };
 }
 
 /** Generates trades in commits of 25 with short pauses, so that some are still in flight at the test's next step. */
@@ -229,7 +264,7 @@ async function trade(book: BookRig, count: number): Promise<void> {
 async function rejected(book: BookRig, code: string): Promise<void> {
   await waitFor(
     code,
-    () => book.codes.at(-1) === code || book.acknowledged >= book.outbox.queued,
+    () => book.codes.at(-1) === code || book.acknowledged >= book.queued,
     () => book.codes,
   );
   equal(book.codes.at(-1), code, 'state of the publisher');
@@ -241,7 +276,13 @@ async function loseEverything(broker: BrokerServer): Promise<void> {
   await broker.start();
 }
 
-async function expectStream({ broker, subject }: BrokerFixture, first: number, last: number): Promise<void> {
+async function expectStream({ broker, subject, content }: BrokerFixture, first: number, last: number): Promise<void> {
+  if (content === 'account events') {
+    const batches = await readBatches({ url: broker.url, subject });
+    for (const [index, { after }] of batches.slice(1).entries()) equal(after, batches[index]?.through, 'position');
+    const items = batches.flatMap(({ events }) => events.map(({ sequence }) => ({ number: sequence })));
+    return checkDense(items, listing.length + first, listing.length + last);
+  }
   const trades = await readStream(broker.url, subject);
   checkDense(trades, first, last);
   for (const [index, published] of trades.entries()) {

@@ -3,15 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '@sluice/runtime/clock';
 import type { Exchange } from '../../../exchange/exchange.ts';
-import { createBrokerOf } from '../../create-broker.ts';
-import { SharedProgress } from '../../shared-progress.ts';
+import { createBroker } from '../../create-broker.ts';
+import { Publisher } from '../../publisher.ts';
 import { waitFor } from '../../testing/rig.ts';
 import { restoreView } from '../../trade-message.ts';
-import { createChunkDecoder } from '../chunk.ts';
-import { EventFileReader } from '../event-file.ts';
+import { EventFeed } from '../event-feed.ts';
 import { EventOutbox } from '../event-outbox.ts';
-import { EventPublisher } from '../event-publisher.ts';
-import { openEventSession } from '../event-stream.ts';
 
 export interface EventTarget {
   readonly url: string;
@@ -32,24 +29,19 @@ export class EventRig {
 
   /** Runs a publisher until the stream is current as of `timeMs`. Rejects with its first error. */
   async publish({ url, subject, maxBytes = 1 << 28 }: EventTarget, timeMs = 1): Promise<void> {
-    const { markets, lastRestore, sequence } = this.exchange;
-    const source = new SharedProgress();
+    const { markets, lastRestore } = this.exchange;
+    const source = this.outbox.progress;
     this.outbox.flush();
-    source.setWritten(sequence);
     source.setConfirmedMs(timeMs);
     const errors: Error[] = [];
     let isConnected = false;
-    const publisher = new EventPublisher({
-      clock: systemClock,
-      broker: createBrokerOf(openEventSession, { url, subject, replicas: 1, maxBytes, maxTrades: 0 }),
-      reader: new EventFileReader(this.directory),
-      source,
-      decode: createChunkDecoder(
-        Array.from(markets.values(), ({ config }) => config),
-        `${lastRestore?.sequence ?? 0}`,
-      ),
-      symbols: [...markets.keys()],
-      lastRestore: restoreView(lastRestore),
+    const broker = createBroker({ url, subject, replicas: 1, maxBytes, maxTrades: 0 }, 'account events');
+    const symbols = Array.from(markets.values(), ({ config }) => config);
+    const options = { clock: systemClock, source, directory: this.directory, description: broker.description };
+    const publisher = new Publisher({
+      ...options,
+      broker,
+      feed: new EventFeed({ ...options, symbols, lastRestore: restoreView(lastRestore) }),
       onState: (state) => {
         if (state.state === 'waiting') errors.push(state.error);
         isConnected = true;

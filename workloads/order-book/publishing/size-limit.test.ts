@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { MAX_QUANTITY } from '../matching/book.ts';
 import { MAX_PRICE } from '../matching/ladder.ts';
-import { MAX_TRADE_BYTES, SHORTEST_TRADE_BYTES } from './jetstream-size-limit.ts';
+import { MAX_TRADE_BYTES, SHORTEST_TRADE_BYTES } from './size-limit.ts';
 import { createTradeView } from './trade-message.ts';
 
 function tradeBytes(name: string, step: string, price: number, quantity: number, id: number): number {

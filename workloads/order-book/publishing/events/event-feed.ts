@@ -1,8 +1,11 @@
-import { CodedError } from '@sluice/kit';
-import { pause } from '@sluice/runtime/clock';
+import type { Clock } from '@sluice/runtime/clock';
 import { errors } from '../../errors.ts';
-import { PublisherLoop, type PublisherLoopOptions, watchLoss } from '../publisher-loop.ts';
+import type { SymbolConfig } from '../../exchange/command.ts';
+import { foreignStream, type StreamEnd } from '../broker.ts';
+import { type Cursor, contradiction, type Feed, type Skip } from '../feed.ts';
+import type { Handover } from '../handover-record.ts';
 import type { SharedProgress } from '../shared-progress.ts';
+import { bodyLimitOf, type SizeLimit, tooLarge } from '../size-limit.ts';
 import type { RestoreView } from '../trade-message.ts';
 import {
   type AccountEvent,
@@ -11,19 +14,20 @@ import {
   formatPosition,
   isBefore,
   type Position,
+  parseBatch,
   parsePosition,
   positionOf,
 } from './account-event.ts';
-import type { Chunk, ChunkDecoder } from './chunk.ts';
-import type { EventFileReader } from './event-file.ts';
-import type { EventSession } from './event-stream.ts';
+import { type Chunk, type ChunkDecoder, createChunkDecoder } from './chunk.ts';
+import { EventFileReader } from './event-file.ts';
 
-export interface EventPublisherOptions extends PublisherLoopOptions<EventSession> {
-  readonly reader: EventFileReader;
-  /** Counts commands. */
+export interface EventFeedOptions {
+  readonly clock: Clock;
+  readonly directory: string;
+  /** The `description` of the broker. */
+  readonly description: string;
   readonly source: SharedProgress;
-  readonly decode: ChunkDecoder;
-  readonly symbols: readonly string[];
+  readonly symbols: readonly SymbolConfig[];
   readonly lastRestore: RestoreView | undefined;
 }
 
@@ -35,8 +39,8 @@ const ENVELOPE_BYTES = 320;
 /** How often a message lists the symbols, so that a consumer that starts anywhere learns them. */
 const SYMBOLS_MS = 60_000;
 
-/** The end of the stream, including the append that is in flight. */
-interface StreamEnd {
+/** The end of the stream, including the appends that are in flight. */
+interface Tail {
   position: Position;
   timeMs: number;
   lastEvent: string | undefined;
@@ -45,54 +49,74 @@ interface StreamEnd {
   unsent: { readonly events: readonly AccountEvent[]; next: number; readonly through: Position } | undefined;
 }
 
-/**
- * Publishes the account events of an outbox, exactly once and in order, with the rules of the trade `Publisher`. While
- * there are none, empty messages show consumers that the stream is current.
- */
-export class EventPublisher extends PublisherLoop<EventSession, EventPublisherOptions> {
-  protected readonly items = 'Account events';
+/** The messages of account events. While there are none, empty messages show consumers that the stream is current. */
+export class EventFeed implements Feed {
+  readonly content = 'account events';
+  private readonly options: EventFeedOptions;
+  private readonly reader: EventFileReader;
+  private readonly decode: ChunkDecoder;
+  private readonly symbols: readonly string[];
 
-  protected follow({ last }: EventSession): void {
-    const { source, lastRestore } = this.options;
-    if (last === undefined || last.lastRestore?.sequence !== lastRestore?.sequence) return;
-    source.setAcknowledged(Math.min(parsePosition(last.through).sequence, source.written()));
+  constructor(options: EventFeedOptions) {
+    this.options = options;
+    this.reader = new EventFileReader(options.directory);
+    this.decode = createChunkDecoder(options.symbols, options.lastRestore?.sequence ?? '0');
+    this.symbols = options.symbols.map(({ name }) => name);
   }
 
-  protected async publish(session: EventSession, onProgress: () => void): Promise<void> {
-    const { source, reader, clock, onState } = this.options;
-    using _ = { [Symbol.dispose]: () => reader.close() };
-    const end = this.resume(session.last);
-    source.setAcknowledged(end.position.sequence);
-    const unlessLost = watchLoss(session, () => source.wake());
-    // A message is encoded while the previous one is in flight.
-    let inFlight: Promise<void> | undefined;
-    for (let isFirst = true; ; isFirst = false) {
-      const message = source.isStandby() ? undefined : this.nextMessage(end, session.maxBytes);
-      if (isFirst) onState({ state: 'publishing' });
-      const wasIdle = inFlight === undefined;
-      if (inFlight !== undefined) await unlessLost(inFlight.then(onProgress));
-      const { sequence } = end.position;
-      inFlight =
-        message === undefined
-          ? undefined
-          : this.withTimeout(session.append(message, sequence)).then(() => source.setAcknowledged(sequence));
-      inFlight?.catch(() => undefined);
-      if (message !== undefined && end.unsent === undefined) await pause(clock, LINGER_MS);
-      if (message !== undefined || !wasIdle) continue;
-      if (this.stopping || source.isStandby()) return;
-      await unlessLost(source.above(sequence));
+  positionOf(end: StreamEnd): number | undefined {
+    const last = this.parse(end);
+    if (last === undefined || last.lastRestore?.sequence !== this.options.lastRestore?.sequence) return undefined;
+    return parsePosition(last.through).sequence;
+  }
+
+  skip(end: StreamEnd, { demoted, promoted }: Handover): Skip | undefined {
+    const last = this.parse(end);
+    if (last?.through !== `${demoted.sequence}` || promoted.sequence <= demoted.sequence) return undefined;
+    const { lastRestore } = this.options;
+    const through = `${promoted.sequence}`;
+    // `after` is later than the previous `through`, which shows consumers that this stream lacks the commands in between.
+    const batch: EventBatch = { after: through, through, time: last.time, lastRestore, events: [] };
+    return { after: demoted.sequence, through: promoted.sequence, text: JSON.stringify(batch) };
+  }
+
+  async resume(end: StreamEnd): Promise<Cursor> {
+    const tail = this.tailAfter(this.parse(end));
+    return {
+      position: () => tail.position.sequence,
+      next: async (limit) => {
+        const text = this.nextMessage(tail, limit);
+        const lingerMs = tail.unsent === undefined ? LINGER_MS : 0;
+        return text === undefined ? undefined : { message: { text, through: tail.position.sequence }, lingerMs };
+      },
+    };
+  }
+
+  close(): void {
+    this.reader.close();
+  }
+
+  /** Returns the last message, or an empty one in its place if the broker knows only where it ended. */
+  private parse(end: StreamEnd): EventBatch | undefined {
+    const { description, lastRestore } = this.options;
+    if (end === 0) return undefined;
+    if (typeof end === 'number') {
+      const empty = { after: `${end}`, through: `${end}`, time: new Date(0).toISOString(), events: [] };
+      return end < Number(lastRestore?.sequence ?? 0) ? empty : { ...empty, lastRestore };
     }
+    const batch = parseBatch(end);
+    if (batch === undefined) throw foreignStream(description, this.content);
+    return batch;
   }
 
   /** Returns where to continue the stream. Throws if this order book cannot have written its last message. */
-  private resume(last: EventBatch | undefined): StreamEnd {
-    const { reader, source, lastRestore, broker } = this.options;
+  private tailAfter(last: EventBatch | undefined): Tail {
+    const { source, lastRestore, description } = this.options;
     const fresh = { timeMs: Date.parse(last?.time ?? '') || 0, symbolsDueMs: 0, unsent: undefined };
-    if (last === undefined) return { ...fresh, position: reader.first(), lastEvent: undefined };
+    if (last === undefined) return { ...fresh, position: this.reader.first(), lastEvent: undefined };
     const position = parsePosition(last.through);
     const refuse = (error: typeof errors.publishAhead | typeof errors.publishDiffers, problem: string): never => {
-      const message = `The ${broker.description} ${problem}. The stream belongs to another order book, or this one has lost data or was promoted without the last commands of its primary. Publishing of account events is stopped. Use a new, dedicated stream, or restore the order book's newer data.`;
-      throw new CodedError(error, message);
+      throw contradiction(error, `The ${description} ${problem}`);
     };
     if (last.lastRestore?.sequence !== lastRestore?.sequence) {
       // The commands before a restore in place are not in the outbox, so consumers find any that they lack by themselves.
@@ -109,7 +133,7 @@ export class EventPublisher extends PublisherLoop<EventSession, EventPublisherOp
 
   /** Reports whether `lastEvent` can be the last event before `position`, as far as the file with that position shows. */
   private endsWith(position: Position, lastEvent: string | undefined): boolean {
-    const { reader, decode } = this.options;
+    const { reader, decode } = this;
     const start = reader.startOf(position) ?? Number.POSITIVE_INFINITY;
     let earlier: Chunk[] = [];
     for (let at = { sequence: start, index: 0 }; isBefore(at, position); ) {
@@ -125,18 +149,19 @@ export class EventPublisher extends PublisherLoop<EventSession, EventPublisherOp
   }
 
   /** Encodes the next message and advances `end`. Returns undefined if there is nothing to publish. */
-  private nextMessage(end: StreamEnd, brokerBytes: number): string | undefined {
-    const { source, clock, lastRestore, symbols } = this.options;
+  private nextMessage(end: Tail, limit: SizeLimit): string | undefined {
+    const { source, clock, lastRestore } = this.options;
+    const brokerBytes = bodyLimitOf(limit);
     // Read the time first, because it applies to the commands that were written before it was set.
     const [confirmedMs, written] = [source.confirmedMs(), source.written()];
     if (end.position.sequence >= written && confirmedMs <= end.timeMs) return undefined;
     const after = formatPosition(end.position);
     const isListDue = clock.monotonic() >= end.symbolsDueMs;
-    const listBytes = isListDue ? JSON.stringify(symbols).length : 0;
+    const listBytes = isListDue ? JSON.stringify(this.symbols).length : 0;
     const listsSymbols = isListDue && listBytes < brokerBytes / 4;
     if (listsSymbols) end.symbolsDueMs = clock.monotonic() + SYMBOLS_MS;
     const room = Math.min(MAX_MESSAGE_BYTES, brokerBytes - (listsSymbols ? listBytes : 0)) - ENVELOPE_BYTES;
-    const events = this.takeEvents(end, written, room);
+    const events = this.takeEvents(end, written, room, limit);
     if (end.position.sequence >= written) end.timeMs = Math.max(end.timeMs, confirmedMs);
     const envelope: Omit<EventBatch, 'events'> = {
       after,
@@ -144,14 +169,14 @@ export class EventPublisher extends PublisherLoop<EventSession, EventPublisherOp
       time: new Date(end.timeMs).toISOString(),
       lastEvent: end.lastEvent,
       lastRestore,
-      symbols: listsSymbols ? symbols : undefined,
+      symbols: listsSymbols ? this.symbols : undefined,
     };
     return `${JSON.stringify(envelope).slice(0, -1)},"events":[${events.join()}]}`;
   }
 
   /** Returns as many events as fit in `room` bytes, as JSON, and advances `end` past them. */
-  private takeEvents(end: StreamEnd, written: number, room: number): string[] {
-    const { reader, decode, broker } = this.options;
+  private takeEvents(end: Tail, written: number, room: number, limit: SizeLimit): string[] {
+    const { reader, decode, options } = this;
     const texts: string[] = [];
     let last: AccountEvent | undefined;
     for (let left = room; end.position.sequence < written; ) {
@@ -167,10 +192,7 @@ export class EventPublisher extends PublisherLoop<EventSession, EventPublisherOp
       }
       const text = JSON.stringify(event);
       left -= Buffer.byteLength(text) + 1;
-      if (left < 0 && last === undefined) {
-        const message = `Cannot publish to the ${broker.description}: an account event of ${text.length} bytes exceeds the size limit of a message. Raise max_msg_size, max_bytes and max_payload to 4096 or more.`;
-        throw new CodedError(errors.publishStream, message);
-      }
+      if (left < 0 && last === undefined) throw tooLarge(options.description, limit, bodyLimitOf(limit) - left);
       if (left < 0) {
         end.position = positionOf(event);
         break;
