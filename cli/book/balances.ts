@@ -22,6 +22,8 @@ export interface Transfer {
 
 export interface TransferFlags extends AdminFlags, ViewFlags {
   readonly id?: string;
+  readonly createdTime?: string;
+  readonly final?: boolean;
 }
 
 export async function transfer(
@@ -31,11 +33,16 @@ export async function transfer(
   flags: TransferFlags,
 ): Promise<number> {
   await requireBalances(session, book);
-  const { id = randomUUID() } = flags;
+  const { id = randomUUID(), createdTime, final } = flags;
   const advice = `To retry without a second ${wanted.type}, add --id ${id}`;
   // Printed before the request, because the command may be interrupted at any point after it.
   if (flags.id === undefined) session.progress(advice);
-  const request = { method: 'POST', path: '/v1/transfers', body: { id, ...wanted }, advice } as const;
+  const request = {
+    method: 'POST',
+    path: '/v1/transfers',
+    body: { id, ...wanted, createdTime, final },
+    advice,
+  } as const;
   const { status, body } = await callLeader<{ balance: Balance }>(session, book, flags, request);
   const { type, amount, asset, account } = wanted;
   const outcome = status === 201 ? 'is complete' : 'was already complete';
@@ -62,6 +69,24 @@ export async function showBalances(
     const data = await get<{ balances: Balance[] }>(`/v1/accounts/${encodeURIComponent(account)}/balances`);
     const rows = data.balances.map(({ asset, available, held }) => [asset, available, held]);
     return { data, text: formatTable(['ASSET', 'AVAILABLE', 'HELD'], rows) };
+  });
+}
+
+export async function listAccounts(session: Session, book: string, flags: AdminFlags & ViewFlags): Promise<number> {
+  await requireBalances(session, book);
+  return showView(session, flags, async () => {
+    const request = { method: 'GET', path: '/v1/accounts' } as const;
+    const { body } = await callLeader<{ accounts: { account: string; balances: Balance[] }[] }>(
+      session,
+      book,
+      flags,
+      request,
+    );
+    const rows = body.accounts.flatMap(({ account, balances }) => {
+      if (balances.length === 0) return [[account, '-', '0', '0']];
+      return balances.map(({ asset, available, held }) => [account, asset, available, held]);
+    });
+    return { data: body, text: formatTable(['ACCOUNT', 'ASSET', 'AVAILABLE', 'HELD'], rows) };
   });
 }
 

@@ -8,7 +8,7 @@ import { acceptGap } from './accept-gap.ts';
 import { type BandFlags, bandRequest, killSwitchRequest, phaseRequests } from './admin-requests.ts';
 import { administer } from './administer.ts';
 import { createKey, listKeys, revokeKey } from './api-keys.ts';
-import { showBalances, type Transfer, type TransferFlags, transfer } from './balances.ts';
+import { listAccounts, showBalances, type Transfer, type TransferFlags, transfer } from './balances.ts';
 import { demote } from './demote.ts';
 import { hibernate, wake } from './hibernation.ts';
 import type { AdminFlags } from './leader-requests.ts';
@@ -115,6 +115,11 @@ function addAccountCommands(control: AddControl, action: Plugin['action']): void
   const addTransfer = (name: string, type: Transfer['type'], description: string): Command =>
     control(`${name} <book> <account> <amount> <asset>`, description)
       .option('--id <id>', 'transfer ID, with which a repeated command has no second effect (default: a new one)')
+      .option(
+        '--created-time <time>',
+        'when the transfer was first sent, in RFC 3339 format; required after 3,000,000 transfers',
+      )
+      .option('--final', 'make a rejection final, so that no retry with this ID can succeed')
       .addOption(outputOption())
       .action(
         action((session, book: string, account: string, amount: string, asset: string, flags: TransferFlags) =>
@@ -126,4 +131,7 @@ function addAccountCommands(control: AddControl, action: Plugin['action']): void
   control('balances <book> [account]', 'Show the balances of an account, or the total of each asset.')
     .addOption(outputOption())
     .action(action(showBalances));
+  control('accounts <book>', 'List the funded accounts and their balances.')
+    .addOption(outputOption())
+    .action(action(listAccounts));
 }

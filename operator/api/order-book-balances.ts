@@ -22,6 +22,15 @@ function assetName(description: string) {
   });
 }
 
+export function amount(description: string) {
+  return textLike(description, {
+    max: 37,
+    expression: '^(0|[1-9][0-9]{0,17})(\\.[0-9]{1,18})?$',
+    message: 'must be a decimal number in quotes with at most 18 digits on each side of the point, such as "10.5"',
+    rules: [{ rule: "self.matches('[1-9]')", message: 'must be greater than zero; omit the field for no limit' }],
+  });
+}
+
 function feeRate(description: string) {
   return textLike(description, {
     max: 8,
@@ -46,12 +55,20 @@ export const settlementFields = {
       'Asset in which prices are quoted. Defaults to the second part of the name. Requires spec.balances, and cannot be changed once it is in effect.',
     ),
   ),
+  minQuantity: optional(
+    amount('Smallest quantity of an order, and of the visible part of an iceberg order. Requires spec.balances.'),
+  ),
+  minNotional: optional(
+    amount(
+      'Smallest value (price times quantity) of an order, and of the visible part of an iceberg order. Requires spec.balances.',
+    ),
+  ),
   fees: optional(object('Trading fees in this symbol. If unset, trading is free. Requires spec.balances.', feeFields)),
 };
 
 const decimals = integer(
-  'Number of decimal places of the asset’s amounts, 0 to 15. A base asset needs at least those of lotSize, and a quote asset those of tickSize × lotSize. Cannot be changed once it is in effect.',
-  { min: 0, max: 15 },
+  'Number of decimal places of the asset’s deposits, withdrawals and fees, 0 to 18. Trades settle exactly, even if they need more. Cannot be changed once it is in effect.',
+  { min: 0, max: 18 },
 );
 
 export const balances = object(
@@ -74,7 +91,7 @@ export const balancesStatus = object(
       'name',
       object('An asset in effect.', {
         name: text('Name of the asset.', { max: 32 }),
-        decimals: integer('Number of decimal places of the asset’s amounts.', { min: 0, max: 15 }),
+        decimals: integer('Number of decimal places of the asset’s amounts.', { min: 0, max: 18 }),
       }),
       'Assets in effect.',
       { max: MAX_ASSETS },

@@ -1,4 +1,4 @@
-import { accountName, feeFields } from './order-book-balances.ts';
+import { accountName, amount, feeFields } from './order-book-balances.ts';
 import { integer, listBy, listOf, object, optional, type Static, textLike } from './schema.ts';
 
 // Pre-trade risk limits. Field names match the order book's configuration file (docs/order-book/risk-limits.md).
@@ -9,15 +9,6 @@ export function symbolName(description: string) {
     max: 32,
     expression: '^[A-Z0-9]+([._-][A-Z0-9]+)*$',
     message: 'must be upper-case letters and digits, with "-", "." or "_" between them, such as "BTC-EUR"',
-  });
-}
-
-function amount(description: string) {
-  return textLike(description, {
-    max: 37,
-    expression: '^(0|[1-9][0-9]{0,17})(\\.[0-9]{1,18})?$',
-    message: 'must be a decimal number in quotes with at most 18 digits on each side of the point, such as "10.5"',
-    rules: [{ rule: "self.matches('[1-9]')", message: 'must be greater than zero; omit the field for no limit' }],
   });
 }
 

@@ -85,14 +85,16 @@ export interface SymbolSettings {
   readonly tickSize: string;
   readonly lotSize: string;
   readonly risk?: RiskSettings;
-  /** `baseAsset`, `quoteAsset` and `fees` require `balances`. The assets default to the two parts of the name. */
+  /** The remaining fields require `balances`. The assets default to the two parts of the name. */
   readonly baseAsset?: string;
   readonly quoteAsset?: string;
   readonly fees?: FeeSettings;
+  readonly minQuantity?: string;
+  readonly minNotional?: string;
 }
 
 export interface BalanceSettings {
-  /** `decimals`, from 0 to 15, is the number of decimal places of the asset's amounts. */
+  /** `decimals`, from 0 to 18, is the number of decimal places of the asset's transfers and fees. */
   readonly assets: readonly { readonly name: string; readonly decimals: number }[];
   /** The account that receives the fees. Defaults to `fees`. */
   readonly feeAccount?: string;

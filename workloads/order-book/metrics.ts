@@ -23,6 +23,24 @@ export const orderBookMetrics = defineMetrics({
     help: 'Number of resting orders in the order book, by symbol.',
     labels: ['symbol'],
   },
+  ledgerVersion: {
+    type: 'gauge',
+    name: 'sluice_orderbook_ledger_version',
+    help: 'Version of the ledger: 0 without balances, and 1 until all members and the backup pod can read version 2.',
+    labels: [],
+  },
+  transferIdsUsed: {
+    type: 'gauge',
+    name: 'sluice_orderbook_transfer_ids_used_ratio',
+    help: 'Remembered transfer IDs, as a fraction of the capacity. From 1, the order book forgets the oldest ones.',
+    labels: [],
+  },
+  undatedTransfers: {
+    type: 'counter',
+    name: 'sluice_orderbook_undated_transfers_total',
+    help: 'Transfers that arrived without createdTime, which the order book needs after it has forgotten transfer IDs.',
+    labels: [],
+  },
   lastPrice: {
     type: 'gauge',
     name: 'sluice_orderbook_last_price',

@@ -10,7 +10,7 @@ import { SHAPE } from '../journal/journal-book.ts';
 import { OrderFlow } from '../journal/journal-flow.ts';
 import { conditionsLine, ratiosText, writeSection } from '../page.ts';
 
-const RELEASE = 'b3a4cdb2';
+const RELEASE = 'a20634b1';
 const PLAY = 'bench/order-book/accounts/play.ts';
 const [ACCOUNTS, RESTING, WARM_UP, TIMED] = [1_000, 100_000, 2_000_000, 4_000_000];
 const STRATEGIES = ['BLOCKING', 'YIELDING'];
@@ -86,8 +86,8 @@ function section(results: ReadonlyMap<string, readonly Result[]>, conditions: st
     row('With balances and fees, to without', '0.7', (journal) =>
       ratios(`balances, ${journal}`, rates(`plain, ${journal}`)),
     ),
-    row(`Without them, to ${RELEASE}`, '0.97', (journal) =>
-      ratios(`plain, ${journal}`, rates(`${RELEASE}, ${journal}`)),
+    row(`With them, to ${RELEASE} with them`, '0.85', (journal) =>
+      ratios(`balances, ${journal}`, rates(`${RELEASE}, ${journal}`)),
     ),
     row('With them, to exchange-core in memory', '1', (journal) => ratios(`balances, ${journal}`, bestCore)),
   ].join('\n');

@@ -10,15 +10,19 @@ import { openBook, SHAPE } from '../journal/journal-book.ts';
 
 const BATCH_BYTES = 1_024 * RECORD_BYTES;
 const BATCHES_IN_FLIGHT = 16;
-const [path = '', accountCount, warmUp, journal, funds] = process.argv.slice(2);
+const [path = '', accountCount, warmUp, journal, variant] = process.argv.slice(2);
 const accounts = Array.from({ length: Number(accountCount) }, (_, index) => `account-${index}`);
 
 function funding(): Command[] {
   const symbols = Array.from({ length: SHAPE.symbols }, (_, index) => `S${index}`);
   const assets = [...symbols, 'EUR'];
-  const deposit = { kind: 'transfer', type: 'deposit', timeMs: 0, amount: 10 ** 12 } as const;
+  // The release has version 1 of the ledger, whose amounts are doubles.
+  const isCurrent = variant === 'balances';
+  const amount = (isCurrent ? 10n ** 12n : 10 ** 12) as bigint;
+  const deposit = { kind: 'transfer', type: 'deposit', timeMs: 0, amount } as const;
   return [
     { kind: 'balances', timeMs: 0, feeAccount: 'fees' },
+    ...(isCurrent ? [{ kind: 'upgradeLedger', timeMs: 0 } as const] : []),
     ...assets.map((name) => ({ kind: 'asset', name, decimals: 6 }) as const),
     ...symbols.flatMap((symbol): Command[] => [
       { kind: 'settlement', symbol, base: symbol, quote: 'EUR' },
@@ -32,7 +36,7 @@ const directory = mkdtempSync(join(tmpdir(), 'sluice-bench-'));
 const { store, submit, sequencer } = await openBook(directory, 10 ** 9);
 const { exchange } = store;
 await Promise.all(accounts.map((account) => sequencer.accountNumber(account)));
-if (funds === 'balances') await sequencer.submitAll(funding());
+if (variant !== 'plain') await sequencer.submitAll(funding());
 exchange.reserve(250_000);
 
 async function play(records: Uint8Array): Promise<void> {

@@ -34,6 +34,7 @@ describe('the released format of', () => {
     epoch: ['epoch', 3n, '00000000000000000003'],
     version: ['version', '1.0.0', '1.0.0'],
     activeAtMs: ['active-at', timeMs, TIME],
+    supportsLedger2: ['ledger-2', true, 'true'],
     supportsTradingAccounts: ['trading-accounts', true, 'true'],
     publishState: ['publish-state', 'ok', 'ok'],
     publishMessage: ['publish-sentence', 'No broker.', 'No broker.'],
@@ -86,6 +87,7 @@ describe('the released format of', () => {
   });
   hasFormats('leaderRequests', leaderRequests, { switchover: ['switchover', '', ''] });
   hasFormats('memberReport', memberReport, {
+    readsLedger2At: ['reads-ledger-2', '2027-01-02T08:00:00.000000Z', '2027-01-02T08:00:00.000000Z'],
     pin: ['pin', 'p', 'p'],
     id: ['member', 'spot-0.a', 'spot-0.a'],
     hasLog: ['has-log', false, 'false'],
@@ -105,6 +107,7 @@ describe('the released format of', () => {
     paused: ['paused', { id: 't', sequence: 42n }, 't/42'],
   });
   hasFormats('backupReport', backupReport, {
+    readsLedger2At: ['reads-ledger-2', '2027-01-02T08:00:00.000000Z', '2027-01-02T08:00:00.000000Z'],
     pin: ['pin', 'p', 'p'],
     state: ['backup-state', 'SLUICE_BACKUP_GAP', 'SLUICE_BACKUP_GAP'],
     message: ['backup-sentence', '', ''],

@@ -35,15 +35,19 @@ export function configText({ spec }: OrderBook): string {
   const { symbols, delistedSymbols = [], limits, accounts, auth, balances } = spec;
   const { maxOrdersPerAccount, ordersPerSecondPerAccount } = limits;
   const settings: BookSettings = {
-    symbols: symbols.map(({ name, tickSize, lotSize, risk, baseAsset, quoteAsset, fees }) => ({
-      name,
-      tickSize,
-      lotSize,
-      ...(risk !== undefined && { risk }),
-      ...(baseAsset !== undefined && { baseAsset }),
-      ...(quoteAsset !== undefined && { quoteAsset }),
-      ...(fees !== undefined && { fees }),
-    })),
+    symbols: symbols.map(
+      ({ name, tickSize, lotSize, risk, baseAsset, quoteAsset, fees, minQuantity, minNotional }) => ({
+        name,
+        tickSize,
+        lotSize,
+        ...(risk !== undefined && { risk }),
+        ...(baseAsset !== undefined && { baseAsset }),
+        ...(quoteAsset !== undefined && { quoteAsset }),
+        ...(fees !== undefined && { fees }),
+        ...(minQuantity !== undefined && { minQuantity }),
+        ...(minNotional !== undefined && { minNotional }),
+      }),
+    ),
     limits: { maxOrdersPerAccount, ordersPerSecondPerAccount },
     ...(accounts !== undefined && { accounts }),
     ...(delistedSymbols.length > 0 && { delistedSymbols }),
@@ -233,7 +237,7 @@ const ORDERS_INCLUDED = 250_000;
  */
 const BYTES_PER_ORDER = 1_024;
 
-/** The allowances for 100,000 funded accounts and as many transfers, and for 100,000 API keys. */
+/** The allowances for 100,000 funded accounts and the remembered transfers, and for 100,000 API keys. */
 const BALANCES_MIB = 256;
 const API_KEYS_MIB = 128;
 

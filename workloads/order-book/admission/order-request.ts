@@ -7,6 +7,8 @@ import type { Market } from '../exchange/market.ts';
 import { BUY, MAX_QUANTITY, SELL } from '../matching/book.ts';
 import { MAX_PRICE } from '../matching/ladder.ts';
 
+/** A tick or lot size has at most nine digits before the point. */
+const MAX_STEP = 1e9;
 const closed = { additionalProperties: false } as const;
 const amount = (description: string) => Type.String({ description, maxLength: 256 });
 export const CLIENT_ORDER_ID = /^[\x21-\x7e]{1,64}$/;
@@ -270,21 +272,24 @@ function parseLifetime(body: OrderRequest, nowMs: number): Pick<ExtraTerms, 'exp
     );
   }
   if (timeInForce === 'DAY') return { expiresMs: (Math.floor(nowMs / DAY_MS) + 1) * DAY_MS, lifetime: 'endOfDay' };
-  return { expiresMs: expiresTime === undefined ? 0 : parseTime(expiresTime), lifetime: 'until' };
+  return {
+    expiresMs: expiresTime === undefined ? 0 : parseTime(expiresTime, 'expiresTime', errors.invalidExpiry),
+    lifetime: 'until',
+  };
 }
 
 const TIME = /^(\d{4})-(\d{2})-(\d{2})T\d{2}:\d{2}:\d{2}(\.\d{1,9})?(Z|[+-]\d{2}:\d{2})$/;
 
 /** Parses a timestamp to Unix ms. As in ISO 8601, 24:00:00 is the end of the day. */
-function parseTime(text: string): number {
+export function parseTime(text: string, field: string, invalid: ErrorDefinition): number {
   const [, year, month, day] = TIME.exec(text) ?? [];
   const ms = Date.parse(text);
   // Date.parse rolls a nonexistent day, such as February 30, over into the next month.
   const isExistingDay = new Date(Date.UTC(Number(year), Number(month) - 1, Number(day))).getUTCDate() === Number(day);
   if (isExistingDay && ms > 0) return ms;
   throw new CodedError(
-    errors.invalidExpiry,
-    'expiresTime must be a valid RFC 3339 timestamp after 1970-01-01T00:00:00Z, such as "2027-01-31T17:00:00Z".',
+    invalid,
+    `${field} must be a valid RFC 3339 timestamp after 1970-01-01T00:00:00Z, such as "2027-01-31T17:00:00Z".`,
   );
 }
 
@@ -339,7 +344,7 @@ export function parseClientOrderId(id: string | undefined): string {
   );
 }
 
-export function steps(
+function steps(
   field: string,
   text: string,
   step: DecimalStep,
@@ -357,8 +362,19 @@ export function steps(
     ],
     zero: [codes.invalid, `${field} must be greater than zero, not ${shown}.`],
     offStep: [codes.offStep, `${field} must be a multiple of the ${stepName} ${step.text}, not ${shown}.`],
-    outOfRange: [codes.outOfRange, `${field} must be at most ${step.format(max)}, not ${shown}.`],
+    outOfRange: [
+      codes.outOfRange,
+      `${field} must be at most ${step.format(max)}, not ${shown}.${sizeAdvice(text, step, max, stepName)}`,
+    ],
   };
   const [definition, message] = messages[parsed];
   throw new CodedError(definition, message);
+}
+
+/** Suggests the tick or lot size with which a symbol would accept the value `text`, if a valid one would. */
+function sizeAdvice(text: string, step: DecimalStep, max: number, stepName: string): string {
+  const factor = 10 ** Math.ceil(Math.log10((wholeSteps(text, [step]) ?? Number.POSITIVE_INFINITY) / max));
+  if (factor * Number(step.text) >= MAX_STEP) return '';
+  const size = step.format(factor).replace(/\.0*$|(?<=\.\d*)0+$/, '');
+  return ` A symbol with a ${stepName} of ${size} accepts values of this size.`;
 }

@@ -2,6 +2,7 @@ import { CodedError } from '@sluice/kit';
 import { orderView } from '../api/rest/views.ts';
 import { errors } from '../errors.ts';
 import type { Exchange, Outcome } from '../exchange/exchange.ts';
+import type { Ledger } from '../exchange/ledger/ledger.ts';
 import type { Market } from '../exchange/market.ts';
 import type { Order } from '../exchange/order.ts';
 
@@ -35,4 +36,10 @@ export function ownOrder({ orders }: Exchange, account: string, id: number): Ord
 export function found(order: Order | undefined): Order {
   if (order === undefined) throw rejectionError({ kind: 'rejected', rejection: 'orderNotFound' });
   return order;
+}
+
+/** Throws SLUICE_BALANCES_DISABLED unless the order book keeps balances. */
+export function ledgerOf({ ledger }: Exchange): Ledger {
+  if (!ledger.isOn) throw new CodedError(errors.balancesDisabled);
+  return ledger;
 }

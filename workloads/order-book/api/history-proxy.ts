@@ -12,6 +12,7 @@ import type { HistoryTokens } from './keys/history-tokens.ts';
 import { storedIdOf } from './keys/key-verifier.ts';
 import { isMarketData } from './keys/market-routes.ts';
 import { isBinanceRoute, unsignedUrl } from './keys/signed-parts.ts';
+import { ADMIN_SCOPE } from './rest/admin-routes.ts';
 
 export interface HistoryAddress {
   readonly url: URL;
@@ -37,6 +38,8 @@ interface HistoryResponse {
 
 /** Names the authenticated caller, percent-encoded, to a history without authentication. */
 export const SUBJECT_HEADER = 'sluice-subject';
+/** Reports to such a history that the caller has the administrator's scope. */
+export const ADMINISTRATOR_HEADER = 'sluice-administrator';
 
 /**
  * Lists symbols with the sequence numbers of their last trades, in the form of a query string. The trade stream shows
@@ -128,6 +131,7 @@ export class HistoryProxy {
     const subject = mayBeUnsigned ? `market data for ${storedIdOf(apiKey.id)}` : accountOfCaller(caller);
     const headers: IncomingHttpHeaders = {};
     for (const name of [SUBJECT_HEADER, ...ACCOUNT_HEADERS]) headers[name] = encodeURIComponent(subject);
+    if (caller.scopes.has(ADMIN_SCOPE)) headers[ADMINISTRATOR_HEADER] = 'true';
     if (apiKey !== undefined && this.tokens !== undefined)
       headers.authorization = `Bearer ${this.tokens.issue(subject)}`;
     return headers;

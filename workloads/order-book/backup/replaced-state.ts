@@ -2,7 +2,7 @@ import type { ApiKey } from '../exchange/api-keys.ts';
 import type { SymbolConfig } from '../exchange/command.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import type { Transfer } from '../exchange/ledger/commands.ts';
-import { TRANSFERS_KEPT } from '../exchange/ledger/ledger.ts';
+import { hasSameTerms, TRANSFERS_KEPT } from '../exchange/ledger/transfers.ts';
 import type { Book, Phase } from '../matching/book.ts';
 
 /** What a restore in place needs to know about the latest state of the history that it replaces. */
@@ -14,8 +14,9 @@ export interface ReplacedState {
   readonly hasBalances: boolean;
   /** The number of decimals of each asset. */
   readonly decimals: ReadonlyMap<string, number>;
-  /** The transfers that the ledger remembers, oldest first. */
+  /** The transfers that the ledger remembers in full, oldest first. */
   readonly transfers: readonly Transfer[];
+  readonly finalRejections: Buffer | undefined;
 }
 
 export interface ReplacedMarket {
@@ -44,21 +45,19 @@ export function summarize({ sequence, markets, keys, blocked, ledger }: Exchange
     blocked: [...blocked],
     hasBalances: ledger.isOn,
     decimals: new Map(Array.from(ledger.assets, ([name, { decimals }]) => [name, decimals])),
-    transfers: [...ledger.transfers.values()],
+    transfers: [...ledger.transfers.recent.values()],
+    finalRejections: ledger.transfers.ids?.rejectedEntries(),
   };
 }
 
 /** Returns the deposits and withdrawals of `latest` that `restored` lacks. */
 export function undoneTransfers({ ledger, orders }: Exchange, latest: ReplacedState): UndoneTransfers {
-  const transfers = latest.transfers.filter((transfer) => !isSameTransfer(transfer, ledger.transfers.get(transfer.id)));
+  const transfers = latest.transfers.filter(
+    (transfer) => !hasSameTerms(transfer, ledger.transfers.recent.get(transfer.id)),
+  );
   const isComplete = latest.transfers.length < TRANSFERS_KEPT || transfers[0] !== latest.transfers[0];
   const accounts = new Set(transfers.filter(({ type }) => type === 'withdrawal').map(({ account }) => account));
   // Any account with funds may have made one of the forgotten withdrawals.
   if (!isComplete) for (const index of ledger.funded) accounts.add(orders.accounts.name(index));
   return { transfers, isComplete, overpaidAccounts: [...accounts].sort() };
-}
-
-/** Ignores the time, because a transfer that was sent again after an earlier restore has a later one. */
-function isSameTransfer({ type, account, asset, amount }: Transfer, other: Transfer | undefined): boolean {
-  return other?.type === type && other.account === account && other.asset === asset && other.amount === amount;
 }

@@ -6,7 +6,7 @@ import { createLogger } from '@sluice/runtime/telemetry';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import type { Command, PhaseName } from '../exchange/command.ts';
 import { Exchange } from '../exchange/exchange.ts';
-import { TRANSFERS_KEPT } from '../exchange/ledger/ledger.ts';
+import { TRANSFERS_KEPT } from '../exchange/ledger/transfers.ts';
 import { place } from '../exchange/testing/command-flow.ts';
 import { Sequencer } from '../log/sequencer.ts';
 import { Store } from '../log/store.ts';
@@ -51,7 +51,7 @@ test('balances return to the target, and API keys do not', async () => {
     description: '',
     createdMs: timeMs,
   } as const;
-  const deposit = { kind: 'transfer', type: 'deposit', timeMs, account: 'a', asset: 'EUR', amount: 5 } as const;
+  const deposit = { kind: 'transfer', type: 'deposit', timeMs, account: 'a', asset: 'EUR', amount: 5n } as const;
   rig.book.append([
     { kind: 'balances', timeMs, feeAccount: 'fees' },
     { kind: 'asset', name: 'EUR', decimals: 0 },
@@ -66,7 +66,7 @@ test('balances return to the target, and API keys do not', async () => {
   ]);
   await rig.order(1);
   const { exchange } = await restoreInPlace(rig.archive(), { toSequence }, rig.archive());
-  expect(exchange.ledger.balancesOf('a')).toMatchObject([{ available: 5 }]);
+  expect(exchange.ledger.balancesOf('a')).toMatchObject([{ available: 5n * 10n ** 18n }]);
   expect([...exchange.keys.byId.keys()]).toEqual(['new']);
 });
 
@@ -89,7 +89,7 @@ const balances: Command[] = [
   { kind: 'settlement', symbol: 'BTC-EUR', base: 'BTC', quote: 'EUR' },
 ];
 /** By default, the transfer is of 1,000 EUR. */
-const transfer = (type: 'deposit' | 'withdrawal', account: string, asset = 'EUR', amount = 1e9) =>
+const transfer = (type: 'deposit' | 'withdrawal', account: string, asset = 'EUR', amount = 10n ** 9n) =>
   ({ kind: 'transfer', id: `${type}-${account}`, timeMs, type, account, asset, amount }) as const;
 const kill = (account: string, blocked = true): Command => ({ kind: 'kill', timeMs, account, blocked });
 const enter = (phase: PhaseName, symbol = 'BTC-EUR'): Command => ({ kind: 'phase', timeMs, symbol, phase });
@@ -151,7 +151,7 @@ describe('Pay out 1,000 EUR, halt the symbol, block the account, then restore in
     expect(changes[0]).toBe('alice cancelled');
     expect(await sequencer.submit(place({ account: 'alice' }))).toMatchObject({ rejection: 'accountBlocked' });
     expect(await sequencer.submit(payout)).toMatchObject({
-      transferred: { repeated: false, balance: { available: 0 } },
+      transferred: { repeated: false, balance: { available: 0n } },
     });
     await sequencer.submit(kill('alice', false));
     expect(await sequencer.submit(place({ account: 'alice' }))).toMatchObject({ rejection: 'insufficientFunds' });
@@ -191,7 +191,7 @@ describe('Pay out 1,000 EUR, halt the symbol, block the account, then restore in
     for (const exchange of [restored, latest])
       for (const command of [...balances, ...accounts]) exchange.apply(command, 1);
     latest.apply(transfer('withdrawal', 'user-0'), 1);
-    const deposit = (id: number) => latest.apply({ ...transfer('deposit', 'other', 'EUR', 1), id: `${id}` }, 1);
+    const deposit = (id: number) => latest.apply({ ...transfer('deposit', 'other', 'EUR', 1n), id: `${id}` }, 1);
     for (let id = 2; id < TRANSFERS_KEPT; id++) deposit(id);
     expect(restoreWarnings(restored, summarize(latest))[0]).toContain('undone withdrawal will be blocked: user-0.');
     for (const id of [0, 1]) deposit(id);
@@ -205,4 +205,14 @@ test('Restore to a point before balances were enabled', async () => {
   const { warnings } = await undo([place(), place()], balances);
   expect(warnings).toEqual([expect.stringContaining('every restored order will be canceled (2 open)')]);
   expect((await undo(balances, [place()])).warnings).toEqual([]);
+});
+
+test('a final rejection survives a restore to a point at which the withdrawal would succeed', async () => {
+  const payout = { ...transfer('withdrawal', 'alice'), id: 'refused', isFinal: true };
+  const { exchange } = await undo(
+    [...balances, { kind: 'upgradeLedger', timeMs }, transfer('deposit', 'alice')],
+    [transfer('withdrawal', 'alice'), payout],
+  );
+  expect(exchange.apply(payout, 1)).toEqual({ kind: 'rejected', rejection: 'insufficientFunds' });
+  expect(exchange.apply(transfer('withdrawal', 'alice'), 1)).toMatchObject({ transferred: { repeated: false } });
 });

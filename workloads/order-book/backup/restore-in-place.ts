@@ -19,8 +19,9 @@ export interface RestorePreview {
  * Restores `archive` at `limit`, and lets the order and trade IDs continue from the end of `replaced`, the history that
  * the order book leaves. Clients have seen the IDs in between, so they must never name another order or trade.
  *
- * A restore lifts no safety stop: revoked API keys, halts, call phases, price bands and blocked accounts of `replaced`
- * stay in force. An account whose withdrawal is undone is blocked too, so that it cannot spend the funds again.
+ * A restore lifts no safety stop: revoked API keys, halts, call phases, price bands, blocked accounts and final
+ * rejections of transfers stay in force. An account whose withdrawal is undone is blocked too, so that it cannot spend
+ * the funds again.
  */
 export async function restoreInPlace(archive: Archive, limit: Limit, replaced: Archive): Promise<Restored> {
   return (await previewRestoreInPlace(archive, limit, replaced)).restored;
@@ -43,6 +44,7 @@ export async function previewRestoreInPlace(
   }
   exchange.keys.byId.clear();
   for (const key of latest.keys) exchange.keys.add(key);
+  if (latest.finalRejections !== undefined) exchange.ledger.transfers.ids?.adopt(latest.finalRejections);
   for (const account of latest.blocked) block(exchange, account);
   for (const account of undoneTransfers(exchange, latest).overpaidAccounts) block(exchange, account);
   // The restore is assigned the next sequence number, which identifies it.

@@ -1,6 +1,7 @@
 import { decimalText } from '../exchange/decimal.ts';
 import type { Exchange } from '../exchange/exchange.ts';
-import { TRANSFERS_KEPT } from '../exchange/ledger/ledger.ts';
+import { TRANSFER_IDS_KEPT } from '../exchange/ledger/transfer-ids.ts';
+import { TRANSFERS_KEPT } from '../exchange/ledger/transfers.ts';
 import { CONTINUOUS } from '../matching/book.ts';
 import { type ReplacedState, undoneTransfers } from './replaced-state.ts';
 
@@ -61,9 +62,11 @@ export function restoreDetails(restored: Exchange, latest: ReplacedState): strin
   const accountLines = [...restored.blocked]
     .sort()
     .map((account) => `Blocked account: ${account}${overpaid.has(account) ? ' (undone withdrawal)' : ''}`);
-  const transferLines = transfers.map(({ id, type, account, asset, amount }) => {
+  const needsTimes = (restored.ledger.transfers.ids?.size ?? 0) + transfers.length >= TRANSFER_IDS_KEPT;
+  const transferLines = transfers.map(({ id, type, account, asset, amount, timeMs }) => {
     const body = { id, type, account, asset, amount: decimalText(amount, latest.decimals.get(asset) ?? 0) };
-    return `Undone transfer: ${JSON.stringify(body)}`;
+    const createdTime = needsTimes ? new Date(timeMs).toISOString() : undefined;
+    return `Undone transfer: ${JSON.stringify({ ...body, createdTime })}`;
   });
   return [...accountLines, ...transferLines];
 }

@@ -54,6 +54,13 @@ export class ByteWriter {
     this.view.setBigUint64(at, value, true);
   }
 
+  /** Writes a non-negative integer of any size: the number of its 64-bit words, and then the words from the lowest. */
+  wide(value: bigint): void {
+    const countAt = this.reserve(1);
+    for (let rest = value; rest > 0n; rest >>= 64n) this.u64(rest);
+    this.view.setUint8(countAt, (this.length - countAt - 1) / 8);
+  }
+
   /** Writes a length-prefixed string of at most 65,535 bytes of UTF-8. */
   text(value: string): void {
     const length = Buffer.byteLength(value);
@@ -149,6 +156,13 @@ export class ByteReader {
 
   u64(): bigint {
     return this.view.getBigUint64(this.advance(8), true);
+  }
+
+  wide(): bigint {
+    const count = this.u8();
+    let value = 0n;
+    for (let word = 0; word < count; word++) value |= this.u64() << BigInt(64 * word);
+    return value;
   }
 
   text(): string {

@@ -2,7 +2,7 @@ import { laterVersion } from '../later-version.ts';
 import type { Side } from '../matching/book.ts';
 import { type ApiKey, readKey, writeKey } from './api-keys.ts';
 import { type ByteReader, ByteWriter } from './bytes.ts';
-import { type LedgerCommand, readLedgerCommand, writeLedgerCommand } from './ledger/commands.ts';
+import { isWideTransfer, type LedgerCommand, readLedgerCommand, writeLedgerCommand } from './ledger/commands.ts';
 import { RECORD_BYTES } from './record.ts';
 import { type OrderType, plainTermsByte, SELF_TRADES, type SelfTrade, type TimeInForce, termsOf } from './terms.ts';
 
@@ -204,6 +204,9 @@ const KINDS = [
   'transfer',
   'key',
   'revokeKey',
+  'upgradeLedger',
+  'wideTransfer',
+  'minimums',
 ] as const;
 const RECORDS = KINDS.indexOf('records');
 export const LIFETIMES: readonly Lifetime[] = ['until', 'endOfDay', 'oneMinute', 'oneHour', 'oneDay'];
@@ -212,6 +215,7 @@ const PHASES: readonly PhaseName[] = ['continuous', 'halted', 'call'];
 function kindOf(command: Command): (typeof KINDS)[number] {
   if (command.kind === 'oco') return hasSpan(command.stop) || hasSpan(command.limit) ? 'ocoSpan' : 'oco';
   if (command.kind === 'place' && command.quoteQuantity !== undefined) return 'placeQuote';
+  if (command.kind === 'transfer' && isWideTransfer(command)) return 'wideTransfer';
   const hasExtra = command.kind === 'place' && command.extra !== undefined;
   if (!hasExtra) return command.kind;
   return hasSpan(command) ? 'placeSpan' : 'placeExtra';
@@ -348,6 +352,9 @@ export function readCommand(reader: ByteReader): Command {
     case 'settlement':
     case 'fees':
     case 'transfer':
+    case 'wideTransfer':
+    case 'upgradeLedger':
+    case 'minimums':
       return readLedgerCommand(reader, kind);
     case 'key':
       return { kind, ...readKey(reader) };

@@ -89,3 +89,10 @@ export function wholeSteps(text: string, steps: readonly DecimalStep[]): number 
   const numerator = steps.reduce((product, { scale }) => product * 10n ** BigInt(scale), BigInt(whole + part));
   return Number(numerator / steps.reduce((product, { units }) => product * units, 10n ** BigInt(part.length)));
 }
+
+/** Returns the decimal `text` as a number of 10^-`scale`, or undefined if it is malformed or has more decimal places. */
+export function wholeUnits(text: string, scale: number): bigint | undefined {
+  const [, whole, part = ''] = NUMBER.exec(text) ?? [];
+  if (whole === undefined || /[1-9]/.test(part.slice(scale))) return undefined;
+  return BigInt(whole + part.slice(0, scale).padEnd(scale, '0'));
+}

@@ -84,6 +84,10 @@ export class EventPublisher {
     for (const listener of this.listeners) listener.transfer?.(transfer);
   }
 
+  ledgerUpgraded(timeMs: number): void {
+    for (const listener of this.listeners) listener.ledgerUpgraded?.(timeMs);
+  }
+
   private order(market: Market, slot: number, change: OrderChange): void {
     for (const listener of this.listeners) {
       listener.orderAt?.(market, slot, change);

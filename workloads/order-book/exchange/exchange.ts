@@ -370,6 +370,7 @@ export class Exchange {
   private configureLedger(command: Exclude<LedgerCommand, { kind: 'transfer' }>): Rejection | undefined {
     const { ledger } = this;
     if (command.kind === 'asset') return ledger.addAsset(command.name, command.decimals);
+    if (command.kind === 'upgradeLedger') return ledger.upgrade(command.timeMs);
     if (command.kind === 'balances') {
       if (!ledger.isOn) this.entry.cancelAll(this.orders.table.byId(), Reason.byRequest, command.timeMs);
       ledger.feeAccount = ledger.fund(command.feeAccount);
@@ -378,6 +379,8 @@ export class Exchange {
     const market = this.markets.get(command.symbol);
     if (command.kind === 'settlement')
       return market === undefined ? 'unknownSymbol' : ledger.settleIn(market, command.base, command.quote);
+    if (command.kind === 'minimums')
+      return market === undefined ? 'unknownSymbol' : ledger.setMinimums(market, command.minimums);
     if (market === undefined && (command.symbol !== '' || command.account === '')) return 'unknownSymbol';
     if (!ledger.isOn) return 'unknownAsset';
     ledger.fees.set(command.account, market?.number ?? ALL_SYMBOLS, command.rates);

@@ -49,4 +49,6 @@ export interface ExchangeListener {
   /** Called when a balance may have changed. After the command, the new amounts are `ledger.balanceOf(account, asset)`. */
   balance?(account: string, asset: Asset): void;
   transfer?(transfer: Transfer): void;
+  /** Called once, when the ledger has switched to version 2. */
+  ledgerUpgraded?(timeMs: number): void;
 }

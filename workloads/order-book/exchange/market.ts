@@ -5,6 +5,7 @@ import type { Reports } from '../matching/reports.ts';
 import type { SymbolConfig } from './command.ts';
 import { DecimalStep } from './decimal.ts';
 import type { Settlement } from './ledger/asset.ts';
+import { NO_MINIMUMS } from './ledger/minimums.ts';
 import type { OrderTable } from './storage/order-table.ts';
 import type { Trade } from './trade.ts';
 
@@ -12,6 +13,8 @@ import type { Trade } from './trade.ts';
 export const TRADES_KEPT = 1_000;
 /** The fields stored per trade: price, quantity, maker ID, taker ID, taker side and time. */
 const TRADE_FIELDS = 6;
+
+type Fees = (bigint | undefined)[];
 
 /** The state of one symbol: its tick and lot sizes, its book and its recent trades. */
 export class Market {
@@ -26,8 +29,9 @@ export class Market {
   tradeSequence = 0;
   /** The assets that trades exchange, in a book with balances. */
   settlement: Settlement | undefined = undefined;
-  /** The maker's and the taker's fee of each trade in `recent`, or NaN for a trade that moved no funds. */
-  private fees = new Float64Array(0);
+  minimums = NO_MINIMUMS;
+  /** The maker's and the taker's fee of each trade in `recent`, or undefined for a trade that moved no funds. */
+  private fees: Fees = [];
   /** A ring buffer of trades, indexed by trade sequence number. It is allocated on the first trade. */
   private recent = new Float64Array(0);
   private readonly orders: OrderTable;
@@ -81,8 +85,8 @@ export class Market {
   }
 
   /** Records the fees of a retained trade. */
-  setFees(sequence: number, makerFee: number, takerFee: number): void {
-    if (this.fees.length === 0) this.fees = new Float64Array(2 * TRADES_KEPT).fill(Number.NaN);
+  setFees(sequence: number, makerFee: bigint, takerFee: bigint): void {
+    if (this.fees.length === 0) this.fees = Array.from({ length: 2 * TRADES_KEPT });
     const at = 2 * ((sequence - 1) % TRADES_KEPT);
     this.fees[at] = makerFee;
     this.fees[at + 1] = takerFee;
@@ -113,12 +117,12 @@ export class Market {
 
   /** Returns a function that lists the trades that are retained now, newest first. */
   tradesImage(copy: CopyArray): () => Trade[] {
-    const [recent, fees, last] = [copy(this.recent), copy(this.fees), this.tradeSequence];
+    const [recent, fees, last] = [copy(this.recent), this.fees.slice(), this.tradeSequence];
     return () => latestTrades(recent, fees, last, TRADES_KEPT);
   }
 }
 
-function latestTrades(recent: Float64Array, fees: Float64Array, last: number, limit: number): Trade[] {
+function latestTrades(recent: Float64Array, fees: Fees, last: number, limit: number): Trade[] {
   const trades: Trade[] = [];
   const oldest = Math.max(1, last - Math.min(limit, TRADES_KEPT) + 1);
   for (let sequence = last; sequence >= oldest; sequence--) {
@@ -129,7 +133,7 @@ function latestTrades(recent: Float64Array, fees: Float64Array, last: number, li
   return trades;
 }
 
-function tradeAt(recent: Float64Array, fees: Float64Array, sequence: number): Trade {
+function tradeAt(recent: Float64Array, fees: Fees, sequence: number): Trade {
   const index = (sequence - 1) % TRADES_KEPT;
   const at = index * TRADE_FIELDS;
   const [price = 0, quantity = 0, makerId = 0, takerId = 0, takerSide = 0, timeMs = 0] = recent.subarray(
@@ -137,6 +141,6 @@ function tradeAt(recent: Float64Array, fees: Float64Array, sequence: number): Tr
     at + TRADE_FIELDS,
   );
   const trade = { sequence, price, quantity, makerId, takerId, takerSide, timeMs };
-  const makerFee = fees[2 * index] ?? Number.NaN;
-  return Number.isNaN(makerFee) ? trade : { ...trade, makerFee, takerFee: fees[2 * index + 1] ?? 0 };
+  const makerFee = fees[2 * index];
+  return makerFee === undefined ? trade : { ...trade, makerFee, takerFee: fees[2 * index + 1] ?? 0n };
 }

@@ -12,6 +12,7 @@ import { Reason } from '../matching/reports.ts';
 import { type Rejection, rejectionOf } from '../rejections.ts';
 import type { ExchangeLimits, ExtraTerms } from './command.ts';
 import type { EntryResult } from './entry-result.ts';
+import { minimumsRejection, NO_MINIMUMS } from './ledger/minimums.ts';
 import type { OrderFunds } from './ledger/order-funds.ts';
 import type { Market } from './market.ts';
 import { avoidedOwner, type Placement } from './placement.ts';
@@ -114,7 +115,8 @@ export class OrderEntry {
     if (quantity <= filled) return 'quantityBelowFilled';
     const market = this.marketOf(slot);
     const risky = this.risk.isOff ? undefined : this.replaceRisk(market, slot, price, quantity);
-    if (risky !== undefined) return risky;
+    const rejection = this.amendedSizeRejection(market, slot, price, quantity) ?? risky;
+    if (rejection !== undefined) return rejection;
     const { settlement } = market;
     if (settlement !== undefined && !this.funds.admitsAmendment(settlement, slot, price, quantity - filled))
       return 'insufficientFunds';
@@ -125,6 +127,17 @@ export class OrderEntry {
     if (reason !== Reason.none) return rejectionOf(reason);
     fills.apply(market, timeMs);
     return undefined;
+  }
+
+  private amendedSizeRejection(
+    { minimums }: Market,
+    slot: number,
+    price: number,
+    quantity: number,
+  ): Rejection | undefined {
+    if (minimums === NO_MINIMUMS) return undefined;
+    const lots = Math.min(quantity, this.orders.extraOf(slot).displayQuantity || quantity);
+    return minimumsRejection(minimums, lots, price * lots);
   }
 
   private placeNew(id: number, placement: Placement, account: string): Rejection | undefined {
@@ -193,7 +206,7 @@ export class OrderEntry {
     if (market.book.size + count > MAX_RESTING) return 'bookFull';
     if (linkedTo > 0 && !this.isPartner(linkedTo, account, market)) return 'badPartner';
     const risky = this.risk.isOff ? undefined : this.placeRisk(market, placement, name, mayStay);
-    return risky ?? this.funds.rejectionOf(market, placement);
+    return sizeRejection(market, placement) ?? risky ?? this.funds.rejectionOf(market, placement);
   }
 
   private placeRisk(market: Market, placement: Placement, name: string, stays: boolean): Rejection | undefined {
@@ -318,6 +331,14 @@ export class OrderEntry {
     if (market === undefined) throw new Error(`order ${this.orders.idOf(slot)} refers to an unknown symbol`);
     return market;
   }
+}
+
+/** A market order is valued at its stop price, or else at the last price. */
+function sizeRejection({ minimums, book }: Market, placement: Placement): Rejection | undefined {
+  if (minimums === NO_MINIMUMS) return undefined;
+  const lots = placement.displayQuantity || placement.quantity;
+  const price = placement.price || placement.stopPrice || book.lastPrice;
+  return minimumsRejection(minimums, lots, placement.quoteQuantity || price * lots);
 }
 
 /** Returns the number of lots that a market order trades for at most its `quoteQuantity`. */

@@ -1,5 +1,5 @@
 import { BUY } from '../matching/book.ts';
-import type { Settlement } from './ledger/asset.ts';
+import type { Asset, Settlement } from './ledger/asset.ts';
 
 /** A trade as published. Maker and taker are order ids. */
 export interface Trade {
@@ -17,9 +17,9 @@ export interface Trade {
    */
   readonly takerSide: number;
   readonly timeMs: number;
-  /** In a book with balances, the fee that each order paid, in the smallest unit of the asset that it received. */
-  readonly makerFee?: number;
-  readonly takerFee?: number;
+  /** In a book with balances, the fee that each order paid, as an amount of the asset that it received. */
+  readonly makerFee?: bigint;
+  readonly takerFee?: bigint;
 }
 
 export interface Fee {
@@ -36,6 +36,12 @@ export function feeOf(
   const isMaker = orderId === trade.makerId;
   const amount = isMaker ? trade.makerFee : trade.takerFee;
   if (settlement === undefined || amount === undefined) return undefined;
-  const asset = isMaker === (trade.takerSide === BUY) ? settlement.quote : settlement.base;
+  const asset = receivedAsset(settlement, trade, isMaker ? 'maker' : 'taker');
   return { fee: asset.format(amount), feeAsset: asset.name };
+}
+
+/** Returns the asset that one side of a trade receives, and in which it pays its fee. */
+export function receivedAsset({ base, quote }: Settlement, { takerSide }: Trade, side: 'maker' | 'taker'): Asset {
+  const seller = takerSide === BUY ? 'maker' : 'taker';
+  return side === seller ? quote : base;
 }

@@ -7,11 +7,13 @@ export { BinanceError, binanceRejection, sendBinanceError } from '../api/binance
 export { binanceName } from '../api/binance/symbols.ts';
 export { checkRequests } from '../api/binance/unsupported.ts';
 export { minSequenceOf, SEQUENCE_HEADER } from '../api/fresh-reads.ts';
-export { SUBJECT_HEADER, SYMBOLS_HEADER } from '../api/history-proxy.ts';
+export { ADMINISTRATOR_HEADER, SUBJECT_HEADER, SYMBOLS_HEADER } from '../api/history-proxy.ts';
 export { BOOK_TOKEN, JWKS_PATH } from '../api/keys/history-tokens.ts';
 export { isMarketData } from '../api/keys/market-routes.ts';
-export { accountOf } from '../api/rest/request.ts';
+export { ADMIN_SCOPE } from '../api/rest/admin-routes.ts';
+export { accountOf, accountParameter } from '../api/rest/request.ts';
 export { orderResponse } from '../api/rest/responses.ts';
+export { transferId } from '../api/rest/transfer-routes.ts';
 export { accountOf as accountOfKey } from '../api/streams/account.ts';
 export { assetsOf } from '../api/streams/assets.ts';
 export {

@@ -9,8 +9,8 @@ import type { Exchange } from '../exchange/exchange.ts';
 import { tradesOf } from '../exchange/trade-count.ts';
 import type { Frame } from '../log/journal/frame.ts';
 import { applyFrame } from '../log/replay.ts';
-import { type EventBatch, formatPosition } from '../publishing/events/account-event.ts';
-import { type Chunk, createChunkDecoder } from '../publishing/events/chunk.ts';
+import { type EventBatch, formatPosition, isOrderEvent, isTransferEvent } from '../publishing/events/account-event.ts';
+import { type Chunk, createEventDecoder } from '../publishing/events/chunk.ts';
 import { EventRecorder } from '../publishing/events/recorder.ts';
 import { restoreView } from '../publishing/trade-message.ts';
 import { stateBeforeFirstSnapshot } from './earliest-state.ts';
@@ -39,8 +39,8 @@ export class BackupEventReader {
     this.archive = archive;
     this.from = from;
     this.exchange = exchange;
-    // Nothing that a history needs has happened before the first trade.
-    if (from === 0 && tradesOf(exchange) === 0)
+    // Nothing that a history needs has happened before the first trade or transfer.
+    if (from === 0 && tradesOf(exchange) === 0 && (exchange.ledger.transfers.ids?.size ?? 0) === 0)
       this.add({ ...emptyChunk(exchange.sequence), after: emptyChunk(0).after });
   }
 
@@ -65,7 +65,7 @@ export class BackupEventReader {
     const hasMore = this.chunks.length > 0 || (this.frames === undefined ? await this.checkEnd() : this.applyFrames());
     const { markets, lastRestore } = this.exchange;
     const configs = Array.from(markets.values(), ({ config }) => config);
-    const decode = createChunkDecoder(configs, `${lastRestore?.sequence ?? 0}`);
+    const decode = createEventDecoder(configs, `${lastRestore?.sequence ?? 0}`);
     const batches = this.chunks.splice(0, CHUNKS_PER_READ).map((chunk): EventBatch => {
       const events = decode({ ...chunk, records: zstdDecompressSync(chunk.records) });
       this.timeMs = Math.max(this.timeMs, Date.parse(events.at(-1)?.time ?? '') || 0);
@@ -75,7 +75,8 @@ export class BackupEventReader {
         time: new Date(this.timeMs).toISOString(),
         lastRestore: restoreView(lastRestore),
         symbols: [...markets.keys()],
-        events,
+        events: events.filter(isOrderEvent),
+        transfers: events.filter(isTransferEvent),
       };
     });
     return { batches, hasMore };

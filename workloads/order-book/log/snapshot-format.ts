@@ -10,12 +10,15 @@
  * loaded book's records are therefore laid out in memory by age, as in a book that never restarted. This improves
  * locality, because orders of similar age are accessed together.
  */
-export const FORMAT = 7;
+export const FORMAT = 8;
 /**
- * Format 7 adds API keys and balances after the orders, and format 6 appends the last restore in place. A state is
- * written in the lowest of these formats that can hold it, so that earlier versions can read it.
+ * Format 8 holds version 2 of the ledger, format 7 adds API keys and balances after the orders, and format 6 appends
+ * the last restore in place. A state is written in the lowest of these formats that can hold it, so that earlier
+ * versions can read it.
  */
-export const [FORMAT_WITHOUT_ACCOUNTS, FORMAT_WITHOUT_RESTORE] = [6, 5];
+export const FORMAT_WITH_FIRST_LEDGER = 7;
+export const FORMAT_WITHOUT_ACCOUNTS = 6;
+export const FORMAT_WITHOUT_RESTORE = 5;
 /** The value written for an order whose traded value is unknown. */
 export const UNKNOWN_TRADED = 2n ** 64n - 1n;
 /** The tag that specifies how the client order ID of an order is encoded. */

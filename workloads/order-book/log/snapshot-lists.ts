@@ -1,4 +1,4 @@
-import { ByteWriter } from '../exchange/bytes.ts';
+import { type ByteReader, ByteWriter } from '../exchange/bytes.ts';
 import { type Steps, visitInSteps } from './steps.ts';
 
 /** Writes a list that starts with its length. */
@@ -24,4 +24,9 @@ export function encodeNow(write: (writer: ByteWriter) => void): Uint8Array {
   const writer = new ByteWriter(256);
   write(writer);
   return writer.written();
+}
+
+/** Calls `read` once for each item of a list that starts with its length. */
+export function readList(reader: ByteReader, read: () => void): void {
+  for (let left = reader.u32(); left > 0; left--) read();
 }

@@ -1,4 +1,6 @@
 import type { Exchange } from '../exchange/exchange.ts';
+import { BALANCE_BYTES } from '../exchange/ledger/balances.ts';
+import { ENTRY_BYTES } from '../exchange/ledger/transfer-ids.ts';
 import type { CopyArray } from '../matching/copy-array.ts';
 import type { Steps } from './steps.ts';
 
@@ -25,9 +27,9 @@ export const processMemory = (): Memory => ({
 });
 
 /** Estimates the size of the large arrays in an image of the state. */
-export function imageBytes({ orders, ledger }: Exchange): number {
+export function imageBytes({ orders }: Exchange): number {
   const records = orders.table.footprint * RECORD_BYTES + orders.open * OPEN_RECORD_BYTES;
-  return records + orders.clientIds.textCapacity * TEXT_ID_BYTES + ledger.balances.byteLength;
+  return records + orders.clientIds.textCapacity * TEXT_ID_BYTES;
 }
 
 /**
@@ -42,8 +44,9 @@ export function hasRoomForImage(exchange: Exchange, { limitBytes, usedBytes }: M
     orders.table.footprint * MORE_BYTES_PER_ORDER +
     orders.clientIds.textCapacity * TEXT_ID_BYTES +
     markets.size * MORE_BYTES_PER_MARKET +
-    ledger.balances.byteLength / 2 +
-    (ledger.funded.size + ledger.transfers.size + keys.byId.size) * MORE_BYTES_PER_ACCOUNT_ENTRY;
+    ledger.balances.keys.length * BALANCE_BYTES +
+    (ledger.transfers.ids?.size ?? 0) * ENTRY_BYTES +
+    (ledger.funded.size + ledger.transfers.recent.size + keys.byId.size) * MORE_BYTES_PER_ACCOUNT_ENTRY;
   return limitBytes === 0 || usedBytes + neededBytes <= limitBytes;
 }
 

@@ -21,8 +21,9 @@ import {
 import { ENGINE_FLAGS, MARKET_BIT, SIDE_BIT } from '../exchange/terms.ts';
 import { laterVersion } from '../later-version.ts';
 import { BUY, CALL, CONTINUOUS, HALTED, marketPrice, SELL, type Side } from '../matching/book.ts';
-import { readAccountSection, readList, restoreHolds } from './snapshot-accounts.ts';
+import { readAccountSection, restoreHolds } from './snapshot-accounts.ts';
 import { ClientIdKind, FORMAT, UNKNOWN_TRADED } from './snapshot-format.ts';
+import { readList } from './snapshot-lists.ts';
 
 /** The number of resting orders that are restored in one block. */
 const BLOCK = 64;
@@ -115,7 +116,7 @@ class SnapshotReader {
     });
     if (layout.hasRisk) this.readRisk();
     if (format > 3) this.readOrders(markets);
-    if (format > 6) readAccountSection(reader, exchange);
+    if (format > 6) readAccountSection(reader, exchange, format);
     for (const market of markets) {
       if (format === 1) this.readFirstFormat(market);
       else this.readMarket(market);

@@ -28,10 +28,12 @@ import { captureAccountSection, hasAccountSection } from './snapshot-accounts.ts
 import {
   ClientIdKind,
   FORMAT,
+  FORMAT_WITH_FIRST_LEDGER,
   FORMAT_WITHOUT_ACCOUNTS,
   FORMAT_WITHOUT_RESTORE,
   UNKNOWN_TRADED,
 } from './snapshot-format.ts';
+import { ledgerBytes } from './snapshot-ledger.ts';
 import { encodeNow, writeList, writeLongList } from './snapshot-lists.ts';
 import { runAtOnce, type Steps, sortInSteps, visitInSteps } from './steps.ts';
 
@@ -88,9 +90,14 @@ function marketImage(market: Market, copy: CopyArray): MarketImage {
   };
 }
 
+function formatOf(exchange: Exchange): number {
+  if (exchange.ledger.isUpgraded) return FORMAT;
+  if (hasAccountSection(exchange)) return FORMAT_WITH_FIRST_LEDGER;
+  return exchange.lastRestore === undefined ? FORMAT_WITHOUT_RESTORE : FORMAT_WITHOUT_ACCOUNTS;
+}
+
 function writeHead(writer: ByteWriter, exchange: Exchange): void {
-  const earlierFormat = exchange.lastRestore === undefined ? FORMAT_WITHOUT_RESTORE : FORMAT_WITHOUT_ACCOUNTS;
-  writer.u8(hasAccountSection(exchange) ? FORMAT : earlierFormat);
+  writer.u8(formatOf(exchange));
   writer.u53(exchange.sequence);
   writer.u53(exchange.epoch);
   writer.u32(exchange.limits.maxOrdersPerAccount);
@@ -146,7 +153,7 @@ class SnapshotEncoder {
       lastRestore: encodeNow((writer) => writeLastRestore(writer, exchange)),
     };
     this.writeAccountSection = hasAccountSection(exchange) ? captureAccountSection(exchange, orders, copy) : undefined;
-    this.writer = new ByteWriter((1 << 16) + orders.table.count * RESERVED_PER_ORDER);
+    this.writer = new ByteWriter((1 << 16) + orders.table.count * RESERVED_PER_ORDER + ledgerBytes(exchange));
     this.accountPlaces = new Int32Array(orders.accounts.names.length);
     this.places = new Int32Array(Math.ceil(orders.table.words.length / ORDER_WORDS));
   }

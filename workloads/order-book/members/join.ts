@@ -45,6 +45,7 @@ export function joinMembers({ client, clock, log, version, keysFolder, domain, r
     snapshotOffset: ((ordinalOf(book, where.pod) ?? 0) * 0.4) % 1,
     onStart: (store: ReplicatedStore): void => agent.start(store),
     readiness: (): string | undefined => agent.readiness(),
+    allReadLedger2: (): boolean => agent.allReadLedger2,
     peers: { keys, port: PEER_PORT, hostOf },
     gate,
     stopStep,

@@ -65,6 +65,8 @@ export interface MembershipView extends Registry {
   readonly isWanted: boolean;
   /** Whether a request for a Lease failed, so that pins may be missing. */
   readonly isPartial?: boolean;
+  /** Whether every member and backup pod that has reported can read version 2 of the ledger. */
+  readonly allReadLedger2?: boolean;
   readonly gate?: GateView;
 }
 
@@ -126,6 +128,7 @@ export class MemberRegistry {
     const found = (await Promise.all([...names].map(readOther))).filter((one) => one !== undefined);
     const backup = directives.backupLease;
     const reader = backup === undefined ? undefined : await readOther(backup);
+    const readers = reader === undefined ? [] : [reader];
     const members = found.map((one) => this.registered(one)).filter((one) => one !== undefined);
     const peers = found.filter(({ metadata }) => metadata.name !== this.options.pod);
     const runningPeers = peers.filter(({ metadata }) =>
@@ -134,6 +137,7 @@ export class MemberRegistry {
     return {
       wanted,
       isPartial,
+      allReadLedger2: !isPartial && [...found, ...readers].every(readsLedger2),
       isWanted: (ordinalOf(book, this.options.pod) ?? 0) < wanted,
       first: firstMember(leader),
       survivor: isLossAccepted(leader.metadata.annotations) ? directives.survivor : undefined,
@@ -142,7 +146,7 @@ export class MemberRegistry {
       gate: gateView({ leader, backup: reader, peers, runningPeers }),
       members,
       pins: pinsOf(found),
-      readers: pinsOf(reader === undefined ? [] : [reader]),
+      readers: pinsOf(readers),
     };
   }
 
@@ -257,12 +261,13 @@ export class MemberRegistry {
   private async replace(read: Lease, annotations: Readonly<Record<string, string>>): Promise<void> {
     const { client, clock, pod } = this.options;
     const { name } = read.metadata;
-    const metadata = { ...read.metadata, annotations: { ...read.metadata.annotations, ...annotations } };
     // Set the holder only on this member's own Lease. The holder of the leader Lease is managed separately.
     const isOwn = name === pod;
     // metav1.MicroTime requires six fractional digits.
     const renewTime = new Date(clock.now()).toISOString().replace('Z', '000Z');
     const spec = isOwn ? { ...read.spec, holderIdentity: pod, renewTime } : read.spec;
+    const support = isOwn ? memberReport.write({ readsLedger2At: renewTime }) : {};
+    const metadata = { ...read.metadata, annotations: { ...read.metadata.annotations, ...annotations, ...support } };
     this.known.delete(name);
     const next = { ...read, metadata, ...(spec !== undefined && { spec }) };
     this.known.set(name, await client.replace(Lease, next, { timeoutMs: TIMEOUT_MS }));
@@ -281,4 +286,10 @@ function firstMember(leader: Lease): string | undefined {
 
 function pinsOf(leases: readonly Lease[]): string[] {
   return leases.flatMap((lease) => memberReport.read(lease).pin ?? []);
+}
+
+/** An earlier release that renews a Lease after a rollback keeps the annotation, but not its match with `renewTime`. */
+function readsLedger2(lease: Lease): boolean {
+  const { pin, readsLedger2At } = memberReport.read(lease);
+  return pin === undefined || (readsLedger2At !== undefined && readsLedger2At === lease.spec?.renewTime);
 }

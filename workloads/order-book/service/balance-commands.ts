@@ -1,29 +1,46 @@
+import { isDeepStrictEqual } from 'node:util';
 import { CodedError } from '@sluice/kit';
 import { errors } from '../errors.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import { MAX_ASSETS } from '../exchange/ledger/asset.ts';
 import type { LedgerCommand } from '../exchange/ledger/commands.ts';
+import { FIRST_MAX_DECIMALS } from '../exchange/ledger/first-version.ts';
+import { NO_MINIMUMS } from '../exchange/ledger/minimums.ts';
 import type { BalanceConfig } from './balance-config.ts';
 
 /**
  * Returns the commands that update the assets and fees in the journal to match the file. Throws SLUICE_BALANCES_CHANGED
  * if that would change the meaning of a balance. Without `config`, it returns none, because a member that still has its
  * earlier configuration can become the leader during the rollout that enables balances.
+ *
+ * `mayUpgrade` is false while a reader of the log may run an earlier release. Settings that need version 2 of the ledger
+ * then have no effect yet.
  */
 export function balanceCommands(
   exchange: Exchange,
   config: BalanceConfig | undefined,
   timeMs: number,
+  mayUpgrade = true,
 ): LedgerCommand[] {
   if (config === undefined) return [];
+  const { ledger, orders } = exchange;
   const { feeAccount } = config;
-  const isCurrent = exchange.orders.accounts.name(exchange.ledger.feeAccount) === feeAccount;
-  return [
-    ...(isCurrent ? [] : [{ kind: 'balances', timeMs, feeAccount } as const]),
+  const commands: LedgerCommand[] = [];
+  if (orders.accounts.name(ledger.feeAccount) !== feeAccount) commands.push({ kind: 'balances', timeMs, feeAccount });
+  if (!ledger.isUpgraded && mayUpgrade) commands.push({ kind: 'upgradeLedger', timeMs });
+  const all = [
+    ...commands,
     ...assetCommands(exchange, config),
     ...feeCommands(exchange, config),
+    ...minimumsCommands(exchange, config),
     ...settlementCommands(exchange, config),
   ];
+  // Version 1 rejects a settlement that it cannot hold in the same way on every member.
+  return ledger.isUpgraded || mayUpgrade ? all : all.filter((command) => !needsUpgrade(command));
+}
+
+function needsUpgrade(command: LedgerCommand): boolean {
+  return command.kind === 'minimums' || (command.kind === 'asset' && command.decimals > FIRST_MAX_DECIMALS);
 }
 
 /** Throws SLUICE_BALANCES_CHANGED if the journal has balances and `config` omits or contradicts them. */
@@ -39,7 +56,7 @@ function assetCommands({ ledger }: Exchange, { assets }: BalanceConfig): LedgerC
     if (known === undefined) return [{ kind: 'asset', name, decimals }];
     if (known === decimals) return [];
     throw changed(
-      `Asset ${name} has ${known} decimals in the journal, which cannot be changed to ${decimals} because balances use that unit. Restore the previous value, or use a new asset name.`,
+      `Asset ${name} has ${known} decimals in the journal, which cannot be changed to ${decimals} because its transfers use that unit. Restore the previous value, or use a new asset name.`,
     );
   });
   if (ledger.assets.size + commands.length <= MAX_ASSETS) return commands;
@@ -55,6 +72,14 @@ function settlementCommands({ markets }: Exchange, { settlements }: BalanceConfi
       `Symbol ${symbol} trades ${known.base.name} for ${known.quote.name} in the journal, which cannot be changed to ${base} and ${quote}. Restore the previous assets, or use a new symbol name.`,
     );
   });
+}
+
+function minimumsCommands({ markets }: Exchange, { settlements }: BalanceConfig): LedgerCommand[] {
+  return settlements.flatMap(({ symbol, minimums = NO_MINIMUMS }): LedgerCommand[] =>
+    isDeepStrictEqual(markets.get(symbol)?.minimums ?? NO_MINIMUMS, minimums)
+      ? []
+      : [{ kind: 'minimums', symbol, minimums }],
+  );
 }
 
 function feeCommands(exchange: Exchange, { fees }: BalanceConfig): LedgerCommand[] {

@@ -1,17 +1,26 @@
 import type { BalanceSettings, FeeSettings } from '@sluice/contract';
 import { unambiguousNumber } from '@sluice/kit';
 import type { SymbolConfig } from '../exchange/command.ts';
-import { DecimalStep } from '../exchange/decimal.ts';
-import { unitOf } from '../exchange/ledger/asset.ts';
+import { DecimalStep, wholeUnits } from '../exchange/decimal.ts';
+import { amountOfSteps, amountText, SETTLEMENT_DECIMALS } from '../exchange/ledger/asset.ts';
 import type { FeeRates } from '../exchange/ledger/fees.ts';
+import type { Minimums } from '../exchange/ledger/minimums.ts';
+import { MAX_QUANTITY } from '../matching/book.ts';
 import { accountName, fields, quotesRemedy } from './config-fields.ts';
-import { asText, Numeral } from './exact-yaml.ts';
+import { asDecimal, asText, Numeral } from './exact-yaml.ts';
+
+export interface SymbolSettlement {
+  readonly symbol: string;
+  readonly base: string;
+  readonly quote: string;
+  readonly minimums?: Minimums;
+}
 
 export interface BalanceConfig {
   readonly feeAccount: string;
   /** The decimals of each asset, by name. */
   readonly assets: ReadonlyMap<string, number>;
-  readonly settlements: readonly { readonly symbol: string; readonly base: string; readonly quote: string }[];
+  readonly settlements: readonly SymbolSettlement[];
   /** The account '' stands for a symbol's default, and the symbol '' for all symbols. */
   readonly fees: readonly { readonly account: string; readonly symbol: string; readonly rates: FeeRates }[];
 }
@@ -26,7 +35,6 @@ interface Document {
 }
 
 const MAX_ASSETS = 512;
-const MAX_DECIMALS = 15;
 const MAX_RATE = 100_000;
 const ASSET = /^[A-Z0-9]{1,32}$/;
 const PERCENT = /^(\d{1,2})(?:\.(\d{1,4}))?%$/;
@@ -34,7 +42,7 @@ const PERCENT = /^(\d{1,2})(?:\.(\d{1,4}))?%$/;
 /** Returns undefined if the file does not enable balances. Throws an Error that names the first invalid field. */
 export function parseBalances(document: Document, symbols: readonly SymbolConfig[]): BalanceConfig | undefined {
   if (document.balances === undefined) {
-    rejectFields(document.symbols, 'symbols', ['baseAsset', 'quoteAsset', 'fees']);
+    rejectFields(document.symbols, 'symbols', ['baseAsset', 'quoteAsset', 'fees', 'minQuantity', 'minNotional']);
     rejectFields(document.accounts, 'accounts', ['fees']);
     return undefined;
   }
@@ -79,9 +87,9 @@ function assetsOf(value: unknown): Map<string, number> {
     if (assets.has(name)) throw new Error(`${where}: asset ${name} is listed twice`);
     const decimals =
       given.decimals instanceof Numeral ? unambiguousNumber(given.decimals.value, given.decimals.text) : -1;
-    if (!Number.isInteger(decimals) || decimals < 0 || decimals > MAX_DECIMALS)
+    if (!Number.isInteger(decimals) || decimals < 0 || decimals > SETTLEMENT_DECIMALS)
       throw new Error(
-        `${where}.decimals must be a whole number from 0 to ${MAX_DECIMALS}${quotesRemedy(given.decimals)}`,
+        `${where}.decimals must be a whole number from 0 to ${SETTLEMENT_DECIMALS}${quotesRemedy(given.decimals)}`,
       );
     assets.set(name, decimals);
   }
@@ -93,22 +101,34 @@ function settlementOf(
   entry: Entry,
   assets: ReadonlyMap<string, number>,
   where: string,
-): BalanceConfig['settlements'][number] {
+): SymbolSettlement {
   const parts = symbol.split(/[-._]/);
-  const assetOf = (field: string, part: number, unit: string, sizes: readonly string[]): string => {
+  const assetOf = (field: string, part: number): string => {
     const name = asText(entry[field]) ?? (parts.length === 2 ? parts[part] : undefined);
-    const decimals = typeof name === 'string' ? assets.get(name) : undefined;
-    if (typeof name !== 'string' || decimals === undefined)
-      throw new Error(`${where}.${field} must name an asset in balances.assets${name ? `, which lacks ${name}` : ''}`);
-    if (unitOf(decimals, ...sizes.map((size) => new DecimalStep(size))) !== undefined) return name;
-    throw new Error(
-      `${where}: ${unit} (${sizes.join(' × ')}) must be a whole number, below 2^53, of the smallest unit of ${name}, which has ${decimals} decimals`,
-    );
+    if (typeof name === 'string' && assets.has(name)) return name;
+    throw new Error(`${where}.${field} must name an asset in balances.assets${name ? `, which lacks ${name}` : ''}`);
   };
-  const base = assetOf('baseAsset', 0, 'lotSize', [lotSize]);
-  const quote = assetOf('quoteAsset', 1, 'tickSize × lotSize', [tickSize, lotSize]);
+  const base = assetOf('baseAsset', 0);
+  const quote = assetOf('quoteAsset', 1);
   if (base === quote) throw new Error(`${where}: baseAsset and quoteAsset must differ`);
-  return { symbol, base, quote };
+  if (entry.minQuantity === undefined && entry.minNotional === undefined) return { symbol, base, quote };
+  const lot = new DecimalStep(lotSize);
+  const tick = new DecimalStep(tickSize);
+  const minimums = {
+    quantity: minimumOf(entry.minQuantity, amountOfSteps(lot), MAX_QUANTITY, `${where}.minQuantity`),
+    notional: minimumOf(entry.minNotional, amountOfSteps(tick, lot), Number.MAX_SAFE_INTEGER, `${where}.minNotional`),
+  };
+  return { symbol, base, quote, minimums };
+}
+
+/** Returns the number of steps, rounded up, or 0 if there is no minimum. */
+function minimumOf(value: unknown, step: bigint, maxSteps: number, where: string): number {
+  if (value === undefined) return 0;
+  const text = asDecimal(value);
+  const amount = (typeof text === 'string' && wholeUnits(text, SETTLEMENT_DECIMALS)) || 0n;
+  const largest = BigInt(maxSteps) * step;
+  if (amount > 0n && amount <= largest) return Number((amount + step - 1n) / step);
+  throw new Error(`${where} must be a positive decimal number of at most ${amountText(largest, 0)}`);
 }
 
 function overridesOf(

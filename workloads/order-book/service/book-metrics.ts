@@ -32,6 +32,7 @@ export function observeBook(metrics: BookMetrics, store: BookStore, sequencer: S
   const collect = (): void => {
     for (const [symbol, { book }] of exchange.markets) metrics.openOrders.set({ symbol }, book.size);
     observeMarkets(metrics, exchange);
+    observeLedger(metrics, exchange);
     metrics.sequence.set(exchange.sequence);
     metrics.epoch.set(store.log.epoch);
     metrics.leads.set(store.member === undefined || store.member.leads ? 1 : 0);
@@ -41,6 +42,14 @@ export function observeBook(metrics: BookMetrics, store: BookStore, sequencer: S
   Object.assign(metrics.openOrders, { collect });
   Object.assign(metrics.replicationLag, { collect: () => observeLags(metrics, store) });
   Object.assign(metrics.trades, { collect: tradesSince(metrics, exchange) });
+}
+
+function observeLedger({ ledgerVersion, transferIdsUsed, undatedTransfers }: BookMetrics, { ledger }: Exchange): void {
+  const { remembered, capacity, undated } = ledger.transfers;
+  if (ledger.isOn) ledgerVersion.set(ledger.isUpgraded ? 2 : 1);
+  transferIdsUsed.set(remembered / capacity);
+  undatedTransfers.reset();
+  undatedTransfers.inc(undated);
 }
 
 function observeLags({ replicationLag }: BookMetrics, store: BookStore): void {

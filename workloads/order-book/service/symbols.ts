@@ -133,6 +133,8 @@ function symbol(value: unknown, where: string): SymbolConfig {
     'baseAsset',
     'quoteAsset',
     'fees',
+    'minQuantity',
+    'minNotional',
   ]);
   const [name, tickSize, lotSize] = [asText(given.name), asDecimal(given.tickSize), asDecimal(given.lotSize)];
   if (typeof name !== 'string' || name.length > 32 || !NAME.test(name)) {

@@ -1,6 +1,7 @@
 import { expect } from 'vitest';
 import { balanceView } from '../../../../workloads/order-book/api/rest/views.ts';
 import type { Exchange } from '../../../../workloads/order-book/exchange/exchange.ts';
+import { amountText } from '../../../../workloads/order-book/exchange/ledger/asset.ts';
 import { START_MS } from '../writers/book-commands.ts';
 import { fundedInputs } from '../writers/funded-book.ts';
 
@@ -15,10 +16,10 @@ export function expectFundedBook(exchange: Exchange): void {
   const fees = exchange.markets
     .get('BTC-EUR')
     ?.latestTrades(3)
-    .map(({ makerFee, takerFee }) => [makerFee, takerFee]);
+    .map(({ makerFee, takerFee }) => [makerFee, takerFee].map((fee) => (fee === undefined ? fee : amountText(fee, 0))));
   expect(fees).toEqual([
-    [10, 50],
-    [0, 60],
+    ['0.0000001', '0.00000005'],
+    ['0', '0.0000006'],
     [undefined, undefined],
   ]);
   expect(exchange.orders.get(3)?.status).toBe('cancelled');

@@ -28,9 +28,9 @@ export const fundedInputs: readonly Command[] = [
   { kind: 'fees', account: '', symbol: 'BTC-EUR', rates: { maker: 1_000, taker: 2_000 } },
   { kind: 'fees', account: 'frank', symbol: '', rates: { maker: 0, taker: 500 } },
   { kind: 'fees', account: 'bob', symbol: 'BTC-EUR', rates: undefined },
-  { ...deposit, id: 'd1', account: 'alice', asset: 'EUR', amount: 2 ** 52 },
-  { ...deposit, id: 'd2', account: 'frank', asset: 'BTC', amount: 300_000 },
-  { ...deposit, id: 'w1', account: 'frank', asset: 'BTC', amount: 100_000, type: 'withdrawal' },
+  { ...deposit, id: 'd1', account: 'alice', asset: 'EUR', amount: 2n ** 52n },
+  { ...deposit, id: 'd2', account: 'frank', asset: 'BTC', amount: 300_000n },
+  { ...deposit, id: 'w1', account: 'frank', asset: 'BTC', amount: 100_000n, type: 'withdrawal' },
   // These orders get the IDs 21 to 25.
   place(51, 'frank', 'BTC-EUR', { side: 1, price: 110, quantity: 10 }),
   place(52, 'alice', 'BTC-EUR', { ...market, side: 0, quantity: 0, quoteQuantity: 400 }),

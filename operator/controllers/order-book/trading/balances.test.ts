@@ -13,14 +13,14 @@ const assets = (decimals: Record<string, number>) => ({
 const valid = { symbols: [btc], ...assets({ BTC: 4, EUR: 6, USD: 6 }) };
 
 test.each([
-  [assets({ BTC: 3, EUR: 6 }), 'lotSize of BTC-EUR has 4 decimal places, but the asset BTC has only 3'],
-  [assets({ BTC: 4, EUR: 2 }), 'tickSize × lotSize of BTC-EUR has 6 decimal places, but the asset EUR has only 2'],
+  [{ symbols: [{ ...btc, minQuantity: '214749' }] }, 'minQuantity 214749 must be less than 2^31 × lotSize'],
+  [{ symbols: [{ ...btc, minNotional: '5' }], balances: undefined }, 'spec.symbols[0] require spec.balances'],
   [assets({ BTC: 4, USD: 6 }), 'spec.symbols[0].quoteAsset EUR is not listed in spec.balances.assets'],
   [{ symbols: [{ ...btc, name: 'BTCEUR' }] }, 'spec.symbols[0].baseAsset is required'],
   [{ symbols: [{ ...btc, baseAsset: 'EUR' }] }, 'has EUR as both baseAsset and quoteAsset'],
   [{ accounts: [{ name: 'a', fees: [{ symbol: 'X', ...fees }] }] }, 'fees[0].symbol X is not listed in spec.symbols'],
   [{ accounts: [{ name: 'a', fees: [fees, fees] }] }, 'fees[1] repeats the fees for all symbols'],
-])('the rejection names what prevents startup: %#', (change, message) => {
+])('the rejection names what prevents startup: %#', (change: object, message) => {
   const book = bookWith({ ...valid, ...change });
   expect(balancesRejection(book)).toEqual({ reason: 'InvalidBalances', message: expect.stringContaining(message) });
   expect(() => parseSymbols(configText(book))).toThrow();
@@ -46,11 +46,11 @@ test('the operator accepts exactly the settings that the program starts with', (
   const name = fc.constantFrom('BTC-EUR', 'BTC-EUR', 'BTC_EUR', 'BTC.EUR', 'BTCEUR', 'BTC-EUR-X', 'BTC-BTC');
   const asset = fc.constantFrom('BTC', 'EUR', 'XXX');
   const symbol = fc.record(
-    { name, tickSize: step, lotSize: step, baseAsset: asset, quoteAsset: asset },
+    { name, tickSize: step, lotSize: step, baseAsset: asset, quoteAsset: asset, minQuantity: step, minNotional: step },
     { requiredKeys: ['name', 'tickSize', 'lotSize'] },
   );
   fc.assert(
-    fc.property(symbol, fc.nat(15), fc.nat(15), (one, BTC, EUR) => {
+    fc.property(symbol, fc.nat(18), fc.nat(18), (one, BTC, EUR) => {
       const book = bookWith({ symbols: [one], ...assets({ BTC, EUR }) });
       if (balancesRejection(book) === undefined) parseSymbols(configText(book));
       else expect(() => parseSymbols(configText(book))).toThrow();

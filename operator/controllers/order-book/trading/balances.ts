@@ -5,8 +5,7 @@ import { withFormerSymbols } from './symbols.ts';
 
 // Validates the balance settings that the API server cannot check and that would prevent the order book from starting.
 
-/** The number of decimal places that tickSize × lotSize can have. */
-const SCALE = 18;
+const MAX_LOTS = 2n ** 31n - 1n;
 
 type SymbolAssets = BalancesStatus['symbols'][number];
 
@@ -35,9 +34,13 @@ function* problemsOf({ spec: { balances, symbols, accounts = [] }, status }: Ord
   const decimals = new Map(balances?.assets.map((asset) => [asset.name, asset.decimals]));
   for (const asset of status?.balances?.assets ?? []) {
     if (decimals.get(asset.name) !== asset.decimals)
-      yield `spec.balances.assets must keep ${asset.name} with ${asset.decimals} decimals, because balances are stored in these units`;
+      yield `spec.balances.assets must keep ${asset.name} with ${asset.decimals} decimals, because its transfers are stored in these units`;
   }
-  if (balances === undefined) return;
+  if (balances === undefined) {
+    const index = symbols.findIndex(({ minQuantity, minNotional }) => (minQuantity ?? minNotional) !== undefined);
+    if (index >= 0) yield `minQuantity and minNotional of spec.symbols[${index}] require spec.balances`;
+    return;
+  }
   const inEffect = new Map(status?.balances?.symbols.map((symbol) => [symbol.name, symbol]));
   for (const [index, symbol] of symbols.entries())
     yield* symbolProblems(symbol, `spec.symbols[${index}]`, decimals, inEffect.get(symbol.name));
@@ -60,28 +63,23 @@ function* symbolProblems(
   inEffect: SymbolAssets | undefined,
 ): Generator<string> {
   const assets = assetsOf(symbol);
-  const lot = units(symbol.lotSize, 9);
-  const steps = [
-    ['baseAsset', 'lotSize', lot * 10n ** 9n],
-    ['quoteAsset', 'tickSize × lotSize', units(symbol.tickSize, 9) * lot],
-  ] as const;
-  for (const [field, step, size] of steps) {
-    const places = placesOf(size, SCALE);
+  for (const field of ['baseAsset', 'quoteAsset'] as const) {
     const asset = assets[field];
-    const given = decimals.get(asset);
     if (asset === '') yield `${where}.${field} is required, because the name ${symbol.name} does not have two parts`;
     else if (inEffect !== undefined && inEffect[field] !== asset)
       yield `${where}.${field} of ${symbol.name} cannot change from ${inEffect[field]} to ${asset}. Use a new symbol name`;
-    else if (given === undefined) yield `${where}.${field} ${asset} is not listed in spec.balances.assets`;
-    else if (given < places)
-      yield `${where}: ${step} of ${symbol.name} has ${places} decimal places, but the asset ${asset} has only ${given} decimals. Increase its decimals in spec.balances.assets, or use a larger ${step}`;
-    else if (size / 10n ** BigInt(SCALE - given) > Number.MAX_SAFE_INTEGER)
-      yield `${where}: ${step} of ${symbol.name} is 2^53 or more of the smallest unit of ${asset}. Give that asset fewer than ${given} decimals`;
+    else if (!decimals.has(asset)) yield `${where}.${field} ${asset} is not listed in spec.balances.assets`;
   }
   if (assets.baseAsset === assets.quoteAsset) yield `${where} has ${assets.baseAsset} as both baseAsset and quoteAsset`;
+  const { minQuantity = '0', minNotional = '0' } = symbol;
+  const steps = stepsOf(symbol);
+  if (units(minQuantity, 18) > MAX_LOTS * steps.baseAsset)
+    yield `${where}.minQuantity ${minQuantity} must be less than 2^31 × lotSize`;
+  if (units(minNotional, 18) > BigInt(Number.MAX_SAFE_INTEGER) * steps.quoteAsset)
+    yield `${where}.minNotional ${minNotional} must be less than 2^53 × tickSize × lotSize`;
 }
 
-/** Returns the number of decimal places of `amount` × 10^-scale, without trailing zeros. */
-function placesOf(amount: bigint, scale: number): number {
-  return scale > 0 && amount % 10n === 0n ? placesOf(amount / 10n, scale - 1) : scale;
+/** Returns the smallest amount of each asset that the symbol trades, in units of 10^-18. */
+export function stepsOf({ tickSize, lotSize }: OrderBookSymbol): Record<'baseAsset' | 'quoteAsset', bigint> {
+  return { baseAsset: units(lotSize, 18), quoteAsset: units(tickSize, 9) * units(lotSize, 9) };
 }

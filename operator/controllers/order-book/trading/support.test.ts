@@ -1,4 +1,4 @@
-import { TRADING_ACCOUNTS_ANNOTATION } from '@sluice/contract';
+import { leaderReport, TRADING_ACCOUNTS_ANNOTATION } from '@sluice/contract';
 import type { ConfigMap, StatefulSet } from '@sluice/runtime';
 import { expect, test } from 'vitest';
 import { noBackup } from '../testing/no-backup.ts';
@@ -96,4 +96,19 @@ test('an image without support keeps running, and the spec is not accepted', () 
 test('invalid settings are rejected even while they wait', () => {
   const spec = { ...trading, version: '1.1.0', symbols: [{ ...symbol, name: 'ETH-EUR' }] };
   expect(planFor(spec, { statefulSet: setOf(plain) }).condition('Accepted')?.reason).toBe('InvalidBalances');
+});
+
+test.each([
+  ['the 18 decimals of BTC', { balances: { assets: ['BTC', 'EUR'].map((name) => ({ name, decimals: 18 })) } }],
+  ['the decimals of EUR', { balances: { assets: ['BTC', 'EUR'].map((name) => ({ name, decimals: 4 })) } }],
+  ['the minimums of BTC-EUR', { symbols: [{ ...symbol, minNotional: '5' }] }],
+])('only an image with version 2 of the ledger gets %s', (setting, change) => {
+  const accepted = (lease: object) =>
+    planFor({ ...trading, ...change }, { statefulSet: setOf(trading), lease }).condition('Accepted');
+  expect(accepted(supporting)).toMatchObject({
+    reason: 'UnsupportedByImage',
+    message: expect.stringContaining(setting),
+  });
+  const upgraded = leaderLease(1, leaderReport.write({ supportsTradingAccounts: true, supportsLedger2: true }));
+  expect(accepted(upgraded)?.status).toBe('True');
 });

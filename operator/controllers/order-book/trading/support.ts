@@ -6,6 +6,7 @@ import type { Rejection } from '../../framework/acceptance.ts';
 import { hasRecoverContainer } from '../backup/recovery.ts';
 import { readReport } from '../members/members.ts';
 import type { Observed } from '../observed.ts';
+import { firstLedger2Setting } from './ledger-2.ts';
 
 // Balances and API keys add commands to the log that earlier images cannot read. An image's version does not show
 // whether it can, so the leader reports that on its Lease.
@@ -25,16 +26,24 @@ export function withSupportedSettings(observed: Observed): Observed {
   const { balances: _balances, apiKeys: _apiKeys, publicMarketData: _public, symbols, accounts, ...rest } = book.spec;
   const spec = {
     ...rest,
-    symbols: symbols.map(({ baseAsset: _base, quoteAsset: _quote, fees: _fees, ...symbol }) => symbol),
+    symbols: symbols.map(
+      ({
+        baseAsset: _base,
+        quoteAsset: _quote,
+        fees: _fees,
+        minQuantity: _quantity,
+        minNotional: _notional,
+        ...symbol
+      }) => symbol,
+    ),
     ...(accounts !== undefined && { accounts: accounts.map(({ fees: _fees, ...account }) => account) }),
   };
   return { ...observed, book: { ...book, spec }, deferredBook: book };
 }
 
 function mustDefer(observed: Observed): boolean {
-  const { book, statefulSet, pods, backup, lease, images } = observed;
-  // Data that no member has served yet, such as a restored backup, may need the settings to start.
-  if (statefulSet === undefined || readReport(lease) === undefined || hasRecoverContainer(statefulSet)) return false;
+  const { book, statefulSet, pods, backup, images } = observed;
+  if (statefulSet === undefined || !hasServed(observed)) return false;
   if (!reportsSupport(observed)) return true;
   if (templateRecords.has(statefulSet.spec?.template, 'usesTradingAccounts')) return false;
   return (
@@ -44,14 +53,29 @@ function mustDefer(observed: Observed): boolean {
   );
 }
 
+/** Data that no member has served yet, such as a restored backup, may need the settings to start. */
+function hasServed({ statefulSet, lease }: Observed): boolean {
+  return statefulSet !== undefined && readReport(lease) !== undefined && !hasRecoverContainer(statefulSet);
+}
+
 function reportsSupport({ lease }: Observed): boolean {
   return leaderReport.read(lease).supportsTradingAccounts === true;
 }
 
 /** Rejects the deferred settings once a leader that runs the desired image has shown that it does not support them. */
 export function supportRejection(observed: Observed, hasCurrentLeader: boolean): Rejection | undefined {
-  if (observed.deferredBook === undefined || !hasCurrentLeader || reportsSupport(observed)) return undefined;
+  if (observed.deferredBook === undefined) return ledger2Rejection(observed);
+  if (!hasCurrentLeader || reportsSupport(observed)) return undefined;
   const { version } = observed.book.spec;
   const message = `The image of version ${version} does not support ${FIELDS}. Set spec.version to a version with a later image, or remove these fields. The order book keeps running without them.`;
+  return { reason: 'UnsupportedByImage', message };
+}
+
+/** These settings cannot be deferred, because a symbol or an asset cannot be left out of a running book. */
+function ledger2Rejection(observed: Observed): Rejection | undefined {
+  if (!hasServed(observed) || leaderReport.read(observed.lease).supportsLedger2 === true) return undefined;
+  const setting = firstLedger2Setting(observed.book);
+  if (setting === undefined) return undefined;
+  const message = `The running image does not support ${setting}. Undo that change, set spec.version to a version with a later image, and repeat the change when the upgrade is complete. The last accepted spec stays in effect.`;
   return { reason: 'UnsupportedByImage', message };
 }

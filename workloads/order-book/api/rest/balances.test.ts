@@ -129,10 +129,10 @@ describe('a running book', () => {
   test('an invalid transfer is rejected with its cause', async () => {
     await startFunded();
     const codeOf = async (...terms: Parameters<typeof transfer>) => (await transfer(...terms)).body.code;
-    for (const amount of ['0', '-1', '1e3', '1,5', '0.0000001', '9007199254.740992', 5])
+    for (const amount of ['0', '-1', '1e3', '1,5', '0.0000001', '340282366920938463463374607431768.211456', 5])
       expect(await codeOf('deposit', 'a', amount), `${amount}`).toBe('SLUICE_INVALID_AMOUNT');
-    expect(await codeOf('deposit', 'a', '9007199254.740991')).toBe('SLUICE_SUPPLY_TOO_LARGE');
-    expect(await codeOf('deposit', 'a', '9007198254.740991')).toBeUndefined();
+    expect(await codeOf('deposit', 'a', '340282366920938463463374607431768.211455')).toBe('SLUICE_SUPPLY_TOO_LARGE');
+    expect(await codeOf('deposit', 'a', '340282366920938463463374607430768.211455')).toBeUndefined();
     expect(await codeOf('deposit', 'a', '1', 'eur')).toBe('SLUICE_UNKNOWN_ASSET');
     expect(await codeOf('deposit', 'a b', '1')).toBe('SLUICE_INVALID_ACCOUNT');
     expect(await codeOf('gift', 'a', '1')).toBe('SLUICE_INVALID_REQUEST');
@@ -145,6 +145,8 @@ describe('a running book', () => {
       ['POST', '/v1/transfers'],
       ['GET', '/v1/accounts/buyer/balances'],
       ['GET', '/v1/assets'],
+      ['GET', '/v1/accounts'],
+      ['GET', '/v1/transfers/t1'],
     ] as const)
       expect((await fetch(`${gateway.service.address}${path}`, { method })).status, path).toBe(403);
   });
@@ -200,18 +202,15 @@ test('enabling balances cancels the open orders once, and the assets cannot be c
 
 test.each([
   [{ balances: undefined }, 'symbols[0].fees requires balances'],
-  [
-    { balances: { assets: [assets[0], { name: 'EUR', decimals: 2 }] } },
-    'tickSize × lotSize (0.01 × 0.0001) must be a whole number',
-  ],
+  [{ symbols: [{ ...symbols[0], minNotional: '5 EUR' }] }, 'symbols[0].minNotional must be a positive decimal number'],
   [
     { balances: { assets: [assets[0], { name: 'USD', decimals: 6 }] } },
     'quoteAsset must name an asset in balances.assets, which lacks EUR',
   ],
   [{ balances: { assets: [assets[0], assets[0]] } }, 'asset BTC is listed twice'],
   [
-    { balances: { assets: [assets[0], { name: 'EUR', decimals: 16 }] } },
-    'decimals must be a whole number from 0 to 15',
+    { balances: { assets: [assets[0], { name: 'EUR', decimals: 19 }] } },
+    'decimals must be a whole number from 0 to 18',
   ],
   [{ symbols: [{ ...symbols[0], name: 'BTCEUR' }] }, 'symbols[0].baseAsset must name an asset'],
   [{ symbols: [{ ...symbols[0], quoteAsset: 'BTC' }] }, 'baseAsset and quoteAsset must differ'],

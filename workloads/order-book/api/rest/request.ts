@@ -11,6 +11,8 @@ export const accountHeader = {
   }),
 };
 
+export const accountParameter = Type.String({ minLength: 1, maxLength: 256, description: 'The name of the account.' });
+
 /**
  * Returns the request's account: the token's subject or, without authentication, the `sluice-account` header or the
  * shared account `default`.

@@ -142,6 +142,10 @@ export const symbolsResponse = Type.Object(
           lotSize: decimal('The smallest quantity increment.'),
           baseAsset: Type.Optional(text('The asset that is bought and sold. Present only in a book with balances.')),
           quoteAsset: Type.Optional(text('The asset in which prices are paid. Present only in a book with balances.')),
+          minQuantity: Type.Optional(decimal('The smallest quantity of an order.')),
+          minNotional: Type.Optional(decimal('The smallest value of an order, in the quote asset.')),
+          maxQuantity: decimal('The largest quantity of an order, which follows from the lot size.'),
+          maxPrice: decimal('The highest price, which follows from the tick size.'),
           trading: Type.Boolean({
             description: 'Whether the symbol accepts new orders. False if it was removed from the symbols file.',
           }),
@@ -194,12 +198,31 @@ export const balancesResponse = Type.Object(
 const asset = Type.Object(
   {
     name: text('The name of the asset.'),
-    decimals: Type.Integer({ description: 'The number of decimal places of its amounts.' }),
+    decimals: Type.Integer({ description: 'The number of decimal places of its transfers and fees.' }),
     total: decimal('Deposits minus withdrawals, which equals the sum of all balances.'),
   },
   closed,
 );
-export const assetsResponse = Type.Object({ assets: Type.Array(asset) }, closed);
+const transferIds = Type.Object(
+  {
+    remembered: Type.Integer({ description: 'The number of transfer IDs whose outcome the order book knows.' }),
+    capacity: Type.Integer({ description: 'The number beyond which it forgets the oldest ones.' }),
+    forgottenThrough: Type.Optional(time('A transfer that was created up to this time may have been forgotten.')),
+  },
+  closed,
+);
+export const assetsResponse = Type.Object({ assets: Type.Array(asset), transferIds }, closed);
+export const accountsResponse = Type.Object(
+  {
+    sequence: number('The command after which all of these balances were read.'),
+    timeline: number('The sequence number of the last restore in place, or 0.'),
+    accounts: described(
+      'The accounts by name, each with its balances that are not zero.',
+      Type.Array(balancesResponse),
+    ),
+  },
+  closed,
+);
 const transferResponse = Type.Object(
   {
     id: text('The ID of the transfer.'),
@@ -211,6 +234,19 @@ const transferResponse = Type.Object(
     balance: described('The balance after this request.', balance),
   },
   closed,
+);
+export const transferOutcomeResponse = described(
+  'The final outcome of the ID. The last 100,000 applied transfers also have their type, account, asset and amount.',
+  Type.Object(
+    {
+      id: transferResponse.properties.id,
+      status: oneOf('applied', 'rejected'),
+      time: time('The time at which the transfer was applied or rejected.'),
+      code: Type.Optional(text('The error code of a rejected transfer.')),
+      ...Type.Partial(Type.Pick(transferResponse, ['type', 'account', 'asset', 'amount'])).properties,
+    },
+    closed,
+  ),
 );
 export const transferredResponse = described('The transfer took effect.', transferResponse);
 export const repeatedTransferResponse = described(

@@ -8,7 +8,17 @@ import { displayedExpiryMs, type Order } from '../../exchange/order.ts';
 import type { Trade } from '../../exchange/trade.ts';
 import type { MemberStatus } from '../../log/book-store.ts';
 import { AUCTION_TRADE } from '../../matching/auction.ts';
-import { type Book, BUY, CALL, CONTINUOUS, HALTED, type Phase, SELL, type Side } from '../../matching/book.ts';
+import {
+  type Book,
+  BUY,
+  CALL,
+  CONTINUOUS,
+  HALTED,
+  MAX_QUANTITY,
+  type Phase,
+  SELL,
+  type Side,
+} from '../../matching/book.ts';
 import { MAX_PRICE } from '../../matching/ladder.ts';
 import { Reason } from '../../matching/reports.ts';
 
@@ -110,7 +120,7 @@ export function balanceView({ asset, available, held }: Balance): Record<keyof B
 }
 
 export function transferView({ id, type, account, amount, timeMs }: Transfer, asset: Asset): Record<string, string> {
-  return { id, type, account, asset: asset.name, amount: asset.format(amount), time: timeText(timeMs) };
+  return { id, type, account, asset: asset.name, amount: asset.formatUnits(amount), time: timeText(timeMs) };
 }
 
 /** The best `limit` levels of each side as [price, quantity]. */
@@ -130,11 +140,15 @@ export function memberView({ id, leads, leader }: MemberStatus): object {
 
 /** Returns the public view of a symbol. */
 export function symbolView(market: Market, trading: boolean): object {
-  const { book, config, tick, lot, settlement } = market;
+  const { book, config, tick, lot, settlement, minimums } = market;
   const clearing = book.phase === CALL ? book.indicative() : undefined;
   return {
     ...config,
     ...(settlement !== undefined && { baseAsset: settlement.base.name, quoteAsset: settlement.quote.name }),
+    ...(minimums.quantity > 0 && { minQuantity: lot.format(minimums.quantity) }),
+    ...(minimums.notional > 0 && { minNotional: tradedValue(market, BigInt(minimums.notional)) }),
+    maxQuantity: lot.format(MAX_QUANTITY),
+    maxPrice: tick.format(MAX_PRICE),
     trading,
     phase: PHASE_NAMES.get(book.phase),
     band: bandView(book.band, market),

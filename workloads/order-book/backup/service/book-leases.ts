@@ -87,9 +87,10 @@ export class BookLeases {
     const { annotations: before = {} } = lease.metadata;
     const patch = { ...changes, ...backupReport.write({ pin }) };
     if (isPatchApplied(before, patch)) return before;
-    const annotations = patchAnnotations(before, patch);
     // metav1.MicroTime requires six fractional digits.
-    const spec = { ...lease.spec, holderIdentity: pod, renewTime: isoOf(clock.now()).replace('Z', '000Z') };
+    const renewTime = isoOf(clock.now()).replace('Z', '000Z');
+    const annotations = patchAnnotations(before, { ...patch, ...backupReport.write({ readsLedger2At: renewTime }) });
+    const spec = { ...lease.spec, holderIdentity: pod, renewTime };
     try {
       await client.replace(
         Lease,

@@ -1,27 +1,53 @@
 import { type DecimalStep, decimalText } from '../decimal.ts';
 
-/** The maximum total of one asset, in its smallest unit. No balance can exceed it, so doubles hold all amounts exactly. */
-export const MAX_SUPPLY = Number.MAX_SAFE_INTEGER;
+/**
+ * Balances, trades and fees are whole numbers of 10^-18 in every asset. A tick size and a lot size each have at most
+ * nine decimals, so no trade is rounded, whichever symbols are listed later.
+ */
+export const SETTLEMENT_DECIMALS = 18;
 export const MAX_ASSETS = 1_024;
 
-/** A currency or security. Its amounts are whole numbers of its smallest unit, which is 10^-`decimals`. */
+/** A currency or security. */
 export class Asset {
   readonly name: string;
+  /** The precision of transfers and fees. */
   readonly decimals: number;
   /** The asset's zero-based index, in the order in which assets were configured. */
   readonly number: number;
+  /** The amount of the smallest transfer, which is 10^-`decimals`. */
+  readonly unit: bigint;
   /** Deposits minus withdrawals, which is also the sum of all balances. */
-  total = 0;
+  total = 0n;
 
   constructor(name: string, decimals: number, number: number) {
     this.name = name;
     this.decimals = decimals;
     this.number = number;
+    this.unit = unitOf(decimals);
   }
 
-  format(amount: number): string {
-    return decimalText(amount, this.decimals);
+  format(amount: bigint): string {
+    return amountText(amount, this.decimals);
   }
+
+  /** Formats a number of `unit`s, such as that of a transfer. */
+  formatUnits(units: bigint): string {
+    return decimalText(units, this.decimals);
+  }
+}
+
+/** Returns 10^-`decimals` as an amount. */
+export function unitOf(decimals: number): bigint {
+  return 10n ** BigInt(SETTLEMENT_DECIMALS - decimals);
+}
+
+/** Formats an amount with `decimals` decimal places, or with as many more as it needs to be exact. */
+export function amountText(amount: bigint, decimals: number): string {
+  const text = decimalText(amount, SETTLEMENT_DECIMALS);
+  const shortest = text.length - SETTLEMENT_DECIMALS + decimals;
+  let end = text.length;
+  while (end > shortest && text[end - 1] === '0') end--;
+  return text.slice(0, text[end - 1] === '.' ? end - 1 : end);
 }
 
 /** The assets that a symbol's trades exchange. */
@@ -29,17 +55,13 @@ export interface Settlement {
   readonly base: Asset;
   readonly quote: Asset;
   /** The amount of the base asset in one lot. */
-  readonly baseUnit: number;
+  readonly baseUnit: bigint;
   /** The amount of the quote asset that one lot costs at a price of one tick. */
-  readonly quoteUnit: number;
+  readonly quoteUnit: bigint;
 }
 
-/**
- * Returns the product of `steps` as an amount of an asset with `decimals`. Returns undefined if that amount is not a
- * whole number or exceeds MAX_SUPPLY.
- */
-export function unitOf(decimals: number, ...steps: readonly DecimalStep[]): number | undefined {
-  const scaled = steps.reduce((product, { units }) => product * units, 10n ** BigInt(decimals));
-  const divisor = steps.reduce((product, { scale }) => product * 10n ** BigInt(scale), 1n);
-  return scaled % divisor === 0n && scaled / divisor <= MAX_SUPPLY ? Number(scaled / divisor) : undefined;
+/** Returns the product of `steps` as an amount. */
+export function amountOfSteps(...steps: readonly DecimalStep[]): bigint {
+  const decimals = steps.reduce((sum, { scale }) => sum + scale, 0);
+  return steps.reduce((product, { units }) => product * units, unitOf(decimals));
 }

@@ -1,82 +1,64 @@
-import type { CopyArray } from '../../matching/copy-array.ts';
 import { MAX_ASSETS } from './asset.ts';
 
-/** The doubles of one entry: its key, the available amount, the held amount and padding to half a cache line. */
-const STRIDE = 4;
-const [AVAILABLE, HELD] = [1, 2];
+/** The heap memory of one balance: four array elements, three BigInts and its share of the index. */
+export const BALANCE_BYTES = 144;
 
-export type BalancesImage = Pick<Balances, 'available' | 'held' | 'owned'>;
+/** The columns of the balances at one point in time. */
+export type BalancesImage = Pick<Balances, 'keys' | 'available' | 'total' | 'unpaidFees'>;
+
+export const accountOfKey = (key: number): number => Math.floor(key / MAX_ASSETS);
+export const assetOfKey = (key: number): number => key % MAX_ASSETS;
 
 /**
- * The available and held amount of each account in each asset, by account index and asset number. It is a hash table
- * in one typed array, because most accounts own few of the assets and a Map costs several times as much per order.
+ * A table with one row for each account and asset that it has owned. Row 0 is empty, and stands for all other pairs. It
+ * has its own hash index, because a Map costs several times as much per order.
  */
 export class Balances {
-  private entries = new Float64Array(1_024 * STRIDE);
-  private count = 0;
+  readonly keys: number[] = [0];
+  readonly available: bigint[] = [0n];
+  /** The available amount plus the amount that open orders hold. */
+  readonly total: bigint[] = [0n];
+  /** The fees that the account owes and that were too small to charge. See `charge`. */
+  readonly unpaidFees: bigint[] = [0n];
+  private index = new Int32Array(1_024);
 
-  get byteLength(): number {
-    return this.entries.byteLength;
+  /** Returns the row for an account index and an asset number, or 0. */
+  find(account: number, asset: number): number {
+    return this.index[this.probe(account, asset)] as number;
   }
 
-  available(account: number, asset: number): number {
-    return this.entries[this.find(account, asset) + AVAILABLE] as number;
+  /** Like `find`, but adds a missing row. */
+  open(account: number, asset: number): number {
+    return this.find(account, asset) || this.insert(account, asset);
   }
 
-  held(account: number, asset: number): number {
-    return this.entries[this.find(account, asset) + HELD] as number;
+  image(): BalancesImage {
+    const { keys, available, total, unpaidFees } = this;
+    return { keys: keys.slice(), available: available.slice(), total: total.slice(), unpaidFees: unpaidFees.slice() };
   }
 
-  /** Adds signed amounts to both parts of a balance. */
-  add(account: number, asset: number, available: number, held: number): void {
-    let at = this.find(account, asset);
-    if (this.entries[at] === 0) at = this.insert(account, asset);
-    const { entries } = this;
-    entries[at + AVAILABLE] = (entries[at + AVAILABLE] as number) + available;
-    entries[at + HELD] = (entries[at + HELD] as number) + held;
-  }
-
-  image(copy: CopyArray): BalancesImage {
-    const image = new Balances();
-    image.entries = copy(this.entries);
-    return image;
-  }
-
-  /** Yields every balance that is not zero, in no particular order. */
-  *owned(): Iterable<[account: number, asset: number]> {
-    const { entries } = this;
-    for (let at = 0; at < entries.length; at += STRIDE) {
-      const key = entries[at] as number;
-      if (entries[at + AVAILABLE] !== 0 || entries[at + HELD] !== 0)
-        yield [Math.floor(key / MAX_ASSETS), key % MAX_ASSETS];
-    }
-  }
-
-  /** Returns the offset of the balance, or of the empty entry in which it belongs. */
-  private find(account: number, asset: number): number {
-    const { entries } = this;
+  /** Returns the position of the row in the index, or the empty position at which it belongs. */
+  private probe(account: number, asset: number): number {
+    const { index, keys } = this;
     const key = account * MAX_ASSETS + asset;
-    const mask = entries.length - STRIDE;
+    const mask = index.length - 1;
     const hash = Math.imul(account, 0x9e3779b1) + Math.imul(asset, 0x85ebca6b);
-    let at = ((hash ^ (hash >>> 15)) << 2) & mask;
-    while (entries[at] !== key && entries[at] !== 0) at = (at + STRIDE) & mask;
+    let at = (hash ^ (hash >>> 15)) & mask;
+    while (index[at] !== 0 && keys[index[at] as number] !== key) at = (at + 1) & mask;
     return at;
   }
 
   private insert(account: number, asset: number): number {
-    if (++this.count * STRIDE * 2 > this.entries.length) this.grow();
-    const at = this.find(account, asset);
-    this.entries[at] = account * MAX_ASSETS + asset;
-    return at;
+    const row = this.keys.length;
+    if (2 * row > this.index.length) this.grow();
+    this.index[this.probe(account, asset)] = row;
+    this.keys.push(account * MAX_ASSETS + asset);
+    for (const column of [this.available, this.total, this.unpaidFees]) column.push(0n);
+    return row;
   }
 
   private grow(): void {
-    const old = this.entries;
-    this.entries = new Float64Array(2 * old.length);
-    for (let at = 0; at < old.length; at += STRIDE) {
-      const key = old[at] as number;
-      if (key === 0) continue;
-      this.entries.set(old.subarray(at, at + STRIDE), this.find(Math.floor(key / MAX_ASSETS), key % MAX_ASSETS));
-    }
+    this.index = new Int32Array(2 * this.index.length);
+    for (const [row, key] of this.keys.entries()) this.index[this.probe(accountOfKey(key), assetOfKey(key))] = row;
   }
 }

@@ -1,5 +1,7 @@
 import type { ByteReader, ByteWriter } from '../bytes.ts';
 import type { FeeRates } from './fees.ts';
+import { FIRST_MAX_SUPPLY } from './first-version.ts';
+import { type Minimums, readMinimums, writeMinimums } from './minimums.ts';
 
 /** A deposit or withdrawal. */
 export interface Transfer {
@@ -10,7 +12,20 @@ export interface Transfer {
   readonly account: string;
   readonly asset: string;
   /** A positive amount, in the asset's smallest unit. */
-  readonly amount: number;
+  readonly amount: bigint;
+}
+
+export interface TransferCommand extends Transfer {
+  readonly kind: 'transfer';
+  /** When the sender created the transfer, which shows whether the ledger can have forgotten its ID. */
+  readonly createdMs?: number | undefined;
+  /** Whether a rejection uses up the ID. */
+  readonly isFinal?: boolean | undefined;
+}
+
+/** Whether the command needs the encoding that version 2 of the ledger added. */
+export function isWideTransfer({ amount, createdMs, isFinal }: TransferCommand): boolean {
+  return amount > FIRST_MAX_SUPPLY || createdMs !== undefined || isFinal === true;
 }
 
 export type LedgerCommand =
@@ -21,7 +36,11 @@ export type LedgerCommand =
   | { readonly kind: 'settlement'; readonly symbol: string; readonly base: string; readonly quote: string }
   /** Sets or removes fee rates. The account '' stands for the symbol's default, and the symbol '' for all symbols. */
   | { readonly kind: 'fees'; readonly account: string; readonly symbol: string; readonly rates: FeeRates | undefined }
-  | ({ readonly kind: 'transfer' } & Transfer);
+  /** Switches from version 1 of the ledger to version 2. Every member must be able to read it. */
+  | { readonly kind: 'upgradeLedger'; readonly timeMs: number }
+  /** Sets the smallest order of a symbol. It needs version 2. */
+  | { readonly kind: 'minimums'; readonly symbol: string; readonly minimums: Minimums }
+  | TransferCommand;
 
 /** Writes the fields that follow the command's kind. */
 export function writeLedgerCommand(writer: ByteWriter, command: LedgerCommand): void {
@@ -43,13 +62,23 @@ export function writeLedgerCommand(writer: ByteWriter, command: LedgerCommand): 
       writer.u8(command.rates === undefined ? 0 : 1);
       if (command.rates !== undefined) writeRates(writer, command.rates);
       return;
+    case 'minimums':
+      writer.text(command.symbol);
+      writeMinimums(writer, command.minimums);
+      return;
+    case 'upgradeLedger':
+      writer.u53(command.timeMs);
+      return;
     case 'transfer':
-      writeTransfer(writer, command);
+      writeTransfer(writer, command, isWideTransfer(command));
+      if (!isWideTransfer(command)) return;
+      writer.u53(command.createdMs ?? 0);
+      writer.u8(command.isFinal ? 1 : 0);
       return;
   }
 }
 
-export function readLedgerCommand(reader: ByteReader, kind: LedgerCommand['kind']): LedgerCommand {
+export function readLedgerCommand(reader: ByteReader, kind: LedgerCommand['kind'] | 'wideTransfer'): LedgerCommand {
   switch (kind) {
     case 'balances':
       return { kind, timeMs: reader.u53(), feeAccount: reader.text() };
@@ -65,7 +94,18 @@ export function readLedgerCommand(reader: ByteReader, kind: LedgerCommand['kind'
         rates: reader.u8() ? readRates(reader) : undefined,
       };
     case 'transfer':
-      return { kind, ...readTransfer(reader) };
+      return { kind, ...readTransfer(reader, false) };
+    case 'wideTransfer':
+      return {
+        kind: 'transfer',
+        ...readTransfer(reader, true),
+        createdMs: reader.u53() || undefined,
+        isFinal: reader.u8() === 1,
+      };
+    case 'minimums':
+      return { kind, symbol: reader.text(), minimums: readMinimums(reader) };
+    case 'upgradeLedger':
+      return { kind, timeMs: reader.u53() };
   }
 }
 
@@ -78,14 +118,24 @@ export function readRates(reader: ByteReader): FeeRates {
   return { maker: reader.u32(), taker: reader.u32() };
 }
 
-export function writeTransfer(writer: ByteWriter, { id, timeMs, type, account, asset, amount }: Transfer): void {
+export function writeTransfer(
+  writer: ByteWriter,
+  { id, timeMs, type, account, asset, amount }: Transfer,
+  isWide: boolean,
+): void {
   for (const text of [id, account, asset]) writer.text(text);
   writer.u53(timeMs);
   writer.u8(type === 'deposit' ? 0 : 1);
-  writer.u53(amount);
+  if (isWide) writer.wide(amount);
+  else writer.u64(amount);
 }
 
-export function readTransfer(reader: ByteReader): Transfer {
+export function readTransfer(reader: ByteReader, isWide: boolean): Transfer {
   const texts = { id: reader.text(), account: reader.text(), asset: reader.text() };
-  return { ...texts, timeMs: reader.u53(), type: reader.u8() === 0 ? 'deposit' : 'withdrawal', amount: reader.u53() };
+  return {
+    ...texts,
+    timeMs: reader.u53(),
+    type: reader.u8() === 0 ? 'deposit' : 'withdrawal',
+    amount: isWide ? reader.wide() : reader.u64(),
+  };
 }

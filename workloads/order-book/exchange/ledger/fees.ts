@@ -4,7 +4,7 @@ export interface FeeRates {
   readonly taker: number;
 }
 
-const MILLION = 1_000_000;
+const MILLION = 1_000_000n;
 const FREE: FeeRates = { maker: 0, taker: 0 };
 /** In place of a symbol number, stands for all symbols. */
 export const ALL_SYMBOLS = 65_535;
@@ -42,8 +42,20 @@ export class Fees {
   }
 }
 
-/** Returns `amount` × `rate` / 1,000,000, rounded down. The amount is split so that no product exceeds 2^53. */
-export function feeAt(rate: number, amount: number): number {
-  const millions = Math.floor(amount / MILLION);
-  return millions * rate + Math.floor(((amount - millions * MILLION) * rate) / MILLION);
+export interface Charge {
+  readonly fee: bigint;
+  /** What the account still owes, in millionths of an amount. */
+  readonly unpaid: bigint;
+}
+
+/**
+ * Adds the exact fee for `received` to what the account owes, and charges the whole `unit`s of the sum, but never more
+ * than it has received. The rest is carried to its next fill, so that splitting an order does not avoid the fee.
+ */
+export function charge(rate: number, received: bigint, unit: bigint, unpaid: bigint): Charge {
+  const owed = received * BigInt(rate) + unpaid;
+  const due = owed / MILLION;
+  const whole = due - (due % unit);
+  const fee = whole > received ? received : whole;
+  return { fee, unpaid: owed - fee * MILLION };
 }

@@ -2,20 +2,24 @@ import type { Rejection } from '../../rejections.ts';
 import type { Accounts } from '../accounts.ts';
 import type { EventPublisher } from '../event-publisher.ts';
 import type { Market } from '../market.ts';
-import { Asset, MAX_ASSETS, MAX_SUPPLY, unitOf } from './asset.ts';
-import { Balances } from './balances.ts';
-import type { Transfer } from './commands.ts';
-import { Fees } from './fees.ts';
+import { Asset, amountOfSteps, MAX_ASSETS } from './asset.ts';
+import { Balances, type BalancesImage } from './balances.ts';
+import type { Transfer, TransferCommand } from './commands.ts';
+import { charge, Fees } from './fees.ts';
+import { FIRST_MAX_SUPPLY, fitsFirstVersion } from './first-version.ts';
+import type { Minimums } from './minimums.ts';
+import type { TransferOutcome } from './transfer-ids.ts';
+import { Transfers } from './transfers.ts';
 
 const MAX_ACCOUNTS = 100_000;
-/** The number of transfers whose IDs are remembered. */
-export const TRANSFERS_KEPT = 100_000;
+/** The maximum total of one asset, in its smallest unit. */
+export const MAX_SUPPLY = 2n ** 128n - 1n;
 
 export interface Balance {
   readonly asset: Asset;
-  readonly available: number;
+  readonly available: bigint;
   /** The amount that open orders hold. */
-  readonly held: number;
+  readonly held: bigint;
 }
 
 /** The result of a transfer that has taken effect, now or in an earlier command. */
@@ -25,13 +29,12 @@ export interface Transferred {
   readonly balance: Balance;
 }
 
-/** The assets, balances, fees and recent transfers of an exchange. `OrderFunds` applies the effects of orders to it. */
+/** The assets, balances, fees and transfers of an exchange. `OrderFunds` applies the effects of orders to it. */
 export class Ledger {
   readonly assets = new Map<string, Asset>();
   readonly balances = new Balances();
   readonly fees = new Fees();
-  /** The most recent transfers by ID, oldest first. */
-  readonly transfers = new Map<string, Transfer>();
+  readonly transfers = new Transfers();
   /** The indexes of the accounts that can have a balance. They are never released. */
   readonly funded = new Set<number>();
   /** The index of the account that receives fees, or 0 if balances are disabled. */
@@ -48,10 +51,25 @@ export class Ledger {
     return this.feeAccount !== 0;
   }
 
+  /** Whether the rules of version 2 apply. See first-version.ts. */
+  get isUpgraded(): boolean {
+    return this.transfers.ids !== undefined;
+  }
+
+  upgrade(timeMs: number): Rejection | undefined {
+    if (!this.isOn) return 'balancesChanged';
+    if (this.isUpgraded) return undefined;
+    this.transfers.upgrade();
+    this.events.ledgerUpgraded(timeMs);
+    return undefined;
+  }
+
+  available(account: number, asset: Asset): bigint {
+    return this.balances.available[this.balances.find(account, asset.number)] as bigint;
+  }
+
   balanceOf(account: string, asset: Asset): Balance {
-    const index = this.accounts.find(account);
-    const { balances } = this;
-    return { asset, available: balances.available(index, asset.number), held: balances.held(index, asset.number) };
+    return balanceAt(this.balances, this.balances.find(this.accounts.find(account), asset.number), asset);
   }
 
   /** Returns the account's balance in every asset. */
@@ -76,42 +94,99 @@ export class Ledger {
   settleIn(market: Market, baseName: string, quoteName: string): Rejection | undefined {
     const [base, quote] = [this.assets.get(baseName), this.assets.get(quoteName)];
     if (base === undefined || quote === undefined) return 'unknownAsset';
-    const [baseUnit, quoteUnit] = [unitOf(base.decimals, market.lot), unitOf(quote.decimals, market.tick, market.lot)];
-    if (market.settlement !== undefined || baseUnit === undefined || quoteUnit === undefined) return 'balancesChanged';
-    market.settlement = { base, quote, baseUnit, quoteUnit };
+    const { tick, lot } = market;
+    const fits =
+      this.isUpgraded || (fitsFirstVersion(base.decimals, lot) && fitsFirstVersion(quote.decimals, tick, lot));
+    if (market.settlement !== undefined || !fits) return 'balancesChanged';
+    market.settlement = { base, quote, baseUnit: amountOfSteps(lot), quoteUnit: amountOfSteps(tick, lot) };
     return undefined;
   }
 
-  /** Applies a transfer, unless an equal one with its ID has been applied. A rejected transfer leaves its ID unused. */
-  transfer({ id, timeMs, type, account, asset: name, amount }: Transfer): Transferred | Rejection {
-    const asset = this.assets.get(name);
-    if (asset === undefined) return 'unknownAsset';
-    const known = this.transfers.get(id);
-    const transfer = known ?? { id, timeMs, type, account, asset: name, amount };
-    if (transfer.type !== type || transfer.account !== account || transfer.asset !== name || transfer.amount !== amount)
-      return 'duplicateTransferId';
-    const rejection = known === undefined ? this.transferNew(transfer, asset) : undefined;
-    return rejection ?? { transfer, repeated: known !== undefined, balance: this.balanceOf(account, asset) };
+  setMinimums(market: Market, minimums: Minimums): Rejection | undefined {
+    if (!this.isUpgraded) return 'balancesChanged';
+    market.minimums = minimums;
+    return undefined;
   }
 
-  /** Adds signed amounts to both parts of a balance. */
-  change(account: number, asset: Asset, available: number, held: number): void {
-    this.balances.add(account, asset.number, available, held);
+  /** Applies a transfer, unless its ID already has an outcome or may have had one. */
+  transfer(command: TransferCommand): Transferred | Rejection {
+    const { id, type, account, amount, createdMs } = command;
+    const asset = this.assets.get(command.asset);
+    if (asset === undefined) return 'unknownAsset';
+    if (createdMs === undefined) this.transfers.undated++;
+    const known = this.transfers.find(id);
+    if (known === undefined && this.transfers.ids?.mayHaveForgotten(createdMs)) return 'transferTooOld';
+    if (known !== undefined && !known.hasTerms(command)) return 'duplicateTransferId';
+    const transfer = { id, timeMs: known?.timeMs ?? command.timeMs, type, account, asset: asset.name, amount };
+    const outcome = known?.outcome ?? this.transferNew(transfer, asset, command);
+    if (outcome !== 'applied') return outcome;
+    return { transfer, repeated: known !== undefined, balance: this.balanceOf(account, asset) };
+  }
+
+  /** Holds a part of the available balance, or with a `sign` of -1 releases it. */
+  hold(account: number, asset: Asset, amount: bigint, sign: 1 | -1): void {
+    const { available } = this.balances;
+    const row = this.balances.open(account, asset.number);
+    available[row] = sign === 1 ? (available[row] as bigint) - amount : (available[row] as bigint) + amount;
+    this.announce(account, asset);
+  }
+
+  /** Adds to the available balance, and returns the new total balance. */
+  credit(account: number, asset: Asset, amount: bigint): bigint {
+    const { available, total } = this.balances;
+    const row = this.balances.open(account, asset.number);
+    available[row] = (available[row] as bigint) + amount;
+    total[row] = (total[row] as bigint) + amount;
+    this.announce(account, asset);
+    return total[row];
+  }
+
+  /** Releases `held`, takes `amount` from the available balance, and returns the new total balance. */
+  debit(account: number, asset: Asset, amount: bigint, held: bigint): bigint {
+    const { available, total } = this.balances;
+    const row = this.balances.open(account, asset.number);
+    if (held !== amount) available[row] = (available[row] as bigint) + held - amount;
+    total[row] = (total[row] as bigint) - amount;
+    this.announce(account, asset);
+    return total[row];
+  }
+
+  /** Returns the fee for an amount that the account receives. Version 1 waives the part that is too small to charge. */
+  takeFee(account: number, asset: Asset, rate: number, received: bigint): bigint {
+    if (rate === 0) return 0n;
+    const { unpaidFees } = this.balances;
+    const row = this.balances.open(account, asset.number);
+    const { fee, unpaid } = charge(rate, received, asset.unit, unpaidFees[row] as bigint);
+    if (this.isUpgraded) unpaidFees[row] = unpaid;
+    return fee;
+  }
+
+  private announce(account: number, asset: Asset): void {
     if (this.events.hasListeners) this.events.balance(this.accounts.name(account), asset);
   }
 
-  private transferNew(transfer: Transfer, asset: Asset): Rejection | undefined {
-    const { funded, transfers } = this;
-    const { id, type, account, amount } = transfer;
-    const change = type === 'deposit' ? amount : -amount;
-    if (this.balanceOf(account, asset).available + change < 0) return 'insufficientFunds';
-    if (change > MAX_SUPPLY - asset.total) return 'supplyTooLarge';
-    if (funded.size >= MAX_ACCOUNTS && !funded.has(this.accounts.find(account))) return 'tooManyFundedAccounts';
+  private transferNew(transfer: Transfer, asset: Asset, { createdMs, isFinal }: TransferCommand): TransferOutcome {
+    const change = (transfer.type === 'deposit' ? transfer.amount : -transfer.amount) * asset.unit;
+    const outcome = this.outcomeOf(this.accounts.find(transfer.account), asset, change);
+    if (outcome !== 'applied') {
+      if (isFinal) this.transfers.ids?.add(transfer, outcome, createdMs);
+      return outcome;
+    }
     asset.total += change;
-    this.change(this.fund(account), asset, change, 0);
-    transfers.set(id, transfer);
-    if (transfers.size > TRANSFERS_KEPT) transfers.delete(transfers.keys().next().value as string);
+    this.credit(this.fund(transfer.account), asset, change);
+    this.transfers.addApplied(transfer, createdMs);
     this.events.transfer(transfer);
-    return undefined;
+    return outcome;
   }
+
+  private outcomeOf(account: number, asset: Asset, change: bigint): TransferOutcome {
+    if (this.available(account, asset) + change < 0n) return 'insufficientFunds';
+    if (asset.total + change > (this.isUpgraded ? MAX_SUPPLY : FIRST_MAX_SUPPLY) * asset.unit) return 'supplyTooLarge';
+    return this.funded.size >= MAX_ACCOUNTS && !this.funded.has(account) ? 'tooManyFundedAccounts' : 'applied';
+  }
+}
+
+export function balanceAt(balances: BalancesImage, row: number, asset: Asset): Balance {
+  const available = balances.available[row] as bigint;
+  return { asset, available, held: (balances.total[row] as bigint) - available };
 }

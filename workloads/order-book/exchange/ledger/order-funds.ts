@@ -7,7 +7,6 @@ import type { OrderRegistry } from '../storage/order-registry.ts';
 import { ACCOUNT, FILLED, OPEN, PRICE, QUANTITY, STATE } from '../storage/order-table.ts';
 import { MARKET_BIT, SIDE_BIT } from '../terms.ts';
 import type { Settlement } from './asset.ts';
-import { feeAt } from './fees.ts';
 import type { Ledger } from './ledger.ts';
 
 /** In place of a partner: the partner has traded, so the order holds nothing and is about to be canceled. */
@@ -21,17 +20,33 @@ export function holdPrice(price: number, stopPrice: number): number {
   return price !== 0 ? price : Math.min(MAX_PRICE, stopPrice + Math.ceil(stopPrice / 10));
 }
 
+interface TradeAmounts {
+  readonly settlement: Settlement;
+  readonly price: number;
+  readonly lots: number;
+  /** The amounts of the base asset and of the quote asset that change hands. */
+  readonly quantity: bigint;
+  readonly value: bigint;
+}
+
+/** The fee of one order's side of a trade, and the total balances after each of its three steps. */
+export class SettledFill {
+  fee = 0n;
+  paidBalance = 0n;
+  receivedBalance = 0n;
+  /** Valid only if there is a fee. */
+  feeAccountBalance = 0n;
+}
+
 /**
  * Holds funds for open orders and settles their trades. A sell order holds its open quantity, and a buy order its open
  * value at `holdPrice`. Two linked orders together hold the larger of their amounts, because only one can trade. Holds
  * are derived from the open orders, so snapshots do not store them.
- *
- * A product above 2^53 is rounded, but still exceeds every balance, so every amount that is held or paid is exact.
  */
 export class OrderFunds {
-  /** The fees of the last settled trade. */
-  makerFee = 0;
-  takerFee = 0;
+  /** The two sides of the last settled trade. The maker's is settled first. */
+  readonly maker = new SettledFill();
+  readonly taker = new SettledFill();
   private readonly ledger: Ledger;
   private readonly orders: OrderRegistry;
   /** Maps the slot of each linked order to that of its partner. */
@@ -55,28 +70,27 @@ export class OrderFunds {
   private admits(market: Market, settlement: Settlement, placement: Placement): boolean {
     const { account, terms, price, stopPrice, quantity, linkedTo } = placement;
     const isSell = (terms & SIDE_BIT) !== 0;
-    const available = this.ledger.balances.available(account, (isSell ? settlement.base : settlement.quote).number);
+    const available = this.ledger.available(account, isSell ? settlement.base : settlement.quote);
     if (!isSell && (terms & MARKET_BIT) !== 0) {
-      if (stopPrice === 0) return admitsMarketBuy(market, Math.floor(available / settlement.quoteUnit), placement);
+      if (stopPrice === 0) return admitsMarketBuy(market, spendable(available / settlement.quoteUnit), placement);
       placement.worstPrice = holdPrice(0, stopPrice);
     }
-    const amount = isSell
-      ? quantity * settlement.baseUnit
-      : holdPrice(price, stopPrice) * quantity * settlement.quoteUnit;
+    const amount = costOf(settlement, isSell, holdPrice(price, stopPrice), quantity);
+    if (amount <= available) return true;
     // The book rejects a partner on the other side, or one that is already linked.
     const partner = linkedTo === 0 ? 0 : this.orders.table.find(linkedTo);
     const isOpen = partner !== 0 && this.orders.table.statusOf(partner) === OPEN;
-    return amount <= available + (isOpen ? this.amountOf(settlement, partner) : 0);
+    return isOpen && amount <= available + this.amountOf(settlement, partner);
   }
 
   /** Whether the account can pay for the order at `slot` with a new price and open quantity. */
   admitsAmendment(settlement: Settlement, slot: number, price: number, open: number): boolean {
-    const { base, quote, baseUnit, quoteUnit } = settlement;
     const isSell = this.isSell(slot);
-    const available = this.ledger.balances.available(this.accountOf(slot), (isSell ? base : quote).number);
+    const available = this.ledger.available(this.accountOf(slot), isSell ? settlement.base : settlement.quote);
+    const amount = costOf(settlement, isSell, price, open);
+    if (amount <= available || amount <= available + this.amountOf(settlement, slot)) return true;
     const partner = this.partnerOf(slot);
-    const held = Math.max(this.amountOf(settlement, slot), partner === 0 ? 0 : this.amountOf(settlement, partner));
-    return (isSell ? open * baseUnit : price * open * quoteUnit) <= available + held;
+    return partner !== 0 && amount <= available + this.amountOf(settlement, partner);
   }
 
   /** Holds the funds of an order that the book has accepted. `partner` is the slot of its linked order, or 0. */
@@ -100,9 +114,9 @@ export class OrderFunds {
     if (partner === RELEASED) return;
     const own = this.amountOf(settlement, slot);
     const amount = partner === 0 ? own : own - this.amountOf(settlement, partner);
-    if (amount <= 0) return;
+    if (amount <= 0n) return;
     const asset = this.isSell(slot) ? settlement.base : settlement.quote;
-    this.ledger.change(this.accountOf(slot), asset, -sign * amount, sign * amount);
+    this.ledger.hold(this.accountOf(slot), asset, amount, sign);
   }
 
   /**
@@ -114,26 +128,28 @@ export class OrderFunds {
     const { ledger, orders } = this;
     const makerRates = ledger.fees.of(orders.accounts.name(this.accountOf(maker)), market.number);
     const takerRates = ledger.fees.of(orders.accounts.name(this.accountOf(taker)), market.number);
-    this.makerFee = this.settleOrder(settlement, maker, price, lots, makerRates.maker);
-    this.takerFee = this.settleOrder(settlement, taker, price, lots, isAuction ? takerRates.maker : takerRates.taker);
+    const quantity = costOf(settlement, true, price, lots);
+    const value = costOf(settlement, false, price, lots);
+    const trade = { settlement, price, lots, quantity, value };
+    this.settleOrder(trade, maker, makerRates.maker, this.maker);
+    this.settleOrder(trade, taker, isAuction ? takerRates.maker : takerRates.taker, this.taker);
   }
 
-  /** Returns the fee. */
-  private settleOrder(settlement: Settlement, slot: number, price: number, lots: number, rate: number): number {
+  private settleOrder(trade: TradeAmounts, slot: number, rate: number, fill: SettledFill): void {
     const { ledger } = this;
-    const { base, quote, baseUnit, quoteUnit } = settlement;
-    const [account, isSell] = [this.accountOf(slot), this.isSell(slot)];
+    const { settlement, price, lots, quantity, value } = trade;
+    const account = this.accountOf(slot);
+    const isSell = this.isSell(slot);
     this.releasePartner(settlement, slot);
-    const quantity = lots * baseUnit;
-    const value = price * lots * quoteUnit;
-    const held = isSell ? quantity : this.holdPriceOf(slot) * lots * quoteUnit;
-    ledger.change(account, isSell ? base : quote, isSell ? 0 : held - value, -held);
-    const asset = isSell ? quote : base;
+    const paid = isSell ? quantity : value;
+    const heldAt = isSell ? price : this.holdPriceOf(slot);
+    const held = heldAt === price ? paid : costOf(settlement, isSell, heldAt, lots);
+    fill.paidBalance = ledger.debit(account, isSell ? settlement.base : settlement.quote, paid, held);
+    const asset = isSell ? settlement.quote : settlement.base;
     const received = isSell ? value : quantity;
-    const fee = feeAt(rate, received);
-    ledger.change(account, asset, received - fee, 0);
-    if (fee > 0) ledger.change(ledger.feeAccount, asset, fee, 0);
-    return fee;
+    fill.fee = ledger.takeFee(account, asset, rate, received);
+    fill.receivedBalance = ledger.credit(account, asset, received - fill.fee);
+    if (fill.fee > 0n) fill.feeAccountBalance = ledger.credit(ledger.feeAccount, asset, fill.fee);
   }
 
   /** The book reports a trade before the cancellation that it causes, and the trade may need the partner's funds. */
@@ -149,10 +165,10 @@ export class OrderFunds {
   }
 
   /** Returns what the order would hold if it were not linked. */
-  private amountOf({ baseUnit, quoteUnit }: Settlement, slot: number): number {
+  private amountOf(settlement: Settlement, slot: number): bigint {
     const { words } = this.orders.table;
     const open = (words[slot + QUANTITY] as number) - (words[slot + FILLED] as number);
-    return this.isSell(slot) ? open * baseUnit : this.holdPriceOf(slot) * open * quoteUnit;
+    return costOf(settlement, this.isSell(slot), this.holdPriceOf(slot), open);
   }
 
   private holdPriceOf(slot: number): number {
@@ -166,6 +182,19 @@ export class OrderFunds {
   private accountOf(slot: number): number {
     return this.orders.table.words[slot + ACCOUNT] as number;
   }
+}
+
+/** Returns what an order pays for `lots`: an amount of the base asset if it sells, and of the quote asset if it buys. */
+function costOf({ baseUnit, quoteUnit }: Settlement, isSell: boolean, price: number, lots: number): bigint {
+  if (isSell) return BigInt(lots) * baseUnit;
+  const value = price * lots;
+  return (value <= Number.MAX_SAFE_INTEGER ? BigInt(value) : BigInt(price) * BigInt(lots)) * quoteUnit;
+}
+
+/** Converts funds in ticks × lots to a double. Above 2^53, it leaves a margin for the rounding errors of a sweep. */
+function spendable(funds: bigint): number {
+  const rounded = Number(funds);
+  return Math.min(rounded, Math.max(Number.MAX_SAFE_INTEGER, rounded * (1 - 2 ** -36)));
 }
 
 /**

@@ -135,7 +135,7 @@ export class Fills {
     this.fill(maker, price, quantity);
     this.fill(taker, price, quantity);
     market.addTrade(price, quantity, makerId, takerId, takerSide, timeMs);
-    if (isSettled) market.setFees(market.tradeSequence, funds.makerFee, funds.takerFee);
+    if (isSettled) market.setFees(market.tradeSequence, funds.maker.fee, funds.taker.fee);
     this.tally++;
     if (maker === result.slot || taker === result.slot) {
       result.trades++;
@@ -144,7 +144,8 @@ export class Fills {
     const isListed = this.trades !== undefined && this.trades.length < this.maxTrades;
     if (!isListed && !this.events.hasListeners) return;
     const { tradeSequence: sequence } = market;
-    const { makerFee, takerFee } = funds;
+    const makerFee = funds.maker.fee;
+    const takerFee = funds.taker.fee;
     const trade = isSettled
       ? { sequence, price, quantity, makerId, takerId, takerSide, timeMs, makerFee, takerFee }
       : { sequence, price, quantity, makerId, takerId, takerSide, timeMs };

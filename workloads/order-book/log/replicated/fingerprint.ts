@@ -25,8 +25,8 @@ export function fingerprint({ sequence, orders, markets, ledger }: Exchange): st
       book.levels(side, (price, volume) => numbers.push(price, volume) < end);
     }
   }
-  for (const { number, total } of ledger.assets.values())
-    numbers.push(total, ledger.balances.available(ledger.feeAccount, number));
+  for (const asset of ledger.assets.values())
+    numbers.push(Number(asset.total / asset.unit), Number(ledger.available(ledger.feeAccount, asset) / asset.unit));
   return createHash('sha256').update(Float64Array.from(numbers)).digest('hex').slice(0, 16);
 }
 

@@ -81,6 +81,7 @@ export class Member {
       store: { directory: join(this.directory, 'data') },
       member: {
         gate,
+        allReadLedger2: () => this.agent.allReadLedger2,
         logSocket: this.server.socket,
         onStart: (store) => {
           this.store = store;
@@ -92,6 +93,7 @@ export class Member {
       host: hostOf(this.name),
       port: 0,
       binary: { port: 0 },
+      adminSocket: join(this.directory, 'admin'),
       publish,
       maxPending: 10_000,
       maxOpenOrders: 100_000,

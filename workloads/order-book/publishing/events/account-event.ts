@@ -3,6 +3,7 @@ import type { RestoreView } from '../trade-message.ts';
 // The messages of the account event stream. docs/order-book/account-events.asyncapi.yaml describes them for consumers.
 
 export const EVENT_TYPES = ['accepted', 'amended', 'triggered', 'filled', 'closed'] as const;
+export const TRANSFER_TYPES = ['deposit', 'withdrawal', 'opening'] as const;
 export const LIQUIDITIES = ['maker', 'taker', 'auction'] as const;
 
 /** An order as `GET /v1/orders/{id}` returns it, and three more fields. */
@@ -45,6 +46,19 @@ export interface EventFill {
   /** In a book with balances, the fee that the order paid, in the asset that it received. */
   readonly fee?: string;
   readonly feeAsset?: string;
+  /** Present from version 2 of the ledger. */
+  readonly settlement?: FillSettlement;
+}
+
+/** The balances, including held funds, after each step of a fill. The fills of a trade are settled in their order. */
+export interface FillSettlement {
+  readonly paidAsset: string;
+  readonly paidBalance: string;
+  /** The balance in `feeAsset`, after the fee. */
+  readonly receivedBalance: string;
+  /** Present if the fee is not zero. */
+  readonly feeAccount?: string;
+  readonly feeAccountBalance?: string;
 }
 
 export interface AccountEvent {
@@ -62,18 +76,36 @@ export interface AccountEvent {
   readonly fill?: EventFill;
 }
 
+/** A deposit or withdrawal, or a balance that existed when the ledger was upgraded to version 2. */
+export interface TransferEvent extends Pick<AccountEvent, 'sequence' | 'index' | 'timeline' | 'time' | 'account'> {
+  readonly type: (typeof TRANSFER_TYPES)[number];
+  /** Absent for an opening balance. */
+  readonly id?: string;
+  readonly asset: string;
+  readonly amount: string;
+  /** The balance afterward, including held funds. */
+  readonly balance: string;
+}
+
+export type AnyEvent = AccountEvent | TransferEvent;
+
+export const isOrderEvent = (event: AnyEvent): event is AccountEvent => 'order' in event;
+export const isTransferEvent = (event: AnyEvent): event is TransferEvent => !isOrderEvent(event);
+
 /** One message, which holds every event between two positions. Positions have the form of `formatPosition`. */
 export interface EventBatch {
   readonly after: string;
   readonly through: string;
   /** Commands that were acknowledged before this time are complete at `through`, or are being published right now. */
   readonly time: string;
-  /** The `fingerprintOf` the last event up to `through`, in this or an earlier message. */
+  /** The `fingerprintOf` the last of the `events` up to `through`, in this or an earlier message. */
   readonly lastEvent?: string | undefined;
   readonly lastRestore?: RestoreView | undefined;
   /** All symbols of the order book. Only some messages list them. */
   readonly symbols?: readonly string[] | undefined;
   readonly events: readonly AccountEvent[];
+  /** They are apart from `events`, because existing consumers expect an order in each of those. */
+  readonly transfers?: readonly TransferEvent[];
 }
 
 /** The point after all events of command `sequence`, and after the first `index` events of the next command. */
@@ -98,7 +130,7 @@ export function isBefore(a: Position, b: Position): boolean {
 }
 
 /** Returns the position directly before the event. */
-export function positionOf({ sequence, index }: AccountEvent): Position {
+export function positionOf({ sequence, index }: AnyEvent): Position {
   return { sequence: Number(sequence) - 1, index };
 }
 

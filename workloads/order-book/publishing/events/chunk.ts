@@ -7,12 +7,16 @@ import { clientIdText } from '../../exchange/storage/client-ids.ts';
 import { termsOf } from '../../exchange/terms.ts';
 import {
   type AccountEvent,
+  type AnyEvent,
   EVENT_TYPES,
   type EventFill,
   type EventOrder,
+  isOrderEvent,
   LIQUIDITIES,
   type Position,
+  TRANSFER_TYPES,
 } from './account-event.ts';
+import { readSettlement, readTransfer } from './ledger-records.ts';
 
 /**
  * The account events between two positions, as little-endian records:
@@ -26,11 +30,16 @@ import {
  * The client order ID, the extra terms, the quote quantity and the traded value follow if their flags are set. A fill ends with the trade's
  * number and sequence, the other order's ID, the price, the quantity and the liquidity. A record of another type whose
  * order is closed also stands for the `closed` event that follows it.
+ *
+ * The type of a transfer is FIRST_TRANSFER_TYPE plus its index in TRANSFER_TYPES. After the account, it has its time,
+ * ID, asset, amount and balance.
  */
 export interface Chunk {
   readonly after: Position;
   readonly through: Position;
   readonly records: Uint8Array;
+  /** Set by the recorder if the chunk may have transfers or settlements, which format 1 of the outbox cannot hold. */
+  readonly needsFormat2?: boolean;
 }
 
 export const RecordFlag = {
@@ -45,25 +54,44 @@ export const RecordFlag = {
 } as const;
 /** Added to the liquidity of a fill if a fee follows: u64 amount, u8 decimals and the name of the asset. */
 export const WITH_FEE = 128;
+/** Added instead if the fee and the `FillSettlement` follow, with amounts of any size. */
+export const WITH_SETTLEMENT = 64;
+export const FIRST_TRANSFER_TYPE = 16;
 
 export type ChunkDecoder = (chunk: Chunk) => AccountEvent[];
+export type EventDecoder = (chunk: Chunk) => AnyEvent[];
 
 type Units = Omit<ViewedOrder['market'], 'isWaiting'>;
 
-/** `symbols` must be in the order in which they were added to the book. */
+/** Like `createEventDecoder`, without the transfers. */
 export function createChunkDecoder(symbols: readonly SymbolConfig[], timeline: string): ChunkDecoder {
+  const decode = createEventDecoder(symbols, timeline);
+  return (chunk) => decode(chunk).filter(isOrderEvent);
+}
+
+/** `symbols` must be in the order in which they were added to the book. */
+export function createEventDecoder(symbols: readonly SymbolConfig[], timeline: string): EventDecoder {
   const markets = symbols.map((config) => {
     const units = { config, tick: new DecimalStep(config.tickSize), lot: new DecimalStep(config.lotSize) };
     return { waiting: { ...units, isWaiting: () => true }, working: { ...units, isWaiting: () => false } };
   });
   return ({ after, records }) => {
     const reader = new ByteReader(records);
-    const [events, accounts]: [AccountEvent[], string[]] = [[], []];
+    const events: AnyEvent[] = [];
+    const accounts: string[] = [];
     let [sequence, index] = [`${after.sequence + 1}`, after.index];
     while (!reader.done) {
-      const [type = 'closed', flags, command] = [EVENT_TYPES[reader.u8()], reader.u8(), `${reader.u53()}`];
+      const code = reader.u8();
+      const flags = reader.u8();
+      const command = `${reader.u53()}`;
       if (command !== sequence) [sequence, index] = [command, 0];
       const account = accounts[reader.u16()] ?? accounts[accounts.push(reader.text()) - 1] ?? '';
+      if (code >= FIRST_TRANSFER_TYPE) {
+        const type = TRANSFER_TYPES[code - FIRST_TRANSFER_TYPE] ?? 'opening';
+        events.push({ type, sequence, index: index++, timeline, account, ...readTransfer(reader) });
+        continue;
+      }
+      const type = EVENT_TYPES[code] ?? 'closed';
       const market = markets[reader.u16()]?.[(flags & RecordFlag.waiting) === 0 ? 'working' : 'waiting'];
       if (market === undefined) throw new Error(`an event of command ${sequence} refers to an unknown symbol`);
       const order = readOrder(reader, flags, market);
@@ -110,7 +138,8 @@ function readFill(reader: ByteReader, { tick, lot }: Units): EventFill {
     quantity: lot.format(reader.u32()),
   };
   const code = reader.u8();
-  const fill = Object.assign(trade, { liquidity: LIQUIDITIES[code % WITH_FEE] ?? 'auction' });
-  if (code < WITH_FEE) return fill;
+  const fill = Object.assign(trade, { liquidity: LIQUIDITIES[code % WITH_SETTLEMENT] ?? 'auction' });
+  if (code < WITH_SETTLEMENT) return fill;
+  if (code < WITH_FEE) return Object.assign(fill, readSettlement(reader));
   return Object.assign(fill, { fee: decimalText(reader.u53(), reader.u8()), feeAsset: reader.text() });
 }

@@ -1,6 +1,8 @@
 import { ByteWriter } from '../../exchange/bytes.ts';
 import { writeExtraTerms } from '../../exchange/command.ts';
 import type { Exchange } from '../../exchange/exchange.ts';
+import type { Asset } from '../../exchange/ledger/asset.ts';
+import type { Transfer } from '../../exchange/ledger/commands.ts';
 import type { ExchangeListener, OrderChange } from '../../exchange/listener.ts';
 import type { Market } from '../../exchange/market.ts';
 import {
@@ -21,10 +23,13 @@ import {
 import { MARKET_BIT, SELF_TRADE_SHIFT, SIDE_BIT } from '../../exchange/terms.ts';
 import type { Trade } from '../../exchange/trade.ts';
 import { tradesOf } from '../../exchange/trade-count.ts';
+import { captureBalances } from '../../log/capture-balances.ts';
+import { runAtOnce, visitInSteps } from '../../log/steps.ts';
 import { AUCTION_TRADE } from '../../matching/auction.ts';
 import { Reason } from '../../matching/reports.ts';
-import { EVENT_TYPES, LIQUIDITIES, type Position } from './account-event.ts';
-import { type Chunk, RecordFlag, WITH_FEE } from './chunk.ts';
+import { EVENT_TYPES, LIQUIDITIES, type Position, TRANSFER_TYPES, type TransferEvent } from './account-event.ts';
+import { type Chunk, FIRST_TRANSFER_TYPE, RecordFlag, WITH_FEE, WITH_SETTLEMENT } from './chunk.ts';
+import { type TransferRecord, writeSettlement, writeTransfer } from './ledger-records.ts';
 
 /** A chunk ends when it reaches this size, even within a command. It then holds about 1,000 events. */
 const CHUNK_BYTES = 64 << 10;
@@ -82,17 +87,11 @@ export class EventRecorder implements ExchangeListener {
   orderAt(market: Market, slot: number, change: OrderChange): void {
     if (change === 'rested') return;
     const { writer } = this;
-    const { sequence, orders } = this.exchange;
-    if (sequence !== this.sequence) this.index = 0;
-    this.sequence = sequence;
-    if (writer.size >= this.chunkBytes) this.cut({ sequence: sequence - 1, index: this.index });
+    const { orders } = this.exchange;
     const type = TYPES[change];
     const traded = orders.table.words[slot + FILLED] === 0 ? undefined : orders.table.tradedOf(slot);
     const flags = this.flagsOf(market, slot) | (traded === undefined ? 0 : RecordFlag.traded);
-    writer.u8(type);
-    writer.u8(flags);
-    writer.u53(sequence);
-    this.writeAccount(orders.accounts.name(orders.table.words[slot + ACCOUNT] as number));
+    this.beginRecord(type, flags, orders.accounts.name(orders.table.words[slot + ACCOUNT] as number));
     writer.u16(market.number);
     this.writeOrder(slot, flags);
     if (traded !== undefined) writer.u64(traded);
@@ -100,8 +99,48 @@ export class EventRecorder implements ExchangeListener {
     this.index += type !== CLOSED && orders.table.statusOf(slot) !== OPEN ? 2 : 1;
   }
 
+  /** Version 1 of the ledger has no such events, so that members of different releases publish the same stream. */
+  transfer({ id, timeMs, type, account, asset: name, amount }: Transfer): void {
+    const { ledger } = this.exchange;
+    if (!ledger.isUpgraded) return;
+    const asset = ledger.assets.get(name) as Asset;
+    const { available, held } = ledger.balanceOf(account, asset);
+    this.addTransfer(type, account, { timeMs, id, asset, amount: amount * asset.unit, balance: available + held });
+  }
+
+  ledgerUpgraded(timeMs: number): void {
+    const { onProgress } = this.exchange;
+    const { balances, sortAccounts } = captureBalances(this.exchange);
+    const steps = visitInSteps(runAtOnce(sortAccounts(), onProgress), ({ name, rows }) => {
+      for (const { row, asset } of rows) {
+        const balance = balances.total[row] as bigint;
+        this.addTransfer('opening', name, { timeMs, id: '', asset, amount: balance, balance });
+      }
+    });
+    runAtOnce(steps, onProgress);
+  }
+
+  private addTransfer(type: TransferEvent['type'], account: string, record: TransferRecord): void {
+    this.beginRecord(FIRST_TRANSFER_TYPE + TRANSFER_TYPES.indexOf(type), 0, account);
+    writeTransfer(this.writer, record);
+    this.index++;
+  }
+
+  private beginRecord(type: number, flags: number, account: string): void {
+    const { writer } = this;
+    const { sequence } = this.exchange;
+    if (sequence !== this.sequence) this.index = 0;
+    this.sequence = sequence;
+    if (writer.size >= this.chunkBytes) this.cut({ sequence: sequence - 1, index: this.index });
+    writer.u8(type);
+    writer.u8(flags);
+    writer.u53(sequence);
+    this.writeAccount(account);
+  }
+
   private cut(through: Position): void {
-    this.onChunk({ after: this.after, through, records: this.writer.written() });
+    const needsFormat2 = this.exchange.ledger.isUpgraded;
+    this.onChunk({ after: this.after, through, records: this.writer.written(), needsFormat2 });
     this.after = through;
     this.writer.rewind();
     this.accounts.clear();
@@ -171,20 +210,32 @@ export class EventRecorder implements ExchangeListener {
   /** The exchange reports a trade directly before the changes to its two orders. */
   private writeFill({ settlement }: Market, slot: number): void {
     const { writer } = this;
-    const { table } = this.exchange.orders;
+    const { orders, ledger, funds } = this.exchange;
+    const { table } = orders;
     const orderId = table.idOf(slot);
-    const { sequence, makerId, takerId, price, quantity, takerSide, makerFee, takerFee } = this.lastTrade as Trade;
+    const { sequence, makerId, takerId, price, quantity, takerSide } = this.lastTrade as Trade;
     writer.u53(this.tradeNumber);
     writer.u53(sequence);
     writer.u53(orderId === makerId ? takerId : makerId);
     writer.u32(price);
     writer.u32(quantity);
     const liquidity = takerSide === AUCTION_TRADE ? AUCTION : orderId === makerId ? MAKER : TAKER;
-    writer.u8(settlement === undefined ? liquidity : liquidity + WITH_FEE);
-    if (settlement === undefined) return;
-    const asset = ((table.words[slot + STATE] as number) & SIDE_BIT) === 0 ? settlement.base : settlement.quote;
-    writer.u53((orderId === makerId ? makerFee : takerFee) ?? 0);
-    writer.u8(asset.decimals);
-    writer.text(asset.name);
+    if (settlement === undefined) {
+      writer.u8(liquidity);
+      return;
+    }
+    const isBuy = ((table.words[slot + STATE] as number) & SIDE_BIT) === 0;
+    const received = isBuy ? settlement.base : settlement.quote;
+    const fill = orderId === makerId ? funds.maker : funds.taker;
+    if (ledger.isUpgraded) {
+      const paid = isBuy ? settlement.quote : settlement.base;
+      writer.u8(liquidity + WITH_SETTLEMENT);
+      writeSettlement(writer, fill, paid, received, orders.accounts.name(ledger.feeAccount));
+    } else {
+      writer.u8(liquidity + WITH_FEE);
+      writer.u64(fill.fee / received.unit);
+      writer.u8(received.decimals);
+      writer.text(received.name);
+    }
   }
 }

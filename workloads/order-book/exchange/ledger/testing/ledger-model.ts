@@ -2,7 +2,7 @@ import type { Command } from '../../command.ts';
 import type { Order } from '../../order.ts';
 import type { Trade } from '../../trade.ts';
 
-// A model of the rules in docs/order-book/balances.md. It shares no code with the ledger, and computes with BigInt.
+// A model of the rules in docs/order-book/balances.md. It shares no code with the ledger. Amounts are in 10^-18.
 
 export interface ModelSymbol {
   readonly base: string;
@@ -26,8 +26,15 @@ export class LedgerModel {
   /** Deposits minus withdrawals, by asset. */
   supply = new Map<string, bigint>();
   feeAccount = '';
+  isUpgraded = false;
+  remaindersCharged = 0;
+  /** The smallest transfer, by asset. */
+  private units = new Map<string, bigint>();
+  /** Since the upgrade, the exact fees in millionths and the fees that were paid, by `<account>/<asset>`. */
+  private accrued = new Map<string, bigint>();
+  private paid = new Map<string, bigint>();
   private rates = new Map<string, { readonly maker: number; readonly taker: number } | undefined>();
-  private transfers = new Map<string, string>();
+  private transfers = new Map<string, { readonly terms: string; readonly rejection: string | undefined }>();
   private readonly symbols: Readonly<Record<string, ModelSymbol>>;
 
   constructor(symbols: Readonly<Record<string, ModelSymbol>>) {
@@ -40,20 +47,27 @@ export class LedgerModel {
 
   configure(command: Command): void {
     if (command.kind === 'balances') this.feeAccount = command.feeAccount;
+    if (command.kind === 'upgradeLedger') this.isUpgraded = true;
+    if (command.kind === 'asset') this.units.set(command.name, 10n ** BigInt(18 - command.decimals));
     if (command.kind === 'fees') this.rates.set(`${command.account}/${command.symbol}`, command.rates);
   }
 
   /** Applies a transfer, and returns the rejection that it must get. `held` is what the account's orders hold. */
   transfer(
-    { id, type, account, asset, amount }: Extract<Command, { kind: 'transfer' }>,
+    { id, type, account, asset, amount, isFinal }: Extract<Command, { kind: 'transfer' }>,
     held: bigint,
   ): string | undefined {
     const terms = [type, account, asset, amount].join();
-    if (this.transfers.has(id)) return this.transfers.get(id) === terms ? undefined : 'duplicateTransferId';
-    const change = type === 'deposit' ? BigInt(amount) : -BigInt(amount);
-    if (this.ownedBy(account, asset) - held + change < 0n) return 'insufficientFunds';
-    if ((this.supply.get(asset) ?? 0n) + change >= 2n ** 53n) return 'supplyTooLarge';
-    this.transfers.set(id, terms);
+    const known = this.transfers.get(id);
+    if (known !== undefined) return known.terms === terms ? known.rejection : 'duplicateTransferId';
+    const unit = this.units.get(asset);
+    if (unit === undefined) return 'unknownAsset';
+    const change = (type === 'deposit' ? amount : -amount) * unit;
+    let rejection: string | undefined;
+    if (this.ownedBy(account, asset) - held + change < 0n) rejection = 'insufficientFunds';
+    if ((this.supply.get(asset) ?? 0n) + change >= unit << (this.isUpgraded ? 128n : 53n)) rejection = 'supplyTooLarge';
+    if (rejection === undefined || isFinal) this.transfers.set(id, { terms, rejection });
+    if (rejection !== undefined) return rejection;
     add(this.supply, asset, change);
     add(this.owned, `${account}/${asset}`, change);
     return undefined;
@@ -68,10 +82,23 @@ export class LedgerModel {
     const [[paidAsset, paid], [asset, received]] = side === 0 ? [money, goods] : [goods, money];
     const rates = [`${account}/${symbol}`, `${account}/`, `/${symbol}`].map((key) => this.rates.get(key)).find(Boolean);
     const rate = (id === makerId || takerSide === 2 ? rates?.maker : rates?.taker) ?? 0;
-    const fee = (received * BigInt(rate)) / 1_000_000n;
+    const fee = rate === 0 ? 0n : this.fee(account, asset, received, BigInt(rate));
     add(this.owned, `${account}/${paidAsset}`, -paid);
     add(this.owned, `${account}/${asset}`, received - fee);
     add(this.owned, `${this.feeAccount}/${asset}`, fee);
+    return fee;
+  }
+
+  private fee(account: string, asset: string, received: bigint, rate: bigint): bigint {
+    const unit = this.units.get(asset) as bigint;
+    const roundDown = (millionths: bigint): bigint => (millionths / (1_000_000n * unit)) * unit;
+    if (!this.isUpgraded) return roundDown(received * rate);
+    const key = `${account}/${asset}`;
+    add(this.accrued, key, received * rate);
+    const due = roundDown((this.accrued.get(key) as bigint) - (this.paid.get(key) ?? 0n) * 1_000_000n);
+    const fee = due < received ? due : received;
+    add(this.paid, key, fee);
+    if (fee * 1_000_000n > received * rate) this.remaindersCharged++;
     return fee;
   }
 
