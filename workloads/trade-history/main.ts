@@ -1,5 +1,6 @@
 import { createCommand, runProgram } from '@sluice/kit';
 import { addIngestCommand } from './commands/ingest.ts';
+import { addReconcileCommand } from './commands/reconcile.ts';
 import { addRewindCommands } from './commands/rewind.ts';
 import { addServeCommand } from './commands/serve.ts';
 
@@ -10,5 +11,6 @@ await runProgram(async () => {
   addIngestCommand(program);
   addServeCommand(program, version);
   addRewindCommands(program);
+  addReconcileCommand(program);
   await program.parseAsync(process.argv.length > 2 ? process.argv : [...process.argv, '--help']);
 });

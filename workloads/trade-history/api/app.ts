@@ -1,10 +1,11 @@
 import { CodedError, createRateLimit, createService, type ServiceOptions } from '@sluice/kit';
-import { errors, SUBJECT_HEADER } from '@sluice/order-book/api';
+import { ADMIN_SCOPE, ADMINISTRATOR_HEADER, errors, SUBJECT_HEADER } from '@sluice/order-book/api';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Database } from '../store/database.ts';
 import { addBinanceRoutes } from './binance/routes.ts';
 import type { RouteContext } from './context.ts';
 import { createSnapshots, type TakeSnapshot } from './freshness.ts';
+import { addLedgerRoutes } from './native/ledger-routes.ts';
 import { addAccountRoutes, addMarketRoutes } from './native/routes.ts';
 
 export interface AppOptions extends Omit<ServiceOptions, 'name'>, Omit<RouteContext, 'auth' | 'snapshot'> {
@@ -34,6 +35,7 @@ export function createApp(options: AppOptions): FastifyInstance {
     );
   });
   addAccountRoutes(app, context);
+  addLedgerRoutes(app, context);
   addMarketRoutes(app, context);
   app.register(async (scope) => addBinanceRoutes(scope, context), { prefix: '/api/v3' });
   return app;
@@ -44,7 +46,8 @@ async function acceptForwardedCaller(request: FastifyRequest): Promise<void> {
   const encoded = request.headers[SUBJECT_HEADER];
   if (encoded === undefined) return;
   try {
-    request.caller = { subject: decodeURIComponent(String(encoded)), scopes: new Set() };
+    const scopes = new Set(request.headers[ADMINISTRATOR_HEADER] === 'true' ? [ADMIN_SCOPE] : []);
+    request.caller = { subject: decodeURIComponent(String(encoded)), scopes };
   } catch {
     throw new CodedError(errors.invalidAccount, `The ${SUBJECT_HEADER} header must be percent-encoded UTF-8.`);
   }

@@ -5,7 +5,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import { historyErrors } from '../errors.ts';
 import type { Database } from '../store/database.ts';
 import type { Query } from '../store/query.ts';
-import { readStatus, type Status } from '../store/status.ts';
+import { hasReached, readStatus, type Status, timelineOf } from '../store/status.ts';
 import { bookSymbolsOf, hasLastTrades } from './book-symbols.ts';
 
 /** Account data comes only from account events. Market data can also come from the trade stream. */
@@ -37,7 +37,7 @@ export function freshnessOf(status: Status, scope: Scope, nowMs: number): Freshn
   const timeMs = scope === 'account' ? status.asOfMs : status.tradesAsOfMs;
   const hasGap = status.gaps.some(({ kind }) => kind === (scope === 'account' ? 'commands' : 'trades'));
   const stopped = status.stops[0]?.code;
-  const timeline = `${status.restores.at(-1)?.sequence ?? 0}`;
+  const timeline = timelineOf(status);
   return {
     asOf: { sequence: `${status.sequence ?? 0}`, timeline, time: new Date(timeMs).toISOString() },
     complete: !hasGap && stopped === undefined && nowMs - timeMs <= status.maxLagMs,
@@ -60,16 +60,13 @@ export function createSnapshots(database: Database, clock: Clock): TakeSnapshot 
       });
     return poll;
   };
-  // After a data loss the book issues sequence numbers again, so those of a stalled history prove nothing.
-  const hasReached = ({ sequence = -1, asOfMs, maxLagMs, stops }: Status, least: number): boolean =>
-    sequence >= least && stops.length === 0 && clock.now() - asOfMs <= maxLagMs;
 
   return async (request, reply, scope) => {
     const receivedMs = clock.now();
     const [least, deadline] = [minSequenceOf(request), clock.monotonic() + WAIT_MS];
     if (least !== undefined) {
       let seen = await readStatus(database.query);
-      while (!hasReached(seen, least) && seen.stops.length === 0 && clock.monotonic() < deadline)
+      while (!hasReached(seen, least, clock.now()) && seen.stops.length === 0 && clock.monotonic() < deadline)
         seen = await nextStatus();
     }
     await using stack = new AsyncDisposableStack();
@@ -84,7 +81,7 @@ export function createSnapshots(database: Database, clock: Clock): TakeSnapshot 
     reply.headers({ [SEQUENCE_HEADER]: asOf.sequence, 'sluice-as-of': asOf.time, 'sluice-complete': `${complete}` });
     if (stopped !== undefined) reply.header('sluice-stopped', stopped);
     if (scope === 'account' && status.sequence === undefined) throw new CodedError(historyErrors.noAccounts);
-    if (least === undefined || hasReached(status, least))
+    if (least === undefined || hasReached(status, least, clock.now()))
       return Object.assign(stack.move(), { query, status, freshness, listed: [...symbols.keys()] });
     const message = `The request requires command ${least}, but the history ${stopped === undefined ? 'is' : `has stopped with ${stopped}`} at command ${asOf.sequence} as of ${asOf.time}.`;
     throw new CodedError(historyErrors.behind, message);

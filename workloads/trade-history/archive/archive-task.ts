@@ -4,11 +4,12 @@ import type { Target } from '@sluice/order-book/backups';
 import type { Clock } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { historyErrors } from '../errors.ts';
+import { archiveEntries } from '../ledger/entries.ts';
 import type { Database } from '../store/database.ts';
 import { binanceOrder, IS_CLOSED, nativeOrder } from '../store/orders.ts';
 import { PARTITIONED } from '../store/partitions.ts';
 import type { Query } from '../store/query.ts';
-import type { Rows } from '../store/schema.ts';
+import { type Rows, SETTLEMENT_COLUMNS } from '../store/schema.ts';
 import { readStatus, type Status } from '../store/status.ts';
 import type { Task } from '../task.ts';
 import { dropOldestPartitions } from './drop-partitions.ts';
@@ -31,6 +32,7 @@ interface Part {
 }
 
 const ROWS_PER_FILE = 25_000;
+const UNARCHIVED_COLUMNS = new Set(['command', 'client_order_id', ...SETTLEMENT_COLUMNS]);
 
 /** Copies old rows to Parquet files. The API then hides them, until their partitions are dropped. */
 export class ArchiveTask implements Task {
@@ -110,6 +112,7 @@ export class ArchiveTask implements Task {
         name,
       );
       if (name === 'orders') return;
+      if (name === 'fills') await archiveEntries(query, first, last);
       await query(
         `UPDATE history.symbols SET archived_sequence = greatest(archived_sequence, moved.sequence)
          FROM (SELECT symbol, max(sequence) AS sequence ${range} GROUP BY 1) AS moved WHERE name = moved.symbol`,
@@ -133,7 +136,7 @@ function lastArchivable({ sequence, last, lastFillTrade }: Status, name: keyof R
 
 /** Returns the columns that the files have. */
 function fileRowOf(row: Rows[keyof Rows]): Row {
-  const { command, client_order_id, ...columns } = row as Partial<Rows['orders']>;
+  const columns = Object.fromEntries(Object.entries(row).filter(([name]) => !UNARCHIVED_COLUMNS.has(name)));
   if (!('native' in row)) return columns as Row;
   return { ...columns, native: JSON.stringify(nativeOrder(row)), binance: JSON.stringify(binanceOrder(row)) } as Row;
 }

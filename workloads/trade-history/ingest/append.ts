@@ -8,6 +8,7 @@ import { addPartitions } from '../store/partitions.ts';
 import { applyFills } from '../store/positions.ts';
 import type { State, TradeRow } from '../store/schema.ts';
 import { claimSymbols } from '../store/symbols.ts';
+import { appendTransfers } from './append-transfers.ts';
 import { type Progress, planBatch } from './plan.ts';
 import { rowsOf } from './rows.ts';
 
@@ -41,6 +42,7 @@ export async function appendEvents(
   for (const batch of batches) {
     const plan = planBatch(progress, batch);
     if (plan.gap !== undefined) await recordGap(writer, requireAccepted(plan.gap, accepted));
+    if (state.shard === 0) await appendTransfers(writer, { ...state, ...progress }, batch);
     mayLackTrades ||= plan.gap !== undefined;
     added.push(plan.events);
     progress = plan.progress;

@@ -1,3 +1,4 @@
+import { lastSharedTransfer } from '../ledger/transfers.ts';
 import type { Database } from '../store/database.ts';
 import type { State } from '../store/schema.ts';
 import { rowsOf } from './rows.ts';
@@ -5,7 +6,7 @@ import type { EventSource } from './source.ts';
 
 /**
  * Reads the source from its start, and returns the last command that it shares with the history, or undefined if they
- * share none. An order includes its times in milliseconds, so another order book never has an equal one.
+ * share none. Orders and transfers have times in milliseconds, so another order book never has an equal one.
  */
 export async function findFork({ query }: Database, source: EventSource, state: State): Promise<number | undefined> {
   const reader = await source.open(0, state);
@@ -24,7 +25,8 @@ export async function findFork({ query }: Database, source: EventSource, state: 
            WHERE (account, order_id, command, native) = (given.account, given.order_id, given.command, given.native))`,
         JSON.stringify(orders),
       );
-      fork = shared?.command ?? fork;
+      const transfers = items.flatMap((batch) => batch.transfers ?? []);
+      fork = Math.max(shared?.command ?? 0, (await lastSharedTransfer(query, transfers)) ?? 0) || fork;
       isDone = !hasMore || (orders.at(-1)?.command ?? 0) > (state.last_command ?? 0);
     }
     return fork;

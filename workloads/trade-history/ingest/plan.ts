@@ -28,7 +28,7 @@ export interface BatchPlan {
 }
 
 /** How far the clocks of an order book's members may differ. */
-const CLOCK_SKEW_MS = 5_000;
+export const CLOCK_SKEW_MS = 5_000;
 
 export function cursorOf({ last_command, last_index }: Progress): Position {
   return { sequence: last_command ?? 0, index: last_index };
@@ -109,6 +109,6 @@ function verify(before: Progress, batch: EventBatch, repeated: readonly AccountE
   throw differs(`it has other events at or before command ${cursorOf(before).sequence}`);
 }
 
-function differs(reason: string): CodedError {
+export function differs(reason: string): CodedError {
   return new CodedError(historyErrors.differs, `The source contradicts the history: ${reason}.`);
 }

@@ -1,5 +1,6 @@
 import { CodedError } from '@sluice/kit';
 import { historyErrors } from '../errors.ts';
+import { undoTransfersAfter } from '../ledger/transfers.ts';
 import { countUnstoredTradesSince, rebuildCandlesSince } from '../store/candles.ts';
 import { type Database, saveState } from '../store/database.ts';
 import { applyFills } from '../store/positions.ts';
@@ -24,7 +25,7 @@ export function applyRestore(database: Database, restore: Restore): Promise<void
     // A history that began after the restore has never stored the undone commands.
     if (last > 0 && last < restore.sequence) {
       await rewindShards(query, states, fork);
-      await query('UPDATE history.state SET trade_timeline = $1', AWAITING_EVENTS);
+      await query('UPDATE history.state SET trade_timeline = $1, rewinds = rewinds + 1', AWAITING_EVENTS);
     }
     await query('UPDATE history.state SET restores = $1', JSON.stringify(restores));
   });
@@ -38,6 +39,7 @@ export function rewind(database: Database, toSequence?: number): Promise<Rewound
   return database.updateAll(async (query, states) => {
     if (states.some(({ last_command }) => last_command === null)) throw new CodedError(historyErrors.noAccounts);
     const forks = states.flatMap(({ stops }) => Object.values(stops).flatMap(({ fork }) => fork ?? []));
+    await query('UPDATE history.state SET rewinds = rewinds + 1');
     return rewindShards(
       query,
       states,
@@ -87,6 +89,7 @@ async function rewindShards(query: Query, states: readonly State[], wanted: numb
   await applyFills(query, '-', 'id > $1', lastFill);
   await query('DELETE FROM history.fills WHERE id > $1', lastFill);
   await query('DELETE FROM history.orders WHERE id > $1 AND command > $2', order?.id ?? 0, sequence);
+  await undoTransfersAfter(query, sequence);
   const isMoved = ({ last_command, last_index }: State): boolean => (last_command ?? 0) > sequence || last_index > 0;
   const unmoved = states.find((state) => !isMoved(state));
   const lastFillTrade = unmoved?.last_fill_trade ?? tradeOfFill(lastFill);
@@ -102,12 +105,13 @@ async function rewindShards(query: Query, states: readonly State[], wanted: numb
     await saveState(query, state, {
       last_command: unmoved?.last_command === null ? null : sequence,
       last_index: 0,
+      entries_after: Math.min(state.entries_after, sequence),
       last_event: unmoved?.last_event ?? null,
       // The trades before the target may end with a gap.
       skipped: unmoved === undefined ? 'undone' : unmoved.skipped,
       last_fill_trade: lastFillTrade,
       last_trade: lastTrade,
-      // IDs of orders are not reused, so that a client's cursor stays valid.
+      // IDs of orders are not reused, so that a client's cursor stays valid when the shards change.
       last_order: most(({ last_order }) => last_order),
       as_of_ms: asOfMs,
       last_trade_ms: Math.min(state.last_trade_ms, asOfMs),

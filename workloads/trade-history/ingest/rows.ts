@@ -51,6 +51,7 @@ function cachedParse(): (time: string) => number {
 }
 
 function fillOf(event: AccountEvent, fill: EventFill, timeMs: number): FillRow {
+  const { settlement } = fill;
   return {
     id: lastFillOf(Number(fill.tradeNumber)) - (isSecondFill(event) ? 0 : 1),
     account: storedAccount(event.account),
@@ -65,6 +66,11 @@ function fillOf(event: AccountEvent, fill: EventFill, timeMs: number): FillRow {
     command: Number(event.sequence),
     fee: fill.fee ?? null,
     fee_asset: fill.feeAsset ?? null,
+    paid_asset: settlement?.paidAsset ?? null,
+    paid_balance: settlement?.paidBalance ?? null,
+    received_balance: settlement?.receivedBalance ?? null,
+    fee_account: settlement?.feeAccount === undefined ? null : storedAccount(settlement.feeAccount),
+    fee_account_balance: settlement?.feeAccountBalance ?? null,
   };
 }
 

@@ -39,7 +39,7 @@ const CLIENT_MARGIN_MS = 5_000;
 /** Ends the transaction of a process that hangs, so that its lock does not stop the other writers. */
 const IDLE_TRANSACTION_MS = 30_000;
 /** The timeout of a migration or a rewind, whose statements can read whole tables. */
-const MAINTENANCE_MS = 86_400_000;
+export const MAINTENANCE_MS = 86_400_000;
 
 /** The PostgreSQL schema of one order book. It keeps no session state, so it works through a pooler in transaction mode. */
 export class Database {

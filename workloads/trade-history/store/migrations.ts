@@ -134,4 +134,22 @@ CREATE TABLE history.archiving (name text PRIMARY KEY, first bigint NOT NULL, la
   ].join(';\n'),
   // Columns without a default change only the catalog, so no row is read or written.
   'ALTER TABLE history.fills ADD fee numeric, ADD fee_asset text',
+  `ALTER TABLE history.state ADD rewinds integer NOT NULL DEFAULT 0, ADD entries_after bigint NOT NULL DEFAULT 0;
+  UPDATE history.state SET entries_after = (SELECT coalesce(max(last_command + least(last_index, 1)), 0) FROM history.state);
+  ALTER TABLE history.fills ADD paid_asset text, ADD paid_balance numeric, ADD received_balance numeric,
+    ADD fee_account text, ADD fee_account_balance numeric;
+  CREATE INDEX ON history.fills (account, command, id) WHERE paid_asset IS NOT NULL;
+  CREATE INDEX ON history.fills (fee_account, command, id) WHERE fee_account IS NOT NULL;
+
+  CREATE TABLE history.transfers (
+    command bigint, index bigint, transfer_id text, type text NOT NULL, account text NOT NULL, asset text NOT NULL,
+    amount numeric NOT NULL, balance numeric NOT NULL, time_ms bigint NOT NULL, PRIMARY KEY (command, index));
+  CREATE INDEX ON history.transfers (account, command, index);
+  CREATE INDEX ON history.transfers (transfer_id);
+  CREATE TABLE history.undone_transfers (
+    LIKE history.transfers, dismissed boolean NOT NULL DEFAULT false, PRIMARY KEY (transfer_id, time_ms));
+  CREATE TABLE history.archived_balances (
+    account text, asset text, amount numeric NOT NULL, command bigint NOT NULL, PRIMARY KEY (account, asset));
+  CREATE INDEX ON history.archived_balances (command);
+  ${['transfers', 'undone_transfers', 'archived_balances'].map((table) => copyReadGrants('fills', table)).join(';')}`,
 ];

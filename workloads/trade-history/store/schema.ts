@@ -1,7 +1,7 @@
-import type { Position } from '@sluice/order-book/streams';
+import type { Position, TransferEvent } from '@sluice/order-book/streams';
 
 /** The version of the tables. A change to them needs a new version, a migration and a fixture. */
-export const FORMAT = 3;
+export const FORMAT = 4;
 
 /** A restore in place took the number `sequence`, and returned the book to the state after command `toSequence`. */
 export interface Restore {
@@ -48,6 +48,10 @@ export interface State {
   readonly stops: Readonly<Record<string, Stop>>;
   /** The rows of commands up to this one cannot be deleted, because they are archived or do not name their command. */
   readonly rewind_limit: number;
+  /** How often a restore or a rewind has taken the history back. */
+  readonly rewinds: number;
+  /** An earlier release read the commands up to this one, and stored neither their transfers nor their balances. */
+  readonly entries_after: number;
 }
 
 /** Amounts are decimal strings. */
@@ -75,6 +79,20 @@ export interface FillRow extends Pick<TradeRow, 'id' | 'symbol' | 'sequence' | '
   /** Null if the order book kept no balances at the time. */
   readonly fee: string | null;
   readonly fee_asset: string | null;
+  /** The `FillSettlement` of the event, or null if it has none. */
+  readonly paid_asset: string | null;
+  readonly paid_balance: string | null;
+  readonly received_balance: string | null;
+  readonly fee_account: string | null;
+  readonly fee_account_balance: string | null;
+}
+
+/** A `TransferEvent`. The first shard stores them all, and they are never archived. */
+export interface TransferRow
+  extends Pick<TransferEvent, 'index' | 'type' | 'account' | 'asset' | 'amount' | 'balance'> {
+  readonly command: number;
+  readonly transfer_id: string | null;
+  readonly time_ms: number;
 }
 
 /** An order after a command that changed it. Its earlier states are kept, so that a rewind can reopen it. */
@@ -101,6 +119,14 @@ export interface Rows {
   readonly fills: FillRow;
   readonly orders: OrderRow;
 }
+
+export const SETTLEMENT_COLUMNS = [
+  'paid_asset',
+  'paid_balance',
+  'received_balance',
+  'fee_account',
+  'fee_account_balance',
+] as const;
 
 /** The columns of each table, in order. */
 export const COLUMNS: { readonly [Table in keyof Rows]: readonly (keyof Rows[Table] & string)[] } = {
@@ -129,6 +155,7 @@ export const COLUMNS: { readonly [Table in keyof Rows]: readonly (keyof Rows[Tab
     'command',
     'fee',
     'fee_asset',
+    ...SETTLEMENT_COLUMNS,
   ],
   orders: [
     'id',
@@ -151,4 +178,9 @@ export const lastFillOf = (trade: number): number => trade * 2;
 /** Escapes an account name as in a JSON string. A token's subject can contain a null character, and PostgreSQL text cannot. */
 export function storedAccount(account: string): string {
   return JSON.stringify(account).slice(1, -1);
+}
+
+/** The inverse of `storedAccount`. */
+export function originalAccount(stored: string): string {
+  return JSON.parse(`"${stored}"`);
 }

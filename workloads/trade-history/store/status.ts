@@ -26,6 +26,7 @@ export interface Status {
   readonly last: Readonly<Record<keyof Rows, number>>;
   readonly lastFillTrade: number;
   readonly restores: readonly Restore[];
+  readonly rewinds: number;
   readonly stops: readonly Stop[];
   readonly gaps: readonly Gap[];
   readonly archived: Readonly<Partial<Record<keyof Rows, Boundary>>>;
@@ -37,7 +38,7 @@ export async function readStatus(query: Query): Promise<Status> {
        (SELECT coalesce(json_object_agg(name, archived), '{}') FROM history.archived) AS archived
      FROM history.state`,
   );
-  const { id, restores, gaps, archived } = checkFormat(rows);
+  const { id, restores, rewinds, gaps, archived } = checkFormat(rows);
   const least = (of: (state: State) => number): number => Math.min(...rows.map(of));
   const [sequence, lastFillTrade] = [least((one) => one.last_command ?? -1), least((one) => one.last_fill_trade)];
   return {
@@ -53,8 +54,23 @@ export async function readStatus(query: Query): Promise<Status> {
     },
     lastFillTrade,
     restores,
+    rewinds,
     stops: rows.flatMap(({ stops }) => Object.values(stops)),
     gaps,
     archived,
   };
+}
+
+/** Returns the sequence number of the last restore in place, or "0". */
+export function timelineOf({ restores }: Status): string {
+  return `${restores.at(-1)?.sequence ?? 0}`;
+}
+
+/** After a data loss the book issues sequence numbers again, so those of a stalled history prove nothing. */
+export function hasReached(
+  { sequence = -1, asOfMs, maxLagMs, stops }: Status,
+  command: number,
+  nowMs: number,
+): boolean {
+  return sequence >= command && stops.length === 0 && nowMs - asOfMs <= maxLagMs;
 }

@@ -85,7 +85,7 @@ export class HistoryRig {
 
   /** Returns a function that resets the database to its current contents, as a failover to a lagging replica does. */
   async checkpoint(): Promise<() => Promise<unknown>> {
-    const tables = ['state', 'trades', 'fills', 'orders', 'candles', 'positions'];
+    const tables = ['state', 'trades', 'fills', 'orders', 'candles', 'positions', 'transfers'];
     const forAll = (statement: (table: string) => string) => this.database.query(tables.map(statement).join(';'));
     await forAll((table) => `CREATE TABLE history.old_${table} AS TABLE history.${table}`);
     return () =>

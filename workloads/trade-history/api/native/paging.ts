@@ -7,6 +7,7 @@ import type { Rows } from '../../store/schema.ts';
 import type { Status } from '../../store/status.ts';
 import { MAX_LIMIT } from '../context.ts';
 import { checkBoundary, storedRange } from '../listing.ts';
+import { cursorPattern, formatCursor, parseCursor } from './cursor.ts';
 
 const time = (description: string): Type.TOptional<Type.TString> =>
   Type.Optional(Type.String({ maxLength: 64, description }));
@@ -19,15 +20,15 @@ export const rangeParameters = {
   ),
 };
 
+export function cursorParameter(numbers: number): Type.TOptional<Type.TString> {
+  const description = 'The cursor of the previous page. Keep the other parameters unchanged.';
+  return Type.Optional(Type.String({ pattern: cursorPattern(numbers), description }));
+}
+
 export const pageParameters = {
   ...rangeParameters,
   order: Type.Optional(Type.Enum(['asc', 'desc'], { description: 'asc lists the oldest first. Defaults to desc.' })),
-  cursor: Type.Optional(
-    Type.String({
-      pattern: '^\\d{1,15}-\\d{1,15}$',
-      description: 'The cursor of the previous page. Keep the other parameters unchanged.',
-    }),
-  ),
+  cursor: cursorParameter(2),
 };
 
 export const pageFields = {
@@ -81,14 +82,14 @@ export async function readNativePage<Table extends keyof Rows>(
     ],
     orderBy,
     isAscending: order === 'asc',
-    after: cursor?.split('-').map(Number) as PageRequest<Table>['after'],
+    after: parseCursor(status, cursor) as PageRequest<Table>['after'],
     limit: limit + 1,
   });
   const rows = found.slice(0, limit);
   const last = rows.at(-1);
   return {
     rows,
-    cursor: last === undefined ? cursor : `${last[orderBy]}-${last.id}`,
+    cursor: last === undefined ? cursor : formatCursor(status, [last[orderBy], last.id]),
     hasMore: found.length > limit,
     archivedBefore,
   };

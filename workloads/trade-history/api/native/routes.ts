@@ -1,8 +1,7 @@
-import { CodedError, serviceErrors } from '@sluice/kit';
+import { CodedError } from '@sluice/kit';
 import { accountOf, errors, INTERVALS, type Interval, orderResponse } from '@sluice/order-book/api';
-import type { FastifyInstance, FastifyRequest, RouteShorthandOptions } from 'fastify';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
 import * as Type from 'typebox';
-import { historyErrors } from '../../errors.ts';
 import { readCandles, readRecentCandles, readTicker } from '../../store/candles.ts';
 import { readAllCandles } from '../../store/empty-candles.ts';
 import { findClosedOrder, IS_CLOSED, nativeOrder } from '../../store/orders.ts';
@@ -14,6 +13,7 @@ import { needsCaller, type RouteContext } from '../context.ts';
 import { freshnessOf, type Snapshot } from '../freshness.ts';
 import { checkBoundary } from '../listing.ts';
 import { type PageQuery, pageFields, pageParameters, rangeOf, rangeParameters, readNativePage } from './paging.ts';
+import { route } from './route.ts';
 import * as views from './views.ts';
 
 const symbol = Type.String({ maxLength: 256, description: 'The name of the symbol, such as BTC-EUR.' });
@@ -29,35 +29,6 @@ interface MarketRoute {
     readonly symbol: string;
     readonly interval: Interval;
     readonly includeEmpty?: boolean;
-  };
-}
-
-function route(summary: string, parameters: Type.TProperties, response: Type.TProperties): RouteShorthandOptions {
-  const { unavailable, noAccounts, behind, archived } = historyErrors;
-  return {
-    schema: {
-      summary,
-      querystring: Type.Object(parameters),
-      response: { 200: Type.Object({ ...response, ...views.freshnessFields }) },
-    },
-    config: {
-      errors: [
-        unavailable,
-        noAccounts,
-        behind,
-        archived,
-        errors.orderNotFound,
-        errors.unknownSymbol,
-        errors.invalidAccount,
-        errors.rateLimited,
-      ],
-    },
-    preValidation: async ({ query }) => {
-      const unknown = Object.keys(query ?? {}).find((name) => !Object.hasOwn(parameters, name));
-      if (unknown === undefined) return;
-      const message = `The query parameter ${JSON.stringify(unknown)} is unknown. This route accepts: ${Object.keys(parameters).join(', ') || 'none'}.`;
-      throw new CodedError(serviceErrors.invalidRequest, message);
-    },
   };
 }
 

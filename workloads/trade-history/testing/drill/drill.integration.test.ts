@@ -5,6 +5,7 @@ import { ccxtBinance, installClients } from '../../../order-book-verification/cl
 import { judge, type Outcome, tradeUnderFaults } from './drill.ts';
 import { type Environment, startEnvironment } from './environment.ts';
 import { Trader } from './trader.ts';
+import { fundedBook } from './wallet.ts';
 
 const TRADES = 2_500;
 const cleanUp = new AsyncDisposableStack();
@@ -15,7 +16,7 @@ let outcome: Outcome;
 beforeAll(async () => {
   await installClients();
   const random = seededRandom(1);
-  environment = await startEnvironment(cleanUp, 3);
+  environment = await startEnvironment(cleanUp, 3, fundedBook);
   trader = new Trader(environment, random, ['ccxt-binance', 'other']);
   outcome = await tradeUnderFaults(environment, trader, { trades: TRADES, rounds: 1, random, report: () => undefined });
 }, 900_000);
@@ -30,6 +31,11 @@ test("the history equals the client's ledger after kills, a data loss and a rest
     wrongPositions: 0,
     wrongCandles: 0,
   });
+});
+
+test('reconcile resends the undone transfers, finds no difference, and finds a changed row', { tags: LONG_TAG }, () => {
+  expect(outcome.resent).toBeGreaterThan(0);
+  expect(outcome).toMatchObject({ isReconciled: true, findsChangedRow: true });
 });
 
 test("unmodified ccxt pages through an account's trades, and reads orders, candles and the ticker", {

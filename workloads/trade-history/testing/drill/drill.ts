@@ -7,6 +7,7 @@ import { compare, type Entry, type Ledger } from './ledger.ts';
 import { probe } from './probe.ts';
 import { loseData, restoreBook } from './timelines.ts';
 import type { Trader } from './trader.ts';
+import { type Audit, Wallet } from './wallet.ts';
 
 export type Verdict = Record<'missing' | 'doubled' | 'wrongPositions' | 'wrongCandles', number>;
 
@@ -21,14 +22,14 @@ export interface DrillOptions {
 const DOWN_MS = 500;
 const MAX_TRADES_PER_ORDER = 50;
 
-export interface Outcome {
+export interface Outcome extends Audit {
   readonly faults: number;
   /** The responses that a client read in the meantime, and those of them that were not as current as they claimed. */
   readonly responses: number;
   readonly falseClaims: number;
 }
 
-/** Trades while each part is killed in turn. The book also loses data once, and is restored in place once. */
+/** Trades and transfers on a `fundedBook` while each part is killed in turn. It also loses data and is restored once. */
 export async function tradeUnderFaults(
   environment: Environment,
   trader: Trader,
@@ -36,6 +37,8 @@ export async function tradeUnderFaults(
 ): Promise<Outcome> {
   const { ingest, api, postgres, nats } = environment;
   const { trades, rounds, random, report } = options;
+  const wallet = new Wallet(environment);
+  await wallet.fund(trader.accounts);
   const members = (): readonly Member[] => environment.book.pods.members;
   const kills = Object.entries({
     ingest: () => restart(ingest),
@@ -46,8 +49,10 @@ export async function tradeUnderFaults(
     serve: () => restart(api),
   });
   const tradeUntil = async (goal: number): Promise<void> => {
-    for (let made = trader.ledger.trades; made.length < goal; )
+    for (let made = trader.ledger.trades; made.length < goal; ) {
+      await wallet.save(Math.floor(random() * 200) - 99.5);
       await trader.trade(Math.min(goal - made.length, 1 + Math.floor(random() * MAX_TRADES_PER_ORDER)));
+    }
   };
   const perFault = Math.ceil(trades / (rounds * kills.length + 3));
   const tradeMore = (share = 1): Promise<void> => tradeUntil(trader.ledger.trades.length + Math.ceil(share * perFault));
@@ -79,7 +84,13 @@ export async function tradeUnderFaults(
   const falseClaims = claims.filter((claim) => !isHonest(claim, account, trader.ledgers));
   for (const { required, ...claim } of falseClaims.slice(0, 5))
     report(`false: ${JSON.stringify({ ...claim, required: required?.sequence })}`);
-  return { faults: rounds * kills.length + 2, responses: claims.length, falseClaims: falseClaims.length };
+  report('reconciling the balances');
+  return {
+    ...(await wallet.audit()),
+    faults: rounds * kills.length + 2,
+    responses: claims.length,
+    falseClaims: falseClaims.length,
+  };
 }
 
 async function restart(server: BrokerServer): Promise<void> {

@@ -14,6 +14,7 @@ import type { Archive } from '../../../order-book/backup/archive.ts';
 import { archiveOf, targetOf } from '../../../order-book/backup/location.ts';
 import { acceleratedClock, prepareBackups, startBackupPod } from '../../../order-book/backup/testing/backup-pod.ts';
 import { type Pods, startPods } from '../../../order-book/members/testing/pods.ts';
+import type { BookConfig } from '../../../order-book/service/symbols.ts';
 
 export const patience = { limitMs: 300_000, everyMs: 100 } as const;
 
@@ -32,11 +33,15 @@ export interface Environment extends Readonly<Record<'postgres' | 'nats' | 'inge
   readonly book: Book;
   /** Starts the next timeline, whose first member's data directory `fill` creates. The book must have been stopped. */
   startTimeline(fill: (directory: string) => Promise<unknown>, options: { hasNewSubject: boolean }): Promise<void>;
-  /** Runs `sluice-history rewind`. */
-  rewind(...flags: string[]): Promise<unknown>;
+  /** Runs a command of `sluice-history` on the database. */
+  command(name: string, ...flags: string[]): Promise<{ stdout: string }>;
 }
 
-export async function startEnvironment(cleanUp: AsyncDisposableStack, members: number): Promise<Environment> {
+export async function startEnvironment(
+  cleanUp: AsyncDisposableStack,
+  members: number,
+  config?: BookConfig,
+): Promise<Environment> {
   const keep = <T extends { stop(): Promise<void> }>(part: T): T => cleanUp.adopt(part, () => part.stop());
   const [postgres, s3] = [keep(await startPostgres()), keep(await startS3())];
   const [nats] = (await startNats()).map(keep);
@@ -62,6 +67,7 @@ export async function startEnvironment(cleanUp: AsyncDisposableStack, members: n
       members,
       { target, eventsSubject: `events.${stream}`, maxOutboxBytes: 1e9, keepBytes: 1e7 },
       fill,
+      config && { config },
     );
     const [parts, uid] = [cleanUp.use(new AsyncDisposableStack()), historyOf('uid', timeline)];
     for (const part of [...pods.members, ...prepareBackups(pods, acceleratedClock)]) parts.defer(() => part.stop());
@@ -96,8 +102,8 @@ export async function startEnvironment(cleanUp: AsyncDisposableStack, members: n
     startTimeline: async (fill, { hasNewSubject }) => {
       book = await startBook(book.timeline + 1, book.stream + Number(hasNewSubject), fill);
     },
-    rewind: (...flags) =>
-      promisify(execFile)(process.execPath, [programPath('trade-history'), 'rewind', database, ...flags]),
+    command: (name, ...flags) =>
+      promisify(execFile)(process.execPath, [programPath('trade-history'), name, database, ...flags]),
   };
 }
 

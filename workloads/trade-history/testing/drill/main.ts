@@ -4,6 +4,7 @@ import { seededRandom } from '@sluice/runtime/testing';
 import { judge, tradeUnderFaults } from './drill.ts';
 import { startEnvironment } from './environment.ts';
 import { Trader } from './trader.ts';
+import { fundedBook } from './wallet.ts';
 
 const { values } = parseArgs({
   options: { trades: { type: 'string', default: '200000' }, seed: { type: 'string', default: '1' } },
@@ -18,7 +19,7 @@ async function run(): Promise<boolean> {
   await using cleanUp = new AsyncDisposableStack();
   const random = seededRandom(seed);
   console.error('starting the servers');
-  const environment = await startEnvironment(cleanUp, 3);
+  const environment = await startEnvironment(cleanUp, 3, fundedBook);
   const trader = new Trader(
     environment,
     random,
@@ -28,7 +29,8 @@ async function run(): Promise<boolean> {
   console.error('comparing the history with the ledger');
   const verdict = await judge(environment, trader.ledger);
   console.log(JSON.stringify({ trades: trader.ledger.trades.length, ...outcome, ...verdict }));
-  return [outcome.falseClaims, ...Object.values(verdict)].every((count) => count === 0);
+  const isAudited = outcome.isReconciled && outcome.findsChangedRow;
+  return isAudited && [outcome.falseClaims, ...Object.values(verdict)].every((count) => count === 0);
 }
 
 process.exit((await run()) ? 0 : 1);

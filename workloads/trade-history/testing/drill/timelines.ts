@@ -46,7 +46,7 @@ export async function loseData(
   await environment.ingest.kill();
   await environment.ingest.start();
   await untilStatus('the history has stopped', ({ stopped }) => stopped === 'SLUICE_HISTORY_DIFFERS');
-  await environment.rewind(`--to-sequence=${toSequence}`);
+  await environment.command('rewind', `--to-sequence=${toSequence}`);
 }
 
 export async function restoreBook(

@@ -1,0 +1,136 @@
+import { CodedError, serviceErrors } from '@sluice/kit';
+import { ADMIN_SCOPE, accountOf, accountParameter, errors, transferId } from '@sluice/order-book/api';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import * as Type from 'typebox';
+import { type Entry, readStatement } from '../../ledger/entries.ts';
+import { findTransfer } from '../../ledger/transfers.ts';
+import { originalAccount, storedAccount } from '../../store/schema.ts';
+import { needsCaller, type RouteContext } from '../context.ts';
+import type { Snapshot } from '../freshness.ts';
+import { checkBoundary } from '../listing.ts';
+import { formatCursor, parseCursor } from './cursor.ts';
+import { cursorParameter, type PageQuery, pageFields, pageParameters, rangeOf } from './paging.ts';
+import { route } from './route.ts';
+import { entrySchema, entryView, statementCsv } from './statement-views.ts';
+
+/** A CSV file has no pages, because a spreadsheet would not show that one is missing. */
+const MAX_CSV_ENTRIES = 50_000;
+
+const selection = {
+  account: Type.Optional({
+    ...accountParameter,
+    description: "Another account than the caller's, for an administrator.",
+  }),
+  asset: Type.Optional(
+    Type.String({ pattern: '^[A-Z0-9]{1,32}$', description: 'Return only this asset, such as EUR.' }),
+  ),
+  startTime: pageParameters.startTime,
+  endTime: pageParameters.endTime,
+};
+
+interface StatementRoute {
+  readonly Querystring: PageQuery & { readonly account?: string; readonly asset?: string };
+}
+
+const transferFields = {
+  id: transferId,
+  status: Type.String({ description: 'applied, or undone if a restore or a data loss has removed it.' }),
+  account: accountParameter,
+  type: Type.String({ description: 'deposit or withdrawal.' }),
+  amount: Type.String({ description: 'The amount, as a positive decimal string.' }),
+  ...Type.Pick(entrySchema, ['asset', 'time', 'sequence']).properties,
+};
+
+/** Adds the statements and the lookup of transfers. */
+export function addLedgerRoutes(app: FastifyInstance, context: RouteContext): void {
+  const { snapshot } = context;
+  app.get<StatementRoute>(
+    '/v1/history/statement',
+    route(
+      "List the changes to the account's balances",
+      { ...pageParameters, ...selection, cursor: cursorParameter(3) },
+      { entries: Type.Array(entrySchema), ...pageFields },
+    ),
+    async (request, reply) => {
+      const account = requestedAccount(context, request);
+      await using history = await snapshot(request, reply, 'account');
+      const { entries, ...page } = await readEntries(history, reply, { ...request.query, account });
+      const last = entries.at(-1);
+      const cursor = last && formatCursor(history.status, [last.command, last.row_id, last.part]);
+      return { entries: entries.map(entryView), cursor: cursor ?? request.query.cursor, ...page, ...history.freshness };
+    },
+  );
+
+  const csv = route("Get the changes to the account's balances as CSV, oldest first", selection, {});
+  app.get<StatementRoute>(
+    '/v1/history/statement.csv',
+    { ...csv, schema: { ...csv.schema, response: {} } },
+    async (request, reply) => {
+      const account = requestedAccount(context, request);
+      await using history = await snapshot(request, reply, 'account');
+      const all = { ...request.query, account, order: 'asc', limit: MAX_CSV_ENTRIES } as const;
+      const { entries, hasMore } = await readEntries(history, reply, all);
+      if (hasMore) {
+        const message = `The statement has more than ${MAX_CSV_ENTRIES} entries. Narrow it with startTime, endTime or asset, or page through /v1/history/statement.`;
+        throw new CodedError(serviceErrors.invalidRequest, message);
+      }
+      reply.type('text/csv; charset=utf-8');
+      return statementCsv(entries.map(entryView));
+    },
+  );
+
+  const lookup = route('Get a transfer of the account, or for an administrator of any account', {}, transferFields);
+  app.get<{ Params: { id: string } }>(
+    '/v1/history/transfers/:id',
+    { ...lookup, schema: { ...lookup.schema, params: Type.Object({ id: transferId }) } },
+    async (request, reply) => {
+      const { id } = request.params;
+      await using history = await snapshot(request, reply, 'account');
+      const row = await findTransfer(history.query, id);
+      if (row === undefined || !mayRead(context, request, originalAccount(row.account)))
+        throw new CodedError(errors.transferNotFound, `The trade history has no transfer ${JSON.stringify(id)}.`);
+      const time = new Date(row.time_ms).toISOString();
+      return {
+        ...row,
+        id,
+        account: originalAccount(row.account),
+        time,
+        sequence: `${row.command}`,
+        ...history.freshness,
+      };
+    },
+  );
+}
+
+async function readEntries(
+  { query, status }: Snapshot,
+  reply: FastifyReply,
+  parameters: StatementRoute['Querystring'] & { readonly account: string },
+): Promise<{ entries: Entry[]; hasMore: boolean; archivedBefore: string | undefined }> {
+  const { account, asset, cursor, order, limit } = parameters;
+  const { startMs, endMs } = rangeOf(parameters);
+  const archivedBefore = checkBoundary(reply, status.archived.fills, startMs, endMs);
+  const found = await readStatement(query, {
+    account: storedAccount(account),
+    asset,
+    startMs,
+    endMs,
+    lastCommand: status.sequence ?? 0,
+    after: parseCursor(status, cursor),
+    isAscending: order === 'asc',
+    limit: limit + 1,
+  });
+  return { entries: found.slice(0, limit), hasMore: found.length > limit, archivedBefore };
+}
+
+function requestedAccount(context: RouteContext, request: FastifyRequest<StatementRoute>): string {
+  const { account = accountOf(request, needsCaller(context, request)) } = request.query;
+  if (mayRead(context, request, account)) return account;
+  throw new CodedError(serviceErrors.forbidden, `To read another account, the token needs the scope "${ADMIN_SCOPE}".`);
+}
+
+/** Without authentication, a client can name any account in a header as well. */
+function mayRead(context: RouteContext, request: FastifyRequest, account: string): boolean {
+  const { caller } = request;
+  return !needsCaller(context, request) || caller?.subject === account || caller?.scopes.has(ADMIN_SCOPE) === true;
+}
