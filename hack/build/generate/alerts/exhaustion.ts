@@ -1,9 +1,12 @@
 import { resourceMetrics } from '../../../../operator/resource-metrics.ts';
+import { orderBookMetrics } from '../../../../workloads/order-book/metrics.ts';
 import type { Alert, Runbook } from './alert.ts';
-import { state } from './expressions.ts';
-import { status } from './steps.ts';
+import { acrossPods, state } from './expressions.ts';
+import { sluice, status } from './steps.ts';
 
 const used = state(resourceMetrics.counterUsed);
+
+const { transferIdsUsed, undatedTransfers } = orderBookMetrics;
 
 const steps: Omit<Runbook, 'symptom'> = {
   diagnosis: [status],
@@ -41,5 +44,27 @@ export const exhaustionAlerts: readonly Alert[] = [
     expr: `${used} >= 0.9`,
     for: '1m',
     runbook: { symptom: 'At most 10% of the numbers remain.', ...steps },
+  },
+  {
+    name: 'SluiceBookTransferIdsFilling',
+    priority: 'P2',
+    subject: 'OrderBook',
+    summary: 'An order book will soon refuse transfers without createdTime.',
+    expr: acrossPods('max', `${transferIdsUsed.name} >= 0.8 and increase(${undatedTransfers.name}[1h]) > 0`),
+    for: '1m',
+    runbook: {
+      symptom:
+        'The order book has used 80% of its capacity for transfer IDs, and has received transfers without `createdTime` in the last hour. At 100%, it refuses those with `SLUICE_TRANSFER_TOO_OLD`.',
+      diagnosis: [
+        {
+          id: 'capacity',
+          text: 'Read `transferIds`. The log lines `administrative command` of the leader name the sender of each transfer',
+          command: sluice('book balances "$NAME" -o yaml'),
+        },
+      ],
+      remedy: [
+        { id: 'created-time', text: 'Make every wallet [send `createdTime`](../order-book/transfers.md#transfer-ids)' },
+      ],
+    },
   },
 ];

@@ -151,6 +151,14 @@ const degradations: Cluster['scenarios'] = {
       },
     ],
   ),
+  'transfer-ids-low': fires(
+    ['SluiceBookTransferIdsFilling'],
+    [
+      book(),
+      exported('OrderBook', orderBookMetrics.transferIdsUsed, 0.8),
+      exported('OrderBook', orderBookMetrics.undatedTransfers, failures(1)),
+    ],
+  ),
   'counter-low': fires(['SluiceCounterNearlyExhausted'], [status(counterUsed, 0.9, defaultCounter)], defaultCounter),
   'counter-exhausted': fires(
     ['SluiceCounterNearlyExhausted', 'SluiceCounterExhausted'],
@@ -180,6 +188,8 @@ const normalOperation: Cluster['scenarios'] = {
     book({ leads: [1, 0, 0], conditions: { BackedUp: 1, BackupVerified: 1, Published: 1, Diverged: 0 } }),
     requests('OrderBook', 100, failures(0.5)),
     exported('OrderBook', orderBookMetrics.volumeUsed, 0.84),
+    exported('OrderBook', orderBookMetrics.transferIdsUsed, 1),
+    exported('OrderBook', orderBookMetrics.undatedTransfers, 7),
     exported('OrderBook', certificateMetrics.expires, 8 * DAY),
     exported('OrderBook', publisherMetrics.lag, 9000),
     exported('Backup', backupMetrics.lagSeconds, 5),
