@@ -6,6 +6,21 @@ import { type DecimalStep, decimalText } from '../decimal.ts';
  */
 export const SETTLEMENT_DECIMALS = 18;
 export const MAX_ASSETS = 1_024;
+export const MILLION = 1_000_000n;
+
+/** The smallest amount of an asset that a symbol trades. */
+export interface Increment {
+  readonly asset: Asset;
+  readonly amount: bigint;
+  /** The amount in the asset's current `step`s. It is rounded above 2^53. */
+  steps: number;
+}
+
+/** Returns the amount of `ticks` × `lots` increments. */
+export function amountOf({ amount }: Increment, ticks: number, lots: number): bigint {
+  // V8 converts a 32-bit integer to a BigInt without calling the runtime.
+  return BigInt(ticks | 0) * BigInt(lots | 0) * amount;
+}
 
 /** A currency or security. */
 export class Asset {
@@ -16,14 +31,28 @@ export class Asset {
   readonly number: number;
   /** The amount of the smallest transfer, which is 10^-`decimals`. */
   readonly unit: bigint;
+  readonly unitInMillionths: bigint;
   /** Deposits minus withdrawals, which is also the sum of all balances. */
   total = 0n;
+  /** A power of ten that divides every increment. See `AvailableAmounts`. */
+  step = unitOf(0);
+  private readonly increments: Increment[] = [];
 
   constructor(name: string, decimals: number, number: number) {
     this.name = name;
     this.decimals = decimals;
     this.number = number;
     this.unit = unitOf(decimals);
+    this.unitInMillionths = this.unit * MILLION;
+  }
+
+  /** Registers an increment of a symbol, which may reduce `step`. */
+  addIncrement(amount: bigint): Increment {
+    const added = { asset: this, amount, steps: 0 };
+    this.increments.push(added);
+    while (amount % this.step !== 0n) this.step /= 10n;
+    for (const increment of this.increments) increment.steps = Number(increment.amount / this.step);
+    return added;
   }
 
   format(amount: bigint): string {
@@ -55,9 +84,9 @@ export interface Settlement {
   readonly base: Asset;
   readonly quote: Asset;
   /** The amount of the base asset in one lot. */
-  readonly baseUnit: bigint;
+  readonly baseUnit: Increment;
   /** The amount of the quote asset that one lot costs at a price of one tick. */
-  readonly quoteUnit: bigint;
+  readonly quoteUnit: Increment;
 }
 
 /** Returns the product of `steps` as an amount. */

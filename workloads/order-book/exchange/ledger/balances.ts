@@ -1,7 +1,8 @@
-import { MAX_ASSETS } from './asset.ts';
+import { type Asset, MAX_ASSETS } from './asset.ts';
+import { AvailableAmounts } from './available-amounts.ts';
 
-/** The heap memory of one balance: four array elements, three BigInts and its share of the index. */
-export const BALANCE_BYTES = 144;
+/** The heap memory of one balance: six array elements, three BigInts and its share of the index. */
+export const BALANCE_BYTES = 160;
 
 /** The columns of the balances at one point in time. */
 export type BalancesImage = Pick<Balances, 'keys' | 'available' | 'total' | 'unpaidFees'>;
@@ -15,7 +16,7 @@ export const assetOfKey = (key: number): number => key % MAX_ASSETS;
  */
 export class Balances {
   readonly keys: number[] = [0];
-  readonly available: bigint[] = [0n];
+  readonly available = new AvailableAmounts();
   /** The available amount plus the amount that open orders hold. */
   readonly total: bigint[] = [0n];
   /** The fees that the account owes and that were too small to charge. See `charge`. */
@@ -28,13 +29,20 @@ export class Balances {
   }
 
   /** Like `find`, but adds a missing row. */
-  open(account: number, asset: number): number {
-    return this.find(account, asset) || this.insert(account, asset);
+  open(account: number, asset: Asset): number {
+    return this.find(account, asset.number) || this.insert(account, asset);
+  }
+
+  /** Splits the available amounts of an asset again after its step has changed. */
+  adoptStep({ number, step }: Asset): void {
+    const { keys, available } = this;
+    for (let row = 1; row < keys.length; row++)
+      if (assetOfKey(keys[row] as number) === number) available.set(row, available.get(row), step);
   }
 
   image(): BalancesImage {
     const { keys, available, total, unpaidFees } = this;
-    return { keys: keys.slice(), available: available.slice(), total: total.slice(), unpaidFees: unpaidFees.slice() };
+    return { keys: keys.slice(), available: available.copy(), total: total.slice(), unpaidFees: unpaidFees.slice() };
   }
 
   /** Returns the position of the row in the index, or the empty position at which it belongs. */
@@ -48,12 +56,14 @@ export class Balances {
     return at;
   }
 
-  private insert(account: number, asset: number): number {
+  private insert(account: number, { number: asset, step }: Asset): number {
     const row = this.keys.length;
     if (2 * row > this.index.length) this.grow();
     this.index[this.probe(account, asset)] = row;
     this.keys.push(account * MAX_ASSETS + asset);
-    for (const column of [this.available, this.total, this.unpaidFees]) column.push(0n);
+    this.available.addRow(step);
+    this.total.push(0n);
+    this.unpaidFees.push(0n);
     return row;
   }
 

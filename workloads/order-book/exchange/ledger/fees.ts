@@ -1,10 +1,11 @@
+import { type Asset, MILLION } from './asset.ts';
+
 /** Fee rates in parts per million of the amount that an account receives. */
 export interface FeeRates {
   readonly maker: number;
   readonly taker: number;
 }
 
-const MILLION = 1_000_000n;
 const FREE: FeeRates = { maker: 0, taker: 0 };
 /** In place of a symbol number, stands for all symbols. */
 export const ALL_SYMBOLS = 65_535;
@@ -49,13 +50,12 @@ export interface Charge {
 }
 
 /**
- * Adds the exact fee for `received` to what the account owes, and charges the whole `unit`s of the sum, but never more
+ * Adds the exact fee for `received` to what the account owes, and charges the whole units of the sum, but never more
  * than it has received. The rest is carried to its next fill, so that splitting an order does not avoid the fee.
  */
-export function charge(rate: number, received: bigint, unit: bigint, unpaid: bigint): Charge {
-  const owed = received * BigInt(rate) + unpaid;
-  const due = owed / MILLION;
-  const whole = due - (due % unit);
+export function charge(rate: number, received: bigint, asset: Asset, unpaid: bigint): Charge {
+  const owed = received * BigInt(rate | 0) + unpaid;
+  const whole = (owed / asset.unitInMillionths) * asset.unit;
   const fee = whole > received ? received : whole;
   return { fee, unpaid: owed - fee * MILLION };
 }

@@ -2,7 +2,7 @@ import type { Rejection } from '../../rejections.ts';
 import type { Accounts } from '../accounts.ts';
 import type { EventPublisher } from '../event-publisher.ts';
 import type { Market } from '../market.ts';
-import { Asset, amountOfSteps, MAX_ASSETS } from './asset.ts';
+import { Asset, amountOf, amountOfSteps, type Increment, MAX_ASSETS } from './asset.ts';
 import { Balances, type BalancesImage } from './balances.ts';
 import type { Transfer, TransferCommand } from './commands.ts';
 import { charge, Fees } from './fees.ts';
@@ -65,7 +65,7 @@ export class Ledger {
   }
 
   available(account: number, asset: Asset): bigint {
-    return this.balances.available[this.balances.find(account, asset.number)] as bigint;
+    return this.balances.available.get(this.balances.find(account, asset.number));
   }
 
   balanceOf(account: string, asset: Asset): Balance {
@@ -98,7 +98,12 @@ export class Ledger {
     const fits =
       this.isUpgraded || (fitsFirstVersion(base.decimals, lot) && fitsFirstVersion(quote.decimals, tick, lot));
     if (market.settlement !== undefined || !fits) return 'balancesChanged';
-    market.settlement = { base, quote, baseUnit: amountOfSteps(lot), quoteUnit: amountOfSteps(tick, lot) };
+    market.settlement = {
+      base,
+      quote,
+      baseUnit: this.addIncrement(base, amountOfSteps(lot)),
+      quoteUnit: this.addIncrement(quote, amountOfSteps(tick, lot)),
+    };
     return undefined;
   }
 
@@ -123,29 +128,45 @@ export class Ledger {
     return { transfer, repeated: known !== undefined, balance: this.balanceOf(account, asset) };
   }
 
-  /** Holds a part of the available balance, or with a `sign` of -1 releases it. */
-  hold(account: number, asset: Asset, amount: bigint, sign: 1 | -1): void {
+  /** Whether `ticks` × `lots` increments are available. */
+  covers(account: number, increment: Increment, ticks: number, lots: number): boolean {
     const { available } = this.balances;
-    const row = this.balances.open(account, asset.number);
-    available[row] = sign === 1 ? (available[row] as bigint) - amount : (available[row] as bigint) + amount;
+    const row = this.balances.find(account, increment.asset.number);
+    return (
+      available.isReady(row, ticks * lots * increment.steps) || amountOf(increment, ticks, lots) <= available.get(row)
+    );
+  }
+
+  /** Holds `ticks` × `lots` increments, or releases them if the product is negative. */
+  hold(account: number, increment: Increment, ticks: number, lots: number): void {
+    const { asset, steps } = increment;
+    const row = this.balances.open(account, asset);
+    if (this.balances.available.tryAdd(row, -ticks * lots * steps)) this.announce(account, asset);
+    else this.holdAmount(account, asset, amountOf(increment, ticks, lots));
+  }
+
+  /** Holds an amount, or releases a negative one. */
+  holdAmount(account: number, asset: Asset, amount: bigint): void {
+    const { available } = this.balances;
+    const row = this.balances.open(account, asset);
+    available.set(row, available.get(row) - amount, asset.step);
     this.announce(account, asset);
   }
 
   /** Adds to the available balance, and returns the new total balance. */
   credit(account: number, asset: Asset, amount: bigint): bigint {
     const { available, total } = this.balances;
-    const row = this.balances.open(account, asset.number);
-    available[row] = (available[row] as bigint) + amount;
+    const row = this.balances.open(account, asset);
+    available.credit(row, amount);
     total[row] = (total[row] as bigint) + amount;
     this.announce(account, asset);
     return total[row];
   }
 
-  /** Releases `held`, takes `amount` from the available balance, and returns the new total balance. */
-  debit(account: number, asset: Asset, amount: bigint, held: bigint): bigint {
-    const { available, total } = this.balances;
-    const row = this.balances.open(account, asset.number);
-    if (held !== amount) available[row] = (available[row] as bigint) + held - amount;
+  /** Takes an amount from the held funds, and returns the new total balance. */
+  payHeld(account: number, asset: Asset, amount: bigint): bigint {
+    const { total } = this.balances;
+    const row = this.balances.open(account, asset);
     total[row] = (total[row] as bigint) - amount;
     this.announce(account, asset);
     return total[row];
@@ -155,10 +176,17 @@ export class Ledger {
   takeFee(account: number, asset: Asset, rate: number, received: bigint): bigint {
     if (rate === 0) return 0n;
     const { unpaidFees } = this.balances;
-    const row = this.balances.open(account, asset.number);
-    const { fee, unpaid } = charge(rate, received, asset.unit, unpaidFees[row] as bigint);
+    const row = this.balances.open(account, asset);
+    const { fee, unpaid } = charge(rate, received, asset, unpaidFees[row] as bigint);
     if (this.isUpgraded) unpaidFees[row] = unpaid;
     return fee;
+  }
+
+  private addIncrement(asset: Asset, amount: bigint): Increment {
+    const { step } = asset;
+    const increment = asset.addIncrement(amount);
+    if (asset.step !== step) this.balances.adoptStep(asset);
+    return increment;
   }
 
   private announce(account: number, asset: Asset): void {
@@ -173,10 +201,17 @@ export class Ledger {
       return outcome;
     }
     asset.total += change;
-    this.credit(this.fund(transfer.account), asset, change);
+    const account = this.fund(transfer.account);
+    if (change > 0n) this.credit(account, asset, change);
+    else this.withdraw(account, asset, -change);
     this.transfers.addApplied(transfer, createdMs);
     this.events.transfer(transfer);
     return outcome;
+  }
+
+  private withdraw(account: number, asset: Asset, amount: bigint): void {
+    this.holdAmount(account, asset, amount);
+    this.payHeld(account, asset, amount);
   }
 
   private outcomeOf(account: number, asset: Asset, change: bigint): TransferOutcome {
@@ -187,6 +222,6 @@ export class Ledger {
 }
 
 export function balanceAt(balances: BalancesImage, row: number, asset: Asset): Balance {
-  const available = balances.available[row] as bigint;
+  const available = balances.available.get(row);
   return { asset, available, held: (balances.total[row] as bigint) - available };
 }

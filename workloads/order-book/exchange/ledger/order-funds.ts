@@ -6,7 +6,7 @@ import { avoidedOwner, type Placement } from '../placement.ts';
 import type { OrderRegistry } from '../storage/order-registry.ts';
 import { ACCOUNT, FILLED, OPEN, PRICE, QUANTITY, STATE } from '../storage/order-table.ts';
 import { MARKET_BIT, SIDE_BIT } from '../terms.ts';
-import type { Settlement } from './asset.ts';
+import { amountOf, type Increment, type Settlement } from './asset.ts';
 import type { Ledger } from './ledger.ts';
 
 /** In place of a partner: the partner has traded, so the order holds nothing and is about to be canceled. */
@@ -70,27 +70,35 @@ export class OrderFunds {
   private admits(market: Market, settlement: Settlement, placement: Placement): boolean {
     const { account, terms, price, stopPrice, quantity, linkedTo } = placement;
     const isSell = (terms & SIDE_BIT) !== 0;
-    const available = this.ledger.available(account, isSell ? settlement.base : settlement.quote);
+    const increment = isSell ? settlement.baseUnit : settlement.quoteUnit;
     if (!isSell && (terms & MARKET_BIT) !== 0) {
-      if (stopPrice === 0) return admitsMarketBuy(market, spendable(available / settlement.quoteUnit), placement);
+      if (stopPrice === 0) {
+        const funds = this.ledger.available(account, increment.asset) / increment.amount;
+        return admitsMarketBuy(market, spendable(funds), placement);
+      }
       placement.worstPrice = holdPrice(0, stopPrice);
     }
-    const amount = costOf(settlement, isSell, holdPrice(price, stopPrice), quantity);
-    if (amount <= available) return true;
+    const ticks = isSell ? 1 : holdPrice(price, stopPrice);
+    if (this.ledger.covers(account, increment, ticks, quantity)) return true;
     // The book rejects a partner on the other side, or one that is already linked.
     const partner = linkedTo === 0 ? 0 : this.orders.table.find(linkedTo);
-    const isOpen = partner !== 0 && this.orders.table.statusOf(partner) === OPEN;
-    return isOpen && amount <= available + this.amountOf(settlement, partner);
+    if (partner === 0 || this.orders.table.statusOf(partner) !== OPEN) return false;
+    const lacking = amountOf(increment, ticks, quantity) - this.ledger.available(account, increment.asset);
+    // With a partner on the other side, this decides only the kind of rejection. Old journals compare numbers of units.
+    return (
+      lacking * this.paidIn(settlement, partner).asset.unit <= this.heldBy(settlement, partner) * increment.asset.unit
+    );
   }
 
   /** Whether the account can pay for the order at `slot` with a new price and open quantity. */
   admitsAmendment(settlement: Settlement, slot: number, price: number, open: number): boolean {
-    const isSell = this.isSell(slot);
-    const available = this.ledger.available(this.accountOf(slot), isSell ? settlement.base : settlement.quote);
-    const amount = costOf(settlement, isSell, price, open);
-    if (amount <= available || amount <= available + this.amountOf(settlement, slot)) return true;
+    const account = this.accountOf(slot);
+    const increment = this.paidIn(settlement, slot);
+    const ticks = this.isSell(slot) ? 1 : price;
+    if (this.ledger.covers(account, increment, ticks, open)) return true;
+    const lacking = amountOf(increment, ticks, open) - this.ledger.available(account, increment.asset);
     const partner = this.partnerOf(slot);
-    return partner !== 0 && amount <= available + this.amountOf(settlement, partner);
+    return lacking <= this.heldBy(settlement, slot) || (partner !== 0 && lacking <= this.heldBy(settlement, partner));
   }
 
   /** Holds the funds of an order that the book has accepted. `partner` is the slot of its linked order, or 0. */
@@ -111,12 +119,15 @@ export class OrderFunds {
   /** Holds or releases an order's funds. Release them before its price or quantity changes, and hold them afterward. */
   hold(settlement: Settlement, slot: number, sign: 1 | -1): void {
     const partner = this.partnerOf(slot);
-    if (partner === RELEASED) return;
-    const own = this.amountOf(settlement, slot);
-    const amount = partner === 0 ? own : own - this.amountOf(settlement, partner);
-    if (amount <= 0n) return;
-    const asset = this.isSell(slot) ? settlement.base : settlement.quote;
-    this.ledger.hold(this.accountOf(slot), asset, amount, sign);
+    const increment = this.paidIn(settlement, slot);
+    if (partner === 0) {
+      const ticks = this.heldPerLot(slot);
+      if (ticks !== 0) this.ledger.hold(this.accountOf(slot), increment, ticks, sign * this.openLots(slot));
+    } else if (partner !== RELEASED) {
+      const beyondPartner = this.heldBy(settlement, slot) - this.heldBy(settlement, partner);
+      if (beyondPartner > 0n)
+        this.ledger.holdAmount(this.accountOf(slot), increment.asset, BigInt(sign) * beyondPartner);
+    }
   }
 
   /**
@@ -128,8 +139,8 @@ export class OrderFunds {
     const { ledger, orders } = this;
     const makerRates = ledger.fees.of(orders.accounts.name(this.accountOf(maker)), market.number);
     const takerRates = ledger.fees.of(orders.accounts.name(this.accountOf(taker)), market.number);
-    const quantity = costOf(settlement, true, price, lots);
-    const value = costOf(settlement, false, price, lots);
+    const quantity = amountOf(settlement.baseUnit, 1, lots);
+    const value = amountOf(settlement.quoteUnit, price, lots);
     const trade = { settlement, price, lots, quantity, value };
     this.settleOrder(trade, maker, makerRates.maker, this.maker);
     this.settleOrder(trade, taker, isAuction ? takerRates.maker : takerRates.taker, this.taker);
@@ -141,10 +152,10 @@ export class OrderFunds {
     const account = this.accountOf(slot);
     const isSell = this.isSell(slot);
     this.releasePartner(settlement, slot);
-    const paid = isSell ? quantity : value;
-    const heldAt = isSell ? price : this.holdPriceOf(slot);
-    const held = heldAt === price ? paid : costOf(settlement, isSell, heldAt, lots);
-    fill.paidBalance = ledger.debit(account, isSell ? settlement.base : settlement.quote, paid, held);
+    const increment = this.paidIn(settlement, slot);
+    // A buy order has held its limit price, or nothing if it is a market order.
+    if (!isSell) ledger.hold(account, increment, price - this.heldPerLot(slot), lots);
+    fill.paidBalance = ledger.payHeld(account, increment.asset, isSell ? quantity : value);
     const asset = isSell ? settlement.quote : settlement.base;
     const received = isSell ? value : quantity;
     fill.fee = ledger.takeFee(account, asset, rate, received);
@@ -165,13 +176,22 @@ export class OrderFunds {
   }
 
   /** Returns what the order would hold if it were not linked. */
-  private amountOf(settlement: Settlement, slot: number): bigint {
-    const { words } = this.orders.table;
-    const open = (words[slot + QUANTITY] as number) - (words[slot + FILLED] as number);
-    return costOf(settlement, this.isSell(slot), this.holdPriceOf(slot), open);
+  private heldBy(settlement: Settlement, slot: number): bigint {
+    return amountOf(this.paidIn(settlement, slot), this.heldPerLot(slot), this.openLots(slot));
   }
 
-  private holdPriceOf(slot: number): number {
+  private paidIn({ baseUnit, quoteUnit }: Settlement, slot: number): Increment {
+    return this.isSell(slot) ? baseUnit : quoteUnit;
+  }
+
+  private openLots(slot: number): number {
+    const { words } = this.orders.table;
+    return (words[slot + QUANTITY] as number) - (words[slot + FILLED] as number);
+  }
+
+  /** Returns the number of increments that the order holds for each open lot. */
+  private heldPerLot(slot: number): number {
+    if (this.isSell(slot)) return 1;
     return this.orders.table.words[slot + PRICE] || holdPrice(0, this.orders.extraOf(slot).stopPrice);
   }
 
@@ -182,13 +202,6 @@ export class OrderFunds {
   private accountOf(slot: number): number {
     return this.orders.table.words[slot + ACCOUNT] as number;
   }
-}
-
-/** Returns what an order pays for `lots`: an amount of the base asset if it sells, and of the quote asset if it buys. */
-function costOf({ baseUnit, quoteUnit }: Settlement, isSell: boolean, price: number, lots: number): bigint {
-  if (isSell) return BigInt(lots) * baseUnit;
-  const value = price * lots;
-  return (value <= Number.MAX_SAFE_INTEGER ? BigInt(value) : BigInt(price) * BigInt(lots)) * quoteUnit;
 }
 
 /** Converts funds in ticks × lots to a double. Above 2^53, it leaves a margin for the rounding errors of a sweep. */

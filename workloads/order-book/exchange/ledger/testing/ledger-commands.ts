@@ -61,8 +61,8 @@ export function generator(random: () => number): (exchange: Exchange) => Command
     const stop = { ...pick([market, limit]), extra: { ...NO_EXTRA, stopPrice: price() } };
     const [asset, usual] = pick(Object.entries(AMOUNTS).filter(([name]) => exchange.ledger.assets.has(name)));
     const { isUpgraded } = exchange.ledger;
-    const huge = 2n ** (isUpgraded ? 128n : 53n) - BigInt(40 * usual);
-    const amount = random() < 0.01 ? huge : BigInt(between(1, usual));
+    const huge = 2n ** (isUpgraded ? 128n : 53n) - BigInt(between(1, 20) * usual);
+    const amount = random() < 0.02 ? huge : BigInt(between(1, usual));
     const isFinal = isUpgraded && random() < 0.3;
     const transfer = { kind: 'transfer', timeMs, id: `t${timeMs}`, account, asset, amount, isFinal } as const;
     const rates = pick([undefined, { maker: between(0, 100_000), taker: between(0, 100_000) }]);
