@@ -3,8 +3,8 @@ info:
   title: Sluice account events
   version: 1.0.0
   description: >-
-    Every change to an order of one order book, once and in order. Later versions add fields, such as fees, and event
-    types without an order, such as balance changes. Consumers must ignore the fields and types that they do not know.
+    Every change to an order and every transfer of one order book, once and in order. Later versions add fields and
+    event types. Consumers must ignore the fields and types that they do not know.
   license: { name: Apache-2.0 }
 defaultContentType: application/json
 channels:
@@ -48,6 +48,22 @@ components:
           items: { type: string }
           description: All symbols of the book. It is present about once a minute, and when they change.
         events: { type: array, items: { $ref: "#/components/schemas/event" } }
+        transfers: { type: array, items: { $ref: "#/components/schemas/transfer" } }
+    transfer:
+      type: object
+      description: A deposit, a withdrawal, or a balance that existed when the ledger was upgraded.
+      required: [type, sequence, index, timeline, time, account, asset, amount, balance]
+      properties:
+        type: { type: string, examples: [deposit, withdrawal, opening] }
+        sequence: { $ref: "#/components/schemas/number" }
+        index: { type: integer, minimum: 0 }
+        timeline: { $ref: "#/components/schemas/number" }
+        time: { type: string, format: date-time }
+        account: { type: string }
+        id: { type: string, description: The transfer ID. An opening balance has none. }
+        asset: { type: string }
+        amount: { $ref: "#/components/schemas/amount" }
+        balance: { $ref: "#/components/schemas/amount", description: "The balance afterward, including held funds." }
     event:
       type: object
       required: [type, sequence, index, timeline, time, account]
@@ -103,6 +119,16 @@ components:
         liquidity: { enum: [maker, taker, auction] }
         fee: { $ref: "#/components/schemas/amount", description: What the order paid. Only a book with balances sets it. }
         feeAsset: { type: string }
+        settlement:
+          type: object
+          description: The balances after this fill, including held funds. The fills of a trade are settled in their order.
+          required: [paidAsset, paidBalance, receivedBalance]
+          properties:
+            paidAsset: { type: string }
+            paidBalance: { $ref: "#/components/schemas/amount" }
+            receivedBalance: { $ref: "#/components/schemas/amount", description: The balance in `feeAsset` after the fee. }
+            feeAccount: { type: string, description: Absent if the fee is zero. }
+            feeAccountBalance: { $ref: "#/components/schemas/amount" }
     position:
       type: string
       pattern: ^\d+(\+\d+)?$

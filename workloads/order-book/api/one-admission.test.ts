@@ -247,6 +247,8 @@ const ELSEWHERE: readonly RejectionName[] = [
   'tooManyOpenPortions',
   'tooManyFokStops',
   'insufficientFunds',
+  'orderTooSmall',
+  'notionalTooSmall',
   'noLiquidity',
   'overloaded',
   'outboxFailed',
