@@ -92,13 +92,13 @@ describe.for(archives)('$name, $folder', ({ name, stage, folder, key }) => {
   });
 });
 
-describe.for(fixturesOf('funded-backup'))('$name', ({ name }) => {
+describe.for(fixturesOf('funded-backup'))('$name', ({ name, snapshot }) => {
   test.for(Object.entries(archiveKeys))('%s recovers with its balances, fees and keys', async ([folder, key]) => {
     const target = new FolderTarget(await temporaryDirectory(readFixture(name).files));
     const directory = join(await temporaryDirectory(), 'data');
     await recover(new Archive({ target, folder, keys: async () => keyringOf(key) }), directory, {});
     const store = await Store.start({ directory, log, disk, segmentBytes: 65_536 });
     await store.close();
-    expectFundedBook(store.exchange);
+    expectFundedBook(store.exchange, snapshot);
   });
 });

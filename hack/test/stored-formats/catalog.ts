@@ -27,8 +27,8 @@ type Recipe =
   | { readonly writer: 'recovery-record' }
   | { readonly writer: 'handover-record' }
   | { readonly writer: 'restored-in-place' }
-  | { readonly writer: 'funded-book' }
-  // `snapshot` is the version of the snapshot within the backup or the volume.
+  // `snapshot` is the version of the snapshot within the directory, the backup or the volume.
+  | { readonly writer: 'funded-book'; readonly snapshot: number }
   | { readonly writer: 'funded-backup'; readonly snapshot: number }
   | { readonly writer: 'funded-raft-volume'; readonly snapshot: number }
   | { readonly writer: 'armed-accounts' }
@@ -81,7 +81,12 @@ export const catalog: readonly Fixture[] = [
   { writer: 'recovery-record', commit: 'ded9ca9', versions: { recoveryRecord: [1] } },
   { writer: 'handover-record', commit: '85ef266', versions: { handoverRecord: [1] } },
   { writer: 'restored-in-place', commit: '46b5199', versions: { snapshot: [6] } },
-  { writer: 'funded-book', commit: 'd65ff7a', versions: { journal: [2], snapshot: [7], eventOutbox: [1] } },
+  {
+    writer: 'funded-book',
+    commit: 'd65ff7a',
+    snapshot: 7,
+    versions: { journal: [2], snapshot: [7], eventOutbox: [1] },
+  },
   { writer: 'funded-backup', commit: 'a20634b', snapshot: 7, versions: { backup: [2] } },
   { writer: 'funded-raft-volume', commit: 'a20634b', snapshot: 7, versions: { raftVolume: [1] } },
   { writer: 'armed-accounts', commit: 'a20634b', versions: { armedAccounts: [1] } },

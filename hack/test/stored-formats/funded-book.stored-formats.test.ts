@@ -4,15 +4,17 @@ import { Gateway } from '../../../workloads/order-book/api/rest/testing/gateway.
 import { btc } from '../../../workloads/order-book/exchange/testing/command-flow.ts';
 import { disk } from '../../../workloads/order-book/log/journal/disk.ts';
 import { Store } from '../../../workloads/order-book/log/store.ts';
-import { createChunkDecoder } from '../../../workloads/order-book/publishing/events/chunk.ts';
+import { createEventDecoder } from '../../../workloads/order-book/publishing/events/chunk.ts';
 import { EventFileReader } from '../../../workloads/order-book/publishing/events/event-file.ts';
 import { parseSymbols } from '../../../workloads/order-book/service/symbols.ts';
 import { fixturesOf } from './catalog.ts';
 import { readFixture } from './fixture-file.ts';
 import { expectFundedBook } from './testing/expected-funded-book.ts';
 import { temporaryDirectory } from './testing/temporary-directory.ts';
+import { stages } from './writers/book-commands.ts';
+import { fundedInputsFor } from './writers/funded-book.ts';
 
-describe.for(fixturesOf('funded-book'))('$name', ({ name }) => {
+describe.for(fixturesOf('funded-book'))('$name', ({ name, snapshot }) => {
   const { files } = readFixture(name);
 
   test.for([
@@ -22,7 +24,7 @@ describe.for(fixturesOf('funded-book'))('$name', ({ name }) => {
     const directory = await temporaryDirectory(stored);
     const store = await Store.start({ directory, log: createLogger('test', 'silent'), disk, segmentBytes: 65_536 });
     await store.close();
-    expectFundedBook(store.exchange);
+    expectFundedBook(store.exchange, snapshot);
   });
 
   test.for(fixturesOf('armed-accounts'))(
@@ -46,7 +48,10 @@ describe.for(fixturesOf('funded-book'))('$name', ({ name }) => {
   test('yields its events with their fees', async () => {
     const reader = new EventFileReader(await temporaryDirectory(files));
     onTestFinished(() => reader.close());
-    const events = createChunkDecoder([btc], '0')(reader.read(reader.first()));
+    const symbols = [...stages.limitOrders, ...fundedInputsFor(snapshot)].filter((input) => input.kind === 'symbol');
+    const events = createEventDecoder(symbols, '0')(reader.read(reader.first()));
+    const openings = events.filter(({ type }) => type === 'opening');
+    expect(openings.slice(0, 1)).toMatchObject(snapshot === 7 ? [] : [{ account: 'alice', balance: '0.00029940' }]);
     expect(events.filter(({ sequence, type }) => sequence === '22' && type === 'filled')).toMatchObject([
       { account: 'frank', fill: { liquidity: 'maker', fee: '0.000000000', feeAsset: 'EUR' } },
       { order: { quoteQuantity: '0.000400' }, fill: { liquidity: 'taker', fee: '0.00000060', feeAsset: 'BTC' } },

@@ -11,7 +11,7 @@ import { writeArmedAccounts } from './writers/armed-accounts.ts';
 import { archiveKeys, keyringOf, writeBackup } from './writers/backup.ts';
 import { inputsThrough } from './writers/book-commands.ts';
 import { writeDataDirectory } from './writers/data-directory.ts';
-import { fundedInputs, writeFundedBook } from './writers/funded-book.ts';
+import { fundedInputsFor, writeFundedBook } from './writers/funded-book.ts';
 import { writeLeaseLedger } from './writers/lease-ledger.ts';
 
 // Given the same inputs, the working tree must write the same bytes as the newest fixture. A round trip cannot show that:
@@ -46,14 +46,20 @@ test.for([
   expect(hexDumps(written, prefix), ADVICE).toEqual(hexDumps(readFixture(name).files, prefix));
 });
 
-test('the layout of a book with balances and API keys is unchanged', async () => {
-  const written = await writeFundedBook(workingTree, await temporaryDirectory());
-  expect(hexDumps(written), ADVICE).toEqual(hexDumps(readFixture(newest(fixturesOf('funded-book')).name).files));
-});
+test.for(fixturesOf('funded-book'))(
+  'the layout of $name, with balances and API keys, is unchanged',
+  async ({ name, snapshot }) => {
+    const written = await writeFundedBook(workingTree, await temporaryDirectory(), snapshot);
+    expect(hexDumps(written), ADVICE).toEqual(hexDumps(readFixture(name).files));
+  },
+);
 
 test('the newest journal fixtures contain every kind of command', () => {
   const RECORDS = 11;
-  const inputs = [...inputsThrough(newest(fixturesOf('data-directory')).stage), ...fundedInputs];
+  const inputs = [
+    ...inputsThrough(newest(fixturesOf('data-directory')).stage),
+    ...fundedInputsFor(newest(fixturesOf('funded-book')).snapshot),
+  ];
   const codes = new Set(inputs.map((input) => (input.kind === 'records' ? RECORDS : encodeCommand(input)[0])));
   const uncovered = Array.from({ length: 256 }, (_, code) => code).filter((code) => !codes.has(code));
   for (const code of uncovered) {

@@ -46,11 +46,11 @@ async function write(fixture: Fixture, tree: SourceTree, directory: string): Pro
     case 'restored-in-place':
       return writeRestoredInPlace(tree, directory);
     case 'funded-book':
-      return writeFundedBook(tree, directory);
+      return writeFundedBook(tree, directory, fixture.snapshot);
     case 'funded-backup':
-      return writeFundedBackup(tree, directory);
+      return writeFundedBackup(tree, directory, fixture.snapshot);
     case 'funded-raft-volume':
-      return writeFundedRaftVolume(tree, directory);
+      return writeFundedRaftVolume(tree, directory, fixture.snapshot);
     case 'armed-accounts':
       return writeArmedAccounts(tree, directory);
     case 'parquet-archive':

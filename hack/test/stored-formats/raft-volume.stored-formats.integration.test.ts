@@ -54,7 +54,7 @@ describe.for(fixturesOf('raft-volume'))('$name', ({ name, stage }) => {
   });
 });
 
-describe.for(fixturesOf('funded-raft-volume'))('$name', ({ name }) => {
+describe.for(fixturesOf('funded-raft-volume'))('$name', ({ name, snapshot }) => {
   const { files } = readFixture(name);
 
   test.for([
@@ -63,6 +63,6 @@ describe.for(fixturesOf('funded-raft-volume'))('$name', ({ name }) => {
   ])('opens from $source with its balances, fees and keys', async ({ stored, restoredSequence }) => {
     const { store, initialSequence } = await open(stored);
     expect(initialSequence).toBe(restoredSequence);
-    expectFundedBook(store.exchange);
+    expectFundedBook(store.exchange, snapshot);
   });
 });

@@ -115,8 +115,6 @@ export class Database {
     return this.transaction(async (writer) => {
       const states = await writer<State>('SELECT * FROM history.state ORDER BY shard FOR UPDATE');
       checkFormat(states);
-      // An earlier release may have created the tables, or may still be adding partitions.
-      await ensureReplicaIdentity(writer);
       return body(writer, states);
     }, MAINTENANCE_MS);
   }

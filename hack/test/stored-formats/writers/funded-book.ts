@@ -42,14 +42,36 @@ export const fundedInputs: readonly Command[] = [
   { kind: 'revokeKey', id: 'revoked' },
 ];
 
+const ether = { ...deposit, account: 'grace', asset: 'ETH' } as const;
+/** The inputs for version 2 of the ledger. They follow `fundedInputs`, and use other accounts and assets. */
+const ledger2Inputs: readonly Command[] = [
+  { kind: 'upgradeLedger', timeMs },
+  { kind: 'symbol', name: 'ETH-USD', tickSize: '0.01', lotSize: '0.001' },
+  { kind: 'asset', name: 'ETH', decimals: 18 },
+  { kind: 'asset', name: 'USD', decimals: 2 },
+  { kind: 'settlement', symbol: 'ETH-USD', base: 'ETH', quote: 'USD' },
+  { kind: 'minimums', symbol: 'ETH-USD', minimums: { quantity: 2, notional: 500_000 } },
+  { kind: 'fees', account: '', symbol: 'ETH-USD', rates: { maker: 1_000, taker: 2_000 } },
+  { ...ether, id: 'd3', amount: 2n ** 100n, createdMs: timeMs + 1 },
+  { ...ether, id: 'w2', amount: 2n ** 101n, type: 'withdrawal', isFinal: true },
+  { ...deposit, id: 'd4', account: 'heidi', asset: 'USD', amount: 10_000n },
+  place(56, 'grace', 'ETH-USD', { side: 1, price: 300_001, quantity: 10 }),
+  place(57, 'heidi', 'ETH-USD', { side: 0, price: 300_001, quantity: 5 }),
+];
+
+/** Returns the inputs that lead to a snapshot of this version. */
+export function fundedInputsFor(snapshot: number): readonly Command[] {
+  return snapshot === 7 ? fundedInputs : [...fundedInputs, ...ledger2Inputs];
+}
+
 /** Writes the data directory of a book with balances, fees and API keys, and the account events up to its snapshot. */
-export async function writeFundedBook(tree: SourceTree, directory: string): Promise<Files> {
+export async function writeFundedBook(tree: SourceTree, directory: string, snapshot: number): Promise<Files> {
   const { Exchange } = await tree.load<typeof Exchanges>(`${BOOK}/exchange/exchange.ts`);
   const { EventOutbox } = await tree.load<typeof Outboxes>(`${BOOK}/publishing/events/event-outbox.ts`);
-  const book = await writeDataDirectory(tree, directory, 'limitOrders', fundedInputs);
+  const book = await writeDataDirectory(tree, directory, 'limitOrders', fundedInputsFor(snapshot));
   const [exchange, outbox] = [new Exchange(), new EventOutbox({ directory, fileBytes: 1 << 20, keepBytes: 0 })];
   exchange.listeners.push(outbox.listen(exchange));
-  for (const command of [...stages.limitOrders, ...fundedInputs]) exchange.apply(command, 1);
+  for (const command of [...stages.limitOrders, ...fundedInputsFor(snapshot)]) exchange.apply(command, 1);
   await outbox.sync();
   outbox.close();
   const events = [...(await readDirectory(directory))].filter(([path]) => path.startsWith('events-'));
