@@ -106,6 +106,7 @@ export const catalog: readonly Fixture[] = [
   { writer: 'history-fees', commit: '30f7330', versions: { tradeHistory: [3] } },
   { writer: 'parquet-archive', commit: 'b3a4cdb', versions: { parquetArchive: [1] } },
   { writer: 'parquet-archive', commit: 'a20634b', versions: { parquetArchive: [2] } },
+  { writer: 'parquet-archive', commit: '280a3a6', versions: { parquetArchive: [2] } },
   { writer: 'event-outbox', commit: '1913f9f', versions: { eventOutbox: [1] } },
   // The first commit with generated CRDs. Their schemas are unchanged since fee58b0.
   { writer: 'custom-resources', commit: '8a0b95e', versions: { customResource: ['v1alpha1'] } },
