@@ -1,4 +1,4 @@
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import {
   AccessLog,
   authFromOptions,
@@ -21,11 +21,13 @@ import { errors } from './errors.ts';
 import { bookCommand, type Flags, historyFromOptions } from './flags.ts';
 import { inlineMore, keepOptimizedCode } from './matching/tuning.ts';
 import { joinMembers } from './members/join.ts';
+import { VolumeFile } from './members/volume-file.ts';
 import { pageMode } from './page/routes.ts';
 import { publishFromOptions } from './publishing/flags.ts';
 import { type BookService, startBook } from './service/book-service.ts';
 import { DataGuard } from './service/data-guard.ts';
 import { startLeaderLease } from './service/leader-lease.ts';
+import { followLeaseTimeline } from './service/lease-timeline.ts';
 import { podAdmission } from './service/pod-admission.ts';
 import { type BookConfig, readSymbols } from './service/symbols.ts';
 
@@ -52,7 +54,7 @@ async function main(): Promise<void> {
   // handler is needed because PID 1 in a container ignores SIGTERM by default.
   const end = (): void => process.exit(0);
   process.once('SIGTERM', end);
-  const pod = inPod(flags, log);
+  const pod = inPod(flags, directory, log);
   const members = pod === undefined || flags.logSocket === undefined ? undefined : joinMembers(pod);
   const guard = pod && (await DataGuard.start({ ...pod, admission: podAdmission(directory) }));
   const page = pageMode(flags.webPage, {
@@ -67,6 +69,7 @@ async function main(): Promise<void> {
     config,
     store: { directory, snapshotEvery: flags.snapshotEvery },
     member: flags.logSocket === undefined ? undefined : { logSocket: flags.logSocket, ...members },
+    leaseTimeline: pod?.leaseTimeline,
     admit: guard && ((store) => guard.admit(store)),
     host: await listenHost(flags.host),
     port: flags.port,
@@ -98,7 +101,10 @@ async function main(): Promise<void> {
   }
   if (members !== undefined) steps.push(members.stopStep);
   if (pod !== undefined) {
-    const beforeReport = (lease: Lease): void => exitOn(guard?.checkLate(lease), log);
+    const beforeReport = (lease: Lease): void => {
+      exitOn(guard?.checkLate(lease), log);
+      pod.onLeaderLease(lease);
+    };
     const lease = startLeaderLease(service, { ...pod, beforeReport, fence: members?.gate.fence });
     steps.unshift({ name: 'leave the Services', run: () => leaveServices(service) });
     const faultReport = startFaultReporter({ ...pod, lease: members === undefined ? pod.lease : pod.pod, faults });
@@ -133,7 +139,11 @@ function exitOn(error: Error | undefined, log: Logger): void {
 }
 
 /** Returns this pod's identity, Kubernetes client and Lease settings, or undefined outside a cluster. */
-function inPod({ lease, namespace, pod, keys: keysFolder, membersDomain: domain, region = '' }: Flags, log: Logger) {
+function inPod(
+  { lease, namespace, pod, keys: keysFolder, membersDomain: domain, region = '' }: Flags,
+  directory: string,
+  log: Logger,
+) {
   if (lease === undefined) return undefined;
   if (namespace === undefined || pod === undefined) throw new UsageError('--lease requires --namespace and --pod');
   const { client, close } = connectInCluster({ userAgent: `sluice-orderbook/${version}` });
@@ -150,6 +160,7 @@ function inPod({ lease, namespace, pod, keys: keysFolder, membersDomain: domain,
     keysFolder,
     domain,
     region,
+    ...followLeaseTimeline(new VolumeFile(join(directory, 'timeline')), log),
   };
 }
 

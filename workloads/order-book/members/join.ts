@@ -7,10 +7,10 @@ import type { ReplicatedStore } from '../log/replicated/replicated-store.ts';
 import { MemberAgent } from './agent.ts';
 import { CommandGate } from './command-gate.ts';
 import { MemberKeys } from './keys.ts';
-import { MemberRegistry } from './registry.ts';
+import { MemberRegistry, type RegistryOptions } from './registry.ts';
 import { textsIn } from './volume-file.ts';
 
-export interface JoinOptions {
+export interface JoinOptions extends Pick<RegistryOptions, 'onLeaderLease'> {
   readonly client: KubeClient;
   readonly clock: Clock;
   readonly log: Logger;

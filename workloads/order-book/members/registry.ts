@@ -28,6 +28,8 @@ export interface RegistryOptions {
   /** Name of the leader Lease. */
   readonly lease: string;
   readonly pod: string;
+  /** Called with the leader Lease after each read. */
+  readonly onLeaderLease?: (lease: Lease) => void;
   /** Returns the host and port at which other members reach a pod's Raft sidecar. */
   readonly addressOf: (pod: string) => string;
 }
@@ -109,6 +111,7 @@ export class MemberRegistry {
     const { book, lease } = this.options;
     this.known.delete(lease);
     const leader = await this.latest(lease);
+    this.options.onLeaderLease?.(leader);
     const directives = leaderDirectives.read(leader);
     const wanted = Math.min(9, Math.max(1, directives.wanted ?? 1));
     const names = new Set(Array.from({ length: wanted }, (_, ordinal) => memberName(book, ordinal)));

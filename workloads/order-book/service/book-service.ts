@@ -24,6 +24,7 @@ import { Admission } from '../admission/admission.ts';
 import { checkBinanceNames } from '../api/binance/symbols.ts';
 import { type BinaryLimits, type BinaryListener, startBinaryListener } from '../api/binary/listener.ts';
 import type { HistoryAddress } from '../api/history-proxy.ts';
+import type { TimelineOptions } from '../api/timeline.ts';
 import type { BookStore } from '../log/book-store.ts';
 import { takeDirectory } from '../log/data-directory.ts';
 import { disk as realDisk } from '../log/journal/disk.ts';
@@ -51,7 +52,7 @@ import { observeVolume, type VolumeUsage } from './volume-usage.ts';
 
 type Registry = ReturnType<typeof createRegistry>;
 
-export interface BookServiceOptions {
+export interface BookServiceOptions extends Pick<TimelineOptions, 'leaseTimeline'> {
   readonly version: string;
   readonly clock: Clock;
   readonly log: Logger;
@@ -197,11 +198,11 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
   const auth = options.auth === undefined ? undefined : createTokenVerifier({ config: options.auth.jwt, registry });
   const admission = createAdmission(options, store, sequencer, publication, metrics);
   const shared = { version, log, accessLog, auth, registry, health, certificate, store, publication };
-  const { history, apiKeySecret, publicMarketData, page, isLoopbackOnly } = options;
+  const { history, apiKeySecret, publicMarketData, page, isLoopbackOnly, leaseTimeline } = options;
   const { directory } = options.store;
   const route = leaderRoute(store, options.member?.peers, clock);
   const { app, forwarding } = createHttpApis(
-    { ...shared, history, apiKeySecret, publicMarketData, page, isLoopbackOnly, route, directory },
+    { ...shared, history, apiKeySecret, publicMarketData, page, isLoopbackOnly, leaseTimeline, route, directory },
     admission,
   );
   stopsWith('service', async () => {

@@ -15,6 +15,8 @@ export interface DataGuardOptions {
   /** Name of the leader Lease. */
   readonly lease: string;
   readonly pod: string;
+  /** Called with the leader Lease after each read. */
+  readonly onLeaderLease?: (lease: Lease) => void;
   /** If absent, every start counts as a container restart. */
   readonly admission?: PodAdmission | undefined;
 }
@@ -135,6 +137,7 @@ export class DataGuard {
     if (lease === 'unreadable') return undefined;
     // A missing Lease is not an outage, so the member waits for it. Velero restores pods before Leases.
     if (lease === undefined) log.warn({ lease: name }, 'waiting for the leader Lease to be created');
+    else this.options.onLeaderLease?.(lease);
     const required = lease === undefined ? UNKNOWN : requiredSequence(lease);
     this.required = Math.min(required, this.required ?? required);
     return lease;

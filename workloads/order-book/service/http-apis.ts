@@ -15,6 +15,7 @@ import { monitorRootSecret } from '../api/keys/secret-monitor.ts';
 import { isRepeatable } from '../api/repeatable.ts';
 import { addRoutes } from '../api/rest/routes.ts';
 import { addMarketData } from '../api/streams/market-data.ts';
+import type { TimelineOptions } from '../api/timeline.ts';
 import type { BookStore } from '../log/book-store.ts';
 import { Forwarding } from '../members/forwarding/forwarding.ts';
 import { addressOf, type LeaderRoute } from '../members/forwarding/leader-route.ts';
@@ -30,7 +31,7 @@ interface HttpApis {
   readonly forwarding: Forwarding | undefined;
 }
 
-interface HttpApisOptions extends Omit<ServiceOptions, 'name'> {
+interface HttpApisOptions extends Omit<ServiceOptions, 'name'>, Pick<TimelineOptions, 'leaseTimeline'> {
   readonly store: BookStore;
   readonly publication: Publication | undefined;
   readonly history: HistoryAddress | undefined;
@@ -47,7 +48,8 @@ const PUBLIC_LIMITS = { connections: 3_500, connectionsPerAddress: 2_750 };
 
 /** Creates the HTTP server with the routes of all APIs, without starting to listen. */
 export function createHttpApis(options: HttpApisOptions, admission: Admission): HttpApis {
-  const { version, log, accessLog, auth, registry, health, store, publication, route, directory } = options;
+  const { version, log, accessLog, auth, registry, health, store, publication, route, directory, leaseTimeline } =
+    options;
   const { clock, exchange, sequencer, listed } = admission.options;
   const reads = { clock, exchange, sequencer, barrier: async () => store.log.barrier?.() };
   const { keys, secret, leaderSequence } = createKeys(options, reads);
@@ -87,7 +89,8 @@ export function createHttpApis(options: HttpApisOptions, admission: Admission): 
   // A client of an unreplicated book needs sequence numbers only to wait for the trade history.
   if (store.log.barrier !== undefined || publication?.hasEvents || history !== undefined)
     addFreshReads(app, reads, secured);
-  const shared = { clock, log, exchange, sequencer, listed, history, keys, gateway: createOrderGateway(admission) };
+  const gateway = createOrderGateway(admission);
+  const shared = { clock, log, exchange, sequencer, listed, history, keys, gateway, leaseTimeline };
   addRoutes(app, { ...shared, store, version, secured, publication: () => publication?.status() });
   addKeyRoutes(app, { ...shared, secured });
   const peers = route && { keys: route.keys, member: route.member, addressOf: (id: string) => addressOf(id, route) };

@@ -1,0 +1,41 @@
+import { dataLossKeys } from '@sluice/contract';
+import { createLogger } from '@sluice/runtime/telemetry';
+import { VirtualClock } from '@sluice/runtime/testing';
+import { expect, test } from 'vitest';
+import { startSecuredBook } from '../api/keys/testing/secured-book.ts';
+import { StreamClient } from '../api/private/testing/stream-client.ts';
+import { bearer } from '../api/rest/testing/tokens.ts';
+import { MemberRegistry } from '../members/registry.ts';
+import { Leases } from '../members/testing/leases.ts';
+import { DataGuard } from './data-guard.ts';
+import { followLeaseTimeline } from './lease-timeline.ts';
+
+test.for(['starting', 'surviving'])(
+  'after an accepted data loss, a %s member refuses earlier positions',
+  async (role) => {
+    const log = createLogger('test', 'silent');
+    const file = {
+      text: undefined as string | undefined,
+      async set(text: string | undefined) {
+        this.text = text;
+      },
+    };
+    const { leaseTimeline, onLeaderLease } = followLeaseTimeline(file, log);
+    const { address } = await startSecuredBook({ leaseTimeline });
+    const firstMessage = async (query?: string) => (await StreamClient.native(address, 'alice', query)).messages[0];
+    const before = await firstMessage();
+
+    const leases = new Leases();
+    leases.make('spot-leader', { [dataLossKeys.acceptedTimeline]: '2' });
+    const names = { namespace: 'ns', book: 'spot', pod: 'spot-0', lease: 'spot-leader' };
+    const pod = { ...names, clock: new VirtualClock(), client: leases.client, log, onLeaderLease, addressOf: String };
+    await (role === 'starting' ? DataGuard.start(pod) : new MemberRegistry(pod).read([]));
+
+    const headers = { ...bearer({ sub: 'alice' }), 'sluice-timeline': '0' };
+    expect((await fetch(`${address}/v1/orders`, { headers })).status).toBe(412);
+    await expect(firstMessage(`after=${before.position}`)).rejects.toThrow('410');
+    const { position } = await firstMessage();
+    expect(position).toBe(`${before.position}@0.2`);
+    expect(await firstMessage(`after=${position}`)).toMatchObject({ type: 'resumed' });
+  },
+);
