@@ -61,6 +61,7 @@ test('klines and tickers join the history and the book without a missing or repe
   expect(await rest('ticker/24hr?')).toMatchObject({
     ...{ priceChangePercent: P, weightedAvgPrice: w, openPrice: o, highPrice: h, lowPrice: l, lastPrice: c },
     ...{ volume: v, quoteVolume: q, openTime: O, firstId: F, lastId: L, count: n },
+    prevClosePrice: ticker.events[0].x,
   });
   expect(await rest('ticker/24hr?type=MINI')).not.toHaveProperty('priceChange');
   expect(ticker.events[0].x).toBe((await rest(`aggTrades?fromId=${F - 1}&limit=1`))[0].p);

@@ -19,6 +19,17 @@ export async function findClosedOrder(
   return value.includes('\0') ? undefined : (await query<OrderRow>(statement, account, value))[0];
 }
 
+/** Returns the IDs of the OCO pairs that these orders belong to, by order ID. */
+export async function findPairIds(query: Query, account: string, ids: readonly number[]): Promise<Map<number, number>> {
+  const rows = await query<{ order_id: number; pair_id: string | null }>(
+    `SELECT order_id, coalesce(native::json->>'pairId', binance::json->>'orderListId') AS pair_id
+     FROM history.orders WHERE account = $1 AND order_id = ANY($2::bigint[])`,
+    account,
+    ids,
+  );
+  return new Map(rows.filter(({ pair_id }) => Number(pair_id) > 0).map((row) => [row.order_id, Number(row.pair_id)]));
+}
+
 /** Returns the order as the book's native API shows it. */
 export function nativeOrder({ native }: OrderRow): object {
   const { filledValue, pairId, cancelledWithPair, ...order } = JSON.parse(native) as EventOrder;

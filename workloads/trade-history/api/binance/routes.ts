@@ -18,9 +18,9 @@ import {
 } from '@sluice/order-book/api';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { historyErrors } from '../../errors.ts';
-import { readTicker } from '../../store/candles.ts';
+import { readCandles, readTicker } from '../../store/candles.ts';
 import { readAllCandles } from '../../store/empty-candles.ts';
-import { binanceOrder, findClosedOrder, IS_LATEST } from '../../store/orders.ts';
+import { binanceOrder, findClosedOrder, findPairIds, IS_LATEST } from '../../store/orders.ts';
 import { type Condition, readPage } from '../../store/pages.ts';
 import { type Rows, storedAccount } from '../../store/schema.ts';
 import { findSymbol, listSymbols, type StoredSymbol } from '../../store/symbols.ts';
@@ -105,7 +105,10 @@ function addAccountRoutes(app: FastifyInstance, context: RouteContext): void {
         ['account', '=', accountOf(request)],
         ['order_id', '=', integerOf(parametersOf(request), 'orderId')],
       ];
-      return (await readExecutions(context, [request, reply], 'fills', where)).map(fillView);
+      const fills = await readExecutions(context, [request, reply], 'fills', where);
+      const orderIds = fills.map(({ order_id }) => order_id);
+      const pairIds = await findPairIds(context.database.query, accountOf(request), orderIds);
+      return fills.map((fill) => ({ ...fillView(fill), orderListId: pairIds.get(fill.order_id) ?? -1 }));
     },
   );
 
@@ -200,8 +203,12 @@ function addMarketRoutes(app: FastifyInstance, context: RouteContext): void {
       for (const symbol of new Set(names)) symbols.push((await symbolOf(history, { symbol })).name);
       const nowMs = clock.now();
       const views: object[] = [];
-      for (const symbol of symbols)
-        views.push(tickerView(symbol, await readTicker(query, symbol, nowMs), nowMs, isMini));
+      for (const symbol of symbols) {
+        const ticker = await readTicker(query, symbol, nowMs);
+        const earlier = { symbol, interval: '1m', startMs: undefined, endMs: ticker.start_ms - 1, limit: 1 } as const;
+        const [previous] = isMini ? [] : await readCandles(query, earlier);
+        views.push(tickerView(symbol, { ...ticker, previousClose: previous?.close ?? '0' }, nowMs, isMini));
+      }
       return parameters.symbol === undefined ? views : views[0];
     },
   );

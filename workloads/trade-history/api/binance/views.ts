@@ -62,13 +62,19 @@ export function klineView({
   ];
 }
 
-export function tickerView(symbol: string, ticker: Ticker, nowMs: number, isMini: boolean): object {
+export function tickerView(
+  symbol: string,
+  ticker: Ticker & { readonly previousClose: string },
+  nowMs: number,
+  isMini: boolean,
+): object {
   return {
     symbol: binanceName(symbol),
     ...(!isMini && {
       priceChange: ticker.change,
       priceChangePercent: ticker.change_percent,
       weightedAvgPrice: amount(ticker.average),
+      prevClosePrice: amount(ticker.previousClose),
     }),
     openPrice: amount(ticker.open),
     highPrice: amount(ticker.high),

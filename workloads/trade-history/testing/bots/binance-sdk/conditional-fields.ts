@@ -11,8 +11,6 @@ const CONDITIONAL: readonly RegExp[] = [
   /^OrderAmendKeepPriorityResponse(Result)?\.listStatus$/,
   // Only SBE has exponents.
   /Filter\.(price|qty)Exponent$/,
-  // Binance always sends these two, but the trade history does not.
-  /^(MyTrades\w+\.orderListId|Ticker24hr\w+\.prevClosePrice)$/,
 ];
 
 export function mayBeAbsent(field: string): boolean {
