@@ -78,7 +78,7 @@ components:
         fill: { $ref: "#/components/schemas/fill" }
     order:
       type: object
-      description: The order after the event, as GET /v1/orders/{id} returns it, and three more fields.
+      description: The order after the event, as GET /v1/orders/{id} returns it, and four more fields.
       required: [id, symbol, side, type, timeInForce, postOnly, quantity, filled, remaining, status, createdTime, updatedTime]
       properties:
         id: { $ref: "#/components/schemas/number" }
@@ -106,6 +106,7 @@ components:
         filledValue: { $ref: "#/components/schemas/amount", description: The value of its fills in the quote asset. }
         pairId: { $ref: "#/components/schemas/number", description: "In an OCO pair, the ID of the stop order." }
         cancelledWithPair: { const: true, description: The other order of the pair was canceled without having traded. }
+        hasQuoteLeft: { const: true, description: The filled order left enough of its `quoteQuantity` for two more lots. }
     fill:
       type: object
       description: The order's side of a trade. Only `filled` events have one.

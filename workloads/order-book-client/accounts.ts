@@ -9,13 +9,17 @@ export interface Balance {
 
 export interface NewTransfer {
   /**
-   * Idempotency key of 1 to 64 visible ASCII characters. It is required, so that you can repeat a call whose outcome is
+   * Idempotency key of 1 to 128 visible ASCII characters. It is required, so that you can repeat a call whose outcome is
    * unknown.
    */
   readonly id: string;
   readonly account: string;
   readonly asset: string;
   readonly amount: string;
+  /** When you created the transfer. Store it with the ID. It is required after the book's first 3,000,000 transfers. */
+  readonly createdTime?: string;
+  /** Makes a rejection final, so that no retry with this ID can succeed. */
+  readonly final?: boolean;
 }
 
 export interface Transfer extends NewTransfer {

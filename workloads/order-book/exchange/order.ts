@@ -32,3 +32,13 @@ const LAST_RFC_3339_MS = Date.parse('9999-12-31T23:59:59.999Z');
 export function displayedExpiryMs(expiresMs: number): number {
   return Math.min(expiresMs, LAST_RFC_3339_MS);
 }
+
+/**
+ * Whether a filled order with `quoteQuantity` left enough of it for two more lots at its average price. A smaller rest is
+ * due to the lot size. A larger one means that the opposite orders ran out, or that it reached the largest quantity.
+ */
+export function hasQuoteLeft(order: Pick<Order, 'status' | 'quoteQuantity' | 'filled' | 'traded'>): boolean {
+  const { status, quoteQuantity, filled, traded } = order;
+  if (quoteQuantity === undefined || traded === undefined || status !== 'filled') return false;
+  return (BigInt(quoteQuantity) - traded) * BigInt(filled) >= 2n * traded;
+}

@@ -1,11 +1,12 @@
 import { CodedError } from '@sluice/kit';
-import { minSequenceOf, SEQUENCE_HEADER } from '@sluice/order-book/api';
+import { errors, minSequenceOf, SEQUENCE_HEADER } from '@sluice/order-book/api';
 import { type Clock, pause } from '@sluice/runtime/clock';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { historyErrors } from '../errors.ts';
 import type { Database } from '../store/database.ts';
 import type { Query } from '../store/query.ts';
 import { hasReached, readStatus, type Status, timelineOf } from '../store/status.ts';
+import { ancestryOf } from '../store/timelines.ts';
 import { bookSymbolsOf, hasLastTrades } from './book-symbols.ts';
 
 /** Account data comes only from account events. Market data can also come from the trade stream. */
@@ -81,9 +82,17 @@ export function createSnapshots(database: Database, clock: Clock): TakeSnapshot 
     reply.headers({ [SEQUENCE_HEADER]: asOf.sequence, 'sluice-as-of': asOf.time, 'sluice-complete': `${complete}` });
     if (stopped !== undefined) reply.header('sluice-stopped', stopped);
     if (scope === 'account' && status.sequence === undefined) throw new CodedError(historyErrors.noAccounts);
+    if (least !== undefined) rejectUndone(status, least);
     if (least === undefined || hasReached(status, least, clock.now()))
       return Object.assign(stack.move(), { query, status, freshness, listed: [...symbols.keys()] });
     const message = `The request requires command ${least}, but the history ${stopped === undefined ? 'is' : `has stopped with ${stopped}`} at command ${asOf.sequence} as of ${asOf.time}.`;
     throw new CodedError(historyErrors.behind, message);
   };
+}
+
+function rejectUndone({ restores }: Status, command: number): void {
+  const restore = ancestryOf(restores).find(({ toSequence, sequence }) => toSequence < command && command < sequence);
+  if (restore === undefined) return;
+  const message = `The request requires command ${command}, which a restore to command ${restore.toSequence} has undone. Read again without it.`;
+  throw new CodedError(errors.timelineChanged, message);
 }

@@ -2,8 +2,8 @@ import { type EventBatch, isBefore, parsePosition, positionOf, type TransferEven
 import { addTransfers, addUndoneTransfers, findContradiction } from '../ledger/transfers.ts';
 import type { Query } from '../store/query.ts';
 import type { State } from '../store/schema.ts';
+import { ancestryOf, skipUndone } from '../store/timelines.ts';
 import { CLOCK_SKEW_MS, cursorOf, differs } from './plan.ts';
-import { ancestryOf, skipUndone } from './timelines.ts';
 
 /**
  * Stores the transfers of a batch that follow the history's position, and compares the others with the stored ones,

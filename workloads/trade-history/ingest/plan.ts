@@ -11,7 +11,7 @@ import {
 import { historyErrors } from '../errors.ts';
 import type { Gap } from '../store/gaps.ts';
 import type { State } from '../store/schema.ts';
-import { ancestryOf, skipUndone } from './timelines.ts';
+import { ancestryOf, skipUndone } from '../store/timelines.ts';
 
 /** The part of the state that account events advance. It is the same in every shard at the same position. */
 export type Progress = Pick<

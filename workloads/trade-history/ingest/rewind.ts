@@ -7,8 +7,8 @@ import { applyFills } from '../store/positions.ts';
 import type { Query } from '../store/query.ts';
 import { type Restore, type State, tradeOfFill } from '../store/schema.ts';
 import { readStatus } from '../store/status.ts';
+import { withRestore } from '../store/timelines.ts';
 import { AWAITING_EVENTS } from './append.ts';
-import { withRestore } from './timelines.ts';
 
 export interface Rewound {
   readonly sequence: number;

@@ -180,6 +180,7 @@ test('a restore invalidates cursors, and its undone transfers are listed until t
   await book.snapshot();
   await expect(findings(rig, book)).rejects.toMatchObject({ code: 'SLUICE_HISTORY_BEHIND' });
   await drain(rig.newBackupsTask({ book }));
+  expect((await rig.request('/v1/history/fills', 'bob', { 'sluice-min-sequence': '13' })).statusCode).toBe(412);
   for (const path of paths) expect(await rig.get(path)).toMatchObject({ code: 'SLUICE_TIMELINE_CHANGED' });
   expect(await findings(rig, book)).toEqual(
     ['w1', 'w2'].map((id) => expect.stringContaining(`Undone transfer: {"id":"${id}"`)),

@@ -32,7 +32,7 @@ export async function findPairIds(query: Query, account: string, ids: readonly n
 
 /** Returns the order as the book's native API shows it. */
 export function nativeOrder({ native }: OrderRow): object {
-  const { filledValue, pairId, cancelledWithPair, ...order } = JSON.parse(native) as EventOrder;
+  const { filledValue, pairId, cancelledWithPair, hasQuoteLeft, ...order } = JSON.parse(native) as EventOrder;
   return order;
 }
 

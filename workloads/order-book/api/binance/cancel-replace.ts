@@ -7,7 +7,6 @@ import { rejectionError } from '../../admission/rejections.ts';
 import { isNotLeader } from '../../errors.ts';
 import { NO_EXTRA, type Terms } from '../../exchange/command.ts';
 import type { Order } from '../../exchange/order.ts';
-import { checkQuoteOrder } from '../quote-orders.ts';
 import { accountOf } from '../streams/account.ts';
 import {
   type BinanceOrdersOptions,
@@ -91,7 +90,6 @@ export function addCancelReplace(app: FastifyInstance, options: BinanceOrdersOpt
       if (cancel.result === 'FAILURE' && !mayFail) throw failed(cancel, NOT_ATTEMPTED);
       const placed = await runOperation(async () => {
         if (old !== undefined && reused?.id === old.id) return rejectDuplicate();
-        checkQuoteOrder(exchange, account, body);
         const { order, trades } = await gateway.place(account, body);
         return placedView(order, trades, detail);
       });

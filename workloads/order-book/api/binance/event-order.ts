@@ -25,7 +25,7 @@ export function binanceOrderOf(order: EventOrder) {
     origQty: padAmount(quantity),
     executedQty: padAmount(filled),
     cummulativeQuoteQty: order.filledValue ?? '-1',
-    status: isExpired ? 'EXPIRED' : statusOf({ status, reason, filled: Number(filled) }),
+    status: isExpired || order.hasQuoteLeft ? 'EXPIRED' : statusOf({ status, reason, filled: Number(filled) }),
     timeInForce: order.timeInForce === 'GTD' ? 'GTC' : order.timeInForce,
     type: typeOf({ type: order.type as OrderType, postOnly: order.postOnly }, stopPrice !== undefined),
     side: order.side.toUpperCase(),

@@ -8,7 +8,6 @@ import type { Exchange } from '../../exchange/exchange.ts';
 import type { Order } from '../../exchange/order.ts';
 import type { SelfTrade } from '../../exchange/terms.ts';
 import type { HistoryProxy } from '../history-proxy.ts';
-import { checkQuoteOrder } from '../quote-orders.ts';
 import { accountOf } from '../streams/account.ts';
 import { clientIdOf, orderIdIn } from './client-id.ts';
 import { NO_FEES, orderCommissionView } from './commissions.ts';
@@ -54,7 +53,6 @@ export function addBinanceOrders(app: FastifyInstance, options: BinanceOrdersOpt
       const detail = detailOf(parameters);
       const owner = account(request);
       const body = placeBody(parameters, symbols);
-      checkQuoteOrder(exchange, owner, body);
       const { order, trades } = await gateway.place(owner, body);
       return placedView(order, trades, detail);
     },

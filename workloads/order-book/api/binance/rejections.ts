@@ -78,6 +78,8 @@ const BINANCE_MAPPINGS: Readonly<Record<CommandRejection, BinanceMapping>> = {
   badPartner: -2010,
   stopWaiting: -2010,
   quantityBelowFilled: -2010,
+  orderTooSmall: [-1013, 'Filter failure: LOT_SIZE'],
+  notionalTooSmall: [-1013, 'Filter failure: NOTIONAL'],
   orderTooLarge: -2010,
   notionalTooLarge: -2010,
   openNotionalTooLarge: -2010,

@@ -1,6 +1,7 @@
 import { NO_LIMITS, type RiskLimits } from '../../exchange/command.ts';
 import { tradedValue } from '../../exchange/decimal.ts';
 import { MAX_PORTIONS_PER_ORDER } from '../../exchange/deferred-work.ts';
+import type { Increment } from '../../exchange/ledger/asset.ts';
 import type { Market } from '../../exchange/market.ts';
 import { CALL, CONTINUOUS, HALTED, MAX_QUANTITY, type Phase } from '../../matching/book.ts';
 import { MAX_PRICE } from '../../matching/ladder.ts';
@@ -8,6 +9,9 @@ import { assetsOf } from '../streams/assets.ts';
 import { amountText } from './amount.ts';
 import { binanceName } from './symbols.ts';
 import { ORDER_TYPES, PREVENTION_MODES } from './views.ts';
+
+/** nautilus_trader skips a symbol whose assets have more decimals. */
+const MAX_PRECISION = 16;
 
 const STATUSES: Readonly<Record<Phase, string>> = {
   [CONTINUOUS]: 'TRADING',
@@ -23,17 +27,18 @@ export function symbolStatusOf({ book }: Market, isListed: boolean): string {
 export function symbolView(market: Market, isListed: boolean, limits = NO_LIMITS): object {
   const { config, tick, lot, settlement } = market;
   const { base, quote } = assetsOf(config.name);
-  const digits = (text: string): number => text.split('.')[1]?.length ?? 0;
+  const basePrecision = precisionOf(settlement?.baseUnit, lot.text);
+  const quotePrecision = precisionOf(settlement?.quoteUnit, tick.text);
   return {
     symbol: binanceName(config.name),
     status: symbolStatusOf(market, isListed),
     baseAsset: settlement?.base.name ?? base,
-    baseAssetPrecision: settlement?.base.decimals ?? digits(lot.text),
+    baseAssetPrecision: basePrecision,
     quoteAsset: settlement?.quote.name ?? quote,
-    quotePrecision: settlement?.quote.decimals ?? digits(tick.text),
-    quoteAssetPrecision: settlement?.quote.decimals ?? digits(tick.text),
-    baseCommissionPrecision: settlement?.base.decimals ?? digits(lot.text),
-    quoteCommissionPrecision: settlement?.quote.decimals ?? digits(tick.text),
+    quotePrecision,
+    quoteAssetPrecision: quotePrecision,
+    baseCommissionPrecision: basePrecision,
+    quoteCommissionPrecision: quotePrecision,
     orderTypes: ORDER_TYPES,
     icebergAllowed: true,
     ocoAllowed: true,
@@ -54,8 +59,14 @@ export function symbolView(market: Market, isListed: boolean, limits = NO_LIMITS
   };
 }
 
+/** Returns the decimals of the amounts that the symbol trades, or those of `size` in a book without balances. */
+function precisionOf(increment: Increment | undefined, size: string): number {
+  const text = increment?.asset.format(increment.amount) ?? size;
+  return Math.min(MAX_PRECISION, text.split('.')[1]?.length ?? 0);
+}
+
 function filtersOf(market: Market, { maxQuantity, maxNotional, maxDistance }: RiskLimits): object[] {
-  const { tick, lot, book } = market;
+  const { tick, lot, book, minimums } = market;
   const multiplier = (basisPoints: number): string => String(Math.max(0, 10_000 + basisPoints) / 10_000);
   return [
     {
@@ -66,7 +77,7 @@ function filtersOf(market: Market, { maxQuantity, maxNotional, maxDistance }: Ri
     },
     {
       filterType: 'LOT_SIZE',
-      minQty: amountText(lot, 1),
+      minQty: amountText(lot, minimums.quantity || 1),
       maxQty: amountText(lot, Math.min(MAX_QUANTITY, maxQuantity || MAX_QUANTITY)),
       stepSize: amountText(lot, 1),
     },
@@ -74,8 +85,8 @@ function filtersOf(market: Market, { maxQuantity, maxNotional, maxDistance }: Ri
     // Hummingbot, which needs balances, does not trade a symbol without this filter.
     (maxNotional > 0 || market.settlement !== undefined) && {
       filterType: 'NOTIONAL',
-      minNotional: tradedValue(market, 1n),
-      applyMinToMarket: false,
+      minNotional: tradedValue(market, BigInt(minimums.notional || 1)),
+      applyMinToMarket: minimums.notional > 0,
       maxNotional: tradedValue(market, BigInt(maxNotional) || BigInt(MAX_PRICE) * BigInt(MAX_QUANTITY)),
       applyMaxToMarket: true,
       avgPriceMins: 0,

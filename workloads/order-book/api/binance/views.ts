@@ -1,7 +1,7 @@
 import { tradedValue } from '../../exchange/decimal.ts';
 import type { Exchange } from '../../exchange/exchange.ts';
 import type { Market } from '../../exchange/market.ts';
-import type { Order } from '../../exchange/order.ts';
+import { hasQuoteLeft, type Order } from '../../exchange/order.ts';
 import type { SelfTrade } from '../../exchange/terms.ts';
 import { feeOf, type Trade } from '../../exchange/trade.ts';
 import { BUY } from '../../matching/book.ts';
@@ -38,7 +38,7 @@ export function orderView(order: Order) {
     origQty: amountText(lot, order.quantity),
     executedQty: amountText(lot, order.filled),
     cummulativeQuoteQty: order.traded === undefined ? '-1' : tradedValue(market, order.traded),
-    status: statusOf(order),
+    status: hasQuoteLeft(order) ? 'EXPIRED' : statusOf(order),
     timeInForce: order.timeInForce,
     type: typeOf(order, hasStop),
     side: sideName(order.side),

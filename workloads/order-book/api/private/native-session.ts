@@ -76,7 +76,7 @@ export class NativeSession implements Session, Subscriber {
   }
 
   transfer({ id, type, asset, amount, timeMs }: Transfer, position: Position): void {
-    const transfer = { id, type, asset, amount: this.options.exchange.ledger.assets.get(asset)?.format(amount) };
+    const transfer = { id, type, asset, amount: this.options.exchange.ledger.assets.get(asset)?.formatUnits(amount) };
     this.send('transfer', { time: new Date(timeMs).toISOString(), transfer }, position);
   }
 

@@ -158,6 +158,8 @@ test("a symbol's minimums apply to orders, to the portions of an iceberg and to 
   await gateway.with(settings([symbol]), async () => {
     await deposit('buyer', '5000', 'EUR');
     expect((await get('/v1/symbols')).symbols).toMatchObject([{ minQuantity: '0.010', minNotional: '5.000' }]);
+    const [, lotSize, , notional] = (await get('/api/v3/exchangeInfo')).symbols[0].filters;
+    expect({ ...lotSize, ...notional }).toMatchObject({ minQty: '0.01000000', minNotional: '5.000' });
     const buy = (quantity: string, price: string, more = {}) => order('buyer', 'BTC-EUR', 'buy', quantity, price, more);
     expect((await buy('0.009', '1000')).code).toBe('SLUICE_ORDER_TOO_SMALL');
     expect((await buy('0.01', '499')).code).toBe('SLUICE_NOTIONAL_TOO_SMALL');

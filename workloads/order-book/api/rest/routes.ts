@@ -18,7 +18,6 @@ import type { BookStore } from '../../log/book-store.ts';
 import type { PublicationStatus } from '../../publishing/publication.ts';
 import { restoreView } from '../../publishing/trade-message.ts';
 import type { HistoryProxy } from '../history-proxy.ts';
-import { checkQuoteOrder } from '../quote-orders.ts';
 import { addTimeline, type TimelineOptions } from '../timeline.ts';
 import { type AdminRoutesOptions, addAdminRoutes } from './admin-routes.ts';
 import { addBalanceRoutes } from './balance-routes.ts';
@@ -87,7 +86,7 @@ export function addRoutes(app: FastifyInstance, options: RoutesOptions): void {
   });
 }
 
-function addOrderEntry(app: FastifyInstance, { gateway, exchange, secured }: RoutesOptions): void {
+function addOrderEntry(app: FastifyInstance, { gateway, secured }: RoutesOptions): void {
   const headers = secured ? {} : accountHeader;
   app.post<{ Body: PlaceBody }>(
     '/v1/orders',
@@ -103,7 +102,6 @@ function addOrderEntry(app: FastifyInstance, { gateway, exchange, secured }: Rou
     async (request, reply) => {
       rejectInvalidBody(request);
       const account = accountOf(request, secured);
-      checkQuoteOrder(exchange, account, request.body);
       const accepted = await gateway.place(account, request.body);
       reply.code(accepted.repeated ? 200 : 201);
       return acceptedView(accepted);

@@ -6,7 +6,7 @@ export const EVENT_TYPES = ['accepted', 'amended', 'triggered', 'filled', 'close
 export const TRANSFER_TYPES = ['deposit', 'withdrawal', 'opening'] as const;
 export const LIQUIDITIES = ['maker', 'taker', 'auction'] as const;
 
-/** An order as `GET /v1/orders/{id}` returns it, and three more fields. */
+/** An order as `GET /v1/orders/{id}` returns it, and four more fields. */
 export interface EventOrder {
   readonly id: string;
   readonly clientOrderId?: string;
@@ -33,6 +33,8 @@ export interface EventOrder {
   readonly pairId?: string;
   /** Set if the order was canceled because the other order of its pair was, and not because that one traded. */
   readonly cancelledWithPair?: true;
+  /** Set if the order is filled, but traded less than its `quoteQuantity` for want of opposite orders or of lots. */
+  readonly hasQuoteLeft?: true;
 }
 
 /** One order's side of a trade. */

@@ -44,7 +44,7 @@ test("an order's last event shows it as both APIs do, its fills add up, and it c
         const order = exchange.orders.get(id);
         const last = own.at(-1);
         if (order === undefined || last === undefined) throw new Error(`order ${id} does not exist`);
-        const { filledValue, pairId, cancelledWithPair, ...native } = last.order;
+        const { filledValue, pairId, cancelledWithPair, hasQuoteLeft, ...native } = last.order;
         expect([last.account, native]).toEqual([order.account, orderView(order)]);
         // An order that is linked to its predecessor by hand forms a pair only later, which changes no event.
         if (!all.some((one) => one.kind === 'place' && one.extra?.linkedTo === id))

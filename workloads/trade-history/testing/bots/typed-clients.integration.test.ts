@@ -20,7 +20,9 @@ const long = { tags: LONG_TAG, timeout: 900_000 };
 async function startVenueWithOffer(): Promise<Venue> {
   const cleanUp = new AsyncDisposableStack();
   onTestFinished(() => cleanUp.disposeAsync(), 120_000);
-  const venue = await startVenue(cleanUp);
+  // One asset has more decimals than Binance's eight, and one has fewer than its trades need.
+  const assets = Object.entries({ BTC: 18, EUR: 2 }).map(([name, decimals]) => ({ name, decimals }));
+  const venue = await startVenue(cleanUp, { assets });
   await openAccount(venue, 'maker', { BTC: '1' });
   const offer = { symbol: 'BTC-EUR', side: 'sell', price: '50000', quantity: '1' };
   await call(venue.service.target, 'maker', 'POST /v1/orders', offer);
@@ -47,7 +49,7 @@ test("the official SDK's WebSocket API subscribes, places an order and sees its 
   expect(seen).toMatchObject({
     order: { orderId: Number(fill?.orderId), status: 'FILLED' },
     // The taker pays 0.21%.
-    fill: { t: Number(fill?.tradeId), l: '0.01000000', n: '0.00002100', N: 'BTC' },
+    fill: { t: Number(fill?.tradeId), l: '0.01000000', n: '0.000021000000000000', N: 'BTC' },
   });
 });
 

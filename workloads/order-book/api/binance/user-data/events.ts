@@ -27,13 +27,14 @@ export function userDataSubscriber({ clock, exchange, send, ...client }: UserDat
     order: (event) => {
       const { type, order } = event;
       // An event that closes an order is followed by a `closed` event, and Binance has one report for both.
-      const isReported = type === 'closed' ? order.status !== 'filled' : type === 'filled' || order.status === 'open';
+      const isFilled = order.status === 'filled' && !order.hasQuoteLeft;
+      const isReported = type === 'closed' ? !isFilled : type === 'filled' || order.status === 'open';
       if (isReported) send(executionReport(event, exchange.markets.get(order.symbol) as Market, clock.now()));
       const listStatus = lists.after(event, clock.now());
       if (listStatus !== undefined) send(listStatus);
     },
     transfer: ({ type, asset, amount, timeMs }) => {
-      const d = `${type === 'withdrawal' ? '-' : ''}${padAmount((exchange.ledger.assets.get(asset) as Asset).format(amount))}`;
+      const d = `${type === 'withdrawal' ? '-' : ''}${padAmount((exchange.ledger.assets.get(asset) as Asset).formatUnits(amount))}`;
       send({ e: 'balanceUpdate', E: clock.now(), a: asset, d, T: timeMs });
     },
     balances: (assets) => {
@@ -66,7 +67,7 @@ function executionReport({ type, sequence, order: native, fill }: AccountEvent, 
     g: order.orderListId,
     C: execution === 'CANCELED' ? order.clientOrderId : '',
     x: execution,
-    X: order.status,
+    X: fill !== undefined && native.hasQuoteLeft ? 'PARTIALLY_FILLED' : order.status,
     r: order.status === 'REJECTED' && native.reason === 'WouldMatch' ? 'WOULD_MATCH_IMMEDIATELY' : 'NONE',
     i: order.orderId,
     l: fill === undefined ? ZERO : padAmount(fill.quantity),

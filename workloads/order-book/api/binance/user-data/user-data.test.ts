@@ -219,3 +219,24 @@ test('without authentication, the API key names the account', async () => {
   });
   gateway.remove();
 });
+
+test('a quoteOrderQty that exceeds the offers is reported as partially filled, and then as expired', async () => {
+  const key = await venue.createKey('spender');
+  const client = await connect();
+  await client.request(SUBSCRIBE, signed(key));
+  for (const account of ['spender', 'taker']) await venue.fund(account);
+  await venue.place('taker', 'sell', '200', '0.1');
+  await client.request(
+    'order.place',
+    signed(key, { symbol: 'BTCEUR', side: 'BUY', type: 'MARKET', quoteOrderQty: '90000' }),
+  );
+  await client.find(({ event }) => event?.x === 'EXPIRED');
+  expect(
+    eventsOf(client)
+      .filter(({ e }) => e === 'executionReport')
+      .slice(-2),
+  ).toMatchObject([
+    { x: 'TRADE', X: 'PARTIALLY_FILLED' },
+    { x: 'EXPIRED', X: 'EXPIRED' },
+  ]);
+});

@@ -36,7 +36,7 @@ export interface Venue {
   readonly service: Service;
 }
 
-export async function startVenue(cleanUp: AsyncDisposableStack): Promise<Venue> {
+export async function startVenue(cleanUp: AsyncDisposableStack, balances = settings.balances): Promise<Venue> {
   const keep = <T extends { stop(): Promise<void> }>(part: T): T => cleanUp.adopt(part, () => part.stop());
   const folder = cleanUp.use(mkdtempDisposableSync(join(tmpdir(), 'sluice-venue-'))).path;
   const write = (name: string, text: string): string => {
@@ -59,7 +59,7 @@ export async function startVenue(cleanUp: AsyncDisposableStack): Promise<Venue> 
   const command = [
     ...[process.execPath, join(import.meta.dirname, 'member-program.ts')],
     ...[`--port=${port}`, `--peer-port=${peerPort}`, `--keys=${join(folder, 'keys')}`],
-    `--symbols=${write('book.json', JSON.stringify(settings))}`,
+    `--symbols=${write('book.json', JSON.stringify({ ...settings, balances }))}`,
     ...[`--api-key-secret=${write('root-secret', randomBytes(32).toString('hex'))}`, '--public-market-data'],
     ...[`--publish=${nats?.url}`, '--publish-events-subject=events', `--history-url=${history.url}`],
   ];

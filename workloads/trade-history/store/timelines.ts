@@ -1,5 +1,5 @@
 import type { Position } from '@sluice/order-book/streams';
-import type { Restore } from '../store/schema.ts';
+import type { Restore } from './schema.ts';
 
 // A restore in place takes a new sequence number, and undoes the commands between its target and itself. A later
 // restore can go back to an earlier timeline, which makes undone commands valid again.
