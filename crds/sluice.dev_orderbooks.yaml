@@ -151,6 +151,27 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches('^[A-Z0-9]+$')
                             message: must be 1 to 32 upper-case letters and digits, such as "BTC"
+                      minQuantity:
+                        type: string
+                        description: Smallest quantity of an order, and of the visible part of an iceberg order. Requires spec.balances.
+                        minLength: 1
+                        maxLength: 37
+                        x-kubernetes-validations:
+                          - rule: self.matches('^(0|[1-9][0-9]{0,17})(\\.[0-9]{1,18})?$')
+                            message: must be a decimal number in quotes with at most 18 digits on each side of the point, such as "10.5"
+                          - rule: self.matches('[1-9]')
+                            message: must be greater than zero; omit the field for no limit
+                      minNotional:
+                        type: string
+                        description: Smallest value (price times quantity) of an order, and of the visible part of an iceberg order. Requires
+                          spec.balances.
+                        minLength: 1
+                        maxLength: 37
+                        x-kubernetes-validations:
+                          - rule: self.matches('^(0|[1-9][0-9]{0,17})(\\.[0-9]{1,18})?$')
+                            message: must be a decimal number in quotes with at most 18 digits on each side of the point, such as "10.5"
+                          - rule: self.matches('[1-9]')
+                            message: must be greater than zero; omit the field for no limit
                       fees:
                         type: object
                         description: Trading fees in this symbol. If unset, trading is free. Requires spec.balances.
@@ -501,10 +522,10 @@ spec:
                                 message: must be 1 to 32 upper-case letters and digits, such as "BTC"
                           decimals:
                             type: integer
-                            description: Number of decimal places of the asset’s amounts, 0 to 15. A base asset needs at least those of lotSize, and
-                              a quote asset those of tickSize × lotSize. Cannot be changed once it is in effect.
+                            description: Number of decimal places of the asset’s deposits, withdrawals and fees, 0 to 18. Trades settle exactly,
+                              even if they need more. Cannot be changed once it is in effect.
                             minimum: 0
-                            maximum: 15
+                            maximum: 18
                             format: int32
                     feeAccount:
                       type: string
@@ -2817,7 +2838,7 @@ spec:
                             type: integer
                             description: Number of decimal places of the asset’s amounts.
                             minimum: 0
-                            maximum: 15
+                            maximum: 18
                             format: int32
                     symbols:
                       type: array

@@ -21,8 +21,7 @@ function funding(): Command[] {
   const amount = (isCurrent ? 10n ** 12n : 10 ** 12) as bigint;
   const deposit = { kind: 'transfer', type: 'deposit', timeMs: 0, amount } as const;
   return [
-    { kind: 'balances', timeMs: 0, feeAccount: 'fees' },
-    ...(isCurrent ? [{ kind: 'upgradeLedger', timeMs: 0 } as const] : []),
+    { kind: isCurrent ? 'upgradeLedger' : 'balances', timeMs: 0, feeAccount: 'fees' },
     ...assets.map((name) => ({ kind: 'asset', name, decimals: 6 }) as const),
     ...symbols.flatMap((symbol): Command[] => [
       { kind: 'settlement', symbol, base: symbol, quote: 'EUR' },

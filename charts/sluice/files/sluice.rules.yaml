@@ -403,6 +403,18 @@ groups:
           description: "SequenceCounter {{ $labels.namespace }}/{{ $labels.name }}, counter {{ $labels.counter }}: At most 10% of the numbers remain. Run: kubectl sluice status SequenceCounter/{{ $labels.name }} -n {{ $labels.namespace }}"
           runbook_url: docs/operations/runbooks.md#sluicecounternearlyexhausted
           dashboard_url: /d/sluice-sequence-counter?var-namespace={{ $labels.namespace }}&var-name={{ $labels.name }}{{ with $labels.cluster }}&var-cluster={{ urlquery . }}{{ end }}
+      - alert: SluiceBookTransferIdsFilling
+        expr: max by (cluster, namespace, name) (label_replace(sluice_orderbook_transfer_ids_used_ratio >= 0.8 and increase(sluice_orderbook_undated_transfers_total[1h]) > 0, "name", "$1", "pod", "(.+)-[0-9]+"))
+        for: 1m
+        labels:
+          severity: warning
+          priority: P2
+          kind: OrderBook
+        annotations:
+          summary: An order book will soon refuse transfers without createdTime.
+          description: "OrderBook {{ $labels.namespace }}/{{ $labels.name }}: The order book has used 80% of its capacity for transfer IDs, and has received transfers without `createdTime` in the last hour. At 100%, it refuses those with `SLUICE_TRANSFER_TOO_OLD`. Run: kubectl sluice book balances {{ $labels.name }} -o yaml -n {{ $labels.namespace }}"
+          runbook_url: docs/operations/runbooks.md#sluicebooktransferidsfilling
+          dashboard_url: /d/sluice-order-book?var-namespace={{ $labels.namespace }}&var-name={{ $labels.name }}{{ with $labels.cluster }}&var-cluster={{ urlquery . }}{{ end }}
       - alert: SluiceCertificateExpiryImminent
         expr: sluice:certificate_expiry_timestamp_seconds:min - time() < 6 * 3600
         for: 1m

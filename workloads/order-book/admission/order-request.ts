@@ -362,13 +362,10 @@ function steps(
     ],
     zero: [codes.invalid, `${field} must be greater than zero, not ${shown}.`],
     offStep: [codes.offStep, `${field} must be a multiple of the ${stepName} ${step.text}, not ${shown}.`],
-    outOfRange: [
-      codes.outOfRange,
-      `${field} must be at most ${step.format(max)}, not ${shown}.${sizeAdvice(text, step, max, stepName)}`,
-    ],
+    outOfRange: [codes.outOfRange, `${field} must be at most ${step.format(max)}, not ${shown}.`],
   };
   const [definition, message] = messages[parsed];
-  throw new CodedError(definition, message);
+  throw new CodedError(definition, parsed === 'outOfRange' ? message + sizeAdvice(text, step, max, stepName) : message);
 }
 
 /** Suggests the tick or lot size with which a symbol would accept the value `text`, if a valid one would. */

@@ -210,7 +210,7 @@ test('Restore to a point before balances were enabled', async () => {
 test('a final rejection survives a restore to a point at which the withdrawal would succeed', async () => {
   const payout = { ...transfer('withdrawal', 'alice'), id: 'refused', isFinal: true };
   const { exchange } = await undo(
-    [...balances, { kind: 'upgradeLedger', timeMs }, transfer('deposit', 'alice')],
+    [...balances, { kind: 'upgradeLedger', timeMs, feeAccount: 'fees' }, transfer('deposit', 'alice')],
     [transfer('withdrawal', 'alice'), payout],
   );
   expect(exchange.apply(payout, 1)).toEqual({ kind: 'rejected', rejection: 'insufficientFunds' });

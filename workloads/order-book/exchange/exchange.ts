@@ -370,10 +370,10 @@ export class Exchange {
   private configureLedger(command: Exclude<LedgerCommand, { kind: 'transfer' }>): Rejection | undefined {
     const { ledger } = this;
     if (command.kind === 'asset') return ledger.addAsset(command.name, command.decimals);
-    if (command.kind === 'upgradeLedger') return ledger.upgrade(command.timeMs);
-    if (command.kind === 'balances') {
+    if (command.kind === 'balances' || command.kind === 'upgradeLedger') {
       if (!ledger.isOn) this.entry.cancelAll(this.orders.table.byId(), Reason.byRequest, command.timeMs);
       ledger.feeAccount = ledger.fund(command.feeAccount);
+      if (command.kind === 'upgradeLedger') ledger.upgrade(command.timeMs);
       return undefined;
     }
     const market = this.markets.get(command.symbol);

@@ -26,8 +26,9 @@ export function balanceCommands(
   const { ledger, orders } = exchange;
   const { feeAccount } = config;
   const commands: LedgerCommand[] = [];
-  if (orders.accounts.name(ledger.feeAccount) !== feeAccount) commands.push({ kind: 'balances', timeMs, feeAccount });
-  if (!ledger.isUpgraded && mayUpgrade) commands.push({ kind: 'upgradeLedger', timeMs });
+  const isCurrent = orders.accounts.name(ledger.feeAccount) === feeAccount;
+  if (!ledger.isUpgraded && mayUpgrade) commands.push({ kind: 'upgradeLedger', timeMs, feeAccount });
+  else if (!isCurrent) commands.push({ kind: 'balances', timeMs, feeAccount });
   const all = [
     ...commands,
     ...assetCommands(exchange, config),

@@ -131,7 +131,13 @@ test('a book from before version 2 of the ledger starts with opening balances', 
   const rig = await newHistory();
   const firstVersion = enableFees().filter(({ kind }) => kind !== 'upgradeLedger');
   const selfTrade = trade({ buyer: 'bob', euros: 10 });
-  await rig.book.append([...firstVersion, ...trade(), { kind: 'upgradeLedger', timeMs }, withdraw('w1'), ...selfTrade]);
+  await rig.book.append([
+    ...firstVersion,
+    ...trade(),
+    { kind: 'upgradeLedger', timeMs, feeAccount: 'fees' },
+    withdraw('w1'),
+    ...selfTrade,
+  ]);
   await rig.ingest();
   const statement = brief(await rig.get('statement?asset=EUR&order=asc&limit=2', 'bob'));
   expect(statement).toEqual(['opening 49.95 EUR = 49.95', 'withdrawal -20 EUR = 29.95']);

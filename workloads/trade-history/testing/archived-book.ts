@@ -91,7 +91,7 @@ export function enableFees(): Command[] {
   const deposit = { kind: 'transfer', type: 'deposit', timeMs, amount: 10n ** 10n } as const;
   return [
     { kind: 'balances', timeMs, feeAccount: 'fees' },
-    { kind: 'upgradeLedger', timeMs },
+    { kind: 'upgradeLedger', timeMs, feeAccount: 'fees' },
     { kind: 'asset', name: 'BTC', decimals: 8 },
     { kind: 'asset', name: 'EUR', decimals: 6 },
     { kind: 'fees', account: '', symbol: 'BTC-EUR', rates: { maker: 1_000, taker: 2_000 } },

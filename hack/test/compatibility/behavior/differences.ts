@@ -11,6 +11,9 @@ export const corrected: readonly Difference[] = [];
 
 /** Inputs that a release refused, and that are now accepted. */
 export const nowAccepted: readonly Difference[] = [
+  { input: '"EUR","decimals":16', reason: 'An asset can have 18 decimals.' },
+  { input: '"EUR","decimals":2}', reason: 'Trades settle with more decimals than transfers have.' },
+  { input: '"amount":"9007199254.74099', reason: 'The total of an asset can exceed 2^53 units.' },
   { input: 'MICROSECOND', reason: 'The Binance API supports the microsecond time unit.' },
   ...['@kline_1s', '@kline_1m@+08:00', '@avgPrice', '/nope@trade', '@nope', '!miniTicker@arr', '/ws/SECRET'].map(
     (input) => ({

@@ -45,7 +45,7 @@ export const fundedInputs: readonly Command[] = [
 const ether = { ...deposit, account: 'grace', asset: 'ETH' } as const;
 /** The inputs for version 2 of the ledger. They follow `fundedInputs`, and use other accounts and assets. */
 const ledger2Inputs: readonly Command[] = [
-  { kind: 'upgradeLedger', timeMs },
+  { kind: 'upgradeLedger', timeMs, feeAccount: 'venue' },
   { kind: 'symbol', name: 'ETH-USD', tickSize: '0.01', lotSize: '0.001' },
   { kind: 'asset', name: 'ETH', decimals: 18 },
   { kind: 'asset', name: 'USD', decimals: 2 },

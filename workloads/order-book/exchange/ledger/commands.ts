@@ -36,8 +36,8 @@ export type LedgerCommand =
   | { readonly kind: 'settlement'; readonly symbol: string; readonly base: string; readonly quote: string }
   /** Sets or removes fee rates. The account '' stands for the symbol's default, and the symbol '' for all symbols. */
   | { readonly kind: 'fees'; readonly account: string; readonly symbol: string; readonly rates: FeeRates | undefined }
-  /** Switches from version 1 of the ledger to version 2. Every member must be able to read it. */
-  | { readonly kind: 'upgradeLedger'; readonly timeMs: number }
+  /** Like `balances`, and switches to version 2 of the ledger. Every member must be able to read it. */
+  | { readonly kind: 'upgradeLedger'; readonly timeMs: number; readonly feeAccount: string }
   /** Sets the smallest order of a symbol. It needs version 2. */
   | { readonly kind: 'minimums'; readonly symbol: string; readonly minimums: Minimums }
   | TransferCommand;
@@ -46,6 +46,7 @@ export type LedgerCommand =
 export function writeLedgerCommand(writer: ByteWriter, command: LedgerCommand): void {
   switch (command.kind) {
     case 'balances':
+    case 'upgradeLedger':
       writer.u53(command.timeMs);
       writer.text(command.feeAccount);
       return;
@@ -66,9 +67,6 @@ export function writeLedgerCommand(writer: ByteWriter, command: LedgerCommand): 
       writer.text(command.symbol);
       writeMinimums(writer, command.minimums);
       return;
-    case 'upgradeLedger':
-      writer.u53(command.timeMs);
-      return;
     case 'transfer':
       writeTransfer(writer, command, isWideTransfer(command));
       if (!isWideTransfer(command)) return;
@@ -81,6 +79,7 @@ export function writeLedgerCommand(writer: ByteWriter, command: LedgerCommand): 
 export function readLedgerCommand(reader: ByteReader, kind: LedgerCommand['kind'] | 'wideTransfer'): LedgerCommand {
   switch (kind) {
     case 'balances':
+    case 'upgradeLedger':
       return { kind, timeMs: reader.u53(), feeAccount: reader.text() };
     case 'asset':
       return { kind, name: reader.text(), decimals: reader.u8() };
@@ -104,8 +103,6 @@ export function readLedgerCommand(reader: ByteReader, kind: LedgerCommand['kind'
       };
     case 'minimums':
       return { kind, symbol: reader.text(), minimums: readMinimums(reader) };
-    case 'upgradeLedger':
-      return { kind, timeMs: reader.u53() };
   }
 }
 

@@ -56,12 +56,10 @@ export class Ledger {
     return this.transfers.ids !== undefined;
   }
 
-  upgrade(timeMs: number): Rejection | undefined {
-    if (!this.isOn) return 'balancesChanged';
-    if (this.isUpgraded) return undefined;
+  upgrade(timeMs: number): void {
+    if (this.isUpgraded) return;
     this.transfers.upgrade();
     this.events.ledgerUpgraded(timeMs);
-    return undefined;
   }
 
   available(account: number, asset: Asset): bigint {

@@ -6,7 +6,7 @@ import { ByteReader, ByteWriter } from '../bytes.ts';
 import { Exchange } from '../exchange.ts';
 import { TransferIds } from './transfer-ids.ts';
 
-const upgrade = { kind: 'upgradeLedger', timeMs: 0 } as const;
+const upgrade = { kind: 'upgradeLedger', timeMs: 0, feeAccount: 'fees' } as const;
 const terms = { kind: 'transfer', type: 'deposit', account: 'a', asset: 'EUR', amount: 1n } as const;
 const deposit = (number: number, more = {}) => ({ ...terms, id: `d${number}`, timeMs: number, ...more });
 const eurosIn = ({ ledger }: Exchange) => Number((ledger.assets.get('EUR')?.total ?? 0n) / 10n ** 18n);

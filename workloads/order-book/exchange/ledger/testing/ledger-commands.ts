@@ -26,7 +26,7 @@ export const setUp: Command[] = [
   { kind: 'settlement', symbol: 'ETH-EUR', base: 'ETH', quote: 'EUR' },
 ];
 export const upgrade: Command[] = [
-  { kind: 'upgradeLedger', timeMs: 0 },
+  { kind: 'upgradeLedger', timeMs: 0, feeAccount: 'fees' },
   { kind: 'symbol', name: 'PEPE-ETH', tickSize: '0.000000001', lotSize: '1000' },
   { kind: 'asset', name: 'PEPE', decimals: 18 },
   { kind: 'settlement', symbol: 'PEPE-ETH', base: 'PEPE', quote: 'ETH' },

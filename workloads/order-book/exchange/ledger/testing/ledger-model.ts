@@ -46,7 +46,7 @@ export class LedgerModel {
   }
 
   configure(command: Command): void {
-    if (command.kind === 'balances') this.feeAccount = command.feeAccount;
+    if ('feeAccount' in command) this.feeAccount = command.feeAccount;
     if (command.kind === 'upgradeLedger') this.isUpgraded = true;
     if (command.kind === 'asset') this.units.set(command.name, 10n ** BigInt(18 - command.decimals));
     if (command.kind === 'fees') this.rates.set(`${command.account}/${command.symbol}`, command.rates);
