@@ -56,6 +56,7 @@ import {
   tls,
   workloadVersion,
 } from './shared-fields.ts';
+import { tracing } from './tracing.ts';
 import { upgradeRules, upgradeStatus, upToDateCondition } from './upgrade-policy.ts';
 
 const POSITIVE_DECIMAL = '^(0|[1-9][0-9]{0,8})(\\.[0-9]{1,9})?$';
@@ -267,6 +268,7 @@ const spec = object(
     ),
     tls: optional(tls()),
     accessLog: optional(accessLog()),
+    tracing: optional(tracing()),
     networkPolicy: optional(networkPolicy()),
     deletionPolicy: choice(
       'What happens to the volumes when this resource is deleted. Retain keeps them. Delete removes them, with all orders and trades.',

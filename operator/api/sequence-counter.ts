@@ -41,6 +41,7 @@ import {
   tls,
   workloadVersion,
 } from './shared-fields.ts';
+import { tracing } from './tracing.ts';
 import { upgradeFields, upgradeRules, upgradeStatus, upToDateCondition } from './upgrade-policy.ts';
 
 const format = object('Display format of the numbers. If set, responses also contain each number as formatted text.', {
@@ -283,6 +284,7 @@ const spec = object(
     ),
     tls: optional(tls()),
     accessLog: optional(accessLog()),
+    tracing: optional(tracing()),
     networkPolicy: optional(networkPolicy()),
     expose: optional(expose()),
     pod: optional(

@@ -63,3 +63,5 @@ export {
 } from './tls/peer-port.ts';
 export { createProcessKey, type ProcessKey, pinOf, pinOfPeer } from './tls/process-key.ts';
 export { RECEIVED_HEADER, receivedTimeOf } from './tls/received-time.ts';
+export { startTracing } from './tracing/start-tracing.ts';
+export { errorTypeOf, type Tracing } from './tracing/tracing.ts';

@@ -8,6 +8,7 @@ import {
   listenHost,
   runProgram,
   startFaultReporter,
+  startTracing,
   trackFaults,
   UsageError,
 } from '@sluice/kit';
@@ -61,11 +62,13 @@ async function main(): Promise<void> {
     host: flags.host,
     isStandalone: pod === undefined && flags.logSocket === undefined,
   });
+  const tracing = await startTracing('order-book', version, log, systemClock);
   const service = await startBook({
     version,
     clock: systemClock,
     log,
     accessLog: flags.accessLog === true ? new AccessLog(log, systemClock) : undefined,
+    tracing,
     config,
     store: { directory, snapshotEvery: flags.snapshotEvery },
     member: flags.logSocket === undefined ? undefined : { logSocket: flags.logSocket, ...members },
@@ -110,6 +113,7 @@ async function main(): Promise<void> {
     const faultReport = startFaultReporter({ ...pod, lease: members === undefined ? pod.lease : pod.pod, faults });
     steps.push(faultReport, lease, { name: 'cluster', run: () => pod.close() });
   }
+  if (tracing !== undefined) steps.push(tracing.stopStep);
   installShutdown({ log, health: service.health, steps });
   if (pod === undefined) process.stdout.write(startupBanner(service, directory, config, auth?.jwt, page !== 'off'));
   else logStartup(log, service);

@@ -10,6 +10,7 @@ import {
   type Health,
   type ServerCertificate,
   type ShutdownStep,
+  type Tracing,
   withScheme,
 } from '@sluice/kit';
 import { systemClock } from '@sluice/runtime/clock';
@@ -26,6 +27,7 @@ export interface CounterServiceOptions {
   readonly log: Logger;
   /** Whether to log every request. */
   readonly accessLog?: boolean | undefined;
+  readonly tracing?: Tracing | undefined;
   readonly counters: readonly CounterConfig[];
   readonly source: (telemetry: SourceTelemetry) => NumberSource;
   readonly auth?: AuthConfig | undefined;
@@ -74,7 +76,7 @@ function createResponseBatcher(): () => Promise<void> {
 
 /** Assembles one replica. Nothing runs until `listen` is called. */
 export function createCounterService(options: CounterServiceOptions): CounterService {
-  const { version, log, counters, certificate } = options;
+  const { version, log, counters, certificate, tracing } = options;
   const registry = createRegistry();
   const health = createHealth();
   const metrics = createMetrics(counterMetrics, registry);
@@ -91,6 +93,7 @@ export function createCounterService(options: CounterServiceOptions): CounterSer
     version,
     log,
     accessLog,
+    tracing,
     registry,
     health,
     auth,
@@ -101,7 +104,9 @@ export function createCounterService(options: CounterServiceOptions): CounterSer
     next: async (request) => {
       admit(request);
       await endOfTurn();
-      const grant = await source.next(request);
+      const allocation = source.next(request);
+      tracing?.observe('allocate', allocation);
+      const grant = await allocation;
       issuedCounts.get(request.counter)?.(request.count);
       const fields = accessLog?.current;
       if (fields !== undefined) {
@@ -142,6 +147,7 @@ export function createCounterService(options: CounterServiceOptions): CounterSer
           await admin.close();
         },
       },
+      ...(tracing === undefined ? [] : [tracing.stopStep]),
     ],
   };
 }

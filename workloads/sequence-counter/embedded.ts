@@ -7,6 +7,7 @@ import {
   hostAndPort,
   installShutdown,
   openServerCertificate,
+  startTracing,
 } from '@sluice/kit';
 import { systemClock } from '@sluice/runtime/clock';
 import { createLogger, type Logger } from '@sluice/runtime/telemetry';
@@ -72,6 +73,7 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<void> {
     version,
     log,
     accessLog,
+    tracing: await startTracing('sequence-counter', version, log, systemClock),
     counters,
     source,
     auth,

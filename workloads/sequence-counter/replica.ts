@@ -5,6 +5,7 @@ import {
   installShutdown,
   openServerCertificate,
   startFaultReporter,
+  startTracing,
   trackFaults,
   UsageError,
 } from '@sluice/kit';
@@ -94,6 +95,7 @@ export async function startReplica(options: ReplicaOptions): Promise<void> {
     version,
     log,
     accessLog: options.accessLog,
+    tracing: await startTracing('sequence-counter', version, log, systemClock),
     counters,
     source,
     auth: config.auth,

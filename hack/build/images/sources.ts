@@ -45,6 +45,7 @@ function go(folder: string): GoProgram {
 /** The Raft sidecar, which replicates commands between the members of an order book. */
 export const orderBookLog: GoBinary = { name: 'order-book-log', module: 'workloads/order-book-log', program: '.' };
 
+const OTEL_SDK = 'workloads/kit/tracing/otel-sdk.ts';
 /** The backup targets that contain the SDKs of Azure and Google Cloud. */
 const cloudStores = ['azure', 'gcs'].map((name) => `workloads/order-book/backup/cloud/${name}-store.ts`);
 
@@ -59,10 +60,10 @@ export const imageSources = {
       'backup/standalone/journal-backup-thread.ts',
       'publishing/publisher-thread.ts',
     ),
-    onDemand: cloudStores,
+    onDemand: [...cloudStores, OTEL_SDK],
     beside: [orderBookLog],
   },
-  'sequence-counter': node('workloads/sequence-counter'),
+  'sequence-counter': { ...node('workloads/sequence-counter'), onDemand: [OTEL_SDK] },
   'trade-history': { ...node('workloads/trade-history'), onDemand: cloudStores },
   issuer: node('workloads/issuer'),
   'node-app': node('workloads/node-app'),

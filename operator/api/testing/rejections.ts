@@ -61,6 +61,16 @@ export function podSettingsRejections(create: ReturnType<typeof rejectionsOf>['c
   const ours = 'may not set annotations under sluice.dev';
   const pod = (wrong: string, settings: Spec, message: string) => create(wrong, { pod: settings }, message);
   return [
+    create(
+      'a tracing endpoint with a password',
+      { tracing: { endpoint: 'http://a:b@collector' } },
+      'must be a URL without credentials',
+    ),
+    create(
+      'a sampling ratio above 1',
+      { tracing: { endpoint: 'http://collector', samplingRatio: '10' } },
+      'must be a decimal from "0" to "1"',
+    ),
     pod('a selector label', { labels: { 'app.kubernetes.io/instance': 'other' } }, managed),
     pod('the role label', { labels: { 'sluice.dev/role': 'leader' } }, managed),
     pod('the label of a metrics scraper', { labels: { 'metrics.sluice.dev/scraper': 'true' } }, managed),

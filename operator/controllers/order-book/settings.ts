@@ -15,6 +15,7 @@ import {
 import type { StatefulSet } from '@sluice/runtime';
 import { certificateParts } from '../children/certificate.ts';
 import { digest } from '../children/service.ts';
+import { tracingEnvironment } from '../children/tracing.ts';
 import { workloadContainer } from '../children/workload-container.ts';
 import { quantityBytes } from './quantity.ts';
 
@@ -58,8 +59,8 @@ export function configText({ spec }: OrderBook): string {
 }
 
 /** Returns the environment variables that depend on the spec. They contain no secrets, which are mounted as files. */
-export function environment({ spec }: OrderBook) {
-  const { journal, limits, binary, publish, history, tls, accessLog, apiKeys, publicMarketData, webPage } = spec;
+export function environment(book: OrderBook) {
+  const { journal, limits, binary, publish, history, tls, accessLog, apiKeys, publicMarketData, webPage } = book.spec;
   const { snapshotEvery } = journal;
   const values: Record<string, string | number> = {
     [bookVariables.maxOpenOrders]: limits.maxOpenOrders,
@@ -76,7 +77,7 @@ export function environment({ spec }: OrderBook) {
     ...(webPage === true && { [WEB_PAGE_VARIABLE]: 'true' }),
   };
   const own = Object.entries(values).map(([name, value]) => ({ name, value: String(value) }));
-  return [...own, ...certificateParts(tls).env];
+  return [...own, ...certificateParts(tls).env, ...tracingEnvironment(book)];
 }
 
 /**

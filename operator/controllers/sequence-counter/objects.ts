@@ -28,6 +28,7 @@ import { fromField, restrictedContainer, restrictedPod, USER } from '../children
 import { type PodTemplate, withPodSettings } from '../children/pod-settings.ts';
 import { desiredRoutes, type ObservedRoutes } from '../children/routes.ts';
 import { CONFIG_ANNOTATION, configMap, digest, httpService, peerPort } from '../children/service.ts';
+import { tracingEnvironment } from '../children/tracing.ts';
 import { requestedImage, withRequestedImage } from '../children/workload-container.ts';
 import { counterChild, counterLabels } from './names.ts';
 import { storeSettings, storeVolume } from './placement.ts';
@@ -67,7 +68,8 @@ function configText(counter: SequenceCounter, { externalStore, storeKey }: Store
 
 function configDigest(counter: SequenceCounter, store: StoreInput): string {
   const { tls, accessLog } = counter.spec;
-  const text = `${configText(counter, store)}${accessLog === true ? ' accessLog' : ''}`;
+  const tracing = tracingEnvironment(counter).map(({ value }) => ` ${value}`);
+  const text = `${configText(counter, store)}${accessLog === true ? ' accessLog' : ''}${tracing.join('')}`;
   return digest(tls === undefined ? text : `${text} ${tls.secretName}`);
 }
 
@@ -234,7 +236,7 @@ function podSpec(
   const certificate = certificateParts(counter.spec.tls);
   const store = storeVolume(externalStore);
   const logging = counter.spec.accessLog === true ? [{ name: variables.accessLog, value: 'true' }] : [];
-  const env = [...certificate.env, ...logging];
+  const env = [...certificate.env, ...logging, ...tracingEnvironment(counter)];
   const hasSecrets = counter.spec.tls !== undefined || externalStore !== undefined;
   return {
     serviceAccountName: name,

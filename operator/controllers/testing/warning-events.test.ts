@@ -72,3 +72,15 @@ test.for([
   await settle({ accessLog: true });
   expect(objects(Pod)[0]?.spec?.containers[0]?.env).toContainEqual({ name: variables.accessLog, value: 'true' });
 });
+
+test.for([
+  ['SequenceCounter', SequenceCounter, { auth }],
+  ['OrderBook', OrderBook, book],
+] as const)('%s: spec.tracing sets the OTEL variables of the pods', async ([, resource, spec]) => {
+  const { settle, objects } = await create(resource, spec);
+  const env = () => objects(Pod)[0]?.spec?.containers[0]?.env?.filter(({ name }) => name.startsWith('OTEL_'));
+  expect(env()).toEqual([]);
+  await settle({ tracing: { endpoint: 'http://collector:4318' } });
+  expect(env()).toContainEqual({ name: 'OTEL_EXPORTER_OTLP_ENDPOINT', value: 'http://collector:4318' });
+  expect(env()).toContainEqual({ name: 'OTEL_TRACES_SAMPLER_ARG', value: '0.01' });
+});

@@ -79,6 +79,12 @@ export class AccessLog {
     this.pending.set(raw, { request, startedMs: this.clock.monotonic(), fields });
   }
 
+  /** Adds fields to the line of a request that has begun. */
+  add(raw: IncomingMessage, fields: AccessFields): void {
+    const pending = this.pending.get(raw);
+    if (pending !== undefined) Object.assign(pending.fields, fields);
+  }
+
   /** Writes the line of a request, at most once. Only a response that bypasses fastify's hooks needs an explicit call. */
   finish(raw: IncomingMessage, status: number): void {
     const pending = this.pending.get(raw);

@@ -14,6 +14,7 @@ import type { Health } from '../health.ts';
 import { serviceMetrics } from '../metrics.ts';
 import type { ServerCertificate } from '../tls/certificate.ts';
 import { isFromPeer } from '../tls/peer-port.ts';
+import type { Tracing } from '../tracing/tracing.ts';
 import type { AccessLog } from './access-log.ts';
 import { isOverAdminSocket } from './admin-socket.ts';
 import { keepTicksFast } from './fast-ticks.ts';
@@ -60,6 +61,7 @@ export interface ServiceOptions {
   readonly log: Logger;
   /** The access log. If absent, requests are not logged. */
   readonly accessLog?: AccessLog | undefined;
+  readonly tracing?: Tracing | undefined;
   readonly registry: Registry;
   /** While `health` is draining, responses carry `connection: close` so that clients move to another replica. */
   readonly health: Health;
@@ -114,6 +116,7 @@ export function createService(options: ServiceOptions): FastifyInstance {
     },
   });
   accessLog?.attach(app);
+  options.tracing?.attach(app, accessLog);
   app.setValidatorCompiler(validatorCompiler());
   parseJsonBodies(app);
   reportUnknownParameters(app);

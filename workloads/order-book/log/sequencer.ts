@@ -44,6 +44,15 @@ export interface SequencerOptions {
   readonly onQuiet?: () => void;
   /** Called synchronously by `submit`, and so in the caller's asynchronous context. Returns the command's observer. */
   readonly observe?: (() => CommandObserver | undefined) | undefined;
+  /** Called like `observe`, once the command is queued. Returns undefined if the command is not traced. */
+  readonly trace?: (() => CommandTrace | undefined) | undefined;
+}
+
+/** Follows a queued command through its group commit. No method may throw. */
+export interface CommandTrace {
+  /** `commands` is the size of the group. */
+  enter(stage: 'commit' | 'apply', commands: number): void;
+  end(error?: unknown): void;
 }
 
 /** Called when a command has been applied, with its first and last sequence number. Must not throw. */
@@ -102,6 +111,8 @@ export class Sequencer {
   private readonly free: Group[] = [];
   /** All groups that have not been applied yet, including those in `queue`. */
   private readonly inFlight = new Set<Group>();
+  /** Has only the groups with a traced command. */
+  private readonly traces = new Map<Group, CommandTrace[]>();
   private readonly allowance = new TradeAllowance();
   private pendingCommands = 0;
   /** The number of groups in flight to the log. */
@@ -134,7 +145,7 @@ export class Sequencer {
   submit(command: Command): Promise<Outcome> {
     const observer = this.options.observe?.();
     return new Promise((resolve, reject) => {
-      this.enqueue({
+      const group = this.enqueue({
         commands: sequencesOf(command),
         timeMs: decidedMs(command),
         expiresMs: firstExpiryMs(command),
@@ -142,6 +153,7 @@ export class Sequencer {
         apply: () => resolve(this.apply(command, observer)),
         reject: reject,
       });
+      if (group !== undefined) this.startTrace(group);
     });
   }
 
@@ -214,18 +226,28 @@ export class Sequencer {
     return outcome;
   }
 
-  private enqueue(entry: Entry): void {
+  private startTrace(group: Group): void {
+    const trace = this.options.trace?.();
+    if (trace === undefined) return;
+    const traces = this.traces.get(group) ?? [];
+    traces.push(trace);
+    this.traces.set(group, traces);
+  }
+
+  /** Returns the entry's group, or undefined if the entry was rejected. */
+  private enqueue(entry: Entry): Group | undefined {
     const { commands, timeMs, expiresMs, reject } = entry;
     const rejection = this.rejection(commands);
     if (rejection !== undefined) {
       reject(rejection);
-      return;
+      return undefined;
     }
     const group = this.groupWithRoom(commands);
     if (timeMs >= group.dueMs) this.sweep(group, timeMs);
     this.add(group, entry);
     group.expects(expiresMs);
     this.schedule();
+    return group;
   }
 
   /**
@@ -294,6 +316,7 @@ export class Sequencer {
     while (this.proposed < log.depth) {
       const group = this.queue.shift();
       if (group === undefined) return;
+      for (const trace of this.traces.get(group) ?? []) trace.enter('commit', group.commands);
       this.proposed++;
       log.propose({
         count: group.commands,
@@ -315,6 +338,7 @@ export class Sequencer {
 
   private applyGroup(group: Group): void {
     const { commands, bytes } = group;
+    for (const trace of this.traces.get(group) ?? []) trace.enter('apply', commands);
     group.applyAll();
     this.release(group);
     // Run the `onApplied` callbacks only after the group is released, because those waiting for capacity check
@@ -327,15 +351,17 @@ export class Sequencer {
   private reject(group: Group, error: unknown): void {
     this.options.onRejected?.(error);
     group.rejectAll(error);
-    this.release(group);
+    this.release(group, error);
     if (this.failure === undefined) return;
     for (const waiting of this.queue.splice(0)) {
       waiting.rejectAll(this.failure);
-      this.release(waiting);
+      this.release(waiting, this.failure);
     }
   }
 
-  private release(group: Group): void {
+  private release(group: Group, error?: unknown): void {
+    for (const trace of this.traces.get(group) ?? []) trace.end(error);
+    this.traces.delete(group);
     this.pendingCommands -= group.commands;
     this.inFlight.delete(group);
     group.clear();

@@ -16,6 +16,7 @@ import {
   openPeerPort,
   openServerCertificate,
   type ShutdownStep,
+  type Tracing,
   withScheme,
 } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
@@ -41,6 +42,7 @@ import { Publication, type PublicationOptions, type PublicationReport } from '..
 import { balanceCommands, checkBalances } from './balance-commands.ts';
 import { createBookMetrics, observeBook } from './book-metrics.ts';
 import { observeForAccessLog } from './command-access.ts';
+import { traceCommand } from './command-trace.ts';
 import { checkSymbols, configuration, delistingCommands } from './configuration.ts';
 import { sweepExpired } from './expiry-sweep.ts';
 import { readFormerJournal, removeFormerJournal } from './former-journal.ts';
@@ -58,6 +60,7 @@ export interface BookServiceOptions extends Pick<TimelineOptions, 'leaseTimeline
   readonly log: Logger;
   /** The access log. If absent, requests are not logged. */
   readonly accessLog?: AccessLog | undefined;
+  readonly tracing?: Tracing | undefined;
   readonly config: Omit<BookConfig, 'auth'>;
   readonly store: Omit<StoreOptions, 'log'>;
   /** The replication options. If absent, the book is not replicated and keeps a journal in the directory of `store`. */
@@ -160,7 +163,7 @@ export async function startBook(options: BookServiceOptions): Promise<BookServic
  * order.
  */
 async function start(options: BookServiceOptions, health: Health, stopSteps: ShutdownStep[]): Promise<BookService> {
-  const { version, clock, log, accessLog, config, host, port } = options;
+  const { version, clock, log, accessLog, tracing, config, host, port } = options;
   const stopsWith = (name: string, run: ShutdownStep['run']): void => void stopSteps.unshift({ name, run });
   const registry = createRegistry();
   let isOpen = false;
@@ -197,7 +200,7 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
 
   const auth = options.auth === undefined ? undefined : createTokenVerifier({ config: options.auth.jwt, registry });
   const admission = createAdmission(options, store, sequencer, publication, metrics);
-  const shared = { version, log, accessLog, auth, registry, health, certificate, store, publication };
+  const shared = { version, log, accessLog, tracing, auth, registry, health, certificate, store, publication };
   const { history, apiKeySecret, publicMarketData, page, isLoopbackOnly, leaseTimeline } = options;
   const { directory } = options.store;
   const route = leaderRoute(store, options.member?.peers, clock);
@@ -328,7 +331,7 @@ function createPublication({ clock, log, store, publish }: BookServiceOptions, r
 }
 
 function createSequencer(
-  { maxPending, accessLog, member }: BookServiceOptions,
+  { maxPending, accessLog, tracing, member }: BookServiceOptions,
   store: BookStore,
   metrics: BookMetrics,
   volume: VolumeState,
@@ -346,6 +349,7 @@ function createSequencer(
     onRejected: (error) => volume.rejected(error),
     onQuiet: () => store.snapshotIfDue(),
     observe: accessLog && (() => observeForAccessLog(accessLog)),
+    trace: tracing && (() => traceCommand(tracing)),
   });
 }
 

@@ -69,6 +69,7 @@ export function createHttpApis(options: HttpApisOptions, admission: Admission): 
       ...route,
       onSend: (reply) => void reply.header(SEQUENCE_HEADER, String(exchange.sequence)),
       accessLog,
+      tracing: options.tracing,
       apiKeys: keys,
       isSecured: secured,
       isForLeader,

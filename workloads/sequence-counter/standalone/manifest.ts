@@ -20,7 +20,7 @@ export interface Manifest {
 
 const CLUSTER_FIELDS = [
   ...['replicas', 'version', 'channel', 'upgrade', 'maintenance', 'store', 'deletionPolicy', 'networkPolicy'],
-  ...['leaseDurationSeconds', 'outageBudgetSeconds', 'expose', 'pod', 'serviceAccount', 'service'],
+  ...['leaseDurationSeconds', 'outageBudgetSeconds', 'expose', 'pod', 'serviceAccount', 'service', 'tracing'],
 ];
 const UNUSED_FIELDS = ['apiVersion', 'metadata', 'status', ...CLUSTER_FIELDS];
 

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { type AccessLog, CodedError, exchangeFrames } from '@sluice/kit';
+import { type AccessLog, CodedError, exchangeFrames, type Tracing } from '@sluice/kit';
 import type { FastifyError, FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify';
 import { errors } from '../../errors.ts';
 import type { MemberStatus } from '../../log/book-store.ts';
@@ -17,6 +17,7 @@ export interface CommandHandlersOptions {
   /** `get` throws unless the key is valid in this member's state. */
   readonly apiKeys?: { get(id: string): ApiKey } | undefined;
   readonly accessLog?: AccessLog | undefined;
+  readonly tracing?: Tracing | undefined;
 }
 
 interface Route extends Pick<RouteOptions, 'url' | 'handler'> {
@@ -56,14 +57,22 @@ export class CommandHandlers {
 
   /** `remoteAddress` is that of the forwarding member. Omit it for a request that this member logs anyway. */
   async execute(call: Call, remoteAddress?: string): Promise<Outcome> {
-    const { member, accessLog } = this.options;
+    const { member, tracing } = this.options;
     const route = this.routes.get(call.route);
     if (route === undefined || !member().leads) return 'not taken';
     const reply = new RecordedReply();
     if (call.ignored !== undefined) reply.header('sluice-ignored', call.ignored);
+    const handle = (): Promise<Outcome> => this.runLogged(route, call, reply, remoteAddress);
+    if (tracing === undefined) return handle();
+    return tracing.traceForwarded(route, call.headers, handle, () => reply.response.status);
+  }
+
+  private runLogged(route: Route, call: Call, reply: RecordedReply, remoteAddress?: string): Promise<Outcome> {
+    const { accessLog, tracing } = this.options;
     if (accessLog === undefined || remoteAddress === undefined) return this.run(route, call, reply);
     const fields = { method: route.method, route: route.url, remoteAddress, subject: call.subject };
     return accessLog.logForwarded(call.headers, fields, async (line) => {
+      line.traceId = tracing?.current?.traceId;
       const outcome = await this.run(route, call, reply);
       line.status = reply.response.status;
       return outcome;
@@ -71,7 +80,7 @@ export class CommandHandlers {
   }
 
   private async run({ scope, handler, method, url }: Route, call: Call, recorded: RecordedReply): Promise<Outcome> {
-    const { onSend, accessLog } = this.options;
+    const { onSend, accessLog, tracing } = this.options;
     const { headers, params, query, body, ip, subject, keyId } = call;
     const caller = subject === undefined ? undefined : { subject };
     // Fastify's types are wider than what the handlers use. A test sends every command through a follower.
@@ -84,6 +93,7 @@ export class CommandHandlers {
     } catch (error) {
       const line = accessLog?.current;
       if (line !== undefined && error instanceof CodedError) line.code = error.code;
+      if (error instanceof CodedError) tracing?.current?.set({ 'sluice.error.code': error.code });
       scope.errorHandler(error as FastifyError, request, reply);
       const delivery = deliveryAfter(error);
       if (delivery !== 'final') return delivery;

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import { Readable } from 'node:stream';
+import { podOf } from '@sluice/contract';
 import { isFromPeer, isOverAdminSocket, receivedTimeOf } from '@sluice/kit';
 import type { FastifyInstance, FastifyReply, FastifyRequest, RouteOptions } from 'fastify';
 import { isNotLeader } from '../../errors.ts';
@@ -113,7 +114,7 @@ export class Forwarding {
     call: Call | undefined,
     canResume = false,
   ): Promise<LeaderResponse | undefined> {
-    const { clock, member, isRepeatable, isEnding } = this.options;
+    const { clock, member, isRepeatable } = this.options;
     // Fix the time before any wait for a leader. A call's signature has been verified, which did so already.
     if (call === undefined) receivedTimeOf(request.raw, clock);
     const isRead = !COMMAND_METHODS.has(request.method);
@@ -121,11 +122,29 @@ export class Forwarding {
       isRead,
       mayRepeat: () => isRead || isRepeatable(request, request.rawBody ?? Buffer.alloc(0)),
       canHandleHere: () => canResume && member().leads,
-      sendTo: (id) =>
-        call !== undefined && id === member().id
-          ? this.executeHere(call)
-          : this.peers.send(id, request, call, isEnding()),
+      sendTo: (id) => this.sendTraced(id, request, call),
     });
+  }
+
+  /** The trace context is an ordinary header on both paths, which a leader without tracing ignores. */
+  private sendTraced(id: string, request: FastifyRequest, call: Call | undefined): ForwardedRequest {
+    const span = this.options.tracing?.current?.child('forward', 'client');
+    if (span === undefined) return this.send(id, request, call);
+    span.set({ 'server.address': podOf(id) });
+    request.raw.headers.traceparent = span.traceparent;
+    if (call !== undefined) call.headers.traceparent = span.traceparent;
+    const sent = this.send(id, request, call);
+    sent.outcome.then(
+      (outcome) => span.end(typeof outcome === 'string' ? outcome : undefined),
+      () => span.end('unknown'),
+    );
+    return sent;
+  }
+
+  private send(id: string, request: FastifyRequest, call: Call | undefined): ForwardedRequest {
+    const { member, isEnding } = this.options;
+    if (call !== undefined && id === member().id) return this.executeHere(call);
+    return this.peers.send(id, request, call, isEnding());
   }
 
   /** The replicated log limits how long the command takes, so it is never abandoned. */
