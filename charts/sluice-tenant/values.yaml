@@ -83,6 +83,19 @@ podMonitor:
   # Labels that your Prometheus selects PodMonitors by.
   labels: {}
 
+uptime:
+  # host:port of a blackbox exporter. If set, a Probe checks the tenant's host. Requires the Prometheus Operator's CRDs.
+  prober: ""
+  module: http_2xx
+  scheme: https
+  # A path that responds with 2xx without credentials. Defaults to expose.path, or /.
+  path: ""
+  # Labels that your Prometheus selects Probes by.
+  labels: {}
+
+# spec.tracing of the counter and the order book. Also allow the collector in network.egress.
+tracing: {}
+
 # Labels of every object of this chart. The chart's own labels take precedence.
 commonLabels: {}
 # PriorityClasses that the tenant's pods may use. Include the cluster's global default, if it has one.

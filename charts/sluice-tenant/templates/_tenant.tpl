@@ -45,6 +45,9 @@ auth:
   {{- else }}
   allowAnonymous: true
   {{- end }}
+{{- with $root.Values.tracing }}
+tracing: {{ toJson . }}
+{{- end }}
 networkPolicy:
   mode: Managed
 deletionPolicy: Retain

@@ -24,6 +24,7 @@ describe('the values of a tenant', () => {
     [{ 'expose.gatewayName': 'public' }, 'exactly one of expose.ingressClassName'],
     [{ 'network.apiServer.cidrs': [] }, 'kubectl get endpointslice'],
     [{ 'network.egress': [{ ports: [{ port: 443 }] }] }, 'egress'],
+    [{ 'uptime.prober': 'http://blackbox:9115' }, 'prober'],
     [{ suspend: true }, 'suspend'],
   ] as const)('are rejected for %j', async ([values, cause]) => {
     // The message starts with the command line, which contains the values.
@@ -55,6 +56,20 @@ describe('the values of a tenant', () => {
       route: { matchers: [{ value: 'tenant-acme' }, { value: 'P0|P1' }] },
       receivers: [{ name: 'tenant', ...receiver }],
     });
+  });
+
+  test('enable tracing, and probe the host unless the tenant is suspended', async () => {
+    const tracing = { endpoint: 'http://collector:4318' };
+    const values = { 'uptime.prober': 'blackbox:9115', tracing };
+    const find = await render(values);
+    expect(find('Probe')?.spec).toMatchObject({
+      jobName: 'sluice-uptime',
+      targets: {
+        staticConfig: { static: ['https://acme.exchange.example/'], labels: { namespace: 'tenant-acme', name: 'app' } },
+      },
+    });
+    for (const kind of ['OrderBook', 'SequenceCounter']) expect(find(kind)?.spec).toMatchObject({ tracing });
+    expect((await render({ ...values, suspended: true }))('Probe')).toBeUndefined();
   });
 
   test('need no backup volume with S3, and no certificate with a Gateway', async () => {

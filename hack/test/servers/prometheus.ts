@@ -11,14 +11,18 @@ import { type BrokerServer, startBroker } from './server.ts';
  */
 export async function startPrometheus(
   targets: readonly string[],
-  options: { readonly program?: string; readonly ruleFiles?: readonly string[] } = {},
+  options: {
+    readonly program?: string;
+    readonly ruleFiles?: readonly string[];
+    readonly jobs?: readonly object[];
+  } = {},
 ): Promise<BrokerServer> {
   const program = options.program ?? join(await ensureBinaries(['prometheus']), 'prometheus');
   const [port = 0] = await freePorts(1);
   const config = {
     global: { scrape_interval: '1s', scrape_timeout: '1s', evaluation_interval: '1s' },
     rule_files: options.ruleFiles ?? [],
-    scrape_configs: [{ job_name: 'test', static_configs: [{ targets }] }],
+    scrape_configs: [{ job_name: 'test', static_configs: [{ targets }] }, ...(options.jobs ?? [])],
   };
   return startBroker({
     name: 'prometheus',

@@ -16,7 +16,10 @@ export function shippedExpressions(): string[] {
   // The sample apps never respond with a server error, so any status code counts.
   const selectors = ruleSelectors().map((selector) => selector.replace('code=~"5.."', 'code=~"..."'));
   // The drill runs no trade history. promtool tests those expressions, and trade-history.test.ts their metrics.
-  return [...new Set([...panels, ...selectors])].filter((expression) => !expression.includes('sluice_history_'));
+  // Nor does it run uptime probes, which uptime.integration.test.ts covers.
+  return [...new Set([...panels, ...selectors])].filter(
+    (expression) => !/sluice_history_|sluice-uptime|sluice:probe_/.test(expression),
+  );
 }
 
 /** Rejects with a line for each expression that fails or has had no data since `start`, and each failed rule group. */

@@ -59,6 +59,7 @@ test.each([
   ['SluiceAppDown', 'SluiceRolloutStalled', 'kind'],
   ['SluiceCounterDown', 'SluiceCertificateExpiring', 'kind'],
   ['SluiceErrorBudgetFastBurn', 'SluiceErrorBudgetSlowBurn', 'kind'],
+  ['SluiceUptimeFastBurn', 'SluiceUptimeSlowBurn', 'kind'],
   ['SluiceCertificateExpiryImminent', 'SluiceCertificateExpiring', 'kind'],
   ['SluiceBookVolumeAlmostFull', 'SluiceBookVolumeFilling', 'pod'],
   ['SluiceCounterExhausted', 'SluiceCounterNearlyExhausted', 'counter'],

@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { commandGroups } from '../../../../cli/command-groups.ts';
 import { createPlugin } from '../../../../cli/plugin/plugin.ts';
 import { dashboards } from '../dashboards/index.ts';
+import { probeMetrics } from '../dashboards/probe-metrics.ts';
 import { registeredMetrics } from '../metrics-page.ts';
 import { alertGroups, alerts, runbookCommand } from './index.ts';
 import { dashboardUids, ruleGroups } from './rules.ts';
@@ -14,7 +15,9 @@ test('rules select only registered metrics and records, by labels that they have
     .flatMap((group) => group.records)
     .map(({ record }) => ({ name: record, labels: ['kind'] }));
   for (const selector of ruleSelectors()) {
-    const metric = [...registeredMetrics, ...records].find(({ name }) => name === selector.split('{')[0]);
+    const metric = [...registeredMetrics, ...Object.values(probeMetrics), ...records].find(
+      ({ name }) => name === selector.split('{')[0],
+    );
     expect(metric, selector).toBeDefined();
     for (const label of selector.match(/\w+(?=[=!])/g) ?? [])
       expect(['app', 'pod', ...(metric?.labels ?? [])], selector).toContain(label);

@@ -6,6 +6,7 @@ import { logs, status, undoRollout } from './steps.ts';
 
 /** The fraction of HTTP requests that must not fail. The Helm chart replaces the expression of this record. */
 const OBJECTIVE = 'sluice:availability_objective:ratio';
+export const ERROR_BUDGET = `(1 - scalar(max(${OBJECTIVE})))`;
 const REQUESTS = 'sluice:http_requests:rate5m';
 const ERRORS = 'sluice:http_errors:rate5m';
 /** The number of errors that the short window needs, so that one failed request to an idle service does not page. */
@@ -41,7 +42,7 @@ function burnsFasterThan(factor: number, longMinutes: number, shortMinutes: numb
   const over = (aggregation: string, record: string, minutes: number): string =>
     minutes === 5 ? record : `${aggregation}_over_time(${record}[${minutes}m])`;
   const burns = (minutes: number): string =>
-    `${over('sum', ERRORS, minutes)} / ${over('sum', REQUESTS, minutes)} > ${factor} * (1 - scalar(max(${OBJECTIVE})))`;
+    `${over('sum', ERRORS, minutes)} / ${over('sum', REQUESTS, minutes)} > ${factor} * ${ERROR_BUDGET}`;
   const hasEnoughErrors = `${over('avg', ERRORS, shortMinutes)} * ${shortMinutes * 60} >= ${MIN_ERRORS}`;
   return [burns(longMinutes), burns(shortMinutes), hasEnoughErrors].join('\nand ');
 }

@@ -10,10 +10,12 @@ import { outageAlerts, outageRecords } from './outages.ts';
 import { publishingAlerts } from './publishing.ts';
 import { resourceAlerts } from './resources.ts';
 import { rolloutAlerts } from './rollouts.ts';
+import { uptimeAlerts, uptimeRecords } from './uptime.ts';
 
 export const alertGroups: readonly AlertGroup[] = [
   { name: 'sluice-outages', interval: '5s', records: outageRecords, alerts: outageAlerts },
   { name: 'sluice-error-budget', interval: '30s', records: errorBudgetRecords, alerts: errorBudgetAlerts },
+  { name: 'sluice-uptime', interval: '15s', records: uptimeRecords, alerts: uptimeAlerts },
   {
     name: 'sluice-health',
     interval: '30s',

@@ -3,13 +3,17 @@ import { historyMetrics } from '../../../../workloads/trade-history/metrics.ts';
 import { rollouts } from './annotations.ts';
 import { type DashboardDefinition, lines, needing, number, stacked } from './dashboard.ts';
 import { healthPanels, resourceVariables } from './parts.ts';
+import { probeMetrics, uptimeJob } from './probe-metrics.ts';
 import { orZero, queriesOf, state } from './promql.ts';
 import { sampleAppMetrics } from './sample-app-metrics.ts';
-import { appPods } from './sources.ts';
+import { appPods, labeledSeries } from './sources.ts';
 
 const resources = resourceMetrics;
 const apps = sampleAppMetrics;
 const { quantile, rate, value } = queriesOf(appPods);
+const probes = queriesOf(labeledSeries);
+const byApp = { by: ['namespace', 'name'], where: uptimeJob } as const;
+const uptime = probes.lowestAverage(probeMetrics.success, byApp);
 const ofKind = { kind: '="AppDeployment"' };
 
 export const appDeploymentDashboard: DashboardDefinition = {
@@ -150,6 +154,25 @@ export const appDeploymentDashboard: DashboardDefinition = {
           [{ query: value(apps.openConnections, 'sum', { by: ['pod'] }), legend: '{{pod}}' }],
         ),
       ],
+    },
+    {
+      title: 'Uptime (applications with a blackbox probe)',
+      isCollapsed: true,
+      panels: needing(
+        'probes',
+        lines(
+          'Availability',
+          'Share of the uptime probes that succeeded, at the time and over the preceding day.',
+          'percentunit',
+          [
+            { query: uptime, legend: '{{namespace}}/{{name}}' },
+            { query: (scope) => uptime({ ...scope, window: '1d' }), legend: '{{namespace}}/{{name}} 24 h' },
+          ],
+        ),
+        lines('Probe duration', 'Duration of an uptime probe, including DNS and TLS.', 's', [
+          { query: probes.value(probeMetrics.seconds, 'max', byApp), legend: '{{namespace}}/{{name}}' },
+        ]),
+      ),
     },
     {
       title: 'Trade history (applications that run sluice-history)',

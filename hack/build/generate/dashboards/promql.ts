@@ -34,6 +34,8 @@ export interface Queries {
   value<D extends Gauge>(metric: D, aggregation: Aggregation, selection?: Selection<D>): Query;
   /** Has a result for each series that had a sample during the window. */
   seen<D extends Gauge>(metric: D, selection?: Selection<D>): Query;
+  /** The lowest of the averages that the series of a gauge had over the window. */
+  lowestAverage<D extends Gauge>(metric: D, selection?: Selection<D>): Query;
   /** Increase of a counter per second over the window. */
   rate<D extends Counter>(metric: D, selection?: Selection<D>): Query;
   /** Observations of a histogram per second over the window. */
@@ -46,7 +48,7 @@ interface Reading {
   readonly by?: readonly string[];
   readonly where?: Readonly<Record<string, string | undefined>>;
   readonly suffix?: '_count' | '_bucket';
-  readonly overWindow?: 'rate' | 'last_over_time';
+  readonly overWindow?: 'rate' | 'last_over_time' | 'avg_over_time';
 }
 
 export function queriesOf(source: Source): Queries {
@@ -63,6 +65,7 @@ export function queriesOf(source: Source): Queries {
   return {
     value: query,
     seen: (metric, selection) => query(metric, 'max', { ...selection, overWindow: 'last_over_time' }),
+    lowestAverage: (metric, selection) => query(metric, 'min', { ...selection, overWindow: 'avg_over_time' }),
     rate: (metric, selection) => query(metric, 'sum', { ...selection, overWindow: 'rate' }),
     observations: (metric, selection) => query(metric, 'sum', { ...selection, suffix: '_count', overWindow: 'rate' }),
     quantile(q, metric, selection) {

@@ -58,6 +58,7 @@ function inputSeries({ operators, scenarios }: Cluster, scraping: Scraping): obj
   });
   const ofScenario = (namespace: string, series: Series): object[] => {
     const { metric, labels, target } = series;
+    if (series.isProbe) return [scraped(series, { namespace }, scraping)];
     if (target !== undefined) {
       const added = scraping.relabel && { app: target.app, name: NAME, node: 'node-0' };
       return [scraped(series, { namespace, pod: target.pod, ...added }, scraping)];

@@ -7,6 +7,7 @@ import { backupMetrics } from '../../../../../workloads/order-book/backup/metric
 import { orderBookMetrics } from '../../../../../workloads/order-book/metrics.ts';
 import { publisherMetrics } from '../../../../../workloads/order-book/publishing/metrics.ts';
 import { historyMetrics } from '../../../../../workloads/trade-history/metrics.ts';
+import { probeMetrics } from '../../dashboards/probe-metrics.ts';
 import {
   app,
   book,
@@ -68,6 +69,13 @@ const burning = (kind: KindName): Scenario =>
     kind,
   });
 
+const probe = (value: Signal, metric = probeMetrics.success): Series => ({
+  metric,
+  value,
+  labels: { job: 'sluice-uptime', name: NAME },
+  isProbe: true,
+});
+
 const outages: Cluster['scenarios'] = {
   // Kubernetes marks the pods of a lost node as not ready after up to 55 s.
   'app-on-lost-node': fires(['SluiceAppDown'], [app({ ready: fault(2, 0, FAULT + 55) }), book()]),
@@ -98,6 +106,10 @@ const degradations: Cluster['scenarios'] = {
   'few-errors': fires(['SluiceErrorBudgetSlowBurn'], [app(), requests('AppDeployment', 100, failures(1))], {
     kind: 'AppDeployment',
   }),
+  'broken-route': fires(['SluiceUptimeFastBurn', 'SluiceUptimeSlowBurn'], [app(), probe(fault(1, 0))]),
+  'one-failure-of-a-new-probe': silent(app(), probe(fault(1, 0, FAULT, FAULT + 30))),
+  'probe-of-a-stopped-app': silent(app({ active: 0, ready: 0 }), probe(0)),
+  'prober-down': fires(['SluiceUptimeProbeDown'], [app(), probe(fault(1, 0), probeMetrics.up)]),
   'never-started': fires(['SluiceResourceNotReady'], app({ ready: 0, conditions: { Ready: 0 } }), {
     kind: 'AppDeployment',
   }),

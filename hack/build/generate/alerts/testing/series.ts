@@ -23,6 +23,8 @@ export interface Series {
   readonly value: Signal;
   /** The pod that exports the series. If absent, both operator pods do. */
   readonly target?: { readonly app: string; readonly pod: string };
+  /** Whether the series comes from the blackbox exporter instead of a pod. */
+  readonly isProbe?: boolean;
 }
 
 export function valueAt(signal: Signal, seconds: number): number | undefined {
