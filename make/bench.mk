@@ -32,8 +32,8 @@ bench-log: $(READY) ## Compare the replicated log with JetStream in throughput a
 bench-members: $(READY) ## Compare three members with one member and with the bare replicated log [ROUNDS=3]
 	@ROUNDS=$(or $(ROUNDS),3) WRITE=1 $(NODE) bench/order-book/members.ts
 
-bench-rest: $(READY) ## Compare durable REST orders with an empty fastify route and node:http [ROUNDS=3]
-	@ROUNDS=$(or $(ROUNDS),3) WRITE=1 $(NODE) bench/order-book/rest/rest.ts
+bench-rest: $(READY) ## Compare durable REST orders with an empty fastify route and node:http [ROUNDS=3 TRACING=1]
+	@ROUNDS=$(or $(ROUNDS),3) WRITE=1 $(NODE) bench/order-book/rest/$(if $(filter 1,$(TRACING)),tracing-cost,rest).ts
 
 bench-binary: $(READY) ## Measure durable orders over the binary protocol [ROUNDS=3]
 	@ROUNDS=$(or $(ROUNDS),3) WRITE=1 $(NODE) bench/order-book/binary/binary.ts

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { imageSources } from '../../hack/build/images/sources.ts';
-import { bundled } from './bundled.ts';
+import { type BundledProgram, bundled } from './bundled.ts';
 import { cpuSeconds, firstLine, pinned } from './one-core.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -32,7 +32,11 @@ export async function startPinned(
   args: readonly string[],
   flags: readonly string[] = [],
 ): Promise<PinnedServer & { readonly greeting: string }> {
-  const child = pinned(0, await bundled(entry, args, flags));
+  return startProgram(await bundled(entry, args, flags));
+}
+
+async function startProgram(program: BundledProgram): ReturnType<typeof startPinned> {
+  const child = pinned(0, program);
   const greeting = await firstLine(child);
   return {
     greeting,
@@ -47,16 +51,17 @@ export async function startPinned(
 
 /**
  * Starts the image's server with an empty order book, its data on the checkout's disk, and limits too high for a
- * benchmark to reach.
+ * benchmark to reach. `program` replaces the checkout's bundle.
  */
-export async function startPinnedBook(flags: readonly string[] = []): Promise<PinnedBook> {
+export async function startPinnedBook(flags: readonly string[] = [], program?: BundledProgram): Promise<PinnedBook> {
   mkdirSync(cache, { recursive: true });
   const directory = mkdtempSync(join(cache, 'book-'));
   const symbols = join(directory, 'symbols.yaml');
   writeFileSync(symbols, SYMBOLS);
   const files = ['--data', join(directory, 'data'), '--symbols', symbols];
   const common = ['--port', '0', '--max-open-orders', '2000000'];
-  const server = await startPinned(imageSources['order-book'].entry, [...common, ...files, ...flags], nodeFlags);
+  const { command, env } = program ?? (await bundled(imageSources['order-book'].entry, [], nodeFlags));
+  const server = await startProgram({ command: [...command, ...common, ...files, ...flags], env });
   const portAfter = (pattern: RegExp): number => Number(pattern.exec(server.greeting)?.[1]);
   return {
     ...server,

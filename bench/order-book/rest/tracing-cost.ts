@@ -1,0 +1,74 @@
+// Compares the CPU time per REST order with and without tracing. The servers take short turns, so that a change in the
+// machine's speed affects all of them alike.
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { imageSources } from '../../../hack/build/images/sources.ts';
+import { median } from '../../../hack/test/statistics/statistics.ts';
+import { withCommit } from '../../../hack/test/stored-formats/source-tree.ts';
+import { type BundledProgram, bundled, bundledFrom } from '../bundled.ts';
+import { conditionsLine } from '../page.ts';
+import { type PinnedServer, startPinnedBook } from '../pinned-book.ts';
+import { runRestLoad } from './rest-orders.ts';
+
+const rounds = Number(process.env.ROUNDS || 3);
+const TURN_SECONDS = 0.2;
+const WARM_UP_TURNS = 30;
+const TURNS = 60;
+
+/** Returns the microseconds of CPU time per order of each server, including what it uses between its turns. */
+async function takeTurns(servers: readonly PinnedServer[], firstTurn: number, turns: number): Promise<number[]> {
+  const tallies = servers.map((server) => ({ server, before: server.cpuSeconds(), orders: 0 }));
+  const load = { mix: 'orders', rate: 0, connections: 64, seconds: TURN_SECONDS, warmUpSeconds: 0 } as const;
+  for (let turn = firstTurn; turn < firstTurn + turns; turn++) {
+    for (const tally of tallies) {
+      const { total, failed } = await runRestLoad({ ...load, port: tally.server.port, seed: turn });
+      if (failed > 0) throw new Error(`${failed} orders failed`);
+      tally.orders += total;
+    }
+  }
+  return tallies.map(({ server, before, orders }) => ((server.cpuSeconds() - before) * 1e6) / orders);
+}
+
+async function measureRound(programs: Iterable<BundledProgram>): Promise<number[]> {
+  const servers: PinnedServer[] = [];
+  try {
+    for (const program of programs) servers.push(await startPinnedBook([], program));
+    await takeTurns(servers, 0, WARM_UP_TURNS);
+    return await takeTurns(servers, WARM_UP_TURNS, TURNS);
+  } finally {
+    await Promise.all(servers.map((server) => server.stop()));
+  }
+}
+
+let exportCount = 0;
+const collector = createServer((request, response) => {
+  exportCount++;
+  request.resume().on('end', () => response.end());
+});
+await once(collector.listen(0, '127.0.0.1').unref(), 'listening');
+const sampling = {
+  OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${(collector.address() as AddressInfo).port}`,
+  OTEL_TRACES_SAMPLER: 'parentbased_traceidratio',
+  OTEL_TRACES_SAMPLER_ARG: '0.01',
+};
+
+const { entry } = imageSources['order-book'];
+const programs = new Map<string, BundledProgram>();
+const commit = process.env.BASE;
+if (commit) programs.set(commit, await withCommit({ commit }, ({ root }) => bundledFrom(root, entry, [])));
+const current = await bundled(entry, []);
+programs.set('Off', current);
+programs.set('1 in 100', { ...current, env: { ...current.env, ...sampling } });
+
+console.log(await conditionsLine());
+const results: number[][] = [];
+for (let round = 1; round <= rounds; round++) results.push(await measureRound(programs.values()));
+if (exportCount === 0) throw new Error('the traced order book exported no spans');
+console.log('\n| Tracing | CPU per order (µs) | Median cost (%) | Cost in each round (%) |\n|---|---|---|---|');
+for (const [index, name] of [...programs.keys()].entries()) {
+  const micros = results.map((round) => Number(round[index]));
+  const costs = results.map((round) => (Number(round[index]) / Number(round[0]) - 1) * 100);
+  const each = costs.map((cost) => cost.toFixed(1)).join(', ');
+  console.log(`| ${name} | ${median(micros).toFixed(1)} | ${median(costs).toFixed(1)} | ${each} |`);
+}
