@@ -79,6 +79,7 @@ export const pageSetups: Readonly<Record<string, PageSetup>> = {
     notRun: { 'kubectl -n sluice-system rollout status': NEEDS_PODS, 'helm ': NEEDS_RELEASE },
   },
   'operations/kubectl-plugin.md': { before: ['mkdir -p ~/.local/bin'] },
+  'operations/production.md': { files: { 'apiVersion:': 'spot.yaml' }, notRun: { 'kubectl wait': NEEDS_PODS } },
   'operations/tenant-lifecycle.md': {
     notRun: {
       'helm ': 'Needs its own control plane. hack/build/chart/tenant.integration.test.ts runs these steps.',

@@ -22,7 +22,7 @@ const resources = { AppDeployment, SequenceCounter, OrderBook };
  * The pages whose commands run in the short test tier. Starting a process for each command is slow, so the commands of
  * all other pages run only in the long tier.
  */
-const SHORT_TIER_PAGES = /^operations\/(?:installation|kubectl-plugin)|README/;
+const SHORT_TIER_PAGES = /^operations\/(?:installation|kubectl-plugin|production)|README/;
 
 let parent: string;
 let operator: RunningController;
