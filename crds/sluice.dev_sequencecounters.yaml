@@ -598,6 +598,32 @@ spec:
                   type: boolean
                   description: Writes one JSON line per request to the container log, with the request ID and the subject of the token.
                     Disabled if unset. Changing it triggers a rolling update.
+                tracing:
+                  type: object
+                  description: Exports OpenTelemetry traces of HTTP requests. Disabled if unset. Changing it triggers a rolling update.
+                  required:
+                    - endpoint
+                  properties:
+                    endpoint:
+                      type: string
+                      description: Base URL of an OTLP/HTTP receiver. Spans are sent to the path /v1/traces under it.
+                      minLength: 1
+                      maxLength: 512
+                      x-kubernetes-validations:
+                        - rule: self.matches('^https?://[-A-Za-z0-9.]+(:[0-9]{1,5})?(/[-A-Za-z0-9._~/]*)?$')
+                          message: must be a URL without credentials or a query, such as "http://collector.monitoring:4318"
+                    samplingRatio:
+                      type: string
+                      description: Fraction of the requests that are traced, from "0" to "1". If unset, "0.01".
+                      minLength: 1
+                      maxLength: 12
+                      x-kubernetes-validations:
+                        - rule: self.matches('^(0([.][0-9]+)?|1([.]0+)?)$')
+                          message: must be a decimal from "0" to "1", such as "0.01"
+                    parentBased:
+                      type: boolean
+                      description: Whether the sampled flag of a request’s traceparent header overrides samplingRatio. If unset, true. Set it
+                        to false if clients are not trusted.
                 networkPolicy:
                   type: object
                   description: Restricts ingress to the pods of this resource. Has an effect only if the network plugin of the cluster

@@ -156,6 +156,53 @@ spec:
             description: "{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.name }}: The share of 5xx responses exceeds 6 times the error budget over both 6 hours and 30 minutes. Run: kubectl sluice status {{ $labels.kind }}/{{ $labels.name }} -n {{ $labels.namespace }}"
             runbook_url: docs/operations/runbooks.md#sluiceerrorbudgetslowburn
             dashboard_url: /d/{{ if eq $labels.kind "AppDeployment" }}sluice-app-deployment{{ end }}{{ if eq $labels.kind "OrderBook" }}sluice-order-book{{ end }}{{ if eq $labels.kind "SequenceCounter" }}sluice-sequence-counter{{ end }}?var-namespace={{ $labels.namespace }}&var-name={{ $labels.name }}{{ with $labels.cluster }}&var-cluster={{ urlquery . }}{{ end }}
+    - name: sluice-uptime
+      interval: 15s
+      rules:
+        - record: sluice:probe_failing:bool
+          expr: |-
+            1 - min by (cluster, namespace, name) (probe_success{job="sluice-uptime"})
+            unless on (cluster, namespace, name) sluice:resource_last_serving:timestamp_seconds{kind="AppDeployment"} == 0
+        - alert: SluiceUptimeFastBurn
+          expr: |-
+            sum_over_time(sluice:probe_failing:bool[60m:15s]) / 240 > 14.4 * (1 - scalar(max(sluice:availability_objective:ratio)))
+            and sum_over_time(sluice:probe_failing:bool[5m:15s]) / 20 > 14.4 * (1 - scalar(max(sluice:availability_objective:ratio)))
+          for: 1m
+          labels:
+            severity: critical
+            priority: P1
+            kind: AppDeployment
+          annotations:
+            summary: An application is unreachable at its public URL.
+            description: "AppDeployment {{ $labels.namespace }}/{{ $labels.name }}: Failed uptime probes exceed 14.4 times the error budget over both 1 hour and 5 minutes. Run: kubectl sluice status AppDeployment/{{ $labels.name }} -n {{ $labels.namespace }}"
+            runbook_url: docs/operations/runbooks.md#sluiceuptimefastburn
+            dashboard_url: /d/sluice-app-deployment?var-namespace={{ $labels.namespace }}&var-name={{ $labels.name }}{{ with $labels.cluster }}&var-cluster={{ urlquery . }}{{ end }}
+        - alert: SluiceUptimeSlowBurn
+          expr: |-
+            sum_over_time(sluice:probe_failing:bool[360m:15s]) / 1440 > 6 * (1 - scalar(max(sluice:availability_objective:ratio)))
+            and sum_over_time(sluice:probe_failing:bool[30m:15s]) / 120 > 6 * (1 - scalar(max(sluice:availability_objective:ratio)))
+          for: 15m
+          labels:
+            severity: warning
+            priority: P2
+            kind: AppDeployment
+          annotations:
+            summary: Failed uptime probes would use up a 30-day error budget in five days.
+            description: "AppDeployment {{ $labels.namespace }}/{{ $labels.name }}: Failed uptime probes exceed 6 times the error budget over both 6 hours and 30 minutes. Run: kubectl sluice status AppDeployment/{{ $labels.name }} -n {{ $labels.namespace }}"
+            runbook_url: docs/operations/runbooks.md#sluiceuptimeslowburn
+            dashboard_url: /d/sluice-app-deployment?var-namespace={{ $labels.namespace }}&var-name={{ $labels.name }}{{ with $labels.cluster }}&var-cluster={{ urlquery . }}{{ end }}
+        - alert: SluiceUptimeProbeDown
+          expr: min by (cluster, namespace, name) (up{job="sluice-uptime"}) == 0
+          for: 10m
+          labels:
+            severity: warning
+            priority: P2
+            kind: AppDeployment
+          annotations:
+            summary: The uptime of an application is not being measured.
+            description: "AppDeployment {{ $labels.namespace }}/{{ $labels.name }}: Prometheus cannot scrape the blackbox exporter, so a broken route would raise no alert. Run: kubectl sluice status AppDeployment/{{ $labels.name }} -n {{ $labels.namespace }}"
+            runbook_url: docs/operations/runbooks.md#sluiceuptimeprobedown
+            dashboard_url: /d/sluice-app-deployment?var-namespace={{ $labels.namespace }}&var-name={{ $labels.name }}{{ with $labels.cluster }}&var-cluster={{ urlquery . }}{{ end }}
     - name: sluice-health
       interval: 30s
       rules:
