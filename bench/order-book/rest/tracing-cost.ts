@@ -1,5 +1,5 @@
-// Compares the CPU time per REST order with and without tracing. The servers take short turns, so that a change in the
-// machine's speed affects all of them alike.
+// Compares the CPU time per REST order with and without tracing. The servers share one core, on which the kernel
+// interleaves them, so that a change in the machine's speed affects all of them alike.
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -11,31 +11,29 @@ import { conditionsLine } from '../page.ts';
 import { type PinnedServer, startPinnedBook } from '../pinned-book.ts';
 import { runRestLoad } from './rest-orders.ts';
 
-const rounds = Number(process.env.ROUNDS || 3);
-const TURN_SECONDS = 0.2;
-const WARM_UP_TURNS = 30;
-const TURNS = 60;
+const rounds = Number(process.env.ROUNDS || 5);
+const ROUND_SECONDS = 25;
+/** Only one request in a hundred runs the SDK, so V8 needs this long to finish optimizing it. */
+const WARM_UP_SECONDS = 110;
 
-/** Returns the microseconds of CPU time per order of each server, including what it uses between its turns. */
-async function takeTurns(servers: readonly PinnedServer[], firstTurn: number, turns: number): Promise<number[]> {
-  const tallies = servers.map((server) => ({ server, before: server.cpuSeconds(), orders: 0 }));
-  const load = { mix: 'orders', rate: 0, connections: 64, seconds: TURN_SECONDS, warmUpSeconds: 0 } as const;
-  for (let turn = firstTurn; turn < firstTurn + turns; turn++) {
-    for (const tally of tallies) {
-      const { total, failed } = await runRestLoad({ ...load, port: tally.server.port, seed: turn });
-      if (failed > 0) throw new Error(`${failed} orders failed`);
-      tally.orders += total;
-    }
-  }
-  return tallies.map(({ server, before, orders }) => ((server.cpuSeconds() - before) * 1e6) / orders);
+/** Returns the microseconds of CPU time per order. */
+async function measure(server: PinnedServer, seconds: number, seed: number): Promise<number> {
+  const before = server.cpuSeconds();
+  const load = { mix: 'orders', rate: 0, connections: 64, warmUpSeconds: 0 } as const;
+  const { total, failed } = await runRestLoad({ ...load, port: server.port, seconds, seed });
+  if (failed > 0) throw new Error(`${failed} orders failed`);
+  return ((server.cpuSeconds() - before) * 1e6) / total;
 }
 
-async function measureRound(programs: Iterable<BundledProgram>): Promise<number[]> {
+async function measureRounds(programs: Iterable<BundledProgram>): Promise<number[][]> {
   const servers: PinnedServer[] = [];
   try {
     for (const program of programs) servers.push(await startPinnedBook([], program));
-    await takeTurns(servers, 0, WARM_UP_TURNS);
-    return await takeTurns(servers, WARM_UP_TURNS, TURNS);
+    await Promise.all(servers.map((server) => measure(server, WARM_UP_SECONDS, 0)));
+    const results: number[][] = [];
+    for (let round = 1; round <= rounds; round++)
+      results.push(await Promise.all(servers.map((server) => measure(server, ROUND_SECONDS, round))));
+    return results;
   } finally {
     await Promise.all(servers.map((server) => server.stop()));
   }
@@ -62,8 +60,7 @@ programs.set('Off', current);
 programs.set('1 in 100', { ...current, env: { ...current.env, ...sampling } });
 
 console.log(await conditionsLine());
-const results: number[][] = [];
-for (let round = 1; round <= rounds; round++) results.push(await measureRound(programs.values()));
+const results = await measureRounds(programs.values());
 if (exportCount === 0) throw new Error('the traced order book exported no spans');
 console.log('\n| Tracing | CPU per order (µs) | Median cost (%) | Cost in each round (%) |\n|---|---|---|---|');
 for (const [index, name] of [...programs.keys()].entries()) {

@@ -84,7 +84,7 @@ export interface ServiceOptions {
  * `config.scope`, `config.errors`.
  */
 export function createService(options: ServiceOptions): FastifyInstance {
-  const { log, health, registry, certificate, accessLog } = options;
+  const { log, health, registry, certificate, accessLog, tracing } = options;
   keepTicksFast();
   const limits = { ...SERVICE_LIMITS, ...options.limits };
   const problemLog = createProblemLog(log, systemClock);
@@ -116,7 +116,7 @@ export function createService(options: ServiceOptions): FastifyInstance {
     },
   });
   accessLog?.attach(app);
-  options.tracing?.attach(app, accessLog);
+  tracing?.attach(app);
   app.setValidatorCompiler(validatorCompiler());
   parseJsonBodies(app);
   reportUnknownParameters(app);
@@ -127,11 +127,13 @@ export function createService(options: ServiceOptions): FastifyInstance {
   app.setErrorHandler((error, request, reply) => sendProblem(codedErrorOf(error), request, reply, problemLog));
   app.setNotFoundHandler((request, reply) => sendProblem(notFoundError(request), request, reply, problemLog));
   // Hooks use callbacks, because a promise per hook and request would cost a tenth of the time of an empty route.
-  app.addHook('onRequest', (_request, _reply, done) => {
+  app.addHook('onRequest', (request, _reply, done) => {
     if (health.draining) health.lateRequests++;
-    done();
+    if (tracing === undefined) done();
+    else tracing.onRequest(request, accessLog, done);
   });
-  app.addHook('onSend', (_request, reply, payload, done) => {
+  app.addHook('onSend', (request, reply, payload, done) => {
+    tracing?.onSend(request, reply);
     if (health.draining) {
       health.lateRequests++;
       reply.header('connection', 'close');

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
-import type { FastifyInstance } from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { CodedError } from '../coded-error.ts';
 import type { AccessLog } from '../http/access-log.ts';
 import type { ShutdownStep } from '../shutdown.ts';
@@ -8,12 +8,18 @@ import { isFromPeer } from '../tls/peer-port.ts';
 import type { Sampling } from './settings.ts';
 import type { Span, SpanRecorder } from './span.ts';
 
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** Undefined unless the request is sampled. */
+    span?: Span | undefined;
+  }
+}
+
 /** Traces a sample of the HTTP requests. Like the access log, it never records the URL, the headers or the body. */
 export class Tracing {
   private readonly recorder: SpanRecorder;
   private readonly sampling: Sampling;
   private readonly random: () => number;
-  private readonly spans = new WeakMap<IncomingMessage, Span>();
   private readonly handling = new AsyncLocalStorage<Span>();
   readonly stopStep: ShutdownStep = { name: 'tracing', run: () => this.recorder.close() };
 
@@ -30,35 +36,31 @@ export class Tracing {
     return span?.isEnded ? undefined : span;
   }
 
-  /** Traces the requests of `app`. Call it after `AccessLog.attach`, and before adding any hook that can reject one. */
-  attach(app: FastifyInstance, accessLog: AccessLog | undefined): void {
-    app.addHook('onRequest', (request, _reply, done) => {
-      const { raw } = request;
-      if (this.isSampled(raw)) {
-        const span = this.begin(request.method, request.routeOptions.url, raw.headers);
-        this.spans.set(raw, span);
-        accessLog?.add(raw, { traceId: span.traceId });
-      } else if (raw.headers.traceparent !== undefined) {
-        // Otherwise, the process to which the request is forwarded would trace it.
-        delete raw.headers.traceparent;
-      }
+  /** Prepares `app`. Its existing hooks call `onRequest` and `onSend`, because every further hook slows all requests. */
+  attach(app: FastifyInstance): void {
+    app.decorateRequest('span', undefined);
+    app.addHook('onError', ({ span }, _reply, error: unknown, done) => {
+      if (error instanceof CodedError) span?.set({ 'sluice.error.code': error.code });
       done();
     });
-    app.addHook('preValidation', ({ raw }, _reply, done) => {
-      const span = this.spans.get(raw);
-      if (span === undefined) done();
-      else this.handling.run(span, done);
-    });
-    app.addHook('onError', ({ raw }, _reply, error: unknown, done) => {
-      if (error instanceof CodedError) this.spans.get(raw)?.set({ 'sluice.error.code': error.code });
-      done();
-    });
-    // Unlike `onResponse`, this hook also runs after the client has disconnected.
-    app.addHook('onSend', ({ raw }, reply, payload, done) => {
-      const span = this.spans.get(raw);
-      if (span !== undefined) finish(span, reply.statusCode);
-      done(null, payload);
-    });
+  }
+
+  /** Starts the span of a sampled request, and calls `proceed` in its context. */
+  onRequest(request: FastifyRequest, accessLog: AccessLog | undefined, proceed: () => void): void {
+    const { raw } = request;
+    if (this.isSampled(raw)) {
+      request.span = this.begin(request.method, request.routeOptions.url, raw.headers);
+      accessLog?.add(raw, { traceId: request.span.traceId });
+      this.handling.run(request.span, proceed);
+    } else {
+      // The process to which the request is forwarded must not trace it either.
+      if (raw.headers.traceparent !== undefined) delete raw.headers.traceparent;
+      proceed();
+    }
+  }
+
+  onSend({ span }: FastifyRequest, reply: FastifyReply): void {
+    if (span !== undefined) finish(span, reply.statusCode);
   }
 
   /** Traces a forwarded request that bypasses fastify, if the forwarding process has sampled it. */
@@ -88,9 +90,8 @@ export class Tracing {
     if (raw.headers.upgrade?.toLowerCase() === 'websocket') return false;
     const isParentSampled = this.recorder.isParentSampled(raw.headers);
     // Only the process that the client reached decides, so that a trace is complete.
-    if (isFromPeer(raw)) return isParentSampled === true;
-    if (this.sampling.isParentBased && isParentSampled !== undefined) return isParentSampled;
-    return this.random() < this.sampling.ratio;
+    if (isParentSampled !== undefined && (this.sampling.isParentBased || isFromPeer(raw))) return isParentSampled;
+    return this.random() < this.sampling.ratio && !isFromPeer(raw);
   }
 
   private begin(method: string, route: string | undefined, headers: IncomingHttpHeaders): Span {
