@@ -1,14 +1,13 @@
 import type { Step } from '../../../cli/screen/screen.ts';
-import { run } from '../cluster/command.ts';
-import { clusterEnv, hasRegistry, loadImages } from '../cluster/env.ts';
+import { hasRegistry } from '../cluster/env.ts';
 import { ALERTMANAGER_PROGRAM, ALERTMANAGER_VERSION } from '../cluster/from-source/alertmanager.ts';
 import { ensureBinaries } from '../cluster/from-source/binaries.ts';
-import { imageId } from '../cluster/from-source/engine.ts';
 import { ownImages } from '../cluster/from-source/system-images.ts';
 import { layout } from '../cluster/layout.ts';
 import { publishedImages } from '../cluster/published-images.ts';
 import type { Kubectl } from './kubectl.ts';
 import { type OverlayChanges, writeOverlay } from './overlay.ts';
+import { loadOwnImage } from './own-image.ts';
 import { MONITORING_NAMESPACE } from './prometheus.ts';
 import { rolledOut } from './rollout.ts';
 
@@ -28,15 +27,10 @@ export async function installAlertmanager(kubectl: Kubectl, step: Step, changes:
 
 /** Builds an image from Debian's package and loads it into the nodes, for when no registry is reachable. */
 async function ownImage(step: Step): Promise<string> {
-  const ref = `sluice/alertmanager:${ALERTMANAGER_VERSION}`;
-  const { env } = await clusterEnv();
-  if ((await imageId(ref, env)) === undefined) {
+  // The BusyBox image has the C library, and loads into the nodes much faster than one with Node.js.
+  const dockerfile = `FROM ${ownImages.localPathHelper}\nCOPY usr /usr\nENTRYPOINT ["${ALERTMANAGER_PROGRAM}"]\n`;
+  return loadOwnImage(step, `sluice/alertmanager:${ALERTMANAGER_VERSION}`, dockerfile, async () => {
     await ensureBinaries(['alertmanager'], (line) => step.update(line));
-    // The BusyBox image has the C library, and loads into the nodes much faster than one with Node.js.
-    const input = `FROM ${ownImages.localPathHelper}\nCOPY usr /usr\nENTRYPOINT ["${ALERTMANAGER_PROGRAM}"]\n`;
-    await run('docker', ['build', '--quiet', '--tag', ref, '--file', '-', layout().alertmanager], { env, input });
-  }
-  step.update(`loading ${ref} into the nodes`);
-  await loadImages([ref]);
-  return ref;
+    return layout().alertmanager;
+  });
 }

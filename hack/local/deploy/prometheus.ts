@@ -1,7 +1,6 @@
 import { dirname, resolve } from 'node:path';
 import type { Step } from '../../../cli/screen/screen.ts';
-import { run } from '../cluster/command.ts';
-import { clusterEnv, hasRegistry, loadImages } from '../cluster/env.ts';
+import { clusterEnv, hasRegistry } from '../cluster/env.ts';
 import { contentDigest } from '../cluster/files.ts';
 import { imageId } from '../cluster/from-source/engine.ts';
 import { goPrograms } from '../cluster/from-source/go-programs.ts';
@@ -10,6 +9,7 @@ import { loadProgramImage, programImage } from '../cluster/from-source/program-i
 import { publishedImages } from '../cluster/published-images.ts';
 import type { Kubectl } from './kubectl.ts';
 import { type OverlayChanges, writeOverlay } from './overlay.ts';
+import { loadOwnImage } from './own-image.ts';
 import { rolledOut } from './rollout.ts';
 
 export const MONITORING_NAMESPACE = 'sluice-monitoring';
@@ -49,16 +49,10 @@ export async function prometheusImage(step: Step): Promise<string> {
 
 /** Builds an image with conda-forge's older Prometheus unless it exists, loads it into the nodes, and returns its reference. */
 export async function prebuiltPrometheusImage(step: Step): Promise<string> {
-  const ref = `sluice/prometheus:${PREBUILT_PROMETHEUS_VERSION}`;
-  const { env } = await clusterEnv();
-  if ((await imageId(ref, env)) === undefined) {
-    const folder = dirname(await prebuiltPrometheus((line) => step.update(line)));
-    const input = 'FROM scratch\nCOPY prometheus /\nENTRYPOINT ["/prometheus"]\n';
-    await run('docker', ['build', '--quiet', '--tag', ref, '--file', '-', folder], { env, input });
-  }
-  step.update(`loading ${ref} into the nodes`);
-  await loadImages([ref]);
-  return ref;
+  const dockerfile = 'FROM scratch\nCOPY prometheus /\nENTRYPOINT ["/prometheus"]\n';
+  return loadOwnImage(step, `sluice/prometheus:${PREBUILT_PROMETHEUS_VERSION}`, dockerfile, async () =>
+    dirname(await prebuiltPrometheus((line) => step.update(line))),
+  );
 }
 
 /** Reports whether `prometheusImage` would first compile Prometheus, which takes minutes. */
