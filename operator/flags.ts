@@ -1,8 +1,9 @@
 import { parseScraperPeers, type ScraperPeers } from '@sluice/api';
-import { METRICS_PORT, variables } from '@sluice/contract';
+import { describeVersion, METRICS_PORT, variables } from '@sluice/contract';
 import { logLevels } from '@sluice/runtime/telemetry';
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { type PodSecurityIds, podSecurityIdModes } from './controllers/children/pod-security.ts';
+import operator from './package.json' with { type: 'json' };
 
 /** Reports an invalid command line. The process prints one line to stderr and exits with code 2. */
 export class UsageError extends Error {
@@ -162,6 +163,7 @@ export function readFlags(args: readonly string[]): OperatorFlags | undefined {
         .default('info')
         .choices(logLevels),
     )
+    .version(describeVersion(operator.version))
     .allowExcessArguments(false)
     .exitOverride()
     .configureOutput({ writeErr: () => undefined });

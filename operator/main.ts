@@ -1,8 +1,10 @@
 /** Entry point of the operator. It parses the flags, wires up the components and runs the manager until shutdown. */
+
 import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { AppDeployment, type ImageCatalog, OrderBook, parseImageCatalog, SequenceCounter } from '@sluice/api';
+import { build, buildMetrics } from '@sluice/contract';
 import {
   type CacheReader,
   type Cluster,
@@ -16,7 +18,7 @@ import {
   systemClock,
   terminationSignal,
 } from '@sluice/runtime';
-import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
+import { createLogger, createMetrics, createRegistry } from '@sluice/runtime/telemetry';
 import { prometheus } from './controllers/app-deployment/rollout/prometheus.ts';
 import { INJECTED_DRAIN } from './controllers/injected-drain/controller.ts';
 import { DrainLog } from './controllers/injected-drain/drain-log.ts';
@@ -36,6 +38,7 @@ async function main(args: readonly string[]): Promise<void> {
   const catalog = await readCatalog(flags.catalog);
   const log = createLogger('sluice-operator', flags.logLevel);
   const registry = createRegistry();
+  createMetrics(buildMetrics, registry).info.set(build, 1);
   const cluster = await connect({ userAgent: `sluice-operator/${operator.version}`, registry });
   const signal = terminationSignal((reason) => log.info({ reason }, 'stopping'));
   // Namespace-scoped permissions do not cover cluster-scoped resources such as nodes.

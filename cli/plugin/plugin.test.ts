@@ -62,7 +62,10 @@ describe('command lines', () => {
 
   test('version --client needs no kubeconfig', async () => {
     const result = await runPlugin(commandGroups, ['version', '--client', '--kubeconfig', 'missing']);
-    expect(result).toMatchObject({ code: 0, stdout: expect.stringMatching(/^Plugin: \d\S+\n$/) });
+    expect(result).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/^Plugin: \d\S+\nPlugin build: \S+, commit \S+\n$/),
+    });
   });
 });
 

@@ -1,4 +1,5 @@
 /** The `kubectl sluice version` command. */
+import { build } from '@sluice/contract';
 import { outputOption, type ViewFlags } from '../plugin/flags.ts';
 import type { Plugin } from '../plugin/plugin.ts';
 import { showView, type View } from '../plugin/view.ts';
@@ -27,9 +28,10 @@ function versionView(cluster: ClusterVersions | undefined): View {
   const { operators = [], kubernetes, notChecked = [] } = cluster ?? {};
   const lines = [
     `Plugin: ${PLUGIN_VERSION}`,
+    `Plugin build: ${build.release}, commit ${build.commit}`,
     ...operators.map(({ version = 'unknown', image, namespace }) => `Operator: ${version} (${image} in ${namespace})`),
     ...(kubernetes === undefined ? [] : [`Kubernetes: ${kubernetes}`]),
     ...notChecked.map((failure) => `Not checked: ${failure}`),
   ];
-  return { data: { plugin: PLUGIN_VERSION, ...cluster }, text: lines.join('\n') };
+  return { data: { plugin: PLUGIN_VERSION, build, ...cluster }, text: lines.join('\n') };
 }

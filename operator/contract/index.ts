@@ -1,6 +1,7 @@
 export * from './activity.ts';
 export * from './app-deployment.ts';
 export * from './backup.ts';
+export * from './build.ts';
 export * from './data-loss.ts';
 export * from './data-shape.ts';
 export * from './drain.ts';

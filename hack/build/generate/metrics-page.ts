@@ -1,3 +1,4 @@
+import { buildMetrics } from '@sluice/contract';
 import type { MetricDefinition, MetricDefinitions } from '@sluice/runtime/telemetry';
 import { injectedDrainMetrics } from '../../../operator/controllers/injected-drain/metrics.ts';
 import { nodeMetrics } from '../../../operator/node-metrics.ts';
@@ -53,6 +54,11 @@ const sections: readonly Section[] = [
     about:
       'These metrics describe the watches that fill the caches of the operator, and the Kubernetes Events that it records.',
     metrics: all(reflectorMetrics, eventMetrics),
+  },
+  {
+    title: 'Build',
+    about: 'Exported by the operator, order books, backup pods, counters and the trade history.',
+    metrics: all(buildMetrics),
   },
   {
     title: 'HTTP requests',

@@ -5,6 +5,7 @@ import { attempt, run } from '../../local/cluster/command.ts';
 import { baseImage, clusterEnv } from '../../local/cluster/env.ts';
 import { imageContents, inputsDigest, writeContents } from './contents.ts';
 import { type ImageName, imageSources } from './sources.ts';
+import { stampCommit } from './stamp.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 
@@ -67,7 +68,7 @@ async function buildImage(
   const ref = `sluice/${name}:${version}-${digest}`;
   if (present.has(ref)) return { ref, built: false };
   const context = join(folder, digest);
-  await writeContents(context, files);
+  await writeContents(context, await stampCommit(root, files));
   const flags = Object.entries(buildArguments).flatMap(([key, value]) => ['--build-arg', `${key}=${value}`]);
   const { code, stderr } = await attempt('docker', ['build', '-t', ref, '-f', dockerfile, ...flags, context], {
     env: engine,

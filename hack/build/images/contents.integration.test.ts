@@ -1,11 +1,14 @@
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { build } from '@sluice/contract';
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { run } from '../../local/cluster/command.ts';
 import { type ContextFile, imageContents, inputsDigest, writeContents } from './contents.ts';
 import { imageSources } from './sources.ts';
+import { stampCommit } from './stamp.ts';
 
 const execute = promisify(execFile);
 let folder = '';
@@ -97,4 +100,22 @@ describe('the bundles of the order book', () => {
     expect(packages.get('main.js.map')).toContain('fastify');
     for (const client of clients) expect(packages.get('main.js.map')).not.toContain(client);
   });
+});
+
+test('a built program reports the commit of its checkout', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'sluice-stamp-'));
+  const git = (...args: string[]) =>
+    run('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd: folder.path });
+  await git('init');
+  await git('commit', '--allow-empty', '--no-gpg-sign', '--message=first');
+  const files = await imageContents(
+    join(import.meta.dirname, '../../..'),
+    'counter',
+    imageSources['sequence-counter'],
+    folder.path,
+  );
+  await writeContents(folder.path, await stampCommit(folder.path, files));
+  const commit = (await git('rev-parse', 'HEAD')).slice(0, 12);
+  const output = await run(process.execPath, [join(folder.path, 'main.js'), '--version']);
+  expect(output.trim()).toBe(`1.0.0 (release ${build.release}, commit ${commit})`);
 });

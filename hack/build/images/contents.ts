@@ -13,7 +13,7 @@ export interface ContextFile {
   readonly bytes: Uint8Array;
 }
 
-function textFile(name: string, text: string): ContextFile {
+export function textFile(name: string, text: string): ContextFile {
   return { name, mode: 0o644, bytes: new TextEncoder().encode(text) };
 }
 

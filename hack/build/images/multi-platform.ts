@@ -15,6 +15,7 @@ import {
 } from './node-base.ts';
 import type { Registry } from './registry.ts';
 import { type ImageName, type ImageSource, imageSources } from './sources.ts';
+import { stampCommit } from './stamp.ts';
 import type { RunTask } from './task.ts';
 import { writeThirdParty } from './third-party.ts';
 
@@ -107,7 +108,7 @@ async function stageImage(
     VERSION: version,
     BASE: base,
   });
-  const scripts = source.kind === 'node' ? await bundles(root, name, source) : [];
+  const scripts = source.kind === 'node' ? await stampCommit(root, await bundles(root, name, source)) : [];
   const programs = source.kind === 'node' ? (source.beside ?? []) : [{ ...source, name }];
   const isAssembled = recipe.base === ASSEMBLED_BASE;
   const config = {

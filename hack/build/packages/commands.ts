@@ -1,8 +1,10 @@
-import { cp, mkdir, rm, writeFile } from 'node:fs/promises';
+import { cp, rm, writeFile } from 'node:fs/promises';
 import { basename, join, relative, resolve } from 'node:path';
 import repository from '../../../package.json' with { type: 'json' };
 import { optionalAddons, runBundler } from '../images/bundle.ts';
+import { textFile, writeContents } from '../images/contents.ts';
 import { imageSources } from '../images/sources.ts';
+import { stampCommit } from '../images/stamp.ts';
 import { writeThirdParty } from '../images/third-party.ts';
 import { npmPack } from './npm-pack.ts';
 
@@ -40,8 +42,8 @@ export async function bundleCommands(
   const output = await runBundler({ cwd: root, input, external: [...optionalAddons] }, {});
   const chunks = output.filter((file) => file.type === 'chunk');
   await rm(folder, { recursive: true, force: true });
-  await mkdir(folder, { recursive: true });
-  for (const { fileName, code } of chunks) await writeFile(join(folder, fileName), code);
+  const files = chunks.map(({ fileName, code }) => textFile(fileName, code));
+  await writeContents(folder, await stampCommit(root, files));
   const modules = chunks.flatMap(({ moduleIds }) => moduleIds.map((path) => relative(root, path)));
   await writeThirdParty(root, modules, join(folder, 'third-party'));
 }

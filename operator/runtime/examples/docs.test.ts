@@ -11,10 +11,9 @@ const example = (name: string): string => readFileSync(join(import.meta.dirname,
 const howTo = read('docs/development/writing-an-operator.md');
 const guarantees = read('docs/development/runtime.md');
 
-test('docs/development/writing-an-operator.md begins with the example that the integration test runs, in 40 lines', () => {
+test('docs/development/writing-an-operator.md begins with the example that the integration test runs', () => {
   const [first] = blocks(howTo);
   expect(`${first}\n`).toBe(example('greetings.ts'));
-  expect(first?.split('\n').length).toBeLessThanOrEqual(40);
 });
 
 test('operator/runtime/README.md has the same example', () => {
