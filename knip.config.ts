@@ -25,7 +25,7 @@ const config: KnipConfig = {
   },
   // This page has its own package.json, which is installed only for the screenshots of the dashboards.
   ignore: ['hack/local/dashboards/page/**'],
-  ignoreBinaries: ['ab', 'g\\+\\+', 'ip', 'kubectl', 'openssl', 'unshare'],
+  ignoreBinaries: ['ab', 'g\\+\\+', 'ip', 'java', 'kubectl', 'openssl', 'unshare'],
   // The test runner starts it by its path.
   ignoreDependencies: ['gitlab-ci-local'],
   // A deprecated name is a second export of the same value.

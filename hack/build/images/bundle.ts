@@ -52,6 +52,8 @@ export async function runBundler(input: InputOptions, output: OutputOptions) {
   const result = await build({
     ...input,
     platform: 'node',
+    // The default entry of this dependency of the Kafka client reads its WebAssembly from a separate file.
+    resolve: { alias: { '@platformatic/wasm-utils$': '@platformatic/wasm-utils/bundled' } },
     transform: { target: 'node24' },
     optimization: { inlineConst: { mode: 'all', pass: 3 } },
     // Fail the build on an unresolved import, which by default would fail only when the program starts.

@@ -64,10 +64,11 @@ test('a Go compilation error names the image and includes the compiler output', 
 
 describe('the bundles of the order book', () => {
   let packages: Map<string, string[]>;
+  let files: ContextFile[];
 
   beforeAll(async () => {
     const root = resolve(import.meta.dirname, '../../..');
-    const files = await imageContents(root, 'order-book', imageSources['order-book'], tmpdir());
+    files = await imageContents(root, 'order-book', imageSources['order-book'], tmpdir());
     packages = new Map(files.filter(({ name }) => name.endsWith('.js.map')).map((map) => [map.name, packagesOf(map)]));
     // The timeout allows for building the Raft sidecar with an empty Go build cache.
   }, 300_000);
@@ -83,11 +84,17 @@ describe('the bundles of the order book', () => {
     expect(packages.get(`${thread}.js.map`)).toEqual([]);
   });
 
-  test('each cloud SDK is only in its own bundle', () => {
+  test('each cloud SDK and the Kafka client is only in its own bundle', () => {
     const bundlesWith = (sdk: RegExp) =>
       [...packages].filter(([, names]) => names.some((name) => sdk.test(name))).map(([file]) => file);
     expect(bundlesWith(/azure/)).toEqual(['azure-store.js.map']);
     expect(bundlesWith(/google/)).toEqual(['gcs-store.js.map']);
+    expect(bundlesWith(/platformatic/)).toEqual(['kafka-library.js.map']);
+  });
+
+  test('the Kafka client loads without node_modules', async () => {
+    await writeContents(folder, files);
+    await execute(process.execPath, [join(folder, 'kafka-library.js')]);
   });
 
   test('the publisher thread contains the broker clients and no service code', () => {

@@ -47,6 +47,7 @@ export const orderBookLog: GoBinary = { name: 'order-book-log', module: 'workloa
 
 /** The backup targets that contain the SDKs of Azure and Google Cloud. */
 const cloudStores = ['azure', 'gcs'].map((name) => `workloads/order-book/backup/cloud/${name}-store.ts`);
+const KAFKA_LIBRARY = 'workloads/order-book/publishing/kafka/kafka-library.ts';
 
 export const imageSources = {
   operator: node('operator'),
@@ -59,11 +60,11 @@ export const imageSources = {
       'backup/standalone/journal-backup-thread.ts',
       'publishing/publisher-thread.ts',
     ),
-    onDemand: cloudStores,
+    onDemand: [...cloudStores, KAFKA_LIBRARY],
     beside: [orderBookLog],
   },
   'sequence-counter': node('workloads/sequence-counter'),
-  'trade-history': { ...node('workloads/trade-history'), onDemand: cloudStores },
+  'trade-history': { ...node('workloads/trade-history'), onDemand: [...cloudStores, KAFKA_LIBRARY] },
   issuer: node('workloads/issuer'),
   'node-app': node('workloads/node-app'),
   'go-app': go('workloads/go-app'),

@@ -37,6 +37,7 @@ describe('the released format of', () => {
     supportsTradingAccounts: ['trading-accounts', true, 'true'],
     publishState: ['publish-state', 'ok', 'ok'],
     publishMessage: ['publish-sentence', 'No broker.', 'No broker.'],
+    publishRisk: ['publish-risk', 'One replica.', 'One replica.'],
     tradesWaiting: ['trades-waiting', 0n, '00000000000000000000'],
     eventsAcknowledged: ['events-acknowledged', 41n, '41'],
     isVolumeFull: ['volume-full', true, 'true'],

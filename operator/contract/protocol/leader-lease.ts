@@ -26,6 +26,8 @@ export const leaderReport = codec({
   supportsTradingAccounts: field(TRADING_ACCOUNTS_ANNOTATION, type.marker),
   publishState: field(reportKeys.publishState, type.stateCode),
   publishMessage: field(reportKeys.publishSentence, type.message),
+  /** Names the settings with which the broker can lose what it has acknowledged. */
+  publishRisk: field('sluice.dev/publish-risk', type.message),
   tradesWaiting: field(reportKeys.tradesWaiting, type.paddedDecimal),
   eventsAcknowledged: field(reportKeys.eventsAcknowledged, type.decimal),
   isVolumeFull: field(reportKeys.volumeFull, type.marker),

@@ -1,21 +1,27 @@
-export type BrokerKind = 'nats' | 'redis';
+export type BrokerKind = 'nats' | 'redis' | 'kafka';
 
 const KINDS: Readonly<Record<string, BrokerKind>> = {
   'nats:': 'nats',
   'tls:': 'nats',
   'redis:': 'redis',
   'rediss:': 'redis',
+  'kafka:': 'kafka',
+  'kafkas:': 'kafka',
 };
 
 export function brokerKind({ protocol }: URL): BrokerKind | undefined {
   return KINDS[protocol];
 }
 
+export function usesTls({ protocol }: URL): boolean {
+  return ['tls:', 'rediss:', 'kafkas:'].includes(protocol);
+}
+
 /** Returns the first URL in `text` that uses plaintext to a host other than loopback, or undefined if there is none. */
 export function findPlaintextBroker(text: string): string | undefined {
   return text.split(',').find((part) => {
-    const { protocol, hostname } = new URL(part);
-    return (protocol === 'nats:' || protocol === 'redis:') && !isLoopback(hostname);
+    const url = new URL(part);
+    return !usesTls(url) && !isLoopback(url.hostname);
   });
 }
 
@@ -24,8 +30,8 @@ export function isLoopback(host: string): boolean {
 }
 
 /**
- * Returns why `text` is not a valid broker URL, or undefined if it is. It may list several NATS servers, separated by
- * commas.
+ * Returns why `text` is not a valid broker URL, or undefined if it is. It may list several NATS or Kafka servers,
+ * separated by commas.
  */
 export function brokerUrlProblem(text: string): string | undefined {
   const urls = text.split(',');
@@ -34,10 +40,12 @@ export function brokerUrlProblem(text: string): string | undefined {
     const url = new URL(part);
     const kind = brokerKind(url);
     if (kind === undefined) {
-      return `${url.protocol}// is not a supported broker scheme: use nats://, tls:// (NATS), redis:// or rediss://`;
+      return `${url.protocol}// is not a supported broker scheme: use nats://, tls:// (NATS), redis://, rediss://, kafka:// or kafkas://`;
     }
     if (url.hostname === '') return `${JSON.stringify(part)} has no host`;
-    if (urls.length > 1 && kind !== 'nats') return 'multiple server URLs are supported only for NATS';
+    if (urls.length > 1 && kind === 'redis') return 'multiple server URLs are supported only for NATS and Kafka';
+    if (kind === 'kafka' && urls.some((other) => URL.parse(other)?.protocol !== url.protocol))
+      return 'the URLs of Kafka must all begin with kafka://, or all with kafkas://';
   }
   return undefined;
 }

@@ -29,6 +29,10 @@ export type StreamEnd = string | number;
 
 export interface BrokerSession {
   readonly end: StreamEnd;
+  /** Whether a transaction after `end` is still completing, which the broker may have acknowledged already. */
+  readonly isCommitting?: boolean;
+  /** Names the settings with which the broker can lose acknowledged messages. Only Kafka's are checked. */
+  readonly risk?: string | undefined;
   /** Resolves when the connection is lost. */
   readonly lost: Promise<void>;
   /** Returns the limit on the size of the next message. */
@@ -48,7 +52,7 @@ export interface BrokerOptions {
   readonly url: URL;
   /** The host of `url`, and the hosts of other servers in the same cluster. */
   readonly hosts: readonly string[];
-  /** The subject (JetStream) or stream key (Redis). */
+  /** The subject (JetStream), stream key (Redis) or topic (Kafka). */
   readonly subject: string;
   /** The content of a credentials file: NATS credentials, or `user:password`. */
   readonly credentials?: string | undefined;
@@ -56,7 +60,7 @@ export interface BrokerOptions {
   readonly ca?: string | undefined;
   /** The client certificate to present to a broker that requires mutual TLS. */
   readonly clientCertificate?: ClientCertificate | undefined;
-  /** The number of stream replicas in a NATS cluster. */
+  /** The number of stream replicas in a NATS or Kafka cluster. */
   readonly replicas: number;
   /** The stream's retention limit. `maxTrades` replaces `maxBytes` for trades in Redis. */
   readonly maxBytes: number;

@@ -7,7 +7,7 @@ import { checks, tradeChecks } from './testing/publisher-checks.ts';
 let streams = 0;
 
 for (const [kind, start] of Object.entries(startBrokerOf)) {
-  describe(kind, () => {
+  describe(kind, kind === 'kafka' ? { tags: LONG_TAG, timeout: 600_000 } : {}, () => {
     let broker: BrokerServer;
     beforeAll(async () => {
       broker = await start();

@@ -1,6 +1,7 @@
 import type { Broker, BrokerOptions, StreamName } from './broker.ts';
 import { brokerKind } from './broker-url.ts';
 import { connectJetStream } from './jetstream.ts';
+import { connectKafka } from './kafka/session.ts';
 import { connectRedis } from './redis.ts';
 
 /** The configuration of a broker client, as plain data that can be passed to a worker thread. */
@@ -10,6 +11,7 @@ export interface BrokerTarget extends Omit<BrokerOptions, 'url' | 'hosts' | 'con
 
 const adapters = {
   nats: { noun: 'subject', connect: connectJetStream },
+  kafka: { noun: 'topic', connect: connectKafka },
   redis: { noun: 'stream', connect: connectRedis },
 };
 

@@ -15,6 +15,11 @@ const LOGIN = /^([A-Za-z0-9._@+=~$-]{0,128}):([^\p{Cc}\p{Cs}]{1,512})$/u;
 const PASSWORD = /^[^\p{Cc}\p{Cs}\s:{}[\]"]{1,512}$/u;
 const JWT = /^[A-Za-z0-9_-]+\.[A-Za-z0-9_-]+\.[A-Za-z0-9_-]*$/;
 const SEED = /^SU[A-Z2-7]{56}$/;
+const EXPECTED: Readonly<Record<BrokerKind, string>> = {
+  nats: 'a NATS credentials file or user:password',
+  redis: 'user:password or a password',
+  kafka: 'user:password',
+};
 
 /**
  * Returns the trimmed file content if it is safe to send to a broker. Otherwise throws SLUICE_PUBLISH_SECRET_FORMAT,
@@ -24,8 +29,7 @@ export function checkedCredentials(content: string, kind: BrokerKind): string {
   const text = content.trim();
   const problem = credentialsProblem(text, kind);
   if (problem === undefined) return text;
-  const expected = kind === 'nats' ? 'a NATS credentials file or user:password' : 'user:password or a password';
-  const message = `The credentials for the broker ${problem}; they must be ${expected}. Nothing was sent.`;
+  const message = `The credentials for the broker ${problem}; they must be ${EXPECTED[kind]}. Nothing was sent.`;
   throw new CodedError(errors.publishSecretFormat, message);
 }
 
@@ -39,7 +43,7 @@ function credentialsProblem(text: string, kind: BrokerKind): string | undefined 
   const [, user = '', password = ''] = LOGIN.exec(text) ?? [];
   if (password === '' && !(kind === 'redis' && PASSWORD.test(text)))
     return 'are not a single line with a user name and a password';
-  if (kind === 'nats' && user === '') return 'have no user name';
+  if (kind !== 'redis' && user === '') return 'have no user name';
   if (JWT.test(text) || JWT.test(password)) return 'look like a JSON Web Token for another service';
   if (password.startsWith('//')) return 'look like a URL';
   return undefined;

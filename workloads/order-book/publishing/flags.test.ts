@@ -28,14 +28,17 @@ it('applies the broker defaults, and accepts a credentials file that does not ex
 });
 
 it.each([
-  [['--publish', 'kafka://a'], '--publish: kafka:// is not a supported broker scheme'],
+  [['--publish', 'amqp://a'], '--publish: amqp:// is not a supported broker scheme'],
+  [['--publish', 'kafka://a:9092'], 'would be sent to a:9092 unencrypted'],
+  [['--publish', 'kafka://localhost,kafkas://b'], 'must all begin with kafka://, or all with kafkas://'],
+  [['--publish', 'tls://a,kafkas://b'], 'must all begin with kafka://, or all with kafkas://'],
   [['--publish', 'localhost'], '--publish: "localhost" is not a URL'],
   [['--publish', 'nats://'], '--publish: "nats://" has no host'],
   [['--publish', 'redis://a,redis://b'], '--publish: multiple server URLs are supported only for NATS'],
   [['--publish', 'tls://a', '--publish-subject', 'trades.*'], '--publish-subject must consist of dot-separated tokens'],
   [
     ['--publish', 'nats://a:4222'],
-    'trades and credentials would be sent to a:4222 unencrypted: use tls:// or rediss://',
+    'trades and credentials would be sent to a:4222 unencrypted: use tls://, rediss:// or kafkas://',
   ],
   [['--publish', 'redis://u:secret@a'], 'would be sent to a unencrypted'],
   [['--publish', 'tls://a,nats://b'], 'would be sent to b unencrypted'],

@@ -1,7 +1,7 @@
 import { bookVariables, publishVariables } from '@sluice/contract';
 import { integer, option, trueOrFalse, UsageError } from '@sluice/kit';
 import type { Command } from 'commander';
-import { brokerUrlProblem, findPlaintextBroker } from './broker-url.ts';
+import { brokerUrlProblem, findPlaintextBroker, usesTls } from './broker-url.ts';
 import type { PublicationOptions } from './publication.ts';
 import type { ClientCertificateFiles } from './secret-files.ts';
 
@@ -30,19 +30,21 @@ export function addPublishOptions(command: Command): Command {
     .addOption(
       option(
         '--publish <url>',
-        'URL of the message broker to publish trades to: nats://, tls:// (NATS), redis:// or rediss://',
+        'URL of the message broker to publish trades to: nats://, tls:// (NATS), redis://, rediss://, kafka:// or kafkas://',
         bookVariables.publish,
       ),
     )
     .addOption(
-      option('--publish-subject <name>', 'NATS subject or Redis stream key', bookVariables.publishSubject).default(
-        'trades',
-      ),
+      option(
+        '--publish-subject <name>',
+        'NATS subject, Redis stream key or Kafka topic',
+        bookVariables.publishSubject,
+      ).default('trades'),
     )
     .addOption(
       option(
         '--publish-events-subject <name>',
-        'also publish account events, which name the accounts, to this subject or stream key',
+        'also publish account events, which name the accounts, to this subject, stream key or topic',
         publishVariables.eventsSubject,
       ),
     )
@@ -72,7 +74,7 @@ export function addPublishOptions(command: Command): Command {
     .addOption(
       option(
         '--publish-allow-plaintext [true|false]',
-        'allow unencrypted nats:// and redis:// connections to hosts other than loopback',
+        'allow unencrypted nats://, redis:// and kafka:// connections to hosts other than loopback',
         bookVariables.publishAllowPlaintext,
       )
         .preset('true')
@@ -81,7 +83,7 @@ export function addPublishOptions(command: Command): Command {
     .addOption(
       option(
         '--publish-replicas <number>',
-        'number of replicas of a newly created JetStream stream',
+        'number of replicas of a newly created JetStream stream or Kafka topic',
         bookVariables.publishReplicas,
       )
         .default(1)
@@ -132,7 +134,7 @@ export function publishFromOptions(
   if (plain !== undefined) {
     const host = new URL(plain).host;
     throw new UsageError(
-      `--publish: trades and credentials would be sent to ${host} unencrypted: use tls:// or rediss://, or set --publish-allow-plaintext`,
+      `--publish: trades and credentials would be sent to ${host} unencrypted: use tls://, rediss:// or kafkas://, or set --publish-allow-plaintext`,
     );
   }
   for (const [flag, name] of Object.entries({ subject, 'events-subject': eventsSubject })) {
@@ -164,8 +166,8 @@ function clientCertificateFromOptions(flags: PublishFlags, url: string): ClientC
   if (certFile === undefined || keyFile === undefined) {
     throw new UsageError('a client certificate requires both --publish-cert and --publish-key');
   }
-  if (!url.split(',').every((part) => ['tls:', 'rediss:'].includes(new URL(part).protocol))) {
-    throw new UsageError('--publish-cert requires TLS: use tls:// or rediss:// in --publish');
+  if (!url.split(',').every((part) => usesTls(new URL(part)))) {
+    throw new UsageError('--publish-cert requires TLS: use tls://, rediss:// or kafkas:// in --publish');
   }
   return { certFile, keyFile, markerFile };
 }

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { startKafka } from '../../../hack/test/servers/kafka.ts';
 import { startNats } from '../../../hack/test/servers/nats.ts';
 import { startRedis } from '../../../hack/test/servers/redis.ts';
 import { logProgram } from '../../../hack/test/servers/replicated-log.ts';
@@ -162,7 +163,7 @@ async function eventsOf(both: Sites, subject: string) {
   };
 }
 
-describe.each(['nats', 'redis'])('%s', { timeout: 240_000 }, (kind) => {
+function switchovers(kind: string): void {
   test('Switch over and back, with one subject per site as documented', { tags: LONG_TAG }, async () => {
     const both = sites(kind);
     await switchOverAndBack(both, 'east', 'west');
@@ -195,11 +196,11 @@ describe.each(['nats', 'redis'])('%s', { timeout: 240_000 }, (kind) => {
     expect(await both.tradeNumbers('east')).toEqual([1, 2, 7, 8]);
     expect(await both.tradeNumbers('west')).toEqual([3, 4, 5, 6]);
   });
-});
+}
 
-describe('a loss', { timeout: 240_000 }, () => {
+function losses(kind: string): void {
   test('an outbox that is lost after the switch back is reported as a gap', { tags: LONG_TAG }, async () => {
-    const both = sites('nats');
+    const both = sites(kind);
     await both.withBook('east', undefined, serve(both, 'east'));
     await both.withBook('west', both.promote('east', 'west'), serve(both, 'west'));
     const volume = await both.withBook('elsewhere', both.promote('west', 'east-2'), (book) => trade(book, 1));
@@ -210,7 +211,7 @@ describe('a loss', { timeout: 240_000 }, () => {
   });
 
   test('an unplanned promotion reports the trades that the primary did not publish to a shared subject', async () => {
-    const both = sites('nats');
+    const both = sites(kind);
     await both.withBook('shared', undefined, serve(both, 'east'));
     const volume = await both.withBook('shared', both.promote('east', 'west'), serve(both, 'west'));
     await both.withBook(undefined, undefined, (book) => trade(book, 1).then(() => both.backUp(book, 'west')), volume);
@@ -219,7 +220,7 @@ describe('a loss', { timeout: 240_000 }, () => {
   });
 
   test('an unplanned promotion stops at a stream that is ahead, and continues with a new subject', async () => {
-    const both = sites('nats');
+    const both = sites(kind);
     await both.withBook('shared', undefined, async (book) => {
       await serve(both, 'east')(book);
       await trade(book, 1);
@@ -234,6 +235,20 @@ describe('a loss', { timeout: 240_000 }, () => {
     expect(await both.tradeNumbers('shared')).toEqual([1, 2, 3]);
     expect(await both.tradeNumbers('new')).toEqual([3, 4]);
   });
+}
+
+describe.each(['nats', 'redis'])('%s', { timeout: 240_000 }, switchovers);
+
+describe('kafka', { timeout: 240_000, tags: LONG_TAG }, () => {
+  beforeAll(async () => {
+    [servers.kafka] = await startKafka();
+  }, 600_000);
+  switchovers('kafka');
+  losses('kafka');
+});
+
+describe('a loss', { timeout: 240_000 }, () => {
+  losses('nats');
 
   test('unreadable backups from before the demotion do not prevent a promotion', { tags: LONG_TAG }, async () => {
     const both = sites('redis');

@@ -44,7 +44,7 @@ export interface ThreadData {
 }
 
 export type FromThread =
-  | { readonly kind: 'publishing' | 'standby'; readonly stream: StreamName }
+  | { readonly kind: 'publishing' | 'standby'; readonly stream: StreamName; readonly risk?: string | undefined }
   | { readonly kind: 'waiting'; readonly stream: StreamName; readonly code: string; readonly errorMessage: string }
   | { readonly kind: 'skipped'; readonly stream: StreamName; readonly after: number; readonly through: number }
   | { readonly kind: 'lost'; readonly stream: StreamName; readonly count: number };
@@ -67,9 +67,11 @@ export interface PublicationReport {
   /** The error message, if publishing is failing. It names the broker, so trading clients must not see it. */
   readonly errorMessage: string | undefined;
   readonly eventsAcknowledged?: string | undefined;
+  /** Names the settings with which the broker can lose what it has acknowledged. */
+  readonly risk?: string | undefined;
 }
 
-type StreamState = Pick<PublicationReport, 'state' | 'errorMessage'>;
+type StreamState = Pick<PublicationReport, 'state' | 'errorMessage' | 'risk'>;
 
 /** In the container image, each thread is a separate JavaScript bundle. */
 const source = import.meta.url.endsWith('.ts') ? './publisher-thread.ts' : './publisher-thread.js';
@@ -223,7 +225,8 @@ export class Publication {
     if (state !== 'ok' && errorMessage === undefined) return undefined;
     const { eventsAcknowledged } = this.status();
     const waiting = this.trades.queued - this.acknowledged();
-    return { state, waiting, errorMessage, ...(eventsAcknowledged !== undefined && { eventsAcknowledged }) };
+    const risk = [...this.states.values()].flatMap((one) => one.risk ?? []).join(' ') || undefined;
+    return { state, waiting, errorMessage, risk, ...(eventsAcknowledged !== undefined && { eventsAcknowledged }) };
   }
 
   /** Publishes the remaining trades for at most a few seconds, then stops the thread. */
@@ -308,7 +311,8 @@ export class Publication {
     const { log } = this.options;
     switch (message.kind) {
       case 'publishing':
-        this.states.set(message.stream, { state: 'ok', errorMessage: undefined });
+        this.states.set(message.stream, { state: 'ok', errorMessage: undefined, risk: message.risk });
+        if (message.risk !== undefined) log.warn(`${message.risk} It can lose acknowledged records.`);
         log.info(this.status(), `publishing ${message.stream}`);
         break;
       case 'standby':

@@ -29,7 +29,7 @@ const publishers = streams.map(({ name: stream, subject, memory }) => {
     feed,
     readHandover: () => readHandover(directory),
     onState: (state) => {
-      if (state.state !== 'waiting') post({ kind: state.state, stream });
+      if (state.state !== 'waiting') post({ ...state, kind: state.state, stream });
       else post({ kind: 'waiting', stream, code: state.error.code, errorMessage: state.error.message });
     },
     onLost: (count) => post({ kind: 'lost', stream, count }),

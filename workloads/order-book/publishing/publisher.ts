@@ -14,7 +14,7 @@ const STANDBY_MS = 5_000;
 const WINDOW = 4;
 
 export type PublisherState =
-  | { readonly state: 'publishing' }
+  | { readonly state: 'publishing'; readonly risk: string | undefined }
   | { readonly state: 'standby' }
   /** Publishing failed with `error` and will be retried. */
   | { readonly state: 'waiting'; readonly error: CodedError };
@@ -125,10 +125,11 @@ export class Publisher {
   }
 
   /** Records how far another member has published. */
-  private follow({ end }: BrokerSession): void {
+  private follow({ end, isCommitting }: BrokerSession): void {
     const { source, feed, onState } = this.options;
     const position = feed.positionOf(end);
-    if (position !== undefined) this.confirm(Math.min(position, source.written()));
+    const lowest = isCommitting ? source.acknowledged() : 0;
+    if (position !== undefined && position >= lowest) this.confirm(Math.min(position, source.written()));
     onState({ state: 'standby' });
   }
 
@@ -143,7 +144,7 @@ export class Publisher {
     for (let isFirst = true; ; isFirst = false) {
       const next = source.isStandby() ? undefined : await cursor.next(session.limit());
       // A message that cannot be read or is too large has failed by now, so the state does not flap.
-      if (isFirst) onState({ state: 'publishing' });
+      if (isFirst) onState({ state: 'publishing', risk: session.risk });
       if (next !== undefined) {
         const done = this.withTimeout(session.append(next.message));
         done.catch(() => undefined);

@@ -144,6 +144,7 @@ function publicationFields(publication: PublicationReport | undefined): ValuesOf
     tradesWaiting: waiting === undefined ? undefined : BigInt(waiting),
     eventsAcknowledged: eventsAcknowledged === undefined ? undefined : BigInt(eventsAcknowledged),
     publishMessage: errorMessage,
+    publishRisk: publication?.risk,
   };
 }
 

@@ -75,11 +75,11 @@ export function endpointOf(flags: ServerFlags, name: Server): Endpoint | undefin
   // The URL is not echoed, because it can contain a password.
   if (brokerUrlProblem(url) !== undefined || (name === 'redis' && !url.startsWith('redis'))) {
     throw new UsageError(
-      `--${name} must be a ${name === 'stream' ? 'nats://, tls://, ' : ''}redis:// or rediss:// URL`,
+      `--${name} must be a ${name === 'stream' ? 'nats://, tls://, kafka://, kafkas://, ' : ''}redis:// or rediss:// URL`,
     );
   }
   if (!flags.allowPlaintext && findPlaintextBroker(url) !== undefined) {
-    throw new UsageError(`--${name} is unencrypted: use tls:// or rediss://, or set --allow-plaintext`);
+    throw new UsageError(`--${name} is unencrypted: use tls://, rediss:// or kafkas://, or set --allow-plaintext`);
   }
   if ((cert === undefined) !== (key === undefined))
     throw new UsageError(`--${name}-cert and --${name}-key must be specified together`);
@@ -88,7 +88,7 @@ export function endpointOf(flags: ServerFlags, name: Server): Endpoint | undefin
 
 export function addRedisOptions(command: Command): Command {
   return addServerOptions(command, 'redis', 'deprecated and unused: the positions are in PostgreSQL').addOption(
-    toggle('--allow-plaintext', 'allow nats:// and redis:// connections to hosts other than loopback'),
+    toggle('--allow-plaintext', 'allow nats://, redis:// and kafka:// connections to hosts other than loopback'),
   );
 }
 

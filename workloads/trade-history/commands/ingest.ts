@@ -62,8 +62,8 @@ export function addIngestCommand(program: Command): void {
     .command('ingest')
     .description("Copy an order book's trades, fills and orders to the database.");
   addRedisOptions(addDatabaseOptions(command));
-  addServerOptions(command, 'stream', 'URL of the NATS or Redis server that the order book publishes to')
-    .addOption(option('--events-subject <name>', 'NATS subject or Redis stream key of the account events'))
+  addServerOptions(command, 'stream', 'URL of the NATS, Redis or Kafka server that the order book publishes to')
+    .addOption(option('--events-subject <name>', 'NATS subject, Redis stream key or Kafka topic of the account events'))
     .addOption(
       option('--subject <name>', 'that of the trades, which are read only without --events-subject').default('trades'),
     )

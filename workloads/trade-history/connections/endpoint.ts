@@ -1,9 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import type { BrokerAccess } from '@sluice/order-book/streams';
 
-/** A NATS or Redis server, with the paths of its secrets. */
+/** A NATS, Redis or Kafka server, with the paths of its secrets. */
 export interface Endpoint {
-  /** Several NATS servers are separated by commas. */
+  /** Several NATS or Kafka servers are separated by commas. */
   readonly url: string;
   readonly credentials?: string | undefined;
   readonly ca?: string | undefined;

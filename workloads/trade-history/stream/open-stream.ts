@@ -4,6 +4,7 @@ import { type Endpoint, firstUrlOf } from '../connections/endpoint.ts';
 import { Redis } from '../connections/redis.ts';
 import type { OpenReader } from '../ingest/source.ts';
 import { openJetStream } from './jetstream.ts';
+import { openKafkaTopic } from './kafka-topic.ts';
 import type { MessageFormat } from './message-format.ts';
 import { openRedisStream } from './redis-stream.ts';
 
@@ -13,6 +14,8 @@ export function openStream<Item>(
   clock: Clock,
   format: MessageFormat<Item>,
 ): OpenReader<Item> {
-  if (brokerKind(firstUrlOf(endpoint)) === 'nats') return (from) => openJetStream(endpoint, subject, format, from);
+  const kind = brokerKind(firstUrlOf(endpoint));
+  if (kind === 'kafka') return (from) => openKafkaTopic(endpoint, subject, clock, format, from);
+  if (kind === 'nats') return (from) => openJetStream(endpoint, subject, format, from);
   return (from) => openRedisStream(new Redis(endpoint, clock), subject, format, from);
 }

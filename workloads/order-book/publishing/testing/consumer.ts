@@ -3,6 +3,7 @@ import { type JetStreamManager, jetstreamManager } from '@nats-io/jetstream';
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { createClient } from '@redis/client';
 import { type PublishedTrade, parseTrade } from '../trade-message.ts';
+import { produce, readTopic } from './kafka-client.ts';
 
 /** Reads all trades from the stream of `subject`, in stream order, as an ordinary consumer would. */
 export async function readStream(url: string, subject: string): Promise<PublishedTrade[]> {
@@ -17,12 +18,14 @@ export async function readStream(url: string, subject: string): Promise<Publishe
 
 /** Reads and parses all messages of a stream. */
 export function readMessages(url: string, subject: string): Promise<unknown[]> {
+  if (url.startsWith('kafka')) return readTopic(url, subject);
   return url.startsWith('nats') ? readJetStream(url, subject) : readRedis(url, subject);
 }
 
 /** Appends a message as another client of the broker would. */
 export async function writeForeign(url: string, subject: string): Promise<void> {
   if (url.startsWith('redis')) await withRedis(url, (send) => send(['XADD', subject, '*', 'greeting', 'hello']));
+  else if (url.startsWith('kafka')) await produce(url, subject, 'hello');
   else await withJetStream(url, subject, (manager) => manager.jetstream().publish(subject, 'hello'));
 }
 

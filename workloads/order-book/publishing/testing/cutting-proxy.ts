@@ -3,6 +3,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 /** Starts a TCP proxy to a loopback port. `cut` resets all its connections, and data in flight is lost. */
 export async function startCuttingProxy(
   target: number,
+  port = 0,
 ): Promise<{ port: number; cut: () => void; stop: () => Promise<void> }> {
   const sockets = new Set<Socket>();
   const keep = (socket: Socket, other: () => Socket): void => {
@@ -20,7 +21,7 @@ export async function startCuttingProxy(
     client.pipe(upstream);
     upstream.pipe(client);
   });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+  await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve));
   const cut = (): void => {
     for (const socket of sockets) socket.resetAndDestroy();
   };

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import type { KafkaServer } from '../../../../hack/test/servers/kafka.ts';
 import type { BrokerServer } from '../../../../hack/test/servers/server.ts';
 import { listing } from '../../exchange/testing/command-flow.ts';
 import type { StreamName } from '../broker.ts';
@@ -15,7 +16,7 @@ import { type BookOptions, BookRig, waitFor } from './rig.ts';
 /** A real broker and what to publish to it. */
 interface BrokerFixture {
   readonly content: StreamName;
-  readonly broker: BrokerServer;
+  readonly broker: BrokerServer & Partial<KafkaServer>;
   /** The subject of a stream that no other test uses. */
   readonly subject: string;
 }
@@ -54,7 +55,8 @@ export const checks: Readonly<Record<string, Check>> = {
     }),
 
   'repeated connection loss loses and duplicates no trade': async (fixture) => {
-    const proxy = await startCuttingProxy(fixture.broker.port);
+    const { port, external } = fixture.broker;
+    const proxy = await startCuttingProxy(external?.port ?? port, external?.advertisedPort);
     const { protocol } = new URL(fixture.broker.url);
     try {
       await withBook(fixture, { url: `${protocol}//127.0.0.1:${proxy.port}` }, async (book) => {

@@ -1,0 +1,26 @@
+import { CodedError } from '@sluice/kit';
+
+interface ClientError extends Error {
+  /** The name of an error code of the protocol. */
+  readonly apiId?: string;
+  readonly serverErrorMessage?: string | null;
+}
+
+function causesOf(error: unknown): ClientError[] {
+  if (!(error instanceof Error)) return [];
+  const nested = error instanceof AggregateError ? error.errors.flatMap(causesOf) : [error];
+  return [...nested, ...causesOf(error.cause)];
+}
+
+export function hasErrorCode(error: unknown, ...names: readonly string[]): boolean {
+  return causesOf(error).some(({ apiId = '' }) => names.includes(apiId));
+}
+
+/** Rethrows an error with its causes in the message, because the client's own message names only the request. */
+export function rethrowWithCauses(error: unknown): never {
+  if (error instanceof CodedError) throw error;
+  const reasons = causesOf(error).map(({ apiId, serverErrorMessage, message }) =>
+    apiId === undefined ? message : `${apiId}: ${serverErrorMessage || message}`,
+  );
+  throw new Error([...new Set(reasons)].join(' '));
+}

@@ -1,0 +1,209 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { createAuthority, issueCertificate } from '../../../../hack/test/servers/certificate-authority.ts';
+import { type KafkaServer, runKafkaTool, startKafka } from '../../../../hack/test/servers/kafka.ts';
+import { logProgram } from '../../../../hack/test/servers/replicated-log.ts';
+import { LONG_TAG } from '../../../../hack/test/tier.ts';
+import { BookMembers } from '../../service/testing/book-members.ts';
+import { textOf } from '../broker.ts';
+import { checkWithConsoleConsumer } from '../testing/console-check.ts';
+import { checkDense, readStream } from '../testing/consumer.ts';
+import { startCuttingProxy } from '../testing/cutting-proxy.ts';
+import { withAdmin, withPartition } from '../testing/kafka-client.ts';
+import { messageOf } from '../testing/made-up-trades.ts';
+import { type BookOptions, BookRig } from '../testing/rig.ts';
+import { rethrowWithCauses } from './client-errors.ts';
+import { startProducer } from './producer.ts';
+
+const long = { tags: LONG_TAG, timeout: 600_000 };
+const patiently = { timeout: 120_000 };
+
+function startBook(options: BookOptions): Promise<BookRig> {
+  const book = new BookRig(options);
+  onTestFinished(() => book.remove());
+  return book.start();
+}
+
+function configure(url: string, topic: string, name: string, value: string): Promise<void> {
+  const configs = [{ name, value, configOperation: 0 as const }];
+  return withAdmin(url, (admin) =>
+    admin.incrementalAlterConfigs({ resources: [{ resourceType: 2, resourceName: topic, configs }] }),
+  );
+}
+
+test('a broker that refuses connections is reported with the cause', async () => {
+  const closed = await startCuttingProxy(0);
+  await closed.stop();
+  const book = await startBook({ url: `kafka://127.0.0.1:${closed.port}`, subject: 'trades' });
+  await expect.poll(() => book.problem).toMatch(/topic trades of kafka:.*ECONNREFUSED/);
+  expect(book.codes).toEqual(['SLUICE_BROKER_UNAVAILABLE']);
+});
+
+describe('one broker', long, () => {
+  let kafka: KafkaServer;
+  beforeAll(async () => {
+    [kafka] = await startKafka();
+    await logProgram();
+  }, long.timeout);
+  afterAll(() => kafka?.stop());
+
+  test('a new leader fences a deposed one, and finds the last trade behind aborted records', async () => {
+    const target = { url: kafka.url, subject: 'fenced' };
+    const first = await startBook({ ...target, trades: 10 });
+    await first.published();
+    await first.abandon();
+    await withPartition(kafka.url, 'fenced', async (partition, cluster) => {
+      const deposed = await startProducer(cluster, partition);
+      for (let count = 0; count < 9; count++) {
+        await deposed.write(textOf([messageOf(11)]));
+        await deposed.end('abort');
+      }
+      await deposed.write(textOf([messageOf(11)]));
+      await (await startBook({ ...target, trades: 20 })).published();
+      await expect(deposed.end('commit').catch(rethrowWithCauses)).rejects.toThrow('PRODUCER_FENCED');
+    });
+    checkDense(await readStream(kafka.url, 'fenced'), 1, 20);
+  });
+
+  test('a session cannot claim a topic that has changed since it read the end', async () => {
+    const book = await startBook({ url: kafka.url, subject: 'changed' });
+    const late = await book.broker.connect(new AbortController().signal);
+    onTestFinished(() => late.close());
+    await book.trade(1);
+    await book.published();
+    await expect(late.claim?.()).rejects.toThrow('the topic changed');
+  });
+
+  test.each([
+    ['retention.ms', '604800000', '-1'],
+    ['max.message.bytes', '200', '4096'],
+  ])('%s=%s stops an idle publisher until it is set to %s', async (name, wrong, right) => {
+    const book = await startBook({ url: kafka.url, subject: name, trades: 1 });
+    await book.published();
+    await configure(kafka.url, name, name, wrong);
+    await expect.poll(() => book.codes.at(-1)).toBe('SLUICE_PUBLISH_STREAM');
+    expect(book.problem).toContain(wrong);
+    await book.trade(100);
+    await configure(kafka.url, name, name, right);
+    await book.published();
+    checkDense(await readStream(kafka.url, name), 1, 101);
+  });
+
+  test("Kafka's console consumer reads every trade and event once, in order, across leader failovers", async () => {
+    const topics = { url: kafka.url, subject: 'trades', eventsSubject: 'events' };
+    const target = {
+      ...topics,
+      replicas: 1,
+      maxBytes: 1e8,
+      maxTrades: 0,
+      credentialsFile: undefined,
+      caFile: undefined,
+    };
+    const book = await BookMembers.start({ publish: { ...topics, target, maxOutboxBytes: 1e8, keepBytes: 1e6 } });
+    const orders: string[] = [];
+    const trade = async (): Promise<void> => {
+      for (let count = 0; count < 50; count++)
+        orders.push(await book.insist(`o${orders.length}`, count % 2 === 0 ? 'sell' : 'buy'));
+    };
+    const report = async () => (await book.leader()).book.publication();
+    try {
+      for (let failover = 0; failover < 4; failover++) {
+        await expect.poll(report, patiently).toMatchObject({ state: 'ok' });
+        await trade();
+        const { server } = await book.leader();
+        await server.kill();
+        await trade();
+        await server.start();
+      }
+      await expect
+        .poll(async () => Number((await report())?.eventsAcknowledged), patiently)
+        .toBeGreaterThanOrEqual(Number(orders.at(-1)));
+      const risk = expect.stringMatching(/Topic trades has a replication factor of 1.*Topic events has/);
+      await expect.poll(report, patiently).toMatchObject({ waiting: 0, risk });
+    } finally {
+      await book.stop();
+    }
+    const events = await checkWithConsoleConsumer({ ...topics, orders, trades: 200, sequence: Number(orders.at(-1)) });
+    // Each order is accepted, filled and closed.
+    expect(events).toBe(3 * orders.length);
+  });
+});
+
+test(
+  'mutual TLS and either SCRAM mechanism work with the documented ACLs, and each failure names its cause',
+  long,
+  async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'sluice-tls-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const authority = createAuthority(folder, 'ca');
+    const { cert, key } = issueCertificate(folder, 'both', authority);
+    writeFileSync(join(folder, 'keystore.pem'), key + cert);
+    const [kafka] = await startKafka(1, {
+      protocol: 'SASL_SSL',
+      users: [256, 512].map((bits) => `SCRAM-SHA-${bits}=[name=book${bits},password=secret]`),
+      settings: [
+        ...['ssl.keystore.type=PEM', `ssl.keystore.location=${folder}/keystore.pem`],
+        ...['ssl.truststore.type=PEM', `ssl.truststore.location=${authority.certFile}`],
+        'listener.name.external.ssl.client.auth=required',
+        'sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512',
+        ...[256, 512].map(
+          (bits) =>
+            `listener.name.external.scram-sha-${bits}.sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required;`,
+        ),
+        'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+        'super.users=User:ANONYMOUS',
+      ],
+    });
+    onTestFinished(() => kafka.stop());
+    const proxy = await startCuttingProxy(kafka.external.port, kafka.external.advertisedPort);
+    onTestFinished(() => proxy.stop());
+    const allow = (flags: string) =>
+      runKafkaTool(
+        'org.apache.kafka.tools.AclCommand',
+        `--bootstrap-server 127.0.0.1:${kafka.port} --add --allow-principal User:* ${flags}`.split(' '),
+      );
+    const tls = { ca: authority.cert, clientCertificate: { cert, key } };
+    const good = { ...tls, url: `kafkas://localhost:${proxy.port}`, subject: 'trades', credentials: 'book512:secret' };
+    const expectFailure = async (change: Partial<BookOptions>, cause: RegExp): Promise<void> => {
+      const book = await startBook({ ...good, ...change });
+      await expect.poll(() => book.problem).toMatch(cause);
+      expect(book.codes).toEqual(['SLUICE_BROKER_UNAVAILABLE']);
+      await book.abandon();
+    };
+    await expectFailure({ ca: undefined }, /certificate/);
+    await expectFailure({ clientCertificate: undefined }, /certificate/);
+    await expectFailure({ credentials: 'book512:wrong' }, /SASL_AUTHENTICATION_FAILED/);
+    await expectFailure({}, /TOPIC_AUTHORIZATION_FAILED/);
+    await allow('--topic trades --operation Create --operation Read --operation Write --operation DescribeConfigs');
+    await expectFailure({}, /TRANSACTIONAL_ID_AUTHORIZATION_FAILED/);
+    await allow('--transactional-id sluice.trades --operation Write');
+    for (const bits of [256, 512]) {
+      const book = await startBook({ ...good, credentials: `book${bits}:secret`, trades: bits });
+      await book.published();
+      await book.abandon();
+    }
+  },
+);
+
+test('three brokers lose and duplicate no trade when the leader of the partition is killed', long, async () => {
+  const servers = await startKafka(3);
+  for (const server of servers) onTestFinished(() => server.stop());
+  const [{ url }, leader] = servers;
+  // Broker 0 is the only controller, so another one must lead the partition.
+  const flags = `--bootstrap-server ${new URL(url).host} --create --topic trades --replica-assignment 1:2:0`;
+  await runKafkaTool('org.apache.kafka.tools.TopicCommand', `${flags} --config retention.ms=-1`.split(' '));
+  const book = await startBook({ url: `${leader?.url},${url}`, subject: 'trades', trades: 200 });
+  const state = () => book.states.at(-1);
+  await expect.poll(state, patiently).toEqual({ state: 'publishing', risk: 'Topic trades has min.insync.replicas=1.' });
+  await configure(url, 'trades', 'min.insync.replicas', '2');
+  await expect.poll(state, patiently).toEqual({ state: 'publishing', risk: undefined });
+  await book.trade(5_000);
+  await expect.poll(() => book.acknowledged, { interval: 1 }).toBeGreaterThan(200);
+  await leader?.kill();
+  await book.trade(200);
+  await expect.poll(() => book.acknowledged, patiently).toBe(5_400);
+  checkDense(await readStream(url, 'trades'), 1, 5_400);
+  expect(book.forgotten).toBe(0);
+});
