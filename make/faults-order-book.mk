@@ -13,8 +13,8 @@ bounded-work: $(READY) ## Drive an order book to its limits under a 256 MB heap,
 worst-inputs: $(READY) ## Search for the orders that cost a default order book the most CPU time and memory [SEED=1 TRIALS=40]
 	@$(NODE) workloads/order-book-verification/worst-inputs/main.ts --seed $(or $(SEED),1) --trials $(or $(TRIALS),40)
 
-kills: $(READY) ## Kill the order book and its broker under load, and count lost or duplicated orders and trades [KILLS=300]
-	@$(NODE) workloads/order-book-verification/kills/main.ts --kills $(or $(KILLS),300)
+kills: $(READY) ## Kill the order book and its broker under load, and count lost or duplicated orders and trades [KILLS=300 BROKER=nats|redis|kafka]
+	@$(NODE) workloads/order-book-verification/kills/main.ts --kills $(or $(KILLS),300) --broker $(or $(BROKER),nats)
 
 book-logsim: $(READY) ## Run three members on a simulated replicated log with faults [RUNS=200 SEED=1]
 	@$(NODE) workloads/order-book-verification/members/main.ts --runs $(or $(RUNS),200) --seed $(or $(SEED),1)

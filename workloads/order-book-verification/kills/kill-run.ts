@@ -1,8 +1,9 @@
 import { eventually } from '@sluice/runtime/clock';
 import { seededRandom } from '@sluice/runtime/testing';
-import { startNats } from '../../../hack/test/servers/nats.ts';
-import { startRedis } from '../../../hack/test/servers/redis.ts';
 import type { BrokerServer } from '../../../hack/test/servers/server.ts';
+import type { BrokerKind } from '../../order-book/publishing/broker-url.ts';
+import { startBrokerOf } from '../../order-book/publishing/testing/brokers.ts';
+import { checkWithConsoleConsumer } from '../../order-book/publishing/testing/console-check.ts';
 import { checkDense, readStream } from '../../order-book/publishing/testing/consumer.ts';
 import type { PublishedTrade } from '../../order-book/publishing/trade-message.ts';
 import { BookEnded, BookProcess } from '../../order-book/testing/book-process.ts';
@@ -13,7 +14,7 @@ import { LiveConsumer } from './live-consumer.ts';
 export interface KillOptions {
   readonly kills: number;
   readonly seed: number;
-  readonly broker: 'nats' | 'redis';
+  readonly broker: BrokerKind;
   /** The program to run and kill. Defaults to the order book in this checkout. */
   readonly program?: string;
   /** Called after each kill. */
@@ -28,6 +29,8 @@ export interface KillReport {
   /** Number of fills reported in REST responses. */
   readonly fills: number;
   readonly trades: number;
+  /** With Kafka, the number of account events that its console consumer read once and in order, as it did the trades. */
+  readonly events: number | undefined;
   /** Number of redelivered trades that the consumer skipped. */
   readonly repeated: number;
   readonly seconds: number;
@@ -36,6 +39,7 @@ export interface KillReport {
 }
 
 const SUBJECT = 'trades.kills';
+const EVENTS_SUBJECT = 'events.kills';
 const REST_CONNECTIONS = 12;
 const BINARY_CONNECTIONS = 4;
 /** Snapshots are frequent so that some kills happen during one. */
@@ -62,8 +66,11 @@ interface Rig {
 export async function runKills(options: KillOptions): Promise<KillReport> {
   const started = performance.now();
   const { seed, program } = options;
-  const broker = options.broker === 'nats' ? await oneNats() : await startRedis();
+  const broker = await startBrokerOf[options.broker]();
   const flags = ['--publish', broker.url, '--publish-subject', SUBJECT, '--outbox-keep', '1'];
+  const isKafka = options.broker === 'kafka';
+  // The topic must retain every event until the end of the run.
+  if (isKafka) flags.push('--publish-events-subject', EVENTS_SUBJECT, '--publish-keep', '100000');
   const book = new BookProcess({
     binary: true,
     flags: [...flags, '--snapshot-every', SNAPSHOT_EVERY],
@@ -80,7 +87,10 @@ export async function runKills(options: KillOptions): Promise<KillReport> {
     ending.abort();
     await load;
     if (faults.length === 0) faults.push(...(await compareAll(rig)));
+    const events =
+      isKafka && faults.length === 0 ? await readTopics(rig).catch((error) => void faults.push(`${error}`)) : undefined;
     return {
+      events,
       killed,
       rest: rig.rest.length,
       binary: rig.binary.length,
@@ -191,10 +201,19 @@ async function compareAll({ book, broker, consumer, rest, binary }: Rig): Promis
   ];
 }
 
-async function oneNats(): Promise<BrokerServer> {
-  const [server] = await startNats();
-  if (server === undefined) throw new Error('the NATS server did not start');
-  return server;
+async function readTopics({ book, broker, consumer, rest }: Rig): Promise<number> {
+  const sequence = Number((await book.get('/v1/status'))?.sequence);
+  await eventually('all account events are published', { limitMs: 120_000, everyMs: 50 }, async () => {
+    const { publisher } = (await book.get('/v1/status')) as { publisher: { eventsAcknowledged: string } };
+    return Number(publisher.eventsAcknowledged) >= sequence;
+  });
+  const topics = { url: broker.url, subject: SUBJECT, eventsSubject: EVENTS_SUBJECT };
+  return checkWithConsoleConsumer({
+    ...topics,
+    sequence,
+    trades: consumer.trades.length,
+    orders: rest.map(({ id }) => id),
+  });
 }
 
 /** Reports acknowledged orders that are missing from the order book or have a different client order ID there. */

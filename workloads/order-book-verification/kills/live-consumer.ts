@@ -1,6 +1,7 @@
 import { jetstreamManager } from '@nats-io/jetstream';
 import { connect } from '@nats-io/transport-node';
 import { createClient } from '@redis/client';
+import { withPartition } from '../../order-book/publishing/testing/kafka-client.ts';
 import { type PublishedTrade, parseTrade } from '../../order-book/publishing/trade-message.ts';
 
 const PAUSE_MS = 50;
@@ -38,10 +39,12 @@ export class LiveConsumer {
 
   private async run(): Promise<void> {
     // The stream position survives reconnects, as in any consumer.
-    const position = { next: 1, id: '0-0' };
+    const position = { next: 1, id: '0-0', offset: 0 };
     while (!this.stopped) {
       try {
-        await (this.url.startsWith('nats') ? this.followJetStream(position) : this.followRedis(position));
+        if (this.url.startsWith('nats')) await this.followJetStream(position);
+        else if (this.url.startsWith('kafka')) await this.followKafka(position);
+        else await this.followRedis(position);
       } catch {
         // The broker is unavailable, or the stream does not exist yet.
       }
@@ -87,6 +90,16 @@ export class LiveConsumer {
     } finally {
       client.destroy();
     }
+  }
+
+  private followKafka(position: { offset: number }): Promise<void> {
+    return withPartition(this.url, this.subject, (partition) =>
+      this.follow(async () => {
+        const { records, next } = await partition.read(position.offset);
+        position.offset = next;
+        return records.flatMap(({ text }) => (JSON.parse(text) as { trades: unknown[] }).trades);
+      }),
+    );
   }
 
   private async follow(pull: Pull): Promise<void> {

@@ -13,9 +13,9 @@ const { values } = parseArgs({
   },
 });
 const [kills, seed] = [Number(values.kills), Number(values.seed)];
-const { broker } = values;
-if (!Number.isInteger(kills) || kills < 1 || !Number.isInteger(seed) || (broker !== 'nats' && broker !== 'redis')) {
-  process.stderr.write('usage: main.ts [--kills 300] [--seed 1] [--broker nats|redis]\n');
+const broker = (['nats', 'redis', 'kafka'] as const).find((kind) => kind === values.broker);
+if (!Number.isInteger(kills) || kills < 1 || !Number.isInteger(seed) || broker === undefined) {
+  process.stderr.write('usage: main.ts [--kills 300] [--seed 1] [--broker nats|redis|kafka]\n');
   process.exit(2);
 }
 
@@ -35,4 +35,8 @@ process.stdout.write(
 ${rest} orders acknowledged over REST with ${fills} fills, ${binary} through the binary port; ${trades} trades at the consumer (${repeated} were redelivered and skipped)
 ${faults.length === 0 ? '0 orders lost, 0 trades duplicated, 0 missing, 0 different' : `${faults.length} faults:\n${faults.join('\n')}`}\n`,
 );
+if (report.events !== undefined)
+  process.stdout.write(
+    `Kafka's console consumer read ${trades} trades and ${report.events} account events once, in order\n`,
+  );
 process.exitCode = faults.length === 0 ? 0 : 1;
