@@ -62,7 +62,7 @@ export function addBookCommands({ program, action }: Plugin): void {
   addTradingCommands(control, action);
   addAccountCommands(control, action);
   operation('accept-gap <book>', 'Discard unpublished trades after a StreamGap, and publish to a new subject.')
-    .requiredOption('--subject <subject>', 'the new NATS subject or Redis stream key')
+    .requiredOption('--subject <subject>', 'the new NATS subject, Redis stream key or Kafka topic')
     .option('--events-subject <subject>', 'the new subject for account events, if the book publishes them')
     .action(action(acceptGap));
 }

@@ -429,6 +429,15 @@ export const conditionReasons: readonly ConditionReasons[] = [
     ],
   },
   {
+    type: 'PublishingDurable',
+    kinds: [BOOK],
+    reasons: [
+      ['TopicsReplicated', 'True', 'At least two Kafka brokers store each record before it is acknowledged.', 'ok'],
+      ['NotReported', 'Unknown', 'The leader is not publishing, so the settings of the topics are unknown.', 'info'],
+      ['UnsafeTopicSettings', 'False', 'A topic can lose acknowledged records. Publishing continues.', 'warning'],
+    ],
+  },
+  {
     type: 'PublishingSecure',
     kinds: [BOOK],
     reasons: [

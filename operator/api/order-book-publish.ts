@@ -21,9 +21,9 @@ const PORT = '(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]
 
 const address = textLike('URL of a broker server, with scheme, host and optional port.', {
   max: 270,
-  expression: `^(nats|tls|redis|rediss)://${HOST}(:${PORT})?$`,
+  expression: `^(nats|tls|redis|rediss|kafka|kafkas)://${HOST}(:${PORT})?$`,
   message:
-    'must be nats://, tls:// (NATS with TLS), redis:// or rediss:// (Redis with TLS) with host and port, such as "tls://nats.brokers:4222"; put the user name and password in the credentials Secret',
+    'must be nats://, tls:// (NATS with TLS), redis://, rediss:// (Redis with TLS), kafka:// or kafkas:// (Kafka with TLS) with host and port, such as "tls://nats.brokers:4222"; put the user name and password in the credentials Secret',
 });
 
 /**
@@ -75,10 +75,10 @@ function size(description: string, options: { readonly default: string; readonly
 // finalizer.
 const rules: readonly Rule[] = [
   {
-    rule: "!has(self.addresses) || (has(self.allowPlaintext) && self.allowPlaintext) || self.addresses.all(a, a.startsWith('tls://') || a.startsWith('rediss://')) || (oldSelf.hasValue() && oldSelf.value().addresses == self.addresses && has(oldSelf.value().allowPlaintext) == has(self.allowPlaintext))",
+    rule: "!has(self.addresses) || (has(self.allowPlaintext) && self.allowPlaintext) || self.addresses.all(a, a.startsWith('tls://') || a.startsWith('rediss://') || a.startsWith('kafkas://')) || (oldSelf.hasValue() && oldSelf.value().addresses == self.addresses && has(oldSelf.value().allowPlaintext) == has(self.allowPlaintext))",
     optionalOldSelf: true,
     message:
-      'addresses must begin with tls:// or rediss:// (TLS); set "allowPlaintext: true" to send trades and credentials unencrypted',
+      'addresses must begin with tls://, rediss:// or kafkas:// (TLS); set "allowPlaintext: true" to send trades and credentials unencrypted',
   },
   {
     rule: "!has(self.addresses) || self.type != 'JetStream' || self.addresses.all(a, a.startsWith('nats://')) || self.addresses.all(a, a.startsWith('tls://'))",
@@ -89,16 +89,21 @@ const rules: readonly Rule[] = [
     message: 'type Redis requires exactly one address, beginning with redis:// or rediss:// (Redis with TLS)',
   },
   {
-    rule: "!has(self.ca) || self.addresses.all(a, a.startsWith('tls://') || a.startsWith('rediss://'))",
-    message: 'ca requires addresses that begin with tls:// or rediss://: without TLS there is no certificate to verify',
+    rule: "!has(self.addresses) || self.type != 'Kafka' || self.addresses.all(a, a.startsWith('kafka://')) || self.addresses.all(a, a.startsWith('kafkas://'))",
+    message: 'type Kafka requires addresses that all begin with kafka://, or all with kafkas:// (Kafka with TLS)',
   },
   {
-    rule: "!has(self.clientCertificate) || (has(self.addresses) && self.addresses.all(a, a.startsWith('tls://') || a.startsWith('rediss://')))",
-    message: 'clientCertificate requires addresses that begin with tls:// or rediss://',
+    rule: "!has(self.ca) || self.addresses.all(a, a.startsWith('tls://') || a.startsWith('rediss://') || a.startsWith('kafkas://'))",
+    message:
+      'ca requires addresses that begin with tls://, rediss:// or kafkas://: without TLS there is no certificate to verify',
   },
   {
-    rule: "self.stream.replicas == 1 || self.type == 'JetStream'",
-    message: 'stream.replicas greater than 1 requires type JetStream',
+    rule: "!has(self.clientCertificate) || (has(self.addresses) && self.addresses.all(a, a.startsWith('tls://') || a.startsWith('rediss://') || a.startsWith('kafkas://')))",
+    message: 'clientCertificate requires addresses that begin with tls://, rediss:// or kafkas://',
+  },
+  {
+    rule: "self.stream.replicas == 1 || self.type != 'Redis'",
+    message: 'stream.replicas greater than 1 requires type JetStream or Kafka',
   },
   {
     rule: '!has(self.accountEvents) || self.accountEvents.subject != self.subject',
@@ -109,33 +114,37 @@ const rules: readonly Rule[] = [
 export const publish = object(
   'Publishes each trade exactly once to a message broker. Trades are buffered on disk while the broker is unavailable.',
   {
-    type: choice('Type of message broker: NATS JetStream or Redis Streams.', ['JetStream', 'Redis'], {
-      default: 'JetStream',
-    }),
+    type: choice(
+      'Type of message broker: NATS JetStream, Redis Streams or Apache Kafka.',
+      ['JetStream', 'Redis', 'Kafka'],
+      {
+        default: 'JetStream',
+      },
+    ),
     addresses: listOf(
       address,
-      'URLs of the broker. JetStream accepts 1 to 9 servers of the same NATS cluster; Redis accepts exactly one.',
+      'URLs of the broker. JetStream and Kafka accept 1 to 9 servers of the same cluster; Redis accepts exactly one.',
       {
         min: 1,
         max: 9,
       },
     ),
     subject: subject(
-      'NATS subject or Redis stream key that trades are published to. Each order book must use a different one.',
+      'NATS subject, Redis stream key or Kafka topic that trades are published to. Each order book must use a different one.',
     ),
     accountEvents: optional(
       object(
         'Also publishes every change to an order, with its account, to a second stream. The trade history and settlement systems consume it.',
         {
           subject: subject(
-            'NATS subject or Redis stream key for the account events. It must differ from that of the trades.',
+            'NATS subject, Redis stream key or Kafka topic for the account events. It must differ from that of the trades.',
           ),
         },
       ),
     ),
     credentials: optional(
       secretOf(
-        `Secret that holds the broker credentials (a NATS credentials file, or user:password) in the key ${CREDENTIALS_KEY}. If unset, the order book connects without credentials.`,
+        `Secret that holds the broker credentials (a NATS credentials file, or user:password) in the key ${CREDENTIALS_KEY}. Kafka uses them for SCRAM. If unset, the order book connects without credentials.`,
         CREDENTIALS_KEY,
         '',
       ),
@@ -159,13 +168,17 @@ export const publish = object(
     ),
     allowPlaintext: optional(
       flag(
-        'Allows nats:// and redis:// addresses, which do not use TLS. Trades and credentials are then sent unencrypted.',
+        'Allows nats://, redis:// and kafka:// addresses, which do not use TLS. Trades and credentials are then sent unencrypted.',
       ),
     ),
     stream: object(
       'Settings of each stream that the order book creates on the broker. An existing stream is not modified.',
       {
-        replicas: integer('Number of replicas of the JetStream stream, 1 to 5.', { min: 1, max: 5, default: 1 }),
+        replicas: integer('Number of replicas of the JetStream stream or Kafka topic, 1 to 5.', {
+          min: 1,
+          max: 5,
+          default: 1,
+        }),
         size: size(
           'Maximum size of the stream, as a Kubernetes quantity. When the stream is full, the oldest trades are discarded.',
           { default: '1Gi', max: '900Gi' },

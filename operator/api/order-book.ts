@@ -442,6 +442,8 @@ export const orderBookKind: KindDefinition<OrderBook> = {
     ...isolatedCondition,
     Published:
       'The message broker is accepting trades. While this is False, trades are buffered on the volume. Present only when spec.publish is set.',
+    PublishingDurable:
+      'The settings of the Kafka topics keep acknowledged records when a broker fails. Present only when spec.publish.type is Kafka.',
     PublishingSecure:
       'The connection to the broker uses TLS, and credentials are read only from the required Secret key. Present only when spec.publish is set.',
     BackedUp:

@@ -18,9 +18,9 @@ type Role = 'root' | 'pod' | 'feature' | 'symptom' | 'notice';
 const derivedTypes = ['Stalled', 'Reconciling', 'Hibernated'];
 const derivedReasons = ['NotAccepted'];
 /** Warnings of these types describe the configuration of a resource that works. */
-const advisoryTypes = ['MembersSpread', 'Isolated', 'DrainLimited'];
+const advisoryTypes = ['MembersSpread', 'Isolated', 'DrainLimited', 'PublishingDurable'];
 /** Informational states of these types are the user's own settings, are implied by Ready, or are unrelated to health. */
-const quietTypes = ['Authenticated', 'Isolated', 'PublishingSecure', 'Idle'];
+const quietTypes = ['Authenticated', 'Isolated', 'PublishingSecure', 'PublishingDurable', 'Idle'];
 const rootTypes = ['Accepted', 'LedgerRegressed', 'Diverged', 'LedgerPlaced'];
 const rootReadyReasons = [
   'DataLost',

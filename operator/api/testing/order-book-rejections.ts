@@ -121,7 +121,10 @@ export const orderBookRejections: readonly Rejection[] = [
     publish({ addresses: ['nats://book:secret@nats:4222'] }),
     'put the user name and password in the credentials Secret',
   ),
-  create('another broker', publish({ type: 'Kafka' }), 'supported values: "JetStream", "Redis"'),
+  create('another broker', publish({ type: 'Pulsar' }), 'supported values: "JetStream", "Redis", "Kafka"'),
+  create('Kafka with a NATS address', publish({ type: 'Kafka' }), 'type Kafka requires addresses that all begin with'),
+  create('a Kafka address without its type', publish({ addresses: ['kafkas://a'] }), 'type JetStream requires'),
+  create('plaintext Kafka', publish({ type: 'Kafka', addresses: ['kafka://a'] }), 'set "allowPlaintext: true"'),
   create(
     'Redis with a NATS address',
     publish({ type: 'Redis' }),
@@ -171,13 +174,13 @@ export const orderBookRejections: readonly Rejection[] = [
   create(
     'a plaintext broker with allowPlaintext false',
     publish({ type: 'Redis', addresses: ['redis://redis'], allowPlaintext: false }),
-    'addresses must begin with tls:// or rediss://',
+    'addresses must begin with tls://, rediss:// or kafkas://',
   ),
   update(
     'allowPlaintext is removed for a plaintext broker',
     publish({ addresses: ['nats://a'], allowPlaintext: true }),
     publish({ addresses: ['nats://a'] }),
-    'addresses must begin with tls:// or rediss://',
+    'addresses must begin with tls://, rediss:// or kafkas://',
   ),
   create(
     'stream replicas with Redis',

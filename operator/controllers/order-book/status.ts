@@ -15,6 +15,7 @@ import type { Lifecycle, Model } from './model.ts';
 import { bookLabels } from './names.ts';
 import { withReadinessLosses } from './nodes/suspects.ts';
 import type { Observed } from './observed.ts';
+import { publishingDurable } from './publishing/durability.ts';
 import { publishingSecure } from './publishing/secret-keys.ts';
 import { namingRootSecret } from './trading/api-keys.ts';
 import { balancesInEffect } from './trading/balances.ts';
@@ -101,6 +102,7 @@ function conditionsOf(observed: Observed, model: Model, backups: BackupSummary, 
     model.nodes.condition,
     model.throttled.published,
     publishingSecure(book),
+    publishingDurable(book, observed.lease, model.throttled.published),
     hibernated(book, model.idleness),
     upToDate(book, model.channelState),
   ].filter((one) => one !== undefined);
@@ -110,6 +112,7 @@ function conditionsOf(observed: Observed, model: Model, backups: BackupSummary, 
   const { publish, hibernation } = book.spec;
   const removable = [
     ...(publish === undefined ? publishingConditions : []),
+    'PublishingDurable',
     ...(hibernation === undefined ? ['Hibernated'] : []),
     ...['MembersSpread', 'NodeSuspect', 'UpToDate', 'BackedUp', 'BackupVerified', 'Transitioning', 'Degraded'],
   ];

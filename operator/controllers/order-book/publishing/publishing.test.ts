@@ -9,7 +9,7 @@ import {
 } from '../../../../workloads/order-book/publishing/flags.ts';
 import { publish as publishSchema } from '../../../api/order-book-publish.ts';
 import { environment, secretsVolume, settingsDigest } from '../settings.ts';
-import { publishTo, specOf, World } from '../testing/world.ts';
+import { publishTo, publishToKafka, specOf, World } from '../testing/world.ts';
 
 afterEach(() => vi.unstubAllEnvs());
 
@@ -83,6 +83,34 @@ describe('spec.publish.accountEvents', () => {
       status: 'False',
       message: expect.stringContaining('ignores'),
     });
+  });
+});
+
+describe('the PublishingDurable condition', () => {
+  const risk = 'Topic trades has min.insync.replicas=1.';
+
+  it.each([
+    [{ state: 'ok' }, { status: 'True', reason: 'TopicsReplicated' }],
+    [
+      { state: 'ok', risk },
+      { status: 'False', reason: 'UnsafeTopicSettings', message: expect.stringContaining(risk) },
+    ],
+    [{ state: 'SLUICE_BROKER_UNAVAILABLE' }, { status: 'Unknown', reason: 'NotReported' }],
+  ])('follows the report %o of a book that publishes to Kafka', (report, expected) => {
+    const world = new World();
+    world.create(specOf({ publish: publishToKafka('trades') }));
+    settle(world);
+    world.publishing = report;
+    settle(world);
+    expect(conditionOf(world, 'PublishingDurable')).toMatchObject(expected);
+    expect(conditionOf(world, 'Ready')?.status).toBe('True');
+  });
+
+  it('is absent with another broker', () => {
+    const world = new World();
+    world.create(specOf({ publish: publishTo('trades') }));
+    settle(world);
+    expect(conditionOf(world, 'PublishingDurable')).toBeUndefined();
   });
 });
 

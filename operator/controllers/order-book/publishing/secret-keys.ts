@@ -29,9 +29,9 @@ export function outdatedPublish(book: OrderBook): Rejection | undefined {
     const message = `Secret ${ca.secretName} must hold the certificates under the key ${CA_KEY}. Add it, then remove spec.publish.ca.key.`;
     return { reason: 'ConsentRequired', message };
   }
-  const plain = addresses.find((address) => /^(nats|redis):/.test(address));
+  const plain = addresses.find((address) => /^(nats|redis|kafka):/.test(address));
   if (plain === undefined || allowPlaintext === true) return undefined;
-  const message = `Broker address ${plain} does not use TLS, so trades and credentials would be sent unencrypted. Use tls:// or rediss://, or add "allowPlaintext: true" to spec.publish.`;
+  const message = `Broker address ${plain} does not use TLS, so trades and credentials would be sent unencrypted. Use tls://, rediss:// or kafkas://, or add "allowPlaintext: true" to spec.publish.`;
   return { reason: 'PlaintextNotAllowed', message };
 }
 
@@ -83,7 +83,7 @@ export function publishingSecure(book: OrderBook): ConditionInput | undefined {
     const message = `${outdated.message} Until then, a running order book continues to publish with its current settings and image.`;
     return { type, status: 'False', reason: outdated.reason, message };
   }
-  if (publish.allowPlaintext === true && publish.addresses.some((address) => /^(nats|redis):/.test(address))) {
+  if (publish.allowPlaintext === true && publish.addresses.some((address) => /^(nats|redis|kafka):/.test(address))) {
     const message =
       'Trades and credentials are sent to the broker unencrypted because spec.publish.allowPlaintext is true.';
     return { type, status: 'False', reason: 'PlaintextAllowed', message };

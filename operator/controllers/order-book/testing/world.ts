@@ -46,6 +46,11 @@ export function publishTo(subject: string): Publish {
   };
 }
 
+export function publishToKafka(subject: string): Publish {
+  const stream = { replicas: 3, size: '1Gi' };
+  return { ...publishTo(subject), type: 'Kafka', addresses: ['kafkas://a:9093', 'kafkas://b:9093'], stream };
+}
+
 export function limitsOf(name: string, maxQuantity: string) {
   return { name, risk: [{ symbol: 'BTC-EUR', maxQuantity }] };
 }
@@ -64,7 +69,9 @@ export class World {
   readonly others = new Map<string, KubeObject>();
   canGrow = false;
   /** The broker state that the order book reports, or undefined if it is not known yet. */
-  publishing: { readonly state: string; readonly sentence?: string } | undefined = { state: 'ok' };
+  publishing: { readonly state: string; readonly sentence?: string; readonly risk?: string } | undefined = {
+    state: 'ok',
+  };
   writes = 0;
   private uids = 0;
   private sequence = 0;
@@ -220,8 +227,9 @@ export class World {
     const asked = pod?.spec?.containers[0]?.env?.some(({ name }) => name === bookVariables.publish) === true;
     if (publishing?.state === 'ok') this.tradesWaiting = 0;
     if (!asked || publishing === undefined) return {};
-    const { state, sentence } = publishing;
+    const { state, sentence, risk } = publishing;
     return {
+      ...(risk !== undefined && { 'sluice.dev/publish-risk': risk }),
       [reportKeys.publishState]: state,
       [reportKeys.tradesWaiting]: paddedValue(BigInt(this.tradesWaiting)),
       ...(sentence !== undefined && { [reportKeys.publishSentence]: sentence }),

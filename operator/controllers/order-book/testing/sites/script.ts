@@ -39,6 +39,7 @@ export function scriptOf(seed: number): Script {
     replicas: random() < 0.3 ? 3 : 1,
     storageClass: pick(random, Object.keys(storageClasses)),
     publishes: random() < 0.3,
+    usesKafka: seed % 2 === 0,
     operatorDelayMs: random() < 0.1 ? 0 : 2_000,
     ...(random() < 0.15 && { fenceTimeoutSeconds: 60 }),
   };

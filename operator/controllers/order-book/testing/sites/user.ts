@@ -4,7 +4,7 @@ import { keyOf, PersistentVolumeClaim } from '@sluice/runtime';
 import { ApiServerModel, createModelCluster, VirtualClock } from '@sluice/runtime/testing';
 import { definitions } from '../../../testing/scenarios/definitions.ts';
 import { backup } from '../plans.ts';
-import { publishTo } from '../world.ts';
+import { publishTo, publishToKafka } from '../world.ts';
 import { BOOK } from './host.ts';
 import type { Site } from './site.ts';
 import { violatedRules } from './validation.ts';
@@ -15,6 +15,7 @@ export interface Setup {
   readonly replicas: number;
   readonly storageClass: string;
   readonly publishes: boolean;
+  readonly usesKafka?: boolean;
   readonly operatorDelayMs?: number;
   readonly fenceTimeoutSeconds?: number;
 }
@@ -49,14 +50,14 @@ export class User {
   }
 
   createPrimary(site: Site): Promise<void> {
-    const { replicas, storageClass, publishes, fenceTimeoutSeconds } = this.setup;
+    const { replicas, storageClass, publishes, usesKafka, fenceTimeoutSeconds } = this.setup;
     const spec = {
       replicas,
       symbols: SYMBOLS,
       auth: { allowAnonymous: true },
       storage: { size: '1Gi', storageClassName: storageClass },
       backup: { ...backup, verify: false, ...(fenceTimeoutSeconds !== undefined && { fenceTimeoutSeconds }) },
-      ...(publishes && { publish: publishTo(site.name) }),
+      ...(publishes && { publish: (usesKafka ? publishToKafka : publishTo)(site.name) }),
     };
     return this.create(site, spec as OrderBookSpec);
   }
