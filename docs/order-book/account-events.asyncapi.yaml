@@ -10,7 +10,7 @@ defaultContentType: application/json
 channels:
   accountEvents:
     address: "{subject}"
-    description: A NATS JetStream subject, or a Redis stream whose entries have the message in the field `batch`.
+    description: A NATS JetStream subject, a Kafka topic, or a Redis stream whose entries have the message in the field `batch`.
     parameters:
       subject: { description: The value of spec.publish.accountEvents.subject or --publish-events-subject. }
     messages:
