@@ -538,14 +538,16 @@ spec:
                   properties:
                     type:
                       type: string
-                      description: "Type of message broker: NATS JetStream or Redis Streams. Default: JetStream."
+                      description: "Type of message broker: NATS JetStream, Redis Streams or Apache Kafka. Default: JetStream."
                       enum:
                         - JetStream
                         - Redis
+                        - Kafka
                       default: JetStream
                     addresses:
                       type: array
-                      description: URLs of the broker. JetStream accepts 1 to 9 servers of the same NATS cluster; Redis accepts exactly one.
+                      description: URLs of the broker. JetStream and Kafka accept 1 to 9 servers of the same cluster; Redis accepts exactly
+                        one.
                       minItems: 1
                       maxItems: 9
                       x-kubernetes-list-type: atomic
@@ -555,12 +557,14 @@ spec:
                         minLength: 1
                         maxLength: 270
                         x-kubernetes-validations:
-                          - rule: self.matches('^(nats|tls|redis|rediss)://[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?$')
-                            message: must be nats://, tls:// (NATS with TLS), redis:// or rediss:// (Redis with TLS) with host and port, such as
-                              "tls://nats.brokers:4222"; put the user name and password in the credentials Secret
+                          - rule: self.matches('^(nats|tls|redis|rediss|kafka|kafkas)://[A-Za-z0-9]([A-Za-z0-9.-]*[A-Za-z0-9])?(:(6553[0-5]|655[0-2][0-9]|65[0-4][0-9]{2}|6[0-4][0-9]{3}|[1-5][0-9]{4}|[1-9][0-9]{0,3}))?$')
+                            message: must be nats://, tls:// (NATS with TLS), redis://, rediss:// (Redis with TLS), kafka:// or kafkas:// (Kafka
+                              with TLS) with host and port, such as "tls://nats.brokers:4222"; put the user name and
+                              password in the credentials Secret
                     subject:
                       type: string
-                      description: NATS subject or Redis stream key that trades are published to. Each order book must use a different one.
+                      description: NATS subject, Redis stream key or Kafka topic that trades are published to. Each order book must use a
+                        different one.
                       minLength: 1
                       maxLength: 128
                       x-kubernetes-validations:
@@ -575,7 +579,8 @@ spec:
                       properties:
                         subject:
                           type: string
-                          description: NATS subject or Redis stream key for the account events. It must differ from that of the trades.
+                          description: NATS subject, Redis stream key or Kafka topic for the account events. It must differ from that of the
+                            trades.
                           minLength: 1
                           maxLength: 128
                           x-kubernetes-validations:
@@ -584,7 +589,8 @@ spec:
                     credentials:
                       type: object
                       description: Secret that holds the broker credentials (a NATS credentials file, or user:password) in the key
-                        sluice.dev_broker-credentials. If unset, the order book connects without credentials.
+                        sluice.dev_broker-credentials. Kafka uses them for SCRAM. If unset, the order book connects
+                        without credentials.
                       required:
                         - secretName
                       properties:
@@ -652,7 +658,7 @@ spec:
                                 digit'
                     allowPlaintext:
                       type: boolean
-                      description: Allows nats:// and redis:// addresses, which do not use TLS. Trades and credentials are then sent
+                      description: Allows nats://, redis:// and kafka:// addresses, which do not use TLS. Trades and credentials are then sent
                         unencrypted.
                     stream:
                       type: object
@@ -663,7 +669,7 @@ spec:
                       properties:
                         replicas:
                           type: integer
-                          description: "Number of replicas of the JetStream stream, 1 to 5. Default: 1."
+                          description: "Number of replicas of the JetStream stream or Kafka topic, 1 to 5. Default: 1."
                           minimum: 1
                           maximum: 5
                           format: int32
@@ -693,12 +699,12 @@ spec:
                           message: must be a Kubernetes quantity from "1Mi" to "900Gi", such as "256Mi"
                   x-kubernetes-validations:
                     - rule: "!has(self.addresses) || (has(self.allowPlaintext) && self.allowPlaintext) || self.addresses.all(a,
-                        a.startsWith('tls://') || a.startsWith('rediss://')) || (oldSelf.hasValue() &&
-                        oldSelf.value().addresses == self.addresses && has(oldSelf.value().allowPlaintext) ==
-                        has(self.allowPlaintext))"
+                        a.startsWith('tls://') || a.startsWith('rediss://') || a.startsWith('kafkas://')) ||
+                        (oldSelf.hasValue() && oldSelf.value().addresses == self.addresses &&
+                        has(oldSelf.value().allowPlaintext) == has(self.allowPlaintext))"
                       optionalOldSelf: true
-                      message: 'addresses must begin with tls:// or rediss:// (TLS); set "allowPlaintext: true" to send trades and credentials
-                        unencrypted'
+                      message: 'addresses must begin with tls://, rediss:// or kafkas:// (TLS); set "allowPlaintext: true" to send trades and
+                        credentials unencrypted'
                       reason: FieldValueForbidden
                     - rule: "!has(self.addresses) || self.type != 'JetStream' || self.addresses.all(a, a.startsWith('nats://')) ||
                         self.addresses.all(a, a.startsWith('tls://'))"
@@ -706,13 +712,18 @@ spec:
                     - rule: "!has(self.addresses) || self.type != 'Redis' || (self.addresses.size() == 1 &&
                         self.addresses[0].startsWith('redis'))"
                       message: type Redis requires exactly one address, beginning with redis:// or rediss:// (Redis with TLS)
-                    - rule: "!has(self.ca) || self.addresses.all(a, a.startsWith('tls://') || a.startsWith('rediss://'))"
-                      message: "ca requires addresses that begin with tls:// or rediss://: without TLS there is no certificate to verify"
+                    - rule: "!has(self.addresses) || self.type != 'Kafka' || self.addresses.all(a, a.startsWith('kafka://')) ||
+                        self.addresses.all(a, a.startsWith('kafkas://'))"
+                      message: type Kafka requires addresses that all begin with kafka://, or all with kafkas:// (Kafka with TLS)
+                    - rule: "!has(self.ca) || self.addresses.all(a, a.startsWith('tls://') || a.startsWith('rediss://') ||
+                        a.startsWith('kafkas://'))"
+                      message: "ca requires addresses that begin with tls://, rediss:// or kafkas://: without TLS there is no certificate to
+                        verify"
                     - rule: "!has(self.clientCertificate) || (has(self.addresses) && self.addresses.all(a, a.startsWith('tls://') ||
-                        a.startsWith('rediss://')))"
-                      message: clientCertificate requires addresses that begin with tls:// or rediss://
-                    - rule: self.stream.replicas == 1 || self.type == 'JetStream'
-                      message: stream.replicas greater than 1 requires type JetStream
+                        a.startsWith('rediss://') || a.startsWith('kafkas://')))"
+                      message: clientCertificate requires addresses that begin with tls://, rediss:// or kafkas://
+                    - rule: self.stream.replicas == 1 || self.type != 'Redis'
+                      message: stream.replicas greater than 1 requires type JetStream or Kafka
                     - rule: "!has(self.accountEvents) || self.accountEvents.subject != self.subject"
                       message: accountEvents.subject must differ from subject
                 history:
