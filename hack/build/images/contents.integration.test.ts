@@ -1,11 +1,14 @@
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
+import { build } from '@sluice/contract';
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
+import { run } from '../../local/cluster/command.ts';
 import { type ContextFile, imageContents, inputsDigest, writeContents } from './contents.ts';
 import { imageSources } from './sources.ts';
+import { stampCommit } from './stamp.ts';
 
 const execute = promisify(execFile);
 let folder = '';
@@ -64,10 +67,11 @@ test('a Go compilation error names the image and includes the compiler output', 
 
 describe('the bundles of the order book', () => {
   let packages: Map<string, string[]>;
+  let files: ContextFile[];
 
   beforeAll(async () => {
     const root = resolve(import.meta.dirname, '../../..');
-    const files = await imageContents(root, 'order-book', imageSources['order-book'], tmpdir());
+    files = await imageContents(root, 'order-book', imageSources['order-book'], tmpdir());
     packages = new Map(files.filter(({ name }) => name.endsWith('.js.map')).map((map) => [map.name, packagesOf(map)]));
     // The timeout allows for building the Raft sidecar with an empty Go build cache.
   }, 300_000);
@@ -83,11 +87,17 @@ describe('the bundles of the order book', () => {
     expect(packages.get(`${thread}.js.map`)).toEqual([]);
   });
 
-  test('each cloud SDK is only in its own bundle', () => {
+  test('each cloud SDK and the Kafka client is only in its own bundle', () => {
     const bundlesWith = (sdk: RegExp) =>
       [...packages].filter(([, names]) => names.some((name) => sdk.test(name))).map(([file]) => file);
     expect(bundlesWith(/azure/)).toEqual(['azure-store.js.map']);
     expect(bundlesWith(/google/)).toEqual(['gcs-store.js.map']);
+    expect(bundlesWith(/platformatic/)).toEqual(['kafka-library.js.map']);
+  });
+
+  test('the Kafka client loads without node_modules', async () => {
+    await writeContents(folder, files);
+    await execute(process.execPath, [join(folder, 'kafka-library.js')]);
   });
 
   test('the publisher thread contains the broker clients and no service code', () => {
@@ -97,4 +107,22 @@ describe('the bundles of the order book', () => {
     expect(packages.get('main.js.map')).toContain('fastify');
     for (const client of clients) expect(packages.get('main.js.map')).not.toContain(client);
   });
+});
+
+test('a built program reports the commit of its checkout', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'sluice-stamp-'));
+  const git = (...args: string[]) =>
+    run('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], { cwd: folder.path });
+  await git('init');
+  await git('commit', '--allow-empty', '--no-gpg-sign', '--message=first');
+  const files = await imageContents(
+    join(import.meta.dirname, '../../..'),
+    'counter',
+    imageSources['sequence-counter'],
+    folder.path,
+  );
+  await writeContents(folder.path, await stampCommit(folder.path, files));
+  const commit = (await git('rev-parse', 'HEAD')).slice(0, 12);
+  const output = await run(process.execPath, [join(folder.path, 'main.js'), '--version']);
+  expect(output.trim()).toBe(`1.0.0 (release ${build.release}, commit ${commit})`);
 });

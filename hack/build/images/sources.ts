@@ -45,9 +45,10 @@ function go(folder: string): GoProgram {
 /** The Raft sidecar, which replicates commands between the members of an order book. */
 export const orderBookLog: GoBinary = { name: 'order-book-log', module: 'workloads/order-book-log', program: '.' };
 
-const OTEL_SDK = 'workloads/kit/tracing/otel-sdk.ts';
 /** The backup targets that contain the SDKs of Azure and Google Cloud. */
 const cloudStores = ['azure', 'gcs'].map((name) => `workloads/order-book/backup/cloud/${name}-store.ts`);
+const OTEL_SDK = 'workloads/kit/tracing/otel-sdk.ts';
+const KAFKA_LIBRARY = 'workloads/order-book/publishing/kafka/kafka-library.ts';
 
 export const imageSources = {
   operator: node('operator'),
@@ -60,11 +61,11 @@ export const imageSources = {
       'backup/standalone/journal-backup-thread.ts',
       'publishing/publisher-thread.ts',
     ),
-    onDemand: [...cloudStores, OTEL_SDK],
+    onDemand: [...cloudStores, KAFKA_LIBRARY, OTEL_SDK],
     beside: [orderBookLog],
   },
   'sequence-counter': { ...node('workloads/sequence-counter'), onDemand: [OTEL_SDK] },
-  'trade-history': { ...node('workloads/trade-history'), onDemand: cloudStores },
+  'trade-history': { ...node('workloads/trade-history'), onDemand: [...cloudStores, KAFKA_LIBRARY] },
   issuer: node('workloads/issuer'),
   'node-app': node('workloads/node-app'),
   'go-app': go('workloads/go-app'),
