@@ -4,17 +4,19 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { imageSources } from '../../../hack/build/images/sources.ts';
-import { median } from '../../../hack/test/statistics/statistics.ts';
 import { withCommit } from '../../../hack/test/stored-formats/source-tree.ts';
 import { type BundledProgram, bundled, bundledFrom } from '../bundled.ts';
 import { conditionsLine } from '../page.ts';
 import { type PinnedServer, startPinnedBook } from '../pinned-book.ts';
 import { runRestLoad } from './rest-orders.ts';
 
-const rounds = Number(process.env.ROUNDS || 5);
-const ROUND_SECONDS = 25;
+const rounds = Number(process.env.ROUNDS || 3);
+const ROUND_SECONDS = 45;
 /** Only one request in a hundred runs the SDK, so V8 needs this long to finish optimizing it. */
 const WARM_UP_SECONDS = 110;
+
+/** Unlike a median, it includes occasional work such as a major garbage collection. */
+const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value) / values.length;
 
 /** Returns the microseconds of CPU time per order. */
 async function measure(server: PinnedServer, seconds: number, seed: number): Promise<number> {
@@ -62,10 +64,10 @@ programs.set('1 in 100', { ...current, env: { ...current.env, ...sampling } });
 console.log(await conditionsLine());
 const results = await measureRounds(programs.values());
 if (exportCount === 0) throw new Error('the traced order book exported no spans');
-console.log('\n| Tracing | CPU per order (µs) | Median cost (%) | Cost in each round (%) |\n|---|---|---|---|');
+console.log('\n| Tracing | CPU per order (µs) | Mean cost (%) | Cost in each round (%) |\n|---|---|---|---|');
 for (const [index, name] of [...programs.keys()].entries()) {
   const micros = results.map((round) => Number(round[index]));
   const costs = results.map((round) => (Number(round[index]) / Number(round[0]) - 1) * 100);
   const each = costs.map((cost) => cost.toFixed(1)).join(', ');
-  console.log(`| ${name} | ${median(micros).toFixed(1)} | ${median(costs).toFixed(1)} | ${each} |`);
+  console.log(`| ${name} | ${mean(micros).toFixed(1)} | ${mean(costs).toFixed(1)} | ${each} |`);
 }
