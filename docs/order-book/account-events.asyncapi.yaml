@@ -36,6 +36,7 @@ components:
           format: date-time
           description: The stream now has the events of every command that was acknowledged before this time.
         lastEvent: { type: string, description: An opaque identifier of the last event so far. }
+        lastTransfer: { type: string, description: An opaque identifier of the last transfer so far. }
         lastRestore:
           type: object
           description: The last restore in place. It undid the commands after `toSequence` and before `sequence`.

@@ -102,6 +102,8 @@ export interface EventBatch {
   readonly time: string;
   /** The `fingerprintOf` the last of the `events` up to `through`, in this or an earlier message. */
   readonly lastEvent?: string | undefined;
+  /** The same for the `transfers`. */
+  readonly lastTransfer?: string | undefined;
   readonly lastRestore?: RestoreView | undefined;
   /** All symbols of the order book. Only some messages list them. */
   readonly symbols?: readonly string[] | undefined;
@@ -137,8 +139,9 @@ export function positionOf({ sequence, index }: AnyEvent): Position {
 }
 
 /** Distinguishes an event from one at the same position in another order book, or in this one before a data loss. */
-export function fingerprintOf({ sequence, index, type, order, time }: AccountEvent): string {
-  return `${sequence}/${index}/${type}/${order.id}/${time}`;
+export function fingerprintOf(event: AnyEvent): string {
+  const { sequence, index, type, time } = event;
+  return `${sequence}/${index}/${type}/${isOrderEvent(event) ? event.order.id : ''}/${time}`;
 }
 
 /** Returns undefined if `text` is not a batch of account events. */

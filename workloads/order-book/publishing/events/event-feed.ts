@@ -8,17 +8,19 @@ import type { SharedProgress } from '../shared-progress.ts';
 import { bodyLimitOf, type SizeLimit, tooLarge } from '../size-limit.ts';
 import type { RestoreView } from '../trade-message.ts';
 import {
-  type AccountEvent,
+  type AnyEvent,
   type EventBatch,
   fingerprintOf,
   formatPosition,
   isBefore,
+  isOrderEvent,
+  isTransferEvent,
   type Position,
   parseBatch,
   parsePosition,
   positionOf,
 } from './account-event.ts';
-import { type Chunk, type ChunkDecoder, createChunkDecoder } from './chunk.ts';
+import { type Chunk, createEventDecoder, type EventDecoder } from './chunk.ts';
 import { EventFileReader } from './event-file.ts';
 
 export interface EventFeedOptions {
@@ -34,8 +36,8 @@ export interface EventFeedOptions {
 const MAX_MESSAGE_BYTES = 256 << 10;
 /** Events accumulate for this long after a message that was not full, because a message costs as much as dozens of them. */
 const LINGER_MS = 30;
-/** An upper bound for the fields of a message other than `symbols` and `events`. */
-const ENVELOPE_BYTES = 320;
+/** An upper bound for the fields of a message other than its lists. */
+const ENVELOPE_BYTES = 420;
 /** How often a message lists the symbols, so that a consumer that starts anywhere learns them. */
 const SYMBOLS_MS = 60_000;
 
@@ -43,24 +45,27 @@ const SYMBOLS_MS = 60_000;
 interface Tail {
   position: Position;
   timeMs: number;
-  lastEvent: string | undefined;
+  lastEvent?: string | undefined;
+  lastTransfer?: string | undefined;
   symbolsDueMs: number;
   /** The decoded events after `position`, from index `next` on, and the end of their chunk. */
-  unsent: { readonly events: readonly AccountEvent[]; next: number; readonly through: Position } | undefined;
+  unsent: { readonly events: readonly AnyEvent[]; next: number; readonly through: Position } | undefined;
 }
+
+type EventTexts = Record<'events' | 'transfers', string[]>;
 
 /** The messages of account events. While there are none, empty messages show consumers that the stream is current. */
 export class EventFeed implements Feed {
   readonly content = 'account events';
   private readonly options: EventFeedOptions;
   private readonly reader: EventFileReader;
-  private readonly decode: ChunkDecoder;
+  private readonly decode: EventDecoder;
   private readonly symbols: readonly string[];
 
   constructor(options: EventFeedOptions) {
     this.options = options;
     this.reader = new EventFileReader(options.directory);
-    this.decode = createChunkDecoder(options.symbols, options.lastRestore?.sequence ?? '0');
+    this.decode = createEventDecoder(options.symbols, options.lastRestore?.sequence ?? '0');
     this.symbols = options.symbols.map(({ name }) => name);
   }
 
@@ -113,7 +118,7 @@ export class EventFeed implements Feed {
   private tailAfter(last: EventBatch | undefined): Tail {
     const { source, lastRestore, description } = this.options;
     const fresh = { timeMs: Date.parse(last?.time ?? '') || 0, symbolsDueMs: 0, unsent: undefined };
-    if (last === undefined) return { ...fresh, position: this.reader.first(), lastEvent: undefined };
+    if (last === undefined) return { ...fresh, position: this.reader.first() };
     const position = parsePosition(last.through);
     const refuse = (error: typeof errors.publishAhead | typeof errors.publishDiffers, problem: string): never => {
       throw contradiction(error, `The ${description} ${problem}`);
@@ -122,30 +127,42 @@ export class EventFeed implements Feed {
       // The commands before a restore in place are not in the outbox, so consumers find any that they lack by themselves.
       const sequence = Number(lastRestore?.sequence ?? 0);
       if (position.sequence >= sequence) refuse(errors.publishDiffers, 'is on another timeline');
-      return { ...fresh, position: { sequence, index: 0 }, lastEvent: undefined };
+      return { ...fresh, position: { sequence, index: 0 } };
     }
     if (isBefore({ sequence: source.written(), index: 0 }, position))
       refuse(errors.publishAhead, `ends at command ${last.through}, but the order book is at ${source.written()}`);
-    if (!this.endsWith(position, last.lastEvent))
+    if (!this.endsWith(position, last))
       refuse(errors.publishDiffers, `differs from the order book at or before command ${last.through}`);
-    return { ...fresh, position, lastEvent: last.lastEvent };
+    return { ...fresh, position, lastEvent: last.lastEvent, lastTransfer: last.lastTransfer };
   }
 
-  /** Reports whether `lastEvent` can be the last event before `position`, as far as the file with that position shows. */
-  private endsWith(position: Position, lastEvent: string | undefined): boolean {
+  /** Reports whether the batch can end at `position` of this outbox, as far as the file with that position shows. */
+  private endsWith(position: Position, { lastEvent, lastTransfer }: EventBatch): boolean {
     const { reader, decode } = this;
     const start = reader.startOf(position) ?? Number.POSITIVE_INFINITY;
-    let earlier: Chunk[] = [];
+    const chunks: Chunk[] = [];
     for (let at = { sequence: start, index: 0 }; isBefore(at, position); ) {
       const chunk = reader.read(at);
-      if (chunk.records.length > 0) earlier = [...earlier.slice(-1), chunk];
+      if (chunk.records.length > 0) chunks.push(chunk);
       at = chunk.through;
     }
     reader.close();
-    const own = earlier.flatMap(decode).findLast((event) => isBefore(positionOf(event), position));
-    if (own === undefined) return Number.parseInt(lastEvent ?? '0', 10) <= start;
-    // A stream that started after that event does not know it.
-    return lastEvent === undefined || lastEvent === fingerprintOf(own);
+    const isLast = (fingerprint: string | undefined, isOfKind: (event: AnyEvent) => boolean): boolean => {
+      // A stream that started after the last event does not know it.
+      if (fingerprint === undefined) return true;
+      const sequence = Number.parseInt(fingerprint, 10);
+      // Decoding the whole file would take seconds, so only its end and the chunks of that command are compared.
+      const compared = chunks.filter(
+        ({ after, through }, at) =>
+          at >= chunks.length - 2 || (after.sequence < sequence && sequence <= through.sequence + 1),
+      );
+      for (const chunk of compared.toReversed()) {
+        const own = decode(chunk).findLast((event) => isOfKind(event) && isBefore(positionOf(event), position));
+        if (own !== undefined) return fingerprintOf(own) === fingerprint;
+      }
+      return sequence <= start;
+    };
+    return isLast(lastEvent, isOrderEvent) && isLast(lastTransfer, isTransferEvent);
   }
 
   /** Encodes the next message and advances `end`. Returns undefined if there is nothing to publish. */
@@ -161,24 +178,26 @@ export class EventFeed implements Feed {
     const listsSymbols = isListDue && listBytes < brokerBytes / 4;
     if (listsSymbols) end.symbolsDueMs = clock.monotonic() + SYMBOLS_MS;
     const room = Math.min(MAX_MESSAGE_BYTES, brokerBytes - (listsSymbols ? listBytes : 0)) - ENVELOPE_BYTES;
-    const events = this.takeEvents(end, written, room, limit);
+    const { events, transfers } = this.takeEvents(end, written, room, limit);
     if (end.position.sequence >= written) end.timeMs = Math.max(end.timeMs, confirmedMs);
     const envelope: Omit<EventBatch, 'events'> = {
       after,
       through: formatPosition(end.position),
       time: new Date(end.timeMs).toISOString(),
       lastEvent: end.lastEvent,
+      lastTransfer: end.lastTransfer,
       lastRestore,
       symbols: listsSymbols ? this.symbols : undefined,
     };
-    return `${JSON.stringify(envelope).slice(0, -1)},"events":[${events.join()}]}`;
+    const transfersField = transfers.length === 0 ? '' : `,"transfers":[${transfers.join()}]`;
+    return `${JSON.stringify(envelope).slice(0, -1)},"events":[${events.join()}]${transfersField}}`;
   }
 
   /** Returns as many events as fit in `room` bytes, as JSON, and advances `end` past them. */
-  private takeEvents(end: Tail, written: number, room: number, limit: SizeLimit): string[] {
+  private takeEvents(end: Tail, written: number, room: number, limit: SizeLimit): EventTexts {
     const { reader, decode, options } = this;
-    const texts: string[] = [];
-    let last: AccountEvent | undefined;
+    const texts: EventTexts = { events: [], transfers: [] };
+    const taken: AnyEvent[] = [];
     for (let left = room; end.position.sequence < written; ) {
       if (end.unsent === undefined) {
         const chunk = reader.read(end.position);
@@ -192,18 +211,20 @@ export class EventFeed implements Feed {
       }
       const text = JSON.stringify(event);
       left -= Buffer.byteLength(text) + 1;
-      if (left < 0 && last === undefined) throw tooLarge(options.description, limit, bodyLimitOf(limit) - left);
+      if (left < 0 && taken.length === 0) throw tooLarge(options.description, limit, bodyLimitOf(limit) - left);
       if (left < 0) {
         end.position = positionOf(event);
         break;
       }
-      texts.push(text);
+      (isOrderEvent(event) ? texts.events : texts.transfers).push(text);
       end.unsent.next++;
-      last = event;
+      taken.push(event);
     }
-    if (last === undefined) return texts;
-    end.lastEvent = fingerprintOf(last);
-    end.timeMs = Math.max(end.timeMs, Date.parse(last.time));
+    for (const last of [taken.findLast(isOrderEvent), taken.findLast(isTransferEvent)]) {
+      if (last === undefined) continue;
+      end[isOrderEvent(last) ? 'lastEvent' : 'lastTransfer'] = fingerprintOf(last);
+      end.timeMs = Math.max(end.timeMs, Date.parse(last.time));
+    }
     return texts;
   }
 }

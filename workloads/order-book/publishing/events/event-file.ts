@@ -9,7 +9,8 @@ import { numberedFiles } from '../../log/journal/numbered-files.ts';
 import { isBefore, type Position } from './account-event.ts';
 import type { Chunk } from './chunk.ts';
 
-export const FORMAT = 1;
+/** A chunk has format 1 unless it needs this one, so that earlier releases can read a book without balances. */
+export const FORMAT = 2;
 /**
  * An event file is a series of chunks, each after this little-endian header:
  *
@@ -23,9 +24,9 @@ const MAX_RECORDS_BYTES = 1 << 20;
 export const { nameOf: eventFileName, numbersIn: eventFileStarts } = numberedFiles('events', 'log');
 
 /** Appends the chunk with its header to `writer`. */
-export function writeChunk(writer: ByteWriter, { after, through, records }: Chunk): void {
+export function writeChunk(writer: ByteWriter, { after, through, records, needsFormat2 }: Chunk): void {
   const start = writer.size;
-  for (const word of [0, FORMAT, records.length]) writer.u32(word);
+  for (const word of [0, needsFormat2 ? FORMAT : 1, records.length]) writer.u32(word);
   for (const { sequence, index } of [after, through]) {
     writer.u53(sequence);
     writer.u32(index);

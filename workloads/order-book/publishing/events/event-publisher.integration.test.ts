@@ -118,3 +118,28 @@ test('a command is split to fit the size limit, and a new leader continues in it
   await book.publish(target);
   expect(await published(target)).toEqual(['3.0', ...Array.from({ length: 103 }, (_, index) => `4.${index}`)]);
 });
+
+test('transfers are published once and apart from the orders, and a book that has lost one stops', async () => {
+  const target = newTarget('nats');
+  const bookWithDeposits = (timeMs: number) => {
+    const book = newBook();
+    book.placeOrders(1);
+    book.exchange.apply({ kind: 'upgradeLedger', timeMs: 1_000, feeAccount: 'fees' }, 1);
+    book.exchange.apply({ kind: 'asset', name: 'EUR', decimals: 2 }, 1);
+    for (const id of ['a', 'b', 'b', 'c']) {
+      book.rig.outbox.flush();
+      book.exchange.apply({ kind: 'transfer', type: 'deposit', id, timeMs, account: 'a', asset: 'EUR', amount: 5n }, 1);
+    }
+    return book;
+  };
+  const book = bookWithDeposits(2_000);
+  await book.publish(target);
+  await book.publish(target, 9_000);
+  await expect(bookWithDeposits(20_000).publish(target)).rejects.toMatchObject({ code: 'SLUICE_PUBLISH_DIFFERS' });
+  expect(await published(target)).toEqual(orders(3, 4));
+  expect((await readBatches(target)).flatMap(({ transfers = [] }) => transfers)).toMatchObject([
+    { sequence: '6', id: 'a', amount: '0.05', balance: '0.05' },
+    { sequence: '7', id: 'b', balance: '0.10' },
+    { sequence: '9', id: 'c', balance: '0.15' },
+  ]);
+});
