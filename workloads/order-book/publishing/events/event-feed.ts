@@ -140,27 +140,25 @@ export class EventFeed implements Feed {
   private endsWith(position: Position, { lastEvent, lastTransfer }: EventBatch): boolean {
     const { reader, decode } = this;
     const start = reader.startOf(position) ?? Number.POSITIVE_INFINITY;
-    const chunks: Chunk[] = [];
+    // Decoding the whole file would take seconds, so only its last chunks and those of the two events are compared.
+    const named = [lastEvent, lastTransfer].map(sequenceOf);
+    const isNamed = ({ after, through }: Chunk): boolean =>
+      named.some((sequence) => after.sequence < sequence && sequence <= through.sequence + 1);
+    let chunks: Chunk[] = [];
     for (let at = { sequence: start, index: 0 }; isBefore(at, position); ) {
       const chunk = reader.read(at);
-      if (chunk.records.length > 0) chunks.push(chunk);
+      if (chunk.records.length > 0) chunks = [...chunks.slice(0, -1).filter(isNamed), ...chunks.slice(-1), chunk];
       at = chunk.through;
     }
     reader.close();
     const isLast = (fingerprint: string | undefined, isOfKind: (event: AnyEvent) => boolean): boolean => {
       // A stream that started after the last event does not know it.
       if (fingerprint === undefined) return true;
-      const sequence = Number.parseInt(fingerprint, 10);
-      // Decoding the whole file would take seconds, so only its end and the chunks of that command are compared.
-      const compared = chunks.filter(
-        ({ after, through }, at) =>
-          at >= chunks.length - 2 || (after.sequence < sequence && sequence <= through.sequence + 1),
-      );
-      for (const chunk of compared.toReversed()) {
+      for (const chunk of chunks.toReversed()) {
         const own = decode(chunk).findLast((event) => isOfKind(event) && isBefore(positionOf(event), position));
         if (own !== undefined) return fingerprintOf(own) === fingerprint;
       }
-      return sequence <= start;
+      return sequenceOf(fingerprint) <= start;
     };
     return isLast(lastEvent, isOrderEvent) && isLast(lastTransfer, isTransferEvent);
   }
@@ -227,4 +225,8 @@ export class EventFeed implements Feed {
     }
     return texts;
   }
+}
+
+function sequenceOf(fingerprint = '0'): number {
+  return Number.parseInt(fingerprint, 10);
 }
