@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { METRICS_PORT, SERVICE_PORT, variables } from '@sluice/contract';
+import { describeVersion, METRICS_PORT, SERVICE_PORT, variables } from '@sluice/contract';
 import { logLevels } from '@sluice/runtime/telemetry';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { type AuthConfig, parseAuthConfig } from './auth/auth-config.ts';
@@ -10,7 +10,7 @@ import type { CertificateFiles } from './tls/certificate.ts';
 export function createCommand(name: string, description: string, version: string): Command {
   return new Command(name)
     .description(description)
-    .version(version)
+    .version(describeVersion(version))
     .allowExcessArguments(false)
     .exitOverride()
     .configureOutput({ writeErr: () => undefined });

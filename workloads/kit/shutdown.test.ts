@@ -51,7 +51,9 @@ describe('the admin server', () => {
       const not = await fetch(`${base}/readyz`);
       expect([not.status, await not.text()]).toEqual([503, 'not ok\nshutdown: ok\nledger: no answer for 4 s\n']);
       expect((await fetch(`${base}/healthz`)).status).toBe(200);
-      expect(await (await fetch(`${base}/metrics`)).text()).toContain('process_cpu_seconds_total');
+      expect(await (await fetch(`${base}/metrics`)).text()).toMatch(
+        /process_cpu_seconds_total.*\nsluice_build_info\{release="1[^"]+",commit="[^"]+"\} 1\n/s,
+      );
       expect((await fetch(`${base}/metrics`, { method: 'POST' })).status).toBe(405);
       expect((await fetch(`${base}/other`)).status).toBe(404);
     } finally {

@@ -1,7 +1,8 @@
 import type { ServerResponse } from 'node:http';
-import { paths } from '@sluice/contract';
+import { build, buildMetrics, paths } from '@sluice/contract';
 import { systemClock } from '@sluice/runtime/clock';
 import { ADMIN_LIMITS, createHttpServer, createScrape, renderText } from '@sluice/runtime/serve';
+import { createMetrics } from '@sluice/runtime/telemetry';
 import type { Registry } from 'prom-client';
 import type { Health, HealthReport } from '../health.ts';
 import { listen } from './listen-address.ts';
@@ -20,6 +21,7 @@ export interface AdminServer {
  */
 export function createAdminServer({ registry, health }: { registry: Registry; health: Health }): AdminServer {
   const clock = systemClock;
+  createMetrics(buildMetrics, registry).info.set(build, 1);
   const scrape = createScrape(clock, registry);
   const guarded = { clock, limits: ADMIN_LIMITS, registry, listener: 'admin', render: renderText } as const;
   const server = createHttpServer(guarded, (request, response) => {
