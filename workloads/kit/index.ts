@@ -33,7 +33,7 @@ export { adminSocketOption, isOverAdminSocket, openAdminSocket } from './http/ad
 export { closeService } from './http/close-service.ts';
 export { reportIgnored } from './http/ignored.ts';
 export { keepNumbersAsText } from './http/json-body.ts';
-export { checkPorts, hostAndPort, listen, listenHost } from './http/listen-address.ts';
+export { checkPorts, hostAndPort, isLoopback, listen, listenHost } from './http/listen-address.ts';
 export { rejectForeignPage } from './http/origin.ts';
 export { codedErrorOf, notFoundError, PROBLEM_MEDIA_TYPE, type Problem, problemMediaType } from './http/problem.ts';
 export { createProblemLog } from './http/problem-log.ts';

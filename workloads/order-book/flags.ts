@@ -7,6 +7,7 @@ import {
   adminSocketOption,
   createCommand,
   integer,
+  isLoopback,
   logLevelOption,
   option,
   portOption,
@@ -17,7 +18,6 @@ import type { Command } from 'commander';
 import type { HistoryAddress } from './api/history-proxy.ts';
 import { addBackupOptions, type BackupFlags } from './backup/standalone/flags.ts';
 import { SNAPSHOT_EVERY } from './log/store.ts';
-import { isLoopback } from './publishing/broker-url.ts';
 import { addPublishOptions, type PublishFlags } from './publishing/flags.ts';
 
 /** The options parsed from the command line and the environment. */

@@ -61,3 +61,8 @@ function listenOn(host: string, port: number): Promise<Server> {
 function closed(server: Server): Promise<void> {
   return new Promise((resolve) => server.close(() => resolve()));
 }
+
+/** Whether `name`, from a URL or a listen address, can refer only to the loopback interface. */
+export function isLoopback(name: string): boolean {
+  return /^(?:localhost|127\.\d+\.\d+\.\d+|::1|\[::1\])$/.test(name);
+}

@@ -3,7 +3,7 @@ import type { Asset } from '../exchange/ledger/asset.ts';
 import { accountOfKey, assetOfKey, type BalancesImage } from '../exchange/ledger/balances.ts';
 import { type Steps, sortInSteps, visitInSteps } from './steps.ts';
 
-export interface FundedAccount {
+interface FundedAccount {
   readonly name: string;
   /** The rows of the account's balances that are not empty, in the order of the assets. */
   readonly rows: readonly { readonly row: number; readonly asset: Asset }[];

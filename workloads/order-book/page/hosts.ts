@@ -1,14 +1,9 @@
-import { CodedError, serviceErrors } from '@sluice/kit';
+import { CodedError, isLoopback, serviceErrors } from '@sluice/kit';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 
 /** Returns the name in the `host` header, in lower case and without its port. */
 export function hostnameOf({ headers: { host = '' } }: FastifyRequest): string {
   return host.toLowerCase().replace(/:\d*$/, '');
-}
-
-/** Whether `name`, from a URL or a listen address, can refer only to the loopback interface. */
-export function isLoopbackName(name: string): boolean {
-  return /^(?:localhost|127\.\d+\.\d+\.\d+|::1|\[::1\])$/.test(name);
 }
 
 /**
@@ -17,7 +12,7 @@ export function isLoopbackName(name: string): boolean {
  */
 export function rejectForeignHosts(app: FastifyInstance): void {
   app.addHook('onRequest', (request, _reply, done) => {
-    if (isLoopbackName(hostnameOf(request))) return done();
+    if (isLoopback(hostnameOf(request))) return done();
     const message = 'This order book runs with --loopback-only, so the host header must be localhost or 127.0.0.1.';
     done(new CodedError(serviceErrors.foreignOrigin, message));
   });

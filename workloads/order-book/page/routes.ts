@@ -1,8 +1,8 @@
 import { extname } from 'node:path';
-import { CodedError, serviceErrors } from '@sluice/kit';
+import { CodedError, isLoopback, serviceErrors } from '@sluice/kit';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import assets from './assets.json' with { type: 'json' };
-import { hostnameOf, isLoopbackName } from './hosts.ts';
+import { hostnameOf } from './hosts.ts';
 
 /**
  * Which requests get the web page. `local` serves it only under a loopback name, so that an order book behind a reverse
@@ -36,13 +36,13 @@ export function pageMode(
   book: { readonly host: string; readonly isStandalone: boolean },
 ): PageMode {
   if (flag !== undefined) return flag ? 'on' : 'off';
-  return book.isStandalone && isLoopbackName(book.host) ? 'local' : 'off';
+  return book.isStandalone && isLoopback(book.host) ? 'local' : 'off';
 }
 
 /** Serves the web page at `/` and its files under `/page/`. They are static, and read all data from the public API. */
 export function addPageRoutes(app: FastifyInstance, mode: PageMode): void {
   const isEnabled = (request: FastifyRequest): boolean =>
-    mode === 'on' || (mode === 'local' && isLoopbackName(hostnameOf(request)));
+    mode === 'on' || (mode === 'local' && isLoopback(hostnameOf(request)));
   for (const [name, content] of Object.entries(assets)) {
     const path = name === 'index.html' ? '/' : `/page/${name}`;
     app.get(path, { config: { open: true, unlisted: true } }, async (request, reply) => {

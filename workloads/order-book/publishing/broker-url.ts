@@ -1,3 +1,4 @@
+import { isLoopback } from '@sluice/kit';
 export type BrokerKind = 'nats' | 'redis' | 'kafka';
 
 const KINDS: Readonly<Record<string, BrokerKind>> = {
@@ -23,10 +24,6 @@ export function findPlaintextBroker(text: string): string | undefined {
     const url = new URL(part);
     return !usesTls(url) && !isLoopback(url.hostname);
   });
-}
-
-export function isLoopback(host: string): boolean {
-  return host === 'localhost' || host === '[::1]' || /^127\.\d+\.\d+\.\d+$/.test(host);
 }
 
 /**

@@ -9,7 +9,7 @@ import { MAX_QUANTITY } from '../matching/book.ts';
 import { accountName, fields, quotesRemedy } from './config-fields.ts';
 import { asDecimal, asText, Numeral } from './exact-yaml.ts';
 
-export interface SymbolSettlement {
+interface SymbolSettlement {
   readonly symbol: string;
   readonly base: string;
   readonly quote: string;

@@ -1,5 +1,4 @@
-import { integer, readTextFile, UsageError } from '@sluice/kit';
-import { isLoopback } from '@sluice/order-book/streams';
+import { integer, isLoopback, readTextFile, UsageError } from '@sluice/kit';
 import { systemClock } from '@sluice/runtime/clock';
 import type { Command } from 'commander';
 import { type BookAddress, connectToBook } from '../connections/book-admin.ts';

@@ -53,7 +53,7 @@ export interface EventFill {
 }
 
 /** The balances, including held funds, after each step of a fill. The fills of a trade are settled in their order. */
-export interface FillSettlement {
+interface FillSettlement {
   readonly paidAsset: string;
   readonly paidBalance: string;
   /** The balance in `feeAsset`, after the fee. */

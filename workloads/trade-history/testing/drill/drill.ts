@@ -86,7 +86,7 @@ export async function tradeUnderFaults(
     report(`false: ${JSON.stringify({ ...claim, required: required?.sequence })}`);
   report('reconciling the balances');
   return {
-    ...(await wallet.audit()),
+    ...(await wallet.audit(report)),
     faults: rounds * kills.length + 2,
     responses: claims.length,
     falseClaims: falseClaims.length,

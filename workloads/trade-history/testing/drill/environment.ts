@@ -34,7 +34,7 @@ export interface Environment extends Readonly<Record<'postgres' | 'nats' | 'inge
   /** Starts the next timeline, whose first member's data directory `fill` creates. The book must have been stopped. */
   startTimeline(fill: (directory: string) => Promise<unknown>, options: { hasNewSubject: boolean }): Promise<void>;
   /** Runs a command of `sluice-history` on the database. */
-  command(name: string, ...flags: string[]): Promise<{ stdout: string }>;
+  command(name: string, ...flags: string[]): Promise<{ stdout: string; stderr: string }>;
 }
 
 export async function startEnvironment(

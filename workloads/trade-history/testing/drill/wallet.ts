@@ -45,15 +45,16 @@ export class Wallet {
   }
 
   /** Runs `reconcile --resend`, then changes one row and runs `reconcile` again. */
-  async audit(): Promise<Audit> {
+  async audit(report: (line: string) => void): Promise<Audit> {
     const { postgres, command } = this.environment;
-    const reconcile = (...flags: string[]): Promise<{ stdout: string; code?: number }> =>
+    const reconcile = (...flags: string[]): Promise<{ stdout: string; stderr: string; code?: number }> =>
       command('reconcile', `--admin-socket=${this.socketPath()}`, ...flags).catch((failure) => failure);
     const addToFirstDeposit = (amount: number): Promise<unknown> => {
       const statement = `UPDATE trade_history.transfers SET amount = amount + ${amount} WHERE transfer_id = 't1'`;
       return run(postgresProgram('psql'), ['-c', statement, `${postgres.url}/postgres?user=sluice`]);
     };
     const repaired = await reconcile('--resend');
+    report(repaired.stderr + repaired.stdout.split('\n').slice(-4).join('\n'));
     const saved = (await this.book().accounts()).accounts.find(({ account }) => account === SAVER)?.balances[0];
     await addToFirstDeposit(1e-18);
     const changed = await reconcile();
