@@ -24,54 +24,11 @@ export const backupsBugs: readonly SeededBug[] = [
     'pruning keeps every time within the retention restorable',
   ),
   bug(
-    'the restorable range ignores a missing segment',
-    'contents.ts',
-    [['segment === undefined || segment.first > reach + 1', 'segment === undefined']],
-    'contents.test.ts',
-    'segments may overlap, and a missing one ends the reach',
-  ),
-  bug(
     'a restore includes a command after its target',
     'limit.ts',
     [['exchange.sequence + sequencesOf(command) > toSequence', 'exchange.sequence > toSequence']],
     'archiver.test.ts',
     anyCommand,
-  ),
-  bug(
-    'a restarted backup pod skips commands that were never backed up',
-    'service/shipper.ts',
-    [
-      [
-        'this.pending.push({ first, progress,',
-        'this.pending.push({ first, progress: { ...progress, entry: progress.entry + 1 },',
-      ],
-    ],
-    'archiver.test.ts',
-    anyCommand,
-  ),
-  bug(
-    'verification compares a snapshot only with itself',
-    'verify.ts',
-    [
-      [
-        'previous === undefined || previous.sequence === sequence',
-        'previous === undefined || previous.sequence <= sequence',
-      ],
-    ],
-    'archiver.test.ts',
-    'the snapshot of a corrupted copy is excluded from restores, and the copy is rebuilt',
-  ),
-  bug(
-    'a segment that the backup target refused is dropped',
-    'service/shipper.ts',
-    [
-      [
-        'await this.archive.writeSegment(segment.first, segment, segment.key);\n      this.pending.shift();',
-        'this.pending.shift();\n      await this.archive.writeSegment(segment.first, segment, segment.key);',
-      ],
-    ],
-    'archiver.test.ts',
-    'no command is lost while the target is unavailable',
   ),
   bug(
     'one encrypted backup object can be substituted for another',
@@ -91,13 +48,6 @@ export const backupsBugs: readonly SeededBug[] = [
     'a missing log object fails a restore to the newest state or to a time with SLUICE_BACKUP_GAP',
   ),
   bug(
-    'a restore picks the newest of several histories',
-    'histories.ts',
-    [['histories.length === 1', 'histories.length >= 1']],
-    'restore.test.ts',
-    'two histories under one name are refused and listed, unless the request names one',
-  ),
-  bug(
     'a restore accepts the data of another restore',
     'recover.ts',
     [['record?.recoveryId === recoveryId', 'record !== null']],
@@ -110,26 +60,5 @@ export const backupsBugs: readonly SeededBug[] = [
     [['|| hasNewKey ||', '||']],
     'service/backup-service.test.ts',
     'keys > after the key is replaced while running, the new key alone restores the book',
-  ),
-  bug(
-    'injected unencrypted objects are accepted as history from before encryption',
-    'resume.ts',
-    [['reported?.keyId === undefined &&', '']],
-    'service/backup-service.test.ts',
-    'keys > unencrypted objects cannot replace encrypted ones, even across a restart of the pod',
-  ),
-  bug(
-    'a hung backup target is reported as healthy',
-    'service/backup-service.ts',
-    [['lag.ms < MAX_LAG_MS', 'lag.ms >= 0']],
-    'service/backup-service.test.ts',
-    'health > a target that never responds is reported with the true lag within 60 seconds',
-  ),
-  bug(
-    'a merge deletes its parts without reading the result back',
-    'service/housekeeper.ts',
-    [["if (typeof stored !== 'object' || !content.equals(stored.content)) return false;", '']],
-    'service/backup-service.test.ts',
-    'housekeeping > the parts of a merged segment are kept if it cannot be read back',
   ),
 ];

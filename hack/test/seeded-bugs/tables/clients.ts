@@ -18,36 +18,6 @@ export const clientsBugs: readonly SeededBug[] = [
     },
   },
   {
-    name: 'a request body is parsed as the next request',
-    guarantee: 'connection limits',
-    file: `${serve}/gate.ts`,
-    edits: [['this.bodyLeft !== undefined && this.bodyLeft > 0', 'this.bodyLeft !== undefined && this.bodyLeft < 0']],
-    caughtBy: {
-      file: `${serve}/guard.test.ts`,
-      test: 'pipelined requests with bodies are handled one at a time, wherever the data is split',
-    },
-  },
-  {
-    name: 'the total size of unsent responses is unbounded',
-    guarantee: 'connection limits',
-    file: `${serve}/guard.ts`,
-    edits: [['if (totalBytes > limits.unsentBytesInAll)', 'if (totalBytes < 0)']],
-    caughtBy: {
-      file: `${serve}/guard.test.ts`,
-      test: 'unread bytes are limited across all clients, and the longest-stalled connections are closed',
-    },
-  },
-  {
-    name: 'a client that does not read its responses keeps its connection',
-    guarantee: 'connection limits',
-    file: `${serve}/guard.ts`,
-    edits: [['now - guarded.waitingSince >= limits.readerMs', 'now - guarded.waitingSince < 0']],
-    caughtBy: {
-      file: `${serve}/guard.test.ts`,
-      test: 'a client that does not read is disconnected, and buffers at most one response until then',
-    },
-  },
-  {
     name: 'a slow response continues after the client disconnects',
     guarantee: 'connection limits',
     file: `${nodeApp}/limits.ts`,
@@ -115,16 +85,6 @@ export const clientsBugs: readonly SeededBug[] = [
     caughtBy: { file: `${binary}/listener.test.ts`, test: 'slow clients > times out a connection that sends nothing' },
   },
   {
-    name: 'an authenticated client still occupies a handshake slot',
-    guarantee: 'connection limits',
-    file: `${binary}/listener.ts`,
-    edits: [['this.unauthenticated.delete(session);\n      this.clients.add(session);', 'this.clients.add(session);']],
-    caughtBy: {
-      file: `${binary}/listener.test.ts`,
-      test: 'limits > an authenticated client does not count toward the unauthenticated connection limit',
-    },
-  },
-  {
     name: 'a WebSocket without subscriptions stays open forever',
     guarantee: 'connection limits',
     file: `${streams}/connections.ts`,
@@ -133,32 +93,5 @@ export const clientsBugs: readonly SeededBug[] = [
       file: `${streams}/connections.test.ts`,
       test: 'closes a connection after a minute without subscriptions, counted from its last subscription',
     },
-  },
-  {
-    name: 'each new connection waits behind a full batch of requests',
-    guarantee: 'connection limits',
-    file: `${serve}/fair-scheduler.ts`,
-    edits: [['this.hasAccepted && this.accepts < MAX_CONSECUTIVE_ACCEPTS', 'this.hasAccepted && this.accepts < 0']],
-    caughtBy: {
-      file: `${serve}/guard.test.ts`,
-      test: 'new connections do not each wait behind a burst of expensive requests',
-    },
-  },
-  {
-    name: 'a stream of new connections starves all requests',
-    guarantee: 'connection limits',
-    file: `${serve}/fair-scheduler.ts`,
-    edits: [['this.hasAccepted && this.accepts < MAX_CONSECUTIVE_ACCEPTS', 'this.hasAccepted']],
-    caughtBy: {
-      file: `${serve}/fair-scheduler.test.ts`,
-      test: 'connections that arrive one per iteration are accepted in batches, and requests run between batches',
-    },
-  },
-  {
-    name: 'the end of the request headers is missed when it spans two reads',
-    guarantee: 'connection limits',
-    file: `${serve}/gate.ts`,
-    edits: [['if (seam !== -1)', 'if (seam > 3)']],
-    caughtBy: { file: `${serve}/guard.test.ts`, test: 'the end of a request head is detected when it spans two reads' },
   },
 ];

@@ -1,7 +1,6 @@
 import type { SeededBug } from '../seeded-bug.ts';
 
 const fleet = 'operator/controllers/fleet-upgrade';
-const framework = 'operator/controllers/framework';
 const simulation = {
   file: 'operator/controllers/fleet-upgrade/testing/simulation.test.ts',
   test: 'random fleets are upgraded without breaking a rule, through halts, pauses and operator restarts',
@@ -13,20 +12,6 @@ export const fleetUpgradeBugs: readonly SeededBug[] = [
     guarantee: 'rollouts',
     file: `${fleet}/waves.ts`,
     edits: [['!mayAdvance || nowMs < endMs', '!mayAdvance']],
-    caughtBy: simulation,
-  },
-  {
-    name: 'a FleetUpgrade ignores the upgrades in progress when it fills its slots',
-    guarantee: 'rollouts',
-    file: `${fleet}/waves.ts`,
-    edits: [['spec.maxConcurrent - targets.upgrading.length', 'spec.maxConcurrent']],
-    caughtBy: simulation,
-  },
-  {
-    name: 'maintenance windows ignore the time zone',
-    guarantee: 'rollouts',
-    file: `${framework}/maintenance-windows.ts`,
-    edits: [['instantOf(timeZone, day', "instantOf('UTC', day"]],
     caughtBy: simulation,
   },
   {

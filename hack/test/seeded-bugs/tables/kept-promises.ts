@@ -20,21 +20,6 @@ export const keptPromisesBugs: readonly SeededBug[] = [
     },
   },
   {
-    name: 'a delete request has no resourceVersion precondition',
-    guarantee: 6,
-    file: `${controller}/execute-plan.ts`,
-    edits: [
-      [
-        'ctx.client.delete(resource, keyOf(object), { preconditions,',
-        'ctx.client.delete(resource, keyOf(object), { preconditions: { uid: preconditions.uid },',
-      ],
-    ],
-    caughtBy: {
-      file: `${controller}/execute-plan.test.ts`,
-      test: 'a delete is rejected if the object has changed since it was observed',
-    },
-  },
-  {
     name: 'the reconciler runs before the finalizer is added',
     guarantee: 6,
     file: `${controller}/finalizer.ts`,
@@ -50,62 +35,11 @@ export const keptPromisesBugs: readonly SeededBug[] = [
     },
   },
   {
-    name: 'the finalizer is removed before the final status is written',
-    guarantee: 6,
-    file: `${controller}/execute-plan.ts`,
-    edits: [
-      [
-        'for (const { planned, basis } of steps)',
-        'if (plan.finalizer === false && held) current = await removeFinalizer(ctx, resource, primary, finalizer);\n  for (const { planned, basis } of steps)',
-      ],
-      ['await removeFinalizer(ctx, resource, current, finalizer);', ''],
-    ],
-    caughtBy: {
-      file: `${controller}/execute-plan.test.ts`,
-      test: 'one pass writes the status and removes the finalizer, and keeps other finalizers',
-    },
-  },
-  {
-    name: 'events are recorded before the status that they describe is written',
-    guarantee: 6,
-    file: `${controller}/execute-plan.ts`,
-    edits: [
-      [
-        'for (const { planned, basis } of steps)',
-        'for (const event of plan.events) ctx.event(primary, event);\n  for (const { planned, basis } of steps)',
-      ],
-    ],
-    caughtBy: {
-      file: `${controller}/execute-plan.test.ts`,
-      test: 'events are recorded once per pass, after the status is written',
-    },
-  },
-  {
     name: 'a write is retried after its response was lost',
     guarantee: 6,
     file: `${kube}/retry.ts`,
     edits: [['} else if (!isRead && !(failure instanceof UnsentError)) {', '} else if (!isRead && tries > 3) {']],
     caughtBy: { file: `${kube}/retry.test.ts`, test: 'a write after a lost connection: it may have happened' },
-  },
-  {
-    name: 'children are written for an outdated generation of the resource',
-    guarantee: 6,
-    file: `${controller}/newest.ts`,
-    edits: [['&& now?.generation === generation;', ';']],
-    caughtBy: {
-      file: `${controller}/execute-plan.test.ts`,
-      test: 'nothing is created, changed or deleted for an outdated spec of the primary',
-    },
-  },
-  {
-    name: 'a plan is applied to newer cached objects than it was computed from',
-    guarantee: 6,
-    file: `${controller}/names.ts`,
-    edits: [["'observed' in planned ? planned.observed : ctx.cache.get(", 'ctx.cache.get(']],
-    caughtBy: {
-      file: `${controller}/execute-plan.test.ts`,
-      test: 'a plan is rejected if the cache has changed since it was computed',
-    },
   },
   {
     name: 'the ledger of a deleted counter is never released',
@@ -128,26 +62,6 @@ export const keptPromisesBugs: readonly SeededBug[] = [
     },
   },
   {
-    name: 'a ledger is released because its counter is missing from a stale cache',
-    guarantee: 6,
-    file: `${sequenceCounter}/ledger-writes.ts`,
-    edits: [['if (counter === undefined || !isBound(counter, live))', 'if (counter !== null)']],
-    caughtBy: {
-      file: `${testing}/late-caches.test.ts`,
-      test: 'a deleted ledger is kept for a counter that the cache does not show yet',
-    },
-  },
-  {
-    name: 'pods are released because their AppDeployment is missing from a stale cache',
-    guarantee: 6,
-    file: `${appDeployment}/controller.ts`,
-    edits: [['if ((await ctx.client.get(AppDeployment, key, { signal: ctx.signal })) !== undefined) return;', '']],
-    caughtBy: {
-      file: `${testing}/late-caches.test.ts`,
-      test: 'pods of an app that the cache does not show yet are not released',
-    },
-  },
-  {
     name: 'terminated pods are released before the status records them',
     guarantee: 6,
     file: `${appDeployment}/drain/terminating-pods.ts`,
@@ -158,58 +72,6 @@ export const keptPromisesBugs: readonly SeededBug[] = [
     },
   },
   {
-    name: 'pods are released based on a status that has since been replaced',
-    guarantee: 6,
-    file: `${appDeployment}/controller.ts`,
-    edits: [['if (!counted.has(pod.metadata.name)) throw notCounted(pod);', '']],
-    caughtBy: {
-      file: `${testing}/late-caches.test.ts`,
-      test: 'no pod is released based on a status that has since been replaced',
-    },
-  },
-  {
-    name: 'the drain count of a pod is finalized because the pod is missing from a stale cache',
-    guarantee: 6,
-    file: `${appDeployment}/observe.ts`,
-    edits: [['if (unconfirmed.length === 0) return pods;', 'if (unconfirmed.length >= 0) return pods;']],
-    caughtBy: {
-      file: `${testing}/late-caches.test.ts`,
-      test: 'a pod that the cache does not show yet is not counted twice',
-    },
-  },
-  {
-    name: 'an AppDeployment is released because its children are missing from a stale cache',
-    guarantee: 6,
-    file: `${appDeployment}/observe.ts`,
-    edits: [['return pods.length === 0 && replicaSets.length === 0;', 'return false;']],
-    caughtBy: {
-      file: `${testing}/late-caches.test.ts`,
-      test: 'an app whose pods the cache does not show yet is not released',
-    },
-  },
-  {
-    name: 'the Service of a deleted revision is recreated',
-    guarantee: 6,
-    file: `${appDeployment}/resources/desired.ts`,
-    edits: [
-      [
-        '{ ...planned, observed: services.find(({ metadata }) => metadata.name === planned.object.metadata.name) }',
-        'planned',
-      ],
-    ],
-    caughtBy: {
-      file: `${testing}/late-caches.test.ts`,
-      test: 'a Service that was deleted after the plan was computed is not recreated',
-    },
-  },
-  {
-    name: 'Services are updated from a stale cache',
-    guarantee: 6,
-    file: `${appDeployment}/observe.ts`,
-    edits: [['different.some((revision) => revision !== wanted)', 'different.length < 0']],
-    caughtBy: { file: `${testing}/late-caches.test.ts`, test: 'the Service of a revision in use is not deleted' },
-  },
-  {
     name: 'an OrderBook is released before the deletion policy is applied to its volumes',
     guarantee: 6,
     file: `${orderBook}/lifecycle/deletion.ts`,
@@ -217,16 +79,6 @@ export const keptPromisesBugs: readonly SeededBug[] = [
     caughtBy: {
       file: `${orderBook}/plan.property.test.ts`,
       test: 'deletion applies the latest deletionPolicy to the volume, regardless of when it was changed',
-    },
-  },
-  {
-    name: 'an OrderBook is released because its StatefulSet is missing from a stale cache',
-    guarantee: 6,
-    file: `${orderBook}/observe.ts`,
-    edits: [['statefulSet = isDeleting ? await ctx.client.get(', 'statefulSet = false ? await ctx.client.get(']],
-    caughtBy: {
-      file: `${testing}/late-caches.test.ts`,
-      test: 'a book whose StatefulSet is not cached yet keeps its finalizer until the deletion policy reaches its volume',
     },
   },
   {

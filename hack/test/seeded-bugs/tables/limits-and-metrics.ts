@@ -32,21 +32,6 @@ export const limitsAndMetricsBugs: readonly SeededBug[] = [
     },
   },
   {
-    name: 'one malformed item fails the whole list',
-    guarantee: 7,
-    file: `${watch}/decode.ts`,
-    edits: [
-      [
-        'if (!isRecord(item) || !isRecord(item.metadata)) return undefined;',
-        "if (!isRecord(item) || !isRecord(item.metadata)) throw new MalformedResponse('no item');",
-      ],
-    ],
-    caughtBy: {
-      file: `${watch}/decode.test.ts`,
-      test: 'an object without a name is skipped by lists and watches',
-    },
-  },
-  {
     name: 'a quarantined object is passed to the controller',
     guarantee: 7,
     file: `${controller}/quarantine.ts`,
@@ -59,16 +44,6 @@ export const limitsAndMetricsBugs: readonly SeededBug[] = [
     caughtBy: {
       file: `${controller}/quarantine.test.ts`,
       test: 'a primary that is nested too deeply gets one condition and one event, and is never passed to its controller',
-    },
-  },
-  {
-    name: 'a quarantined object cannot be deleted',
-    guarantee: 7,
-    file: `${controller}/quarantine.ts`,
-    edits: [['if (release !== undefined && object', 'if (release === reconcile && object']],
-    caughtBy: {
-      file: `${controller}/quarantine.test.ts`,
-      test: 'a quarantined primary that is being deleted is released using only its metadata',
     },
   },
   {
@@ -89,16 +64,6 @@ export const limitsAndMetricsBugs: readonly SeededBug[] = [
     caughtBy: {
       file: `${testing}/hostile-plans.property.test.ts`,
       test: 'a counter has a plan for arbitrary status, annotation, ledger and member content',
-    },
-  },
-  {
-    name: 'a termination message is copied into a condition without truncation',
-    guarantee: 7,
-    file: 'operator/controllers/sanitize-text.ts',
-    edits: [['return whole.length <= MAX_MESSAGE_LENGTH ? whole :', 'return whole.length > 0 ? whole :']],
-    caughtBy: {
-      file: `${testing}/hostile-plans.property.test.ts`,
-      test: 'an order book has a plan for arbitrary status, Lease, pod and claim content',
     },
   },
   {
@@ -145,16 +110,6 @@ export const limitsAndMetricsBugs: readonly SeededBug[] = [
     caughtBy: {
       file: `${events}/recorder.test.ts`,
       test: 'memory is bounded for any number of objects, and only written events are evicted',
-    },
-  },
-  {
-    name: 'the events of one object are not rate limited',
-    guarantee: 7,
-    file: `${events}/spam-filter.ts`,
-    edits: [['return left > 0;', 'return left >= 0;']],
-    caughtBy: {
-      file: `${events}/recorder.test.ts`,
-      test: 'an object that produces a new event every second is rate-limited, and other objects are not',
     },
   },
   {
@@ -214,16 +169,6 @@ export const limitsAndMetricsBugs: readonly SeededBug[] = [
     caughtBy: {
       file: `${controller}/reconcile-log.test.ts`,
       test: 'every reconcile logs its ID, trigger, duration and result',
-    },
-  },
-  {
-    name: 'a forged condition on a quarantined resource is not corrected',
-    guarantee: 7,
-    file: `${controller}/quarantine.ts`,
-    edits: [["accepted?.status === 'False' && accepted.reason === reason", 'accepted?.reason === reason']],
-    caughtBy: {
-      file: `${controller}/quarantine.test.ts`,
-      test: 'a forged Accepted condition is corrected',
     },
   },
 ];

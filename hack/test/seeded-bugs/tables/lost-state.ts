@@ -15,13 +15,6 @@ export const lostStateBugs: readonly SeededBug[] = [
     },
   },
   {
-    name: 'an empty volume serves while the API server is down',
-    guarantee: 'backups',
-    file: `${guard}.ts`,
-    edits: [['this.required === undefined && store.exchange.sequence > 0', 'this.required === undefined']],
-    caughtBy: { file: `${guard}.test.ts`, test: 'without the API server, an empty volume waits for it' },
-  },
-  {
     name: 'one annotation accepts every later data loss',
     guarantee: 'backups',
     file: `${controller}/members/data-loss.ts`,

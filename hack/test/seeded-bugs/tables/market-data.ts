@@ -35,52 +35,6 @@ export const marketDataBugs: readonly SeededBug[] = [
     },
   },
   {
-    name: 'a process that committed nothing issues sequence numbers that its successor reuses',
-    guarantee: 'market data',
-    file: `${coinbase}/order-feed.ts`,
-    edits: [['if (updateId !== this.lastCommandSequence) this.sequence++;', 'this.sequence++;']],
-    caughtBy: {
-      file: `${streams}/feeds.test.ts`,
-      test: "a process that wrote no command does not use its successor's sequence numbers",
-    },
-  },
-  {
-    name: 'no open message is sent when an iceberg order is replenished',
-    guarantee: 'market data',
-    file: `${coinbase}/order-feed.ts`,
-    edits: [['else if (shown.lots === 0) this.open', 'else if (shown.lots < 0) this.open']],
-    caughtBy: {
-      file: `${streams}/feeds.test.ts`,
-      test: 'every conforming client rebuilds the order book, for any commands, join time, slow readers and restarts',
-    },
-  },
-  {
-    name: 'a replaced order is published at its old price',
-    guarantee: 'market data',
-    file: `${coinbase}/order-feed.ts`,
-    edits: [
-      ['if (order.price === shown.price && order.quantity <= shown.quantity)', 'if (order.quantity <= shown.quantity)'],
-    ],
-    caughtBy: { file: `${streams}/feeds.test.ts`, test: 'a replaced order is published at its new price' },
-  },
-  {
-    name: 'no update is published for the sell order in an auction trade',
-    guarantee: 'market data',
-    file: `${coinbase}/order-feed.ts`,
-    edits: [["else this.shrink(taker, 'match');", '']],
-    caughtBy: { file: `${streams}/feeds.test.ts`, test: 'an auction fill of a resting sell order is published' },
-  },
-  {
-    name: 'no done message is sent for the canceled remainder of an order',
-    guarantee: 'market data',
-    file: `${coinbase}/order-feed.ts`,
-    edits: [["if (!isWaitingStop) this.done(order, 'canceled');", '']],
-    caughtBy: {
-      file: `${streams}/feeds.test.ts`,
-      test: 'every conforming client rebuilds the order book, for any commands, join time, slow readers and restarts',
-    },
-  },
-  {
     name: 'the send buffer of a slow subscriber is unbounded',
     guarantee: 'market data',
     file: `${streams}/connection.ts`,

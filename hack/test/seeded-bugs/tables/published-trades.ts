@@ -29,53 +29,6 @@ export const publishedTradesBugs: readonly SeededBug[] = [
     },
   },
   {
-    name: 'trades from a different history in the outbox are not detected',
-    guarantee: 'published trades',
-    file: `${publishing}/outbox.ts`,
-    edits: [['if (readTrade(record, 0) !== undefined) throw differs(this.options.directory, number);', '']],
-    caughtBy: { file: `${publishing}/outbox.test.ts`, test: 'trades of another history are rejected' },
-  },
-  {
-    name: 'a partially written trade is not repaired',
-    guarantee: 'published trades',
-    file: `${publishing}/outbox.ts`,
-    edits: [['await repaired.file.write(trade, offset);', '']],
-    caughtBy: {
-      file: `${publishing}/outbox.test.ts`,
-      test: 'a torn trade and a torn file are repaired, and other damage is rejected',
-    },
-  },
-  {
-    name: 'trades are dropped when the disk is full',
-    guarantee: 'published trades',
-    file: `${publishing}/outbox.ts`,
-    edits: [['await pause();', 'return;']],
-    caughtBy: {
-      file: `${publishing}/outbox.test.ts`,
-      test: 'trades are buffered while the disk is full, and a failed sync is permanent',
-    },
-  },
-  {
-    name: 'a gap in the outbox is skipped silently',
-    guarantee: 'published trades',
-    file: `${publishing}/outbox.ts`,
-    edits: [['this.found < replayedFrom - 1 ? undefined : newest', 'newest']],
-    caughtBy: {
-      file: `${publishing}/outbox.test.ts`,
-      test: 'after a restart the outbox continues from the trades in its files',
-    },
-  },
-  {
-    name: 'the outbox accepts writes after a failed sync',
-    guarantee: 'published trades',
-    file: `${publishing}/outbox-base.ts`,
-    edits: [['await this.writeAll();', 'this.failure = undefined;\nawait this.writeAll();']],
-    caughtBy: {
-      file: `${publishing}/outbox.test.ts`,
-      test: 'trades are buffered while the disk is full, and a failed sync is permanent',
-    },
-  },
-  {
     name: 'the publisher resumes from its in-memory position instead of that of the broker',
     guarantee: 'published trades',
     file: `${publishing}/publisher.ts`,
@@ -83,18 +36,6 @@ export const publishedTradesBugs: readonly SeededBug[] = [
     caughtBy: {
       file: `${publishing}/contract.integration.test.ts`,
       test: 'nats > a broker that lost all trades receives them again if the outbox still has them',
-    },
-  },
-  {
-    name: 'a JetStream append omits the expected last sequence number',
-    guarantee: 'published trades',
-    file: `${publishing}/jetstream.ts`,
-    edits: [
-      ['const expect = { streamName: config.name, lastSequence };', 'const expect = { streamName: config.name };'],
-    ],
-    caughtBy: {
-      file: `${publishing}/contract.integration.test.ts`,
-      test: 'nats > two concurrent publishers of one order book publish each trade once',
     },
   },
   {

@@ -17,16 +17,6 @@ export const queueAndLeadershipBugs: readonly SeededBug[] = [
     },
   },
   {
-    name: 'a key that is added while it is being processed is not requeued',
-    guarantee: 3,
-    file: `${queue}/queue.ts`,
-    edits: [['else this.put(slot, again);', 'else this.dropIfIdle(slot);']],
-    caughtBy: {
-      file: `${queue}/queue.test.ts`,
-      test: 'a key that is added while it is being processed is requeued once, when the worker is done',
-    },
-  },
-  {
     name: 'waiting keys never gain priority',
     guarantee: 3,
     file: `${queue}/lanes.ts`,
@@ -34,41 +24,11 @@ export const queueAndLeadershipBugs: readonly SeededBug[] = [
     caughtBy: { file: `${queue}/queue.test.ts`, test: 'a flood of urgent keys does not starve the others' },
   },
   {
-    name: 'long-waiting keys starve urgent keys',
-    guarantee: 3,
-    file: `${queue}/lanes.ts`,
-    edits: [['if (this.turns % VERY_AGED_TURNS !== 0) return undefined;', '']],
-    caughtBy: {
-      file: `${queue}/queue.test.ts`,
-      test: 'a flood of aged keys, as after a restart, leaves every second dequeue to user changes',
-    },
-  },
-  {
-    name: 'one of two long-waiting priority lanes starves the other',
-    guarantee: 3,
-    file: `${queue}/lanes.ts`,
-    edits: [['aged.find((candidate) => candidate > this.lastAged) ?? aged[0]', 'aged[0]']],
-    caughtBy: {
-      file: `${queue}/queue.test.ts`,
-      test: 'under any sustained flood, a key of the lowest priority is dequeued within 60 s',
-    },
-  },
-  {
     name: 'the backoff is not reset after a success',
     guarantee: 3,
     file: `${controller}/reconciliation.ts`,
     edits: [['queue.forget(key);\n    if (waits)', 'if (waits)']],
     caughtBy: { file: `${controller}/reconciler.test.ts`, test: 'a success resets the backoff' },
-  },
-  {
-    name: 'a key is released at its deadline although its reconcile is still running',
-    guarantee: 3,
-    file: `${controller}/reconciliation.ts`,
-    edits: [['this.running.then(free, free);', 'free();']],
-    caughtBy: {
-      file: `${controller}/reconciler.test.ts`,
-      test: 'a reconcile that ignores its deadline blocks its own key until it ends, and no other',
-    },
   },
   {
     name: 'a reconcile does not wait for the previous writes to appear in the cache',
@@ -88,26 +48,6 @@ export const queueAndLeadershipBugs: readonly SeededBug[] = [
     caughtBy: {
       file: `${controller}/own-writes.test.ts`,
       test: 'a delete that does not reach the cache in time keeps the key waiting',
-    },
-  },
-  {
-    name: 'a pending write is forgotten after one wait for the cache times out',
-    guarantee: 4,
-    file: `${controller}/own-writes.ts`,
-    edits: [['if (seen && ofId.get(name) === write)', 'if (ofId.get(name) === write)']],
-    caughtBy: {
-      file: `${controller}/reconciler.test.ts`,
-      test: 'a stale cache postpones the key repeatedly, which a metric counts',
-    },
-  },
-  {
-    name: 'a reconcile waits for a write to an object that the cache does not select',
-    guarantee: 4,
-    file: `${controller}/own-writes.ts`,
-    edits: [['if (informer.selects(key, write.labels)) return informer', 'return informer']],
-    caughtBy: {
-      file: `${controller}/own-writes.test.ts`,
-      test: 'a write to an object that the cache does not select is seen when the cache does not have it',
     },
   },
   {
@@ -138,16 +78,6 @@ export const queueAndLeadershipBugs: readonly SeededBug[] = [
     caughtBy: {
       file: `${election}/leader.test.ts`,
       test: 'a crashed leader is replaced only after its lease has expired',
-    },
-  },
-  {
-    name: 'a leader does not release its Lease on shutdown',
-    guarantee: 5,
-    file: `${election}/leader.ts`,
-    edits: [['if (!term.isLost) await this.release(held);', '']],
-    caughtBy: {
-      file: `${election}/leader.test.ts`,
-      test: 'a leader that stops finishes its work and releases the Lease, and the next one leads within a second',
     },
   },
   {

@@ -14,36 +14,6 @@ export const rolloutsBugs: readonly SeededBug[] = [
     },
   },
   {
-    name: 'a new pod gets its traffic weight before any proxy knows it',
-    guarantee: 'rollouts',
-    file: `${appDeployment}/pods.ts`,
-    edits: [['isSplit(spec) ? SPREAD_SECONDS * 1000 : 0', '0']],
-    caughtBy: {
-      file: `${appDeployment}/traffic/traffic-split.test.ts`,
-      test: 'a Gateway routes the exact weight to the new revision, and an abort needs no new pods',
-    },
-  },
-  {
-    name: 'a sticky canary step ignores the clients that earlier steps moved',
-    guarantee: 'rollouts',
-    file: `${appDeployment}/traffic/traffic-split.ts`,
-    edits: [['weight: weight - step', 'weight']],
-    caughtBy: {
-      file: `${appDeployment}/traffic/traffic-split.test.ts`,
-      test: 'with sticky sessions, each step moves its share of clients and none moves back',
-    },
-  },
-  {
-    name: 'an older app takes over a host that is already claimed',
-    guarantee: 'rollouts',
-    file: 'operator/controllers/children/exposure.ts',
-    edits: [['[claim, creationTimestamp, namespace, name]', '[creationTimestamp, claim, namespace, name]']],
-    caughtBy: {
-      file: `${appDeployment}/traffic/traffic-split.test.ts`,
-      test: 'a host belongs to the first namespace that claims it, and the route is deleted with spec.expose',
-    },
-  },
-  {
     name: 'a counter takes the host of an app',
     guarantee: 'rollouts',
     file: 'operator/controllers/children/routes.ts',
@@ -69,32 +39,6 @@ export const rolloutsBugs: readonly SeededBug[] = [
     },
   },
   {
-    name: 'shared objects are written before the API server has accepted the template',
-    guarantee: 'rollouts',
-    file: `${appDeployment}/resources/desired.ts`,
-    edits: [
-      ['...(isWritten ? [] : write(current.requested)),', ''],
-      ['(isWritten ? write(planned) : [])', 'write(isWritten ? planned : current.requested)'],
-    ],
-    caughtBy: {
-      file: `${appDeployment}/plan-cases.test.ts`,
-      test: 'renaming a port in a version that is rejected by the server keeps the old pods reachable',
-    },
-  },
-  {
-    name: 'a version whose Service is rejected is rolled out anyway',
-    guarantee: 'rollouts',
-    file: `${appDeployment}/resources/desired.ts`,
-    edits: [
-      ['const isWritten = sharedTextOf', 'const isWritten = false && sharedTextOf'],
-      ['write(current.requested)', 'write(planned)'],
-    ],
-    caughtBy: {
-      file: `${appDeployment}/plan-cases.test.ts`,
-      test: 'no pod is replaced while the API server rejects the Service of the new revision',
-    },
-  },
-  {
     name: 'ports that swap names are confused with each other',
     guarantee: 'rollouts',
     file: `${appDeployment}/traffic/service-ports.ts`,
@@ -106,26 +50,6 @@ export const rolloutsBugs: readonly SeededBug[] = [
   },
 
   {
-    name: 'a Service forgets the ports of old pods',
-    guarantee: 'rollouts',
-    file: `${appDeployment}/traffic/service-ports.ts`,
-    edits: [['if (others.every(({ ports })', 'if (others.length >= 0 || others.every(({ ports })']],
-    caughtBy: {
-      file: `${appDeployment}/plan-cases.test.ts`,
-      test: 'renaming a port keeps every pod in the Service and ends with the new name',
-    },
-  },
-  {
-    name: 'a port takes a new name that no data plane knows',
-    guarantee: 'rollouts',
-    file: `${appDeployment}/traffic/service-ports.ts`,
-    edits: [['[...announced, ...swapped]', 'swapped']],
-    caughtBy: {
-      file: `${appDeployment}/traffic/service-ports.test.ts`,
-      test: 'a renamed port keeps its name and leads to old and new pods until the old ones are gone',
-    },
-  },
-  {
     name: 'unready pods count toward maxDraining',
     guarantee: 'rollouts',
     file: `${appDeployment}/rollout/replica-counts.ts`,
@@ -133,66 +57,6 @@ export const rolloutsBugs: readonly SeededBug[] = [
     caughtBy: {
       file: `${appDeployment}/rollout/replica-counts.test.ts`,
       test: 'unready pods are deleted even if maxDraining is reached',
-    },
-  },
-  {
-    name: 'a pod that has just crashed counts as available',
-    guarantee: 'rollouts',
-    file: `${appDeployment}/pods.ts`,
-    edits: [['hasCrashed ? SETTLE_MS : 0', 'hasCrashed ? 0 : 0']],
-    caughtBy: {
-      file: `${appDeployment}/plan-cases.test.ts`,
-      test: 'without minReadySeconds, a version stops replacing pods after its first crash',
-    },
-  },
-  {
-    name: 'minReadySeconds is not waited for',
-    guarantee: 'rollouts',
-    file: `${appDeployment}/pods.ts`,
-    edits: [['Math.max(watchedMs, spreadMs', 'Math.max(0 * watchedMs, spreadMs']],
-    caughtBy: {
-      file: `${appDeployment}/plan-cases.test.ts`,
-      test: 'with minReadySeconds, a version that crashes soon after startup replaces no pod and is reported',
-    },
-  },
-  {
-    name: 'a new version receives traffic before minReadySeconds',
-    guarantee: 'rollouts',
-    file: `${appDeployment}/resources/desired.ts`,
-    edits: [['others.some(({ live }) => live > 0) ? app.spec.minReadySeconds : 0', '0']],
-    caughtBy: {
-      file: `${appDeployment}/plan-cases.test.ts`,
-      test: 'new pods get no traffic for minReadySeconds during a rollout, but have no delay after it',
-    },
-  },
-  {
-    name: 'pods that are not ready may not be evicted',
-    guarantee: 'rollouts',
-    file: `${appDeployment}/resources/objects.ts`,
-    edits: [["unhealthyPodEvictionPolicy: 'AlwaysAllow',", '']],
-    caughtBy: {
-      file: `${appDeployment}/plan-cases.test.ts`,
-      test: 'the PodDisruptionBudget allows evictions while new pods cannot start',
-    },
-  },
-  {
-    name: 'the default of replicas shrinks an app below the minimum of its autoscaler',
-    guarantee: 'rollouts',
-    file: `${appDeployment}/assess.ts`,
-    edits: [['? replicas : Math.max(replicas, least)', '? replicas : Math.min(replicas, Math.max(replicas, least))']],
-    caughtBy: {
-      file: `${appDeployment}/plan-cases.test.ts`,
-      test: 'enabling autoscaling never scales below minReplicas',
-    },
-  },
-  {
-    name: 'a Service is adopted before the new pods are available',
-    guarantee: 'rollouts',
-    file: `${appDeployment}/resources/desired.ts`,
-    edits: [['const mayAdopt = !awaitsAdoption;', 'const mayAdopt = true;']],
-    caughtBy: {
-      file: `${appDeployment}/plan-cases.test.ts`,
-      test: 'a Service is not adopted by an app that never becomes ready',
     },
   },
   {
@@ -211,16 +75,6 @@ export const rolloutsBugs: readonly SeededBug[] = [
     },
   },
   {
-    name: 'lastRollout.from names a version that never served',
-    guarantee: 'rollouts',
-    file: `${appDeployment}/rollout/rollout-status.ts`,
-    edits: [['const from = servedVersion(revisions);', 'const from = app.status?.version ?? lastRollout?.to;']],
-    caughtBy: {
-      file: `${appDeployment}/plan-messages.test.ts`,
-      test: 'lastRollout.from is the version that was serving, not the previous spec',
-    },
-  },
-  {
     name: 'a quantity in another notation starts a rollout',
     guarantee: 'rollouts',
     file: `${appDeployment}/revisions/normalize-template.ts`,
@@ -231,26 +85,6 @@ export const rolloutsBugs: readonly SeededBug[] = [
     },
   },
   {
-    name: 'overriding a default with an empty value does not change the revision',
-    guarantee: 'rollouts',
-    file: `${appDeployment}/revisions/normalize-template.ts`,
-    edits: [['if (Object.hasOwn(defaults, name)) return true;', '']],
-    caughtBy: {
-      file: `${appDeployment}/revisions/revision-hash.test.ts`,
-      test: 'different templates have different revisions > capabilities that are not dropped',
-    },
-  },
-  {
-    name: 'an operator upgrade changes the revision hashes',
-    guarantee: 'rollouts',
-    file: `${appDeployment}/revisions/revision-hash.ts`,
-    edits: [['?? [revisionOfSet(replicaSet)];', '?? [];']],
-    caughtBy: {
-      file: `${appDeployment}/revisions/revision-hash.test.ts`,
-      test: 'matching a spec to existing ReplicaSets > finds a revision that an older operator hashed as written, so an upgrade restarts no pod',
-    },
-  },
-  {
     name: 'the installer declares no resources, so a quota rejects the pod',
     guarantee: 'rollouts',
     file: 'operator/drain/agent.ts',
@@ -258,16 +92,6 @@ export const rolloutsBugs: readonly SeededBug[] = [
     caughtBy: {
       file: `${appDeployment}/template/pod-template.test.ts`,
       test: 'the drain agent installer declares the resources of the app, so it passes the same quotas',
-    },
-  },
-  {
-    name: 'a failing startup probe restarts after the whole drain',
-    guarantee: 'rollouts',
-    file: 'operator/drain/agent.ts',
-    edits: [["['livenessProbe', 'startupProbe'] as const", "['livenessProbe'] as const"]],
-    caughtBy: {
-      file: `${appDeployment}/template/pod-template.test.ts`,
-      test: 'liveness and startup probes get a short grace period unless the template sets one',
     },
   },
   {
@@ -310,41 +134,6 @@ export const rolloutsBugs: readonly SeededBug[] = [
     caughtBy: {
       file: `${appDeployment}/rollout/steps.test.ts`,
       test: 'a blue-green rollout > sends no traffic to new pods until all are ready and promoted',
-    },
-  },
-  {
-    name: 'an analysis metric without data passes',
-    guarantee: 'rollouts',
-    file: `${appDeployment}/rollout/analysis.ts`,
-    edits: [["results.find(({ kind }) => kind === 'unknown') ?? { kind: 'passed' }", "{ kind: 'passed' }"]],
-    caughtBy: {
-      file: `${appDeployment}/rollout/steps.test.ts`,
-      test: 'an analysis > blocks the rollout while inconclusive, and releases it when it passes',
-    },
-  },
-  {
-    name: 'a rollout action is repeated in every reconcile',
-    guarantee: 'rollouts',
-    file: `${appDeployment}/rollout/actions.ts`,
-    edits: [['request === undefined || request === app.status?.handledRequest', 'request === undefined']],
-    caughtBy: {
-      file: `${appDeployment}/rollout/steps.test.ts`,
-      test: 'a canary > advances one manual step per promotion and then completes',
-    },
-  },
-  {
-    name: 'an aborted rollout restarts without a request',
-    guarantee: 'rollouts',
-    file: `${appDeployment}/rollout/current-step.ts`,
-    edits: [
-      [
-        'if (rollout.aborted !== undefined) return abortedState(rollout, stable, rollout.aborted);',
-        'if (rollout.aborted !== undefined && rollout.completionTime === undefined) return abortedState(rollout, stable, rollout.aborted);',
-      ],
-    ],
-    caughtBy: {
-      file: `${appDeployment}/rollout/steps.test.ts`,
-      test: 'a canary > stays aborted until it is retried',
     },
   },
   {

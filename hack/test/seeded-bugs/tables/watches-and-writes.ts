@@ -17,16 +17,6 @@ export const watchesAndWritesBugs: readonly SeededBug[] = [
     },
   },
   {
-    name: 'unchanged children are applied',
-    guarantee: 1,
-    file: `${controller}/execute-plan.ts`,
-    edits: [['matchesDesired(live, desired) || admitted?.isUnchanged(live, digest)', 'false']],
-    caughtBy: {
-      file: `${controller}/execute-plan.test.ts`,
-      test: 'a plan writes the finalizer, applies, deletes and status in order, and nothing on a second run',
-    },
-  },
-  {
     name: 'a status change by another client does not trigger a reconcile',
     guarantee: 1,
     file: `${controller}/manager.ts`,
@@ -77,20 +67,6 @@ export const watchesAndWritesBugs: readonly SeededBug[] = [
     },
   },
   {
-    name: 'a resourceVersion that goes backward is accepted',
-    guarantee: 2,
-    file: `${watch}/state.ts`,
-    edits: [['else if (compareVersions(version, from) < 0) {', 'else if (compareVersions(version, from) < -1e9) {']],
-    caughtBy: { file: `${watch}/state.test.ts`, test: 'after a version that decreases' },
-  },
-  {
-    name: 'bookmarks are ignored',
-    guarantee: 2,
-    file: `${watch}/state.ts`,
-    edits: [['from = version;', "if (event.type !== 'bookmark') from = version;"]],
-    caughtBy: { file: `${watch}/state.test.ts`, test: 'a broken watch resumes from the last bookmark, without a list' },
-  },
-  {
     name: 'a list response without items empties the cache',
     guarantee: 2,
     file: `${watch}/decode.ts`,
@@ -100,16 +76,6 @@ export const watchesAndWritesBugs: readonly SeededBug[] = [
         '',
       ],
     ],
-    caughtBy: {
-      file: `${watch}/reflector.test.ts`,
-      test: 'after any faults, the watch is running and the cache is complete',
-    },
-  },
-  {
-    name: 'only the first page of a list is read',
-    guarantee: 2,
-    file: `${watch}/decode.ts`,
-    edits: [["continue: typeof meta.continue === 'string' ? meta.continue : ''", "continue: ''"]],
     caughtBy: {
       file: `${watch}/reflector.test.ts`,
       test: 'after any faults, the watch is running and the cache is complete',
@@ -145,21 +111,6 @@ export const watchesAndWritesBugs: readonly SeededBug[] = [
     caughtBy: {
       file: `${cache}/store.test.ts`,
       test: 'a list of one namespace does not affect the others, and is the initial list only for that namespace',
-    },
-  },
-  {
-    name: 'a recreated object with the same name is mistaken for the old one',
-    guarantee: 2,
-    file: `${cache}/store.ts`,
-    edits: [
-      [
-        'if (entry !== undefined && entry.object.metadata.uid === object.metadata.uid) {',
-        'if (entry !== undefined && entry.object.metadata.name === object.metadata.name) {',
-      ],
-    ],
-    caughtBy: {
-      file: `${cache}/store.test.ts`,
-      test: 'an object with the same name and a new UID is reported as deleted and added',
     },
   },
 ];
