@@ -13,7 +13,7 @@ export { isMarketData } from '../api/keys/market-routes.ts';
 export { ADMIN_SCOPE } from '../api/rest/admin-routes.ts';
 export { accountOf, accountParameter } from '../api/rest/request.ts';
 export { orderResponse } from '../api/rest/responses.ts';
-export { transferId } from '../api/rest/transfer-routes.ts';
+export { createdTime, parseCreatedTime, transferId } from '../api/rest/transfer-routes.ts';
 export { accountOf as accountOfKey } from '../api/streams/account.ts';
 export { assetsOf } from '../api/streams/assets.ts';
 export {

@@ -4,15 +4,19 @@ export { BROKER_TIMEOUT_MS, type BrokerAccess } from '../publishing/broker.ts';
 export { brokerKind, brokerUrlProblem, findPlaintextBroker } from '../publishing/broker-url.ts';
 export {
   type AccountEvent,
+  type AnyEvent,
   type EventBatch,
   type EventFill,
   type EventOrder,
   fingerprintOf,
   isBefore,
+  isOrderEvent,
+  isTransferEvent,
   type Position,
   parseBatch,
   parsePosition,
   positionOf,
+  sequenceOf,
   type TransferEvent,
 } from '../publishing/events/account-event.ts';
 export { connectionOptions as natsOptions } from '../publishing/jetstream.ts';

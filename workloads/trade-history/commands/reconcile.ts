@@ -2,8 +2,8 @@ import { integer, isLoopback, readTextFile, UsageError } from '@sluice/kit';
 import { systemClock } from '@sluice/runtime/clock';
 import type { Command } from 'commander';
 import { type BookAddress, connectToBook } from '../connections/book-admin.ts';
-import { reconcile, resendUndone } from '../ledger/reconcile.ts';
-import { dismissUndoneTransfer, findTransfer } from '../ledger/transfers.ts';
+import { reconcile, resendUndone, type Verdict } from '../ledger/reconcile.ts';
+import { dismissUndoneTransfers } from '../ledger/transfers.ts';
 import type { Database } from '../store/database.ts';
 import { type BookTokenFlags, bookCaOption, parseBookUrl } from './book-tokens.ts';
 import { addDatabaseOptions, type DatabaseFlags, option, toggle } from './flags.ts';
@@ -18,8 +18,8 @@ interface Flags extends DatabaseFlags, BookTokenFlags {
   readonly wait: number;
 }
 
-/** The exit code if the comparison ran and found something, which differs from those for failures and usage errors. */
-const EXIT_FINDINGS = 3;
+/** The codes 1 and 2 are those of a failure and of a usage error. */
+const EXIT_CODES: Readonly<Record<Verdict, number>> = { equal: 0, different: 3, unverified: 4 };
 
 export function addReconcileCommand(program: Command): void {
   addDatabaseOptions(program.command('reconcile'))
@@ -44,20 +44,19 @@ export function addReconcileCommand(program: Command): void {
           progress: printProgress,
           print,
         };
-        await dismiss(database, flags.dismiss ?? []);
+        if (flags.dismiss !== undefined) await dismiss(database, flags.dismiss);
         if (flags.resend) await resendUndone(options);
-        if (!(await reconcile(options))) process.exitCode = EXIT_FINDINGS;
+        process.exitCode = EXIT_CODES[await reconcile(options)];
       });
     });
 }
 
-/** Checks all IDs first, so that a mistyped one does not let `--resend` send the transfer that it meant. */
+/** A mistyped ID must not let `--resend` send the transfer that it meant. */
 async function dismiss({ query }: Database, ids: readonly string[]): Promise<void> {
-  for (const id of ids) {
-    if ((await findTransfer(query, id))?.status !== 'undone')
-      throw new UsageError(`--dismiss ${id} is not an undone transfer: run reconcile without it to list them`);
-  }
-  for (const id of ids) await dismissUndoneTransfer(query, id);
+  const unknown = await dismissUndoneTransfers(query, ids);
+  if (unknown !== undefined)
+    throw new UsageError(`--dismiss ${unknown} is not an undone transfer: run reconcile without it to list them`);
+  printProgress(`Dismissed: ${ids.join(', ')}`);
 }
 
 async function addressOf({ adminSocket, bookUrl, bookCa, tokenFile, allowPlaintext }: Flags): Promise<BookAddress> {

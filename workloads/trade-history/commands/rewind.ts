@@ -1,6 +1,8 @@
 import { integer } from '@sluice/kit';
 import type { Command } from 'commander';
 import { reshard, rewind } from '../ingest/rewind.ts';
+import { readUndoneTransfers } from '../ledger/transfers.ts';
+import { readStatus } from '../store/status.ts';
 import { addDatabaseOptions, type DatabaseFlags, MAX_SHARDS } from './flags.ts';
 import { printProgress, withDatabase } from './with-database.ts';
 
@@ -12,8 +14,15 @@ export function addRewindCommands(program: Command): void {
     .action((flags: DatabaseFlags & { toSequence?: number }) =>
       withDatabase(flags, async (database) => {
         printProgress('Deleting rows and recalculating candles…');
+        const { stops } = await readStatus(database.query);
         const { sequence, trades } = await rewind(database, flags.toSequence);
         process.stdout.write(`Deleted ${trades} trades.\nThe history now ends at command ${sequence}.\n`);
+        const { length: undone } = await readUndoneTransfers(database.query);
+        if (undone > 0) printProgress(`${undone} transfers are undone. "sluice-history reconcile" lists them.`);
+        if (flags.toSequence === undefined && stops.length > 0 && stops.every(({ fork }) => fork === undefined))
+          printProgress(
+            'No command was deleted, because ingest has found no fork point. If it stays stopped, pass --to-sequence.',
+          );
       }),
     );
   addDatabaseOptions(program.command('reshard'))

@@ -44,7 +44,7 @@ export function connectToBook(address: BookAddress): BookAdmin {
   const call = async (path: string, content?: object): Promise<BookResponse> => {
     const failure = `The request for ${path} to the order book at ${address.socketPath ?? address.url.origin} failed`;
     const response = await send(address, path, content).catch((cause: Error) => {
-      throw new CodedError(historyErrors.unavailable, `${failure}.`, { cause });
+      throw new CodedError(historyErrors.unavailable, failure, { cause });
     });
     if (response.status < 300 || (content !== undefined && REFUSALS.includes(response.status))) return response;
     throw new CodedError(historyErrors.unavailable, `${failure} with ${reasonOf(response)}`);

@@ -1,6 +1,7 @@
 import { CodedError } from '@sluice/kit';
 import type { AccountEvent, EventBatch } from '@sluice/order-book/streams';
 import { historyErrors } from '../errors.ts';
+import { addTransfers, addUndoneTransfers } from '../ledger/transfers.ts';
 import { addToCandles } from '../store/candles.ts';
 import { saveState, type Writer } from '../store/database.ts';
 import { type AcceptedGaps, type Gap, recordGap, requireAccepted } from '../store/gaps.ts';
@@ -8,7 +9,6 @@ import { addPartitions } from '../store/partitions.ts';
 import { applyFills } from '../store/positions.ts';
 import type { State, TradeRow } from '../store/schema.ts';
 import { claimSymbols } from '../store/symbols.ts';
-import { appendTransfers } from './append-transfers.ts';
 import { type Progress, planBatch } from './plan.ts';
 import { rowsOf } from './rows.ts';
 
@@ -42,7 +42,10 @@ export async function appendEvents(
   for (const batch of batches) {
     const plan = planBatch(progress, batch);
     if (plan.gap !== undefined) await recordGap(writer, requireAccepted(plan.gap, accepted));
-    if (state.shard === 0) await appendTransfers(writer, { ...state, ...progress }, batch);
+    if (state.shard === 0) {
+      await addUndoneTransfers(writer, plan.undone);
+      await addTransfers(writer, plan.transfers);
+    }
     mayLackTrades ||= plan.gap !== undefined;
     added.push(plan.events);
     progress = plan.progress;

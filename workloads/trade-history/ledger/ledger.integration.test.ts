@@ -10,7 +10,7 @@ import { reshard, rewind } from '../ingest/rewind.ts';
 import { ArchivedBook, enableFees, trade } from '../testing/archived-book.ts';
 import { drain, type HistoryRig, log, useHistories } from '../testing/history-rig.ts';
 import { reconcile } from './reconcile.ts';
-import { dismissUndoneTransfer } from './transfers.ts';
+import { dismissUndoneTransfers } from './transfers.ts';
 
 const newHistory = useHistories();
 const timeMs = Date.parse('2026-01-05T10:00:00Z');
@@ -42,7 +42,7 @@ async function findings({ database, book: own }: HistoryRig, { exchange } = own)
     transfer: () => expect.unreachable(),
   };
   const clock = { ...systemClock, now: () => 0 };
-  const isClean = await reconcile({
+  const verdict = await reconcile({
     database,
     book,
     clock,
@@ -50,7 +50,7 @@ async function findings({ database, book: own }: HistoryRig, { exchange } = own)
     progress: () => undefined,
     print: (line) => lines.push(line),
   });
-  expect(isClean).toBe(!lines.some((line) => /^(Difference|Undone)/.test(line)));
+  expect(verdict === 'equal').toBe(lines.length === 1);
   return lines.slice(0, -1);
 }
 
@@ -141,6 +141,11 @@ test('a book from before version 2 of the ledger starts with opening balances', 
   await rig.ingest();
   const statement = brief(await rig.get('statement?asset=EUR&order=asc&limit=2', 'bob'));
   expect(statement).toEqual(['opening 49.95 EUR = 49.95', 'withdrawal -20 EUR = 29.95']);
+  rig.serve({ clock: { ...systemClock, now: () => timeMs } });
+  expect(await rig.get('transfers/2', 'bob')).toMatchObject({ code: 'SLUICE_TRANSFER_TOO_OLD' });
+  expect(await rig.get('transfers/new?createdTime=2026-01-05T10:00:01Z')).toMatchObject({
+    code: 'SLUICE_TRANSFER_NOT_FOUND',
+  });
   expect(await findings(rig)).toEqual([]);
 });
 
@@ -187,15 +192,17 @@ test('a restore invalidates cursors, and its undone transfers are listed until t
   await expect(findings(rig, book)).rejects.toMatchObject({ code: 'SLUICE_HISTORY_BEHIND' });
   await drain(rig.newBackupsTask({ book }));
   expect((await rig.request('/v1/history/fills', 'bob', { 'sluice-min-sequence': '13' })).statusCode).toBe(412);
+  expect(await rig.get('transfers/w2', 'bob')).toMatchObject({ status: 'undone', dismissed: false });
   for (const path of paths) expect(await rig.get(path)).toMatchObject({ code: 'SLUICE_TIMELINE_CHANGED' });
   expect(await findings(rig, book)).toEqual(
     ['w1', 'w2'].map((id) => expect.stringContaining(`Undone transfer: {"id":"${id}"`)),
   );
-  await book.append([withdraw('w1')]);
+  await book.append([withdraw('w1'), withdraw('w2', 1n)]);
   await drain(rig.newBackupsTask({ book }));
-  await dismissUndoneTransfer(rig.database.query, 'w2');
+  // Another transfer has taken the second ID.
+  expect(await findings(rig, book)).toEqual([expect.stringContaining('Undone transfer: {"id":"w2"')]);
+  await dismissUndoneTransfers(rig.database.query, ['w2']);
   expect(await findings(rig, book)).toEqual([]);
-  expect(await rig.get('transfers/w2', 'bob')).toMatchObject({ status: 'undone' });
 });
 
 test.for(['takes other transfers', 'stays idle'])(
@@ -216,3 +223,25 @@ test.for(['takes other transfers', 'stays idle'])(
     expect(await findings(rig, book)).toEqual([expect.stringContaining('Undone transfer: {"id":"lost"')]);
   },
 );
+
+test('a history of only transfers stops at a source that has issued their sequence numbers again', async () => {
+  const rig = await newHistory();
+  const deposit = (id: string, delayMs: number) =>
+    ({ ...withdraw(id), type: 'deposit', timeMs: timeMs + delayMs }) as const;
+  await rig.book.append([...enableFees(), deposit('lost', 0)]);
+  await rig.ingest();
+  const book = await rig.book.loseData(10);
+  await book.snapshot();
+  await book.append([deposit('a', 1), deposit('b', 2)]);
+  await expect(drain(rig.newBackupsTask({ book }))).rejects.toMatchObject({ code: 'SLUICE_HISTORY_DIFFERS' });
+});
+
+test('a history continues after transfers that its earlier release has skipped', async () => {
+  const rig = await newHistory();
+  await rig.book.append([...enableFees(), ...trade()]);
+  await rig.ingest();
+  await rig.book.append([withdraw('skipped'), withdraw('w2')]);
+  await rig.database.query('UPDATE history.state SET last_command = 13, entries_after = 13');
+  await drain(rig.newBackupsTask());
+  expect(await findings(rig)).toEqual([expect.stringContaining('Unverified: account "bob" has 9.95 EUR')]);
+});

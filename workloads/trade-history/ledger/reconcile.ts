@@ -21,11 +21,11 @@ export interface ReconcileOptions {
 
 const POLL_MS = 200;
 
-/**
- * Prints every balance that the history does not explain and every undone transfer. Resolves to whether there is neither
- * a difference nor such a transfer. Rejects with SLUICE_HISTORY_BEHIND.
- */
-export async function reconcile(options: ReconcileOptions): Promise<boolean> {
+/** An undone transfer counts as a difference. */
+export type Verdict = 'equal' | 'different' | 'unverified';
+
+/** Prints every balance that the history does not explain and every undone transfer. Rejects with SLUICE_HISTORY_BEHIND. */
+export async function reconcile(options: ReconcileOptions): Promise<Verdict> {
   const { book, progress, print } = options;
   const list = await book.accounts();
   const balances = list.accounts.flatMap(({ account, balances }) =>
@@ -41,7 +41,8 @@ export async function reconcile(options: ReconcileOptions): Promise<boolean> {
   print(
     `Compared ${balances.length} balances at command ${list.sequence}. Differences: ${differences}. Unverified: ${findings.length - differences}. Undone transfers: ${undone.length}.`,
   );
-  return differences + undone.length === 0;
+  if (differences + undone.length > 0) return 'different';
+  return findings.length > 0 ? 'unverified' : 'equal';
 }
 
 /** Sends the undone transfers again in their order. The order book skips any that it already has. */
@@ -73,7 +74,7 @@ async function readAt(list: AccountList, options: ReconcileOptions): Promise<Que
     await query[Symbol.asyncDispose]();
     if (clock.monotonic() < deadline) continue;
     const state = status.stops[0] === undefined ? 'is' : `has stopped with ${status.stops[0].code}`;
-    const message = `The order book is at command ${list.sequence} of timeline ${list.timeline}, but the history ${state} at command ${status.sequence ?? 0} of timeline ${timelineOf(status)}, as of ${new Date(status.asOfMs).toISOString()}. Check that "sluice-history ingest" reads the account events or the backups of this order book.`;
+    const message = `The order book is at command ${list.sequence} of timeline ${list.timeline}, but the history ${state} at command ${status.sequence ?? 0} of timeline ${timelineOf(status)}, as of ${new Date(status.asOfMs).toISOString()}. Check that "sluice-history ingest" reads the account events or the backups of this order book. After a restore to a new book or a data loss, run "sluice-history rewind".`;
     throw new CodedError(historyErrors.behind, message);
   }
 }

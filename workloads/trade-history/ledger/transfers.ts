@@ -9,6 +9,9 @@ const GIVEN = 'SELECT * FROM json_populate_recordset(NULL::history.transfers, $1
 const KEEP_UNDONE = `INSERT INTO history.undone_transfers SELECT * FROM undone WHERE transfer_id IS NOT NULL
   ON CONFLICT DO NOTHING`;
 
+/** After a restore, another transfer can have the ID of an undone one. */
+const TERMS = ['transfer_id', 'type', 'account', 'asset', 'amount'];
+
 function asJson(events: readonly TransferEvent[]): string {
   const rows = events.map(
     ({ sequence, index, id, type, account, asset, amount, balance, time }): TransferRow => ({
@@ -43,24 +46,32 @@ export async function undoTransfersAfter(query: Query, command: number): Promise
 export function readUndoneTransfers(query: Query): Promise<TransferRow[]> {
   return query(
     `SELECT * FROM (
-       SELECT DISTINCT ON (transfer_id) * FROM history.undone_transfers AS undone
-       WHERE NOT dismissed AND NOT EXISTS (SELECT FROM history.transfers WHERE transfer_id = undone.transfer_id)
-       ORDER BY transfer_id, time_ms DESC) AS pending
+       SELECT DISTINCT ON (${TERMS}) * FROM history.undone_transfers AS undone
+       WHERE NOT dismissed AND NOT EXISTS (SELECT FROM history.transfers
+         WHERE (${TERMS}) = (${TERMS.map((column) => `undone.${column}`)}))
+       ORDER BY ${TERMS}, time_ms DESC) AS pending
      ORDER BY time_ms, command`,
   );
 }
 
-export async function dismissUndoneTransfer(query: Query, id: string): Promise<void> {
-  await query('UPDATE history.undone_transfers SET dismissed = true WHERE transfer_id = $1', id);
+/** Marks the undone transfers with these IDs as resolved, unless one ID has none. Resolves to that ID. */
+export async function dismissUndoneTransfers(query: Query, ids: readonly string[]): Promise<string | undefined> {
+  const [unknown] = await query<{ id: string }>(
+    'SELECT unnest($1::text[]) AS id EXCEPT SELECT transfer_id FROM history.undone_transfers',
+    ids,
+  );
+  if (unknown === undefined)
+    await query('UPDATE history.undone_transfers SET dismissed = true WHERE transfer_id = ANY($1)', ids);
+  return unknown?.id;
 }
 
 /** Returns the transfer with this ID that is in effect, or else the last one that was undone. */
 export async function findTransfer(
   query: Query,
   id: string,
-): Promise<(TransferRow & { readonly status: 'applied' | 'undone' }) | undefined> {
+): Promise<(TransferRow & { readonly status: 'applied' | 'undone'; readonly dismissed: boolean }) | undefined> {
   const [found] = await query<never>(
-    `SELECT 'applied' AS status, *, false FROM history.transfers WHERE transfer_id = $1 UNION ALL
+    `SELECT 'applied' AS status, *, false AS dismissed FROM history.transfers WHERE transfer_id = $1 UNION ALL
      SELECT 'undone', * FROM history.undone_transfers WHERE transfer_id = $1 ORDER BY status, time_ms DESC LIMIT 1`,
     id,
   );
@@ -76,32 +87,16 @@ export async function lastSharedTransfer(query: Query, events: readonly Transfer
   return shared?.command ?? undefined;
 }
 
-/** What a source says about commands that the history has already read. */
-export interface RepeatedTransfers {
-  /** These are all of its transfers after command `after`, up to command `through`. */
-  readonly events: readonly TransferEvent[];
-  readonly after: number;
-  readonly through: number;
-  /** It has no later command from before this time. */
-  readonly completeMs: number;
-}
-
-/** Returns the first command whose deposit or withdrawal only the source or only the history has. */
-export async function findContradiction(query: Query, source: RepeatedTransfers): Promise<number | undefined> {
-  const inRange = 'transfer_id IS NOT NULL AND command > $2 AND command <= $3';
-  const [first] = await query<{ command: number | null }>(
-    `SELECT min(command) AS command FROM (
-       SELECT command FROM (${GIVEN} WHERE ${inRange}) AS given
-         FULL JOIN (SELECT * FROM history.transfers WHERE ${inRange}) AS stored USING (command, transfer_id, time_ms)
-       WHERE given.type IS NULL OR (stored.type IS NULL
-         AND NOT EXISTS (SELECT FROM history.gaps WHERE kind = 'commands' AND command BETWEEN first AND last))
-       UNION ALL SELECT command
-       FROM (SELECT * FROM history.transfers WHERE command > $3 ORDER BY command, index LIMIT 1) AS next
-       WHERE transfer_id IS NOT NULL AND time_ms < $4) AS contradictions`,
-    asJson(source.events),
-    source.after,
-    source.through,
-    source.completeMs,
+/**
+ * Returns the time after which the history has every transfer. It is 0 if it has them all, and infinite if it cannot
+ * tell. Opening balances stand for earlier transfers.
+ */
+export async function transfersKnownAfterMs(query: Query): Promise<number> {
+  const [first] = await query<{ time_ms: number }>(
+    `WITH missing AS (SELECT greatest((SELECT max(last) FROM history.gaps WHERE kind = 'commands'), max(entries_after)) AS last
+       FROM history.state)
+     SELECT CASE WHEN (TABLE missing) = 0 AND type <> 'opening' THEN 0 ELSE time_ms END AS time_ms
+     FROM history.transfers WHERE command > (TABLE missing) ORDER BY command, index LIMIT 1`,
   );
-  return first?.command ?? undefined;
+  return first?.time_ms ?? Number.POSITIVE_INFINITY;
 }

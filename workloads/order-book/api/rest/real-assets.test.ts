@@ -181,6 +181,7 @@ test('An Ethereum transaction hash (66 characters) as the ID', async () => {
 
 test.for([
   ['a1\n', 'U+000A'],
+  ['a\u3164', 'U+3164'],
   [' a1', 'U+0020'],
   ['a1\u00a0', 'U+00A0'],
   ['a\u200b1', 'U+200B'],
@@ -196,6 +197,9 @@ test('A withdrawal is rejected, and a late retry of it succeeds, unless the reje
   expect(await get('/v1/transfers/plain')).toMatchObject({ code: 'SLUICE_TRANSFER_NOT_FOUND' });
   await deposit('late', '100', 'USDT');
   expect([await withdraw('plain'), await withdraw('final', true), await withdraw('final')]).toEqual([201, 422, 422]);
+  expect((await deposit('late', '5', 'USDT', { type: 'withdrawal', id: 'final' })).body.detail).toContain(
+    'finally rejected',
+  );
   expect(await get('/v1/transfers/final')).toMatchObject({ status: 'rejected', code: 'SLUICE_INSUFFICIENT_FUNDS' });
 });
 

@@ -18,14 +18,14 @@ import { balanceView, transferView } from './views.ts';
 
 /** A time far in the future would make the ledger refuse all earlier transfers once it has forgotten that one. */
 const MAX_CLOCK_SKEW_MS = 60_000;
-/** What is invisible in a name: control and format characters, and white space at either end. */
-const INVISIBLE = /[\p{Cc}\p{Cf}]|^\s|\s$/u;
+/** What is invisible in a name: control, format and filler characters, and white space at either end. */
+const INVISIBLE = /[\p{Cc}\p{Cf}\p{Cs}\p{Default_Ignorable_Code_Point}]|^\s|\s$/u;
 
 export const transferId = Type.String({
   pattern: '^[\\x21-\\x7e]{1,128}$',
   description: 'An idempotency key of 1 to 128 visible ASCII characters. The order book applies each ID at most once.',
 });
-const createdTime = Type.Optional(
+export const createdTime = Type.Optional(
   Type.String({
     maxLength: 64,
     description:
@@ -85,7 +85,9 @@ export function addTransferRoutes(app: FastifyInstance, options: AdminRoutesOpti
     },
     async (request, reply) => {
       rejectInvalidTransfer(request);
-      const outcome = await administer(options, request, commandOf(request.body, options));
+      const command = commandOf(request.body, options);
+      rejectIfFinal(options.exchange.ledger, command);
+      const outcome = await administer(options, request, command);
       const { transfer, repeated, balance } = outcome.transferred as Transferred;
       reply.code(repeated ? 200 : 201);
       return { ...transferView(transfer, balance.asset), balance: balanceView(balance) };
@@ -109,6 +111,14 @@ export function addTransferRoutes(app: FastifyInstance, options: AdminRoutesOpti
     async ({ params, query }) =>
       lookUp(ledgerOf(options.exchange), params.id, parseCreatedTime(query.createdTime, options.clock.now())),
   );
+}
+
+/** The ledger would reject it too, but with a message whose cause may no longer apply. */
+function rejectIfFinal({ transfers }: Ledger, command: TransferCommand): void {
+  const known = transfers.find(command.id);
+  if (known === undefined || known.outcome === 'applied' || !known.hasTerms(command)) return;
+  const message = `This transfer was finally rejected at ${new Date(known.timeMs).toISOString()}. To try again, use a new ID.`;
+  throw new CodedError(errors[known.outcome], message);
 }
 
 function lookUp({ transfers, assets }: Ledger, id: string, createdMs: number | undefined): object {
@@ -183,7 +193,7 @@ function parseAmount(text: string, asset: Asset): bigint {
   throw new CodedError(errors.invalidAmount, `amount must be ${expected}, not ${JSON.stringify(text)}.`);
 }
 
-function parseCreatedTime(text: string | undefined, nowMs: number): number | undefined {
+export function parseCreatedTime(text: string | undefined, nowMs: number): number | undefined {
   if (text === undefined) return undefined;
   const createdMs = parseTime(text, 'createdTime', serviceErrors.invalidRequest);
   if (createdMs <= nowMs + MAX_CLOCK_SKEW_MS) return createdMs;

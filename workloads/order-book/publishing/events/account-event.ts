@@ -144,6 +144,11 @@ export function fingerprintOf(event: AnyEvent): string {
   return `${sequence}/${index}/${type}/${isOrderEvent(event) ? event.order.id : ''}/${time}`;
 }
 
+/** Returns the command of the event with this fingerprint, or 0 if there is none. */
+export function sequenceOf(fingerprint = '0'): number {
+  return Number.parseInt(fingerprint, 10);
+}
+
 /** Returns undefined if `text` is not a batch of account events. */
 export function parseBatch(text: string): EventBatch | undefined {
   try {

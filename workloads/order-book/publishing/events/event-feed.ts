@@ -19,6 +19,7 @@ import {
   parseBatch,
   parsePosition,
   positionOf,
+  sequenceOf,
 } from './account-event.ts';
 import { type Chunk, createEventDecoder, type EventDecoder } from './chunk.ts';
 import { EventFileReader } from './event-file.ts';
@@ -225,8 +226,4 @@ export class EventFeed implements Feed {
     }
     return texts;
   }
-}
-
-function sequenceOf(fingerprint = '0'): number {
-  return Number.parseInt(fingerprint, 10);
 }

@@ -1,9 +1,17 @@
 import { CodedError, serviceErrors } from '@sluice/kit';
-import { ADMIN_SCOPE, accountOf, accountParameter, errors, transferId } from '@sluice/order-book/api';
+import {
+  ADMIN_SCOPE,
+  accountOf,
+  accountParameter,
+  createdTime,
+  errors,
+  parseCreatedTime,
+  transferId,
+} from '@sluice/order-book/api';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import * as Type from 'typebox';
 import { type Entry, readStatement } from '../../ledger/entries.ts';
-import { findTransfer } from '../../ledger/transfers.ts';
+import { findTransfer, transfersKnownAfterMs } from '../../ledger/transfers.ts';
 import { originalAccount, storedAccount } from '../../store/schema.ts';
 import { needsCaller, type RouteContext } from '../context.ts';
 import type { Snapshot } from '../freshness.ts';
@@ -35,6 +43,7 @@ interface StatementRoute {
 const transferFields = {
   id: transferId,
   status: Type.String({ description: 'applied, or undone if a restore or a data loss has removed it.' }),
+  dismissed: Type.Boolean({ description: 'Whether an administrator has decided that it stays undone.' }),
   account: accountParameter,
   type: Type.String({ description: 'deposit or withdrawal.' }),
   amount: Type.String({ description: 'The amount, as a positive decimal string.' }),
@@ -79,27 +88,36 @@ export function addLedgerRoutes(app: FastifyInstance, context: RouteContext): vo
     },
   );
 
-  const lookup = route('Get a transfer of the account, or for an administrator of any account', {}, transferFields);
-  app.get<{ Params: { id: string } }>(
+  const lookup = route(
+    'Get a transfer of the account, or for an administrator of any account',
+    { createdTime },
+    transferFields,
+  );
+  app.get<{ Params: { id: string }; Querystring: { createdTime?: string } }>(
     '/v1/history/transfers/:id',
     { ...lookup, schema: { ...lookup.schema, params: Type.Object({ id: transferId }) } },
     async (request, reply) => {
       const { id } = request.params;
+      const createdMs = parseCreatedTime(request.query.createdTime, context.clock.now());
       await using history = await snapshot(request, reply, 'account');
       const row = await findTransfer(history.query, id);
       if (row === undefined || !mayRead(context, request, originalAccount(row.account)))
-        throw new CodedError(errors.transferNotFound, `The trade history has no transfer ${JSON.stringify(id)}.`);
-      const time = new Date(row.time_ms).toISOString();
-      return {
-        ...row,
-        id,
-        account: originalAccount(row.account),
-        time,
-        sequence: `${row.command}`,
-        ...history.freshness,
-      };
+        throw unknownTransferError(id, createdMs, await transfersKnownAfterMs(history.query));
+      const { status, dismissed, type, asset, amount } = row;
+      const terms = { id, status, dismissed, type, account: originalAccount(row.account), asset, amount };
+      return { ...terms, time: new Date(row.time_ms).toISOString(), sequence: `${row.command}`, ...history.freshness };
     },
   );
+}
+
+/** A wallet sends a transfer again if it is not found, so a history that may lack it must not claim that. */
+function unknownTransferError(id: string, createdMs: number | undefined, knownAfterMs: number): CodedError {
+  const missing = `The trade history has no transfer ${JSON.stringify(id)}`;
+  if (knownAfterMs === 0 || (createdMs ?? 0) > knownAfterMs)
+    return new CodedError(errors.transferNotFound, `${missing}.`);
+  const range = Number.isFinite(knownAfterMs) ? `those up to ${new Date(knownAfterMs).toISOString()}` : 'all so far';
+  const message = `${missing}, but it may lack ${range}. For a later transfer, pass createdTime. For an earlier one, ask the order book or check the wallet's records.`;
+  return new CodedError(errors.transferTooOld, message);
 }
 
 async function readEntries(

@@ -26,6 +26,7 @@ export function route(
         archived,
         errors.orderNotFound,
         errors.transferNotFound,
+        errors.transferTooOld,
         errors.timelineChanged,
         errors.unknownSymbol,
         errors.invalidAccount,
