@@ -1,4 +1,4 @@
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import {
   AccessLog,
   authFromOptions,
@@ -20,6 +20,7 @@ import { backupFromOptions } from './backup/standalone/flags.ts';
 import { startBackupThread } from './backup/standalone/thread.ts';
 import { errors } from './errors.ts';
 import { bookCommand, type Flags, historyFromOptions } from './flags.ts';
+import { timelineFile } from './log/timeline-file.ts';
 import { inlineMore, keepOptimizedCode } from './matching/tuning.ts';
 import { joinMembers } from './members/join.ts';
 import { VolumeFile } from './members/volume-file.ts';
@@ -55,7 +56,8 @@ async function main(): Promise<void> {
   // handler is needed because PID 1 in a container ignores SIGTERM by default.
   const end = (): void => process.exit(0);
   process.once('SIGTERM', end);
-  const pod = inPod(flags, directory, log);
+  const { leaseTimeline, onLeaderLease } = followLeaseTimeline(new VolumeFile(timelineFile(directory)), log);
+  const pod = inPod(flags, onLeaderLease, log);
   const members = pod === undefined || flags.logSocket === undefined ? undefined : joinMembers(pod);
   const guard = pod && (await DataGuard.start({ ...pod, admission: podAdmission(directory) }));
   const page = pageMode(flags.webPage, {
@@ -72,7 +74,7 @@ async function main(): Promise<void> {
     config,
     store: { directory, snapshotEvery: flags.snapshotEvery },
     member: flags.logSocket === undefined ? undefined : { logSocket: flags.logSocket, ...members },
-    leaseTimeline: pod?.leaseTimeline,
+    leaseTimeline,
     admit: guard && ((store) => guard.admit(store)),
     host: await listenHost(flags.host),
     port: flags.port,
@@ -145,7 +147,7 @@ function exitOn(error: Error | undefined, log: Logger): void {
 /** Returns this pod's identity, Kubernetes client and Lease settings, or undefined outside a cluster. */
 function inPod(
   { lease, namespace, pod, keys: keysFolder, membersDomain: domain, region = '' }: Flags,
-  directory: string,
+  onLeaderLease: (lease: Lease) => void,
   log: Logger,
 ) {
   if (lease === undefined) return undefined;
@@ -164,7 +166,7 @@ function inPod(
     keysFolder,
     domain,
     region,
-    ...followLeaseTimeline(new VolumeFile(join(directory, 'timeline')), log),
+    onLeaderLease,
   };
 }
 

@@ -62,6 +62,7 @@ describe('the released format of', () => {
   hasFormats('leaderDirectives', leaderDirectives, {
     wanted: ['members', 3, '3'],
     backupLease: ['backup', 'spot-backup', 'spot-backup'],
+    isRecovered: ['recovered', true, 'true'],
     suspects: ['suspect-members', ['spot-1', 'spot-2'], 'spot-1,spot-2'],
     expectedSequence: ['expected-sequence', 42n, '42'],
     acceptedTimeline: ['accepted-timeline', 2, '2'],

@@ -52,6 +52,8 @@ export const leaderReport = codec({
 export const leaderDirectives = codec({
   wanted: field(quorumKeys.wanted, type.count()),
   backupLease: field(quorumKeys.backup, type.nonEmptyText),
+  /** The order book started from the backups of another one, whose sequence numbers it issues again. */
+  isRecovered: field('sluice.dev/recovered', type.marker),
   suspects: field(quorumKeys.suspects, type.list),
   expectedSequence: field(dataLossKeys.expectedSequence, type.decimal),
   acceptedTimeline: field(dataLossKeys.acceptedTimeline, type.timeline),

@@ -10,7 +10,7 @@ const TIMELINE = /^\d{1,16}(\.\d{1,10})?$/;
 
 export interface TimelineOptions {
   readonly exchange: Pick<Exchange, 'lastRestore'>;
-  /** Returns the timeline number in the leader Lease, which starts at 1 and rises with each accepted data loss. */
+  /** Returns a number that starts at 1, and changes with each accepted data loss and each restore to a new book. */
   readonly leaseTimeline?: (() => number) | undefined;
 }
 
@@ -19,7 +19,7 @@ export function hasLostData({ leaseTimeline }: TimelineOptions): boolean {
   return (leaseTimeline?.() ?? 1) > 1;
 }
 
-/** Returns the sequence number of the last restore, as in account events, and after a data loss also the Lease's number. */
+/** Returns the sequence number of the last restore, as in account events, and after a data loss also that number. */
 export function timelineOf(options: TimelineOptions): string {
   const restore = options.exchange.lastRestore?.sequence ?? 0;
   return hasLostData(options) ? `${restore}.${options.leaseTimeline?.()}` : `${restore}`;

@@ -1,4 +1,4 @@
-import { dataLossKeys } from '@sluice/contract';
+import { dataLossKeys, leaderDirectives } from '@sluice/contract';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { VirtualClock } from '@sluice/runtime/testing';
 import { expect, test } from 'vitest';
@@ -10,17 +10,18 @@ import { Leases } from '../members/testing/leases.ts';
 import { DataGuard } from './data-guard.ts';
 import { followLeaseTimeline } from './lease-timeline.ts';
 
+const log = createLogger('test', 'silent');
+const newFile = () => ({
+  text: undefined as string | undefined,
+  async set(text: string | undefined) {
+    this.text = text;
+  },
+});
+
 test.for(['starting', 'surviving'])(
   'after an accepted data loss, a %s member refuses earlier positions',
   async (role) => {
-    const log = createLogger('test', 'silent');
-    const file = {
-      text: undefined as string | undefined,
-      async set(text: string | undefined) {
-        this.text = text;
-      },
-    };
-    const { leaseTimeline, onLeaderLease } = followLeaseTimeline(file, log);
+    const { leaseTimeline, onLeaderLease } = followLeaseTimeline(newFile(), log);
     const { address } = await startSecuredBook({ leaseTimeline });
     const firstMessage = async (query?: string) => (await StreamClient.native(address, 'alice', query)).messages[0];
     const before = await firstMessage();
@@ -39,3 +40,19 @@ test.for(['starting', 'surviving'])(
     expect(await firstMessage(`after=${position}`)).toMatchObject({ type: 'resumed' });
   },
 );
+
+test('each book that starts from a backup has its own timeline, on which its members agree', () => {
+  const [first, sameBook, second] = ['a', 'a', 'b'].map((uid) => {
+    const { leaseTimeline, onLeaderLease } = followLeaseTimeline(newFile(), log);
+    const ownerReferences = [{ apiVersion: 'sluice.dev/v1alpha1', kind: 'OrderBook', name: 'spot', uid }];
+    const metadata = {
+      name: 'spot-leader',
+      ownerReferences,
+      annotations: leaderDirectives.write({ isRecovered: true }),
+    };
+    onLeaderLease({ apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata });
+    return leaseTimeline();
+  });
+  expect(sameBook).toBe(first);
+  expect(new Set([1, first, second]).size).toBe(3);
+});

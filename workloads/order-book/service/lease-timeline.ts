@@ -1,6 +1,7 @@
-import { currentTimeline } from '@sluice/contract';
+import { currentTimeline, leaderDirectives } from '@sluice/contract';
 import type { Lease } from '@sluice/runtime/kube';
 import type { Logger } from '@sluice/runtime/telemetry';
+import { recoveryOffset } from '../log/timeline-file.ts';
 import type { StoredText } from '../members/volume-file.ts';
 
 /** Follows the timeline number in the leader Lease. `file` keeps it for a restart while the API server is unavailable. */
@@ -8,8 +9,12 @@ export function followLeaseTimeline(file: StoredText, log: Logger) {
   return {
     leaseTimeline: (): number => Number(file.text ?? 1),
     onLeaderLease: ({ metadata }: Lease): void => {
-      const timeline = currentTimeline(metadata.annotations);
-      file.set(timeline === 1 ? undefined : `${timeline}`).catch((error: unknown) => {
+      const { isRecovered } = leaderDirectives.read({ metadata });
+      const offset = isRecovered ? recoveryOffset(metadata.ownerReferences?.[0]?.uid ?? '') : 0;
+      const timeline = currentTimeline(metadata.annotations) + offset;
+      file.set(timeline === 1 ? undefined : `${timeline}`).catch((error: NodeJS.ErrnoException) => {
+        // A new member reads the Lease before it has a data directory.
+        if (error.code === 'ENOENT') return;
         log.warn({ err: error }, 'cannot record the timeline on the volume; retrying');
       });
     },

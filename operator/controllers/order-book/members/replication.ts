@@ -112,11 +112,13 @@ export function memberLeases(name: string, count: number): string[] {
 /**
  * Returns the annotations that give the members the desired member count and the settings of the backups, if any.
  */
-export function wantedMembers({ metadata, spec }: OrderBook, { members }: Size): Record<string, string> {
+export function wantedMembers({ metadata, spec, status }: OrderBook, { members }: Size): Record<string, string> {
   const backupLease = spec.backup === undefined ? undefined : backupName(metadata.name);
   return leaderDirectives.write({
     wanted: members,
     backupLease,
+    // The user may remove `spec.bootstrap` afterward.
+    isRecovered: (spec.bootstrap ?? status?.recovery) === undefined ? undefined : true,
     fenceTimeoutSeconds: spec.backup?.fenceTimeoutSeconds,
   });
 }

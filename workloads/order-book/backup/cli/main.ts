@@ -1,6 +1,9 @@
+import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { createCommand, integer, UsageError } from '@sluice/kit';
+import { recoveryOffset, timelineFile } from '../../log/timeline-file.ts';
 import { type HistoryFilter, listHistories, requireHistories, selectHistory } from '../histories.ts';
 import { archiveOf, type LocationFlags, type TargetFlags, targetOf } from '../location.ts';
 import { recover } from '../recover.ts';
@@ -44,7 +47,9 @@ async function restore(flags: LocationFlags & { data: string; toSequence?: numbe
   const target = await openTarget(flags);
   const archive = archiveOf(target, flags, await selectHistory(target, flags));
   console.error(`Restoring ${archive.description}…`);
-  console.log(`Restored the commands up to ${(await recover(archive, data, limit)).sequence} to ${data}.`);
+  const { sequence } = await recover(archive, data, limit);
+  await writeFile(timelineFile(data), `${1 + recoveryOffset(randomUUID())}`, { flush: true });
+  console.log(`Restored the commands up to ${sequence} to ${data}.`);
 }
 
 await runBackupProgram(() => {
