@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -241,6 +241,7 @@ for (const { name, start, tags } of [
       ];
       const { stdout } = await promisify(execFile)(process.execPath, args, { env: { HOME: folder, ...store.env } });
       expect(stdout).toContain('Restored the commands up to 4');
+      expect(Number(readFileSync(join(args.at(-1) ?? '', 'timeline'), 'utf8'))).toBeGreaterThan(1);
     });
   });
 }

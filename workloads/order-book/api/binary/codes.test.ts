@@ -17,6 +17,7 @@ it('each rejection of a command record has a number', () => {
     'unknownAsset',
     'supplyTooLarge',
     'duplicateTransferId',
+    'transferTooOld',
     'tooManyFundedAccounts',
     'balancesChanged',
     'keyNotFound',
