@@ -11,6 +11,7 @@ import { restartedPods } from './operator-upgrade/restarts.ts';
 import { Workloads } from './operator-upgrade/workloads.ts';
 
 const release = choiceVariable('RELEASE', Object.keys(releases) as (keyof typeof releases)[]);
+const hasBalances = release === 'a20634b1';
 const WARM_UP_ORDERS = 500;
 /** The load continues for this many orders after each phase, so that delayed effects are counted. */
 const SETTLING_ORDERS = 1_500;
@@ -31,7 +32,8 @@ drill('an upgrade of the operator restarts no pod and fails no request', ['opera
   await uninstall();
   await during(screen, 'Helm', (step) => helmPath((line) => step.update(line)));
   await during(screen, `release ${release}`, () => installRelease(release));
-  await during(screen, 'workloads', () => workloads.create(images['go-app']));
+  await during(screen, 'workloads', () => workloads.create(images['go-app'], hasBalances));
+  if (hasBalances) await workloads.deposit('before', '9000000000');
   const load = await during(screen, 'clients', () => startLoad(client, kubectl, images['node-app']));
   const atStart = await during(screen, 'warm-up', () => load.countsAfter(WARM_UP_ORDERS));
 
@@ -46,6 +48,11 @@ drill('an upgrade of the operator restarts no pod and fails no request', ['opera
   const atEnd = await during(screen, 'workload upgrade', async () => {
     await upgradeCatalog(images);
     await workloads.waitForImages(images);
+    if (hasBalances) {
+      // Only the upgraded ledger can hold this total.
+      await workloads.deposit('after', '10000000000');
+      expect(await workloads.deposit('before', '9000000000')).toBe(19e9);
+    }
     await workloads.rollOutApp();
     await workloads.backUp();
     return load.countsAfter(SETTLING_ORDERS);

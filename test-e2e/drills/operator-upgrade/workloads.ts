@@ -22,10 +22,11 @@ export class Workloads {
     this.kubectl = (...args) => kubectl('-n', NAMESPACE, ...args);
   }
 
-  async create(appImage: string): Promise<void> {
+  async create(appImage: string, hasBalances: boolean): Promise<void> {
     await this.kubectl('create', 'namespace', NAMESPACE);
     const manifests = await readFile(join(import.meta.dirname, 'workloads.yaml'), 'utf8');
-    await apply(manifests.replace('image: IMAGE', `image: ${appImage}`));
+    const supported = hasBalances ? manifests : manifests.replace(/^ {2}balances: .*\n/m, '');
+    await apply(supported.replace('image: IMAGE', `image: ${appImage}`));
     await this.waitUntilReady();
   }
 
@@ -61,6 +62,14 @@ export class Workloads {
     await this.wait('jsonpath={.status.version}=2.0.0', 'appd/shop');
   }
 
+  /** Deposits euros into the account of the order flow, and returns the total in the book. */
+  deposit(id: string, amount: string): Promise<number> {
+    return eventually(`the deposit ${id} is accepted`, patience, async () => {
+      await book('deposit', 'spot', 'default', amount, 'EUR', `--id=${id}`);
+      return Number(JSON.parse(await book('balances', 'spot', '--output=json')).assets[1].total);
+    });
+  }
+
   /** Takes a backup in the target that the previous release started. */
   async backUp(): Promise<void> {
     const backup = { metadata: { name: 'upgraded' }, spec: { orderBookName: 'spot' } };
@@ -92,4 +101,10 @@ export class Workloads {
 async function apply(manifests: string): Promise<void> {
   const { env } = await clusterEnv();
   await run('kubectl', ['--context', CONTEXT, '-n', NAMESPACE, 'apply', '-f', '-'], { env, input: manifests });
+}
+
+async function book(...args: string[]): Promise<string> {
+  const { env } = await clusterEnv();
+  const plugin = join(import.meta.dirname, '../../../kubectl-sluice');
+  return run(plugin, ['--context', CONTEXT, '-n', NAMESPACE, 'book', ...args], { env });
 }

@@ -24,6 +24,7 @@ spec:
   symbols: [{ name: BTC-EUR, tickSize: "0.01", lotSize: "0.0001" }]
   auth: { allowAnonymous: true }
   limits: { ordersPerSecondPerAccount: 100000 }
+  balances: { assets: [{ name: BTC, decimals: 8 }, { name: EUR, decimals: 6 }] }
   backup: { schedule: 0 * * * *, target: { volume: { claimName: backups } } }
 ---
 apiVersion: v1
