@@ -34,6 +34,9 @@ export function tracingSettings(env: NodeJS.ProcessEnv): Settings {
     return { kind: 'invalid', message: `${endpoint} must be a URL such as http://collector:4318` };
   const protocol = exporterVariable('PROTOCOL');
   if (read(protocol, 'http/protobuf') !== 'http/protobuf') return invalid(protocol, 'http/protobuf');
+  // With a batch size of 0, the SDK loops until it runs out of memory.
+  for (const size of ['OTEL_BSP_MAX_EXPORT_BATCH_SIZE', 'OTEL_BSP_MAX_QUEUE_SIZE'])
+    if (!/^[1-9]\d*$/.test(read(size, '1'))) return invalid(size, 'a positive whole number');
 
   const [, prefix, sampler] = SAMPLER.exec(read('OTEL_TRACES_SAMPLER', 'parentbased_always_on')) ?? [];
   if (sampler === undefined)

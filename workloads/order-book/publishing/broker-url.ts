@@ -41,6 +41,7 @@ export function brokerUrlProblem(text: string): string | undefined {
     }
     if (url.hostname === '') return `${JSON.stringify(part)} has no host`;
     if (urls.length > 1 && kind === 'redis') return 'multiple server URLs are supported only for NATS and Kafka';
+    if (kind === 'kafka' && url.pathname.length > 1) return 'a Kafka URL has no path: specify the topic as the subject';
     if (kind === 'kafka' && urls.some((other) => URL.parse(other)?.protocol !== url.protocol))
       return 'the URLs of Kafka must all begin with kafka://, or all with kafkas://';
   }

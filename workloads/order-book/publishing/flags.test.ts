@@ -31,6 +31,7 @@ it.each([
   [['--publish', 'amqp://a'], '--publish: amqp:// is not a supported broker scheme'],
   [['--publish', 'kafka://a:9092'], 'would be sent to a:9092 unencrypted'],
   [['--publish', 'kafka://localhost,kafkas://b'], 'must all begin with kafka://, or all with kafkas://'],
+  [['--publish', 'kafkas://a/trades'], 'specify the topic as the subject'],
   [['--publish', 'tls://a,kafkas://b'], 'must all begin with kafka://, or all with kafkas://'],
   [['--publish', 'localhost'], '--publish: "localhost" is not a URL'],
   [['--publish', 'nats://'], '--publish: "nats://" has no host'],

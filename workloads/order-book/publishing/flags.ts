@@ -30,7 +30,7 @@ export function addPublishOptions(command: Command): Command {
     .addOption(
       option(
         '--publish <url>',
-        'URL of the message broker to publish trades to: nats://, tls:// (NATS), redis://, rediss://, kafka:// or kafkas://',
+        'URL of the message broker to publish trades to: nats://, tls:// (NATS), redis://, rediss://, kafka:// or kafkas://; separate several URLs with commas',
         bookVariables.publish,
       ),
     )

@@ -121,3 +121,12 @@ it('a follower replaces its publisher thread as soon as symbols are listed, and 
     await close();
   }
 });
+
+it('logs why the first connection to the broker fails', async () => {
+  using warn = vi.spyOn(log, 'warn');
+  const book = await openBook();
+  await expect
+    .poll(() => warn.mock.calls, { timeout: 20_000 })
+    .toContainEqual([{ code: 'SLUICE_BROKER_UNAVAILABLE' }, expect.stringContaining('127.0.0.1:1')]);
+  await book.close();
+}, 30_000);

@@ -321,8 +321,9 @@ export class Publication {
       case 'waiting': {
         const { stream, code, errorMessage } = message;
         this.metrics.failures.inc({ code });
-        // Log only when the state changes, because the publisher retries continuously.
-        if (this.states.get(stream)?.state !== code) log.warn({ code }, errorMessage);
+        // The publisher retries continuously, so log only a new cause. Positions and ports differ between attempts.
+        const causeOf = (text = ''): string => text.replaceAll(/\d+/g, '');
+        if (causeOf(this.states.get(stream)?.errorMessage) !== causeOf(errorMessage)) log.warn({ code }, errorMessage);
         this.states.set(stream, { state: code, errorMessage });
         break;
       }

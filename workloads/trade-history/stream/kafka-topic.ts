@@ -15,7 +15,7 @@ export async function openKafkaTopic<Item>(
   const cluster = await KafkaCluster.create(await readAccess(endpoint), clock);
   const fail = (error: unknown): never => {
     cluster.close();
-    return rethrowWithCauses(error);
+    return rethrowWithCauses(error, `Cannot read the Kafka topic ${topic}: `);
   };
   const partition = await KafkaPartition.open(cluster, topic).catch(fail);
   let position = await seek(partition, format, from).catch(fail);

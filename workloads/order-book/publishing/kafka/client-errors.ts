@@ -17,10 +17,10 @@ export function hasErrorCode(error: unknown, ...names: readonly string[]): boole
 }
 
 /** Rethrows an error with its causes in the message, because the client's own message names only the request. */
-export function rethrowWithCauses(error: unknown): never {
+export function rethrowWithCauses(error: unknown, prefix = ''): never {
   if (error instanceof CodedError) throw error;
   const reasons = causesOf(error).map(({ apiId, serverErrorMessage, message }) =>
     apiId === undefined ? message : `${apiId}: ${serverErrorMessage || message}`,
   );
-  throw new Error([...new Set(reasons)].join(' '));
+  throw new Error(prefix + [...new Set(reasons)].join(' '));
 }
