@@ -79,7 +79,7 @@ test('the migration to fees rewrites no fills, and an existing partition then st
   expect(fillFiles.after).toEqual(expect.arrayContaining(fillFiles.before));
   await rig.book.snapshot();
   const earlier = TRADE_TIMES.flatMap((time) => trade({ time }));
-  await rig.book.append([...earlier, ...enableFees(), ...trade({ time: '2026-12-02T11:00:00Z' })]);
+  await rig.book.append([...earlier, ...enableFees(2), ...trade({ time: '2026-12-02T11:00:00Z' })]);
   await rig.ingest();
   expect((await rig.get('fills')).fills.map(({ fee }: Fee) => fee)).toEqual(['0.00100000', undefined, undefined]);
 });

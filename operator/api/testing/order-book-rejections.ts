@@ -33,7 +33,7 @@ export const orderBookRejections: readonly Rejection[] = [
   create('fees without balances', { symbols: [{ ...symbol, fees }] }, 'fees of a symbol require balances'),
   create('account fees without balances', { accounts: [{ name: 'a', fees: [fees] }] }, 'account require balances'),
   create('an asset in lower case', assets({ name: 'btc' }), 'upper-case letters and digits, such as "BTC"'),
-  create('an asset with 16 decimals', assets({ decimals: 16 }), 'should be less than or equal to 15'),
+  create('an asset with 19 decimals', assets({ decimals: 19 }), 'should be less than or equal to 18'),
   create(
     'a fee above 10%',
     { ...assets(), symbols: [{ ...symbol, fees: { ...fees, taker: '10.1%' } }] },

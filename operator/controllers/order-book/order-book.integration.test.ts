@@ -240,7 +240,7 @@ it('assets can be corrected until they are in effect, and cannot change afterwar
   const names = [...Array.from({ length: 510 }, (_, n) => String(n).padStart(32, 'A')), 'BTC', 'EUR'];
   const withDecimals = (decimals: number, more = {}) =>
     apply({ balances: { assets: names.map((name) => ({ name, decimals })) }, ...more });
-  await withDecimals(2);
+  await withDecimals(2, { accounts: [{ name: 'a', fees: [{ symbol: 'UNLISTED', maker: '0%', taker: '0%' }] }] });
   await reachesCondition('Accepted', { status: 'False', reason: 'InvalidBalances' });
   await withDecimals(8);
   await runPod({ version: '1.0.0', epoch: 1, sequence: 3 });

@@ -156,7 +156,7 @@ test('the tables stay bounded for a month, while positions, candles and open ord
 
 test('fees from the backups reach both APIs and the archive, next to fills without one', async () => {
   const [rig, target] = [await newHistory(), new MemoryTarget()];
-  await rig.book.append([...trade(), ...enableFees(), ...trade()]);
+  await rig.book.append([...trade(), ...enableFees(2), ...trade()]);
   await rig.ingest();
   const [charged, free] = (await rig.get('fills')).fills;
   expect([charged.fee, charged.feeAsset, 'fee' in free]).toEqual(['0.00100000', 'BTC', false]);

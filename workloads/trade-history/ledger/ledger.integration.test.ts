@@ -29,7 +29,7 @@ const admin = bearer({ sub: 'admin', scope: 'order-book.admin' });
 /** Alice deposits 10,000 EUR and bob 100 BTC. She buys 0.5 BTC for 50 EUR, and he withdraws 20 EUR in command 13. */
 async function traded() {
   const rig = await newHistory();
-  await rig.book.append([...enableFees(), ...trade(), withdraw('w1')]);
+  await rig.book.append([...enableFees(2), ...trade(), withdraw('w1')]);
   await rig.ingest();
   return rig;
 }
@@ -129,7 +129,7 @@ test.for([
 
 test('a book from before version 2 of the ledger starts with opening balances', async () => {
   const rig = await newHistory();
-  const firstVersion = enableFees().filter(({ kind }) => kind !== 'upgradeLedger');
+  const firstVersion = enableFees(1);
   const selfTrade = trade({ buyer: 'bob', euros: 10 });
   await rig.book.append([
     ...firstVersion,
@@ -152,7 +152,7 @@ test('a book from before version 2 of the ledger starts with opening balances', 
 test('balances that changed in a gap are unverified, and later entries are still checked', async () => {
   const rig = await newHistory();
   const book = new ArchivedBook();
-  for (const command of enableFees()) book.exchange.apply(command, 1);
+  for (const command of enableFees(2)) book.exchange.apply(command, 1);
   await book.snapshot();
   await book.append([...trade(), withdraw('w1')]);
   await drain(rig.newBackupsTask({ book, accepted: ['commands:1-10'] }));
@@ -228,7 +228,7 @@ test('a history of only transfers stops at a source that has issued their sequen
   const rig = await newHistory();
   const deposit = (id: string, delayMs: number) =>
     ({ ...withdraw(id), type: 'deposit', timeMs: timeMs + delayMs }) as const;
-  await rig.book.append([...enableFees(), deposit('lost', 0)]);
+  await rig.book.append([...enableFees(2), deposit('lost', 0)]);
   await rig.ingest();
   const book = await rig.book.loseData(10);
   await book.snapshot();
@@ -238,7 +238,7 @@ test('a history of only transfers stops at a source that has issued their sequen
 
 test('a history continues after transfers that its earlier release has skipped', async () => {
   const rig = await newHistory();
-  await rig.book.append([...enableFees(), ...trade()]);
+  await rig.book.append([...enableFees(2), ...trade()]);
   await rig.ingest();
   await rig.book.append([withdraw('skipped'), withdraw('w2')]);
   await rig.database.query('UPDATE history.state SET last_command = 13, entries_after = 13');

@@ -86,12 +86,12 @@ export function trade({
 }
 
 /** Returns the commands that enable balances, with fees of 0.1% for makers and 0.2% for takers, and fund `trade`. */
-export function enableFees(): Command[] {
+export function enableFees(ledgerVersion: 1 | 2 = 1): Command[] {
   const timeMs = Date.parse('2026-01-05T10:00:00Z');
   const deposit = { kind: 'transfer', type: 'deposit', timeMs, amount: 10n ** 10n } as const;
   return [
     { kind: 'balances', timeMs, feeAccount: 'fees' },
-    { kind: 'upgradeLedger', timeMs, feeAccount: 'fees' },
+    ...(ledgerVersion === 2 ? [{ kind: 'upgradeLedger', timeMs, feeAccount: 'fees' } as const] : []),
     { kind: 'asset', name: 'BTC', decimals: 8 },
     { kind: 'asset', name: 'EUR', decimals: 6 },
     { kind: 'fees', account: '', symbol: 'BTC-EUR', rates: { maker: 1_000, taker: 2_000 } },

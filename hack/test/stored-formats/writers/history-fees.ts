@@ -7,6 +7,6 @@ import { dumpHistory } from './trade-history.ts';
 export async function writeHistoryFees(tree: SourceTree): Promise<Files> {
   const { enableFees, trade } = await tree.load<typeof Books>('workloads/trade-history/testing/archived-book.ts');
   return dumpHistory(tree, (rig) =>
-    rig.book.append([...trade(), ...enableFees(), ...trade()]).then(() => rig.ingest()),
+    rig.book.append([...trade(), ...enableFees(2), ...trade()]).then(() => rig.ingest()),
   );
 }
