@@ -28,6 +28,7 @@ export class Workloads {
     const supported = hasBalances ? manifests : manifests.replace(/^ {2}balances: .*\n/m, '');
     await apply(supported.replace('image: IMAGE', `image: ${appImage}`));
     await this.waitUntilReady();
+    if (hasBalances) await book('deposit', 'spot', 'default', '1000', 'BTC');
   }
 
   /** Returns the pods of the resources, without the client pods. */
