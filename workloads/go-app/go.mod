@@ -3,7 +3,7 @@ module sluice.dev/go-app
 go 1.26.0
 
 require (
-	github.com/coder/websocket v1.8.15
+	github.com/coder/websocket v1.8.17
 	github.com/prometheus/client_golang v1.25.0
 )
 
