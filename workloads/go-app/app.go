@@ -43,7 +43,7 @@ func (a *app) routes() http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET /{$}", a.metrics.measured("/", a.root))
 	mux.Handle("GET /slow", a.metrics.measured("/slow", a.slow))
-	mux.Handle("GET /events", a.metrics.measured("/events", a.events))
+	mux.Handle("GET /events", a.metrics.measuredStream("/events", a.events))
 	mux.HandleFunc("GET /ws", a.ws)
 	return mux
 }

@@ -106,7 +106,7 @@ func TestWebSocketEchoesAndTicks(t *testing.T) {
 }
 
 func TestEventStream(t *testing.T) {
-	_, url := server(t)
+	a, url := server(t)
 	response, err := http.Get(url + "/events")
 	if err != nil {
 		t.Fatal(err)
@@ -121,6 +121,9 @@ func TestEventStream(t *testing.T) {
 	}
 	if strings.Join(ids, ",") != "1,2" {
 		t.Errorf("ids are %v", ids)
+	}
+	if !strings.Contains(scrape(a), `http_request_duration_seconds_count{route="/events"} 1`) {
+		t.Error("the latency of a stream must be recorded while the stream is still open")
 	}
 }
 

@@ -67,9 +67,19 @@ func (m *metrics) webSocket() (closed func()) {
 }
 
 func (m *metrics) measured(route string, next http.HandlerFunc) http.Handler {
+	return promhttp.InstrumentHandlerDuration(m.counted(route, next))
+}
+
+// measuredStream records the time until the response headers, because the client decides how long a stream lasts.
+func (m *metrics) measuredStream(route string, next http.HandlerFunc) http.Handler {
+	return promhttp.InstrumentHandlerTimeToWriteHeader(m.counted(route, next))
+}
+
+// counted returns the route's latency histogram, and a handler that counts its requests.
+func (m *metrics) counted(route string, next http.HandlerFunc) (prometheus.ObserverVec, http.Handler) {
 	labels := prometheus.Labels{"route": route}
-	counted := promhttp.InstrumentHandlerCounter(m.requests.MustCurryWith(labels), next)
-	return promhttp.InstrumentHandlerDuration(m.requestSeconds.MustCurryWith(labels), counted)
+	handler := promhttp.InstrumentHandlerCounter(m.requests.MustCurryWith(labels), next)
+	return m.requestSeconds.MustCurryWith(labels), handler
 }
 
 func (m *metrics) routes() http.Handler {
