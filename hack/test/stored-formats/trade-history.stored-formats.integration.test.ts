@@ -94,6 +94,41 @@ test.for(fixturesOf('history-fees'))('$name opens with its fees and its statemen
   ]);
 });
 
+test('serve reads the tables of the previous release, before ingest migrates them', async () => {
+  const { rig, reader } = await restore('history-fees-30f7330');
+  const paths = ['fills', 'orders', 'positions', 'trades?symbol=BTC-EUR', 'candles?symbol=BTC-EUR&interval=1m'];
+  const readAll = () => Promise.all(paths.map(async (path) => ({ ...(await reader.get(path)), cursor: undefined })));
+  const before = await readAll();
+  const { cursor } = await reader.get('fills?limit=1');
+  // The previous release accepts only this form.
+  expect(cursor).toMatch(/^\d+-\d+$/);
+  expect((await reader.request('/api/v3/myTrades?symbol=BTCEUR')).json()).toHaveLength(2);
+  expect((await reader.request('/v1/history/statement')).json().detail).toContain('have not been migrated');
+
+  await rig.database.create();
+  expect(await readAll()).toEqual(before);
+  expect((await reader.get(`fills?cursor=${cursor}`)).fills).toHaveLength(1);
+});
+
+test('reads continue while the migration builds its indexes, and an interrupted build is repeated', async () => {
+  const { rig, reader } = await restore('history-fees-30f7330');
+  const { query } = rig.database;
+  await query(`CREATE FUNCTION slow_build() RETURNS event_trigger LANGUAGE plpgsql AS $$ BEGIN
+      PERFORM pg_sleep(600) FROM pg_event_trigger_ddl_commands() WHERE object_identity LIKE '%.fills_%_idx'; END $$;
+    CREATE EVENT TRIGGER slow_build ON ddl_command_end EXECUTE FUNCTION slow_build()`);
+  const migration = rig.database.create().catch((error) => error);
+  const building = "FROM pg_stat_activity WHERE wait_event = 'PgSleep'";
+  await expect.poll(() => query(`SELECT ${building}`)).toHaveLength(1);
+  expect((await reader.get('fills')).fills).toHaveLength(2);
+
+  await query(`SELECT pg_cancel_backend(pid) ${building}; DROP EVENT TRIGGER slow_build`);
+  expect(await migration).toMatchObject({ code: 'SLUICE_HISTORY_UNAVAILABLE' });
+  await rig.database.create();
+  const indexes =
+    "SELECT FROM pg_indexes WHERE tablename = 'fills' AND indexdef ~ '(paid_asset|fee_account) IS NOT NULL'";
+  expect(await query(indexes)).toHaveLength(2);
+});
+
 test('a published history without replica identities can be rewound', async () => {
   const { rig } = await open('history-fees-30f7330');
   expect(await rewind(rig.database, 4)).toEqual({ sequence: 4, trades: 1 });

@@ -9,7 +9,7 @@ import { from as copyFrom } from 'pg-copy-streams';
 import { historyErrors } from '../errors.ts';
 import { copyText } from './copy-text.ts';
 import { refuseDependents, reportStrandedDependents } from './dependents.ts';
-import { MIGRATIONS } from './migrations.ts';
+import { createMissingIndexes, MIGRATIONS } from './migrations.ts';
 import { ensureReplicaIdentity } from './partitions.ts';
 import type { Query } from './query.ts';
 import { COLUMNS, FORMAT, type Rows, type State } from './schema.ts';
@@ -77,9 +77,8 @@ export class Database {
    * Creates the schema and its tables, or migrates them to the current format. Resolves to whether they are new. Rejects
    * with SLUICE_HISTORY_DEPENDENT_OBJECTS.
    */
-  create(): Promise<boolean> {
-    return this.transaction(async (query) => {
-      await query('SELECT pg_advisory_xact_lock(hashtext($1))', this.schema);
+  async create(): Promise<boolean> {
+    const formatBefore = await this.changeSchema(async (query) => {
       const [found] = await query<{ schema: string | null; state: string | null }>(
         "SELECT to_regnamespace($1) AS schema, to_regclass($1 || '.state') AS state",
         this.schema,
@@ -87,14 +86,17 @@ export class Database {
       // IF NOT EXISTS would need the CREATE privilege on the database even if an administrator has created the schema.
       if (found?.schema === null) await query(`CREATE SCHEMA ${this.schema}`);
       const [{ format = 0 } = {}] = found?.state === null ? [] : await query<State>('TABLE history.state');
-      if (format > FORMAT) return false;
+      if (format > FORMAT) return format;
       if (format === 1) await refuseDependents(query);
       for (const migration of MIGRATIONS.slice(format)) await query(migration);
       if (format < FORMAT) await query('UPDATE history.state SET format = $1', FORMAT);
       await ensureReplicaIdentity(query);
       await reportStrandedDependents(query, this.log);
-      return format === 0;
-    }, MAINTENANCE_MS);
+      if (format === 0) await createMissingIndexes(query);
+      return format;
+    });
+    if (formatBefore > 0 && formatBefore <= FORMAT) await this.changeSchema(createMissingIndexes);
+    return formatBefore === 0;
   }
 
   /** Returns the state of this process's shard. */
@@ -121,6 +123,13 @@ export class Database {
 
   close(): void {
     this.pool.close();
+  }
+
+  private changeSchema<T>(body: (query: Query) => Promise<T>): Promise<T> {
+    return this.transaction(async (query) => {
+      await query('SELECT pg_advisory_xact_lock(hashtext($1))', this.schema);
+      return body(query);
+    }, MAINTENANCE_MS);
   }
 
   private own(states: readonly State[]): State {
@@ -181,10 +190,12 @@ export class Database {
   }
 }
 
-/** Returns the first row of the table `state`, unless the tables have another format. */
-export function checkFormat<Row extends State>([state]: readonly Row[]): Row {
+/** Returns the first row of the table `state`, unless the tables have a later format or one before `oldest`. */
+export function checkFormat<Row extends Pick<State, 'format'>>([state]: readonly Row[], oldest = FORMAT): Row {
   if (state !== undefined && state.format > FORMAT) throw laterVersion(`a trade history of format ${state.format}`);
-  return state?.format === FORMAT ? state : throwUnavailable(new Error('the tables have not been migrated yet'));
+  if (state !== undefined && state.format >= oldest) return state;
+  const message = `The tables have not been migrated to format ${FORMAT} yet. Run "sluice-history ingest" of this release.`;
+  throw new CodedError(historyErrors.unavailable, message);
 }
 
 /** Writes changes to the state, which the transaction must have locked. */

@@ -1,3 +1,5 @@
+import type { Query } from './query.ts';
+
 /** Lets the roles that can read table `from` also read table `to`. */
 function copyReadGrants(from: string, to: string): string {
   return `DO $$ DECLARE reader text; BEGIN
@@ -138,8 +140,6 @@ CREATE TABLE history.archiving (name text PRIMARY KEY, first bigint NOT NULL, la
   UPDATE history.state SET entries_after = (SELECT coalesce(max(last_command + least(last_index, 1)), 0) FROM history.state);
   ALTER TABLE history.fills ADD paid_asset text, ADD paid_balance numeric, ADD received_balance numeric,
     ADD fee_account text, ADD fee_account_balance numeric;
-  CREATE INDEX ON history.fills (account, command, id) WHERE paid_asset IS NOT NULL;
-  CREATE INDEX ON history.fills (fee_account, command, id) WHERE fee_account IS NOT NULL;
 
   CREATE TABLE history.transfers (
     command bigint, index bigint, transfer_id text, type text NOT NULL, account text NOT NULL, asset text NOT NULL,
@@ -153,3 +153,17 @@ CREATE TABLE history.archiving (name text PRIMARY KEY, first bigint NOT NULL, la
   CREATE INDEX ON history.archived_balances (command);
   ${['transfers', 'undone_transfers', 'archived_balances'].map((table) => copyReadGrants('fills', table)).join(';')}`,
 ];
+
+/** Indexes on tables that may already be large. Within a migration, building them would block reads as well as writes. */
+const SEPARATE_INDEXES = {
+  fills_account_command_id_idx: 'history.fills (account, command, id) WHERE paid_asset IS NOT NULL',
+  fills_fee_account_command_id_idx: 'history.fills (fee_account, command, id) WHERE fee_account IS NOT NULL',
+};
+
+export async function createMissingIndexes(query: Query): Promise<void> {
+  for (const [name, definition] of Object.entries(SEPARATE_INDEXES)) {
+    // IF NOT EXISTS would lock the table at every start.
+    const missing = await query(`SELECT WHERE to_regclass('history.${name}') IS NULL`);
+    if (missing.length > 0) await query(`CREATE INDEX ${name} ON ${definition}`);
+  }
+}

@@ -5,11 +5,15 @@ import type { Status } from '../../store/status.ts';
 // A cursor is a position and the generation of the history, which changes whenever rows that a client may have read are
 // deleted. Cursors of earlier releases have no generation.
 
+const FIRST_FORMAT_WITH_GENERATIONS = 4;
+
 export function cursorPattern(numbers: number): string {
   return `^\\d{1,15}(-\\d{1,15}){${numbers - 1}}(_[0-9a-f]{1,20})?$`;
 }
 
 export function formatCursor(status: Status, position: readonly unknown[]): string {
+  // Before the migration, a pod of the previous release may receive the request for the next page.
+  if (status.format < FIRST_FORMAT_WITH_GENERATIONS) return position.join('-');
   return `${position.join('-')}_${generationOf(status)}`;
 }
 

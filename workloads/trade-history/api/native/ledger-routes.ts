@@ -12,6 +12,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import * as Type from 'typebox';
 import { type Entry, readStatement } from '../../ledger/entries.ts';
 import { findTransfer, transfersKnownAfterMs } from '../../ledger/transfers.ts';
+import { checkFormat } from '../../store/database.ts';
 import { originalAccount, storedAccount } from '../../store/schema.ts';
 import { needsCaller, type RouteContext } from '../context.ts';
 import type { Snapshot } from '../freshness.ts';
@@ -63,6 +64,7 @@ export function addLedgerRoutes(app: FastifyInstance, context: RouteContext): vo
     async (request, reply) => {
       const account = requestedAccount(context, request);
       await using history = await snapshot(request, reply, 'account');
+      checkFormat([history.status]);
       const { entries, ...page } = await readEntries(history, reply, { ...request.query, account });
       const last = entries.at(-1);
       const cursor = last && formatCursor(history.status, [last.command, last.row_id, last.part]);
@@ -77,6 +79,7 @@ export function addLedgerRoutes(app: FastifyInstance, context: RouteContext): vo
     async (request, reply) => {
       const account = requestedAccount(context, request);
       await using history = await snapshot(request, reply, 'account');
+      checkFormat([history.status]);
       const all = { ...request.query, account, order: 'asc', limit: MAX_CSV_ENTRIES } as const;
       const { entries, hasMore } = await readEntries(history, reply, all);
       if (hasMore) {
@@ -100,6 +103,7 @@ export function addLedgerRoutes(app: FastifyInstance, context: RouteContext): vo
       const { id } = request.params;
       const createdMs = parseCreatedTime(request.query.createdTime, context.clock.now());
       await using history = await snapshot(request, reply, 'account');
+      checkFormat([history.status]);
       const row = await findTransfer(history.query, id);
       if (row === undefined || !mayRead(context, request, originalAccount(row.account)))
         throw unknownTransferError(id, createdMs, await transfersKnownAfterMs(history.query));
