@@ -22,14 +22,7 @@ import type { Observed, Surroundings } from './observed.ts';
 const MAX_WARNINGS = 5;
 
 export type State =
-  | 'Ready'
-  | 'Progressing'
-  | 'Hibernated'
-  | 'Standby'
-  | 'Expired'
-  | 'Degraded'
-  | 'Unavailable'
-  | 'Unknown';
+  'Ready' | 'Progressing' | 'Hibernated' | 'Standby' | 'Expired' | 'Degraded' | 'Unavailable' | 'Unknown';
 
 export interface Assessment {
   readonly kind: string;

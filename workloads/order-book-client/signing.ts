@@ -2,8 +2,7 @@ import { ServiceError } from '@sluice/http-client';
 
 /** An HMAC key with its secret, or an Ed25519 key with its private key in PEM format. */
 export type ApiKeyCredentials =
-  | { readonly id: string; readonly secret: string }
-  | { readonly id: string; readonly privateKey: string };
+  { readonly id: string; readonly secret: string } | { readonly id: string; readonly privateKey: string };
 
 /** Returns the headers that authenticate a request that is sent now. */
 export type Signer = (method: string, path: string, body?: string) => Promise<Record<string, string>>;

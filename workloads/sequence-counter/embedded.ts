@@ -26,8 +26,7 @@ import { openStateDirectory } from './standalone/state-directory.ts';
 
 /** The location of the ledger: a folder that only this process uses, or a database shared with other processes. */
 export type EmbeddedStore =
-  | { readonly folder: string }
-  | { readonly url: string; readonly name: string; readonly isNew: boolean };
+  { readonly folder: string } | { readonly url: string; readonly name: string; readonly isNew: boolean };
 
 export interface EmbeddedOptions {
   readonly version: string;

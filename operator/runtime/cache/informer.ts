@@ -7,8 +7,7 @@ import type { IndexFunction } from './index-by.ts';
  * be modified, although they are frozen only when first read from it.
  */
 export type Change<T> =
-  | { type: 'added' | 'updated'; object: T; previous?: T; initial: boolean }
-  | { type: 'deleted'; object: T };
+  { type: 'added' | 'updated'; object: T; previous?: T; initial: boolean } | { type: 'deleted'; object: T };
 
 /** Caches the selected objects of one resource and keeps them current with one watch per namespace. */
 export interface Informer<T extends KubeObject = KubeObject> {

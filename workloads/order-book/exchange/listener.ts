@@ -16,14 +16,7 @@ import type { Trade } from './trade.ts';
  * - `rested`: the remainder of an accepted, triggered or replaced order rests in the book. This follows its trades.
  */
 export type OrderChange =
-  | 'accepted'
-  | 'triggered'
-  | 'traded'
-  | 'reduced'
-  | 'replaced'
-  | 'rested'
-  | 'cancelled'
-  | 'rejected';
+  'accepted' | 'triggered' | 'traded' | 'reduced' | 'replaced' | 'rested' | 'cancelled' | 'rejected';
 
 /**
  * Receives the effects of commands, synchronously within `apply` and in the order in which they occur. A listener only

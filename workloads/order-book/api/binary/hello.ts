@@ -24,8 +24,7 @@ const STEP_BYTES = 20;
 export const MAX_CREDENTIALS = MAX_TOKEN_LENGTH;
 
 export type Credentials =
-  | { readonly kind: 'account'; readonly text: string }
-  | { readonly kind: 'token'; readonly text: string };
+  { readonly kind: 'account'; readonly text: string } | { readonly kind: 'token'; readonly text: string };
 
 const KINDS: readonly Credentials['kind'][] = ['account', 'token'];
 

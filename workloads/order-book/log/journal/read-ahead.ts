@@ -28,9 +28,7 @@ interface FileRead {
 }
 
 export type Message =
-  | FileRead
-  | ({ readonly kind: 'end' } & JournalFound)
-  | { readonly kind: 'failed'; readonly failure: Failure };
+  FileRead | ({ readonly kind: 'end' } & JournalFound) | { readonly kind: 'failed'; readonly failure: Failure };
 
 // In the container image, the worker is a separate JavaScript bundle next to the main one.
 const source = import.meta.url.endsWith('.ts') ? './reader-thread.ts' : './reader-thread.js';
