@@ -5,7 +5,14 @@ import { installOperator, operatorImages } from '../../hack/local/deploy/operato
 import { uninstallOperator } from '../../hack/local/deploy/uninstall.ts';
 import { drill } from '../fixtures/drill.ts';
 import { choiceVariable } from '../fixtures/variables.ts';
-import { installRelease, migrateToChart, releases, upgradeCatalog } from './operator-upgrade/installation.ts';
+import { startExchange, upgradeHistory } from './operator-upgrade/exchange.ts';
+import {
+  installRelease,
+  loadHistoryImage,
+  migrateToChart,
+  releases,
+  upgradeCatalog,
+} from './operator-upgrade/installation.ts';
 import { type RequestCounts, startLoad } from './operator-upgrade/load.ts';
 import { restartedPods } from './operator-upgrade/restarts.ts';
 import { Workloads } from './operator-upgrade/workloads.ts';
@@ -34,7 +41,11 @@ drill('an upgrade of the operator restarts no pod and fails no request', ['opera
   await during(screen, `release ${release}`, () => installRelease(release));
   await during(screen, 'workloads', () => workloads.create(images['go-app'], hasBalances));
   if (hasBalances) await workloads.deposit('before', '9000000000');
-  const load = await during(screen, 'clients', () => startLoad(client, kubectl, images['node-app']));
+  const bot = hasBalances
+    ? await during(screen, 'exchange', async () => startExchange(context, await loadHistoryImage(release)))
+    : undefined;
+  await workloads.waitUntilReady();
+  const load = await during(screen, 'clients', () => startLoad(client, kubectl, images['node-app'], bot));
   const atStart = await during(screen, 'warm-up', () => load.countsAfter(WARM_UP_ORDERS));
 
   const pods = await workloads.pods();
@@ -45,6 +56,7 @@ drill('an upgrade of the operator restarts no pod and fails no request', ['opera
   });
   const restarted = restartedPods(pods, await workloads.pods());
 
+  if (hasBalances) await during(screen, 'history upgrade', () => upgradeHistory(context));
   const atEnd = await during(screen, 'workload upgrade', async () => {
     await upgradeCatalog(images);
     await workloads.waitForImages(images);
@@ -74,6 +86,7 @@ drill('an upgrade of the operator restarts no pod and fails no request', ['opera
     lost: 0,
     duplicates: 0,
     severed: 0,
+    differences: [],
   });
 
   // A failed run leaves everything in place for inspection.

@@ -4,7 +4,7 @@ import { parse } from 'yaml';
 import { chartDirectory, helmPath } from '../../../hack/build/chart/helm.ts';
 import { imageCatalog } from '../../../hack/build/images/catalog.ts';
 import { run } from '../../../hack/local/cluster/command.ts';
-import { CONTEXT, clusterEnv } from '../../../hack/local/cluster/env.ts';
+import { CONTEXT, clusterEnv, loadImages } from '../../../hack/local/cluster/env.ts';
 import type { Kubectl } from '../../../hack/local/deploy/kubectl.ts';
 import {
   catalogInUse,
@@ -25,6 +25,15 @@ export const releases = {
 /** Builds and installs a release with its own `make deploy` program. Requires the Git history. */
 export async function installRelease(commit: keyof typeof releases): Promise<void> {
   await withCommit({ commit }, ({ root }) => run(process.execPath, [releases[commit]], { cwd: root }));
+}
+
+/** Builds the trade history of a release, loads it into the cluster, and returns the image's name. */
+export async function loadHistoryImage(commit: keyof typeof releases): Promise<string> {
+  const build = ['hack/build/images/main.ts', 'build', 'trade-history'];
+  const output = await withCommit({ commit }, ({ root }) => run(process.execPath, build, { cwd: root }));
+  const image = output.trim().split('\n').at(-1) ?? '';
+  await loadImages([image]);
+  return image;
 }
 
 /** Follows "Migrate from kustomize to Helm" in docs/operations/upgrades.md, and waits until the old pods are gone. */

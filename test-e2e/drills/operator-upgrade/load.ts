@@ -2,7 +2,8 @@ import type { KubeClient } from '@sluice/runtime';
 import { exposeAt } from '../../../hack/local/deploy/expose.ts';
 import type { Kubectl } from '../../../hack/local/deploy/kubectl.ts';
 import { holdConnections } from '../../../workloads/node-app/testing/load/hold-connections.ts';
-import type { ClientPod } from '../../fixtures/client-pod.ts';
+import { type ClientPod, finishClientPod } from '../../fixtures/client-pod.ts';
+import type { TradeLine } from '../../fixtures/clients/signed-trades.ts';
 import { finishNumberFlow, startNumberFlow } from '../../fixtures/number-flow.ts';
 import { finishOrderFlow, startOrderFlow } from '../../fixtures/order-flow.ts';
 import { waitForResponses } from '../../fixtures/outage.ts';
@@ -25,6 +26,7 @@ interface Violations {
   readonly lost: number;
   readonly duplicates: number;
   readonly severed: number;
+  readonly differences: readonly string[];
 }
 
 export interface Load {
@@ -33,8 +35,13 @@ export interface Load {
   finish(): Promise<Violations>;
 }
 
-/** Starts a client pod for each kind, and opens streams to the app. `image` must have Node.js 24. */
-export async function startLoad(client: KubeClient, kubectl: Kubectl, image: string): Promise<Load> {
+/** Starts a client pod for each kind, and opens streams to the app. `image` must have Node.js 24. The counts include `bot`. */
+export async function startLoad(
+  client: KubeClient,
+  kubectl: Kubectl,
+  image: string,
+  bot?: ClientPod<TradeLine>,
+): Promise<Load> {
   await exposeAt(client, namespace, 'shop', STREAMS_PORT);
   const [book, counter, app] = await Promise.all([
     startOrderFlow(client, kubectl, { namespace, image, book: 'spot', rate: ORDERS_PER_SECOND }),
@@ -50,13 +57,15 @@ export async function startLoad(client: KubeClient, kubectl: Kubectl, image: str
     async countsAfter(more) {
       await waitForResponses(book, more);
       const [orders, numbers, requests] = await Promise.all([lastLine(book), lastLine(counter), lastLine(app)]);
+      const trades = bot === undefined ? { requests: 0, failed: 0, failures: [] } : await lastLine(bot);
       return {
-        requests: orders.answers + numbers.answers + requests.requests,
-        failed: orders.rejected + orders.connectionErrors + numbers.failed + requests.failed,
+        requests: orders.answers + numbers.answers + requests.requests + trades.requests,
+        failed: orders.rejected + orders.connectionErrors + numbers.failed + requests.failed + trades.failed,
         failures: [
           ...orders.failures.map((failure) => `order book: ${failure}`),
           ...numbers.failures.map((failure) => `counter: ${failure}`),
           ...Object.keys(requests.why).map((failure) => `app: ${failure}`),
+          ...trades.failures.map((failure) => `bot: ${failure}`),
         ],
       };
     },
@@ -71,6 +80,7 @@ export async function startLoad(client: KubeClient, kubectl: Kubectl, image: str
         lost: orders.lost,
         duplicates: orders.doubled + numbers.duplicates,
         severed: requests.severed + held.broken.length,
+        differences: bot === undefined ? [] : await finishClientPod(bot, (line) => line.differences),
       };
     },
   };

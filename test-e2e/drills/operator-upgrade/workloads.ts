@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { AppDeployment } from '@sluice/api';
+import { AppDeployment, OrderBook } from '@sluice/api';
 import { eventually, type KubeClient, Pod } from '@sluice/runtime';
 import { run } from '../../../hack/local/cluster/command.ts';
 import { CONTEXT, clusterEnv } from '../../../hack/local/cluster/env.ts';
@@ -9,8 +9,8 @@ import type { OperatorRefs } from '../../../hack/local/deploy/operator.ts';
 import { leaderWith } from '../../fixtures/book.ts';
 
 export const NAMESPACE = 'sluice-upgrade';
-const RESOURCES = ['appd/shop', 'seqc/invoices', 'ob/spot', 'ob/single'];
-const patience = { limitMs: 420_000, everyMs: 2_000 };
+const RESOURCES = ['appd,seqc,ob', '--all'];
+export const patience = { limitMs: 420_000, everyMs: 2_000 };
 
 /** The resources of workloads.yaml on the kind cluster. */
 export class Workloads {
@@ -40,7 +40,8 @@ export class Workloads {
   /** Waits until the operator that runs now has written the status of every resource, and reports them as ready. */
   async waitForReconcile(): Promise<void> {
     const reset = ['--subresource=status', '--type=merge', '--patch={"status":{"observedGeneration":0}}'];
-    await this.kubectl('patch', ...RESOURCES, ...reset);
+    const names = await this.kubectl('get', 'appd,seqc,ob', '-o=name');
+    await this.kubectl('patch', ...names.trim().split('\n'), ...reset);
     // A change to the status alone does not trigger a reconcile.
     await this.kubectl('annotate', ...RESOURCES, 'example.com/reconcile=true');
     await this.wait('jsonpath={.status.observedGeneration}=1', ...RESOURCES);
@@ -51,7 +52,7 @@ export class Workloads {
   async waitForImages(images: OperatorRefs): Promise<void> {
     const current = [images['order-book'], images['sequence-counter']];
     await eventually('all pods run the new images', patience, async () => {
-      const pods = (await this.pods()).filter(({ metadata }) => !metadata.name.startsWith('shop-'));
+      const pods = (await this.pods()).filter(({ metadata }) => !/^(shop|history|nats)-/.test(metadata.name));
       return pods.every(({ spec }) => spec?.containers.every(({ image = '' }) => current.includes(image)));
     });
     await this.waitUntilReady();
@@ -81,17 +82,19 @@ export class Workloads {
   async delete(): Promise<void> {
     // Kubernetes pauses the deletion of a namespace for half of the longest grace period of its pods, which includes the
     // app's drain deadline. The request for the app fails if its CRD is not installed.
-    await this.kubectl('delete', 'appd/shop', '--cascade=foreground', '--timeout=2m').catch(() => undefined);
+    await this.kubectl('delete', 'appd', '--all', '--cascade=foreground', '--timeout=2m').catch(() => undefined);
     await this.kubectl('delete', 'namespace', NAMESPACE, '--ignore-not-found', '--timeout=15m');
   }
 
-  private async waitUntilReady(): Promise<void> {
+  async waitUntilReady(): Promise<void> {
     await this.wait('condition=Ready', ...RESOURCES);
     await this.wait('jsonpath={.status.readyReplicas}=3', 'seqc/invoices');
     await this.wait('condition=BackedUp', 'ob/spot');
-    await eventually('three members', patience, () =>
-      leaderWith(3, this.client, { namespace: NAMESPACE, name: 'spot' }),
-    );
+    for (const { metadata, spec } of (await this.client.list(OrderBook, { namespace: NAMESPACE })).items) {
+      if (spec.replicas !== 3) continue;
+      const key = { namespace: NAMESPACE, name: metadata.name };
+      await eventually(`${key.name} has three members`, patience, () => leaderWith(3, this.client, key));
+    }
   }
 
   private async wait(condition: string, ...objects: string[]): Promise<void> {
