@@ -58,20 +58,23 @@ export const PREVIOUS_KEY_PREFIX = 'previous-encryption-key-';
 
 /** Annotations of the Lease `<book>-backup`. The backup pod writes all of them except `requests`. */
 export const backupKeys = {
-  /** `ok`, or an error code. The `sentence` annotation holds the error message. */
+  /** `ok`, or an error code. */
   state: 'sluice.dev/backup-state',
+  /** The error message, if archiving fails. */
   sentence: 'sluice.dev/backup-sentence',
   /** When the latest snapshot was completed, in RFC 3339 format. */
   backedUpAt: 'sluice.dev/backed-up-at',
   /** ID of the key that encrypts the latest snapshot. Absent if that snapshot is unencrypted. */
   keyId: 'sluice.dev/backup-key-id',
-  /** When a backup was last verified by a test restore, and how many milliseconds that restore took. */
+  /** When a backup was last verified by a test restore. */
   restoredAt: 'sluice.dev/restored-at',
+  /** The duration of that test restore in milliseconds. */
   restoreMs: 'sluice.dev/restore-ms',
   /** Sequence number of the last archived command. */
   sequence: 'sluice.dev/backup-sequence',
   /** The result of the latest backup verification: `ok` or an error code. Absent before the first verification. */
   verifyState: 'sluice.dev/backup-verify-state',
+  /** The error message, if the verification failed. */
   verifyMessage: 'sluice.dev/backup-verify-message',
   /** The history that `range` and `snapshots` describe; see `backupVariables.uid`. */
   uid: 'sluice.dev/backup-uid',

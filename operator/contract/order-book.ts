@@ -125,16 +125,21 @@ export interface BookSettings {
  * orders.
  */
 export const reportKeys = {
+  /** The sequence number of the last applied command. */
   sequence: 'sluice.dev/sequence',
+  /** A number that increases with each new leadership. */
   epoch: 'sluice.dev/epoch',
+  /** The version of the order book program. */
   version: 'sluice.dev/version',
   /** Time of the last command, or of the start of this leadership if that is later, in RFC 3339 format. */
   activeAt: 'sluice.dev/active-at',
   /** `ok` or one of `publishErrors`. Absent if publishing is not configured. */
   publishState: 'sluice.dev/publish-state',
+  /** The number of trades that the broker has not acknowledged. */
   tradesWaiting: 'sluice.dev/trades-waiting',
   /** The last command whose account events the broker has acknowledged. Absent unless they are published. */
   eventsAcknowledged: 'sluice.dev/events-acknowledged',
+  /** The error message, if publishing fails. */
   publishSentence: 'sluice.dev/publish-sentence',
   /** `true` while the leader rejects orders because its volume is full, and absent otherwise. */
   volumeFull: 'sluice.dev/volume-full',
@@ -159,7 +164,7 @@ export const quorumKeys = {
    * On the leader Lease, by the leader: the pods in the Raft group, comma-separated. None of them may be scaled away.
    */
   members: 'sluice.dev/quorum',
-  /** On the leader Lease, by the leader: the pods in `members` that are voters. */
+  /** On the leader Lease, by the leader: the pods in the Raft group that are voters. */
   voters: 'sluice.dev/voters',
   /** On the leader Lease, by the leader: `<timeline>:<IDs of the voters, comma-separated>`. */
   voterIds: 'sluice.dev/voter-ids',

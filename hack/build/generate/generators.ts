@@ -6,6 +6,7 @@ import { dashboardGenerator } from './dashboards/generator.ts';
 import { drainContractGenerator } from './drain-contract.ts';
 import { errorsGenerator } from './errors-page.ts';
 import type { Generator } from './generator.ts';
+import { leaseProtocolGenerator } from './lease-protocol-page.ts';
 import { lifecycleGenerator } from './lifecycle-page.ts';
 import { metricsGenerator } from './metrics-page.ts';
 import { pluginGenerator } from './plugin-page.ts';
@@ -20,6 +21,7 @@ export const generators: readonly Generator[] = [
   sampleGenerator,
   conditionsGenerator,
   lifecycleGenerator,
+  leaseProtocolGenerator,
   errorsGenerator,
   metricsGenerator,
   pluginGenerator,

@@ -24,6 +24,7 @@ export const leaderReport = codec({
   version: field(reportKeys.version, type.version),
   activeAtMs: volatileField(reportKeys.activeAt, type.time),
   supportsTradingAccounts: field(TRADING_ACCOUNTS_ANNOTATION, type.marker),
+  /** `true` if the leader has an image that supports version 2 of the ledger. */
   supportsLedger2: field('sluice.dev/ledger-2', type.marker),
   publishState: field(reportKeys.publishState, type.stateCode),
   publishMessage: field(reportKeys.publishSentence, type.message),
