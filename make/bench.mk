@@ -2,10 +2,12 @@
 .PHONY: headlines baseline bench bench-runtime bench-micro bench-engine bench-journal bench-accounts bench-log bench-members bench-rest bench-binary bench-readers bench-publish bench-restore bench-history bench-counter ab bench-rollouts bench-apps tenants soak oracle
 # bench/README.md explains these variables.
 export RESOURCES ROUNDS ONLY IDLE
+bench-%: export WRITE ?= 1
+headlines: export WRITE ?= 1
 
 bench: bench-runtime bench-micro bench-engine bench-journal bench-log bench-members bench-rest bench-binary bench-readers bench-publish bench-counter ## Run the runtime, order book and counter benchmarks in turn; takes about an hour
 
-headlines: $(READY) ## Measure the figures of the README and the speed targets, and write them to both pages [DURATION=60 ROUNDS=3 ONLY=standalone|etcd]
+headlines: $(READY) ## Measure sustained rates and interruptions, and compare with etcd [DURATION=60 ROUNDS=3 ONLY=sustained|standalone|etcd|drills]
 	@$(NODE) bench/headlines/main.ts
 
 baseline: $(READY) ## Compare API throughput and latency with the stored baseline; RECORD=1 replaces it [ROUNDS=5]
@@ -18,31 +20,31 @@ bench-micro: $(READY) ## Measure the runtime's transport, watch, caches and queu
 	@$(NODE) bench/runtime/micro/main.ts
 
 bench-engine: $(READY) ## Compare the matching engine with C++, Rust and npm engines [ROUNDS=5]
-	@ROUNDS=$(or $(ROUNDS),5) WRITE=1 $(NODE) bench/order-book/main.ts
+	@ROUNDS=$(or $(ROUNDS),5) $(NODE) bench/order-book/main.ts
 
 bench-journal: $(READY) ## Measure journal throughput, latency and recovery time [ROUNDS=3]
-	@ROUNDS=$(or $(ROUNDS),3) WRITE=1 $(NODE) bench/order-book/journal/journal.ts
+	@ROUNDS=$(or $(ROUNDS),3) $(NODE) bench/order-book/journal/journal.ts
 
 bench-accounts: $(READY) ## Measure the cost of balances and fees, and compare it with exchange-core [ROUNDS=9]
-	@ROUNDS=$(or $(ROUNDS),9) WRITE=1 $(NODE) bench/order-book/accounts/main.ts
+	@ROUNDS=$(or $(ROUNDS),9) $(NODE) bench/order-book/accounts/main.ts
 
 bench-log: $(READY) ## Compare the replicated log with JetStream in throughput and failover time [ROUNDS=3]
-	@ROUNDS=$(or $(ROUNDS),3) WRITE=1 $(NODE) bench/order-book/log/main.ts
+	@ROUNDS=$(or $(ROUNDS),3) $(NODE) bench/order-book/log/main.ts
 
 bench-members: $(READY) ## Compare three members with one member and with the bare replicated log [ROUNDS=3]
-	@ROUNDS=$(or $(ROUNDS),3) WRITE=1 $(NODE) bench/order-book/members.ts
+	@ROUNDS=$(or $(ROUNDS),3) $(NODE) bench/order-book/members.ts
 
 bench-rest: $(READY) ## Compare durable REST orders with an empty fastify route and node:http [ROUNDS=3 TRACING=1]
-	@ROUNDS=$(or $(ROUNDS),3) WRITE=1 $(NODE) bench/order-book/rest/$(if $(filter 1,$(TRACING)),tracing-cost,rest).ts
+	@ROUNDS=$(or $(ROUNDS),3) $(NODE) bench/order-book/rest/$(if $(filter 1,$(TRACING)),tracing-cost,rest).ts
 
 bench-binary: $(READY) ## Measure durable orders over the binary protocol [ROUNDS=3]
-	@ROUNDS=$(or $(ROUNDS),3) WRITE=1 $(NODE) bench/order-book/binary/binary.ts
+	@ROUNDS=$(or $(ROUNDS),3) $(NODE) bench/order-book/binary/binary.ts
 
 bench-readers: $(READY) ## Measure the cost and delay of 1 and 100 WebSocket readers [ROUNDS=3]
-	@ROUNDS=$(or $(ROUNDS),3) WRITE=1 $(NODE) bench/order-book/fan-out.ts
+	@ROUNDS=$(or $(ROUNDS),3) $(NODE) bench/order-book/fan-out.ts
 
 bench-publish: $(READY) ## Measure publishing a backlog of 300,000 trades to NATS and Redis
-	@WRITE=1 $(NODE) bench/order-book/publish.ts
+	@$(NODE) bench/order-book/publish.ts
 
 bench-restore: $(READY) ## Measure the time and peak memory of a restore [ORDERS=1000000]
 	@$(NODE) bench/order-book/restore.ts --orders $(or $(ORDERS),1000000)
@@ -51,7 +53,7 @@ bench-history: $(READY) ## Measure the history's latency and ingest rate, and th
 	@$(NODE) bench/trade-history/main.ts
 
 bench-counter: $(READY) ## Compare counter throughput over HTTP with Redis and PostgreSQL [ROUNDS=3]
-	@ROUNDS=$(or $(ROUNDS),3) WRITE=1 $(NODE) bench/sequence-counter/main.ts
+	@ROUNDS=$(or $(ROUNDS),3) $(NODE) bench/sequence-counter/main.ts
 
 ab: $(READY) ## Load a counter with ApacheBench [REQUESTS=100000]
 	@$(NODE) bench/sequence-counter/ab.ts --requests $(or $(REQUESTS),100000)

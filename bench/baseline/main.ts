@@ -1,7 +1,7 @@
-/** Compares API throughput and latency with the stored baseline. See docs/performance/baseline.md. */
+/** Compares API throughput and latency with the stored baseline. See bench/baseline/README.md. */
 import { readFile, writeFile } from 'node:fs/promises';
 import { cpus } from 'node:os';
-import { conditionsLine } from '../order-book/page.ts';
+import { conditionsLine } from '../order-book/report.ts';
 import { compare, comparisonTable, type Ratios, ratiosOf } from './compare.ts';
 import { measureRounds } from './measure.ts';
 

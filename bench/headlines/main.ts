@@ -1,91 +1,91 @@
-/** `make headlines`: measures the figures of the README, and writes them there and to docs/performance/targets.md. */
+/** `make headlines`: measures order books through leader changes, snapshots and scaling, and compares them with etcd. */
 import { systemClock } from '@sluice/runtime';
 import { createScreen, during } from '../../cli/screen/screen.ts';
-import { attempt } from '../../hack/local/cluster/command.ts';
+import { run } from '../../hack/local/cluster/command.ts';
 import { choiceVariable, countVariable } from '../../test-e2e/fixtures/variables.ts';
+import type { Samples } from '../figures/catalog.ts';
+import { recordFigures } from '../figures/record.ts';
 import { leaderChanges, silencesAt } from '../order-book/leader-changes.ts';
-import { conditionsLine, writeSection } from '../order-book/page.ts';
+import { conditionsLine } from '../order-book/report.ts';
 import { deploySystems } from '../replicated/deploy.ts';
-import { measureRounds, type Round } from '../replicated/measure.ts';
-import { etcdSection } from '../replicated/page.ts';
-import { type Headlines, readmeSection, targetsSection } from './page.ts';
-import { type Members, snapshotCost, startBinary, startCounter, startRest, type Target } from './standalone.ts';
-import { type Sustained, sustain } from './sustain.ts';
+import { measureRounds } from '../replicated/measure.ts';
+import { etcdSamples, etcdSection } from '../replicated/page.ts';
+import { type Members, snapshotCost, startBinary, startCounter, startRest } from './standalone.ts';
+import { sustain } from './sustain.ts';
 
-const FULL_SECONDS = 60;
-const seconds = countVariable('DURATION', FULL_SECONDS, 600);
+const seconds = countVariable('DURATION', 60, 600);
 const rounds = countVariable('ROUNDS', 3, 100);
-const only = choiceVariable('ONLY', ['all', 'standalone', 'etcd']);
+const only = choiceVariable('ONLY', ['all', 'sustained', 'standalone', 'etcd', 'drills']);
 const screen = createScreen(systemClock, process.stderr);
 
-function sustained(title: string, start: () => Promise<Target>): Promise<Sustained> {
-  return during(screen, title, async () => {
+/** These rates are only printed, because on a shared machine its pauses decide them. */
+async function sustained(): Promise<void> {
+  const servers = {
+    numbers: startCounter,
+    REST: startRest,
+    binary: () => startBinary(1),
+    'binary, three members': () => startBinary(3),
+  };
+  for (const [load, start] of Object.entries(servers)) {
     const target = await start();
-    return sustain(target.run, seconds, screen.line).finally(target.stop);
-  });
+    const result = await during(screen, load, () => sustain(target.run, seconds, screen.line).finally(target.stop));
+    console.log(JSON.stringify({ load, ...result }));
+  }
 }
 
-function snapshotCosts(members: Members): Promise<number[]> {
+function snapshotCosts(members: Members): Promise<Samples> {
   return during(screen, members === 1 ? 'snapshots' : 'snapshots, three members', async () => {
-    const ratios: number[] = [];
-    while (ratios.length < rounds) ratios.push(await snapshotCost(members, screen.line));
-    return ratios;
+    const costs = [];
+    while (costs.length < rounds) costs.push(await snapshotCost(members, screen.line));
+    return { ours: costs.map(({ withSnapshots }) => withSnapshots), peer: costs.map(({ without }) => without) };
   });
 }
 
-function interruptions(name: keyof typeof leaderChanges): Promise<number[]> {
-  return during(screen, `leader ${name}`, () => silencesAt(leaderChanges[name], 2 * rounds));
+async function interruptions(name: keyof typeof leaderChanges): Promise<Samples> {
+  return { ours: await during(screen, `leader ${name}`, () => silencesAt(leaderChanges[name], rounds)) };
 }
 
-/** Runs each strategy of `make rollouts` once. Failed requests fail the drill, but are a result here. */
-async function rollOut(): Promise<NonNullable<Headlines['rollouts']>> {
-  const env = { ...process.env, ROLLOUTS: '4', REQUESTS: '100000' };
-  const { code, stdout, stderr } = await attempt(process.execPath, ['test-e2e/run-drill.ts', 'rollouts'], { env });
-  if (code !== 0) console.error(stderr);
-  return JSON.parse(stdout);
+async function standalone(): Promise<void> {
+  const samples = {
+    snapshots: await snapshotCosts(1),
+    snapshotsOfThree: await snapshotCosts(3),
+    transfer: await interruptions('transfer'),
+    kill: await interruptions('kill'),
+    hang: await interruptions('hang'),
+  };
+  console.log(JSON.stringify(samples));
+  await recordFigures('headlines ONLY=standalone', samples);
 }
 
-async function compareWithEtcd(): Promise<Round[]> {
+async function etcd(): Promise<void> {
+  const conditions = await conditionsLine();
   await using cleanUp = new AsyncDisposableStack();
-  return await measureRounds(await deploySystems(screen, cleanUp), 3 * rounds, screen);
+  const measured = await measureRounds(await deploySystems(screen, cleanUp), rounds, screen);
+  console.log(etcdSection(conditions, measured));
+  await recordFigures('headlines ONLY=etcd', etcdSamples(measured));
 }
 
-const conditions = await conditionsLine();
-if (only === 'etcd') {
-  console.log(etcdSection(conditions, await compareWithEtcd()));
-  process.exit(0);
+async function runDrill<Report>(name: string, variables: NodeJS.ProcessEnv): Promise<Report> {
+  const env = { ...process.env, ONLY: '', ...variables };
+  const report = await during(screen, name, () => run(process.execPath, ['test-e2e/run-drill.ts', name], { env }));
+  console.log(report.trim());
+  return JSON.parse(report);
 }
+
+async function drills(): Promise<void> {
+  type Scaling = { readonly restartGapMs: number; readonly steps: readonly { readonly gapMs: number }[] };
+  const updates = await runDrill<{ gapMs: { p99: number } }>('book-upgrade', { ROLLS: `${rounds}` });
+  const { restartGapMs, steps } = await runDrill<Scaling>('book-scale', { ORDERS: '1000000' });
+  const gaps = steps.map(({ gapMs }) => gapMs);
+  await recordFigures('headlines ONLY=drills', {
+    update: { ours: [updates.gapMs.p99] },
+    importJournal: { ours: gaps.slice(0, 1), peer: [restartGapMs] },
+    scale: { ours: [Math.max(...gaps.slice(1))] },
+  });
+}
+
 // The local processes are measured first, because even an idle cluster takes CPU time from them.
-const standalone = {
-  counter: await sustained('numbers', startCounter),
-  rest: await sustained('REST', startRest),
-  binary: await sustained('binary', () => startBinary(1)),
-  binaryOfThree: await sustained('binary, three members', () => startBinary(3)),
-};
-const snapshots = { one: await snapshotCosts(1), three: await snapshotCosts(3) };
-const changes = {
-  transfer: await interruptions('transfer'),
-  kill: await interruptions('kill'),
-  hang: await interruptions('hang'),
-};
-const onKind =
-  only === 'standalone'
-    ? undefined
-    : { replicated: await compareWithEtcd(), rollouts: await during(screen, 'rollouts', rollOut) };
-const headlines: Headlines = {
-  ...onKind,
-  conditions,
-  seconds,
-  rates: standalone,
-  snapshots,
-  leaderChanges: changes,
-};
-console.log(targetsSection(headlines));
-const comparison = onKind && etcdSection(conditions, onKind.replicated);
-if (comparison !== undefined) console.log(`\n${comparison}`);
-if (seconds >= FULL_SECONDS) {
-  if (comparison !== undefined) await writeSection('etcd', comparison);
-  await writeSection('targets', targetsSection(headlines));
-  await writeSection('headlines', readmeSection(headlines));
+for (const [name, measure] of Object.entries({ sustained, standalone, etcd, drills })) {
+  if (only === 'all' || only === name) await measure();
 }
 process.exit(0);

@@ -53,10 +53,13 @@ export async function startBinary(members: Members): Promise<Target> {
 const SNAPSHOT_SECONDS = 4;
 
 /**
- * Returns the p99 at half of the peak throughput with a snapshot after every million commands, relative to that
+ * Returns the p99 at half of the peak throughput with a snapshot after every million commands, and that
  * without snapshots. The book grows to several hundred thousand open orders.
  */
-export async function snapshotCost(members: Members, report: (line: string) => void): Promise<number> {
+export async function snapshotCost(
+  members: Members,
+  report: (line: string) => void,
+): Promise<{ withSnapshots: number; without: number }> {
   const measure = async (flags: readonly string[], rate: number) => {
     const server = await startMembers(members, flags);
     await warmUp(server, rate);
@@ -68,5 +71,5 @@ export async function snapshotCost(members: Members, report: (line: string) => v
   const without = await measure(NO_SNAPSHOTS, half);
   const { p99 } = await measure(['--snapshot-every', '100000'], half);
   report(`${half}/s: p99 ${p99.toFixed(1)} ms with snapshots, ${without.p99.toFixed(1)} ms without`);
-  return p99 / without.p99;
+  return { withSnapshots: p99, without: without.p99 };
 }

@@ -27,3 +27,8 @@ test('a rate that holds only briefly is not sustained', async () => {
 test('the search ends if no rate holds', async () => {
   expect(await search(() => ({ p99: 80 }))).toMatchObject({ rate: 0, peak: 1_000, p99: 80 });
 });
+
+test('a trial that fails once is repeated', async () => {
+  let trials = 0;
+  expect((await search((rate) => (++trials === 1 || rate > 650 ? { p99: 80 } : {}))).rate).toBe(570);
+});

@@ -22,10 +22,10 @@ export interface Sustained extends Trial {
   readonly peak: number;
 }
 
-export const MAX_P99_MS = 50;
-export const TRIALS = 4;
+const MAX_P99_MS = 50;
+const TRIALS = 4;
 /** The search starts above this fraction of the peak. */
-export const LOWEST_SHARE = 0.05;
+const LOWEST_SHARE = 0.05;
 const PEAK_SECONDS = 5;
 
 function holds({ perSecond, p99, failed }: Trial, rate: number): boolean {
@@ -50,7 +50,9 @@ export async function sustain(run: RunTrial, seconds: number, report: (line: str
   let [low, high] = [LOWEST_SHARE * peak, peak];
   for (let trials = 0; trials < TRIALS && peak > 0; trials++) {
     const rate = Number(Math.sqrt(low * high).toPrecision(2));
-    const trial = await reported(rate, seconds);
+    let trial = await reported(rate, seconds);
+    // One pause of the machine must not exclude all higher rates.
+    if (!holds(trial, rate)) trial = await reported(rate, seconds);
     if (holds(trial, rate)) {
       low = rate;
       best = { ...trial, rate, peak };

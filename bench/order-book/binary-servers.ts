@@ -18,8 +18,6 @@ const WARM_UP_RATE = 300_000;
 
 export interface Server {
   readonly port: number;
-  /** Process IDs of the server, grouped by role. */
-  readonly parts: Readonly<Record<string, readonly number[]>>;
   stop(): Promise<void>;
 }
 
@@ -37,17 +35,13 @@ export const NO_SNAPSHOTS = ['--snapshot-every', '1000000000'];
 export async function startAlone(more: readonly string[]): Promise<Server> {
   const book = new BookProcess({ ...real, binary: true, flags: [...flags, ...more] });
   await book.start();
-  return { port: book.ports.binary, parts: { 'order book': [book.pid] }, stop: () => book.remove() };
+  return { port: book.ports.binary, stop: () => book.remove() };
 }
 
-/**
- * Starts three members. If `haveBooks` is false, the two followers run only their Raft sidecars, as in the log
- * benchmark.
- */
-export async function startThree(more: readonly string[], { haveBooks = true, program = real } = {}): Promise<Server> {
+export async function startThree(more: readonly string[], { program = real } = {}): Promise<Server> {
   const members = await startMembers();
   await Promise.all(members.map(({ log }) => log.close()));
-  const books = members.slice(0, haveBooks ? undefined : 1).map(({ server }) => {
+  const books = members.map(({ server }) => {
     return new BookProcess({ ...program, binary: true, flags: [...flags, ...more, '--log-socket', server.socket] });
   });
   await Promise.all(books.map((book) => book.start()));
@@ -63,12 +57,7 @@ export async function startThree(more: readonly string[], { haveBooks = true, pr
     await Promise.all(books.map((book) => book.remove()));
     await Promise.all(members.map(({ server }) => server.stop()));
   };
-  const parts = {
-    'leader order book': [leader.pid],
-    'two follower order books': books.filter((book) => book !== leader).map(({ pid }) => pid),
-    'three Raft sidecars': members.map(({ server }) => server.pid),
-  };
-  return { port: leader.ports.binary, parts, stop };
+  return { port: leader.ports.binary, stop };
 }
 
 let loads = 0;

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { engineSection, names, type Trial } from './engine-section.ts';
+import { engineSamples, engineSection, names, type Trial } from './engine-section.ts';
 
 const pass = (seconds: number, fills = 3) => ({ messages: 1_000_000, seconds, fills });
 
 function trial(name: string, origin: string, ...passes: Trial['passes']): Trial {
-  return { engine: { name, origin }, workload: 'w', passes };
+  return { engine: { name, origin }, workload: 'w', round: 1, passes };
 }
 
 function section(...trials: Trial[]): string {
@@ -29,17 +29,11 @@ it('marks an engine that timed out', () => {
   expect(section(trial(names.whole, '', pass(1)), cut)).toContain('npm, 1; timed out |');
 });
 
-it('reports which targets are reached and which are missed', () => {
-  const text = section(
-    trial(names.handedOver, '', pass(0.1)),
+it('records the worst workload of each round', () => {
+  const { toCpp } = engineSamples([
     trial(names.whole, '', pass(0.1)),
-    trial(names.plain, '', pass(0.08)),
-    trial(names.baseline, '', pass(0.05)),
-    trial('a', 'npm, 1', pass(1)),
-    trial('b', 'npm, 1', pass(2)),
-  );
-  expect(text).toMatch(/to a second thread \| reached: 10.00/);
-  expect(text).toMatch(/`std::map` engine \| missed: 0.50 ×/);
-  expect(text).toMatch(/best npm engine \| reached: 10 × a/);
-  expect(text).toMatch(/all order types costs ≤ 15 % \| missed: 20.0 %/);
+    { ...trial(names.whole, '', pass(0.5)), workload: 'hard' },
+    { ...trial(names.whole, '', pass(0.25)), round: 2 },
+  ]);
+  expect(toCpp.ours).toEqual([2_000_000, 4_000_000]);
 });

@@ -1,10 +1,12 @@
 import { median } from '../../hack/test/statistics/statistics.ts';
+import type { SamplesOf } from '../figures/catalog.ts';
 import type { Pass } from './passes.ts';
 
 /** Results of one process that ran one workload on one engine. */
 export interface Trial {
   readonly engine: { readonly name: string; readonly origin: string };
   readonly workload: string;
+  readonly round: number;
   readonly passes: readonly Pass[];
 }
 
@@ -22,6 +24,7 @@ export const names = {
   whole: 'Sluice',
   plain: 'Sluice, stripped',
   baseline: 'C++ `std::map`',
+  bestOnNpm: 'orderbook-match-engine',
 } as const;
 
 /** Throughput across rounds, in million messages per second. */
@@ -78,35 +81,21 @@ function remark(trials: readonly Trial[], expected: ReadonlyMap<string, Pass | u
   return `${isCut}${differs ? 'different trades' : 'same trades'}`;
 }
 
-function goals(rows: readonly Row[]): string[] {
-  const row = (name: string): Row | undefined => rows.find((candidate) => candidate.name === name);
-  const handedOver = row(names.handedOver);
-  const whole = row(names.whole);
-  const plain = row(names.plain);
-  const baseline = row(names.baseline);
-  const npm = rows.filter(({ origin }) => origin.startsWith('npm')).sort((a, b) => worstOf(b) - worstOf(a))[0];
-  const lines = ['| Target | Result |', '| --- | --- |'];
-  const add = (goal: string, isReached: boolean, result: string): void => {
-    lines.push(`| ${goal} | ${isReached ? 'reached' : 'missed'}: ${result} |`);
+/** Compares the engines by their worst workload in each round. */
+export function engineSamples(trials: readonly Trial[]): SamplesOf<'bench-engine'> {
+  const worstRates = (name: string): number[] => {
+    const byRound = Map.groupBy(
+      trials.filter(({ engine }) => engine.name === name),
+      ({ round }) => round,
+    );
+    return Array.from(byRound.values(), (own) => 1e6 * figureOf(own).lowest);
   };
-  if (handedOver !== undefined) {
-    const worst = worstOf(handedOver);
-    add('worst workload ≥ 10 million messages/s, reports to a second thread', worst >= 10, worst.toFixed(2));
-    if (whole !== undefined && baseline !== undefined) {
-      const ratio = worstOf(whole) / worstOf(baseline);
-      add('with equal report handling, ≥ 1.2 × the C++ `std::map` engine', ratio >= 1.2, `${ratio.toFixed(2)} ×`);
-    }
-    if (npm !== undefined) {
-      const ratio = worst / worstOf(npm);
-      add('≥ 10 × the best npm engine', ratio >= 10, `${ratio.toFixed(0)} × ${npm.name}`);
-    }
-  }
-  if (whole !== undefined && plain !== undefined) {
-    const costs = whole.figures.map(({ median: rate }, at) => 100 * (1 - rate / (plain.figures[at]?.median ?? 0)));
-    const result = costs.map((cost) => `${cost.toFixed(1)} %`).join(', ');
-    add('support for all order types costs ≤ 15 %', Math.max(...costs) <= 15, result);
-  }
-  return lines;
+  return {
+    handedOver: { ours: worstRates(names.handedOver) },
+    toNpm: { ours: worstRates(names.handedOver), peer: worstRates(names.bestOnNpm) },
+    toCpp: { ours: worstRates(names.whole), peer: worstRates(names.baseline) },
+    toStripped: { ours: worstRates(names.whole), peer: worstRates(names.plain) },
+  };
 }
 
 function cell({ median: middle, lowest, highest }: Figure): string {
@@ -119,8 +108,6 @@ export function engineSection({ trials, rounds, conditions, loadAtEnd }: Measure
   const rows = rowsOf(trials, workloads);
   return [
     `${conditions} Load average at the end: ${loadAtEnd.toFixed(1)}, of which the benchmark itself causes 1 to 2.`,
-    '',
-    ...goals(rows),
     '',
     `The table shows million messages per second as the median of ${rounds} interleaved rounds (lowest–highest). In each round, every engine`,
     'runs every workload in a separate process. The process replays the workload into an empty order book for two seconds, in at most',

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { ownWorkload } from '../../workloads/order-book-verification/oracle/testing/own-workload.ts';
@@ -17,7 +17,7 @@ export interface Workload {
 
 export interface Engine {
   readonly name: string;
-  /** Version and license shown on the results page. Empty for Sluice's own engines. */
+  /** Version and license shown in the report. Empty for Sluice's own engines. */
   readonly origin: string;
   readonly prepare?: () => void;
   readonly command: (workload: Workload) => [program: string, ...args: string[]];
@@ -65,7 +65,7 @@ export const engines: readonly Engine[] = [
   crate('rust-order-book', 'MIT'),
   crate('orderbook-rs', 'MIT'),
   crate('lobster', 'ISC'),
-  npm('orderbook-match-engine', 'ISC', 'orderbook-match-engine.ts'),
+  npm(names.bestOnNpm, 'ISC', 'orderbook-match-engine.ts'),
   npm('nodejs-order-book', 'MIT', 'fasenderos.ts'),
   npm('hft-limit-order-book', 'MIT', 'fasenderos.ts'),
 ];
@@ -96,15 +96,13 @@ function installPeers(): void {
   execFileSync('npm', args, { cwd: join(cache, 'peers'), stdio: ['ignore', 2, 2] });
 }
 
-/**
- * Returns the workloads of the public benchmark, which are not in this repository, if they exist in WORKLOADS or next
- * to the checkout. Otherwise generates two workloads.
- */
+/** Returns the workloads in the folder WORKLOADS, or generates two if that variable is not set. */
 export function findWorkloads(): Workload[] {
   mkdirSync(cache, { recursive: true });
-  const folder = process.env.WORKLOADS ?? join(places.root, '../shared/oracle/order-book');
-  if (!existsSync(folder)) return [own(1), own(2)];
+  const folder = process.env.WORKLOADS;
+  if (!folder) return [own(1), own(2)];
   const files = readdirSync(folder).filter((name) => name.endsWith('.cols.zst'));
+  if (files.length === 0) throw new Error(`WORKLOADS=${folder} has no .cols.zst file.`);
   return files.map((file) => {
     const path = join(folder, file);
     const name = basename(file, '.cols.zst');

@@ -1,8 +1,8 @@
 import { median } from '../../hack/test/statistics/statistics.ts';
 import { type Figures, WARM_UP_SECONDS } from '../load/recorder.ts';
 import type { FanOutFigures, FanOutReaders } from './fan-out-readers.ts';
-import { conditionsLine, writeSection } from './page.ts';
 import { runBeside, startPinnedBook } from './pinned-book.ts';
+import { conditionsLine } from './report.ts';
 import type { RestLoad } from './rest/rest-orders.ts';
 
 // Measures the cost of feed subscribers: sends durable orders at a constant rate while 0, 1 and 100 WebSocket clients
@@ -83,4 +83,3 @@ for (let round = 1; round <= rounds; round++) {
 }
 const text = section(conditions, trials);
 console.log(text);
-if (process.env.WRITE === '1') await writeSection('readers', text);

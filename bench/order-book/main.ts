@@ -1,10 +1,11 @@
 import { execFile } from 'node:child_process';
 import { loadavg } from 'node:os';
 import { promisify } from 'node:util';
-import { engineSection, type Trial } from './engine-section.ts';
+import { recordFigures } from '../figures/record.ts';
+import { engineSamples, engineSection, type Trial } from './engine-section.ts';
 import { engines, findWorkloads, prepare } from './engines.ts';
-import { conditionsLine, writeSection } from './page.ts';
 import type { Pass } from './passes.ts';
+import { conditionsLine } from './report.ts';
 
 const run = promisify(execFile);
 const rounds = Number(process.env.ROUNDS || 5);
@@ -22,12 +23,11 @@ for (let round = 1; round <= rounds; round++) {
       const [program, ...args] = engine.command(workload);
       const { stdout } = await run(program, args);
       const passes = JSON.parse(stdout) as Pass[];
-      trials.push({ engine, workload: workload.name, passes });
+      trials.push({ engine, workload: workload.name, round, passes });
       console.error(`round ${round} ${workload.name} ${engine.name}: ${passes.length} passes`);
     }
   }
 }
 const text = engineSection({ trials, rounds, conditions, loadAtEnd: loadavg()[0] ?? 0 });
 console.log(text);
-// Do not update the page with results for only some of the engines.
-if (process.env.WRITE === '1' && only === undefined) await writeSection('engine', text);
+if (process.env.WORKLOADS) await recordFigures('bench-engine', engineSamples(trials));

@@ -3,8 +3,8 @@ import { startNats } from '../../hack/test/servers/nats.ts';
 import { startRedis } from '../../hack/test/servers/redis.ts';
 import type { BrokerServer } from '../../hack/test/servers/server.ts';
 import { runBundled } from './bundled.ts';
-import { conditionsLine, writeSection } from './page.ts';
 import type { PublishFigures, PublishTask } from './publish-measure.ts';
+import { conditionsLine } from './report.ts';
 
 // Measures how fast the publisher sends a backlog of trades to each broker, which is its catch-up rate after an outage.
 
@@ -28,7 +28,6 @@ const text = [
   ...rows,
 ].join('\n');
 console.log(text);
-if (process.env.WRITE === '1') await writeSection('publish', text);
 
 /** Measures one broker, stops it and returns its table row. */
 async function measure(name: string, server: BrokerServer): Promise<string> {

@@ -4,6 +4,7 @@
  * with its most conservative strategy, and an AppDeployment. It uses the demo's ports, so run `make demo-clean` first.
  * Prints how many streams each method severed, followed by one line of JSON.
  */
+
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { AppDeployment } from '@sluice/api';
@@ -25,6 +26,7 @@ import { startArgoRollouts } from '../../hack/test/servers/controllers.ts';
 import { noisyNeighborWarnings } from '../../test-e2e/fixtures/noisy-neighbors.ts';
 import { prepareCluster } from '../../test-e2e/fixtures/prepare-cluster.ts';
 import { type HeldConnections, holdConnections } from '../../workloads/node-app/testing/load/hold-connections.ts';
+import { recordFigures } from '../figures/record.ts';
 import { servers, serversImage } from './image.ts';
 
 type Language = keyof typeof servers;
@@ -228,3 +230,9 @@ await kubectl('delete', 'namespace', namespace, '--wait=false');
 close();
 await stopArgo();
 console.log(JSON.stringify({ streams, severed }));
+const percentOf = (method: string): number[] =>
+  Object.values(severed).map((counts) => (100 * Number(counts[method])) / streams);
+await recordFigures('bench-rollouts', {
+  severed: { ours: percentOf(appDeployment.name), peer: percentOf(argoRollouts.name) },
+  severedBySleep: { ours: percentOf(appDeployment.name), peer: percentOf('deployment-that-sleeps') },
+});

@@ -2,10 +2,12 @@
  * `make bench-runtime`: compares the same operator implemented in seven runtimes. bench/README.md describes the
  * metrics.
  */
+
 import { ClusterError } from '../../hack/local/cluster/errors.ts';
+import { recordFigures } from '../figures/record.ts';
 import { measureIdle } from './idle.ts';
 import { type OperatorName, operatorNames, operators } from './operators.ts';
-import { runtimeTables } from './page.ts';
+import { runtimeSamples, runtimeTables } from './page.ts';
 import { conditions, type OperatorResults, readResults, saveResults, type Trials } from './results.ts';
 import { type TrialFigures, trial } from './trial.ts';
 
@@ -131,11 +133,13 @@ function logProgress(line: string, startedAt: number): void {
 }
 
 try {
+  const startedAt = new Date().toISOString();
   const options = parseOptions(process.env);
   const subjects = await buildAll(options.only);
   for (const size of options.sizes) await compare(subjects, size, options.rounds);
   if (options.idleSeconds > 0) await idle(subjects, options.idleSeconds);
   console.log(`\n${runtimeTables(await readResults())}`);
+  await recordFigures('bench-runtime', runtimeSamples(await readResults(), startedAt));
 } catch (error) {
   if (!(error instanceof UsageError || error instanceof ClusterError)) throw error;
   console.error(error.message);

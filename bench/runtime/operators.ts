@@ -139,7 +139,7 @@ export const operators: readonly OperatorUnderTest[] = [
   {
     name: 'sluice',
     language: 'TypeScript',
-    version: async () => 'this commit',
+    version: async () => (await run('git', ['rev-parse', '--short', 'HEAD'], { cwd: places.root })).trim(),
     build: buildOurs,
   },
   go,

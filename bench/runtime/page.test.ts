@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { idleTable, replaceSection, runtimeTables, trialTable } from './page.ts';
+import { idleTable, runtimeSamples, runtimeTables, trialTable } from './page.ts';
 import type { Conditions, Results } from './results.ts';
 import type { TrialFigures } from './trial.ts';
 
@@ -55,9 +55,7 @@ test('idle measurements have a separate table', () => {
   expect(runtimeTables({})).toBe('');
 });
 
-test('replacing a section leaves the rest of the page unchanged', () => {
-  const page = 'a\n<!-- x -->\nold\n<!-- /x -->\nb';
-  expect(replaceSection(page, 'x', 'new')).toBe('a\n<!-- x -->\nnew\n<!-- /x -->\nb');
-  expect(replaceSection(page, 'x', '')).toBe(page);
-  expect(() => replaceSection(page, 'y', 'new')).toThrow('<!-- y -->');
+test('only the results of the current run are recorded', () => {
+  expect(runtimeSamples(results, '2026-01-02').ready).toEqual({ ours: [6, 3, 4], peer: [3, 4, 8] });
+  expect(runtimeSamples(results, '2026-01-03').ready).toEqual({ ours: [], peer: [] });
 });

@@ -1,6 +1,7 @@
 import { median, spread } from '../../hack/test/statistics/statistics.ts';
+import type { Samples, SamplesOf } from '../figures/catalog.ts';
 import { type OperatorName, operatorNames } from './operators.ts';
-import type { Conditions, MicroResults, Results, Trials } from './results.ts';
+import type { Conditions, Results, Trials } from './results.ts';
 
 const titles: Readonly<Record<OperatorName, string>> = {
   sluice: '**@sluice/runtime** (TypeScript)',
@@ -17,17 +18,6 @@ export function runtimeTables(results: Results): string {
   const sizes = new Set(Object.values(results).flatMap(({ trials }) => Object.keys(trials).map(Number)));
   const bySize = [...sizes].sort((a, b) => a - b).map((size) => trialTable(results, size));
   return [...bySize, idleTable(results)].filter((table) => table !== '').join('\n\n');
-}
-
-/** Renders the micro-benchmark results as a Markdown table. */
-export function microTable(micro: MicroResults | undefined): string {
-  if (micro === undefined) return '';
-  const rows = micro.lines.map((line) => {
-    const colon = line.indexOf(': ');
-    return [line.slice(0, colon), line.slice(colon + 2)];
-  });
-  const lines = ['| Benchmark | Result |', '| --- | --- |', ...rows.map((cells) => `| ${cells.join(' | ')} |`)];
-  return [lines.join('\n'), `Node ${micro.version}. ${conditionsOf([micro])}`].join('\n\n');
 }
 
 export function trialTable(results: Results, size: number): string {
@@ -128,13 +118,25 @@ function conditionsOf(measured: readonly Conditions[]): string {
   return `Measured ${dates} at ${commits} on ${first.machine}.`;
 }
 
-/**
- * Returns `page` with `content` between `<!-- name -->` and `<!-- /name -->`. Empty content leaves the page unchanged.
- */
-export function replaceSection(page: string, name: string, content: string): string {
-  const [open, close] = [`<!-- ${name} -->`, `<!-- /${name} -->`];
-  const [from, to] = [page.indexOf(open), page.indexOf(close)];
-  if (from < 0 || to < from) throw new Error(`the page has no section between the markers ${open} and ${close}`);
-  if (content === '') return page;
-  return `${page.slice(0, from)}${open}\n${content}\n${page.slice(to)}`;
+/** Returns the samples with 1,000 resources. Results from before the time `since` belong to another run, and are omitted. */
+export function runtimeSamples(results: Results, since: string): SamplesOf<'bench-runtime'> {
+  const current = <T extends Conditions>(result: T | undefined): T[] =>
+    result !== undefined && result.date >= since ? [result] : [];
+  const valuesOf = (name: OperatorName, key: NumberKey): number[] =>
+    current(results[name]?.trials[1_000]).flatMap(({ rounds }) => rounds.map((round) => round[key]));
+  const compared = (key: NumberKey, peer: OperatorName): Samples => ({
+    ours: valuesOf('sluice', key),
+    peer: valuesOf(peer, key),
+  });
+  const idle = current(results.sluice?.idle);
+  return {
+    ready: compared('readySeconds', 'controller-runtime'),
+    readyToJava: compared('readySeconds', 'java-operator-sdk'),
+    readyToKopf: compared('readySeconds', 'kopf'),
+    memory: compared('peakRssMb', 'controller-runtime'),
+    memoryToJava: compared('peakRssMb', 'java-operator-sdk'),
+    memoryToKopf: compared('peakRssMb', 'kopf'),
+    idleMemory: { ours: idle.map(({ figures }) => figures.rssMb) },
+    idleWrites: { ours: idle.map(({ figures }) => figures.writes) },
+  };
 }

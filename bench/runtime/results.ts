@@ -35,13 +35,7 @@ export interface OperatorResults {
  */
 export type Results = Partial<Record<OperatorName, OperatorResults>>;
 
-/** Output lines of the micro-benchmarks, each in the form `name: result`. */
-export interface MicroResults extends Conditions {
-  readonly lines: readonly string[];
-}
-
 const path = join(places.results, 'results.json');
-const microPath = join(places.results, 'micro.json');
 
 export async function readResults(): Promise<Results> {
   if (!existsSync(path)) return {};
@@ -58,16 +52,6 @@ export async function readResults(): Promise<Results> {
 /** Saves the results. Called after every round, so that an interrupted run keeps its completed rounds. */
 export async function saveResults(results: Results): Promise<void> {
   await writeWhole(path, `${JSON.stringify(results, undefined, 2)}\n`);
-}
-
-export async function readMicro(): Promise<MicroResults | undefined> {
-  if (!existsSync(microPath)) return undefined;
-  const parsed: MicroResults = JSON.parse(await readFile(microPath, 'utf8'));
-  return parsed;
-}
-
-export async function saveMicro(lines: readonly string[]): Promise<void> {
-  await writeWhole(microPath, `${JSON.stringify({ ...(await conditions(process.version)), lines }, undefined, 2)}\n`);
 }
 
 export async function conditions(version: string): Promise<Conditions> {

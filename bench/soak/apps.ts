@@ -3,12 +3,14 @@
  * left idle for a while, and then all rolled out at once. There is no kubelet, so the benchmark marks pods ready as
  * soon as it sees them. Prints one line of JSON at the end.
  */
+
 import { join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { AppDeployment } from '@sluice/api';
 import { connectKubeconfig, eventually, type KubeClient, type KubeObject, Namespace } from '@sluice/runtime';
 import { startControlPlane } from '../../hack/test/control-plane/index.ts';
+import { recordFigures } from '../figures/record.ts';
 import { startOperator } from './operator-process.ts';
 import { forEach, readyPods } from './ready-pods.ts';
 import { countsOf, quantileOf } from './reconcile-times.ts';
@@ -103,6 +105,7 @@ try {
   const memory = { emptyMb: empty.memoryMb, rssMb: rss, heapMb: heap };
   const restCpuPercent = Number(((100 * rest.cpuSeconds) / rest.seconds).toFixed(1));
   console.log(JSON.stringify({ apps, pods: apps * PODS, made, restCpuPercent, rolledOut, ...memory }));
+  if (apps === 500) await recordFigures('bench-apps', { memory: { ours: [rest.memoryMb.rss] } });
 } finally {
   close();
   await operator.stop();

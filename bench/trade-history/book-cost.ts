@@ -1,3 +1,4 @@
+import type { Samples } from '../figures/catalog.ts';
 import type { BinaryLoad } from '../order-book/binary/binary-load.ts';
 import { runBeside, startPinnedBook } from '../order-book/pinned-book.ts';
 import type { RestLoad } from '../order-book/rest/rest-orders.ts';
@@ -6,8 +7,8 @@ import { compare, keep, natsServer } from './compare.ts';
 const SECONDS = 5;
 
 /** Compares the book's highest rate with and without account events. All its threads, the publisher's too, share one core. */
-export async function measureBookCost(_: AsyncDisposableStack, rounds: number): Promise<string[]> {
-  async function rateOf(protocol: 'rest' | 'binary', seed: number, flags: readonly string[]): Promise<number> {
+export async function measureBookCost(protocol: 'rest' | 'binary', rounds: number): Promise<Samples> {
+  async function rateOf(seed: number, flags: readonly string[]): Promise<number> {
     await using cleanUp = new AsyncDisposableStack();
     const { url } = await natsServer(cleanUp);
     const book = keep(
@@ -27,10 +28,8 @@ export async function measureBookCost(_: AsyncDisposableStack, rounds: number): 
       console.error(`the broker has the events of ${publisher.eventsAcknowledged} of ${sequence} commands`);
     return perSecond;
   }
-  const row = (protocol: 'rest' | 'binary', name: string): Promise<string> =>
-    compare(`${name} commands per second, publishing trades and also account events`, rounds, async (seed) => [
-      await rateOf(protocol, seed, []),
-      await rateOf(protocol, seed, ['--publish-events-subject=events']),
-    ]);
-  return [await row('rest', 'REST'), await row('binary', 'Binary')];
+  return compare(`${protocol} commands per second, publishing trades and also account events`, rounds, async (seed) => [
+    await rateOf(seed, []),
+    await rateOf(seed, ['--publish-events-subject=events']),
+  ]);
 }

@@ -1,14 +1,15 @@
 import { startNats } from '../../hack/test/servers/nats.ts';
 import type { BrokerServer } from '../../hack/test/servers/server.ts';
 import { median } from '../../hack/test/statistics/statistics.ts';
-import { ratiosText } from '../order-book/page.ts';
+import type { Samples } from '../figures/catalog.ts';
+import { ratiosText } from '../order-book/report.ts';
 
-/** Runs `measure`, which returns the control's figure and the changed one, and returns a row of the table. */
+/** Runs `measure`, which returns the control's figure and the changed one, and prints a row of the table. */
 export async function compare(
   title: string,
   rounds: number,
   measure: (round: number) => Promise<readonly [number, number]>,
-): Promise<string> {
+): Promise<Samples> {
   const format = (value: number): string =>
     value.toLocaleString('en-US', { maximumFractionDigits: value < 1_000 ? 1 : 0 });
   const pairs: (readonly [number, number])[] = [];
@@ -17,7 +18,10 @@ export async function compare(
     console.error(`${title}, round ${round} of ${rounds}: ${pairs.at(-1)?.map(format).join(' and ')}`);
   }
   const medians = ([0, 1] as const).map((at) => format(median(pairs.map((pair) => pair[at]))));
-  return `| ${title} | ${medians.join(' | ')} | ${ratiosText(pairs.map(([control, changed]) => changed / control))} |`;
+  console.log(
+    `| ${title} | ${medians.join(' | ')} | ${ratiosText(pairs.map(([control, changed]) => changed / control))} |`,
+  );
+  return { ours: pairs.map(([, changed]) => changed), peer: pairs.map(([control]) => control) };
 }
 
 export function keep<T extends { stop(): Promise<void> }>(cleanUp: AsyncDisposableStack, part: T): T {

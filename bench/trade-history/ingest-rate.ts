@@ -6,6 +6,7 @@ import { Exchange } from '../../workloads/order-book/exchange/exchange.ts';
 import { listing, place } from '../../workloads/order-book/exchange/testing/command-flow.ts';
 import { EventRig } from '../../workloads/order-book/publishing/events/testing/event-rig.ts';
 import { startHistory } from '../../workloads/trade-history/testing/drill/environment.ts';
+import type { Samples } from '../figures/catalog.ts';
 import { cpuSeconds } from '../order-book/one-core.ts';
 import { compare, keep, natsServer } from './compare.ts';
 
@@ -16,13 +17,13 @@ const TABLES = ['trades', 'fills', 'orders'];
 const nodeFlags = (process.env.INGEST_FLAGS ?? '').split(' ').filter((flag) => flag !== '');
 
 /** Compares catching up on a stream with a COPY of the resulting rows into the same tables, with the same indexes. */
-export async function measureIngest(cleanUp: AsyncDisposableStack, rounds: number): Promise<string[]> {
+export async function measureIngest(cleanUp: AsyncDisposableStack, rounds: number): Promise<Samples> {
   const [nats, postgres] = [await natsServer(cleanUp), keep(cleanUp, await startPostgres())];
   const url = `${postgres.url}/postgres?user=sluice`;
   const sql = (...statements: string[]): Promise<string> =>
     run(postgresProgram('psql'), [url, '-Atq', '-vON_ERROR_STOP=1', ...statements.map((one) => `--command=${one}`)]);
   const last = await publishOrders(nats.url);
-  const row = await compare('Commands per second, with a bare COPY and with ingest', rounds, async () => {
+  return compare('Commands per second, with a bare COPY and with ingest', rounds, async () => {
     await sql('DROP SCHEMA IF EXISTS trade_history CASCADE', 'CHECKPOINT');
     const flags = [`--database=${url}`, `--stream=${nats.url}`, '--events-subject=events', '--admin-port'];
     const ingest = await startHistory('ingest', () => flags, nodeFlags);
@@ -47,7 +48,6 @@ export async function measureIngest(cleanUp: AsyncDisposableStack, rounds: numbe
     await sql(...TABLES.map((table) => `COPY trade_history.${table} FROM '${fileOf(table)}'`));
     return [(1_000 * COMMANDS) / (performance.now() - copyStartMs), (1_000 * COMMANDS) / ingestMs];
   });
-  return [row];
 }
 
 /** Publishes 60% limit orders, 30% cancellations and 10% orders that trade. Resolves to the last sequence number. */

@@ -3,6 +3,7 @@ import { text } from 'node:stream/consumers';
 import { eventually } from '@sluice/runtime/clock';
 import { startPostgres } from '../../hack/test/servers/postgres.ts';
 import { patience, read, startHistory } from '../../workloads/trade-history/testing/drill/environment.ts';
+import type { Samples } from '../figures/catalog.ts';
 import { sendWhenDue } from '../load/pacer.ts';
 import { type Figures, Recorder } from '../load/recorder.ts';
 import { runBeside, startPinnedBook } from '../order-book/pinned-book.ts';
@@ -78,13 +79,13 @@ async function trade(ports: Ports, rate: number): Promise<[acknowledgeMs: number
   return [acknowledged.figures().p99, readable.figures().p99];
 }
 
-export async function measureFillLatency(cleanUp: AsyncDisposableStack, rounds: number): Promise<string[]> {
+export async function measureFillLatency(cleanUp: AsyncDisposableStack, rounds: number): Promise<Samples> {
   const ports = await startAll(cleanUp);
   const title = 'p99 in ms at 1,000 orders per second, of an acknowledgement and from it to a readable fill';
-  return [await compare(title, rounds, () => trade(ports, 1_000))];
+  return compare(title, rounds, () => trade(ports, 1_000));
 }
 
-export async function measureReads(cleanUp: AsyncDisposableStack, rounds: number): Promise<string[]> {
+export async function measureReads(cleanUp: AsyncDisposableStack, rounds: number): Promise<Samples> {
   const ports = await startAll(cleanUp);
   const readP99 = async (rate: number): Promise<number> => {
     const load = { port: ports.history, connections: ACCOUNTS, seconds: SECONDS - 5, warmUpSeconds: 3, rate: 100 };
@@ -95,5 +96,5 @@ export async function measureReads(cleanUp: AsyncDisposableStack, rounds: number
   // Warms up the routes.
   await readP99(200);
   const title = 'p99 in ms of 100 reads per second, at 200 and at 600 orders per second';
-  return [await compare(title, rounds, async () => [await readP99(200), await readP99(600)])];
+  return compare(title, rounds, async () => [await readP99(200), await readP99(600)]);
 }

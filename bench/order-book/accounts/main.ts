@@ -2,13 +2,14 @@ import { execFile } from 'node:child_process';
 import { cp, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { spread } from '../../../hack/test/statistics/statistics.ts';
+import { median } from '../../../hack/test/statistics/statistics.ts';
 import { withCommit, workingTree } from '../../../hack/test/stored-formats/source-tree.ts';
 import { RECORD_BYTES } from '../../../workloads/order-book/exchange/record.ts';
+import { recordFigures } from '../../figures/record.ts';
 import { type BundledProgram, bundled, bundledFrom } from '../bundled.ts';
 import { SHAPE } from '../journal/journal-book.ts';
 import { OrderFlow } from '../journal/journal-flow.ts';
-import { conditionsLine, ratiosText, writeSection } from '../page.ts';
+import { conditionsLine, countText, tableText } from '../report.ts';
 
 const RELEASE = 'a20634b1';
 const PLAY = 'bench/order-book/accounts/play.ts';
@@ -66,33 +67,6 @@ async function sluice(): Promise<[string, BundledProgram][]> {
   );
 }
 
-function section(results: ReadonlyMap<string, readonly Result[]>, conditions: string): string {
-  const rates = (name: string): number[] => results.get(name)?.map(({ perSecond }) => perSecond) ?? [];
-  const ratios = (name: string, control: readonly number[]): string =>
-    ratiosText(rates(name).map((rate, round) => rate / (control[round] ?? Number.NaN)));
-  const millions = (name: string): string => spread(rates(name).map((rate) => rate / 1e6)).median.toFixed(2);
-  const cores = STRATEGIES.map((name) => rates(`exchange-core, ${name}`));
-  const bestCore = Array.from({ length: rounds }, (_, round) => Math.max(...cores.map((one) => one[round] ?? 0)));
-  const row = (title: string, goal: string, cell: (journal: string) => string): string =>
-    `| ${title} | ${cell('memory')} | ${cell('durable')} | ${goal} |`;
-  return [
-    conditions,
-    '',
-    `Each figure is the median of ${rounds} interleaved rounds, with the range of the ratios.`,
-    '',
-    '| | In memory | With the journal | Goal |',
-    '|---|--:|--:|--:|',
-    row('Million commands per second, with balances and fees', '', (journal) => millions(`balances, ${journal}`)),
-    row('With balances and fees, to without', '0.7', (journal) =>
-      ratios(`balances, ${journal}`, rates(`plain, ${journal}`)),
-    ),
-    row(`With them, to ${RELEASE} with them`, '0.85', (journal) =>
-      ratios(`balances, ${journal}`, rates(`${RELEASE}, ${journal}`)),
-    ),
-    row('With them, to exchange-core in memory', '1', (journal) => ratios(`balances, ${journal}`, bestCore)),
-  ].join('\n');
-}
-
 console.error('Building the programs and the workload.');
 await writeWorkload();
 const programs = [...(await sluice()), ...(await exchangeCore())];
@@ -115,6 +89,13 @@ const outcomes = new Set(
   [...results.values()].flat().map(({ trades, rejected }) => `${trades} trades, ${rejected} rejections`),
 );
 if (outcomes.size > 1) throw new Error(`The programs did not do the same work: ${[...outcomes].join('; ')}.`);
-const text = section(results, conditions);
-console.log(text);
-if (process.env.WRITE === '1') await writeSection('accounts', text);
+const rates = (name: string): number[] => results.get(name)?.map(({ perSecond }) => perSecond) ?? [];
+const rows = programs.map(([name]) => [name, countText(median(rates(name)))]);
+console.log(`${conditions}\n\n${tableText('| Program | Commands per second |', '|---|--:|', rows)}`);
+const ours = rates('balances, memory');
+const cores = STRATEGIES.map((name) => rates(`exchange-core, ${name}`));
+await recordFigures('bench-accounts', {
+  toExchangeCore: { ours, peer: ours.map((_, round) => Math.max(...cores.map((one) => one[round] ?? 0))) },
+  toPlain: { ours, peer: rates('plain, memory') },
+  toRelease: { ours, peer: rates(`${RELEASE}, memory`) },
+});

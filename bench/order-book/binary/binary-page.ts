@@ -28,7 +28,6 @@ const NAMES: Readonly<Record<string, string>> = {
   snapshots: 'Sluice, durable, while snapshots are written',
 };
 
-/** Renders the binary port section of the results page as Markdown. */
 export function binarySection(measured: BinaryMeasured): string {
   const { conditions, trials, rounds, seconds, connections, depth } = measured;
   const groups = Map.groupBy(trials, ({ target, rate }) => `${target} ${rate}`);
@@ -59,8 +58,6 @@ export function binarySection(measured: BinaryMeasured): string {
     'Sluice runs with `--max-pending 20000` and acknowledges a command after `fdatasync`. The snapshot rows use `--snapshot-every 100000`,',
     'which at this load writes one snapshot per million commands on the same core. The echo control shows the cost of the kernel, `node:net`',
     'and the client. The second control adds the real binary port and sequencer, without a journal or matching.',
-    '',
-    'Targets: 500,000 commands per second, and no queueing at 250,000 per second.',
     '',
     '| Server | Load | Commands per second | p50 ms | p99 ms | p99.9 ms | CPU µs per command | Client CPU, % of a core | Rejected, % |',
     '|---|---|--:|--:|--:|--:|--:|--:|--:|',

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
+import { recordFigures } from '../../figures/record.ts';
 import type { Figures } from '../../load/recorder.ts';
-import { conditionsLine, writeSection } from '../page.ts';
 import { type PinnedServer, runBeside, startPinned, startPinnedBook } from '../pinned-book.ts';
+import { conditionsLine } from '../report.ts';
 import type { BinaryLoad } from './binary-load.ts';
 import { type BinaryTrial, binarySection } from './binary-page.ts';
 
@@ -65,5 +66,8 @@ for (let round = 1; round <= rounds; round++) {
 }
 const text = binarySection({ conditions, trials, rounds, seconds, connections, depth });
 console.log(text);
-// Do not update the page with results for only some of the servers.
-if (process.env.WRITE === '1' && only === undefined) await writeSection('binary', text);
+const bookAt = (load: number): BinaryTrial[] => trials.filter(({ target, rate }) => target === 'book' && rate === load);
+await recordFigures('bench-binary', {
+  peak: { ours: bookAt(CLOSED).map(({ figures }) => figures.perSecond) },
+  latency: { ours: bookAt(HALF).map(({ figures }) => figures.p99) },
+});

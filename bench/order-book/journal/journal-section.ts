@@ -20,7 +20,6 @@ export interface JournalFigures {
 
 const millions = (rate: number): string => (rate / 1e6).toFixed(2);
 
-/** The journal section of docs/performance/order-book.md. */
 export function journalSection(figures: JournalFigures): string {
   const { conditions, rates, halfLoad, seconds, latencies, calm, control, thread, disk, whileSnapshot, recovery } =
     figures;
@@ -37,8 +36,6 @@ export function journalSection(figures: JournalFigures): string {
     'The snapshot row writes snapshots back to back, without the usual 30 s pause. The last three rows are controls. The writer thread',
     'syncs each batch, or all waiting batches together, and is a lower bound for any journal that runs in a thread. The disk row writes and',
     'syncs the same bytes on the same schedule in a separate process.',
-    '',
-    'Targets: two million commands per second, a p99 of at most 2 ms at half load, and startup in less than 5 s.',
     '',
     `**${millions(median(rates))} million commands per second**, median of ${rates.length} rounds of two million (${rates.map(millions).join(', ')}).`,
     '',

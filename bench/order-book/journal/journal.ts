@@ -2,9 +2,10 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { recordFigures } from '../../figures/record.ts';
 import type { Latency } from '../../load/recorder.ts';
 import { runBundled } from '../bundled.ts';
-import { conditionsLine, writeSection } from '../page.ts';
+import { conditionsLine } from '../report.ts';
 import { pace } from './journal-load.ts';
 import type { JournalMeasured, JournalTask } from './journal-measure.ts';
 import { type JournalFigures, journalSection } from './journal-section.ts';
@@ -47,7 +48,11 @@ try {
   const recovered = await recovery(join(folder, 'recovery'));
   const text = journalSection({ conditions, ...measured, seconds, disk, recovery: recovered });
   console.log(text);
-  if (process.env.WRITE === '1') await writeSection('journal', text);
+  await recordFigures('bench-journal', {
+    peak: { ours: measured.rates },
+    latency: { ours: measured.latencies.map(({ p99 }) => p99) },
+    startup: { ours: [recovered.seconds] },
+  });
 } finally {
   rmSync(folder, { recursive: true });
 }

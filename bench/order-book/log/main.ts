@@ -3,7 +3,7 @@ import { pause, systemClock } from '@sluice/runtime/clock';
 import { median } from '../../../hack/test/statistics/statistics.ts';
 import { RECORD_BYTES } from '../../../workloads/order-book/exchange/record.ts';
 import type { Figures } from '../../load/recorder.ts';
-import { conditionsLine, writeSection } from '../page.ts';
+import { conditionsLine } from '../report.ts';
 import { closedLoop, withLog } from './flows.ts';
 import { jetStreamLog } from './jetstream-log.ts';
 import type { Engine, LogUnderTest } from './log-under-test.ts';
@@ -102,4 +102,3 @@ for (let round = 1; round <= rounds; round++) {
 }
 const text = section(conditions, trials);
 console.log(text);
-if (process.env.WRITE === '1') await writeSection('log', text);

@@ -1,6 +1,5 @@
 import { median } from '../../../hack/test/statistics/statistics.ts';
 import { type Figures, WARM_UP_SECONDS } from '../../load/recorder.ts';
-import { ratiosText } from '../page.ts';
 
 /** Results of one load run against a newly started server. */
 export interface RestTrial {
@@ -27,17 +26,6 @@ const NAMES: Readonly<Record<string, string>> = {
   sluice: 'Sluice, durable',
 };
 
-/** Returns Sluice's peak throughput of new orders relative to fastify's, for each round that measured both. */
-function peakRatios(trials: readonly RestTrial[]): number[] {
-  const peaksOf = (name: string): number[] =>
-    trials
-      .filter(({ target, mix, rate }) => target === name && mix === 'orders' && rate === 0)
-      .map(({ figures }) => figures.perSecond);
-  const controls = peaksOf('fastify');
-  return peaksOf('sluice').flatMap((peak, round) => (controls[round] === undefined ? [] : [peak / controls[round]]));
-}
-
-/** Renders the REST section of the results page as Markdown. */
 export function restSection({ conditions, trials, rounds, seconds, connections }: RestMeasured): string {
   const groups = Map.groupBy(trials, ({ target, mix, rate }) => [target, mix, rate].join(' '));
   const rows = [...groups.values()].map((group) => {
@@ -56,7 +44,6 @@ export function restSection({ conditions, trials, rounds, seconds, connections }
       group.reduce((sum, { figures }) => sum + figures.failed, 0),
     ];
   });
-  const ratios = peakRatios(trials);
   return [
     conditions,
     '',
@@ -64,9 +51,6 @@ export function restSection({ conditions, trials, rounds, seconds, connections }
     `environment of the image and all threads pinned to one core. The client runs on the other core and uses ${connections} keep-alive connections`,
     'over raw sockets. Sluice responds after `fdatasync`. The controls ignore the order and send a response of the same size.',
     '',
-    ...(ratios.length > 0
-      ? [`Within a round, the peak of new orders is ${ratiosText(ratios)} of that of fastify. The target is 0.7.`]
-      : []),
     'If an open loop exceeds the peak, requests queue up and their latency grows for as long as it lasts.',
     '',
     '| Server | Requests | Load | Per second | p50 ms | p99 ms | CPU µs per request | Client CPU, % of a core | Failed |',

@@ -1,7 +1,9 @@
 import { join } from 'node:path';
+import type { Samples } from '../../figures/catalog.ts';
+import { recordFigures } from '../../figures/record.ts';
 import type { Figures } from '../../load/recorder.ts';
-import { conditionsLine, writeSection } from '../page.ts';
 import { type PinnedServer, runBeside, startPinned, startPinnedBook } from '../pinned-book.ts';
+import { conditionsLine } from '../report.ts';
 import type { RestLoad } from './rest-orders.ts';
 import { type RestTrial, restSection } from './rest-page.ts';
 
@@ -18,13 +20,11 @@ interface Target {
 }
 
 const closed = { mix: 'orders', rate: 0, connections } as const;
-/** Open loops at the target throughput and at half of it. */
-const open = { ...closed, rate: 15_000 } as const;
-const half = { ...closed, rate: 7_500 } as const;
+const open = { ...closed, rate: 7_500 } as const;
 const targets: readonly Target[] = [
-  { name: 'node:http', start: () => startControl('http'), runs: [closed, open] },
-  { name: 'fastify', start: () => startControl('fastify'), runs: [closed, open] },
-  { name: 'sluice', start: startPinnedBook, runs: [closed, { ...closed, mix: 'flow' }, open, half] },
+  { name: 'node:http', start: () => startControl('http'), runs: [closed] },
+  { name: 'fastify', start: () => startControl('fastify'), runs: [closed] },
+  { name: 'sluice', start: startPinnedBook, runs: [closed, { ...closed, mix: 'flow' }, open] },
 ];
 
 function startControl(kind: string): Promise<PinnedServer> {
@@ -55,4 +55,13 @@ for (let round = 1; round <= rounds; round++) {
 }
 const text = restSection({ conditions, trials, rounds, seconds, connections });
 console.log(text);
-if (process.env.WRITE === '1') await writeSection('rest', text);
+
+function compared(figure: (trial: RestTrial) => number): Samples {
+  const peaks = trials.filter(({ mix, rate }) => mix === 'orders' && rate === 0);
+  const valuesOf = (name: string): number[] => peaks.filter(({ target }) => target === name).map(figure);
+  return { ours: valuesOf('sluice'), peer: valuesOf('fastify') };
+}
+await recordFigures('bench-rest', {
+  peak: compared(({ figures }) => figures.perSecond),
+  cpu: compared(({ serverCpu, figures }) => (1e6 * serverCpu) / figures.total),
+});

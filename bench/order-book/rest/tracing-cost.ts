@@ -1,13 +1,15 @@
 // Compares the CPU time per REST order with and without tracing. The servers share one core, on which the kernel
 // interleaves them, so that a change in the machine's speed affects all of them alike.
+
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { imageSources } from '../../../hack/build/images/sources.ts';
 import { withCommit } from '../../../hack/test/stored-formats/source-tree.ts';
+import { recordFigures } from '../../figures/record.ts';
 import { type BundledProgram, bundled, bundledFrom } from '../bundled.ts';
-import { conditionsLine } from '../page.ts';
 import { type PinnedServer, startPinnedBook } from '../pinned-book.ts';
+import { conditionsLine } from '../report.ts';
 import { runRestLoad } from './rest-orders.ts';
 
 const rounds = Number(process.env.ROUNDS || 3);
@@ -71,3 +73,5 @@ for (const [index, name] of [...programs.keys()].entries()) {
   const each = costs.map((cost) => cost.toFixed(1)).join(', ');
   console.log(`| ${name} | ${mean(micros).toFixed(1)} | ${mean(costs).toFixed(1)} | ${each} |`);
 }
+const microsOf = (name: string): number[] => results.map((round) => Number(round[[...programs.keys()].indexOf(name)]));
+await recordFigures('bench-rest TRACING=1', { sampled: { ours: microsOf('1 in 100'), peer: microsOf('Off') } });

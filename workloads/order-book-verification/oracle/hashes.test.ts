@@ -1,15 +1,13 @@
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { byTier } from '../../../hack/test/tier.ts';
 import { Book } from '../../order-book/matching/book.ts';
 import { Reports } from '../../order-book/matching/reports.ts';
 import { type MessageColumns, playColumns, readColumns } from './columns.ts';
 import { ReportText } from './report-text.ts';
 import { ownWorkload } from './testing/own-workload.ts';
 
-// The public benchmark's files are not in the repository. They are tested only if they exist next to the checkout.
-const directory = join(import.meta.dirname, '../../../../shared/oracle/order-book');
+// docs/development/matching-engine.md#public-workloads describes how to obtain these files.
+const directory = process.env.WORKLOADS;
 
 const published = [
   { name: 'static', sha256: '9803843ee404fc29c9a0aa5614f8f0d5a58b5c44fcac9ef89067886fcaaa30d1', resting: 41_787 },
@@ -30,22 +28,22 @@ function run(columns: MessageColumns): { sha256: string; resting: number } {
 }
 
 describe('hashes of complete report streams', () => {
-  for (const { name, sha256, resting } of byTier({ short: published.slice(0, 1), long: published })) {
-    const path = join(directory, `${name}.cols.zst`);
-    if (!existsSync(path)) continue;
-    it(`published workload ${name} gives the published hash`, () => {
-      const result = run(readColumns(path));
-      expect(result.sha256).toBe(sha256);
-      if (resting !== undefined) expect(result.resting).toBe(resting);
-    }, 120_000);
+  if (directory) {
+    it.each(published)(
+      'published workload $name gives the published hash',
+      ({ name, sha256, resting }) => {
+        const result = run(readColumns(join(directory, `${name}.cols.zst`)));
+        expect(result.sha256).toBe(sha256);
+        if (resting !== undefined) expect(result.resting).toBe(resting);
+      },
+      120_000,
+    );
   }
 
-  const absent = published.filter(({ name }) => !existsSync(join(directory, `${name}.cols.zst`)));
-  const note = absent.length === 0 ? '' : ` (not here: published ${absent.map(({ name }) => name).join(', ')})`;
   it.each([
     { seed: 1, sha256: '0c1e2b4931e3b4b051c67df10311e24dbb96788fb430d6159b4f3c70220183d7' },
     { seed: 2, sha256: '9145a37d6372655d0db1123c5b2731e7f417620c01b5cca5b3768c25ff7f7fbd' },
-  ])(`generated workload $seed of 200,000 messages gives the committed hash${note}`, ({ seed, sha256 }) => {
+  ])('generated workload $seed of 200,000 messages gives the committed hash', ({ seed, sha256 }) => {
     expect(run(ownWorkload(seed, 200_000)).sha256).toBe(sha256);
   });
 });

@@ -1,0 +1,44 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { isComplete, readFigures, renderPages } from './record.ts';
+import { headlinesTable, targetsTable } from './tables.ts';
+
+const run = (samples: Record<string, { ours: number[]; peer?: number[] }>, commit = 'abc') => ({
+  commit,
+  machine: 'a laptop',
+  samples,
+});
+
+test('the pages show the recorded results', () => {
+  for (const { path, content } of renderPages(readFigures())) expect(readFileSync(path, 'utf8')).toBe(content);
+});
+
+test('a target with a peer is judged by the ratios within the rounds', () => {
+  // The ratio of the two medians would be 1, which meets the target.
+  const peak = { ours: [1_000, 2_000, 3_000], peer: [2_000, 4_000, 1_000] };
+  expect(targetsTable({ 'bench-rest': run({ peak }) })).toContain(
+    '| 2,000 | empty fastify route: 2,000 | 0.5 (0.5–3) | ≥ 0.7 | **Missed** |',
+  );
+});
+
+test('a target without a peer is judged by its result, and one without a result is listed', () => {
+  const text = targetsTable({ 'bench-binary': run({ peak: { ours: [1_092_864] }, latency: { ours: [171] } }) });
+  expect(text).toContain('| 1,090,000 |  |  | ≥ 500,000 | Met |');
+  expect(text).toContain('| 171 |  |  | ≤ 50 | **Missed** |');
+  expect(text).toContain('| ≥ 0.7 | Not measured |');
+});
+
+test('results from different commits name the commit of each command', () => {
+  const text = targetsTable({ 'bench-rest': run({}), 'bench-binary': run({}, 'def') });
+  expect(text).toContain('commit def on a laptop:\n  - `make bench-binary`');
+});
+
+test('the README has at most six rows, each with a peer', () => {
+  const rows = headlinesTable({}).split('\n').slice(2);
+  expect(rows.length).toBeLessThanOrEqual(6);
+  expect(rows.filter((row) => row.endsWith('|  |'))).toEqual([]);
+});
+
+test.each([{ ours: [] }, { ours: [Number.NaN] }, { ours: [1, 2], peer: [1] }])('%j is not recorded', (samples) => {
+  expect(isComplete(samples)).toBe(false);
+});
