@@ -9,5 +9,5 @@ const AMBIGUOUS = /kubectl (?:-n \S+ )?(?:get|describe|delete|wait|patch|edit|ex
 test('the manual uses obb, because Velero and CloudNativePG also define backups, and warns of the clash', () => {
   const pages = globSync(['README.md', 'docs/**/*.md'], { cwd: root });
   expect(pages.flatMap((page) => read(page).match(AMBIGUOUS) ?? [])).toEqual([]);
-  expect(read('docs/operations/installation.md')).toMatch(/backups\.velero\.io.*backups\.postgresql\.cnpg\.io.*`obb`/);
+  expect(read('docs/operations/installation.md')).toMatch(/backups\.velero\.io.*backups\.postgresql\.cnpg\.io.*`obb`/s);
 });
