@@ -47,7 +47,8 @@ export async function startExchange(drill: Drill, historyImage: string): Promise
     program: 'test-e2e/fixtures/clients/signed-trades.ts',
     env: { BOOK: 'http://exchange:8080', SELLER, BUYER },
     labels: { 'client.sluice.dev/exchange': 'true' },
-    cpu: '50m',
+    // The other three clients request nearly all of the node's CPU.
+    cpu: '10m',
   });
 }
 
