@@ -31,7 +31,7 @@ spec:
             httpGet: { path: /healthz, port: monitor }
             periodSeconds: 2
           resources:
-            requests: { cpu: 20m, memory: 32Mi }
+            requests: { cpu: 100m, memory: 32Mi }
             limits: { memory: 256Mi }
           securityContext:
             allowPrivilegeEscalation: false

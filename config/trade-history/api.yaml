@@ -7,6 +7,8 @@ spec:
   image: sluice/trade-history:1.0.0
   replicas: 2
   ports: [{ name: http, containerPort: 8080 }]
+  # The order book keeps its connections open, and the history finishes its requests on SIGTERM.
+  drain: { mode: Request }
   template:
     spec:
       containers:
@@ -23,7 +25,7 @@ spec:
             periodSeconds: 2
           securityContext: { readOnlyRootFilesystem: true }
           resources:
-            requests: { cpu: 50m, memory: 128Mi }
+            requests: { cpu: 100m, memory: 128Mi }
             limits: { memory: 256Mi }
           volumeMounts:
             - { name: stores, mountPath: /secrets/stores, readOnly: true }

@@ -26,7 +26,8 @@ spec:
             periodSeconds: 2
           securityContext: { readOnlyRootFilesystem: true }
           resources:
-            requests: { cpu: 50m, memory: 128Mi }
+            # Reads of recent fills fail if a busy node delays this process by five seconds.
+            requests: { cpu: 250m, memory: 128Mi }
             limits: { memory: 512Mi }
           volumeMounts:
             - { name: stores, mountPath: /secrets/stores, readOnly: true }

@@ -19,9 +19,9 @@ import { Workloads } from './operator-upgrade/workloads.ts';
 
 const release = choiceVariable('RELEASE', Object.keys(releases) as (keyof typeof releases)[]);
 const hasBalances = release === 'a20634b1';
-const WARM_UP_ORDERS = 500;
+const WARM_UP_ORDERS = 200;
 /** The load continues for this many orders after each phase, so that delayed effects are counted. */
-const SETTLING_ORDERS = 1_500;
+const SETTLING_ORDERS = 600;
 
 function between(start: RequestCounts, end: RequestCounts): Omit<RequestCounts, 'failures'> {
   return { requests: end.requests - start.requests, failed: end.failed - start.failed };

@@ -8,10 +8,12 @@ import { startPostgres } from '../../../hack/test/servers/postgres.ts';
 import { type ClientPod, startClientPod } from '../../fixtures/client-pod.ts';
 import type { TradeLine } from '../../fixtures/clients/signed-trades.ts';
 import type { Drill } from '../../fixtures/drill.ts';
-import { NAMESPACE, patience } from './workloads.ts';
+import { NAMESPACE } from './workloads.ts';
 
 const TUTORIAL = 'docs/order-book/trading-bot.md';
 const SECTIONS = ['Create a token issuer', 'Create the Secrets', 'Deploy the exchange', 'Fund the accounts'];
+/** Shorter than the drain deadline, for which the order book's pooled connections must not hold a pod. */
+const ROLLOUT_PATIENCE = { limitMs: 240_000, everyMs: 2_000 };
 
 /** Deploys the tutorial's order book with balances, API keys and a trade history, and starts a bot that uses all three. */
 export async function startExchange(drill: Drill, historyImage: string): Promise<ClientPod<TradeLine>> {
@@ -58,7 +60,7 @@ export async function upgradeHistory({ kubectl, images }: Drill): Promise<void> 
   for (const name of ['history', 'history-ingest']) {
     const patch = JSON.stringify({ spec: { version: '2.0.0', image } });
     await kubectl('-n', NAMESPACE, 'patch', 'appd', name, '--type=merge', `--patch=${patch}`);
-    await eventually(`the old pods of ${name} are gone`, patience, async () => {
+    await eventually(`the old pods of ${name} are gone`, ROLLOUT_PATIENCE, async () => {
       const pods = ['pods', `--selector=app.kubernetes.io/instance=${name}`];
       const running = await kubectl(
         '-n',

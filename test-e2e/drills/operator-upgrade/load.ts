@@ -11,7 +11,8 @@ import { finishRequestFlow, startRequestFlow } from '../../fixtures/request-flow
 import { NAMESPACE as namespace } from './workloads.ts';
 
 const STREAMS_PORT = 30085;
-const ORDERS_PER_SECOND = 50;
+/** Two cores must carry this load, Kubernetes and 17 pods, and still start their replacements. */
+const ORDERS_PER_SECOND = 20;
 
 /** Cumulative counts over all clients. A request counts as failed even if its retry succeeded. */
 export interface RequestCounts {
@@ -45,7 +46,7 @@ export async function startLoad(
   await exposeAt(client, namespace, 'shop', STREAMS_PORT);
   const [book, counter, app] = await Promise.all([
     startOrderFlow(client, kubectl, { namespace, image, book: 'spot', rate: ORDERS_PER_SECOND }),
-    startNumberFlow(client, kubectl, { namespace, image, counter: 'invoices' }),
+    startNumberFlow(client, kubectl, { namespace, image, counter: 'invoices', isLight: true }),
     startRequestFlow(client, kubectl, { namespace, image, urls: ['http://shop:8080'], isLight: true }),
   ]);
   const streams = await holdConnections({

@@ -10,7 +10,7 @@ import { leaderWith } from '../../fixtures/book.ts';
 
 export const NAMESPACE = 'sluice-upgrade';
 const RESOURCES = ['appd,seqc,ob', '--all'];
-export const patience = { limitMs: 420_000, everyMs: 2_000 };
+const patience = { limitMs: 420_000, everyMs: 2_000 };
 
 /** The resources of workloads.yaml on the kind cluster. */
 export class Workloads {
