@@ -11,7 +11,7 @@ export interface MemberResources {
   readonly sidecar: ContainerResources;
 }
 
-/** The resident memory of an empty order book, and of each typical open order. See docs/performance/capacity.md. */
+/** The resident memory of an empty order book, and of each typical open order. See docs/order-book/resources.md. */
 const BASE_MIB = 128;
 const BYTES_PER_ORDER = 512;
 
