@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { catalog, type Measurement } from './catalog.ts';
 import { isComplete, readFigures, renderPages } from './record.ts';
-import { headlinesTable, targetsTable } from './tables.ts';
+import { targetsTable } from './tables.ts';
 
 const run = (samples: Record<string, { ours: number[]; peer?: number[] }>, commit = 'abc') => ({
   commit,
@@ -34,9 +35,11 @@ test('results from different commits name the commit of each command', () => {
 });
 
 test('the README has at most six rows, each with a peer', () => {
-  const rows = headlinesTable({}).split('\n').slice(2);
-  expect(rows.length).toBeLessThanOrEqual(6);
-  expect(rows.filter((row) => row.endsWith('|  |'))).toEqual([]);
+  const headlines = Object.values(catalog).flatMap((rows) =>
+    Object.values<Measurement>(rows).filter(({ headline }) => headline),
+  );
+  expect(headlines.length).toBeLessThanOrEqual(6);
+  expect(headlines.filter(({ peer }) => peer === undefined)).toEqual([]);
 });
 
 test.each([{ ours: [] }, { ours: [Number.NaN] }, { ours: [1, 2], peer: [1] }])('%j is not recorded', (samples) => {
