@@ -1,36 +1,22 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { run } from '../hack/local/cluster/command.ts';
-import { clusterEnv, hostAddress } from '../hack/local/cluster/env.ts';
-import { CONTEXT } from '../hack/local/cluster/environment.ts';
-import { parseSnippets, root } from '../hack/test/docs/blocks.ts';
-import { startPostgres } from '../hack/test/servers/postgres.ts';
+import { root } from '../hack/test/docs/blocks.ts';
 import { portForward, useCluster, withNamespace } from './fixtures/cluster.ts';
+import { readCommands, startTutorialShell } from './fixtures/tutorial.ts';
 
-const page = readFileSync(join(root, 'docs/trade-history/tutorial.md'), 'utf8');
-const commandsOf = (heading: string): string =>
-  parseSnippets(page)
-    .filter(({ section }) => section === heading)
-    .map(({ text }) => text)
-    .join('\n');
+const TUTORIAL = 'docs/trade-history/tutorial.md';
+const page = readFileSync(join(root, TUTORIAL), 'utf8');
+const commands = readCommands(TUTORIAL);
+const commandsOf = (heading: string): string => commands.get(heading) ?? '';
 
 test('the commands of the tutorial make a trade and find it in the history', { timeout: 900_000 }, async () => {
   const cluster = await useCluster();
-  const host = await hostAddress();
-  const postgres = await startPostgres(host);
-  onTestFinished(() => postgres.stop());
-  const urls = { POSTGRES_URL: `${postgres.url}/postgres?user=sluice` };
-  const env = { ...(await clusterEnv()).env, ...urls, IMAGE: cluster.images['trade-history'] };
+  await using tutorial = await startTutorialShell(cluster.images);
   await withNamespace(cluster, async (namespace) => {
-    const kubectl = `kubectl() { command kubectl "$@" --context ${CONTEXT} -n ${namespace}; }`;
-    const shell = (script: string) =>
-      run('bash', ['-eo', 'pipefail', '-c', `${kubectl}\n${script}`], { env, cwd: root });
+    const shell = (script: string) => tutorial.run(namespace, script);
     await shell(commandsOf('Create the Secrets'));
-    // The cluster may be unable to pull the public NATS image.
-    await shell(
-      commandsOf('Deploy the exchange').replace('sed "', `sed "s|image: nats:.*|image: ${cluster.images.nats}|;`),
-    );
+    await shell(commandsOf('Deploy the exchange'));
     await shell(commandsOf('Wait until it is ready'));
 
     const forwards = new Map<string, string>();

@@ -1,16 +1,9 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
-import { run } from '../hack/local/cluster/command.ts';
-import { clusterEnv, hostAddress } from '../hack/local/cluster/env.ts';
+import { expect, test } from 'vitest';
 import { CONTEXT } from '../hack/local/cluster/environment.ts';
 import { freePorts } from '../hack/test/control-plane/free-ports.ts';
-import { parseSnippets, root } from '../hack/test/docs/blocks.ts';
-import { startPostgres } from '../hack/test/servers/postgres.ts';
 import { LONG_TAG } from '../hack/test/tier.ts';
 import { useCluster, withNamespace } from './fixtures/cluster.ts';
-
-const snippets = parseSnippets(readFileSync(join(root, 'docs/order-book/trading-bot.md'), 'utf8'));
+import { readCommands, startTutorialShell } from './fixtures/tutorial.ts';
 
 /** Stands in for freqtrade, which has its own test: places a signed bid, and waits for its fill in the history. */
 const BOT = `
@@ -28,26 +21,17 @@ test('the commands of the tutorial let a client with an API key trade', {
   timeout: 1_200_000,
 }, async () => {
   const cluster = await useCluster();
-  const postgres = await startPostgres(await hostAddress());
-  onTestFinished(() => postgres.stop());
-  const { env } = await clusterEnv();
-  const given = { POSTGRES_URL: `${postgres.url}/postgres?user=sluice`, IMAGE: cluster.images['trade-history'] };
+  await using tutorial = await startTutorialShell(cluster.images);
   const [port] = await freePorts(1);
   await withNamespace(cluster, async (namespace) => {
     const where = `--context ${CONTEXT} -n ${namespace}`;
-    const commands = Array.from(
-      Map.groupBy(snippets, ({ section }) => section),
-      ([section, group]) => (section === 'Run freqtrade' ? BOT : group.map(({ text }) => text).join('\n')),
-    );
-    const script = [`kubectl() { command kubectl "$@" ${where}; }`, "trap 'kill $(jobs -p) || true' EXIT", ...commands]
+    const commands = readCommands('docs/order-book/trading-bot.md').set('Run freqtrade', BOT);
+    const script = ["trap 'kill $(jobs -p) || true' EXIT", ...commands.values()]
       .join('\n')
-      // The cluster may be unable to pull the public NATS image.
-      .replace('sed "', `sed "s|image: nats:.*|image: ${cluster.images.nats}|;`)
       // A function in the background would not pass the signal on to kubectl.
       .replace(/kubectl port-forward (\S+) 8080/, `env kubectl ${where} port-forward $1 ${port}`)
       .replaceAll('localhost:8080', `localhost:${port}`);
-    const options = { env: { ...env, ...given, PATH: `${root}:${env.PATH}` }, cwd: root };
-    const output = await run('bash', ['-eo', 'pipefail', '-c', script], options);
+    const output = await tutorial.run(namespace, script);
     expect(output).toMatch(/"price":"50010".*"status":"open".*"price":"49990".*"status":"open"/);
     expect(output).toMatch(/"commission":"0.00002000","commissionAsset":"BTC"/);
     expect(output).toMatch(/\[\[\d+,"50000/);

@@ -1,13 +1,8 @@
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { eventually } from '@sluice/runtime';
-import { run } from '../../../hack/local/cluster/command.ts';
-import { CONTEXT, clusterEnv, hostAddress } from '../../../hack/local/cluster/env.ts';
-import { parseSnippets, root } from '../../../hack/test/docs/blocks.ts';
-import { startPostgres } from '../../../hack/test/servers/postgres.ts';
 import { type ClientPod, startClientPod } from '../../fixtures/client-pod.ts';
 import type { TradeLine } from '../../fixtures/clients/signed-trades.ts';
 import type { Drill } from '../../fixtures/drill.ts';
+import { readCommands, startTutorialShell } from '../../fixtures/tutorial.ts';
 import { NAMESPACE } from './workloads.ts';
 
 const TUTORIAL = 'docs/order-book/trading-bot.md';
@@ -18,28 +13,14 @@ const ROLLOUT_PATIENCE = { limitMs: 240_000, everyMs: 2_000 };
 /** Deploys the tutorial's order book with balances, API keys and a trade history, and starts a bot that uses all three. */
 export async function startExchange(drill: Drill, historyImage: string): Promise<ClientPod<TradeLine>> {
   const { client, kubectl, images, cleanUp } = drill;
-  const postgres = await startPostgres(await hostAddress());
-  cleanUp.defer(() => postgres.stop());
-  const snippets = parseSnippets(await readFile(join(root, TUTORIAL), 'utf8'));
+  const tutorial = cleanUp.use(await startTutorialShell({ ...images, 'trade-history': historyImage }));
+  const commands = readCommands(TUTORIAL);
   const script = [
-    `kubectl() { command kubectl "$@" --context ${CONTEXT} -n ${NAMESPACE}; }`,
-    ...snippets.filter(({ section }) => SECTIONS.includes(section)).map(({ text }) => text),
+    ...SECTIONS.map((heading) => commands.get(heading)),
     'for account in maker bot; do kubectl sluice book create-key exchange $account --token-file "$admin"; done',
     'rm -r "$work"',
-  ]
-    .join('\n')
-    // The cluster may be unable to pull the public NATS image.
-    .replace('sed "', `sed "s|image: nats:.*|image: ${images.nats}|;`);
-  const { env } = await clusterEnv();
-  const output = await run('bash', ['-eo', 'pipefail', '-c', script], {
-    cwd: root,
-    env: {
-      ...env,
-      PATH: `${root}:${env.PATH}`,
-      IMAGE: historyImage,
-      POSTGRES_URL: `${postgres.url}/postgres?user=sluice`,
-    },
-  });
+  ];
+  const output = await tutorial.run(NAMESPACE, script.join('\n'));
   const keys = output.matchAll(/^Key\S* +(\S+)$.*?^Secret\S* +(\S+)$/gms);
   const [SELLER = '', BUYER = ''] = Array.from(keys, ([, id, secret]) => `${id}:${secret}`);
   return startClientPod(client, kubectl, {
