@@ -188,7 +188,7 @@ drill(
       const script =
         "const { COLOR } = process.env; console.log('checking', COLOR); if (COLOR === 'black') setInterval(() => {}, 1000);";
       const hang = { command: ['node', '-e', script] };
-      const gates = [{ name: 'check', before: 'Pods', timeoutSeconds: 20, job: hang }];
+      const gates = [{ name: 'check', before: 'Traffic', timeoutSeconds: 20, job: hang }];
       await apply(spec('1', {}, { ...patient, replicas: 2, template, gates, configMaps: [{ name: 'settings' }] }));
       await reaches('version 1', complete('1'));
       await load();
