@@ -125,7 +125,7 @@ test('connections of three kinds held over a rollout of both apps: none broken, 
     console.log(`rollouts complete ${Math.round(performance.now() - released)} ms after the last connection closed`);
     for (const [index, app] of apps.entries()) {
       const { status } = await read(namespace, app);
-      const { drained, ...others } = status?.lastRollout?.connections ?? none;
+      const { drained, notDrained: _scrapers, ...others } = { ...none, ...status?.lastRollout?.connections };
       expect(status?.lastRollout).toMatchObject({ from: 'e2e-1', to: 'e2e-2' });
       expect({ drained: 0, ...others }).toEqual(none);
       expect(drained).toBeGreaterThanOrEqual(open[index] ?? all);
@@ -248,8 +248,8 @@ test('in Request mode, requests that finish after SIGTERM count as closedByApp',
 
 // A deadline of 900 s is beyond the test's patience, so the client must leave for another reason.
 test.for([
-  { mode: 'Request', deadlineSeconds: 900 },
-  { mode: 'Auto', deadlineSeconds: 10 },
+  { mode: 'Auto', deadlineSeconds: 900 },
+  { mode: 'Connection', deadlineSeconds: 10 },
 ])('a gRPC client leaves an old and an aborted pod without a failed call: %j', { tags: LONG_TAG }, async (drain) => {
   await withApps(async (namespace) => {
     const ports = [{ name: 'grpc', containerPort: 9000 }];

@@ -185,7 +185,7 @@ describe.concurrent('through a Gateway', () => {
     await scene(async ({ namespace, apply, reaches, order }) => {
       const host = `${namespace}.example.com`;
       const ports = [
-        { name: 'grpc', containerPort: 9090, appProtocol: 'kubernetes.io/h2c' },
+        { name: 'grpc', containerPort: 9090, appProtocol: 'kubernetes.io/h2c', drainMode: 'Connection' },
         { name: 'http', containerPort: 8080 },
       ];
       const more = { ...exposed(host), ports, strategy: canary(50), replicas: 2, progressDeadlineSeconds: 300 };

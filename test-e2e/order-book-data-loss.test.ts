@@ -52,8 +52,9 @@ function stopsWith(namespace: string, reason: string, text = 'kubectl'): Promise
   return waitFor(reason, read, 300_000);
 }
 
+/** Runs the command with which `message` ends. */
 async function runCommandIn(message: string): Promise<void> {
-  await cluster.kubectl(...message.slice(message.indexOf('kubectl ')).split(' ').slice(1));
+  await cluster.kubectl(...message.slice(message.lastIndexOf('kubectl ')).split(' ').slice(1));
 }
 
 test('a one-member book whose volume is deleted stops, and starts over only when the loss is accepted', async () => {
