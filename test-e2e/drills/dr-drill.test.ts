@@ -10,6 +10,7 @@ import { type Bucket, startBucket } from '../fixtures/bucket.ts';
 import { bidsOf } from '../fixtures/checkers/bids.ts';
 import { QUANTITY } from '../fixtures/checkers/ledger.ts';
 import { type Drill, drill } from '../fixtures/drill.ts';
+import { kubectlSluice as attemptSluice } from '../fixtures/plugin.ts';
 import { createSecondCluster } from '../fixtures/second-cluster.ts';
 import { SiteClient } from './dr-drill/client.ts';
 import { patience, Site } from './dr-drill/site.ts';
@@ -50,7 +51,7 @@ drill(
     await using after = new SiteClient().trade(url, NEW_SITE_PRICE).count(await standby.urlOf('invoices'));
     screen.line(await during(screen, 'promotion', () => kubectlSluice(namespace, 'book', 'promote', 'spot')));
     const rtoSeconds = secondsBetween(lostAtMs, (await after.firstOrder()).atMs);
-    const refusal = await kubectlSluice(namespace, 'book', 'promote', 'second').catch(String);
+    const refusal = await attemptSluice(namespace, ['book', 'promote', 'second']);
     await during(screen, 'three members with backups', () =>
       Promise.all(['LeaderServes', 'Restored'].map((reason) => standby.until('spot', reason))),
     );
@@ -70,7 +71,7 @@ drill(
       duplicateNumbers: numbers.length - new Set(numbers).size,
       oldSiteFenced: before.rejection === 'SLUICE_FENCED' && restore.sequence === promotedAt,
       fenceSeconds,
-      secondPromotionRefused: refusal.includes('AlreadyPromoted'),
+      secondPromotionRefused: refusal.code === 1 && refusal.stderr.includes('AlreadyPromoted'),
       lostAfterPromotion: acknowledged.filter(({ price }) => !prices.has(price)).length,
       duplicateOrders: bids.filter(([, quantity]) => Number(quantity) !== QUANTITY).length,
       // For comparison with the RTO: from applying a restore of the same backups to its first acknowledged order.
