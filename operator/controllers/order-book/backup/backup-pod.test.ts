@@ -257,7 +257,7 @@ describe('backup problems', () => {
   });
 
   it('a failing backup pod is replaced when the spec is corrected', () => {
-    const deleted = (revision: string, ready: string) => {
+    const deleted = (revision: string, ready: string, observedGeneration = 1) => {
       const pod: Pod = {
         apiVersion: 'v1',
         kind: 'Pod',
@@ -268,9 +268,11 @@ describe('backup problems', () => {
         },
         status: { conditions: [{ type: 'Ready', status: ready }] },
       };
-      const statefulSet = { ...set, status: { replicas: 1, updateRevision: 'new' } };
+      const statefulSet = { ...set, status: { replicas: 1, updateRevision: 'new', observedGeneration } };
       return planned(observedWith(book, { backup: { ...noBackup.backup, statefulSet, pod } })).delete.length;
     };
     expect([deleted('old', 'False'), deleted('old', 'True'), deleted('new', 'False')]).toEqual([1, 0, 0]);
+    // An outdated status may name an earlier revision than the pod has.
+    expect(deleted('old', 'False', 0)).toBe(0);
   });
 });

@@ -1,6 +1,6 @@
 import type { OrderBook, PodSettings } from '@sluice/api';
 import { backupDirectives, backupName, backupVariables, METRICS_PORT, paths, variables } from '@sluice/contract';
-import { controllerOf, type PlannedApply, type PlannedDelete, Pod, StatefulSet } from '@sluice/runtime';
+import { type PlannedApply, type PlannedDelete, Pod, StatefulSet } from '@sluice/runtime';
 import { Cron } from 'croner';
 import { emptyLease, leaseRule, podIdentity, readLeases } from '../../children/identity.ts';
 import { podLabels } from '../../children/labels.ts';
@@ -8,6 +8,7 @@ import { networkPolicy } from '../../children/network-policy.ts';
 import { accountPullSecrets, type Platform, type TemplatePlatform } from '../../children/platform.ts';
 import { fromField, restrictedContainer, restrictedPod, USER } from '../../children/pod-security.ts';
 import { withPodSettings } from '../../children/pod-settings.ts';
+import { outdatedPods } from '../../children/stateful-set-update.ts';
 import type { Rejection } from '../../framework/acceptance.ts';
 import { isServing } from '../members/members.ts';
 import { bookChild, historyUid } from '../names.ts';
@@ -103,11 +104,8 @@ export function backupChildren(book: OrderBook, input: BackupInput): PlannedAppl
  * pod, so a corrected `spec.backup` would never reach it.
  */
 export function stuckBackupPod(live: StatefulSet | undefined, pod: Pod | undefined): PlannedDelete[] {
-  const revision = live?.status?.updateRevision;
-  if (live === undefined || pod === undefined || revision === undefined || isServing(pod)) return [];
-  const isOutdated = pod.metadata.labels?.['controller-revision-hash'] !== revision;
-  const isOurs = controllerOf(pod)?.uid === live.metadata.uid;
-  return isOutdated && isOurs ? [{ resource: Pod, object: pod, belongs: { through: live } }] : [];
+  if (live === undefined || pod === undefined || isServing(pod)) return [];
+  return outdatedPods(live, [pod]).map((object) => ({ resource: Pod, object, belongs: { through: live } }));
 }
 
 /**
