@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { AppDeployment } from '@sluice/api';
+import { type AppDeployment, MAX_CONFIG_MAPS } from '@sluice/api';
 import { referencedNames } from '@sluice/contract';
 import { convertAll } from '../convert/convert-all.ts';
 import { findingLines } from '../convert/findings.ts';
@@ -105,11 +105,9 @@ interface FoundApp extends Found {
 
 const nameOf = ({ manifest: { metadata } }: Found): unknown => (isObject(metadata) ? metadata.name : undefined);
 
-const MAX_TRACKED = 10;
-
 /** Lists the ConfigMaps in `spec.configMaps`, so that deploying an edited one replaces the pods. */
 function tracking(object: AppManifest['object'], configMaps: readonly Found[]): AppManifest['object'] {
-  const names = configMaps.slice(0, MAX_TRACKED).map((one) => ({ name: String(nameOf(one)) }));
+  const names = configMaps.slice(0, MAX_CONFIG_MAPS).map((one) => ({ name: String(nameOf(one)) }));
   return names.length === 0 ? object : { ...object, spec: { ...object.spec, configMaps: names } };
 }
 

@@ -30,22 +30,16 @@ const workloadKinds: readonly Resource[] = [
 /** Throws a DeployError that names the other users of each ConfigMap whose content the plan changes. */
 export async function requireUnshared(client: KubeClient, app: AppDeployment, { restore }: CommandPlan): Promise<void> {
   const { namespace = '', name: appName } = app.metadata;
-  const reads = new OptionalReads();
   const contentOf = async (name: string): Promise<string | undefined> => {
     const configMap = await client.get(ConfigMap, { namespace, name });
     return configMap && canonicalJson([configMap.data ?? {}, configMap.binaryData ?? {}]);
   };
+  let workloads: KubeObject[] | undefined;
   for (const [name, snapshot] of Object.entries(restore?.snapshots ?? {})) {
     const content = await contentOf(name);
     if (content === undefined || content === (await contentOf(snapshot))) continue;
-    const lists = await Promise.all(
-      workloadKinds.map(async (resource) => {
-        const list = await reads.attempt(resource.plural, client.list(resource, { namespace }));
-        return (list?.items ?? []).map((object) => ({ ...object, kind: resource.kind }));
-      }),
-    );
-    const users = lists
-      .flat()
+    workloads ??= await listWorkloads(client, namespace);
+    const users = workloads
       .filter((one) => isOtherUser(one, name, appName))
       .map(({ kind, metadata }) => `${kind} ${metadata.name}`);
     if (users.length === 0) continue;
@@ -53,6 +47,17 @@ export async function requireUnshared(client: KubeClient, app: AppDeployment, { 
       `nothing was changed, because restoring ConfigMap ${name} would also affect ${users.join(', ')}. Pass --restore-shared to do that. To roll back only the code, set the version and image of ${appName} back`,
     );
   }
+}
+
+async function listWorkloads(client: KubeClient, namespace: string): Promise<KubeObject[]> {
+  const reads = new OptionalReads();
+  const lists = await Promise.all(
+    workloadKinds.map(async (resource) => {
+      const list = await reads.attempt(resource.plural, client.list(resource, { namespace }));
+      return (list?.items ?? []).map((object) => ({ ...object, kind: resource.kind }));
+    }),
+  );
+  return lists.flat();
 }
 
 /** An object that another one controls, such as the pod of a Deployment, is named through that controller. */

@@ -31,6 +31,9 @@ import {
 import { schemaNode } from './schema-node.ts';
 import { commonStatus, decimal, expose, exposed, label } from './shared-fields.ts';
 
+/** The maximum length of `spec.configMaps`. */
+export const MAX_CONFIG_MAPS = 10;
+
 const port = object('A TCP port of the application.', {
   name: textLike('Name of the port. Must be unique in the list.', {
     max: 15,
@@ -404,8 +407,8 @@ const specFields = {
           message: 'must be the name of a ConfigMap, such as "shop-config"',
         }),
       }),
-      'ConfigMaps whose content is part of the revision. Changing one starts a rollout, and a rollback restores its earlier content. At most 10.',
-      { max: 10 },
+      `ConfigMaps whose content is part of the revision. Changing one starts a rollout, and a rollback restores its earlier content. At most ${MAX_CONFIG_MAPS}.`,
+      { max: MAX_CONFIG_MAPS },
     ),
   ),
   activityQuery: optional(activityQuery()),
