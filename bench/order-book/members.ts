@@ -64,9 +64,7 @@ const rows = names.map((name) => [
   median(valuesOf(name, 'p50')).toFixed(2),
   median(valuesOf(name, 'p99')).toFixed(2),
 ]);
-console.log(
-  `${conditions}\n\n${tableText('| Setup | Commands per second | p50 ms | p99 ms |', '|---|--:|--:|--:|', rows)}`,
-);
+console.log(`${conditions}\n\n${tableText(['Setup', 'Commands per second', 'p50 ms', 'p99 ms'], rows)}`);
 const ours = valuesOf('three members');
 await recordFigures('bench-members', {
   peak: { ours, peer: valuesOf('NATS JetStream alone') },

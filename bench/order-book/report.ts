@@ -1,4 +1,5 @@
 import { loadavg } from 'node:os';
+import { table } from '../../hack/build/generate/markdown.ts';
 import { spread } from '../../hack/test/statistics/statistics.ts';
 import { conditions } from '../runtime/results.ts';
 import { randomReadNs } from './random-reads.ts';
@@ -26,6 +27,6 @@ export function countText(value: number): string {
   return Math.round(value).toLocaleString('en');
 }
 
-export function tableText(head: string, rule: string, rows: readonly (readonly string[])[]): string {
-  return [head, rule, ...rows.map((cells) => `| ${cells.join(' | ')} |`)].join('\n');
+export function tableText(head: readonly string[], rows: readonly (readonly string[])[]): string {
+  return table(head, rows).join('\n');
 }

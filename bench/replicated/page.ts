@@ -53,8 +53,15 @@ export function etcdSection(conditions: string, rounds: readonly Round[]): strin
     conditions,
     `Each figure is the median of ${rounds.length} interleaved rounds of ${SECONDS} s, with ${CONNECTIONS} connections or concurrent gRPC calls.`,
     tableText(
-      `| Three members | Peak, per second | CPU µs per request at the peak | At ${PACED_RATE} per second: CPU µs | p50 ms | p99 ms | Idle, millicores |`,
-      '|---|--:|--:|--:|--:|--:|--:|',
+      [
+        'Three members',
+        'Peak, per second',
+        'CPU µs per request at the peak',
+        `At ${PACED_RATE} per second: CPU µs`,
+        'p50 ms',
+        'p99 ms',
+        'Idle, millicores',
+      ],
       figureRows,
     ),
   ].join('\n\n');

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { run } from '../../hack/local/cluster/command.ts';
 import { layout } from '../../hack/local/cluster/layout.ts';
 
 /** Directories used by this benchmark. Binaries, environments and results are kept out of the source directories. */
@@ -9,3 +10,7 @@ export const places = {
   builds: resolve(layout().root, 'bench'),
   results: resolve(import.meta.dirname, '../../.cache/bench/runtime'),
 };
+
+export async function currentCommit(): Promise<string> {
+  return (await run('git', ['rev-parse', '--short', 'HEAD'], { cwd: places.root })).trim();
+}

@@ -5,7 +5,7 @@ import { bundle } from '../../hack/build/images/bundle.ts';
 import { imageContents, writeContents } from '../../hack/build/images/contents.ts';
 import { run } from '../../hack/local/cluster/command.ts';
 import { contentDigest } from '../../hack/local/cluster/files.ts';
-import { places } from './layout.ts';
+import { currentCommit, places } from './layout.ts';
 
 export interface OperatorUnderTest {
   /** Name of the directory under operators/, and the key in the results. */
@@ -139,7 +139,7 @@ export const operators: readonly OperatorUnderTest[] = [
   {
     name: 'sluice',
     language: 'TypeScript',
-    version: async () => (await run('git', ['rev-parse', '--short', 'HEAD'], { cwd: places.root })).trim(),
+    version: currentCommit,
     build: buildOurs,
   },
   go,

@@ -2,10 +2,9 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { cpus, release, totalmem } from 'node:os';
 import { join } from 'node:path';
-import { run } from '../../hack/local/cluster/command.ts';
 import { writeWhole } from '../../hack/local/cluster/files.ts';
 import type { IdleFigures } from './idle.ts';
-import { places } from './layout.ts';
+import { currentCommit, places } from './layout.ts';
 import { type OperatorName, operatorNames } from './operators.ts';
 import type { TrialFigures } from './trial.ts';
 
@@ -55,7 +54,7 @@ export async function saveResults(results: Results): Promise<void> {
 }
 
 export async function conditions(version: string): Promise<Conditions> {
-  const commit = (await run('git', ['rev-parse', '--short', 'HEAD'], { cwd: places.root })).trim();
+  const commit = await currentCommit();
   const memory = `${Math.round(totalmem() / 2 ** 30)} GB`;
   const machine = `${cpus().length} × ${cpus()[0]?.model ?? 'CPU'}, ${memory}, Linux ${release().split('-')[0]}`;
   return { date: new Date().toISOString(), commit, version, machine };

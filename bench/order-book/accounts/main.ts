@@ -91,7 +91,7 @@ const outcomes = new Set(
 if (outcomes.size > 1) throw new Error(`The programs did not do the same work: ${[...outcomes].join('; ')}.`);
 const rates = (name: string): number[] => results.get(name)?.map(({ perSecond }) => perSecond) ?? [];
 const rows = programs.map(([name]) => [name, countText(median(rates(name)))]);
-console.log(`${conditions}\n\n${tableText('| Program | Commands per second |', '|---|--:|', rows)}`);
+console.log(`${conditions}\n\n${tableText(['Program', 'Commands per second'], rows)}`);
 const ours = rates('balances, memory');
 const cores = STRATEGIES.map((name) => rates(`exchange-core, ${name}`));
 await recordFigures('bench-accounts', {
