@@ -5,6 +5,7 @@ import { crdGenerator } from './crd.ts';
 import { dashboardGenerator } from './dashboards/generator.ts';
 import { drainContractGenerator } from './drain-contract.ts';
 import { errorsGenerator } from './errors-page.ts';
+import { folderDiagramGenerator } from './folder-diagram.ts';
 import type { Generator } from './generator.ts';
 import { leaseProtocolGenerator } from './lease-protocol-page.ts';
 import { lifecycleGenerator } from './lifecycle-page.ts';
@@ -25,6 +26,7 @@ export const generators: readonly Generator[] = [
   errorsGenerator,
   metricsGenerator,
   pluginGenerator,
+  folderDiagramGenerator,
 
   dashboardGenerator,
   alertGenerator,
