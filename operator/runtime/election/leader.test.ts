@@ -8,6 +8,8 @@ import { seededRandom } from '../testing/seeded-random.ts';
 import { VirtualClock } from '../testing/virtual-clock.ts';
 import { createLeaderElection } from './leader.ts';
 import { Deposed, type Leadership } from './leadership.ts';
+import type { HeldLease } from './lease-store.ts';
+import { Term } from './term.ts';
 import { createLeaseServer, ProcessClock } from './testing/lease-world.ts';
 
 const SEEDS = Array.from({ length: cases(150) }, (_, i) => i + 1);
@@ -196,6 +198,24 @@ test('a leader that cannot renew steps down before others can take over, and can
   server.setTrouble(0);
   await time.advance(20_000);
   expect(reigns.map(({ epoch }) => epoch)).toHaveLength(2);
+});
+
+test('a lost term is logged once and fences writes, also within an abort listener of its work', async () => {
+  const time = new VirtualClock();
+  const losses: string[] = [];
+  const held = { epoch: 1, renewedAt: 0 } as HeldLease;
+  const onLost = (why: string) => losses.push(why);
+  const writes: boolean[] = [];
+  const start = () => {
+    const term = new Term({ clock: time, held, renewMs: 10_000, onLost, onFenced: () => undefined });
+    term.working.addEventListener('abort', () => writes.push(term.isHeld()));
+    return term;
+  };
+  start().lose('another candidate holds the Lease');
+  await time.advance(10_000);
+  start().loseLate();
+  expect(writes).toEqual([false, false]);
+  expect(losses).toEqual(['another candidate holds the Lease', 'the Lease was not renewed within 10000 ms']);
 });
 
 test('a process blocked for longer than its lease steps down, even if its late renewal would succeed', async () => {

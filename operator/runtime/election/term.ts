@@ -43,6 +43,11 @@ export class Term implements Leadership {
     return this.lost;
   }
 
+  /** A lost term has already ended for the listeners of `working`, which run before `over` aborts. */
+  private get hasEnded(): boolean {
+    return this.lost || this.over.aborted;
+  }
+
   /** Signals the work to stop. */
   stop(reason: unknown): void {
     this.workEnd.abort(reason);
@@ -54,7 +59,7 @@ export class Term implements Leadership {
   }
 
   lose(why: string): void {
-    if (this.over.aborted) return;
+    if (this.hasEnded) return;
     this.lost = true;
     this.options.onLost(why);
     this.workEnd.abort(new Error(`leadership lost: ${why}`));
@@ -73,7 +78,7 @@ export class Term implements Leadership {
 
   isHeld(): boolean {
     if (this.leftMs() <= 0) this.loseLate();
-    return !this.over.aborted;
+    return !this.hasEnded;
   }
 
   assertMayWrite(): void {
