@@ -43,7 +43,7 @@ export async function follow(
   while (signal?.aborted !== true) {
     const app = await cluster.client.get(AppDeployment, { namespace, name });
     if (app === undefined) return outcome(false, 'the AppDeployment was deleted during the rollout');
-    const state = rolloutState(app, running?.status?.lastRollout?.startTime, clock.now());
+    const state = rolloutState(app, running?.status?.lastRollout, clock.now());
     const problem = podProblem(app);
     line = problem === undefined ? state.line : `${state.line} · ${problem}`;
     report(name, line);

@@ -58,8 +58,18 @@ test.each([
 });
 
 test('the connection report of an earlier rollout is ignored', () => {
-  const state = rolloutState(app(rollout({ severedByNode: 4 })), '2026-01-01T11:59:00Z', nowMs);
+  const status = rollout({ severedByNode: 4 });
+  const state = rolloutState(app(status), status.lastRollout, nowMs);
   expect(state).toEqual({ kind: 'succeeded', line: '3 of 3 pods at v2, unchanged' });
+});
+
+test('a rollout that was already in progress is reported, as after an interrupted deploy-apps', () => {
+  const status = rollout({ severedByDeadline: 1 });
+  const { completionTime: _end, ...inProgress } = status.lastRollout;
+  expect(rolloutState(app(status), inProgress, nowMs)).toEqual({
+    kind: 'failed',
+    line: expect.stringContaining('1 severed'),
+  });
 });
 
 test('the status is ignored until the operator has observed the spec', () => {

@@ -7,11 +7,13 @@ export type RolloutState =
   | { readonly kind: 'succeeded'; readonly line: string }
   | { readonly kind: 'failed'; readonly line: string };
 
+type Rollout = NonNullable<AppDeployment['status']>['lastRollout'];
+
 /**
- * Returns the state of the rollout of `app`'s current spec. `since` is the startTime of the previous rollout. If no
- * rollout has started since then, the spec did not require one.
+ * Returns the state of the rollout of `app`'s current spec. `before` is the `lastRollout` from before the spec was
+ * applied. If it was complete then and is still the last one, the spec did not require a rollout.
  */
-export function rolloutState(app: AppDeployment, since: string | undefined, nowMs: number): RolloutState {
+export function rolloutState(app: AppDeployment, before: Rollout, nowMs: number): RolloutState {
   const { status, metadata } = app;
   if (status === undefined || (status.observedGeneration ?? 0) < (metadata.generation ?? 0)) {
     return { kind: 'running', line: 'waiting for the operator' };
@@ -24,7 +26,7 @@ export function rolloutState(app: AppDeployment, since: string | undefined, nowM
   if (progressing?.reason === 'StepInProgress' || progressing?.reason === 'GateRunning')
     return { kind: 'running', line: progressing.message };
   if (progressing?.reason === 'Paused') return { kind: 'failed', line: 'the rollout is paused (spec.paused is true)' };
-  if (progressing?.reason === 'RolloutComplete') return completedState(app, since);
+  if (progressing?.reason === 'RolloutComplete') return completedState(app, before);
   return { kind: 'running', line: runningLine(app, nowMs) };
 }
 
@@ -43,10 +45,11 @@ export function podProblem({ metadata, status }: AppDeployment): string | undefi
 const DEADLINE_ADVICE =
   '. Raise spec.drain.deadlineSeconds, or close long-lived connections in the application with drain mode Request or Hook';
 
-function completedState({ spec, status }: AppDeployment, since: string | undefined): RolloutState {
+function completedState({ spec, status }: AppDeployment, before: Rollout): RolloutState {
   const rollout = status?.lastRollout;
   const pods = `${status?.readyReplicas ?? 0} of ${spec.replicas} pods at ${spec.version}`;
-  if (rollout === undefined || rollout.startTime === since) return { kind: 'succeeded', line: `${pods}, unchanged` };
+  const isEarlier = before?.completionTime !== undefined && before.startTime === rollout?.startTime;
+  if (rollout === undefined || isEarlier) return { kind: 'succeeded', line: `${pods}, unchanged` };
   const { drained, closedByApp, severedByDeadline, severedByNode, unknown, podsWithoutReport, notDrained } =
     rollout.connections;
   const severed = severedByDeadline + severedByNode;
