@@ -157,6 +157,11 @@ describe('pods', () => {
     ],
     ['Unschedulable', 'Insufficient cpu', unscheduled('3 Insufficient cpu'), pendingClaim],
     [
+      'ClaimMissing',
+      'PersistentVolumeClaim bakups, which does not exist',
+      unscheduled('0/4 nodes are available: persistentvolumeclaim "bakups" not found. not found'),
+    ],
+    [
       'VolumePending',
       'StorageClass: fast',
       unscheduled('pod has unbound immediate PersistentVolumeClaims'),

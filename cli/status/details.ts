@@ -25,13 +25,22 @@ export function versionOf(resource: SluiceResource): string {
   return running === undefined || running === desired ? desired : `${running} → ${desired}`;
 }
 
+/** Revisions that differ only in their template or configuration have the same version, so their hashes are added. */
+function describeTraffic(revisions: readonly { hash: string; version: string; weight: number }[]): string {
+  const shares = revisions.map(({ hash, version, weight }) => {
+    const isAmbiguous = revisions.some((other) => other.hash !== hash && other.version === version);
+    return isAmbiguous ? `${weight}% to ${version} (${hash})` : `${weight}% to ${version}`;
+  });
+  return shares.join(', ');
+}
+
 export function detailsOf(resource: SluiceResource): Details {
   switch (resource.kind) {
     case 'AppDeployment': {
       const { revisions = [], drainingPods, openConnections = 0 } = resource.status ?? {};
       return {
         image: resource.spec.image,
-        traffic: revisions.map(({ version, weight }) => `${weight}% to ${version}`).join(', '),
+        traffic: describeTraffic(revisions),
         draining: drainingPods ? `${drainingPods} pods with ${openConnections} open connections` : undefined,
       };
     }

@@ -15,6 +15,7 @@ type Evidence = PodEvidence & Surroundings;
 const checks: readonly ((evidence: Evidence) => Finding | undefined)[] = [
   evicted,
   nodeUnreachable,
+  claimMissing,
   volumePending,
   unschedulable,
   containerFails,
@@ -86,6 +87,17 @@ function isMarkedByNodeController(pod: Pod): boolean {
   const ready = podCondition(pod, 'Ready');
   const areContainersReady = podCondition(pod, 'ContainersReady')?.status === 'True';
   return areContainersReady && ready?.status === 'False' && ready.reason !== 'ReadinessGatesNotReady';
+}
+
+function claimMissing({ pod }: Evidence): Finding | undefined {
+  const scheduling = podCondition(pod, 'PodScheduled')?.message ?? '';
+  const claim = /persistentvolumeclaim "([^"]+)" not found/.exec(scheduling)?.[1];
+  if (claim === undefined) return undefined;
+  return problem(
+    'ClaimMissing',
+    `Pod ${pod.metadata.name} needs PersistentVolumeClaim ${claim}, which does not exist.`,
+    advice('Create the claim, or correct its name in the spec.', 'kubectl get pvc'),
+  );
 }
 
 function volumePending(evidence: Evidence): Finding | undefined {
