@@ -33,7 +33,7 @@ export async function matchOrders(step: Step): Promise<Figure[]> {
     { what: 'acknowledged orders, trades', value: `${orders}, ${trades}`, passed: orders > 0 && trades > 0 },
     exactly(`lost orders among the last ${VERIFIED_ORDERS} acknowledged`, missing, 0),
     exactly('commands without a response', failed, 0),
-    informational('rejected commands, retried commands', `${rejected}, ${retried}`),
+    informational('expected rejections, retried commands', `${rejected}, ${retried}`),
   ];
 }
 

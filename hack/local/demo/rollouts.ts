@@ -62,7 +62,7 @@ export async function rollWhileHeld(client: KubeClient, nodes: NodeWatch, step: 
   await new Promise((settle) => setTimeout(settle, nodes.lost().length > 0 ? SILENCE_MS : LINGER_MS));
   const ledgers = await Promise.all(connections.map((one) => one.release(RELEASE_MS)));
   const outcomes = await rollout;
-  step.done(`${current.join(' and ')} → ${next}`);
+  step.done(`${[...new Set(current)].join(' and ')} → ${next}`);
   return [...heldFigures(ledgers, nodes), ...outcomes.map((outcome) => outcomeFigure(outcome, nodes))];
 }
 
