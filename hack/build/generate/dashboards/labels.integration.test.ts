@@ -73,8 +73,8 @@ const pods: readonly (readonly [namespace: string, pod: string, name: string, se
   ['a', 'cert-manager-5d8f7c-ccccc', 'cert-manager', [requests(1_000), reconcileErrors]],
 ];
 
-function panel(dashboard: string, title: string, matchers: Matchers): string | undefined {
-  const queries = dashboardQueries(matchers, '2m');
+function panel(dashboard: string, title: string, matchers: Matchers, window = '2m'): string | undefined {
+  const queries = dashboardQueries(matchers, window);
   return queries.find((query) => query.dashboard === `Sluice / ${dashboard}` && query.panel === title)?.expr;
 }
 
@@ -124,7 +124,7 @@ const expectations: Expectations = [
   [panel('OrderBook', 'Open orders', { ...inA, name: '=~"(spot|spot-1)"' }), { '': 14 }],
   [
     panel('OrderBook', 'Replication lag', spot),
-    { 'namespace="a", pod="spot-0"': 0, 'namespace="a", follower="spot-1", pod="spot-1"': 10 },
+    { 'namespace="a", pod="spot-0"': 0, 'namespace="a", pod="spot-1"': 10 },
   ],
   [panel('OrderBook', 'Backup delay', spot), { [SPOT]: 4 }],
   [panel('OrderBook', 'Broker accepts trades', spot), { [SPOT]: 1 }],
@@ -190,6 +190,14 @@ test('alerts override a Ready condition that disagrees with them', async () => {
     [panel('OrderBook', 'State', spot), { '': 1 }],
   ];
   await evaluate(input, expected, [join(import.meta.dirname, '../../../../config/alerts/rules/sluice.rules.yaml')]);
+});
+
+test('the request rate includes a pod that was just deleted', async () => {
+  const input = [
+    { series: 'sluice_orderbook_leads{namespace="a", pod="spot-0"}', values: '1 1 1 1 1 stale' },
+    { series: 'http_requests_total{namespace="a", pod="spot-0"}', values: '0+60x4 stale' },
+  ];
+  await evaluate(input, [[`${panel('Namespace', 'HTTP requests', all, '4m')} > bool 0`, { [SPOT]: 1 }]]);
 });
 
 test('a failover is marked once, also after an interval without a pod', async () => {

@@ -130,7 +130,7 @@ export const orderBookDashboard: DashboardDefinition = {
           [
             {
               query: orZero(
-                promql`label_replace(${followerLag}, "pod", "$1", "follower", "(.+)")`,
+                promql`max by (namespace, pod) (label_replace(${followerLag}, "pod", "$1", "follower", "(.+)"))`,
                 promql`(${leads} == 1)`,
               ),
               legend: '{{namespace}}/{{pod}}',

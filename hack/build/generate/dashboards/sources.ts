@@ -53,13 +53,16 @@ function podsEndingIn(suffix: string): Source {
   };
 }
 
-/** StatefulSet pods that export `marker`. Other programs also have metrics such as `http_requests_total`. */
+/**
+ * StatefulSet pods that export `marker`. Other programs also have metrics such as `http_requests_total`. A pod stays
+ * known for an hour, so that a rate does not drop while the pod is replaced.
+ */
 function podsExporting(marker: MetricDefinition): Source {
   return (metric, matchers, read) => {
     const series = podsEndingIn('[0-9]+')(metric, matchers, read);
     if (metric.name.startsWith('sluice_')) return series;
     const marked = selector(marker.name, matcherList({ ...matchers, name: undefined }));
-    return `(${series} and on (cluster, namespace, pod) ${marked})`;
+    return `(${series} and on (cluster, namespace, pod) last_over_time(${marked}[1h]))`;
   };
 }
 
