@@ -2,7 +2,7 @@
  * Runs an order book's backup service for the leak check, with in-memory Leases, a folder as the backup target, and an
  * accelerated clock.
  */
-import { backupKeys, PIN_KEY, quorumKeys } from '@sluice/contract';
+import { backupKeys, fenceKeys, PIN_KEY, quorumKeys } from '@sluice/contract';
 import { createProcessKey, openLog } from '@sluice/kit';
 import { type Clock, systemClock } from '@sluice/runtime/clock';
 import { createLogger, createMetrics, createRegistry } from '@sluice/runtime/telemetry';
@@ -42,20 +42,22 @@ const clock: Clock = {
   monotonic: () => systemClock.monotonic() * SPEED,
   setTimer: (ms, fn) => systemClock.setTimer(ms / SPEED, fn),
 };
+const backupKey = encryptionKey(Buffer.alloc(32, 7));
+const archive = new Archive({
+  target: new FolderTarget(target),
+  folder: 'ns/spot/1/',
+  keys: async () => ({ current: backupKey, all: [backupKey] }),
+});
 const leases = new Leases();
 leases.make('spot-leader', { [quorumKeys.members]: 'spot-0' });
-leases.make('spot-0', { [PIN_KEY]: pin });
+// The first snapshot waits until a member has recorded the backup history.
+leases.make('spot-0', { [PIN_KEY]: pin, [fenceKeys.lineage]: archive.path });
 leases.make('spot-backup');
 const key = createProcessKey('spot-backup-0');
-const backupKey = encryptionKey(Buffer.alloc(32, 7));
 BackupService.start({
   clock,
   log: createLogger('backup', 'error'),
-  archive: new Archive({
-    target: new FolderTarget(target),
-    folder: 'ns/spot/1/',
-    keys: async () => ({ current: backupKey, all: [backupKey] }),
-  }),
+  archive,
   retentionMs: 2 * HOUR_MS,
   verifies: true,
   leases: new BookLeases({
