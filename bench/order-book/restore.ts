@@ -20,8 +20,9 @@ import { OrderFlow } from './journal/journal-flow.ts';
 const SHAPE = { accounts: 64, symbols: 4 };
 const BATCH = 10_000;
 const PROGRAM = join(import.meta.dirname, '../../workloads/order-book/backup/backup-program.ts');
-const REPORT_USAGE =
-  'data:text/javascript,process.on("exit",()=>console.error(JSON.stringify(process.resourceUsage())))';
+const REPORT_USAGE = `data:text/javascript,
+  import { peakMemoryMiB } from '${import.meta.resolve('../../hack/test/peak-memory.ts')}';
+  process.on('exit', () => console.error(JSON.stringify({ ...process.resourceUsage(), peakMiB: peakMemoryMiB() })));`;
 
 const { values } = parseArgs({ options: { orders: { type: 'string', default: '1000000' } } });
 const orders = Number(values.orders);
@@ -39,14 +40,14 @@ try {
   const startMs = performance.now();
   const { stderr } = await promisify(execFile)(process.execPath, args);
   const elapsedMs = performance.now() - startMs;
-  const usage: NodeJS.ResourceUsage = JSON.parse(stderr.trim().split('\n').at(-1) ?? '');
+  const usage: NodeJS.ResourceUsage & { peakMiB: number } = JSON.parse(stderr.trim().split('\n').at(-1) ?? '');
   const { exchange } = await replayDirectory({ disk, directory: data, warn: () => undefined });
   if (digest(exchange) !== expected) throw new Error('The restored book differs from the original.');
   const figures = {
     openOrders: exchange.orders.open,
     seconds: Math.round(elapsedMs / 10) / 100,
     cpuSeconds: Math.round((usage.userCPUTime + usage.systemCPUTime) / 10_000) / 100,
-    peakMB: Math.round(usage.maxRSS / 1_024),
+    peakMB: usage.peakMiB,
     snapshotMB: Math.round(snapshotBytes / 104_857.6) / 10,
   };
   console.log(JSON.stringify(figures));

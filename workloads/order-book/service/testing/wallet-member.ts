@@ -1,5 +1,6 @@
 import { systemClock as clock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
+import { peakMemoryMiB } from '../../../../hack/test/peak-memory.ts';
 import { Sequencer } from '../../log/sequencer.ts';
 import { startBook } from '../book-service.ts';
 import { parseSymbols } from '../symbols.ts';
@@ -53,6 +54,6 @@ process.on('message', async (count: number) => {
   const owned = Array.from({ length: ACCOUNTS }, (_, index) => exchange.ledger.balancesOf(`user-${index}`)[0]);
   const balances = [...new Set(owned.map((balance) => balance?.asset.format(balance.available) ?? ''))];
   const leads = store.member?.leads === true && exchange.markets.get('ETH-EUR')?.settlement !== undefined;
-  const peakMiB = process.resourceUsage().maxRSS >> 10;
+  const peakMiB = peakMemoryMiB();
   process.send?.({ leads, sequence: exchange.sequence, repeated, balances, peakMiB } satisfies WalletReport);
 });
