@@ -1,8 +1,9 @@
+import { setImmediate } from 'node:timers/promises';
 import { eventually, pause, type Random, systemClock } from '@sluice/runtime/clock';
 import type { BrokerServer } from '../../../../hack/test/servers/server.ts';
 import { leaderAmong, type Member } from '../../../order-book/members/testing/pods.ts';
 import { type Environment, patience, read, untilIngested } from './environment.ts';
-import { isHonest } from './honesty.ts';
+import { type Claim, isHonest } from './honesty.ts';
 import { compare, type Entry, type Ledger } from './ledger.ts';
 import { probe } from './probe.ts';
 import { loseData, restoreBook } from './timelines.ts';
@@ -81,7 +82,8 @@ export async function tradeUnderFaults(
     probing.abort();
   }
   const claims = await probed;
-  const falseClaims = claims.filter((claim) => !isHonest(claim, account, trader.ledgers));
+  report(`checking ${claims.length} responses`);
+  const falseClaims = await findFalseClaims(claims, account, trader.ledgers);
   for (const { required, ...claim } of falseClaims.slice(0, 5))
     report(`false: ${JSON.stringify({ ...claim, required: required?.sequence })}`);
   report('reconciling the balances');
@@ -91,6 +93,23 @@ export async function tradeUnderFaults(
     responses: claims.length,
     falseClaims: falseClaims.length,
   };
+}
+
+/**
+ * Yields after each claim, because the members run in this process. If the check blocked them, their Raft sidecars
+ * would transfer the leadership, and the audit would send its requests to the previous leader.
+ */
+async function findFalseClaims(
+  claims: readonly Claim[],
+  account: string,
+  ledgers: readonly Ledger[],
+): Promise<Claim[]> {
+  const falseClaims: Claim[] = [];
+  for (const claim of claims) {
+    if (!isHonest(claim, account, ledgers)) falseClaims.push(claim);
+    await setImmediate();
+  }
+  return falseClaims;
 }
 
 async function restart(server: BrokerServer): Promise<void> {
