@@ -226,7 +226,7 @@ export const pageSetups: Readonly<Record<string, PageSetup>> = {
   },
   'order-book/scaling.md': { existing: ['OrderBook'] },
   'order-book/trading-bot.md': { notRun: { '': 'Needs running pods. test-e2e/trading-bot.test.ts runs these steps.' } },
-  'order-book/transfers.md': { notRun: { 'kubectl sluice book deposit': NEEDS_PODS, 'kubectl exec': NEEDS_PODS } },
+  'order-book/transfers.md': { notRun: { 'kubectl sluice book': NEEDS_PODS, 'kubectl exec': NEEDS_PODS } },
 };
 
 /** Returns the value of the first entry whose key is the start of the snippet. */
