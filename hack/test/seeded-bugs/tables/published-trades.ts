@@ -42,7 +42,7 @@ export const publishedTradesBugs: readonly SeededBug[] = [
     name: 'batches ignore the max_msg_size of the stream',
     guarantee: 'published trades',
     file: `${publishing}/jetstream.ts`,
-    edits: [['bytes: config.max_msg_size', 'bytes: 0']],
+    edits: [['bytes: config.max_msg_size, overheadBytes }', 'bytes: 0, overheadBytes }']],
     caughtBy: {
       file: `${publishing}/jetstream-size-limit.integration.test.ts`,
       test: 'a limit that no trade fits is reported before the first trade',
