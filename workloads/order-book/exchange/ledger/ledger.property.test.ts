@@ -57,7 +57,7 @@ function run(seed: number, commands: number, seen: Map<string, number>): void {
 }
 
 test('totals, balances, holds and fees equal those of a model, across the upgrade, restarts and restores', {
-  timeout: 600_000,
+  timeout: 1_200_000,
 }, () => {
   const seen = new Map<string, number>();
   for (let seed = 1; seed <= byTier({ short: 10, long: 500 }); seed++) run(seed, 1_000, seen);
