@@ -89,21 +89,15 @@ async function expectTargets({ client, namespace }: Drill, url: string): Promise
   return vi.waitFor(check, patience);
 }
 
-/** Expects data in most panels of every dashboard. Resolves to the others, which show events such as a rollout. */
-async function expectDashboards(namespace: string, url: string): Promise<string[]> {
+/** Returns the panels without data, except those that need an optional feature or an event. */
+async function emptyPanels(namespace: string, url: string): Promise<string[]> {
   const queries = dashboardQueries({ namespace: `=~"${namespace}|${OPERATOR_NAMESPACE}"` }, '2m').filter(
     ({ needs }) => needs === undefined,
   );
   const empty = [];
-  for (const [title, all] of Map.groupBy(queries, ({ dashboard }) => dashboard)) {
-    const panels = Map.groupBy(all, ({ panel }) => panel);
-    const withoutData = [];
-    for (const [panel, series] of panels) {
-      const results = await Promise.all(series.map(({ expr }) => querySeries(expr, undefined, url)));
-      if (results.flat().length === 0) withoutData.push(`${title}: ${panel}`);
-    }
-    expect(withoutData.length, withoutData.join()).toBeLessThan(panels.size / 2);
-    empty.push(...withoutData);
+  for (const [title, series] of Map.groupBy(queries, ({ dashboard, panel }) => `${dashboard}: ${panel}`)) {
+    const results = await Promise.all(series.map(({ expr }) => querySeries(expr, undefined, url)));
+    if (results.flat().length === 0) empty.push(title);
   }
   return empty;
 }
@@ -168,14 +162,15 @@ drill(
             .toSorted();
         await expect.poll(armed, patience).toEqual(RESOURCES);
         step.update('dashboards');
-        const emptyPanels = await vi.waitFor(() => expectDashboards(namespace, url), { ...patience, interval: 10_000 });
+        // A rate has no data until the second scrape.
+        await expect.poll(() => emptyPanels(namespace, url), { ...patience, interval: 10_000 }).toEqual([]);
         step.update('alert');
         // All installations have the same rules, so the one that changes the most labels fires the alert.
         const alertSeconds = name === 'openshift-tenant' ? await expectAlert(context, url) : undefined;
         const rules = await loadedRules(url);
         expect(rules).toHaveLength(ruleGroups().flatMap((group) => group.rules).length);
         expect(rules.filter(({ lastError }) => lastError)).toEqual([]);
-        figures[name] = { targets, rules: rules.length, emptyPanels, alertSeconds };
+        figures[name] = { targets, rules: rules.length, alertSeconds };
         context.report(figures);
       });
     }
