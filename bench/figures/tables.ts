@@ -53,8 +53,7 @@ function origins(results: Results): string {
 }
 
 export function targetsTable(results: Results): string {
-  const measuredFirst = commands.toSorted((a, b) => Number(b in results) - Number(a in results));
-  const rows = measuredFirst.flatMap((command) => {
+  const rows = commands.flatMap((command) => {
     const own = rowsOf(command, results);
     const rounds = own[0]?.samples?.ours.length ?? 0;
     const heading = `**\`make ${command}\`**${rounds > 1 ? `, ${rounds} rounds` : ''}`;
@@ -67,7 +66,6 @@ export function targetsTable(results: Results): string {
 
 export function headlinesTable(results: Results): string {
   const rows = commands
-    .filter((command) => results[command] !== undefined)
     .flatMap((command) => rowsOf(command, results))
     .flatMap((row) => (row.headline === undefined ? [] : [[row.headline, ...cellsOf(row).slice(1, 3)]]));
   return table(['Measurement', 'Sluice', 'Peer in the same run'], rows).join('\n');
