@@ -7,6 +7,7 @@ import { deployApps } from '../cli/deploy/deploy-apps.ts';
 import { appYaml, directoryWith } from '../cli/testing/app-directory.ts';
 import { chartNames, chartPath } from '../cli/testing/charts.ts';
 import { attempt } from '../hack/local/cluster/command.ts';
+import { baseImage } from '../hack/local/cluster/env.ts';
 import { LONG_TAG } from '../hack/test/tier.ts';
 import { type Cluster, conditionOf, useCluster, waitFor, withNamespace } from './fixtures/cluster.ts';
 
@@ -22,7 +23,7 @@ describe('an app that is not a sample', { tags: [LONG_TAG] }, () => {
   test('deploy-apps builds its directory, shows why its pods crash, and rolls out the fix', async () => {
     const server = `process.on('SIGTERM', () => process.exit()); require('node:http').createServer((_, response) => response.end()).listen(8080);`;
     const directory = await directoryWith({
-      Dockerfile: `FROM ${cluster.images['node-app']}\nCOPY server.cjs /\nENTRYPOINT ["node", "/server.cjs"]\n`,
+      Dockerfile: `FROM ${await baseImage()}\nUSER 65532\nCOPY server.cjs /\nENTRYPOINT ["node", "/server.cjs"]\n`,
       'app.yaml': appYaml('shop'),
       'server.cjs': `console.error('DATABASE_URL is not set'); process.exit(3);`,
     });
