@@ -1,7 +1,7 @@
 import { Backup, OrderBook } from '@sluice/api';
 import { isConflict, keyOf, rfc3339 } from '@sluice/runtime';
 import { rejectHibernated } from '../book/live-book.ts';
-import { currentCondition, waitingOn } from '../plugin/readiness.ts';
+import { currentCondition, isCurrentlyHibernated, waitingOn } from '../plugin/readiness.ts';
 import { getNamed, nameOf } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
 import { type Progress, waitFor } from '../plugin/wait.ts';
@@ -30,7 +30,7 @@ export function backupProgress(backup: Backup, book: OrderBook | undefined): Pro
   const ready = currentCondition(backup, 'Ready');
   if (ready?.status === 'True') return { done: backup };
   if (ready === undefined || ['InProgress', 'BackupFails'].includes(ready.reason)) return waitingOn(ready);
-  const canTakeSnapshot = book?.spec.backup !== undefined && currentCondition(book, 'Hibernated')?.status !== 'True';
+  const canTakeSnapshot = book?.spec.backup !== undefined && !isCurrentlyHibernated(book);
   if (canTakeSnapshot && REASONS_ABOUT_BOOK.includes(ready.reason)) return waitingOn(undefined);
   throw new Error(`Backup ${backup.metadata.name} did not complete (${ready.reason}): ${ready.message}`);
 }

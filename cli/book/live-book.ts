@@ -2,7 +2,7 @@ import { OrderBook } from '@sluice/api';
 import { leaderReport, memberName, memberReport, ordinalOf } from '@sluice/contract';
 import { Lease, type ObjectKey, Pod } from '@sluice/runtime';
 import { isServing } from '../inventory/pods.ts';
-import { currentCondition } from '../plugin/readiness.ts';
+import { isCurrentlyHibernated } from '../plugin/readiness.ts';
 import { getNamed } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
 
@@ -100,7 +100,7 @@ export function requireLeader({ book, leader }: LiveBook): LiveMember {
 }
 
 export function rejectHibernated(book: OrderBook): void {
-  if (currentCondition(book, 'Hibernated')?.status !== 'True') return;
+  if (!isCurrentlyHibernated(book)) return;
   const { name, namespace } = book.metadata;
   throw new Error(`OrderBook ${name} is hibernated. First run: kubectl sluice book wake ${name} -n ${namespace}`);
 }

@@ -3,7 +3,7 @@ import { IDLE_AFTER_DAYS, inactiveSinceMs } from '@sluice/api';
 import { type PersistentVolumeClaim, type Pod, rfc3339 } from '@sluice/runtime';
 import { indexByOwner } from '../inventory/pods.ts';
 import type { SluiceResource } from '../inventory/resources.ts';
-import { currentCondition } from '../plugin/readiness.ts';
+import { currentCondition, isCurrentlyHibernated } from '../plugin/readiness.ts';
 import { claimNamesOf, type Reservation, reservationOf } from './reservations.ts';
 
 export const IDLE_AFTER_MS = IDLE_AFTER_DAYS * 86_400_000;
@@ -61,7 +61,7 @@ export function idleReport(inventory: Inventory, forMs: number, nowMs: number): 
         ...identityOf(resource),
         idleSince: rfc3339(sinceMs),
         lastActivityTime: resource.kind === 'Backup' ? undefined : resource.status?.activity?.lastTime,
-        hibernated: currentCondition(resource, 'Hibernated')?.status === 'True',
+        hibernated: isCurrentlyHibernated(resource),
         ...reservationOf(pods, claims),
       };
     });

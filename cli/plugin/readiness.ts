@@ -6,6 +6,11 @@ export function currentCondition({ metadata, status }: KubeObject & Conditioned,
   return status?.conditions?.find((one) => one.type === type && one.observedGeneration === metadata.generation);
 }
 
+/** Reports whether the resource is hibernated with its current spec. */
+export function isCurrentlyHibernated(object: KubeObject & Conditioned): boolean {
+  return currentCondition(object, 'Hibernated')?.status === 'True';
+}
+
 /** Reports a condition as the reason to keep waiting. */
 export function waitingOn(condition: Condition | undefined): Progress<never> {
   return { waiting: condition?.message ?? 'The operator has not reported on this change yet.' };
