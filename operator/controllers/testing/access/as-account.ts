@@ -1,6 +1,5 @@
 import { mkdtemp, readFile, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { connectKubeconfig, isConflict, type KubeClient, type KubeObject } from '@sluice/runtime';
 import { parse } from 'yaml';
 
@@ -28,7 +27,8 @@ export async function asAccount(
   const answer = (await admin.raw('POST', `${accounts}/${name}/token`, request)) as { status: { token: string } };
   const config = parse(await readFile(kubeconfig, 'utf8')) as Kubeconfig;
   const users = config.users.map((entry) => ({ ...entry, user: { token: answer.status.token } }));
-  const path = join(await mkdtemp(join(tmpdir(), 'sluice-account-')), 'kubeconfig');
+  // The control plane deletes its directory, and with it this file, when it stops.
+  const path = join(await mkdtemp(join(dirname(kubeconfig), 'account-')), 'kubeconfig');
   await writeFile(path, JSON.stringify({ ...config, users }), { mode: 0o600 });
   const { client, close } = await connectKubeconfig({ path });
   return { username: `system:serviceaccount:${namespace}:${name}`, kubeconfig: path, client, close };
