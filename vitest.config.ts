@@ -104,7 +104,7 @@ export default defineConfig({
           ...withProcesses,
           name: 'integration',
           include: ['{operator,workloads,cli,hack,test-e2e}/**/*.integration.test.ts'],
-          exclude: ['**/node_modules/**'],
+          exclude: ['**/node_modules/**', ...STANDALONE_TESTS],
           globalSetup: [
             'hack/test/control-plane/vitest-global-setup.ts',
             'hack/test/bundle-programs.ts',

@@ -26,7 +26,7 @@ test-long: $(READY) ## Run every suite in its full form, plus fault campaigns an
 	@$(LONG_TESTS) $(if $(STAGES),--only $(STAGES))
 
 coverage: $(READY) ## Check test coverage against the recorded thresholds [RAISE=1 updates them]
-	@SLUICE_TEST_TIER=long $(VITEST) --project unit --project integration --coverage
+	@SLUICE_TEST_TIER=long $(VITEST) --project unit --project standalone --project integration --coverage
 
 seeded-bugs: $(READY) ## Check that the tests detect every seeded bug
 	@$(LONG_TESTS) --only seeded-bugs

@@ -1,6 +1,6 @@
 /**
  * The integration tests that need only Node.js. They start real order book and counter processes, but no other server
- * or tool. The `standalone` stage runs them on every machine, and the `integration` stage leaves them out.
+ * or tool. The `standalone` project runs them on every machine, and the `integration` project leaves them out.
  */
 export const STANDALONE_TESTS: readonly string[] = [
   'hack/local/install/install',

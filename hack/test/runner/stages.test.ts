@@ -1,6 +1,7 @@
 import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
+import config from '../../../vitest.config.ts';
 import { STANDALONE_TESTS } from '../standalone-tests.ts';
 import { parseTier } from '../tier.ts';
 import { sources, stages, withApiServer } from './stages.ts';
@@ -55,6 +56,14 @@ test('every standalone test exists', () => {
   expect(globSync([...STANDALONE_TESTS], { cwd: new URL('../../../', import.meta.url) }).sort()).toEqual(
     STANDALONE_TESTS.toSorted(),
   );
+});
+
+test('every test file belongs to exactly one Vitest project', () => {
+  const cwd = new URL('../../../', import.meta.url);
+  const projects = config.test?.projects as { test: { include: string[]; exclude?: string[] } }[];
+  const selected = projects.flatMap(({ test: { include, exclude = [] } }) => globSync(include, { cwd, exclude }));
+  const all = globSync(`{${sources}}/**/*.test.ts`, { cwd, exclude: ['**/node_modules/**'] });
+  expect(selected.toSorted()).toEqual(all.toSorted());
 });
 
 test('the nightly workflow runs every slow stage of the long tier exactly once', () => {

@@ -1,4 +1,3 @@
-import { STANDALONE_TESTS } from '../standalone-tests.ts';
 import { LONG_TAG, NEWER_KUBERNETES_TAG, TIER_VARIABLE, type Tier } from '../tier.ts';
 
 /**
@@ -121,7 +120,6 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
   const depcruise = ['--config', 'dependency-cruiser.config.ts', '--output-type', 'err-long', ...sources];
   const counterModels = ['core/allocator.model', 'ledger/gapless', 'ledger/movable-ledger'];
   const page = 'workloads/order-book/page/browser';
-  const notStandalone = STANDALONE_TESTS.map((file) => `--exclude=${file}`);
   const verification = 'workloads/order-book-verification';
   return [
     check('lint', 'Biome: lint and format', bin('biome', 'check', '.')),
@@ -181,15 +179,10 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
       [node, 'workloads/trade-history/testing/drill/main.ts'],
       { needs: SERVERS },
     ),
-    suite(
-      'integration',
-      'real processes and servers on loopback (built on first use)',
-      [...vitest('integration'), ...notStandalone],
-      {
-        needs: SERVERS,
-        ...largeSuite,
-      },
-    ),
+    suite('integration', 'real processes and servers on loopback (built on first use)', vitest('integration'), {
+      needs: SERVERS,
+      ...largeSuite,
+    }),
     onKubernetes('1.30', { needs: [...SERVERS, 'micromamba'], excludedTags: [NEWER_KUBERNETES_TAG] }),
     onKubernetes('1.37'),
     suite(
