@@ -34,7 +34,11 @@ export function monitoringAddresses(): string[] {
 
 /** Removes the demo but not the operator or the cluster. The retained volume and ledger are deleted with the namespace. */
 export async function cleanDemo(kubectl: Kubectl): Promise<void> {
+  // Both deletions mostly wait for the namespace controller, so they run concurrently.
+  await Promise.all([deleteDemoNamespace(kubectl), uninstallMonitoring(kubectl)]);
+}
+
+async function deleteDemoNamespace(kubectl: Kubectl): Promise<void> {
   await kubectl('delete', 'appd,seqc,ob', '--all', '-n', DEMO_NAMESPACE, '--timeout=120s');
   await kubectl('delete', 'namespace', DEMO_NAMESPACE, '--ignore-not-found', '--timeout=120s');
-  await uninstallMonitoring(kubectl);
 }
