@@ -10,7 +10,7 @@ import { byTier, LONG_TAG, TAGS, tier } from './hack/test/tier.ts';
 const execArgv = ['--no-memory-protection-keys'];
 
 /** These tests kill operators and nodes, so no other test may run concurrently. */
-const disruptive = ['demo', 'leadership', 'operator'].map((name) => `test-e2e/${name}.test.ts`);
+const disruptive = ['demo', 'leadership'].map((name) => `test-e2e/${name}.test.ts`);
 /** The fixtures and checkers of the cluster tests. Their own tests need no cluster. */
 const clusterTestCode = 'test-e2e/{fixtures,drills/*}';
 

@@ -1,19 +1,9 @@
 import { AppDeployment, OrderBook, SequenceCounter } from '@sluice/api';
-import { type KubeObject, Lease, Pod, type Resource } from '@sluice/runtime';
+import type { KubeObject, Resource } from '@sluice/runtime';
 import { beforeAll, expect, test } from 'vitest';
-import { LONG_TAG } from '../hack/test/tier.ts';
-import {
-  type Cluster,
-  conditionOf,
-  killContainer,
-  useCluster,
-  waitFor,
-  waitForKubectl,
-  withNamespace,
-} from './fixtures/cluster.ts';
+import { type Cluster, conditionOf, useCluster, waitFor, waitForKubectl, withNamespace } from './fixtures/cluster.ts';
 
-const operatorNamespace = 'sluice-system';
-const operatorAccount = `system:serviceaccount:${operatorNamespace}:sluice-operator`;
+const operatorAccount = 'system:serviceaccount:sluice-system:sluice-operator';
 
 let cluster: Cluster;
 let goApp = '';
@@ -64,26 +54,6 @@ async function allReady(namespace: string, deadlineMs = 180_000): Promise<void> 
   await waitFor('the book is Ready', () => isReady(OrderBook, namespace, 'spot'), deadlineMs);
   await waitFor('the app is Ready', () => isReady(AppDeployment, namespace, 'web'), deadlineMs);
 }
-
-async function leader(): Promise<string> {
-  const lease = await cluster.client.get(Lease, { namespace: operatorNamespace, name: 'sluice-operator' });
-  return lease?.spec?.holderIdentity ?? '';
-}
-
-test('after kill -9 of the leading operator, another process leads and resources applied meanwhile converge', {
-  tags: LONG_TAG,
-}, async () => {
-  const before = await waitFor('an operator leads', async () => (await leader()) || undefined);
-  const { items } = await cluster.client.list(Pod, { namespace: operatorNamespace });
-  const pod = items.find(({ metadata }) => before.startsWith(metadata.name));
-  expect(pod, `a pod for the holder ${before}`).toBeDefined();
-  await withNamespace(cluster, async (namespace) => {
-    await killContainer(cluster, operatorNamespace, pod?.metadata.name ?? '');
-    await apply(SequenceCounter, counter(namespace));
-    await waitFor('another process leads', async () => ![before, ''].includes(await leader()));
-    await waitFor('the counter is Ready', () => isReady(SequenceCounter, namespace, 'numbers'));
-  });
-});
 
 test.each([
   ['get', 'secrets', ''],

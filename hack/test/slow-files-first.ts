@@ -6,6 +6,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
  */
 const SLOW_FILES = [
   'test-e2e/order-book-members',
+  'test-e2e/quickstart',
   'test-e2e/app-deployment-strategies',
   'test-e2e/trade-history',
   'test-e2e/order-book-standby',
@@ -20,6 +21,7 @@ const SLOW_FILES = [
   'operator/runtime/faults/frozen-leader',
   'workloads/sequence-counter/replica-gapless',
   'workloads/order-book/publishing/members',
+  'workloads/order-book/publishing/handover',
   'hack/test/logs/logs',
   'hack/test/port-abuse/port-abuse',
   'hack/test/api-documents/',
