@@ -1,6 +1,6 @@
 import { FAULT_CLASSES, type FaultClass, type Verdict } from '@sluice/runtime/testing';
 import { expect, test } from 'vitest';
-import { LONG_TAG } from '../../../hack/test/tier.ts';
+import { byTier, LONG_TAG } from '../../../hack/test/tier.ts';
 import { createCampaign, scenarioOfSeed, seedsFrom } from './campaign.ts';
 
 /** Enough runs to inject every class of fault. `make campaign` runs more. */
@@ -50,14 +50,15 @@ test('a run that ends with a backup pod converges, although its OrderBook has an
 
 // In these runs, objects that Sluice does not own take the names of each kind's children, both before the resource is
 // created and in the middle of a run.
-test.each([90, 100, 110, 180, 190, 200, 210, 220, 230])('a run with foreign objects: SEED=%i', async (seed) => {
+const withForeignObjects = byTier({ short: [90, 100, 200], long: [90, 100, 110, 180, 190, 200, 210, 220, 230] });
+test.each(withForeignObjects)('a run with foreign objects: SEED=%i', async (seed) => {
   const { failures, trace } = await createCampaign()(seed);
   expect(failures).toEqual([]);
   expect(trace.some((line) => line.includes('a foreign client takes'))).toBe(true);
 });
 
 // Each seed uses different malicious inputs, and the seeds cover every resource kind.
-test.each([3, 8, 13, 28, 43])(
+test.each(byTier({ short: [3, 8, 13], long: [3, 8, 13, 28, 43] }))(
   'a run with hostile resources: SEED=%i',
   async (seed) => {
     const { failures, trace } = await createCampaign()(seed);
@@ -68,7 +69,7 @@ test.each([3, 8, 13, 28, 43])(
 );
 
 test('a seed reproduces its run byte for byte', async () => {
-  for (const seed of [3, 14, 25]) {
+  for (const seed of byTier({ short: [3], long: [3, 14, 25] })) {
     const [first, again] = [await createCampaign()(seed), await createCampaign()(seed)];
     expect(again.digest).toBe(first.digest);
     expect(again.trace).toEqual(first.trace);

@@ -5,6 +5,7 @@ import type { Clock } from '@sluice/runtime/clock';
 import { createRegistry } from '@sluice/runtime/telemetry';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { cases } from '../../../hack/test/tier.ts';
 import { createTokenVerifier, MAX_TOKEN_LENGTH, type TokenVerifier } from './auth.ts';
 import { checkJwksUrl, parseAuthConfig, type Revoked } from './auth-config.ts';
 
@@ -109,13 +110,13 @@ describe('a verifier with inline keys', () => {
     await expect(verify(`Bearer ${'x'.repeat(MAX_TOKEN_LENGTH + 1)}`)).rejects.toThrow('longer than 14336 characters');
   });
 
-  it('rejects 10,000 randomly altered tokens and still accepts the valid one', async () => {
+  it('rejects randomly altered tokens and still accepts the valid one', async () => {
     const auth = await verifier();
     const good = await bearer();
     const caller = await auth.verify(good);
     const parts = good.slice('Bearer '.length).split('.');
     const answers = new Set<unknown>();
-    for (let index = 0; index < 10_000; index++) {
+    for (let index = 0; index < cases(10_000); index++) {
       const token = parts.with(index % 3, randomBytes(index % 100).toString('base64url')).join('.');
       answers.add(await auth.verify(`Bearer ${token}`).catch(({ status }: { status: number }) => status));
     }

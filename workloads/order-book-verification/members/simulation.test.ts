@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { byTier } from '../../../hack/test/tier.ts';
 import { Simulation } from './simulation.ts';
 
-const RUNS = byTier({ short: 8, long: 40 });
+const RUNS = byTier({ short: 4, long: 40 });
 
 test('responses match the final state under any log, network and process faults', async () => {
   let [acknowledged, leaders] = [0, 0];

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { cases } from '../../../hack/test/tier.ts';
+import { byTier, cases } from '../../../hack/test/tier.ts';
 import * as book from './book.ts';
 import { MAX_PRICE } from './ladder.ts';
 import { checkAgainstReference, fullFlow, messageFlow, wideFlow } from './testing/conformance.ts';
@@ -134,7 +134,8 @@ describe('properties of the book', () => {
     );
   });
 
-  it.each([11, 12, 13])('agrees with the reference matcher on 20,000 messages of flow %i', (seed) => {
+  const flows = byTier({ short: [11], long: [11, 12, 13] });
+  it.each(flows)('agrees with the reference matcher on 20,000 messages of flow %i', (seed) => {
     checkAgainstReference(messageFlow(seed, 20_000));
   });
 

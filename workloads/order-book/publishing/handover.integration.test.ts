@@ -237,7 +237,9 @@ function losses(kind: string): void {
   });
 }
 
-describe.each(['nats', 'redis'])('%s', { timeout: 240_000 }, switchovers);
+describe('nats', { timeout: 240_000 }, () => switchovers('nats'));
+
+describe('redis', { timeout: 240_000, tags: LONG_TAG }, () => switchovers('redis'));
 
 describe('kafka', { timeout: 240_000, tags: LONG_TAG }, () => {
   beforeAll(async () => {

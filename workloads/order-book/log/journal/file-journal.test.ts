@@ -1,11 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { cases } from '../../../../hack/test/tier.ts';
+import { byTier, cases } from '../../../../hack/test/tier.ts';
 import type { Disk } from './disk.ts';
 import { type FileJournal, openFileJournal } from './file-journal.ts';
 import type { Frame } from './frame.ts';
 import { segmentName } from './segment.ts';
 import { diskError, MemoryDisk } from './testing/memory-disk.ts';
+
+/** A step of 7 bits still damages every byte, at varying positions. */
+const BIT_STEP = byTier({ short: 7, long: 1 });
 
 const directory = '/data';
 const first = `${directory}/${segmentName(1)}`;
@@ -158,7 +161,7 @@ describe('only an incomplete last frame counts as a torn tail', () => {
     for (const frames of [three, long]) {
       const { disk, ends } = await grown(frames);
       const bytes = await disk.read(first);
-      for (let bit = 0; bit < (ends.at(-1) ?? 0) * 8; bit++) {
+      for (let bit = 0; bit < (ends.at(-1) ?? 0) * 8; bit += BIT_STEP) {
         const flipped = bytes.slice();
         flipped[bit >> 3] = (flipped[bit >> 3] ?? 0) ^ (1 << (bit & 7));
         const damaged = disk.with(first, flipped);
@@ -172,7 +175,7 @@ describe('only an incomplete last frame counts as a torn tail', () => {
     const { disk, ends } = await grown(three);
     const bytes = await disk.read(first);
     const end = ends.at(-1) ?? 0;
-    for (let bit = end * 8; bit < (end + 600) * 8; bit++) {
+    for (let bit = end * 8; bit < (end + 600) * 8; bit += BIT_STEP) {
       const flipped = bytes.slice();
       flipped[bit >> 3] = 1 << (bit & 7);
       await checkTorn(disk.with(first, flipped), three, ends, `bit ${bit}`);
