@@ -41,6 +41,8 @@ const withProcesses = {
   hookTimeout: 120_000,
   // Many of these tests wait for a lease or a retry, so additional workers can use the idle time.
   maxWorkers: byTier({ short: 4, long: 3 }),
+  // Vitest refuses to run projects with different numbers of workers in one group.
+  sequence: { groupOrder: 1 },
 };
 
 const onCluster = {
@@ -122,7 +124,7 @@ export default defineConfig({
           // long tier has fewer, because more of its files run several tests at once.
           maxWorkers: byTier({ short: 3, long: 2 }),
           maxConcurrency: 3,
-          sequence: { groupOrder: 1 },
+          sequence: { groupOrder: 2 },
         },
       },
       {
@@ -131,7 +133,7 @@ export default defineConfig({
           name: 'e2e-faults',
           include: disruptive,
           fileParallelism: false,
-          sequence: { groupOrder: 2 },
+          sequence: { groupOrder: 3 },
         },
       },
       {
@@ -142,7 +144,7 @@ export default defineConfig({
           // The user chooses the number of rounds, and every wait has its own timeout.
           testTimeout: 0,
           fileParallelism: false,
-          sequence: { groupOrder: 3 },
+          sequence: { groupOrder: 4 },
         },
       },
     ],

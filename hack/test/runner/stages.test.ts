@@ -1,5 +1,6 @@
 import { globSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import type { TestUserConfig } from 'vitest/config';
 import { parse } from 'yaml';
 import config from '../../../vitest.config.ts';
 import { STANDALONE_TESTS } from '../standalone-tests.ts';
@@ -8,6 +9,7 @@ import { sources, stages, withApiServer } from './stages.ts';
 
 const short = stages('node', 'short');
 const long = stages('node', 'long');
+const projects = ((config.test?.projects ?? []) as { test: TestUserConfig }[]).map((project) => project.test);
 
 test('the long tier has every stage of the short tier, and the campaigns', () => {
   const added = long.filter(({ name }) => !short.some((stage) => stage.name === name));
@@ -60,10 +62,15 @@ test('every standalone test exists', () => {
 
 test('every test file belongs to exactly one Vitest project', () => {
   const cwd = new URL('../../../', import.meta.url);
-  const projects = config.test?.projects as { test: { include: string[]; exclude?: string[] } }[];
-  const selected = projects.flatMap(({ test: { include, exclude = [] } }) => globSync(include, { cwd, exclude }));
+  const selected = projects.flatMap(({ include = [], exclude = [] }) => globSync(include, { cwd, exclude }));
   const all = globSync(`{${sources}}/**/*.test.ts`, { cwd, exclude: ['**/node_modules/**'] });
   expect(selected.toSorted()).toEqual(all.toSorted());
+});
+
+test('only projects with the same worker limit share a group, so that make coverage can run several', () => {
+  const groups = Map.groupBy(projects, ({ sequence }) => sequence?.groupOrder ?? 0);
+  const shared = [...groups.values()].filter((group) => group.length > 1);
+  expect(shared.map((group) => group.map(({ name }) => name))).toEqual([['standalone', 'integration']]);
 });
 
 test('the nightly workflow runs every slow stage of the long tier exactly once', () => {
