@@ -58,7 +58,7 @@ test.each(withForeignObjects)('a run with foreign objects: SEED=%i', async (seed
 });
 
 // Each seed uses different malicious inputs, and the seeds cover every resource kind.
-test.each(byTier({ short: [3, 8, 13], long: [3, 8, 13, 28, 43] }))(
+test.each([3, 8, 13, 28, 43])(
   'a run with hostile resources: SEED=%i',
   async (seed) => {
     const { failures, trace } = await createCampaign()(seed);
