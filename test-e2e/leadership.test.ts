@@ -3,7 +3,8 @@ import { Lease, Pod } from '@sluice/runtime';
 import { beforeAll, expect, test } from 'vitest';
 import { quantiles } from '../hack/test/statistics/statistics.ts';
 import { byTier, LONG_TAG } from '../hack/test/tier.ts';
-import { type Cluster, conditionOf, killContainer, useCluster, waitFor, withNamespace } from './fixtures/cluster.ts';
+import { type Cluster, killContainer, useCluster, waitFor, withNamespace } from './fixtures/cluster.ts';
+import { applyCounter, isReady } from './fixtures/counter.ts';
 
 // Measures how long the operator has no leader after the leader's pod is deleted or its process is killed. Timings are
 // printed, not asserted, because the machine may be busy. Use REPEATS=50 for figures to publish.
@@ -126,16 +127,14 @@ test(
 
 test('a resource that is applied while the operator has no leader becomes Ready', { tags: LONG_TAG }, async () => {
   await withNamespace(cluster, async (counterNamespace) => {
-    const metadata = { name: 'numbers', namespace: counterNamespace };
-    const spec = { replicas: 2, auth: { allowAnonymous: true }, deletionPolicy: 'Delete' };
-    const counter = { apiVersion: 'sluice.dev/v1alpha1', kind: 'SequenceCounter', metadata, spec };
+    const key = { namespace: counterNamespace, name: 'numbers' };
     const leader = await settledLeader();
     await killContainer(cluster, namespace, leader.pod.metadata.name);
-    await cluster.client.apply(SequenceCounter, counter, { fieldManager: 'e2e' });
+    await applyCounter(cluster.client, key, { replicas: 2, deletionPolicy: 'Delete' });
     await succession(leader);
     await waitFor('the counter is Ready', async () => {
-      const current = await cluster.client.get(SequenceCounter, metadata);
-      return conditionOf(current, 'Ready')?.status === 'True';
+      const current = await cluster.client.get(SequenceCounter, key);
+      return current !== undefined && isReady(current);
     });
   });
 });
