@@ -344,8 +344,8 @@ spec:
                       default: 10000
                 cpu:
                   type: string
-                  description: CPU request of the order-book container and of its Raft sidecar, 10m to 64 each. Defaults to 100m. The
-                    requests in spec.pod take precedence.
+                  description: CPU request of the order-book container, 10m to 64. Defaults to 100m. Its Raft sidecar requests a fifth of
+                    that, but at least 50m or all of a smaller value. The requests in spec.pod take precedence.
                   minLength: 1
                   maxLength: 20
                   x-kubernetes-validations:

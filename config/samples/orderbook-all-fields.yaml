@@ -34,7 +34,7 @@ spec:
     ordersPerSecondPerAccount: 1000
     maxOpenOrders: 250000
     maxPending: 10000
-  # CPU request of the order-book container and of its Raft sidecar, 10m to 64 each. Defaults to 100m. The requests in spec.pod take precedence.
+  # CPU request of the order-book container, 10m to 64. Defaults to 100m. Its Raft sidecar requests a fifth of that, but at least 50m or all of a smaller value. The requests in spec.pod take precedence.
   cpu: 100m
   # Per-account overrides of the order, rate and risk limits, and of the fees. At most 1000.
   accounts:

@@ -1,4 +1,4 @@
-# A single-member order book with two symbols.
+# A single-member order book with two symbols, which can be scaled up without downtime.
 # Generated from operator/api by `make generate`; do not edit.
 
 apiVersion: sluice.dev/v1alpha1
@@ -14,6 +14,9 @@ spec:
     - name: ETH-EUR
       tickSize: "0.01"
       lotSize: "0.001"
+  # Write-ahead journal that stores every command (such as an order or a cancellation) before it is acknowledged.
+  journal:
+    type: Replicated
   # Client authentication. Set exactly one of jwt and allowAnonymous. Required for new resources.
   auth:
     allowAnonymous: true

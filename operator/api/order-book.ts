@@ -189,7 +189,7 @@ const limits = object(
 );
 
 const cpu = quantity(
-  'CPU request of the order-book container and of its Raft sidecar, 10m to 64 each. Defaults to 100m. The requests in spec.pod take precedence.',
+  'CPU request of the order-book container, 10m to 64. Defaults to 100m. Its Raft sidecar requests a fifth of that, but at least 50m or all of a smaller value. The requests in spec.pod take precedence.',
   { min: '10m', max: '64', example: '"500m" or "2"' },
 );
 

@@ -1,15 +1,16 @@
 import { expect } from 'vitest';
 import { drill } from '../fixtures/drill.ts';
 import { noAnomalies, startLoadedBook } from '../fixtures/loaded-book.ts';
-import { countVariable } from '../fixtures/variables.ts';
+import { choiceVariable, countVariable } from '../fixtures/variables.ts';
 
 const openOrders = countVariable('ORDERS', 100_000, 5_000_000);
-/** The first step starts from a file journal, and the last from a replicated log. */
+/** With JOURNAL=File, the first step also imports the file journal into the replicated log. */
+const journal = choiceVariable('JOURNAL', ['Replicated', 'File']);
 const sizes = [3, 5, 3, 1, 3];
 
 drill('a book scales up and down under load without losing an order', ['order-book'], async (context) => {
-  const book = await startLoadedBook(context, { members: 1, resting: openOrders });
-  // A restart is the control for the first step, which also restarts the only member.
+  const book = await startLoadedBook(context, { members: 1, resting: openOrders, startsWithFile: journal === 'File' });
+  // A restart is the control for the import of a file journal, which also restarts the only member.
   const restartMember = () =>
     book.watch(async () => {
       await context.kubectl('-n', context.namespace, 'delete', 'pod', ...book.pods);
@@ -31,6 +32,6 @@ drill('a book scales up and down under load without losing an order', ['order-bo
   });
 
   const totals = await book.verify();
-  context.report({ restartGapMs: restart.silenceMs, steps, openOrders, ...totals });
+  context.report({ journal, restartGapMs: restart.silenceMs, steps, openOrders, ...totals });
   expect(totals).toMatchObject(noAnomalies);
 });

@@ -77,6 +77,11 @@ export const errors = defineErrors({
     status: 500,
     title: 'The data directory is in use by another process',
   },
+  volumeReplicated: {
+    code: 'SLUICE_VOLUME_REPLICATED',
+    status: 500,
+    title: 'The volume has a replicated log, but the order book is configured with a file journal',
+  },
   directoryUnusable: { code: 'SLUICE_DIRECTORY_UNUSABLE', status: 500, title: 'The data directory cannot be used' },
   unreachable: { code: 'SLUICE_UNREACHABLE', status: 503, title: 'The order book is unreachable' },
   ambiguousSymbol: {

@@ -31,6 +31,8 @@ export const podRequests = codec({
 /** What the operator records on the members' pod template. */
 export const templateRecords = codec({
   usesTradingAccounts: field(TRADING_ACCOUNTS_ANNOTATION, type.marker),
+  /** The Raft sidecar requests a share of `spec.cpu`. Without this record, it requests all of it. */
+  hasSidecarCpuShare: field('sluice.dev/sidecar-cpu-share', type.marker),
 });
 
 function restoreRequestIn(value: unknown): RestoreRequest | undefined {

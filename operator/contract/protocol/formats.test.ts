@@ -84,6 +84,7 @@ describe('the released format of', () => {
   });
   hasFormats('claimRecords', claimRecords, {
     awaitedHistory: ['awaited-history', 'ns/spot/u', 'ns/spot/u'],
+    hasReplicatedLog: ['replicated-log', true, 'true'],
     isResized: ['resized', true, 'true'],
     restoredFrom: ['restored-from', '{}', '{}'],
   });
@@ -164,7 +165,10 @@ describe('the released format of', () => {
     confirmRestore: ['confirm-restore', '1-42-u', '1-42-u'],
   });
   hasFormats('podRequests', podRequests, { reclone: ['reclone', true, ''] });
-  hasFormats('templateRecords', templateRecords, { usesTradingAccounts: ['trading-accounts', true, 'true'] });
+  hasFormats('templateRecords', templateRecords, {
+    usesTradingAccounts: ['trading-accounts', true, 'true'],
+    hasSidecarCpuShare: ['sidecar-cpu-share', true, 'true'],
+  });
 });
 
 it('a member writes the empty string for a value that it does not have', () => {

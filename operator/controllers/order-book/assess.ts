@@ -91,7 +91,7 @@ function factsOf(observed: Observed, nowMs: number, earlierRejection: Rejection 
     leader,
     complete,
     isRollingOut: !isCurrent || isUpdating(statefulSet, pods) || isUpdating(observed.backup.statefulSet),
-    isReplicated: isReplicated(book, statefulSet),
+    isReplicated: isReplicated(observed),
     recovery,
     standby: assessStandby(observed, recovery, () => failedCheck('promote')?.problem, nowMs),
     fence,

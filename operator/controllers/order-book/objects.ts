@@ -53,7 +53,7 @@ import {
 import { readServiceSelector } from './members/roles.ts';
 import { antiAffinityOf, spreadOf } from './members/spread.ts';
 import { bookChild, bookLabels, claimName, leaseName } from './names.ts';
-import { memberResources } from './resources.ts';
+import { hasSidecarCpuShare, memberResources } from './resources.ts';
 import {
   adminSocketVariable,
   apiKeysVolume,
@@ -300,6 +300,7 @@ function podTemplate(book: OrderBook, input: ChildrenInput): PodTemplate {
     [CONFIG_ANNOTATION]: settingsDigest(book),
     ...roleAnnotation(input.recovery?.place),
     ...(usesTradingAccounts(book) && templateRecords.write({ usesTradingAccounts: true })),
+    ...(input.isReplicated && hasSidecarCpuShare(input.live) && templateRecords.write({ hasSidecarCpuShare: true })),
     ...(!isEarlier && { ...settingsAnnotations(pod, platform), ...evictableVolumes(spec) }),
   };
   const labels = bookLabels(book.metadata.name);
@@ -311,7 +312,7 @@ function podSpec(book: OrderBook, input: ChildrenInput, isEarlier: boolean): Pod
   const { image, hasAdminSocket, isReplicated } = input;
   const { name } = book.metadata;
   const data = { name: 'data', mountPath: DATA_FOLDER };
-  const resources = memberResources(book, isEarlier);
+  const resources = memberResources(book, input.live, isEarlier);
   const recovery =
     input.recovery &&
     recoverParts(book, input.recovery, { image, dataFolder: BOOK_FOLDER, mount: data, resources: resources.book });

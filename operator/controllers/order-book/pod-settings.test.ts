@@ -145,6 +145,27 @@ describe('resources', () => {
     });
   });
 
+  const sidecarCpuOf = (...args: Parameters<typeof childrenWith>) =>
+    childrenWith(...args).member?.spec?.initContainers?.[0]?.resources?.requests?.cpu;
+
+  test.for([
+    ['100m', '50m'],
+    ['2', '400m'],
+    ['10m', '10m'],
+  ] as const)('with spec.cpu %s, the Raft sidecar requests %s', ([cpu, request]) => {
+    const statefulSet = childrenWith({ cpu }).find<StatefulSet>('StatefulSet', 'spot');
+    expect([sidecarCpuOf({ cpu }), sidecarCpuOf({ cpu }, { statefulSet })]).toEqual([request, request]);
+  });
+
+  test('the Raft sidecar of an earlier operator version keeps requesting all of spec.cpu', () => {
+    const statefulSet = structuredClone(childrenWith({}).find('StatefulSet', 'spot')) as Required<StatefulSet>;
+    const { metadata, spec } = statefulSet.spec.template;
+    delete metadata?.annotations?.['sluice.dev/sidecar-cpu-share'];
+    Object.assign(spec?.initContainers?.[0]?.resources?.requests ?? {}, { cpu: '100m' });
+    expect(childrenWith({}, { statefulSet }).member).toEqual(statefulSet.spec.template);
+    expect(sidecarCpuOf({ cpu: '2' }, { statefulSet })).toBe('2');
+  });
+
   test('a default yields to a value that contradicts it', () => {
     expect(resourcesOf({ pod: { resources: { requests: { memory: '2Gi' } } } })?.limits).toEqual({ memory: '2Gi' });
     expect(resourcesOf({ cpu: '2', pod: { resources: { limits: { cpu: 1, memory: '200Mi' } } } })?.requests).toEqual({

@@ -1,5 +1,8 @@
 import type { OrderBook } from '@sluice/api';
+import { templateRecords } from '@sluice/contract';
+import { quantityValue, type StatefulSet } from '@sluice/runtime';
 import { type ContainerResources, containerResources } from '../children/container-resources.ts';
+import { hasRaftSidecar } from './members/replication.ts';
 import { memoryLimit } from './settings.ts';
 
 // The resources of the containers of an OrderBook. docs/order-book/resources.md lists the defaults.
@@ -15,8 +18,33 @@ export interface MemberResources {
 const BASE_MIB = 128;
 const BYTES_PER_ORDER = 512;
 
+/**
+ * At the peak rate, the Raft sidecar uses up to a fifth of the order-book container's CPU time. At low rates it uses a
+ * larger share, because each command has its own disk sync. See docs/performance/capacity.md.
+ */
+const BOOK_CPU_PER_SIDECAR_CPU = 5;
+const LOW_RATE_MILLICORES = 50;
+
+/**
+ * Reports whether the sidecar requests only a share of `spec.cpu`. One that an earlier operator version created keeps
+ * its request for good: a change would replace the pods, and a LimitRange might reject the new ones.
+ */
+export function hasSidecarCpuShare(live: StatefulSet | undefined): boolean {
+  return !hasRaftSidecar(live) || templateRecords.read(live?.spec?.template).hasSidecarCpuShare === true;
+}
+
+function sidecarCpu(bookCpu: string): string {
+  const millicores = Math.round((quantityValue(bookCpu) ?? 0) * 1000);
+  const needed = Math.max(LOW_RATE_MILLICORES, Math.ceil(millicores / BOOK_CPU_PER_SIDECAR_CPU));
+  return `${Math.min(millicores, needed)}m`;
+}
+
 /** With `keepsEarlierDefaults`, the requests are those of operator versions without pod settings. */
-export function memberResources(book: OrderBook, keepsEarlierDefaults: boolean): MemberResources {
+export function memberResources(
+  book: OrderBook,
+  live: StatefulSet | undefined,
+  keepsEarlierDefaults: boolean,
+): MemberResources {
   const { cpu = keepsEarlierDefaults ? '50m' : '100m', limits, pod } = book.spec;
   const memoryMib = keepsEarlierDefaults
     ? 96
@@ -27,7 +55,10 @@ export function memberResources(book: OrderBook, keepsEarlierDefaults: boolean):
       pod?.resources,
     ),
     sidecar: containerResources(
-      { requests: { cpu, memory: '64Mi' }, limits: { memory: '512Mi' } },
+      {
+        requests: { cpu: hasSidecarCpuShare(live) ? sidecarCpu(cpu) : cpu, memory: '64Mi' },
+        limits: { memory: '512Mi' },
+      },
       pod?.sidecarResources,
     ),
   };

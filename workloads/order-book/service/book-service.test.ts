@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '@sluice/runtime/clock';
@@ -48,6 +48,18 @@ it('a failed start releases the directory and every port', async () => {
   const again = await start('0.01', ports);
   expect(again.adminPort).toBe(ports.adminPort);
   await stop(again);
+});
+
+it('a file journal does not start empty on a volume with a replicated log, but an existing one continues', async () => {
+  const volume = join(folder, 'volume');
+  await stop(await start('0.01', { store: { directory: join(volume, 'existing') } }));
+  mkdirSync(join(volume, 'log'));
+  writeFileSync(join(volume, 'log/member.json'), '{}');
+  await expect(start('0.01', { store: { directory: join(volume, 'book') } })).rejects.toMatchObject({
+    code: 'SLUICE_VOLUME_REPLICATED',
+    message: expect.stringContaining('Set spec.journal.type to Replicated'),
+  });
+  await stop(await start('0.01', { store: { directory: join(volume, 'existing') } }));
 });
 
 it('stops its components in reverse start order', async () => {

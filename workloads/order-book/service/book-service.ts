@@ -45,7 +45,7 @@ import { observeForAccessLog } from './command-access.ts';
 import { traceCommand } from './command-trace.ts';
 import { checkSymbols, configuration, delistingCommands } from './configuration.ts';
 import { sweepExpired } from './expiry-sweep.ts';
-import { readFormerJournal, removeFormerJournal } from './former-journal.ts';
+import { readFormerJournal, removeFormerJournal, requireNoReplicatedLog } from './former-journal.ts';
 import { createHttpApis } from './http-apis.ts';
 import { retryUntilUpgraded } from './ledger-upgrade.ts';
 import type { BookConfig } from './symbols.ts';
@@ -302,7 +302,10 @@ async function startStore(
   { clock, log, store, member, publish }: BookServiceOptions,
   publication: Publication | undefined,
 ): Promise<BookStore> {
-  if (member === undefined) return Store.start({ ...store, ...publication?.hooks, log });
+  if (member === undefined) {
+    await requireNoReplicatedLog({ ...store, log });
+    return Store.start({ ...store, ...publication?.hooks, log });
+  }
   const { listeners = () => [], beforeSnapshot = async () => undefined } = publication?.hooks ?? {};
   const { directory, snapshotEvery = SNAPSHOT_EVERY, disk = realDisk } = store;
   const former = await readFormerJournal({ ...store, log }, publish && { clock, directory, ...publish });

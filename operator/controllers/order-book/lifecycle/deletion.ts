@@ -60,7 +60,7 @@ export function finalize(observed: Observed, { claimRecords }: Model): BookPlan 
     isolation: isolationOf(book, statefulSet),
     hasAdminSocket: adminSocketWanted(book, image, statefulSet),
     size,
-    isReplicated: isReplicated(book, statefulSet),
+    isReplicated: isReplicated(observed),
     backup: { live: backup.statefulSet, isPaused: true, timeline: 1, requests: [] },
     recovery: undefined,
     leaseAnnotations: {},

@@ -1,6 +1,7 @@
 import type { OrderBook } from '@sluice/api';
 import { claimRecords, type LifecycleRecord, statefulSetRecords, type ValuesOf } from '@sluice/contract';
 import type { Recovery } from '../backup/recovery.ts';
+import { hasRaftSidecar } from '../members/replication.ts';
 import { historyUid } from '../names.ts';
 import type { Observed } from '../observed.ts';
 
@@ -36,13 +37,13 @@ interface ClaimFacts {
 export function claimRecordsOf(observed: Observed, { recovery, data, hasReport }: ClaimFacts): ClaimRecords {
   const { book } = observed;
   const { namespace, name } = book.metadata;
-  const restoredFrom = recovery.stamp;
+  const known = { restoredFrom: recovery.stamp, hasReplicatedLog: hasRaftSidecar(observed.statefulSet) || undefined };
   if (data.lostAfter !== undefined && book.spec.backup !== undefined) {
     const own = `${namespace}/${name}/${historyUid(book, data.timeline)}`;
-    return { restoredFrom, awaitedHistory: awaitedHistory(observed) ?? own };
+    return { ...known, awaitedHistory: awaitedHistory(observed) ?? own };
   }
-  if (hasReport) return { restoredFrom };
-  return { restoredFrom, awaitedHistory: recovery.isRunning ? bootstrapFolder(book) : awaitedHistory(observed) };
+  if (hasReport) return known;
+  return { ...known, awaitedHistory: recovery.isRunning ? bootstrapFolder(book) : awaitedHistory(observed) };
 }
 
 /**

@@ -1,9 +1,10 @@
 import type { OrderBook } from '@sluice/api';
 import { quorumKeys } from '@sluice/contract';
-import type { Lease, Pod, StatefulSet } from '@sluice/runtime';
+import type { Lease, PersistentVolumeClaim, Pod, StatefulSet } from '@sluice/runtime';
 import { describe, expect, it } from 'vitest';
 import { eventsOf } from '../events.ts';
 import { plan } from '../plan.ts';
+import { bookWith, claimOf, createdSet, observedWith, planned } from '../testing/plans.ts';
 import { specOf, World } from '../testing/world.ts';
 import { diverged, isReplicated, sizeOf } from './replication.ts';
 
@@ -41,13 +42,13 @@ describe('the desired number of members and pods', () => {
 });
 
 it('a book uses the replicated log once it has a second member, and never switches back', () => {
-  expect(isReplicated(book(1), undefined)).toBe(false);
-  expect(isReplicated(book(3), undefined)).toBe(true);
-  expect(isReplicated(book(1, { journal: { type: 'Replicated', fsync: 'EveryBatch' } }), undefined)).toBe(true);
+  expect(isReplicated(observedWith(book(1)))).toBe(false);
+  expect(isReplicated(observedWith(book(3)))).toBe(true);
+  expect(isReplicated(observedWith(book(1, { journal: { type: 'Replicated', fsync: 'EveryBatch' } })))).toBe(true);
   const world = new World();
   world.create(specOf({ replicas: 3 }));
   world.reconcile();
-  expect(isReplicated(book(1), world.statefulSet)).toBe(true);
+  expect(isReplicated(observedWith(book(1), { statefulSet: world.statefulSet }))).toBe(true);
   expect(world.statefulSet?.spec?.replicas).toBe(3);
   expect(world.others.has('PodDisruptionBudget/spot')).toBe(true);
 });
@@ -111,4 +112,26 @@ it('only pods that the StatefulSet controls are labeled and replaced, regardless
     ['spot-2', 'follower'],
   ]);
   expect(result.delete.map(({ object }) => object.metadata.name)).toEqual(['spot-0']);
+});
+
+describe('a manifest without spec.journal.type', () => {
+  const containersOver = (claims: PersistentVolumeClaim[]) => {
+    const { spec } = createdSet(observedWith(bookWith({}), { claims })).spec?.template ?? {};
+    return [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].map(({ name }) => name);
+  };
+  /** Returns the claim that a book with this journal leaves behind. */
+  const retainedBy = (type: 'File' | 'Replicated') => {
+    const book = bookWith({ journal: { type, fsync: 'EveryBatch' } });
+    const observed = observedWith(book, { statefulSet: createdSet(observedWith(book)), claims: [claimOf(0)] });
+    return claimOf(0, planned(observed).find('PersistentVolumeClaim', 'data-spot-0')?.metadata);
+  };
+
+  it('gets no sidecar for a new book, so that it fits the quota that it always fitted', () => {
+    expect(containersOver([])).toEqual(['order-book']);
+  });
+
+  it('opens a retained volume with the journal that wrote it', () => {
+    expect(containersOver([retainedBy('File')])).toEqual(['order-book']);
+    expect(containersOver([retainedBy('Replicated')])).toEqual(['order-book-log', 'order-book']);
+  });
 });

@@ -2,6 +2,7 @@ import type { OrderBook } from '@sluice/api';
 import {
   backupName,
   bookVariables,
+  claimRecords,
   keyFiles,
   LOG_PORT,
   leaderDirectives,
@@ -13,7 +14,7 @@ import {
   podOf,
   variables,
 } from '@sluice/contract';
-import type { ConditionInput, Lease, StatefulSet } from '@sluice/runtime';
+import type { ConditionInput, Lease, PersistentVolumeClaim, StatefulSet } from '@sluice/runtime';
 import type { ContainerResources } from '../../children/container-resources.ts';
 import { fromField, restrictedContainer } from '../../children/pod-security.ts';
 import type { Observed } from '../observed.ts';
@@ -38,13 +39,21 @@ type Container = PodSpec['containers'][number];
 /**
  * Reports whether the OrderBook uses a replicated log. The switch is permanent, because it removes the local journal.
  */
-export function isReplicated({ spec }: OrderBook, statefulSet: StatefulSet | undefined): boolean {
+export function isReplicated({
+  book,
+  statefulSet,
+  claims,
+}: Pick<Observed, 'book' | 'statefulSet' | 'claims'>): boolean {
+  const { spec } = book;
+  const isRetainedWithLog = (claim: PersistentVolumeClaim): boolean =>
+    claim.metadata.deletionTimestamp === undefined && claimRecords.read(claim).hasReplicatedLog === true;
   return (
     spec.replicas > 1 ||
     spec.journal.type === 'Replicated' ||
     // Backups need the replicated log, because the backup pod takes them by following it.
     spec.backup !== undefined ||
-    hasRaftSidecar(statefulSet)
+    hasRaftSidecar(statefulSet) ||
+    (statefulSet === undefined && claims.some(isRetainedWithLog))
   );
 }
 
