@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { nextAction, type Observed } from './cluster.ts';
+import { chooseShape, nextAction, type Observed } from './cluster.ts';
 import { nodeNames } from './kind-config.ts';
 
 const wanted = nodeNames('sluice');
@@ -33,4 +33,12 @@ test.each<[string, Partial<Observed>, ReturnType<typeof nextAction>]>([
   ['a user created the same cluster manually', { finished: false }, 'none'],
 ])('%s', (_, seen, action) => {
   expect(nextAction({ ...up, ...seen }, wanted)).toBe(action);
+});
+
+test('a command keeps an existing cluster of a shape that it accepts, and otherwise gets its first choice', () => {
+  const single = { nodes: nodes.slice(0, 1) };
+  expect(chooseShape({ nodes: [] }, ['single', 'full'])).toBe('single');
+  expect(chooseShape(up, ['single', 'full'])).toBe('full');
+  expect(chooseShape(single, ['full', 'single'])).toBe('single');
+  expect(chooseShape(single, ['full'])).toBe('full');
 });

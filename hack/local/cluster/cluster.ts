@@ -1,18 +1,21 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type Clock, systemClock, until } from '../../../operator/runtime/clock.ts';
+import { systemClock, until } from '../../../operator/runtime/clock.ts';
 import { attempt, run } from './command.ts';
 import { CLUSTER_NAME, type ClusterEnv, CONTEXT } from './environment.ts';
 import { ClusterError } from './errors.ts';
 import { writeWhole } from './files.ts';
 import { createKindCluster, deleteKindCluster, waitForSystemPods } from './kind.ts';
-import { hostPorts, kindConfig, nodeNames } from './kind-config.ts';
+import { hostPorts, kindConfig, nodeNames, type Shape } from './kind-config.ts';
 import type { Layout } from './layout.ts';
 import { checkPortsFree } from './ports.ts';
 import type { Step, StepContext } from './steps.ts';
 
 /** The CPU weight of the control plane node: four times the default, which the worker nodes keep. */
 const CONTROL_PLANE_CPU_SHARES = 4_096;
+
+/** The shapes that a command can use, in order of preference. */
+export type Shapes = readonly [Shape, ...Shape[]];
 
 interface Node {
   readonly name: string;
@@ -53,46 +56,63 @@ export function nextAction({ nodes, finished, outdated, ready }: Observed, wante
   return finished ? 'wait' : 'replace';
 }
 
+/** Returns the shape of the existing nodes if it is among the `acceptable` ones, and otherwise the first of those. */
+export function chooseShape({ nodes }: Pick<Observed, 'nodes'>, acceptable: Shapes): Shape {
+  return acceptable.find((shape) => nodeNames(CLUSTER_NAME, shape).length === nodes.length) ?? acceptable[0];
+}
+
 const READY_LIMIT_MS = 150_000;
 
 /** The step that creates or repairs the cluster. It is up to date while all nodes are ready. */
-export function clusterStep(paths: Layout, access: ClusterEnv, nodeImage: string, after: readonly string[]): Step {
+export function clusterStep(
+  paths: Layout,
+  access: ClusterEnv,
+  nodeImage: string,
+  shapes: Shapes,
+  after: readonly string[],
+): Step {
   return {
     name: 'cluster',
     version: '',
-    inputs: [kindConfig(access.kubernetes)],
+    inputs: [],
     after,
     outputs: [],
-    present: async () => nextAction(await observe(paths, access), nodeNames(CLUSTER_NAME)) === 'none',
+    present: async () => {
+      const observed = await observe(paths, access);
+      return nextAction(observed, nodeNames(CLUSTER_NAME, chooseShape(observed, shapes))) === 'none';
+    },
     lane: 'fetch',
-    run: (context) => bringUp(systemClock, paths, access, nodeImage, context),
+    run: (context) => bringUp(paths, access, nodeImage, shapes, context),
   };
 }
 
 async function bringUp(
-  clock: Clock,
   paths: Layout,
   access: ClusterEnv,
   nodeImage: string,
-  context: StepContext,
+  shapes: Shapes,
+  context: Parameters<Step['run']>[0],
 ): Promise<void> {
-  const wanted = nodeNames(CLUSTER_NAME);
+  const observed = await observe(paths, access);
+  const shape = chooseShape(observed, shapes);
+  const wanted = nodeNames(CLUSTER_NAME, shape);
   const { env } = access;
   const { log, signal } = context;
-  let action = nextAction(await observe(paths, access), wanted);
+  let action = nextAction(observed, wanted);
   if (action === 'start' || action === 'wait') {
     // The user's kubeconfig may have changed since the cluster was created.
     await attempt('kind', ['export', 'kubeconfig', '--name', CLUSTER_NAME], { env, log, signal });
     const begun = new Date();
-    if (action === 'start') await startNodes(access, context);
+    if (action === 'start') await startNodes(wanted, access, context);
     const settled = async (): Promise<boolean> => nextAction(await observe(paths, access, begun), wanted) === 'none';
-    action = (await until(clock, { limitMs: READY_LIMIT_MS, everyMs: 500 }, settled)) ? 'none' : 'replace';
+    action = (await until(systemClock, { limitMs: READY_LIMIT_MS, everyMs: 500 }, settled)) ? 'none' : 'replace';
   }
   if (action === 'replace') {
+    context.report(`replacing the cluster and its data with a new one of the nodes ${wanted.join(', ')}`);
     await deleteKindCluster(CLUSTER_NAME, { env, log, signal });
     action = 'create';
   }
-  if (action === 'create') await create(paths, access, nodeImage, context);
+  if (action === 'create') await create(paths, access, nodeImage, shape, context);
   await waitForSystemPods(CLUSTER_NAME, { env, log, signal });
 }
 
@@ -100,10 +120,11 @@ async function create(
   paths: Layout,
   access: ClusterEnv,
   nodeImage: string,
+  shape: Shape,
   { log, signal }: StepContext,
 ): Promise<void> {
   checkPortsFree(hostPorts);
-  const config = kindConfig(access.kubernetes);
+  const config = kindConfig(access.kubernetes, shape);
   await writeWhole(configFile(paths), config);
   await createKindCluster({ name: CLUSTER_NAME, nodeImage, config }, { env: access.env, log, signal });
   // Starting pods must not starve the API server. Some container engines cannot set CPU weights, which is harmless.
@@ -113,6 +134,9 @@ async function create(
     log,
     signal,
   });
+  // A second replica on the same node would only take CPU requests from the workloads.
+  const scale = ['--context', CONTEXT, '--namespace=kube-system', 'scale', 'deployment/coredns', '--replicas=1'];
+  if (shape === 'single') await run('kubectl', scale, { env: access.env, log, signal });
   const { nodes } = await observe(paths, access);
   await writeWhole(finishedFile(paths), nodes.map(({ id }) => id).join('\n'));
 }
@@ -120,8 +144,8 @@ async function create(
 /**
  * Starts the control plane and then the workers in order, so that each node is likely to get its previous IP address.
  */
-async function startNodes({ env }: ClusterEnv, { log, signal }: StepContext): Promise<void> {
-  for (const name of nodeNames(CLUSTER_NAME)) {
+async function startNodes(names: readonly string[], { env }: ClusterEnv, { log, signal }: StepContext): Promise<void> {
+  for (const name of names) {
     const { code, stderr } = await attempt('docker', ['start', name], { env, log, signal });
     if (code === 0) continue;
     checkPortsFree(hostPorts);
@@ -146,7 +170,8 @@ export async function observe(paths: Layout, { env, kubernetes }: ClusterEnv, si
     });
   const ids = await readFile(finishedFile(paths), 'utf8').catch(() => '');
   const finished = nodes.length > 0 && nodes.every(({ id }) => ids.includes(id));
-  const outdated = finished && (await readFile(configFile(paths), 'utf8').catch(() => '')) !== kindConfig(kubernetes);
+  const config = kindConfig(kubernetes, chooseShape({ nodes }, ['full', 'single']));
+  const outdated = finished && (await readFile(configFile(paths), 'utf8').catch(() => '')) !== config;
   const ready = nodes.some(({ running }) => running) ? await readyNodes(env, since) : undefined;
   return { nodes, finished, outdated, ready };
 }

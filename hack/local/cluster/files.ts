@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { accessSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { access, chmod, cp, mkdir, realpath, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { access, chmod, cp, link, mkdir, realpath, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 
 export async function exists(path: string): Promise<boolean> {
@@ -32,11 +32,12 @@ export async function copyProgram(from: string, to: string): Promise<void> {
   await chmod(to, 0o755);
 }
 
-/** Copies programs from one directory to another. A multi-call binary is copied once, and its names stay symlinks. */
-export async function copyPrograms(names: readonly string[], from: string, to: string): Promise<void> {
+/** Hard-links programs into another directory of the cache. The names of a multi-call binary stay symlinks. */
+export async function linkPrograms(names: readonly string[], from: string, to: string): Promise<void> {
+  await mkdir(to, { recursive: true });
   for (const name of names) {
     const target = basename(await realpath(join(from, name)));
-    if (!(await exists(join(to, target)))) await copyProgram(join(from, name), join(to, target));
+    if (!(await exists(join(to, target)))) await link(join(from, target), join(to, target));
     if (target !== name) await symlink(target, join(to, name));
   }
 }

@@ -4,8 +4,11 @@ import type { KubernetesRelease } from './kubernetes-release.ts';
 /** Host ports that forward to the NodePorts with the same numbers. They listen on loopback only. */
 export const hostPorts: readonly number[] = Array.from({ length: 11 }, (_, index) => 30080 + index);
 
+/** `full` has a control plane node and three workers. `single` has one node, and is created in less time. */
+export type Shape = 'single' | 'full';
+
 /** The regions that the worker nodes simulate. Each has one zone. */
-const regions = ['eu', 'us', 'ap'] as const;
+const regions: Readonly<Record<Shape, readonly string[]>> = { single: [], full: ['eu', 'us', 'ap'] };
 
 /**
  * The Service CIDR. This is kind's default, set explicitly because an iptables rule on the nodes depends on it
@@ -40,7 +43,7 @@ const betaFeatures = {
 };
 
 /** Returns the kind configuration: a control plane node with the host port mappings, and one worker per region. */
-export function kindConfig({ minor }: KubernetesRelease): string {
+export function kindConfig({ minor }: KubernetesRelease, shape: Shape = 'full'): string {
   return stringify({
     kind: 'Cluster',
     apiVersion: 'kind.x-k8s.io/v1alpha4',
@@ -57,7 +60,7 @@ export function kindConfig({ minor }: KubernetesRelease): string {
           protocol: 'TCP',
         })),
       },
-      ...regions.map((region) => ({
+      ...regions[shape].map((region) => ({
         role: 'worker',
         labels: { 'topology.kubernetes.io/region': region, 'topology.kubernetes.io/zone': `${region}-1` },
       })),
@@ -75,7 +78,7 @@ export function singleNodeConfig(): string {
 }
 
 /** The names that kind gives the nodes of this configuration. */
-export function nodeNames(cluster: string): string[] {
-  const workers = regions.map((_, index) => `${cluster}-worker${index === 0 ? '' : index + 1}`);
+export function nodeNames(cluster: string, shape: Shape = 'full'): string[] {
+  const workers = regions[shape].map((_, index) => `${cluster}-worker${index === 0 ? '' : index + 1}`);
   return [`${cluster}-control-plane`, ...workers];
 }

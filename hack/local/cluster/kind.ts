@@ -24,11 +24,9 @@ export async function deleteKindCluster(name: string, options: CommandOptions): 
   await run('kind', ['delete', 'cluster', '--name', name], options);
 }
 
-/** Waits until the nodes, the cluster DNS and the volume provisioner are ready. */
+/** Waits until the nodes and the cluster DNS are ready. */
 export async function waitForSystemPods(name: string, options: CommandOptions): Promise<void> {
   const wait = ['--context', `kind-${name}`, 'wait', '--all', '--timeout=5m'];
   await run('kubectl', [...wait, 'nodes', '--for=condition=Ready'], options);
-  for (const namespace of ['kube-system', 'local-path-storage']) {
-    await run('kubectl', [...wait, 'deployment', '--for=condition=Available', `--namespace=${namespace}`], options);
-  }
+  await run('kubectl', [...wait, 'deployment', '--for=condition=Available', '--namespace=kube-system'], options);
 }

@@ -6,6 +6,8 @@ export interface Layout {
   readonly root: string;
   /** Downloaded and compiled binaries, such as etcd, kube-apiserver and kind. */
   readonly bin: string;
+  /** The Go toolchain of a host that has none. */
+  readonly go: string;
   readonly stamps: string;
   readonly logs: string;
   /** Unpacked Debian packages of the private container engine. */
@@ -36,6 +38,7 @@ export function layout(env: NodeJS.ProcessEnv = process.env): Layout {
   return {
     root,
     bin: join(root, 'bin'),
+    go: join(root, 'go'),
     stamps: join(root, 'stamps'),
     logs: join(root, 'logs'),
     engine: join(root, 'engine'),

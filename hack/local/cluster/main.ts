@@ -1,12 +1,14 @@
 /** `node hack/local/cluster/main.ts COMMAND`: manages this repository's kind cluster. See docs/development/local-cluster.md. */
 
+import { createScreen } from '../../../cli/screen/screen.ts';
+import { systemClock } from '../../../operator/runtime/clock.ts';
 import { addonNames, installAddon, isAddonName } from './addons/install.ts';
 import { down } from './down.ts';
 import { clusterEnv, loadImages } from './env.ts';
 import { ClusterError } from './errors.ts';
 import { binaryNames, ensureBinaries, isBinaryName } from './from-source/binaries.ts';
 import { statusLines } from './status.ts';
-import { bringUp } from './up.ts';
+import { up } from './up.ts';
 
 const usage = `usage: node hack/local/cluster/main.ts COMMAND
   up [ADDON…]        create or repair the kind cluster, and install add-ons: ${addonNames.join(', ')}
@@ -30,7 +32,7 @@ async function main([verb, ...rest]: readonly string[]): Promise<void> {
     case 'up': {
       const unknown = rest.find((name) => !isAddonName(name));
       if (unknown !== undefined) reject(`unknown add-on ${unknown}; valid names are ${addonNames.join(', ')}`);
-      await bringUp(process.stderr, stop.signal);
+      await up(createScreen(systemClock, process.stderr), { signal: stop.signal });
       // The installation of an add-on needs no cleanup, so an interrupt may end the process at once.
       for (const signal of SIGNALS) process.removeAllListeners(signal);
       for (const name of rest.filter(isAddonName)) await installAddon(name, console.error);

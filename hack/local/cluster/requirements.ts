@@ -46,7 +46,7 @@ const leastGo = [1, 26, 4] as const;
 /** The limits that kind's known issues recommend. Below them, the pods of four nodes fail with "too many open files". */
 const leastInotify = { max_user_instances: 512, max_user_watches: 524_288 } as const;
 
-/** The capabilities that containers and mmdebstrap require, with their bit numbers from capability.h. */
+/** The capabilities that containers and the build of the node image require, with their bit numbers from capability.h. */
 const capabilitiesNeeded = { CAP_NET_ADMIN: 12, CAP_SYS_CHROOT: 18, CAP_SYS_ADMIN: 21, CAP_MKNOD: 27 } as const;
 
 /** Inspects the host. Capabilities, user namespaces and cgroups exist only on Linux. */
@@ -178,7 +178,8 @@ export async function goProblems(): Promise<ClusterError[]> {
   const cwd = join(goModules, goPrograms.metricsServer.module);
   const result = await attempt('go', ['env', 'GOVERSION'], { cwd }).catch(() => undefined);
   if (result !== undefined && isRecentGo(result.stdout.trim())) return [];
-  const install = process.platform === 'darwin' ? 'brew install go' : 'sudo snap install go --classic';
+  const commands: Record<string, string> = { darwin: 'brew install go', win32: 'winget install GoLang.Go' };
+  const install = commands[process.platform] ?? 'sudo snap install go --classic';
   const message = `Go ${leastGo.join('.')} or newer was not found: run \`${install}\`, or see https://go.dev/doc/install`;
   return [new ClusterError('SLUICE_TOOL_MISSING', message)];
 }

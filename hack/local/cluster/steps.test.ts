@@ -2,8 +2,8 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { createScreen } from '../../../cli/screen/screen.ts';
 import { systemClock } from '../../../operator/runtime/clock.ts';
-import { createProgress, lineOutput } from './progress.ts';
 import { runSteps, type Step, stepDigests, stepsToDo } from './steps.ts';
 
 let folder = '';
@@ -34,11 +34,8 @@ function step(name: string, overrides: Partial<Step> = {}): Step {
 
 async function run(steps: readonly Step[], signal = new AbortController().signal): Promise<string[]> {
   log = [];
-  const progress = createProgress(
-    systemClock,
-    lineOutput(() => {}),
-  );
-  await runSteps(systemClock, steps, { stamps: output('stamps'), logs: output('logs'), progress, signal });
+  const screen = createScreen(systemClock, { write: () => {} });
+  await runSteps(steps, { stamps: output('stamps'), logs: output('logs'), screen, signal });
   return log;
 }
 

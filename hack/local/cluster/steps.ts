@@ -1,8 +1,7 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Clock } from '../../../operator/runtime/clock.ts';
+import { during, type Screen } from '../../../cli/screen/screen.ts';
 import { digestOf, exists, writeWhole } from './files.ts';
-import type { Progress } from './progress.ts';
 
 /** The context that is passed to a step's `run` function. */
 export interface StepContext {
@@ -38,7 +37,6 @@ export interface Step {
 /** The record that is saved for a completed step. */
 interface Stamp {
   readonly digest: string;
-  readonly seconds: number;
 }
 
 /**
@@ -61,7 +59,7 @@ export function stepDigests(steps: readonly Step[]): ReadonlyMap<string, string>
 export interface RunOptions {
   readonly stamps: string;
   readonly logs: string;
-  readonly progress: Progress;
+  readonly screen: Screen;
   readonly signal: AbortSignal;
 }
 
@@ -69,8 +67,8 @@ export interface RunOptions {
  * Runs the steps that are not cached, each after its dependencies and one at a time per lane. `steps` must be in
  * topological order. Rejects with the first failure after all running steps have stopped.
  */
-export async function runSteps(clock: Clock, steps: readonly Step[], options: RunOptions): Promise<void> {
-  const { progress, stamps, logs } = options;
+export async function runSteps(steps: readonly Step[], options: RunOptions): Promise<void> {
+  const { stamps, logs } = options;
   mkdirSync(stamps, { recursive: true });
   mkdirSync(logs, { recursive: true });
   const digests = stepDigests(steps);
@@ -78,18 +76,14 @@ export async function runSteps(clock: Clock, steps: readonly Step[], options: Ru
   const lanes = new Map<Step['lane'], Promise<unknown>>();
   const stop = new AbortController();
   const signal = AbortSignal.any([options.signal, stop.signal]);
-  progress.begin(steps.map(({ name }) => ({ name, seconds: readStamp(stamps, name)?.seconds })));
 
   for (const step of steps) {
     const digest = digests.get(step.name) ?? '';
     const before = Promise.all(step.after.map((name) => done.get(name)));
     const work = before.then(async () => {
-      if (readStamp(stamps, step.name)?.digest === digest && (await isPresent(step))) {
-        progress.cached(step);
-        return;
-      }
+      if (readStamp(stamps, step.name)?.digest === digest && (await isPresent(step))) return;
       const lane = Promise.resolve(lanes.get(step.lane)).catch(() => {});
-      const turn = lane.then(() => build(clock, step, digest, { stamps, logs, progress, signal }));
+      const turn = lane.then(() => build(step, digest, { ...options, signal }));
       lanes.set(step.lane, turn);
       await turn;
     });
@@ -102,20 +96,16 @@ export async function runSteps(clock: Clock, steps: readonly Step[], options: Ru
   if (first !== undefined) throw first;
 }
 
-async function build(clock: Clock, step: Step, digest: string, options: RunOptions): Promise<void> {
-  const { stamps, logs, progress, signal } = options;
+async function build(step: Step, digest: string, { stamps, logs, screen, signal }: RunOptions): Promise<void> {
   signal.throwIfAborted();
-  const begun = clock.monotonic();
-  progress.started(step);
-  try {
-    await step.run({ log: join(logs, `${step.name}.log`), signal, report: progress.line });
-  } catch (error) {
-    progress.failed(step, signal.aborted ? 'stopped' : 'failed');
-    throw error;
-  }
-  const seconds = Math.round((clock.monotonic() - begun) / 100) / 10;
-  await writeWhole(stampPath(stamps, step.name), JSON.stringify({ digest, seconds } satisfies Stamp));
-  progress.built(step, seconds);
+  const context = { log: join(logs, `${step.name}.log`), signal, report: screen.line };
+  await during(
+    screen,
+    step.name,
+    () => step.run(context),
+    () => step.version,
+  );
+  await writeWhole(stampPath(stamps, step.name), JSON.stringify({ digest } satisfies Stamp));
 }
 
 /**

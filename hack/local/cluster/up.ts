@@ -1,79 +1,92 @@
+import type { Screen } from '../../../cli/screen/screen.ts';
 import { systemClock } from '../../../operator/runtime/clock.ts';
-import { clusterStep } from './cluster.ts';
+import { clusterStep, type Shapes } from './cluster.ts';
 import { attempt } from './command.ts';
 import { type ClusterEnv, CONTEXT } from './environment.ts';
 import { accessFor, findPath } from './find-path.ts';
 import { nodeBaseImage } from './from-source/base-images.ts';
 import { enginePackagesStep, engineStep, runningEngineStep } from './from-source/engine.ts';
 import { goPrograms, goStep } from './from-source/go-programs.ts';
+import { ensureGo } from './from-source/go-toolchain.ts';
 import { kubernetesStep } from './from-source/kubernetes.ts';
 import { builtNodeImage, nodeImagePrograms, nodeImageStep } from './from-source/node-image.ts';
 import { nodeRootfsStep } from './from-source/node-rootfs.ts';
 import { programStep } from './from-source/programs.ts';
-import { warmCacheStep } from './from-source/warm-cache.ts';
 import { type ClusterRelease, clusterRelease } from './kubernetes-release.ts';
 import { type Layout, layout } from './layout.ts';
 import { takeLock } from './lock.ts';
-import { createProgress, duration, lineOutput, type Output } from './progress.ts';
 import { kubectlStep, publishedImages, pullStep } from './published-images.ts';
-import { goProblems, machineProblems, requireNone, thisMachine } from './requirements.ts';
+import { machineProblems, requireNone, thisMachine } from './requirements.ts';
 import { type Path, readState, type State, writeState } from './state.ts';
 import { runSteps, type Step, stepsToDo } from './steps.ts';
 
 const LOCK_WAIT_MS = 30 * 60_000;
 
-/**
- * Creates or repairs the cluster without its add-ons, and does nothing if it is healthy. `report` receives one line per step. Rejects with
- * a ClusterError whose message states what is missing.
- */
-export async function up(report: (line: string) => void): Promise<void> {
-  await bringUp(lineOutput(report), new AbortController().signal);
+export interface UpOptions {
+  /** Default: only the full cluster. A cluster of a shape that is not listed is replaced. */
+  readonly shapes?: Shapes;
+  /** Called as soon as images can be built, which in a first run is long before the cluster is ready. */
+  readonly onEngineReady?: () => void;
+  readonly signal?: AbortSignal;
 }
 
-export async function bringUp(output: Output, signal: AbortSignal): Promise<void> {
+/**
+ * Creates or repairs the cluster without its add-ons, and does nothing if it is healthy. Rejects with a ClusterError whose
+ * message states what is missing.
+ */
+export async function up(screen: Screen, options: UpOptions = {}): Promise<void> {
+  const { shapes = ['full'], onEngineReady, signal = new AbortController().signal } = options;
   const paths = layout();
-  const progress = createProgress(systemClock, output);
-  const begun = systemClock.monotonic();
-  const release = await takeLock(systemClock, {
-    path: paths.lock,
-    doing: 'starting the cluster',
-    waitMs: LOCK_WAIT_MS,
-    report: progress.line,
-  });
+  const lock = { path: paths.lock, doing: 'starting the cluster', waitMs: LOCK_WAIT_MS, report: screen.line };
+  const release = await takeLock(systemClock, lock);
   try {
     const known = await readState(paths);
-    const path = await findPath(known, paths, progress.line);
-    const plan = await planFor(path, paths);
+    const path = await findPath(known, paths, screen.line);
+    const plan = await planFor(path, paths, shapes);
     const todo = await stepsToDo(plan.steps, paths.stamps);
     if (todo.length > 0 || known === undefined) {
-      requireNone([
-        ...machineProblems(path, await thisMachine(paths), paths, known !== undefined),
-        ...(todo.some(({ lane }) => lane === 'compile') ? await goProblems() : []),
-      ]);
-      await runSteps(systemClock, plan.steps, { stamps: paths.stamps, logs: paths.logs, progress, signal });
-      await writeState(paths, plan.state);
+      requireNone(machineProblems(path, await thisMachine(paths), paths, known !== undefined));
+      await ensureGo(screen.line);
+      const steps = [...plan.steps, stateStep(paths, plan, onEngineReady)];
+      await runSteps(steps, { stamps: paths.stamps, logs: paths.logs, screen, signal });
     }
-    const seconds = (systemClock.monotonic() - begun) / 1000;
-    progress.line(`the cluster is up: context ${CONTEXT} (${duration(seconds)})`);
+    screen.line(`the cluster is up: context ${CONTEXT}`);
   } finally {
-    progress.end();
     await release();
   }
 }
 
 interface Plan {
   readonly steps: readonly Step[];
-  /** The state to save when all steps have completed. */
   readonly state: State;
 }
 
-async function planFor(path: Path, paths: Layout): Promise<Plan> {
-  const access = accessFor(path, paths);
-  const plan = path.images === 'built' ? builtPlan : pulledPlan;
-  return plan(path, paths, clusterRelease(process.env, path.images), access);
+/**
+ * The step that saves the state, which image builds read. It waits for kind, so that those builds find Go's standard
+ * library compiled.
+ */
+function stateStep(paths: Layout, { steps, state }: Plan, onSaved?: () => void): Step {
+  const after = steps.map(({ name }) => name).filter((name) => name === 'node-base' || name === 'kind');
+  const run = (): Promise<void> => writeState(paths, state).then(onSaved);
+  return {
+    name: 'state',
+    version: '',
+    inputs: [],
+    after,
+    outputs: [],
+    present: async () => false,
+    lane: 'compile',
+    run,
+  };
 }
 
-function builtPlan(path: Path, paths: Layout, release: ClusterRelease, access: ClusterEnv): Plan {
+async function planFor(path: Path, paths: Layout, shapes: Shapes): Promise<Plan> {
+  const access = accessFor(path, paths);
+  const plan = path.images === 'built' ? builtPlan : pulledPlan;
+  return plan(path, paths, clusterRelease(process.env, path.images), access, shapes);
+}
+
+function builtPlan(path: Path, paths: Layout, release: ClusterRelease, access: ClusterEnv, shapes: Shapes): Plan {
   const { env } = access;
   const node = nodeBaseImage(paths, env);
   const nodeImage = builtNodeImage(release);
@@ -82,16 +95,21 @@ function builtPlan(path: Path, paths: Layout, release: ClusterRelease, access: C
     path.engine === 'private' ? engineStep(paths, env) : runningEngineStep(env),
     kubernetesStep(paths, release),
     ...[goPrograms.kind, ...nodeImagePrograms].map((program) => programStep(program, paths.bin)),
-    warmCacheStep(nodeImagePrograms.map(({ name }) => name)),
-    nodeRootfsStep(paths),
     node.step,
+    nodeRootfsStep(paths),
     nodeImageStep(paths, release, env),
-    clusterStep(paths, access, nodeImage, ['node-image', 'kind']),
+    clusterStep(paths, access, nodeImage, shapes, ['node-image', 'kind']),
   ];
   return { steps, state: { path, baseImage: node.ref, nodeImage } };
 }
 
-async function pulledPlan(path: Path, paths: Layout, release: ClusterRelease, access: ClusterEnv): Promise<Plan> {
+async function pulledPlan(
+  path: Path,
+  paths: Layout,
+  release: ClusterRelease,
+  access: ClusterEnv,
+  shapes: Shapes,
+): Promise<Plan> {
   const { env } = access;
   const { nodeImage } = release;
   const kind = (await hasPinnedKind(env)) ? [] : [goStep(goPrograms.kind, paths.bin)];
@@ -100,7 +118,7 @@ async function pulledPlan(path: Path, paths: Layout, release: ClusterRelease, ac
     pullStep('node-base', publishedImages.base, env),
     kubectlStep(paths, release, env),
     ...kind,
-    clusterStep(paths, access, nodeImage, ['node-image', 'kubectl', ...kind.map(({ name }) => name)]),
+    clusterStep(paths, access, nodeImage, shapes, ['node-image', 'kubectl', ...kind.map(({ name }) => name)]),
   ];
   return { steps, state: { path, baseImage: publishedImages.base, nodeImage } };
 }

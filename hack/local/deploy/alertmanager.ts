@@ -2,7 +2,6 @@ import type { Step } from '../../../cli/screen/screen.ts';
 import { hasRegistry } from '../cluster/env.ts';
 import { ALERTMANAGER_PROGRAM, ALERTMANAGER_VERSION } from '../cluster/from-source/alertmanager.ts';
 import { ensureBinaries } from '../cluster/from-source/binaries.ts';
-import { ownImages } from '../cluster/from-source/system-images.ts';
 import { layout } from '../cluster/layout.ts';
 import { publishedImages } from '../cluster/published-images.ts';
 import type { Kubectl } from './kubectl.ts';
@@ -27,8 +26,7 @@ export async function installAlertmanager(kubectl: Kubectl, step: Step, changes:
 
 /** Builds an image from Debian's package and loads it into the nodes, for when no registry is reachable. */
 async function ownImage(step: Step): Promise<string> {
-  // The BusyBox image has the C library, and loads into the nodes much faster than one with Node.js.
-  const dockerfile = `FROM ${ownImages.localPathHelper}\nCOPY usr /usr\nENTRYPOINT ["${ALERTMANAGER_PROGRAM}"]\n`;
+  const dockerfile = `FROM scratch\nCOPY . /\nENTRYPOINT ["${ALERTMANAGER_PROGRAM}"]\n`;
   return loadOwnImage(step, `sluice/alertmanager:${ALERTMANAGER_VERSION}`, dockerfile, async () => {
     await ensureBinaries(['alertmanager'], (line) => step.update(line));
     return layout().alertmanager;

@@ -139,7 +139,8 @@ export async function onEngine(...args: string[]): Promise<void> {
   await run('docker', args, { env });
 }
 
-async function containerOf(client: KubeClient, key: ObjectKey, name: string | undefined) {
+/** Returns the node and the ID of a pod's container. `name` defaults to the first container. */
+export async function containerOf(client: KubeClient, key: ObjectKey, name: string | undefined) {
   const pod = await client.get(Pod, key);
   const { containerStatuses = [], initContainerStatuses = [] } = pod?.status ?? {};
   const status = [...containerStatuses, ...initContainerStatuses].find(

@@ -41,7 +41,7 @@ async function main({ context, load, undeploy, watched }: Flags): Promise<void> 
   const screen = createScreen(systemClock, process.stdout);
   const kubectl = kubectlFor(context);
   if (undeploy) return during(screen, 'undeploy', (step) => uninstallOperator(kubectl, step));
-  if (context === CONTEXT) await during(screen, 'cluster', (step) => up((line) => step.update(line)));
+  if (context === CONTEXT) await up(screen, { shapes: ['full', 'single'] });
   const refs = await during(screen, 'images', (step) => operatorImages(step, { load }));
   await during(screen, 'operator', (step) => installOperator(kubectl, refs, step, watched));
 }

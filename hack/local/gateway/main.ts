@@ -6,7 +6,7 @@ import { kubectlFor } from '../deploy/kubectl.ts';
 import { gateway, installGateway } from './install.ts';
 
 const screen = createScreen(systemClock, process.stderr);
-await during(screen, 'cluster', (step) => up((line) => step.update(line)));
+await up(screen, { shapes: ['full', 'single'] });
 await during(screen, 'gateway', (step) => installGateway(kubectlFor(), step));
 console.log(
   `spec.expose: { host: shop.example.com, gatewayName: ${gateway.name}, gatewayNamespace: ${gateway.namespace} }`,

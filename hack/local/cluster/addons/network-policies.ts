@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { attempt, run } from '../command.ts';
 import { type ClusterEnv, CONTEXT } from '../environment.ts';
 import { goPrograms } from '../from-source/go-programs.ts';
-import { ownImages } from '../from-source/system-images.ts';
+import { SYSTEM_IMAGE } from '../from-source/system-images.ts';
 import type { Step } from '../steps.ts';
 
-// NetworkPolicy enforcement for the cluster that is built from source, whose cnid only sets up routing. With the
-// published node image, kindnet enforces NetworkPolicies.
+// NetworkPolicy enforcement for the cluster that is built from source, whose node agent only sets up routing. With
+// the published node image, kindnet enforces NetworkPolicies.
 
 const { name, version } = goPrograms.networkPolicies;
 
@@ -15,7 +15,7 @@ const { name, version } = goPrograms.networkPolicies;
 export function networkPoliciesStep({ env }: ClusterEnv, image: string): Step {
   const manifest = readFileSync(join(import.meta.dirname, 'network-policies.yaml'), 'utf8')
     .replace('IMAGE', image)
-    .replace('IPTABLES', ownImages.cni);
+    .replace('IPTABLES', SYSTEM_IMAGE);
   const kubectl = ['--context', CONTEXT];
   const daemonSet = ['--namespace=kube-system', `daemonset/${name}`];
   return {

@@ -10,24 +10,23 @@ export const ALERTMANAGER_VERSION = '0.28.1';
 /** The name of Debian's package and of its binary. */
 export const ALERTMANAGER_PROGRAM = 'prometheus-alertmanager';
 
-const debianPackage: DebianPackage = { name: ALERTMANAGER_PROGRAM, suite: 'trixie', version: ALERTMANAGER_VERSION };
+const packages: readonly DebianPackage[] = [
+  { name: ALERTMANAGER_PROGRAM, suite: 'trixie', version: ALERTMANAGER_VERSION },
+  // With the C library, the unpacked directory is a complete image.
+  { name: 'libc6', suite: 'bookworm', version: '2.36' },
+];
 
 /** Unpacks Debian's Alertmanager into the cache folder, which is much faster than compiling it. It has no web UI. */
 export function alertmanagerStep(paths: Layout): Step {
   return {
     name: 'alertmanager',
     version: ALERTMANAGER_VERSION,
-    inputs: [debianPackage.suite],
+    inputs: packages.map(({ name, suite }) => `${name}/${suite}`),
     after: [],
     outputs: [unpackedProgram(paths)],
     lane: 'fetch',
     run: async (context) => {
-      const files = await downloadPackages(
-        paths,
-        [debianPackage],
-        join(paths.scratch, 'alertmanager-packages'),
-        context,
-      );
+      const files = await downloadPackages(paths, packages, join(paths.scratch, 'alertmanager-packages'), context);
       const unpacked = await emptyFolder(join(paths.scratch, 'alertmanager'));
       await unpack(files, unpacked, context);
       await putInPlace(unpacked, paths.alertmanager);

@@ -5,7 +5,7 @@ import { contentDigest, copyProgram, digestOf, emptyFolder } from '../files.ts';
 import type { Layout } from '../layout.ts';
 import type { Step } from '../steps.ts';
 import { type DebianPackage, downloadPackages, unpack } from './debian.ts';
-import { buildFromFolder, imageId } from './engine.ts';
+import { imageId, importFolder } from './engine.ts';
 
 export interface BuiltImage {
   readonly ref: string;
@@ -48,7 +48,7 @@ export function nodeBaseImage(paths: Layout, env: NodeJS.ProcessEnv): BuiltImage
       await writeFile(join(folder, 'etc/group'), 'root:x:0:\nnonroot:x:65532:\n');
       await mkdir(join(folder, 'tmp'));
       await chmod(join(folder, 'tmp'), 0o1777);
-      await buildFromFolder(ref, folder, ['CMD ["node"]'], env, context);
+      await importFolder(ref, folder, ['CMD ["node"]'], env, context);
       await rm(scratch, { recursive: true });
     },
   };
@@ -56,7 +56,7 @@ export function nodeBaseImage(paths: Layout, env: NodeJS.ProcessEnv): BuiltImage
 }
 
 /** Concatenates all CA certificates into one bundle, as the package's post-install script would. */
-async function writeCertificateBundle(folder: string): Promise<void> {
+export async function writeCertificateBundle(folder: string): Promise<void> {
   const paths = globSync('usr/share/ca-certificates/mozilla/*.crt', { cwd: folder }).sort();
   const texts = await Promise.all(paths.map((path) => readFile(join(folder, path), 'utf8')));
   await mkdir(join(folder, 'etc/ssl/certs'), { recursive: true });

@@ -13,11 +13,13 @@ export interface CondaPrograms {
   readonly packages: readonly string[];
   readonly version: string;
   readonly programs: readonly string[];
+  /** The directory of the package that contains `programs`. Default: `bin`. */
+  readonly from?: string;
 }
 
 /** Downloads the binaries into `folder`. Each one atomically replaces any file with the same name. */
 export async function downloadFromConda(
-  { packages, version, programs }: CondaPrograms,
+  { packages, version, programs, from = 'bin' }: CondaPrograms,
   folder: string,
   options: CommandOptions = {},
 ): Promise<void> {
@@ -28,7 +30,7 @@ export async function downloadFromConda(
     const create = ['create', '--yes', '--no-deps', '--always-copy', '--prefix', prefix];
     const specs = packages.map((name) => `${name}==${version}`);
     await run('micromamba', [...create, '--override-channels', '--channel', 'conda-forge', ...specs], options);
-    for (const name of programs) await rename(join(prefix, 'bin', name), join(folder, name));
+    for (const name of programs) await rename(join(prefix, from, name), join(folder, name));
   } finally {
     await rm(scratch, { recursive: true, force: true });
   }

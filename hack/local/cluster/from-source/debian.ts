@@ -54,9 +54,7 @@ export async function downloadPackages(
   folder: string,
   { log, signal }: StepContext,
 ): Promise<string[]> {
-  const options = await aptOptions(apt);
-  if (!updated.has(apt)) await run('apt-get', [...options, 'update'], { log, signal });
-  updated.add(apt);
+  const options = await updatedApt(apt, { log, signal });
   await emptyFolder(folder);
   const wanted = packages.map(({ name, suite }) => `${name}/${suite}`);
   await run('apt-get', [...options, 'download', ...wanted], { cwd: folder, log, signal });
@@ -72,8 +70,21 @@ export async function downloadPackages(
   });
 }
 
-/** Returns apt options that keep the package lists and settings for these suites separate from the host's. */
-async function aptOptions(apt: string): Promise<string[]> {
+/** Downloads packages of Debian 12 and all their dependencies into an emptied directory, and returns the files. */
+export async function downloadWithDependencies(
+  { apt }: Layout,
+  names: readonly string[],
+  folder: string,
+  context: StepContext,
+): Promise<string[]> {
+  const options = [...(await updatedApt(apt, context)), '-o', `Dir::Cache::archives=${await emptyFolder(folder)}`];
+  const flags = ['--yes', '--download-only', '--no-install-recommends', '--target-release=bookworm'];
+  await run('apt-get', [...options, 'install', ...flags, ...names], context);
+  return globSync(join(folder, '*.deb')).sort();
+}
+
+/** Updates package lists that are separate from the host's, once, and returns the apt options that select them. */
+async function updatedApt(apt: string, context: StepContext): Promise<string[]> {
   const mirror = debianMirror();
   const sources = (['trixie', 'bookworm'] as const).map(
     (suite) => `deb [signed-by=${KEYRING}] ${mirror} ${suite} main\n`,
@@ -85,21 +96,29 @@ async function aptOptions(apt: string): Promise<string[]> {
     'Dir::Etc::sourcelist': join(apt, 'sources.list'),
     'Dir::Etc::sourceparts': '/dev/null',
     'Dir::State::lists': join(apt, 'lists'),
+    // Resolve dependencies as if nothing were installed.
+    'Dir::State::status': '/dev/null',
     'Dir::Cache': join(apt, 'cache'),
     // Container images disable this cache, so that each apt command would parse the lists again.
     'Dir::Cache::pkgcache': 'pkgcache.bin',
+    // They also recompress the lists, which takes longer than downloading them.
+    'Acquire::GzipIndexes': 'false',
     // Skip translations and AppStream metadata, which make up most of the lists and are not needed.
     'Acquire::Languages': 'none',
     'Acquire::IndexTargets::deb::DEP-11::DefaultEnabled': 'false',
     'APT::Sandbox::User': 'root',
   };
-  return Object.entries(settings).flatMap(([name, value]) => ['-o', `${name}=${value}`]);
+  const options = Object.entries(settings).flatMap(([name, value]) => ['-o', `${name}=${value}`]);
+  if (!updated.has(apt)) await run('apt-get', [...options, 'update'], context);
+  updated.add(apt);
+  return options;
 }
 
 /** Extracts packages into a directory without running their maintainer scripts. */
 export async function unpack(files: readonly string[], folder: string, { log, signal }: StepContext): Promise<void> {
   await mkdir(folder, { recursive: true });
-  for (const file of files) await run('dpkg', ['-x', file, folder], { log, signal });
+  const extract = 'dpkg-deb --fsys-tarfile "$file" | tar -C "$0" --extract --keep-directory-symlink';
+  await run('bash', ['-c', `set -eo pipefail; for file; do ${extract}; done`, folder, ...files], { log, signal });
 }
 
 /** Installs the Debian package `packageName` on the host if `program` is missing. */

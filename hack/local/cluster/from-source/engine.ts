@@ -175,16 +175,18 @@ export async function imageId(ref: string, env: NodeJS.ProcessEnv): Promise<stri
   return code === 0 ? stdout.trim() : undefined;
 }
 
-/** Builds an image from scratch with `folder` as its root file system. `lines` are appended to the Dockerfile. */
-export async function buildFromFolder(
+/** The environment variable that Docker would set in an image without one. */
+export const PATH_VARIABLE = 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
+
+/** Creates an image with `folder` as its only layer. `instructions` are lines of a Dockerfile, such as `CMD`. */
+export async function importFolder(
   ref: string,
   folder: string,
-  lines: readonly string[],
+  instructions: readonly string[],
   env: NodeJS.ProcessEnv,
   { log, signal }: StepContext,
 ): Promise<void> {
-  const path = 'ENV PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin';
-  const dockerfile = `${folder}.Dockerfile`;
-  await writeFile(dockerfile, ['FROM scratch', 'COPY . /', path, ...lines, ''].join('\n'));
-  await run('docker', ['build', '--quiet', '--tag', ref, '--file', dockerfile, folder], { env, log, signal });
+  const changes = [`ENV ${PATH_VARIABLE}`, ...instructions].flatMap((change) => ['--change', change]);
+  const script = 'set -o pipefail; tar -C "$0" --create --xattrs --numeric-owner . | docker import "$@"';
+  await run('bash', ['-c', script, folder, ...changes, '-', ref], { env, log, signal });
 }

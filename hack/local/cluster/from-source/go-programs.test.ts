@@ -10,8 +10,6 @@ const programs = { ...goPrograms, ...testPrograms };
 const upstream: Partial<Record<keyof typeof programs, string>> = {
   kind: 'sigs.k8s.io/kind',
   etcd: 'go.etcd.io/etcd/server/v3',
-  cni: 'github.com/containernetworking/plugins',
-  localPath: 'github.com/rancher/local-path-provisioner',
   coredns: 'github.com/coredns/coredns',
   metricsServer: 'sigs.k8s.io/metrics-server',
   prometheus: 'github.com/prometheus/prometheus',
@@ -38,6 +36,6 @@ test.each(['1.34', '1.37'] as const)('the version shown for Kubernetes %s is the
 });
 
 test('the outputs of a step are its binaries and their symlinks', () => {
-  const { outputs } = goStep({ ...goPrograms.pause, names: ['sleep'] }, '/bin');
-  expect(outputs).toEqual(['/bin/pause', '/bin/sleep']);
+  const { outputs } = goStep({ ...goPrograms.node, names: ['sleep'] }, '/bin');
+  expect(outputs).toEqual(['/bin/agent', '/bin/pause', '/bin/sleep']);
 });

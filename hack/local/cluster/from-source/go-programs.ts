@@ -1,7 +1,10 @@
+import { existsSync, readFileSync } from 'node:fs';
 import { mkdir, rename, rm, symlink } from 'node:fs/promises';
-import { basename, dirname, join, resolve } from 'node:path';
+import { delimiter, dirname, join, resolve } from 'node:path';
+import { parseEnv } from 'node:util';
 import { type CommandOptions, run } from '../command.ts';
 import { contentDigest } from '../files.ts';
+import { layout } from '../layout.ts';
 import type { Step } from '../steps.ts';
 
 /** A Go module under hack/go and the binaries that are built from it. */
@@ -16,39 +19,30 @@ export interface GoProgram {
   readonly linkerFlags?: string;
   /** Symlink names for a multi-call binary, which selects its behavior by the name it is invoked with. */
   readonly names?: readonly string[];
-  /** The conda-forge packages that contain the same version of the binaries (programs.ts). */
+  /** The conda-forge packages that contain the binaries (programs.ts). */
   readonly conda?: readonly string[];
+  /** The version of those packages, if it is not `version`. */
+  readonly condaVersion?: string;
 }
 
 /** Release 3.x.y of Prometheus is version 0.3xx.y of its Go module. */
 export const PROMETHEUS_VERSION = '3.13.0';
 
-const cniPlugins = ['main/ptp', 'main/loopback', 'ipam/host-local', 'meta/portmap'];
-
 /**
- * The binaries of the cluster and its add-ons. A test checks that the versions match the go.mod files. Programs
- * share a module so that the Kubernetes client and gRPC are compiled only once. conda-forge's builds of
- * kind, etcd, CoreDNS and Prometheus are too old for this cluster.
+ * The binaries of the cluster, its add-ons and the tests' control plane. A test checks that the versions match the go.mod files. Programs
+ * share a module so that the Kubernetes client and gRPC are compiled only once.
  */
 export const goPrograms = {
   kind: { name: 'kind', version: '0.33.0', module: 'kind', programs: { 'sigs.k8s.io/kind': 'kind' } },
   etcd: { name: 'etcd', version: '3.6.5', module: 'system', programs: { 'go.etcd.io/etcd/server/v3': 'etcd' } },
-  pause: { name: 'pause', version: '1', module: 'pause', programs: { '.': 'pause' } },
-  cni: {
-    name: 'cni-plugins',
-    version: '1.9.1',
-    module: 'cni',
-    programs: Object.fromEntries(
-      cniPlugins.map((path) => [`github.com/containernetworking/plugins/plugins/${path}`, `cni/${basename(path)}`]),
-    ),
-  },
-  coredns: { name: 'coredns', version: '1.12.1', module: 'system', programs: { './coredns': 'coredns' } },
-  cnid: { name: 'cnid', version: '1', module: 'system', programs: { './cnid': 'cnid' } },
-  localPath: {
-    name: 'local-path-provisioner',
-    version: '0.0.30',
+  node: { name: 'node-agent', version: '1', module: 'node', programs: { './agent': 'agent', './pause': 'pause' } },
+  coredns: {
+    name: 'coredns',
+    version: '1.12.1',
     module: 'system',
-    programs: { 'github.com/rancher/local-path-provisioner': 'local-path-provisioner' },
+    programs: { './coredns': 'coredns' },
+    conda: ['coredns'],
+    condaVersion: '1.8.4',
   },
   metricsServer: {
     name: 'metrics-server',
@@ -65,8 +59,8 @@ export const goPrograms = {
     tags: 'remove_all_sd,enable_kubernetes_sd',
     linkerFlags: `-X github.com/prometheus/common/version.Version=${PROMETHEUS_VERSION}`,
   },
-  // The CNI daemon of the cluster that is built from source (cnid) only sets up routing, so this program enforces
-  // NetworkPolicies. kind's own network daemon uses the same module.
+  // The node agent only sets up routing, so this program enforces NetworkPolicies.
+  // kind's own network daemon uses the same module.
   networkPolicies: {
     name: 'kube-network-policies',
     version: '0.8.0',
@@ -102,12 +96,11 @@ export const testPrograms = {
 
 export const goModules = resolve(import.meta.dirname, '../../../go');
 
-const NO_DWARF = '-dwarf=false';
 /**
  * Compiling the Kubernetes client takes most of the time of the `system` module. Its programs only watch a few objects,
  * so the client is compiled without inlining.
  */
-const SYSTEM_FLAGS = ['-gcflags', `k8s.io/...=${NO_DWARF} -l`];
+const SYSTEM_FLAGS = ['-gcflags', 'k8s.io/...=-dwarf=false -l'];
 
 /** The step that builds a program into `bin`, statically linked and without cgo. */
 export function goStep(program: GoProgram, bin: string): Step {
@@ -144,19 +137,14 @@ export function goStep(program: GoProgram, bin: string): Step {
   };
 }
 
-/**
- * Returns the environment for Go builds. They use the user's Go caches, and flags are part of the cache key, so all
- * programs use the same flags. Without debug information, which the linker would strip, and with fewer garbage
- * collections, the compiler takes about a quarter less time.
- */
+/** Returns the environment for Go builds, which use the user's Go caches. */
 export function goEnvironment(env: NodeJS.ProcessEnv = process.env): NodeJS.ProcessEnv {
+  const GOROOT = layout(env).go;
   return {
     ...env,
-    CGO_ENABLED: '0',
-    GOFLAGS: `-trimpath -buildvcs=false -gcflags=all=${NO_DWARF}`,
-    GOWORK: 'off',
-    GOGC: '400',
-    GOMEMLIMIT: '1GiB',
+    // A Go in the cache exists only because the host had none that is recent enough (go-toolchain.ts).
+    ...(existsSync(GOROOT) && { GOROOT, GOTOOLCHAIN: 'auto', PATH: `${join(GOROOT, 'bin')}${delimiter}${env.PATH}` }),
+    ...parseEnv(readFileSync(join(goModules, 'build.env'), 'utf8')),
   };
 }
 
@@ -166,6 +154,6 @@ export function goEnvironment(env: NodeJS.ProcessEnv = process.env): NodeJS.Proc
  */
 export async function moduleSources(module: string, dependency: string, options: CommandOptions = {}): Promise<string> {
   const cwd = join(goModules, module);
-  const answer = await run('go', ['mod', 'download', '-json', dependency], { ...options, cwd });
+  const answer = await run('go', ['mod', 'download', '-json', dependency], { ...options, cwd, env: goEnvironment() });
   return (JSON.parse(answer) as { readonly Dir: string }).Dir;
 }

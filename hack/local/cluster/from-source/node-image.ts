@@ -1,28 +1,29 @@
 import { spawn } from 'node:child_process';
-import { cp, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { systemClock, until } from '../../../../operator/runtime/clock.ts';
 import { attempt, run } from '../command.ts';
 import { ClusterError } from '../errors.ts';
-import { contentDigest, copyPrograms, emptyFolder } from '../files.ts';
+import { contentDigest, emptyFolder, linkPrograms } from '../files.ts';
 import { type KubernetesRelease, kubernetesBin } from '../kubernetes-release.ts';
 import type { Layout } from '../layout.ts';
 import type { Step, StepContext } from '../steps.ts';
-import { imageId } from './engine.ts';
-import { goPrograms } from './go-programs.ts';
+import { imageId, importFolder } from './engine.ts';
+import { goModules, goPrograms } from './go-programs.ts';
 import { kubernetesStepName, nodePrograms } from './kubernetes.ts';
-import { kindSource, rootfsFolder } from './node-rootfs.ts';
-import { buildSystemImages, kubeadmImages, ownImages } from './system-images.ts';
+import { rootfsFolder } from './node-rootfs.ts';
+import { fillSystemLayer, kubeadmImages, SYSTEM_IMAGE, writeSystemImages } from './system-images.ts';
 
 export function builtNodeImage({ version }: KubernetesRelease): string {
   return `sluice/node:v${version}`;
 }
 
-const { pause, cni, localPath, cnid, coredns, etcd } = goPrograms;
-/** The programs in the node image, besides Kubernetes. */
-export const nodeImagePrograms = [pause, cni, localPath, cnid, coredns, etcd];
+/** The programs in the node image that come from neither Kubernetes nor Debian. */
+export const nodeImagePrograms = [goPrograms.node, goPrograms.coredns];
 
 const CONTAINERD_LIMIT_MS = 20_000;
+/** The directory into which a new containerd store unpacks its first layer. */
+const FIRST_SNAPSHOT = 'var/lib/containerd/io.containerd.snapshotter.v1.overlayfs/snapshots/1/fs';
 
 /**
  * The step that builds the kind node image from the root file system, the Kubernetes binaries and the system images.
@@ -53,26 +54,22 @@ async function nodeImage(
   env: NodeJS.ProcessEnv,
   context: StepContext,
 ): Promise<void> {
-  const refs = await buildSystemImages(paths, release, env, context);
+  const images = await writeSystemImages(paths, release, context);
   const folder = await emptyFolder(join(paths.scratch, 'node'));
   await copyBinaries(paths, release, folder);
   await writeContainerdConfig(paths, release, folder, context);
-  await writeManifests(folder, context);
-  await unpackImages(paths, refs, folder, env, context);
+  await writeManifests(folder);
+  await unpackImages(paths, images, folder, context);
+  await fillSystemLayer(paths, release, join(folder, FIRST_SNAPSHOT), context);
   await importFolders([rootfsFolder(paths), folder], builtNodeImage(release), env, context);
-  await rm(join(paths.scratch), { recursive: true, force: true });
+  for (const name of ['images', 'node', 'node-whole']) await rm(join(paths.scratch, name), { recursive: true });
 }
 
 async function copyBinaries(paths: Layout, release: KubernetesRelease, folder: string): Promise<void> {
-  const copies: Record<string, string> = {
-    [join(paths.bin, 'cni')]: 'opt/cni/bin',
-    [join(paths.engine, 'usr/sbin/runc')]: 'usr/local/sbin/runc',
-  };
-  for (const name of ['containerd', 'ctr', 'containerd-shim-runc-v2']) {
-    copies[join(paths.engine, 'usr/bin', name)] = `usr/local/bin/${name}`;
-  }
-  for (const [from, to] of Object.entries(copies)) await cp(from, join(folder, to), { recursive: true });
-  await copyPrograms(nodePrograms, kubernetesBin(paths, release), join(folder, 'usr/bin'));
+  const bin = join(folder, 'usr/local/bin');
+  await linkPrograms(['containerd', 'ctr', 'containerd-shim-runc-v2'], join(paths.engine, 'usr/bin'), bin);
+  await linkPrograms(['runc'], join(paths.engine, 'usr/sbin'), bin);
+  await linkPrograms(nodePrograms, kubernetesBin(paths, release), join(folder, 'usr/bin'));
   await mkdir(join(folder, 'kind/manifests'), { recursive: true });
   await writeFile(join(folder, 'kind/version'), `v${release.version}`);
 }
@@ -100,51 +97,19 @@ async function writeContainerdConfig(
   await writeFile(join(folder, 'etc/containerd/cri-base.json'), JSON.stringify(spec));
 }
 
-/** Writes kind's default storage and CNI manifests, with the locally built images substituted. */
-async function writeManifests(folder: string, context: StepContext): Promise<void> {
-  const source = join(await kindSource(context), 'pkg/build/nodeimage');
-  const storage = await goConstant(join(source, 'const_storage.go'), 'defaultStorageManifest', {
-    storageProvisionerImage: ownImages.localPath,
-    storageHelperImage: ownImages.localPathHelper,
-  });
-  const network = await goConstant(join(source, 'const_cni.go'), 'defaultCNIManifest', {
-    kindnetdImage: `${ownImages.cni}\n        command: ["cnid"]`,
-  });
-  const nodeName = [
-    '        env:',
-    '        - name: NODE_NAME',
-    '          valueFrom:',
-    '            fieldRef:',
-    '              fieldPath: spec.nodeName',
-  ];
-  await writeFile(join(folder, 'kind/manifests/default-storage.yaml'), storage);
-  await writeFile(
-    join(folder, 'kind/manifests/default-cni.yaml'),
-    network.replace('        env:', nodeName.join('\n')),
-  );
-}
-
-/** Returns the value of a raw string constant in a Go file, substituting `values` for the constants it concatenates. */
-async function goConstant(file: string, name: string, values: Readonly<Record<string, string>>): Promise<string> {
-  const [, text] = new RegExp(`const ${name} = \`([\\s\\S]*)\``).exec(await readFile(file, 'utf8')) ?? [];
-  if (text === undefined) throw new Error(`${file} has no constant ${name}`);
-  return Object.entries(values).reduce((all, [key, value]) => all.replaceAll(`\` + ${key} + \``, value), text);
+/** Writes the manifests of the pod network and of the volume provisioner, which kind applies to a new cluster. */
+async function writeManifests(folder: string): Promise<void> {
+  for (const name of ['default-cni.yaml', 'default-storage.yaml']) {
+    const text = await readFile(join(goModules, goPrograms.node.module, 'manifests', name), 'utf8');
+    await writeFile(join(folder, 'kind/manifests', name), text.replace('IMAGE', SYSTEM_IMAGE));
+  }
 }
 
 /**
  * Unpacks images into the node's containerd image store. This runs containerd on the host, because in a build container
  * the store would be an overlay on top of an overlay, which Linux rejects.
  */
-async function unpackImages(
-  paths: Layout,
-  refs: readonly string[],
-  folder: string,
-  env: NodeJS.ProcessEnv,
-  context: StepContext,
-): Promise<void> {
-  const { log, signal } = context;
-  const archive = join(paths.scratch, 'images.tar');
-  await run('docker', ['save', '--output', archive, ...refs], { env, log, signal });
+async function unpackImages(paths: Layout, images: string, folder: string, context: StepContext): Promise<void> {
   const runtime = await emptyFolder(join(paths.scratch, 'containerd'));
   const socket = join(runtime, 'c.sock');
   const settings = [
@@ -171,14 +136,13 @@ async function unpackImages(
     if (!(await until(systemClock, { limitMs: CONTAINERD_LIMIT_MS, everyMs: 200 }, isResponding))) {
       throw new ClusterError(
         'SLUICE_COMMAND_FAILED',
-        `containerd, which unpacks the system images, did not start in time; see the log in ${log}`,
+        `containerd, which unpacks the system images, did not start in time; see the log in ${context.log}`,
       );
     }
-    await run(...ctr('images', 'import', '--digests=false', archive));
-    // Prune the compressed layers, which are already unpacked, to keep the node image small.
-    await attempt(...ctr('content', 'prune', 'references'));
-    const images = (await run(...ctr('images', 'ls', '-q'))).split('\n').filter(Boolean);
-    for (const image of images) await run(...ctr('images', 'label', image, 'io.cri-containerd.image=managed'));
+    const [program, args] = ctr('images', 'import', '--digests=false', '-');
+    await run('bash', ['-c', 'tar -C "$0" --create . | "$@"', images, program, ...args], context);
+    const refs = (await run(...ctr('images', 'ls', '-q'))).split('\n').filter(Boolean);
+    for (const ref of refs) await run(...ctr('images', 'label', ref, 'io.cri-containerd.image=managed'));
   } finally {
     daemon.kill();
     await ended;
@@ -200,10 +164,8 @@ async function importFolders(
     'ENV container=docker',
     'STOPSIGNAL SIGRTMIN+3',
     'ENTRYPOINT ["/usr/local/bin/entrypoint","/sbin/init"]',
-  ].flatMap((change) => ['--change', change]);
-  const script =
-    'set -o pipefail; folder=$1; shift; tar -C "$folder" --create --xattrs --numeric-owner . | docker import "$@"';
-  await run('bash', ['-c', script, 'bash', whole, ...changes, '-', ref], { env, log, signal });
+  ];
+  await importFolder(ref, whole, changes, env, { log, signal });
   // Remove the previous image with this tag, which is now dangling.
   await attempt('docker', ['image', 'prune', '--force'], { env, log, signal });
 }

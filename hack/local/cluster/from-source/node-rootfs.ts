@@ -1,25 +1,27 @@
 import { globSync } from 'node:fs';
 import { appendFile, chmod, cp, mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { run } from '../command.ts';
 import { contentDigest, emptyFolder, putInPlace } from '../files.ts';
 import { POD_SUBNET, SERVICE_SUBNET } from '../kind-config.ts';
 import type { Layout } from '../layout.ts';
 import type { Step, StepContext } from '../steps.ts';
-import { debianMirror, ensureInstalled } from './debian.ts';
+import { writeCertificateBundle } from './base-images.ts';
+import { type DebianPackage, downloadPackages, downloadWithDependencies, unpack } from './debian.ts';
 import { goPrograms, moduleSources } from './go-programs.ts';
 
-/** Debian bookworm has systemd 252, which still supports cgroup v1. */
-const SUITE = 'bookworm';
-
-/** The packages of kind's base image, without the storage clients, plus busybox for system-images.ts. */
+/**
+ * The packages of kind's base image without the storage clients, the CNI plugins, and busybox for system-images.ts. They
+ * come from Debian 12, whose systemd 252 still supports cgroup v1.
+ */
 const packages = [
+  ...['base-files', 'bash', 'dash', 'coreutils', 'findutils', 'grep', 'sed', 'mawk', 'libc-bin', 'hostname', 'procps'],
   ...['systemd', 'systemd-sysv', 'conntrack', 'iptables', 'nftables', 'iproute2', 'ethtool', 'util-linux', 'mount'],
-  ...['kmod', 'libseccomp2', 'pigz', 'socat', 'e2fsprogs', 'bash', 'ca-certificates', 'curl', 'jq', 'procps'],
-  ...['busybox', 'hostname'],
+  ...['kmod', 'libseccomp2', 'pigz', 'ca-certificates', 'jq', 'containernetworking-plugins', 'busybox'],
 ];
+/** Debian 12 has etcd 3.4, which lacks the health endpoints that kubeadm probes. */
+const etcd: DebianPackage = { name: 'etcd-server', suite: 'trixie', version: '3.5.' };
 
-/** Files to delete: the systemd units that kind's Dockerfile also removes, and caches, documentation and logs. */
+/** Files to delete: the systemd units that kind's Dockerfile also removes, unused plugins and documentation. */
 const unwanted = [
   'lib/systemd/system/sysinit.target.wants/systemd-tmpfiles-setup.service',
   'lib/systemd/system/multi-user.target.wants/*',
@@ -28,10 +30,8 @@ const unwanted = [
   'lib/systemd/system/sockets.target.wants/*udev*',
   'lib/systemd/system/sockets.target.wants/*initctl*',
   'lib/systemd/system/basic.target.wants/*',
-  'var/cache/apt/*',
-  'var/lib/apt/lists/*',
+  'usr/lib/cni/!(ptp|loopback|host-local|portmap)',
   'usr/share/{doc,man,locale,info}/*',
-  'var/log/*.log',
 ];
 
 export function rootfsFolder(paths: Layout): string {
@@ -42,17 +42,14 @@ export function rootfsFolder(paths: Layout): string {
 export function nodeRootfsStep(paths: Layout): Step {
   return {
     name: 'node-rootfs',
-    version: SUITE,
+    version: 'bookworm',
     inputs: [goPrograms.kind.version, SERVICE_SUBNET, POD_SUBNET, contentDigest(import.meta.filename)],
     after: [],
     outputs: [rootfsFolder(paths)],
     lane: 'fetch',
     run: async (context) => {
-      await ensureInstalled('mmdebstrap', 'mmdebstrap', context);
       const root = await emptyFolder(join(paths.scratch, 'rootfs'));
-      const { log, signal } = context;
-      const flags = ['--variant=essential', `--include=${packages.join(',')}`, SUITE, root, debianMirror()];
-      await run('mmdebstrap', flags, { log, signal });
+      await unpackDebian(paths, root, context);
       await installKindFiles(root, context);
       await removePrivilegedSettings(root);
       await rejectUnknownServiceIPs(root);
@@ -62,14 +59,27 @@ export function nodeRootfsStep(paths: Layout): Step {
   };
 }
 
-/** Returns the source directory of the pinned kind module. */
-export function kindSource({ log, signal }: StepContext): Promise<string> {
-  return moduleSources(goPrograms.kind.module, 'sigs.k8s.io/kind', { log, signal });
+/** Extracts the packages, which is ten times faster than installing them, and does what a node needs of their scripts. */
+async function unpackDebian(paths: Layout, root: string, context: StepContext): Promise<void> {
+  const links = { bin: 'usr/bin', sbin: 'usr/sbin', lib: 'usr/lib', lib64: 'usr/lib64', 'var/run': '../run' };
+  const alternatives = { 'usr/bin/awk': 'mawk', 'usr/bin/which': 'which.debianutils' };
+  for (const folder of ['usr/bin', 'usr/sbin', 'usr/lib', 'usr/lib64', 'usr/local/bin', 'var', 'run'])
+    await mkdir(join(root, folder), { recursive: true });
+  for (const [path, target] of Object.entries({ ...links, ...alternatives })) await symlink(target, join(root, path));
+  const downloads = join(paths.scratch, 'node-packages');
+  await unpack(await downloadWithDependencies(paths, packages, downloads, context), root, context);
+  await unpack(await downloadPackages(paths, [etcd], downloads, context), root, context);
+  await writeCertificateBundle(root);
+  await writeFile(join(root, 'etc/passwd'), 'root:x:0:0:root:/root:/bin/bash\n');
+  await writeFile(join(root, 'etc/group'), 'root:x:0:\n');
+  // kind's entry point selects an iptables backend with `update-alternatives --set iptables PATH`.
+  const select = 'for end in "" -save -restore; do ln -sf "$3$end" "/usr/sbin/$2$end"; done';
+  await writeFile(join(root, 'usr/local/bin/update-alternatives'), `#!/bin/sh\n${select}\n`, { mode: 0o755 });
 }
 
 /** Copies kind's files into the root file system and enables the systemd units that a node runs. */
 async function installKindFiles(root: string, context: StepContext): Promise<void> {
-  const files = join(await kindSource(context), 'images/base/files');
+  const files = join(await moduleSources(goPrograms.kind.module, 'sigs.k8s.io/kind', context), 'images/base/files');
   await cp(files, root, { recursive: true });
   // Files in the Go module cache are read-only and have lost their executable bits.
   for (const path of globSync('**/*', { cwd: files })) await chmod(join(root, path), 0o755);
@@ -90,7 +100,7 @@ async function installKindFiles(root: string, context: StepContext): Promise<voi
 
 /**
  * Removes the settings that require CAP_SYS_RESOURCE, which a restricted host may lack: raised resource limits and
- * negative OOM scores. Also points Debian's containerd to the directory of kind's CNI plugins.
+ * negative OOM scores. Also points containerd to Debian's CNI plugins.
  */
 async function removePrivilegedSettings(root: string): Promise<void> {
   const edit = async (path: string, change: (text: string) => string): Promise<void> => {
@@ -99,7 +109,7 @@ async function removePrivilegedSettings(root: string): Promise<void> {
   await edit('etc/systemd/system/containerd.service', (text) => text.replaceAll(/^(Limit|OOMScoreAdjust).*\n/gm, ''));
   const cni = [
     '[plugins."io.containerd.grpc.v1.cri".cni]',
-    '  bin_dir = "/opt/cni/bin"',
+    '  bin_dir = "/usr/lib/cni"',
     '  conf_dir = "/etc/cni/net.d"',
   ];
   await edit('etc/containerd/config.toml', (text) =>

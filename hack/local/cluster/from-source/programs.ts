@@ -5,16 +5,18 @@ import { type GoProgram, goStep } from './go-programs.ts';
 
 /**
  * The step that puts a program into `bin`. It downloads the program if conda-forge has it and micromamba is installed,
- * and compiles it otherwise or if the download fails. Both sources have the same version, so a cached program stays
+ * and compiles it otherwise or if the download fails. If both sources have the same version, a cached program stays
  * valid when micromamba is installed or removed.
  */
 export function programStep(program: GoProgram, bin: string): Step {
   const compile = goStep(program, bin);
-  const { conda: packages, version, names: programs = Object.values(program.programs) } = program;
+  const version = program.condaVersion ?? program.version;
+  const { conda: packages, names: programs = Object.values(program.programs) } = program;
   const outputs = programs.map((name) => join(bin, name));
   if (packages === undefined || !hasMicromamba()) return { ...compile, outputs };
   return {
     ...compile,
+    version,
     outputs,
     lane: 'download',
     run: async (context) => {

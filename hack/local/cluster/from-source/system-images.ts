@@ -1,81 +1,72 @@
+import { hash } from 'node:crypto';
 import { globSync } from 'node:fs';
-import { chmod, mkdir, symlink, writeFile } from 'node:fs/promises';
+import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { run } from '../command.ts';
-import { copyProgram, copyPrograms, emptyFolder } from '../files.ts';
+import { copyProgram, emptyFolder, linkPrograms } from '../files.ts';
 import { type KubernetesRelease, kubernetesBin } from '../kubernetes-release.ts';
 import type { Layout } from '../layout.ts';
 import type { StepContext } from '../steps.ts';
-import { buildFromFolder } from './engine.ts';
-import { goPrograms } from './go-programs.ts';
+import { PATH_VARIABLE } from './engine.ts';
 import { podPrograms } from './kubernetes.ts';
 import { rootfsFolder } from './node-rootfs.ts';
 
-/** The images that are preloaded on each node in addition to those that kubeadm requires. */
-export const ownImages = {
-  // The tag is the same for every Kubernetes version, because an add-on expects it on the nodes of existing clusters.
-  cni: 'sluice/cnid:v1.34.3',
-  localPath: `sluice/local-path-provisioner:${goPrograms.localPath.version}`,
-  localPathHelper: `sluice/busybox:${goPrograms.localPath.version}`,
-} as const;
+/** The image with the node agent and iptables. An add-on expects this tag on the nodes of existing clusters. */
+export const SYSTEM_IMAGE = 'sluice/cnid:v1.34.3';
 
-const iptablesNames = ['iptables', 'ip6tables'].flatMap((name) =>
-  ['', '-save', '-restore'].map((end) => `${name}${end}`),
-);
+/** Scripts that adapt what kubeadm configures to the older versions of etcd and CoreDNS that are packaged. */
+const adapters = {
+  // etcd 3.5 has no feature gates, and its progress notifications are experimental.
+  etcd: `for flag; do
+  shift
+  case $flag in
+    --feature-gates=*) ;;
+    --watch-progress-notify-interval=*) set -- "$@" "--experimental-\${flag#--}" ;;
+    *) set -- "$@" "$flag" ;;
+  esac
+done
+exec /usr/bin/etcd "$@"`,
+  // CoreDNS 1.8 cannot exempt the cluster's own names from its cache, so it runs without one.
+  'start-coredns': `sed '/^ *cache .*{/,/}/d' /etc/coredns/Corefile > /dev/shm/Corefile
+exec coredns -conf /dev/shm/Corefile`,
+};
 
-/** Builds all images that are preloaded on the nodes, and returns their references. */
-export async function buildSystemImages(
+/** The entry points of the images whose pods specify no command. */
+const entryPoints: Readonly<Record<string, string>> = { pause: 'pause', coredns: 'start-coredns' };
+
+/**
+ * Writes the images that are preloaded on the nodes, and returns a directory with the contents of a `docker save` archive.
+ * They all share one layer, which is empty until `fillSystemLayer` is called for it.
+ */
+export async function writeSystemImages(
   paths: Layout,
   release: KubernetesRelease,
-  env: NodeJS.ProcessEnv,
   context: StepContext,
-): Promise<string[]> {
-  const scratch = await emptyFolder(join(paths.scratch, 'images'));
-  const program = async (name: string, to: string): Promise<string> => {
-    const folder = join(scratch, name);
-    await copyProgram(join(paths.bin, name), join(folder, to));
-    return folder;
-  };
-  const kubernetes = await kubernetesFolder(paths, release, join(scratch, 'kubernetes'), context);
-  const folders: Record<string, [folder: string, ...lines: string[]]> = {
-    'kube-apiserver': [kubernetes],
-    'kube-controller-manager': [kubernetes],
-    'kube-scheduler': [kubernetes],
-    'kube-proxy': [kubernetes],
-    etcd: [await program('etcd', 'usr/local/bin/etcd')],
-    coredns: [await program('coredns', 'coredns'), 'ENTRYPOINT ["/coredns"]'],
-    pause: [await program('pause', 'pause'), 'ENTRYPOINT ["/pause"]'],
-  };
-  const own: typeof folders = {
-    [ownImages.cni]: [kubernetes],
-    [ownImages.localPath]: [await program('local-path-provisioner', 'usr/local/bin/local-path-provisioner')],
-    [ownImages.localPathHelper]: [await busyboxFolder(paths, join(scratch, 'busybox'), context)],
-  };
-  const required = await kubeadmImages(paths, release, context);
-  for (const ref of required) {
-    const content = folders[imageName(ref)];
-    if (content === undefined)
-      throw new Error(`kubeadm requires the image ${ref}, but system-images.ts does not build it`);
-    own[ref] = content;
+): Promise<string> {
+  const folder = await emptyFolder(join(paths.scratch, 'images'));
+  // An empty tar archive. With the usual two blocks of zeros, other images could have a layer with the same digest.
+  const layer = Buffer.alloc(7 * 512);
+  await writeFile(join(folder, 'layer.tar'), layer);
+  const rootfs = { type: 'layers', diff_ids: [`sha256:${hash('sha256', layer)}`] };
+  const manifest = [];
+  for (const ref of [...(await kubeadmImages(paths, release, context)), SYSTEM_IMAGE]) {
+    const name = imageName(ref);
+    const config = { Env: [PATH_VARIABLE], Entrypoint: [entryPoints[name] ?? name] };
+    await writeFile(join(folder, name), JSON.stringify({ architecture: 'amd64', os: 'linux', config, rootfs }));
+    manifest.push({ Config: name, RepoTags: [ref], Layers: ['layer.tar'] });
   }
-  const built = new Map<string, string>();
-  for (const [ref, [folder, ...lines]] of Object.entries(own)) {
-    const same = built.get(folder);
-    if (same === undefined) await buildFromFolder(ref, folder, lines, env, context);
-    else await run('docker', ['tag', same, ref], { ...context, env });
-    built.set(folder, ref);
-  }
-  return Object.keys(own);
+  await writeFile(join(folder, 'manifest.json'), JSON.stringify(manifest));
+  return folder;
 }
 
 /** Lists the images that this version of kubeadm requires. */
 export async function kubeadmImages(
   paths: Layout,
   release: KubernetesRelease,
-  { log, signal }: StepContext,
+  context: StepContext,
 ): Promise<string[]> {
   const args = ['config', 'images', 'list', '--kubernetes-version', `v${release.version}`];
-  const list = await run(join(kubernetesBin(paths, release), 'kubeadm'), args, { log, signal });
+  const list = await run(join(kubernetesBin(paths, release), 'kubeadm'), args, context);
   return list.split('\n').filter((line) => line !== '');
 }
 
@@ -85,51 +76,34 @@ export function imageName(ref: string): string {
 }
 
 /**
- * Assembles the Kubernetes binaries, and iptables for kube-proxy and cnid. iptables uses the nft backend, like the
- * container engine. The libraries of all extensions are required: without libm, Services with several endpoints fail.
+ * Puts the programs of the system pods into the unpacked layer in `folder`. Importing them would copy and hash 400 MB
+ * three times. iptables uses the nft backend, like the container engine. The libraries of all its extensions are
+ * required: without libm, Services with several endpoints fail.
  */
-async function kubernetesFolder(
+export async function fillSystemLayer(
   paths: Layout,
   release: KubernetesRelease,
   folder: string,
   context: StepContext,
-): Promise<string> {
-  const root = rootfsFolder(paths);
-  await copyPrograms(podPrograms, kubernetesBin(paths, release), join(folder, 'usr/local/bin'));
-  await copyPrograms(['cnid'], paths.bin, join(folder, 'usr/local/bin'));
-  const extensions = globSync('usr/lib/*/xtables/*.so', { cwd: root });
-  const programs = ['usr/sbin/xtables-nft-multi', 'usr/sbin/conntrack', 'usr/sbin/nft'];
-  for (const path of [...programs, ...extensions]) await copyProgram(join(root, path), join(folder, path));
-  for (const name of iptablesNames) await symlink('xtables-nft-multi', join(folder, 'usr/sbin', name));
-  await copyLibraries(root, [...programs, ...extensions], folder, context);
-  return folder;
-}
-
-async function busyboxFolder(paths: Layout, folder: string, context: StepContext): Promise<string> {
-  const root = rootfsFolder(paths);
-  await copyProgram(join(root, 'usr/bin/busybox'), join(folder, 'bin/busybox'));
-  await copyLibraries(root, ['usr/bin/busybox'], folder, context);
-  const applets = await run('chroot', [root, '/bin/busybox', '--list'], context);
-  for (const applet of applets.split('\n').filter((name) => name !== '' && name !== 'busybox')) {
-    await symlink('busybox', join(folder, 'bin', applet));
-  }
-  await mkdir(join(folder, 'etc'));
-  await writeFile(join(folder, 'etc/passwd'), 'root:x:0:0:root:/:/bin/sh\nnobody:x:65534:65534::/:/bin/sh\n');
-  await writeFile(join(folder, 'etc/group'), 'root:x:0:\nnobody:x:65534:\n');
-  await mkdir(join(folder, 'tmp'));
-  await chmod(join(folder, 'tmp'), 0o1777);
-  return folder;
-}
-
-/** Copies the shared libraries that `programs` link to from `root` to the same paths in `folder`. */
-async function copyLibraries(
-  root: string,
-  programs: readonly string[],
-  folder: string,
-  context: StepContext,
 ): Promise<void> {
-  const libraries = new Set<string>();
-  const output = await run('chroot', [root, '/usr/bin/ldd', ...programs.map((path) => `/${path}`)], context);
-  for (const [, library = ''] of output.matchAll(/^\s+(?:\S+ => )?(\/\S+) \(0x/gm)) libraries.add(library);
-  for (const library of libraries) await copyProgram(join(root, library), join(folder, library));
+  const root = rootfsFolder(paths);
+  const bin = join(folder, 'usr/local/bin');
+  await linkPrograms(podPrograms, kubernetesBin(paths, release), bin);
+  await linkPrograms(['agent', 'pause', 'coredns'], paths.bin, bin);
+  for (const [name, text] of Object.entries(adapters))
+    await writeFile(join(bin, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
+
+  const extensions = globSync('usr/lib/*/xtables/*.so', { cwd: root }).map((path) => `/${path}`);
+  const tools = ['/usr/sbin/xtables-nft-multi', '/usr/sbin/conntrack', '/usr/sbin/nft', '/usr/bin/busybox'];
+  const programs = ['/usr/bin/etcd', ...tools, ...extensions];
+  const linked = await run('chroot', [root, '/usr/bin/ldd', ...programs], context);
+  const libraries = [...linked.matchAll(/^\s+(?:\S+ => )?(\/\S+) \(0x/gm)].map(([, library = '']) => library);
+  // chroot resolves the absolute symlinks among the libraries.
+  const files = [...new Set([...programs, ...libraries])];
+  const targets = (await run('chroot', [root, '/usr/bin/realpath', ...files], context)).split('\n');
+  for (const [index, file] of files.entries()) await copyProgram(join(root, targets[index] ?? ''), join(folder, file));
+  for (const name of ['iptables', 'ip6tables'].flatMap((name) => [name, `${name}-save`, `${name}-restore`]))
+    await symlink('xtables-nft-multi', join(folder, 'usr/sbin', name));
+  await mkdir(join(folder, 'bin'));
+  for (const applet of ['sh', 'sed', 'ip']) await symlink('/usr/bin/busybox', join(folder, 'bin', applet));
 }

@@ -1,0 +1,3 @@
+module sluice.dev/hack/node
+
+go 1.26

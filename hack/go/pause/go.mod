@@ -1,3 +1,0 @@
-module sluice.dev/hack/pause
-
-go 1.26
