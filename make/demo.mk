@@ -1,8 +1,14 @@
 ## Demo
 .PHONY: demo demo-clean gateway dashboard-images
 
-demo: $(READY) ## Run all three resources under load on a local kind cluster, and print the results [COMPILE_PROMETHEUS=1]
-	@$(NODE) hack/local/demo/main.ts $(if $(COMPILE_PROMETHEUS),--compile-prometheus)
+# Installing the dependencies leaves one core idle, so a first run fills Go's build cache for Sluice's images meanwhile.
+PRECOMPILE := (set -a; . hack/go/build.env; for name in order-book-log go-app; do go -C workloads/$$name build -o /dev/null; done)
+
+demo: ## Scale, fail over and upgrade the samples under load, on a local kind cluster [PICTURE=1 COMPILE_PROMETHEUS=1]
+	@test -e $(READY) || sh hack/local/demo/check-host.sh
+	@test -e $(READY) || $(PRECOMPILE) >/dev/null 2>&1 &
+	@$(MAKE) --silent --no-print-directory $(READY)
+	@$(NODE) hack/local/demo/main.ts $(if $(COMPILE_PROMETHEUS),--compile-prometheus) $(if $(PICTURE),--picture)
 
 demo-clean: $(READY) ## Delete the demo's resources; the cluster stays
 	@$(NODE) hack/local/demo/main.ts clean

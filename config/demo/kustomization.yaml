@@ -1,4 +1,4 @@
-# What `make demo` shows: the samples, a token issuer that the counter trusts, and host ports for trying them manually.
+# The setting of `make demo`: the sample counter, a token issuer that it trusts, and host ports for all samples.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: sluice-demo
@@ -20,17 +20,23 @@ patches:
       metadata:
         name: any
       $patch: delete
+  # The demo applies the order book's sample itself, unchanged.
   - target:
       kind: OrderBook
-      name: spot
     patch: |
-      - op: add
-        path: /spec/webPage
-        value: true
+      apiVersion: sluice.dev/v1alpha1
+      kind: OrderBook
+      metadata:
+        name: any
+      $patch: delete
   - target:
       kind: SequenceCounter
       name: invoices
     patch: |
+      # All pods of the demo must fit on one node with two CPUs.
+      - op: add
+        path: /spec/pod
+        value: { resources: { requests: { cpu: 30m } } }
       - op: add
         path: /spec/auth
         value:

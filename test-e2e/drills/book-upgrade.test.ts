@@ -1,7 +1,7 @@
 import { Pod } from '@sluice/runtime';
 import { expect } from 'vitest';
 import { during } from '../../cli/screen/screen.ts';
-import { buildImages, defaultVersion } from '../../hack/build/images/build.ts';
+import { defaultVersion, laterVersion, withLaterVersion } from '../../hack/build/images/build.ts';
 import { loadImages } from '../../hack/local/cluster/env.ts';
 import { installOperator } from '../../hack/local/deploy/operator.ts';
 import { gap } from '../../hack/test/statistics/statistics.ts';
@@ -10,17 +10,15 @@ import { noAnomalies, startLoadedBook } from '../fixtures/loaded-book.ts';
 import { countVariable } from '../fixtures/variables.ts';
 
 const rolls = countVariable('ROLLS', 5, 1_000);
-/** The next patch version, for a second image built from the same sources. */
-const LATER = defaultVersion.replace(/\d+$/, (patch) => String(Number(patch) + 1));
 const limits = { maxOrdersPerAccount: 100_000, maxOpenOrders: 250_000, maxPending: 10_000 };
 
 drill('rolling updates of a book lose no order', ['order-book'], async (context) => {
   const { client, kubectl, namespace, images, screen } = context;
   const book = await startLoadedBook(context);
   await during(screen, 'a second version', async (step) => {
-    const { 'order-book': image } = await buildImages(['order-book'], { version: LATER, report: step.update });
+    const image = await withLaterVersion(images['order-book']);
     await loadImages([image]);
-    await installOperator(kubectl, { ...images, laterBooks: { [LATER]: image } }, step);
+    await installOperator(kubectl, { ...images, laterBooks: { [laterVersion]: image } }, step);
   });
   const newestPod = async () => {
     const { items } = await client.list(Pod, { namespace });
@@ -32,7 +30,7 @@ drill('rolling updates of a book lose no order', ['order-book'], async (context)
     const leader = await book.settled();
     const roll = await book.watch(async () => {
       // Changing a limit replaces every pod. Every second update also upgrades or downgrades the version.
-      const version = index % 4 < 2 ? LATER : defaultVersion;
+      const version = index % 4 < 2 ? laterVersion : defaultVersion;
       await book.change({ version, limits: { ...limits, ordersPerSecondPerAccount: 100_001 + index } });
       await book.settled();
     });

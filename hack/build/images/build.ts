@@ -11,6 +11,8 @@ const root = resolve(import.meta.dirname, '../../..');
 
 /** The image version that is used when none is specified. */
 export const defaultVersion = repository.version;
+/** The next patch version, for a second image from the same sources that the demo and the drills upgrade to. */
+export const laterVersion = defaultVersion.replace(/\d+$/, (patch) => String(Number(patch) + 1));
 /**
  * Every source change produces a new tag. This many of the newest tags of each image are kept in the container engine.
  */
@@ -43,6 +45,14 @@ export async function buildImages<Name extends ImageName>(
     refs[name] = ref;
   }
   return refs as Record<Name, string>;
+}
+
+/** Builds an image that differs from `ref` only in the version that its program reports. It shares all layers with it. */
+export async function withLaterVersion(ref: string): Promise<string> {
+  const later = ref.replace(`:${defaultVersion}-`, `:${laterVersion}-`);
+  const input = `FROM ${ref}\nENV APP_VERSION=${laterVersion}\n`;
+  await run('docker', ['build', '--quiet', '--tag', later, '-'], { env: (await clusterEnv()).env, input });
+  return later;
 }
 
 interface Surroundings {

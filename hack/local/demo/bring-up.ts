@@ -1,42 +1,26 @@
-import { OrderBook, SequenceCounter } from '@sluice/api';
-import {
-  type Cluster,
-  connectKubeconfig,
-  eventually,
-  type KubeClient,
-  type KubeObject,
-  type Resource,
-} from '@sluice/runtime';
+import { SequenceCounter } from '@sluice/api';
 import { during, type Screen, type Step } from '../../../cli/screen/screen.ts';
-import { buildImages } from '../../build/images/build.ts';
-import { CONTEXT, loadImages } from '../cluster/env.ts';
+import { buildImages, laterVersion, withLaterVersion } from '../../build/images/build.ts';
+import { loadImages, up } from '../cluster/env.ts';
 import type { Kubectl } from '../deploy/kubectl.ts';
 import { installOperator, operatorImages } from '../deploy/operator.ts';
 import { writeOverlay } from '../deploy/overlay.ts';
 import { rolledOut } from '../deploy/rollout.ts';
 import { DEMO_NAMESPACE } from './endpoints.ts';
 import { apps, deployFirst, versions } from './rollouts.ts';
+import { type Demo, reached } from './story.ts';
 
-/**
- * Sets up the operator, token issuer and samples in the running cluster, and waits until all three kinds are Ready.
- * Existing components are reused.
- */
-export async function bringUp(screen: Screen, kubectl: Kubectl): Promise<Cluster> {
-  const cluster = await connectKubeconfig({ context: CONTEXT });
-  const refs = await during(screen, 'images', buildAll);
-  await during(screen, 'operator', (step) => installOperator(kubectl, refs, step));
-  await during(screen, 'demo namespace', async (step) => {
-    step.update('config/demo');
-    const folder = await writeOverlay({ name: 'demo', base: 'config/demo', images: { 'sluice/issuer': refs.issuer } });
-    await kubectl('apply', '--server-side', '--force-conflicts', '-k', folder);
-    await rolledOut(kubectl, DEMO_NAMESPACE, 'deployment/sluice-issuer', step);
-  });
-  await during(screen, 'samples ready', async (step) => {
-    await deployFirst(cluster.client, step);
-    await ready(cluster.client, OrderBook, 'spot', step);
-    await ready(cluster.client, SequenceCounter, 'invoices', step);
-  });
-  return cluster;
+type DemoImages = Awaited<ReturnType<typeof buildAll>>;
+
+/** Starts a cluster of one node unless a cluster exists, and builds the images meanwhile. */
+export async function startCluster(screen: Screen): Promise<DemoImages> {
+  const engine = Promise.withResolvers<void>();
+  const options = { shapes: ['single', 'full'], onEngineReady: engine.resolve } as const;
+  const [images] = await Promise.all([
+    engine.promise.then(() => during(screen, 'images', buildAll)),
+    up(screen, options).then(engine.resolve),
+  ]);
+  return images;
 }
 
 async function buildAll(step: Step) {
@@ -50,37 +34,29 @@ async function buildAll(step: Step) {
     return { issuer, rolled };
   };
   // A build mostly waits for the container engine, so two run side by side.
-  const [operator, { issuer, rolled }] = await Promise.all([operatorImages(step, { load: false }), buildSamples()]);
-  const refs = { ...operator, issuer };
-  step.update('loading images into the nodes');
-  await loadImages([...Object.values(refs), ...rolled]);
-  return refs;
+  const [operator, samples] = await Promise.all([operatorImages(step, { load: false }), buildSamples()]);
+  return { operator, laterBook: await withLaterVersion(operator['order-book']), ...samples };
 }
 
-type WithConditions = KubeObject & {
-  status?: { conditions?: readonly { type: string; status: string; message: string; observedGeneration?: number }[] };
-};
+/** Installs the operator with a second version of the order book, and applies config/demo. */
+export async function install(screen: Screen, kubectl: Kubectl, images: DemoImages): Promise<void> {
+  const { operator, laterBook, issuer, rolled } = images;
+  await during(screen, 'operator', async (step) => {
+    step.update('loading images into the nodes');
+    await loadImages([...Object.values(operator), laterBook, issuer, ...rolled]);
+    await installOperator(kubectl, { ...operator, laterBooks: { [laterVersion]: laterBook } }, step);
+    const folder = await writeOverlay({ name: 'demo', base: 'config/demo', images: { 'sluice/issuer': issuer } });
+    await kubectl('apply', '--server-side', '--force-conflicts', '-k', folder);
+  });
+}
 
-/**
- * Waits until the Ready condition is True for the latest generation. Rejects with the condition's message after
- * `deadlineMs` (three minutes by default).
- */
-async function ready<T extends WithConditions>(
-  client: KubeClient,
-  resource: Resource<T>,
-  name: string,
-  step: Step,
-  deadlineMs = 180_000,
-): Promise<void> {
-  let message = 'waiting for the operator to report its status';
-  const look = async (): Promise<boolean> => {
-    const object = await client.get(resource, { namespace: DEMO_NAMESPACE, name });
-    const condition = object?.status?.conditions?.find(({ type }) => type === 'Ready');
-    const current = condition?.observedGeneration === object?.metadata.generation ? condition : undefined;
-    message = current?.message ?? message;
-    step.update(`${resource.kind} ${name}: ${message}`);
-    if (current?.status === 'True') return true;
-    throw new Error(message);
-  };
-  await eventually(`${resource.kind} ${name} is Ready`, { limitMs: deadlineMs, everyMs: 500 }, look);
+/** Deploys both apps unless they exist, and waits for them, the token issuer and the counter. */
+export async function startSamples({ kubectl, client }: Demo, step: Step): Promise<void> {
+  await deployFirst(client, step);
+  await rolledOut(kubectl, DEMO_NAMESPACE, 'deployment/sluice-issuer', step);
+  await reached(step, async () => {
+    const counter = await client.get(SequenceCounter, { namespace: DEMO_NAMESPACE, name: 'invoices' });
+    const ready = counter?.status?.conditions?.find(({ type }) => type === 'Ready');
+    return { state: `SequenceCounter invoices: ${ready?.message}`, isReached: ready?.status === 'True' };
+  });
 }

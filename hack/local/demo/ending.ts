@@ -9,13 +9,13 @@ export function addresses(): string[] {
   const json = "-H 'content-type: application/json'";
   return [
     'Try it:',
-    `  ${urls.orderBook}/          # the order book's page, in a browser`,
     `  curl -s ${host(urls.goApp)}/          # the Go app; ${host(urls.nodeApp)} is the Node.js app; also try /slow, /events and /ws`,
     `  curl -s ${host(urls.orderBook)}/v1/orders ${json} -d '{"symbol":"BTC-EUR","side":"buy","price":"100.00","quantity":"0.0010"}'`,
     `  curl -s '${host(urls.orderBook)}/v1/depth?symbol=BTC-EUR'`,
     `  TOKEN=$(curl -s -X POST ${host(urls.issuer)}/token ${json} -d '{"subject":"me","audience":"${AUDIENCE}"}' | cut -d'"' -f4)`,
     `  curl -s -X POST ${host(urls.counter)}/v1/next -H "authorization: Bearer $TOKEN"`,
     '  eval "$(make -s kind-env)"     # point kubectl and docker at this cluster',
+    `  ./kubectl-sluice status spot -n ${DEMO_NAMESPACE}`,
     '  ./deploy-apps go-app           # roll out another version',
     'Clean up:',
     '  make demo-clean                # delete the demo, but keep the cluster and the operator',

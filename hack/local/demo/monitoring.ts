@@ -49,7 +49,7 @@ export async function installMonitoring(screen: Screen, kubectl: Kubectl, source
 /** Reports whether Prometheus scrapes every running pod, and how many alerting rules it evaluates. */
 export async function monitoringFigures(client: KubeClient): Promise<Figure[]> {
   let targets: Figure | undefined;
-  // New pods are scraped after a few seconds, and Prometheus may have run on a node that was killed during the demo.
+  // New pods are scraped after a few seconds.
   await eventually('Prometheus to scrape every pod', OUTAGE_PATIENCE, async () => {
     targets = targetsFigure(await activeTargets(), (await client.list(Pod, {})).items);
     return targets.passed;

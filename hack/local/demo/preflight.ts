@@ -1,15 +1,15 @@
 import { ClusterError } from '../cluster/errors.ts';
 import { clusterPreflight, type Mode, modes } from '../cluster/preflight.ts';
-import { goProblems, requireNone } from '../cluster/requirements.ts';
+import { requireNone } from '../cluster/requirements.ts';
 
 /** Minutes until the results of a first run on two cores, from docs/performance/tests.md. */
-const FIRST_RUN_MINUTES: Readonly<Record<Mode, number>> = { docker: 7, prebuilt: 13, source: 24 };
+const FIRST_RUN_MINUTES: Readonly<Record<Mode, number>> = { docker: 7, prebuilt: 5, source: 20 };
 
 /** Reports the mode and the expected duration of the demo. Rejects with a list of all missing prerequisites. */
 export async function preflight(report: (line: string) => void): Promise<void> {
-  const [{ mode, isFirstRun, problems }, go] = await Promise.all([clusterPreflight(report), goProblems()]);
-  requireDemoHost([...problems, ...go]);
-  const minutes = isFirstRun ? `about ${FIRST_RUN_MINUTES[mode]} minutes for this first run` : '1 to 3 minutes';
+  const { mode, isFirstRun, problems } = await clusterPreflight(report);
+  requireDemoHost(problems);
+  const minutes = isFirstRun ? `about ${FIRST_RUN_MINUTES[mode]} minutes for this first run` : '2 to 3 minutes';
   report(`Mode: ${modes[mode]}. On two cores, the results take ${minutes}.`);
 }
 

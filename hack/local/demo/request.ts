@@ -1,9 +1,9 @@
 import { eventually, type Patience } from '@sluice/runtime';
 
-/** How long the demo waits for a service. This is long enough for a pod to be replaced after its node fails. */
+/** How long the demo waits for a service. */
 export const OUTAGE_PATIENCE: Patience = { limitMs: 180_000 };
 
-/** A request to a pod on a stopped node gets no response at all. */
+/** A request to a deleted pod gets no response at all. */
 const ATTEMPT_TIMEOUT_MS = 10_000;
 
 export interface CompleteResponse {
@@ -13,8 +13,7 @@ export interface CompleteResponse {
 
 /**
  * Sends a request that is safe to repeat, and retries it after a connection failure, a timeout or a 5xx response,
- * because users may kill pods and nodes while the demo runs. Rejects with the URL and the last failure when `patience`
- * runs out.
+ * because the demo and its users kill pods. Rejects with the URL and the last failure when `patience` runs out.
  */
 export function requestWithRetries(
   url: string,

@@ -1,16 +1,13 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { AppDeployment } from '@sluice/api';
 import { eventually, type KubeClient } from '@sluice/runtime';
 import { type AppOutcome, deployApps } from '../../../cli/deploy/deploy-apps.ts';
 import type { Step } from '../../../cli/screen/screen.ts';
-import {
-  type HeldConnections,
-  type HoldLedger,
-  holdConnections,
-} from '../../../workloads/node-app/testing/load/hold-connections.ts';
+import { type HeldConnections, holdConnections } from '../../../workloads/node-app/testing/load/hold-connections.ts';
 import { DEMO_NAMESPACE, urls } from './endpoints.ts';
 import { exactly, type Figure, informational } from './figures.ts';
-import type { NodeWatch } from './nodes.ts';
-import { requestWithRetries } from './request.ts';
+import { OUTAGE_PATIENCE, requestWithRetries } from './request.ts';
+import { type Demo, longestPause, perform } from './story.ts';
 
 export const apps = ['go-app', 'node-app'] as const;
 /**
@@ -29,9 +26,8 @@ const held = { webSockets: 10, eventStreams: 10, slowRequests: 5, slowSeconds: 1
  * pass the check merely by being closed early.
  */
 const LINGER_MS = 5000;
-const SILENCE_MS = 15_000;
 const RELEASE_MS = 60_000;
-const TAKE_OVER_DEADLINE_MS = 180_000;
+const REQUEST_EVERY_MS = 100;
 
 /** Performs the initial deployment of both apps. Does nothing if both exist. */
 export async function deployFirst(client: KubeClient, step: Step): Promise<void> {
@@ -41,34 +37,55 @@ export async function deployFirst(client: KubeClient, step: Step): Promise<void>
   if (failed) throw new Error(`${failed.app}: ${failed.line}`);
 }
 
-/**
- * Rolls out another version of both apps while holding connections to the current one, and counts broken connections.
- */
-export async function rollWhileHeld(client: KubeClient, nodes: NodeWatch, step: Step): Promise<Figure[]> {
-  const current = await currentVersions(client);
+/** Rolls out another version of both apps, while clients hold connections to the current one and open new ones. */
+export async function rollWhileHeld(demo: Demo): Promise<Figure[]> {
+  const current = await currentVersions(demo.client);
   const next = versions.find((version) => !current.includes(version)) ?? versions[0];
-  step.update('opening 50 connections');
-  // kube-proxy refuses connections to a node port for up to a second after its first pods have become ready.
-  await Promise.all([urls.goApp, urls.nodeApp].map((url) => requestWithRetries(url, {})));
-  const connections = await Promise.all([
-    holdConnections({ baseUrl: urls.goApp, ...held }),
-    holdConnections({ baseUrl: urls.nodeApp, ...held }),
-  ]);
-  const rollout = roll(next, step, () => openSummary(connections));
-  // Prevent an unhandled rejection, because this promise is not awaited until later.
-  rollout.catch(() => undefined);
-  await newPodsServe(client, next);
-  // Wait longer if a node was lost, because a broken stream to that node is detected only by its inactivity.
-  await new Promise((settle) => setTimeout(settle, nodes.lost().length > 0 ? SILENCE_MS : LINGER_MS));
-  const ledgers = await Promise.all(connections.map((one) => one.release(RELEASE_MS)));
-  const outcomes = await rollout;
-  step.done(`${[...new Set(current)].join(' and ')} → ${next}`);
-  return [...heldFigures(ledgers, nodes), ...outcomes.map((outcome) => outcomeFigure(outcome, nodes))];
+  const figures: Figure[] = [];
+  await perform(demo, 'Roll out both apps', async (step) => {
+    const addresses = [urls.goApp, urls.nodeApp];
+    // kube-proxy refuses connections to a node port for up to a second after its first pods have become ready.
+    await Promise.all(addresses.map((url) => requestWithRetries(url, {})));
+    const connections = await Promise.all(addresses.map((baseUrl) => holdConnections({ baseUrl, ...held })));
+    const downgrade = next === versions[0] ? ' --downgrade' : '';
+    demo.screen.line(`$ ./deploy-apps ${apps.join(' ')} --version ${next}${downgrade} --namespace ${DEMO_NAMESPACE}`);
+    const stop = new AbortController();
+    const releaseAfterTakeOver = async () => {
+      await newPodsServe(demo.client, next);
+      await sleep(LINGER_MS);
+      return Promise.all(connections.map((one) => one.release(RELEASE_MS)));
+    };
+    const [outcomes, ledgers, ...pauses] = await Promise.all([
+      roll(next, step, () => openSummary(connections)).finally(() => stop.abort()),
+      releaseAfterTakeOver(),
+      ...addresses.map((url) => measurePause(url, stop.signal)),
+    ]);
+    for (const { app, line } of outcomes) demo.screen.line(`${app}: ${line}`);
+    const opened = ledgers.reduce((sum, ledger) => sum + ledger.opened, 0);
+    const broken = ledgers.flatMap((ledger) => ledger.broken).length;
+    const expected = apps.length * (held.webSockets + held.eventStreams + held.slowRequests);
+    const pause = `${Math.max(...pauses)} ms`;
+    figures.push(
+      exactly('failed rollouts', outcomes.filter(({ succeeded }) => succeeded !== true).length, 0),
+      exactly('connections held open during both rollouts', opened, expected),
+      exactly('broken connections', broken, 0),
+      informational('longest pause: roll out both apps', pause),
+    );
+    return `${broken} of ${opened} open connections broken; longest pause of requests ${pause}`;
+  });
+  return figures;
 }
 
-/** Reports the rollout's outcome from the resource's status, as a counterpart to the clients' own counts. */
-function outcomeFigure({ app, succeeded, line }: AppOutcome, nodes: NodeWatch): Figure {
-  return { what: `${app} rollout status`, value: line, passed: succeeded === true || nodes.lost().length > 0 };
+/** Sends requests on new connections until `signal` is aborted. Resolves to the longest time without a response. */
+async function measurePause(url: string, signal: AbortSignal): Promise<number> {
+  const startMs = performance.now();
+  const responsesMs: number[] = [];
+  while (!signal.aborted) {
+    await requestWithRetries(url, { headers: { connection: 'close' } });
+    responsesMs.push(performance.now());
+    await sleep(REQUEST_EVERY_MS);
+  }
+  return longestPause(responsesMs, startMs, performance.now());
 }
 
 function roll(version: string, step: Step, more: () => string = () => ''): Promise<AppOutcome[]> {
@@ -85,7 +102,7 @@ async function currentVersions(client: KubeClient): Promise<(string | undefined)
 /** Waits until all pods of the new revision are ready and the old pods are draining or deleted. */
 async function newPodsServe(client: KubeClient, version: string): Promise<void> {
   for (const name of apps) {
-    const patience = { limitMs: TAKE_OVER_DEADLINE_MS, everyMs: 500 };
+    const patience = { ...OUTAGE_PATIENCE, everyMs: 500 };
     await eventually(`${name} ${version} receives all new traffic`, patience, () => servesOnly(client, name, version));
   }
 }
@@ -105,21 +122,4 @@ function openSummary(connections: readonly HeldConnections[]): string {
   const open = ledgers.reduce((sum, ledger) => sum + ledger.open, 0);
   const broken = ledgers.reduce((sum, ledger) => sum + ledger.broken.length, 0);
   return `; connections: ${open} open, ${broken} broken`;
-}
-
-function heldFigures(ledgers: readonly HoldLedger[], nodes: NodeWatch): Figure[] {
-  const broken = ledgers.flatMap((ledger) => ledger.broken);
-  const lost = broken.filter(({ pod }) => nodes.lostPod(pod));
-  const expected = apps.length * (held.webSockets + held.eventStreams + held.slowRequests);
-  const figures = [
-    exactly(
-      'connections held open during both rollouts',
-      ledgers.reduce((sum, { opened }) => sum + opened, 0),
-      expected,
-    ),
-    exactly('broken connections', broken.length - lost.length, 0),
-  ];
-  if (lost.length > 0)
-    figures.push(informational(`connections lost with node ${nodes.lost().join(', ')}`, lost.length));
-  return figures;
 }

@@ -11,6 +11,8 @@ export interface OrderLoadOptions {
   readonly commands: number;
   /** Number of connections, each with its own account and one command in flight. Default 8. */
   readonly connections?: number;
+  /** How long each connection waits between a response and its next command, in ms. Default 0. */
+  readonly pauseMs?: number;
   /** The same seed sends the same commands. Default 1. */
   readonly seed?: number;
   /** Distinguishes the client order ids of this run from those of earlier ones. Default: from the clock. */
@@ -23,6 +25,8 @@ export interface OrderLoadOptions {
   readonly signal?: AbortSignal;
   /** Receives the statistics of the run so far, at most four times a second. */
   readonly onProgress?: (figures: OrderLoadFigures) => void;
+  /** Called for every final response, with the time in ms since its command was first sent. */
+  readonly onResponse?: (latencyMs: number) => void;
   /** Called for every acknowledged order, with the fills from its response. */
   readonly onAcknowledged?: (order: AcknowledgedOrder) => void;
 }
@@ -68,7 +72,7 @@ interface LoadResponse {
  * rejects because of a network error.
  */
 export async function runOrderLoad(options: OrderLoadOptions): Promise<OrderLoadFigures> {
-  const { connections = 8, seed = 1, commands, signal, onProgress } = options;
+  const { connections = 8, seed = 1, pauseMs = 0, commands, signal, onProgress } = options;
   const run = options.run ?? Date.now().toString(36);
   const counts = { acknowledged: 0, orders: 0, trades: 0, rejected: 0, retried: 0, failed: 0 };
   const started = performance.now();
@@ -94,7 +98,9 @@ export async function runOrderLoad(options: OrderLoadOptions): Promise<OrderLoad
       if (step.action !== 'place' && id === undefined) continue;
       left--;
       const clientOrderId = `${run}-${index}-${step.ref}`;
+      const sentAt = performance.now();
       const reply = await client(requestOf(step, id, clientOrderId));
+      if (reply !== undefined) options.onResponse?.(performance.now() - sentAt);
       if (reply === undefined) counts.failed++;
       else if (reply.status >= 300) counts.rejected++;
       else {
@@ -112,6 +118,7 @@ export async function runOrderLoad(options: OrderLoadOptions): Promise<OrderLoad
         reported = performance.now();
         onProgress(figures());
       }
+      if (pauseMs > 0) await new Promise((resolve) => setTimeout(resolve, pauseMs));
     }
   }
 
