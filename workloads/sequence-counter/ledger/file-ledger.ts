@@ -1,20 +1,10 @@
 import { randomUUID } from 'node:crypto';
-import {
-  accessSync,
-  closeSync,
-  constants,
-  existsSync,
-  fsyncSync,
-  linkSync,
-  mkdirSync,
-  openSync,
-  statSync,
-  unlinkSync,
-} from 'node:fs';
+import { accessSync, constants, existsSync, linkSync, mkdirSync, statSync, unlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { paddedValue } from '@sluice/contract';
 import { CodedError, createdDirectories } from '@sluice/kit';
+import { syncDirectoryBlocking } from '@sluice/kit/sync-directory';
 import { type CounterConfig, emptyRecord, type LedgerRecord } from '../core/record.ts';
 import { parseValue } from '../core/value.ts';
 import { counterErrors } from '../errors.ts';
@@ -58,14 +48,15 @@ export function openFileLedger(
   counters: readonly CounterConfig[],
   initial: LedgerRecord = emptyRecord(counters, 0),
 ): Ledger {
-  for (const created of createdDirectories(folder, mkdirSync(folder, { recursive: true }))) sync(dirname(created));
+  const created = createdDirectories(folder, mkdirSync(folder, { recursive: true }));
+  for (const directory of created) syncDirectoryBlocking(dirname(directory));
   accessSync(folder, constants.R_OK | constants.W_OK | constants.X_OK);
   const path = join(folder, FILE_NAME);
   try {
     if (!existsSync(path)) createLedger(path, initial);
     const database = openLedger(path);
     // Make the new file's directory entry durable too.
-    sync(folder);
+    syncDirectoryBlocking(folder);
     return {
       read: async () => readSnapshot(database),
       readFloor: async () => undefined,
@@ -131,12 +122,6 @@ function checkPages(database: DatabaseSync): void {
   const [first] = database.prepare('PRAGMA integrity_check(1)').all();
   const finding = String(first?.integrity_check);
   if (finding !== 'ok') throw new Error(`it is damaged: ${finding}`);
-}
-
-function sync(folder: string): void {
-  const directory = openSync(folder, 'r');
-  fsyncSync(directory);
-  closeSync(directory);
 }
 
 function readSnapshot(database: DatabaseSync) {

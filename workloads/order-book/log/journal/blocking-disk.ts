@@ -1,7 +1,6 @@
 import {
   closeSync,
   fdatasyncSync,
-  fsyncSync,
   ftruncateSync,
   openSync,
   readdirSync,
@@ -10,6 +9,7 @@ import {
   unlinkSync,
   writeSync,
 } from 'node:fs';
+import { syncDirectoryBlocking } from '@sluice/kit/sync-directory';
 import type { Disk, DiskFile } from './disk.ts';
 
 /** A Disk that uses synchronous file system calls, for dedicated worker threads. */
@@ -19,14 +19,7 @@ export const blockingDisk: Disk = {
   open: async (path) => file(openOrCreate(path)),
   rename: async (from, to) => renameSync(from, to),
   remove: async (path) => unlinkSync(path),
-  syncDirectory: async (directory) => {
-    const descriptor = openSync(directory, 'r');
-    try {
-      fsyncSync(descriptor);
-    } finally {
-      closeSync(descriptor);
-    }
-  },
+  syncDirectory: async (directory) => syncDirectoryBlocking(directory),
 };
 
 function file(descriptor: number): DiskFile {

@@ -1,4 +1,5 @@
 import { type FileHandle, open, readdir, readFile, rename, unlink } from 'node:fs/promises';
+import { syncDirectory } from '@sluice/kit/sync-directory';
 
 /**
  * An open journal file. Each method is a single operation that can fail independently, so that tests can inject faults.
@@ -44,14 +45,7 @@ export const disk: Disk = {
   },
   rename,
   remove: unlink,
-  syncDirectory: async (directory) => {
-    const handle = await open(directory, 'r');
-    try {
-      await handle.sync();
-    } finally {
-      await handle.close();
-    }
-  },
+  syncDirectory,
 };
 
 async function openOrCreate(path: string): Promise<FileHandle> {
