@@ -109,6 +109,13 @@ describe('the state directory', () => {
     expect([open().load('one'), open().load('two')]).toEqual([parseTargets(['a=1000,b=10']), new Map()]);
   });
 
+  test('is in the user profile on Windows, which does not set HOME', () => {
+    const home = directory();
+    const [log] = recordingLog();
+    openStateDirectory(undefined, { USERPROFILE: home }, log).save('one', parseTargets(['a=5']));
+    expect(openStateDirectory(undefined, { HOME: home }, log).load('one')).toEqual(parseTargets(['a=5']));
+  });
+
   test('must be usable if the flag names it, and otherwise causes a warning', () => {
     const file = join(directory(), 'file');
     writeFileSync(file, '');

@@ -47,7 +47,8 @@ export function openStateDirectory(flag: string | false | undefined, env: NodeJS
   }
 }
 
-function defaultDirectory({ XDG_STATE_HOME = '', HOME = '' }: NodeJS.ProcessEnv): string {
+/** Windows has USERPROFILE instead of HOME. */
+function defaultDirectory({ XDG_STATE_HOME = '', USERPROFILE = '', HOME = USERPROFILE }: NodeJS.ProcessEnv): string {
   if (isAbsolute(XDG_STATE_HOME)) return join(XDG_STATE_HOME, 'sluice-counter');
   if (isAbsolute(HOME)) return join(HOME, '.local/state/sluice-counter');
   throw new Error('neither XDG_STATE_HOME nor HOME is set');
