@@ -12,6 +12,9 @@ const NODE = 'node_modules/.bin/node';
 const INSTALLED = 'node_modules/.package-lock.json';
 /** Holds the ID of the process that is installing. */
 const LOCK = '.cache/install.lock';
+const isWindows = process.platform === 'win32';
+/** cmd.exe lacks the `exec` of the npm scripts. This one runs the pinned Node.js; `--title` consumes its path. */
+const EXEC_CMD = '@"%~dp0..\\node\\bin\\node.exe" --title %*\r\n';
 
 function isUpToDate() {
   return (
@@ -57,8 +60,10 @@ function runNpm() {
     .split(delimiter)
     .filter((folder) => folder !== own)
     .join(delimiter);
+  // On Windows, npm is a batch file.
+  const [command, ...args] = isWindows ? ['cmd.exe', '/d', '/c', 'npm'] : ['npm'];
   // The tools are development dependencies, which NODE_ENV=production would omit.
-  const npm = spawn('npm', ['ci', '--include=dev', '--no-progress'], {
+  const npm = spawn(command, [...args, 'ci', '--include=dev', '--no-progress'], {
     env: { ...process.env, PATH },
     stdio: ['ignore', 'ignore', 'inherit'],
   });
@@ -75,6 +80,8 @@ async function install() {
     fail(
       `Sluice requires Node.js ${OLDEST_NODE} or later, but this is ${process.versions.node}. Install a newer version.`,
     );
+  if (isWindows && process.execPath.startsWith(join(process.cwd(), 'node_modules')))
+    fail('The dependencies are out of date, and Windows cannot replace the running Node.js. Run `npm ci` first.');
   await lock();
   if (isUpToDate()) return rmSync(LOCK);
   console.error('Installing the dependencies and Node.js 24 into node_modules. This takes about a minute.');
@@ -95,4 +102,5 @@ async function install() {
   utimesSync(INSTALLED, now, now);
 }
 
-if (!isUpToDate() || isLockHeld()) void install();
+if (!isUpToDate() || isLockHeld()) await install();
+if (isWindows) writeFileSync('node_modules/.bin/exec.cmd', EXEC_CMD);
