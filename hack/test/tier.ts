@@ -13,6 +13,9 @@ export const LONG_TAG = 'long';
 /** The Vitest tag of tests that need something that the oldest supported Kubernetes version lacks. */
 export const NEWER_KUBERNETES_TAG = 'newer-kubernetes';
 
+/** The Vitest tag of tests that need Linux, for `/proc` or for a loopback address other than 127.0.0.1. */
+export const LINUX_TAG = 'linux';
+
 const DRILL_TAGS = ['app-deployment', 'operator', 'order-book', 'sequence-counter'] as const;
 /** What a drill disrupts: a kind of resource, or the operator. `--tags-filter` selects drills by these tags. */
 export type DrillTag = (typeof DRILL_TAGS)[number];
@@ -25,6 +28,7 @@ export const TAGS = [
     description: 'Skipped on Kubernetes 1.30.',
     skip: process.env.SLUICE_KUBERNETES === '1.30',
   },
+  { name: LINUX_TAG, description: 'Skipped on other systems.', skip: process.platform !== 'linux' },
   ...DRILL_TAGS.map((name) => ({ name })),
 ];
 

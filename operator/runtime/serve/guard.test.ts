@@ -3,6 +3,7 @@ import { type AddressInfo, connect, type Socket } from 'node:net';
 import fc from 'fast-check';
 import { Registry } from 'prom-client';
 import { afterEach, expect, test, vi } from 'vitest';
+import { LINUX_TAG } from '../../../hack/test/tier.ts';
 import { VirtualClock } from '../testing/virtual-clock.ts';
 import { SERVE_LIMITS, type ServeLimits } from './limits.ts';
 import { renderText } from './rejections.ts';
@@ -250,7 +251,7 @@ test('a connection that exceeds the per-connection limit on unsent bytes is clos
   });
 });
 
-test('unused sockets of one client do not lock out other clients', async () => {
+test('unused sockets of one client do not lock out other clients', { tags: LINUX_TAG }, async () => {
   await serve((_request, response) => response.end('served'), { connections: 20 });
   const strangers: Awaited<ReturnType<typeof open>>[] = [];
   for (let index = 0; index < 100; index++) strangers.push(await open('127.0.0.9'));

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
 import { expect, onTestFinished, test } from 'vitest';
+import { LINUX_TAG } from '../../../hack/test/tier.ts';
 import { createHealth } from '../health.ts';
 import { createService } from '../http/service.ts';
 import { PeerAgent } from './peer-agent.ts';
@@ -35,7 +36,7 @@ test('connections to a peer are opened before the first request', async () => {
   await agent.connect({ host, port: 1 }, 1);
 });
 
-test('TCP keepalive probes a long-lived connection to an idle peer', async () => {
+test('TCP keepalive probes a long-lived connection to an idle peer', { tags: LINUX_TAG }, async () => {
   const port = await startPeer();
   const tunnel = await openTunnel(keys, { host, port }, '192.0.2.1');
   onTestFinished(() => void tunnel.end());

@@ -6,6 +6,7 @@ import { systemClock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
 import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { LINUX_TAG } from '../../../hack/test/tier.ts';
 import type { Grant } from '../core/value.ts';
 import { splitRanges, valuesOf } from '../core/value.ts';
 import { counterErrors } from '../errors.ts';
@@ -104,7 +105,9 @@ describe('a replica and the holder', () => {
     expectedPin = published;
   });
 
-  it('allow at most four hello messages per address to wait for the API server, and still admit another address', async () => {
+  it('allow at most four hello messages per address to wait for the API server, and still admit another address', {
+    tags: LINUX_TAG,
+  }, async () => {
     let reads = 0;
     expectedPin = async (_pod, pin) => {
       reads++;

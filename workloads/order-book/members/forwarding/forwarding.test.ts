@@ -8,15 +8,17 @@ import { VirtualClock } from '@sluice/runtime/testing';
 import type { FastifyInstance } from 'fastify';
 import { expect, onTestFinished, test } from 'vitest';
 import { freePorts } from '../../../../hack/test/control-plane/free-ports.ts';
+import { LINUX_TAG } from '../../../../hack/test/tier.ts';
 import { errors } from '../../errors.ts';
 import type { MemberStatus } from '../../log/book-store.ts';
 import { until } from '../../log/replicated/testing/until.ts';
 import { forwardEverything } from '../testing/forward-everything.ts';
-import { hostOf } from '../testing/pods.ts';
 import { Forwarding } from './forwarding.ts';
 import { connectToLeader } from './tunnel.ts';
 
 const keys = { ...createProcessKey('book'), isPeer: () => true };
+/** Peers share a port, so a second one needs its own address. A test that starts `book-2` therefore needs Linux. */
+const hostOf = (pod: string): string => (pod === 'book-2' ? '127.0.0.2' : '127.0.0.1');
 
 function createApp(): FastifyInstance {
   const log = createLogger('test', 'silent');
@@ -119,7 +121,9 @@ test('a body without Content-Length is rejected as soon as it exceeds the limit'
     .toMatch(/^HTTP\/1.1 413 .*SLUICE_BODY_TOO_LARGE/s);
 });
 
-test('retryable requests go to a new leader immediately, and other requests wait for their response', async () => {
+test('retryable requests go to a new leader immediately, and other requests wait for their response', {
+  tags: LINUX_TAG,
+}, async () => {
   const { route, ask, follow } = await startMember();
   const late = Promise.withResolvers<void>();
   const old = await startPeer('book-1', route.port, late.promise);
@@ -199,18 +203,24 @@ test.each([
 test.each([
   ['executes', 'done'],
   ['rejects', new CodedError(errors.notLeader)],
-])('a request that cannot be retried waits while a replaced leader %s earlier requests', async (_case, earlier) => {
-  const { clock, route, ask, follow, held, responses } = await queueTwoRequests('/echo');
-  follow((await startPeer('book-2', route.port)).id);
-  held[0]?.(earlier);
-  await responses[0];
-  expect((await ask('POST', '/echo')).trim()).toBe('book-2');
-  await clock.advance(2_100);
-  held[1]?.('late');
-  expect(await responses[1]).toBe('late');
-});
+])(
+  'a request that cannot be retried waits while a replaced leader %s earlier requests',
+  { tags: LINUX_TAG },
+  async (_case, earlier) => {
+    const { clock, route, ask, follow, held, responses } = await queueTwoRequests('/echo');
+    follow((await startPeer('book-2', route.port)).id);
+    held[0]?.(earlier);
+    await responses[0];
+    expect((await ask('POST', '/echo')).trim()).toBe('book-2');
+    await clock.advance(2_100);
+    held[1]?.('late');
+    expect(await responses[1]).toBe('late');
+  },
+);
 
-test('an order that waited for a connection goes to the next leader, and never to the old one', async () => {
+test('an order that waited for a connection goes to the next leader, and never to the old one', {
+  tags: LINUX_TAG,
+}, async () => {
   const { route, ask, follow } = await startMember();
   const old = await startPeer('book-1', 0);
   const next = await startPeer('book-2', route.port);
