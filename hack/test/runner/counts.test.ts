@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { countExit, countGo, countVitest } from './counts.ts';
-import { selectedTests } from './vitest-report.ts';
+import { selectedTests, testsNeedingLinux } from './vitest-report.ts';
 
 test('a stage without a report is counted by its exit code', () => {
   expect(countExit(0)).toEqual({ passed: 1, failed: 0 });
@@ -42,6 +42,14 @@ test('a stage may skip only the tests with a tag that it excludes', () => {
   const report = reportOf(passed, skipped, { ...skipped, tags }, { ...failed, tags });
   expect(countVitest(selectedTests(report, 'long', tags), 1)).toEqual({ passed: 1, failed: 2 });
   expect(countVitest(selectedTests(report, 'long'), 1)).toEqual({ passed: 1, failed: 3 });
+});
+
+test('a test with the linux tag is left out and named on another system, and must run on Linux', () => {
+  const report = reportOf(passed, { ...skipped, tags: ['linux'] });
+  expect(countVitest(selectedTests(report, 'short', [], 'darwin'), 0)).toEqual({ passed: 1, failed: 0 });
+  expect(testsNeedingLinux(report, 'darwin')).toEqual(['a test']);
+  expect(countVitest(selectedTests(report, 'short', [], 'linux'), 0)).toEqual({ passed: 1, failed: 1 });
+  expect(testsNeedingLinux(report, 'linux')).toEqual([]);
 });
 
 test('go test events are counted per test, and a compilation error is a failure', () => {

@@ -12,7 +12,7 @@ import { tier } from '../tier.ts';
 import { describeFailures } from './failures.ts';
 import { findMissing } from './preflight.ts';
 import { reports, runStage } from './run-stage.ts';
-import { describeBlocked, requiresEveryStage, selectStages } from './selection.ts';
+import { describeBlocked, describeLinuxTests, requiresEveryStage, selectStages, systemProblem } from './selection.ts';
 import { line, runSideBySide } from './side-by-side.ts';
 import { budgetWarnings, describeSlowest } from './slowest.ts';
 import { stages } from './stages.ts';
@@ -42,11 +42,12 @@ async function main(): Promise<void> {
     process.exit(2);
   }
   const chosen = all.filter((stage) => wanted === undefined || wanted.includes(stage.name));
-  const missing = await findMissing(chosen, console.log).catch((error) => {
+  const supported = chosen.filter((stage) => systemProblem(stage, process.platform) === undefined);
+  const missing = await findMissing(supported, console.log).catch((error) => {
     console.error(error instanceof ClusterError ? error.message : error);
     process.exit(1);
   });
-  const selection = selectStages(chosen, missing);
+  const selection = selectStages(chosen, missing, process.platform);
   const isComplete = selection.blocked.length === 0;
   if (!isComplete && requiresEveryStage(process.env, wanted !== undefined)) {
     console.error(['No test ran, because prerequisites are missing:', ...selection.remedies].join('\n'));
@@ -78,6 +79,7 @@ async function main(): Promise<void> {
   summary.push(`  total (${tier} tier) ${Math.round((performance.now() - started) / 1000)} s`);
   summary.push(
     ...describeBlocked(selection),
+    ...describeLinuxTests([...outcomes.values()].flatMap(({ needLinux }) => needLinux ?? [])),
     ...describeFailures(
       [...outcomes].flatMap(([{ name }, { failures }]) => failures.map((failure) => `${name}: ${failure}`)),
     ),

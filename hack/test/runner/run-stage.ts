@@ -1,13 +1,13 @@
 import { spawn } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { delimiter, dirname, join, resolve } from 'node:path';
 import { tier } from '../tier.ts';
 import { type Count, countExit, countGo, countVitest } from './counts.ts';
 import { failuresOfGo, failuresOfVitest } from './failures.ts';
 import { TIMES_VARIABLE } from './file-time-reporter.ts';
 import type { FileTime } from './slowest.ts';
 import type { Stage } from './stages.ts';
-import { selectedTests, type VitestReport } from './vitest-report.ts';
+import { selectedTests, testsNeedingLinux, type VitestReport } from './vitest-report.ts';
 
 export const root = resolve(import.meta.dirname, '../../..');
 export const reports = join(root, '.cache/test-reports');
@@ -23,11 +23,14 @@ interface Finished {
   readonly output: string;
 }
 
+/** Windows has no process groups. There, Node.js ends the children of a process that exits, unless they are detached. */
+const hasProcessGroups = process.platform !== 'win32';
+
 /** Process groups of the running stages. They are outside the terminal's group, so signals are forwarded to them. */
 const running = new Set<number>();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
   process.once(signal, () => {
-    for (const group of running) process.kill(-group, signal);
+    if (hasProcessGroups) for (const group of running) process.kill(-group, signal);
     process.exit(130);
   });
 }
@@ -38,7 +41,7 @@ function environmentOf(stage: Stage): NodeJS.ProcessEnv {
   return {
     ...process.env,
     // Prefer Node.js 24 from node_modules over any version installed on the machine.
-    PATH: `${dirname(process.execPath)}:${process.env.PATH ?? ''}`,
+    PATH: `${dirname(process.execPath)}${delimiter}${process.env.PATH ?? ''}`,
     // Enable the compile cache for Vitest stages, whose tests start hundreds of Node.js processes that compile the same
     // sources. Other stages do not get it, because the fuzzer needs the coverage counters of a fresh compile.
     ...(stage.counts === 'vitest' && { NODE_COMPILE_CACHE: join(root, '.cache/node-compile-cache') }),
@@ -56,13 +59,13 @@ function run(stage: Stage, extraArguments: readonly string[]): Promise<Finished>
       env: environmentOf(stage),
       stdio: ['ignore', stream, stream],
       // Use a separate process group, so that a stage that times out is killed together with its children.
-      detached: true,
+      detached: hasProcessGroups,
     });
     const { pid } = child;
     if (pid !== undefined) running.add(pid);
     const timer = setTimeout(() => {
       output += `${stage.name}: killed after exceeding its time limit of ${stage.limitMinutes} minutes\n`;
-      if (pid !== undefined) process.kill(-pid, 'SIGKILL');
+      if (pid !== undefined) process.kill(hasProcessGroups ? -pid : pid, 'SIGKILL');
     }, stage.limitMinutes * 60_000);
     for (const from of [child.stdout, child.stderr]) {
       from?.setEncoding('utf8').on('data', (chunk: string) => {
@@ -109,6 +112,8 @@ export interface Outcome extends Count {
   readonly failures: readonly string[];
   /** The duration of each test file of a Vitest stage. */
   readonly files?: readonly FileTime[];
+  /** The names of the tests that did not run because they need Linux. */
+  readonly needLinux?: readonly string[];
 }
 
 /** Runs one stage and counts its tests. Never rejects: a stage that cannot be started counts as failed. */
@@ -124,7 +129,9 @@ export async function runStage(stage: Stage, furtherArguments: readonly string[]
     return { ...countGo(lines, exitCode), output: goOutput(lines), failures: failuresOfGo(lines), seconds };
   }
   if (stage.counts === 'one') return { ...countExit(exitCode), output, failures: [], seconds };
-  const results = selectedTests(readReport<VitestReport>(report, { testResults: [] }), tier, stage.excludedTags);
+  const reported = readReport<VitestReport>(report, { testResults: [] });
+  const results = selectedTests(reported, tier, stage.excludedTags);
+  const needLinux = testsNeedingLinux(reported, process.platform);
   const files = readReport<FileTime[]>(timesFile(stage), []);
-  return { ...countVitest(results, exitCode), output, failures: failuresOfVitest(results), files, seconds };
+  return { ...countVitest(results, exitCode), output, failures: failuresOfVitest(results), files, needLinux, seconds };
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { describeBlocked, requiresEveryStage, selectStages } from './selection.ts';
+import { describeBlocked, describeLinuxTests, requiresEveryStage, selectStages } from './selection.ts';
 import { stages } from './stages.ts';
 
 const names = (some: readonly { name: string }[]) => some.map(({ name }) => name);
@@ -27,6 +27,27 @@ test('a host with every prerequisite runs every stage', () => {
   const selection = selectStages(all, { go: [], cluster: [] });
   expect(selection.runnable).toEqual(all);
   expect(describeBlocked(selection)).toEqual([]);
+});
+
+test('macOS leaves out the Go programs that compile only on Linux', () => {
+  expect(selectStages(stages('node', 'short'), {}, 'darwin').remedies).toEqual([
+    '  - Linux is required, but this is darwin: use a virtual machine\n    Needed by: go-drain, go-log',
+  ]);
+});
+
+test('Windows runs the portable checks with Node.js itself, and names WSL 2 for the other stages', () => {
+  const { runnable, remedies } = selectStages(stages('node.exe', 'long'), onlyNode, 'win32');
+  expect(names(runnable)).toEqual(['lint', 'types', 'page-types', 'imports', 'unused']);
+  expect(runnable.filter(({ command }) => command[0] !== 'node.exe')).toEqual([]);
+  expect(remedies).toEqual([
+    expect.stringMatching(/WSL 2\n.* unit, standalone, /),
+    '  - install Go\n    Needed by: github',
+  ]);
+});
+
+test('the summary names the tests that need Linux', () => {
+  expect(describeLinuxTests([])).toEqual([]);
+  expect(describeLinuxTests(['reads /proc']).join('\n')).toContain('they need Linux:\n  - reads /proc');
 });
 
 test('the preflight checks micromamba for the drain-injection stage', () => {

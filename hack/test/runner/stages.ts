@@ -6,6 +6,12 @@ import { LONG_TAG, NEWER_KUBERNETES_TAG, TIER_VARIABLE, type Tier } from '../tie
  */
 export type Need = 'go' | 'servers' | 'cluster' | 'micromamba' | 'traefik';
 
+/**
+ * The operating systems on which a stage can run. `unix` is Linux or macOS, for stages that depend on Unix sockets,
+ * signals, a shell or paths with forward slashes.
+ */
+type System = 'any' | 'unix' | 'linux';
+
 /** One stage of `make test`: a command and the way its result is counted. */
 export interface Stage {
   readonly name: string;
@@ -24,6 +30,7 @@ export interface Stage {
   readonly cwd?: string;
   /** What the preflight checks for this stage. Default: only Node.js. */
   readonly needs?: readonly Need[];
+  readonly system: System;
   /** The command is killed and counted as failed after this many minutes. */
   readonly limitMinutes: number;
   /** The stage takes only seconds. It runs in parallel with other quick stages and prints output only on failure. */
@@ -65,6 +72,7 @@ function stageWith(defaults: StageOptions) {
     about,
     command,
     counts: 'one',
+    system: 'unix',
     limitMinutes: 60,
     ...defaults,
     ...options,
@@ -77,19 +85,32 @@ const CLUSTER: readonly Need[] = ['go', 'cluster'];
 const check = stageWith({ quick: true, limitMinutes: 10 });
 const suite = stageWith({ counts: 'vitest' });
 const campaign = stageWith({ longOnly: true, limitMinutes: 30 });
-const bin = (name: string, ...args: readonly string[]): Stage['command'] => [`node_modules/.bin/${name}`, ...args];
+const portableCheck = stageWith({ quick: true, limitMinutes: 10, system: 'any' });
 
-function goTests(name: string, about: string, cwd: string): Stage {
-  const options = { needs: ['go'], counts: 'go', cwd, looksAt: [`${cwd}/`] } as const;
+/** The scripts of the tools. Their launchers in node_modules/.bin cannot be spawned on Windows. */
+const TOOLS = {
+  biome: '@biomejs/biome/bin/biome',
+  depcruise: 'dependency-cruiser/bin/dependency-cruiser.mjs',
+  'gitlab-ci-local': 'gitlab-ci-local/dist/index.js',
+  knip: 'knip/bin/knip.js',
+  tsc: 'typescript/bin/tsc',
+} as const;
+
+function goTests(name: string, about: string, cwd: string, system: System): Stage {
+  const options = { needs: ['go'], system, counts: 'go', cwd, looksAt: [`${cwd}/`] } as const;
   return check(name, about, ['go', 'test', '-vet=all', '-json', './...'], options);
 }
 
-function gitlabSchema(name: string, about: string, file: string): Stage {
-  const flags = ['--list', '--state-dir', '.cache/gitlab-ci-local', '--file', file];
-  return check(name, about, bin('gitlab-ci-local', ...flags), { looksAt: [file] });
-}
-
 function allStages(node: string, tier: Tier): readonly Stage[] {
+  const bin = (name: keyof typeof TOOLS, ...args: readonly string[]): Stage['command'] => [
+    node,
+    `node_modules/${TOOLS[name]}`,
+    ...args,
+  ];
+  const gitlabSchema = (name: string, about: string, file: string): Stage => {
+    const flags = ['--list', '--state-dir', '.cache/gitlab-ci-local', '--file', file];
+    return check(name, about, bin('gitlab-ci-local', ...flags), { looksAt: [file] });
+  };
   const vitest = (...projects: readonly string[]): Stage['command'] => [
     node,
     'node_modules/vitest/vitest.mjs',
@@ -122,19 +143,23 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
   const page = 'workloads/order-book/page/browser';
   const verification = 'workloads/order-book-verification';
   return [
-    check('lint', 'Biome: lint and format', bin('biome', 'check', '.')),
-    check('types', 'TypeScript type check', bin('tsc', '-p', '.')),
-    check('page-types', "TypeScript type check of the order book's web page", bin('tsc', '-p', page), {
+    portableCheck('lint', 'Biome: lint and format', bin('biome', 'check', '.')),
+    portableCheck('types', 'TypeScript type check', bin('tsc', '-p', '.')),
+    portableCheck('page-types', "TypeScript type check of the order book's web page", bin('tsc', '-p', page), {
       looksAt: [page],
     }),
-    check('imports', 'import rules and import cycles (hack/test/imports/folders.ts)', bin('depcruise', ...depcruise)),
-    check('unused', 'knip: unused files, exports and dependencies', bin('knip', '--no-progress')),
+    portableCheck(
+      'imports',
+      'import rules and import cycles (hack/test/imports/folders.ts)',
+      bin('depcruise', ...depcruise),
+    ),
+    portableCheck('unused', 'knip: unused files, exports and dependencies', bin('knip', '--no-progress')),
     check('generated', 'generated files match their source', [node, 'hack/build/generate/main.ts', '--check']),
     check('api', 'the public API is compatible with its snapshot', [node, 'hack/test/compatibility/main.ts']),
-    goTests('go-drain', 'drain agent', 'workloads/drain'),
-    goTests('go-log', 'Raft sidecar of the order book', 'workloads/order-book-log'),
-    goTests('go-app', 'Go sample app', 'workloads/go-app'),
-    check('github', 'actionlint: GitHub Actions workflows', ['go', 'tool', 'actionlint', ...actionlint], {
+    goTests('go-drain', 'drain agent', 'workloads/drain', 'linux'),
+    goTests('go-log', 'Raft sidecar of the order book', 'workloads/order-book-log', 'linux'),
+    goTests('go-app', 'Go sample app', 'workloads/go-app', 'unix'),
+    portableCheck('github', 'actionlint: GitHub Actions workflows', ['go', 'tool', 'actionlint', ...actionlint], {
       needs: ['go'],
       cwd: 'hack/go/actionlint',
       looksAt: ['.github/', 'hack/go/actionlint/', 'docs/pipelines/'],

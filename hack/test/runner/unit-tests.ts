@@ -2,6 +2,7 @@ import { relative, resolve } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createVitest, type TestModule, type TestSpecification } from 'vitest/node';
+import { LINUX_TAG } from '../tier.ts';
 import type { Count } from './counts.ts';
 import { root } from './run-stage.ts';
 
@@ -47,7 +48,9 @@ export async function runUnitTests(files: readonly string[], until: number): Pro
     await Promise.race([run, pause(until - performance.now(), undefined, { ref: false })]);
   }
   const ended = vitest.state.getTestModules().filter((module) => ['passed', 'failed'].includes(module.state()));
-  const tests = ended.flatMap((module) => [...module.children.allTests()]);
+  const tests = ended
+    .flatMap((module) => [...module.children.allTests()])
+    .filter(({ tags }) => process.platform === 'linux' || !tags.includes(LINUX_TAG));
   const passed = tests.filter((test) => test.result().state === 'passed').length;
   const broken = ended.filter((module) => module.errors().length > 0).length;
   return {
