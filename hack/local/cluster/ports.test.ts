@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
+import { LINUX_TAG } from '../../test/tier.ts';
 import { ClusterError } from './errors.ts';
 import { checkPortsFree, listenersIn, portProblems } from './ports.ts';
 
@@ -24,7 +25,7 @@ test('only listening sockets are returned, with their port and inode', () => {
   expect(listenersIn(text)).toEqual([{ port: 30085, inode: '4711' }]);
 });
 
-test('the error for a port in use names the port and the process', async () => {
+test('the error for a port in use names the port and the process', { tags: LINUX_TAG }, async () => {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const address = server.address();
@@ -40,7 +41,7 @@ test('the error for a port in use names the port and the process', async () => {
   expect(() => checkPortsFree([port])).not.toThrow();
 });
 
-test('several ports in use are reported in one line', async () => {
+test('several ports in use are reported in one line', { tags: LINUX_TAG }, async () => {
   const servers = [createServer(), createServer()];
   await Promise.all(servers.map((server) => once(server.listen(0, '127.0.0.1'), 'listening')));
   for (const server of servers) onTestFinished(() => void server.close());
