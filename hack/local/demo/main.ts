@@ -17,6 +17,8 @@ import { rollWhileHeld } from './rollouts.ts';
 import { type Demo, kubectlCommand, show } from './story.ts';
 
 const kubectl = kubectlFor();
+/** The time between two steps that gives their headings room in the picture. */
+const PICTURE_REST_MS = 5_000;
 
 async function runDemo(mayCompile: boolean, drawsPicture: boolean): Promise<boolean> {
   const started = performance.now();
@@ -64,7 +66,7 @@ async function runDemo(mayCompile: boolean, drawsPicture: boolean): Promise<bool
 
 async function runSteps(demo: Demo, drawsPicture: boolean): Promise<Figure[]> {
   const stopRecording = drawsPicture ? recordMembers(demo.client, BOOK) : undefined;
-  const { record, figures } = await operateBook(demo);
+  const { record, figures } = await operateBook(demo, drawsPicture ? PICTURE_REST_MS : 0);
   if (stopRecording !== undefined) await writeFailoverPicture(record, await stopRecording());
   return [...figures, ...(await killHolder(demo)), ...(await rollWhileHeld(demo))];
 }

@@ -28,8 +28,11 @@ export async function createBook(demo: Demo): Promise<void> {
   });
 }
 
-/** Scales the book, kills its leader and upgrades it, while a client sends orders and records the responses. */
-export async function operateBook(demo: Demo): Promise<{ record: BookRecord; figures: Figure[] }> {
+/**
+ * Scales the book, kills its leader and upgrades it, while a client sends orders and records the responses. The client
+ * continues for `restMs` after each step.
+ */
+export async function operateBook(demo: Demo, restMs: number): Promise<{ record: BookRecord; figures: Figure[] }> {
   await requestWithRetries(`${urls.orderBook}/v1/symbols`, {});
   const orders: AcknowledgedOrder[] = [];
   const responses: BookRecord['responses'][number][] = [];
@@ -41,7 +44,7 @@ export async function operateBook(demo: Demo): Promise<{ record: BookRecord; fig
     onAcknowledged: (order) => orders.push(order),
     onResponse: (latencyMs) => responses.push({ atMs: performance.now(), latencyMs }),
   });
-  const change = (title: string, command: Command, goal: Goal): Promise<string> =>
+  const change = (title: string, command: Command, goal: Goal): Promise<void> =>
     perform(demo, title, async (step) => {
       const startMs = performance.now();
       await show(demo, command);
@@ -51,13 +54,13 @@ export async function operateBook(demo: Demo): Promise<{ record: BookRecord; fig
       const pauseMs = longestPause(times, startMs, endMs);
       steps.push({ title, startMs, endMs, pauseMs });
       return `${state}; longest pause of orders ${pauseMs} ms`;
-    });
+    }).then(() => sleep(restMs));
 
   try {
     // The first responses are slow while V8 compiles the book's code, and belong to no step.
     await sleep(2_000);
     const three = { members: 3, version: defaultVersion };
-    await change('Scale to three members', kubectlCommand(demo, 'scale', 'ob/spot', '--replicas=3'), three);
+    await change('Scale to 3 members', kubectlCommand(demo, 'scale', 'ob/spot', '--replicas=3'), three);
     const leader = (await demo.client.get(OrderBook, BOOK))?.status?.leader ?? '';
     const kill = await killCommand(demo, leader);
     await change('Kill the leader', kill, { ...three, hasRecovered: kill.hasRestarted });

@@ -8,11 +8,12 @@ import { readSnippets, root } from './blocks.ts';
 import { isContained, Terminal } from './terminal.ts';
 import { createWorkspace } from './workspace.ts';
 
-test('the first command of the README and the quick start leads to the trade that they describe', async () => {
+test('npm start, as the README and the quick start give it, leads to the trade that they describe', async () => {
   const [start, ...commands] = readSnippets('quickstart.md')
     .filter(({ section }) => section === 'Run without a cluster')
     .map(({ text }) => text);
-  expect([readSnippets('../README.md')[0]?.text.split(/ +#/)[0], start]).toEqual(['npm start', 'npm start']);
+  expect(start).toBe('npm start');
+  expect(readSnippets('../README.md').map(({ text }) => text.split(/ +#/)[0])).toContain(start);
 
   const parent = await mkdtemp(join(tmpdir(), 'sluice-readme-'));
   onTestFinished(() => rm(parent, { recursive: true }));
