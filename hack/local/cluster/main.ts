@@ -4,7 +4,7 @@ import { createScreen } from '../../../cli/screen/screen.ts';
 import { systemClock } from '../../../operator/runtime/clock.ts';
 import { addonNames, installAddon, isAddonName } from './addons/install.ts';
 import { down } from './down.ts';
-import { clusterEnv, loadImages } from './env.ts';
+import { CONTEXT, clusterEnv, loadImages } from './env.ts';
 import { ClusterError } from './errors.ts';
 import { binaryNames, ensureBinaries, isBinaryName } from './from-source/binaries.ts';
 import { statusLines } from './status.ts';
@@ -14,7 +14,7 @@ const usage = `usage: node hack/local/cluster/main.ts COMMAND
   up [ADDON…]        create or repair the kind cluster, and install add-ons: ${addonNames.join(', ')}
   down [--engine]    delete the cluster; --engine also stops the private container engine
   load IMAGE…        load images into the nodes
-  env                print shell exports for docker, kind and kubectl
+  env                print the shell commands that point docker, kind and kubectl at the cluster
   status             show the state of the cluster and the location of its files
   binaries [NAME…]   build the binaries for integration tests: ${binaryNames.join(', ')}`;
 
@@ -48,6 +48,8 @@ async function main([verb, ...rest]: readonly string[]): Promise<void> {
       for (const [name, value] of Object.entries((await clusterEnv()).exports)) {
         console.log(`export ${name}='${value.replaceAll("'", `'\\''`)}'`);
       }
+      // Otherwise, the commands that follow would reach whichever cluster is current.
+      console.log(`kubectl config use-context ${CONTEXT} >&2`);
       return;
     case 'status':
       for (const line of await statusLines()) console.log(line);

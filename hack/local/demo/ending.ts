@@ -9,14 +9,14 @@ export function addresses(): string[] {
   const json = "-H 'content-type: application/json'";
   return [
     'Try it:',
-    `  curl -s ${host(urls.goApp)}/          # the Go app; ${host(urls.nodeApp)} is the Node.js app; also try /slow, /events and /ws`,
-    `  curl -s ${host(urls.orderBook)}/v1/orders ${json} -d '{"symbol":"BTC-EUR","side":"buy","price":"100.00","quantity":"0.0010"}'`,
+    `  curl -s ${host(urls.goApp)}/          # the Go app; ${host(urls.nodeApp)} is the Node.js app; /events is a stream`,
+    `  curl -s ${host(urls.orderBook)}/v1/orders ${json} -d '{"symbol":"BTC-EUR","side":"buy","price":"50010.00","quantity":"0.0010"}'`,
     `  curl -s '${host(urls.orderBook)}/v1/depth?symbol=BTC-EUR'`,
     `  TOKEN=$(curl -s -X POST ${host(urls.issuer)}/token ${json} -d '{"subject":"me","audience":"${AUDIENCE}"}' | cut -d'"' -f4)`,
     `  curl -s -X POST ${host(urls.counter)}/v1/next -H "authorization: Bearer $TOKEN"`,
     '  eval "$(make -s kind-env)"     # point kubectl and docker at this cluster',
     `  ./kubectl-sluice status spot -n ${DEMO_NAMESPACE}`,
-    '  ./deploy-apps go-app           # roll out another version',
+    `  ./deploy-apps go-app --version 3.0.0 --namespace ${DEMO_NAMESPACE}`,
     'Clean up:',
     '  make demo-clean                # delete the demo, but keep the cluster and the operator',
     '  make kind-down                 # delete the cluster',
@@ -26,7 +26,7 @@ export function addresses(): string[] {
 /** Returns the commands that query Prometheus and Alertmanager. */
 export function monitoringAddresses(): string[] {
   return [
-    'Try it:',
+    'Query it:',
     `  curl -s '${host(urls.prometheus)}/api/v1/query?query=sluice_resource_condition'     # Prometheus`,
     `  kubectl get --raw /api/v1/namespaces/${MONITORING_NAMESPACE}/services/alertmanager:http/proxy/api/v2/alerts     # firing alerts`,
   ];

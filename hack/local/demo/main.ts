@@ -7,6 +7,7 @@ import { hasMicromamba } from '../cluster/from-source/conda.ts';
 import { kubectlFor } from '../deploy/kubectl.ts';
 import { mustBuildPrometheus } from '../deploy/prometheus.ts';
 import { install, startCluster, startSamples } from './bring-up.ts';
+import { watchCapacity } from './capacity.ts';
 import { killHolder } from './counter.ts';
 import { addresses, cleanDemo, monitoringAddresses } from './ending.ts';
 import { type Figure, figureTable } from './figures.ts';
@@ -36,8 +37,7 @@ async function runDemo(mayCompile: boolean, drawsPicture: boolean): Promise<bool
   await install(screen, kubectl, images);
   const { client, close } = await connectKubeconfig({ context: CONTEXT });
   const demo = { screen, kubectl, client };
-  await Promise.all([createBook(demo), during(screen, 'counter and apps', (step) => startSamples(demo, step))]);
-  const measured = await runSteps(demo, drawsPicture);
+  const measured = await Promise.race([runSteps(demo, drawsPicture), watchCapacity(client)]);
   screen.line('');
   await show(demo, kubectlCommand(demo, 'get', 'ob,seqc,appd'));
   printBlocks(screen, [
@@ -65,6 +65,7 @@ async function runDemo(mayCompile: boolean, drawsPicture: boolean): Promise<bool
 }
 
 async function runSteps(demo: Demo, drawsPicture: boolean): Promise<Figure[]> {
+  await Promise.all([createBook(demo), during(demo.screen, 'counter and apps', (step) => startSamples(demo, step))]);
   const stopRecording = drawsPicture ? recordMembers(demo.client, BOOK) : undefined;
   const { record, figures } = await operateBook(demo, drawsPicture ? PICTURE_REST_MS : 0);
   if (stopRecording !== undefined) await writeFailoverPicture(record, await stopRecording());
