@@ -19,13 +19,14 @@ function hostWith(...programs: string[]): string {
     rmSync(folder, { recursive: true });
   });
   for (const name of programs) symlinkSync(requireHostProgram(name), join(folder, name));
-  vi.stubEnv('PATH', folder).stubEnv('XDG_CACHE_HOME', folder);
+  // bash can read the user's startup files, which may extend the PATH.
+  for (const name of ['PATH', 'XDG_CACHE_HOME', 'HOME']) vi.stubEnv(name, folder);
   return folder;
 }
 
 test('on a host that cannot run containers, make demo offers npm start before it installs anything', async () => {
   const notInstalled = `READY=${join(hostWith('make', 'sh', 'cat'), 'installed')}`;
-  const { code, stderr } = await attempt('make', ['demo', notInstalled], {
+  const { code, stderr } = await attempt('make', ['demo', notInstalled, 'NODE=false'], {
     cwd: resolve(import.meta.dirname, '../../..'),
   });
   expect(stderr).toMatch(/^This host cannot run containers\. Docker is not installed\.\n.*\n.*`npm start`/);
