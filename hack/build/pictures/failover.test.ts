@@ -17,7 +17,7 @@ test('the picture names each step with its pause, and each role that a member ha
   const texts = [...picture.matchAll(/>([^<\n]+)<\/text>/g)].map(([, text]) => text);
   expect(texts.slice(0, 6)).toEqual([
     'Kill the leader',
-    'longest pause 0.61 s',
+    'max. pause 0.61 s',
     'spot-0',
     'leader 1.0.0',
     'not ready',

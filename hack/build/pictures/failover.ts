@@ -80,7 +80,7 @@ export function drawFailover({ responses, steps }: BookRecord, members: readonly
   const headings = steps.flatMap(({ title, startMs, pauseMs }) => [
     rectangle(x(startMs), 14, 1, PLOT_BOTTOM - 14, '#8c959f'),
     text(x(startMs) + 6, 28, title, 'font-size="13" font-weight="600" fill="#1f2328"'),
-    text(x(startMs) + 6, 46, `longest pause ${(pauseMs / 1000).toFixed(2)} s`),
+    text(x(startMs) + 6, 46, `max. pause ${(pauseMs / 1000).toFixed(2)} s`),
   ]);
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${HEIGHT}" font-family="Helvetica, Arial, sans-serif" font-size="12" fill="#57606a">`,

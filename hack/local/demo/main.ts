@@ -19,7 +19,7 @@ import { type Demo, kubectlCommand, show } from './story.ts';
 
 const kubectl = kubectlFor();
 /** The time between two steps that gives their headings room in the picture. */
-const PICTURE_REST_MS = 5_000;
+const PICTURE_REST_MS = 7_000;
 
 async function runDemo(mayCompile: boolean, drawsPicture: boolean): Promise<boolean> {
   const started = performance.now();
