@@ -10,7 +10,7 @@ import { type DebianPackage, downloadPackages, downloadWithDependencies, unpack 
 import { goPrograms, moduleSources } from './go-programs.ts';
 
 /**
- * The packages of kind's base image without the storage clients, the CNI plugins, and busybox for system-images.ts. They
+ * The packages that kind's base image runs a node with, plus the CNI plugins, and busybox for system-images.ts. They
  * come from Debian 12, whose systemd 252 still supports cgroup v1.
  */
 const packages = [
@@ -59,7 +59,7 @@ export function nodeRootfsStep(paths: Layout): Step {
   };
 }
 
-/** Extracts the packages, which is ten times faster than installing them, and does what a node needs of their scripts. */
+/** Extracts the packages, which is faster than installing them, and does what a node needs of their scripts. */
 async function unpackDebian(paths: Layout, root: string, context: StepContext): Promise<void> {
   const links = { bin: 'usr/bin', sbin: 'usr/sbin', lib: 'usr/lib', lib64: 'usr/lib64', 'var/run': '../run' };
   const alternatives = { 'usr/bin/awk': 'mawk', 'usr/bin/which': 'which.debianutils' };
