@@ -69,7 +69,6 @@ export async function startReplica(options: ReplicaOptions): Promise<void> {
       home,
       away: openStore(store, { log, onCompactionCheck }),
       place: store.place,
-      witness,
     });
   const peers = hasHolder(ordering)
     ? await startPeers({ ...shared, identity, counters, leaseMs, host, port: options.peerPort, podIp })
@@ -87,7 +86,7 @@ export async function startReplica(options: ReplicaOptions): Promise<void> {
       ...(peers !== undefined && { endpoint: peers.endpoint }),
     });
     return createSharedSource(
-      { ...shared, allocator, ledger: movable ?? home, storeTimeoutMs: timeoutMs, peers },
+      { ...shared, allocator, ledger: movable ?? home, witness, storeTimeoutMs: timeoutMs, peers },
       telemetry,
     );
   };

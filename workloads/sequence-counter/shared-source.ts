@@ -3,7 +3,7 @@ import { countRejected } from '@sluice/runtime/serve';
 import type { Logger } from '@sluice/runtime/telemetry';
 import type { Allocator } from './core/allocator.ts';
 import { Dispenser } from './gateway/dispenser.ts';
-import { Driver } from './ledger/driver.ts';
+import { Driver, type DriverOptions } from './ledger/driver.ts';
 import type { Ledger } from './ledger/ledger.ts';
 import { type NumberSource, type SourceTelemetry, waitingLimits } from './number-source.ts';
 import type { PeerLink, Peers } from './stream/peers.ts';
@@ -13,6 +13,7 @@ export interface SharedSourceOptions {
   readonly log: Logger;
   readonly allocator: Allocator;
   readonly ledger: Ledger;
+  readonly witness?: DriverOptions['witness'];
   /** The timeout of a store call in ms. A call that times out has an unknown outcome. */
   readonly storeTimeoutMs: number;
   /** The other replicas. If it is absent, this process issues all numbers itself. */
@@ -36,6 +37,7 @@ export function createSharedSource(options: SharedSourceOptions, { registry, met
     log,
     allocator,
     ledger,
+    witness: options.witness,
     timeoutMs: options.storeTimeoutMs,
     onChange: changed,
     onCall: (operation, outcome, seconds) => metrics.storeSeconds.observe({ operation, outcome }, seconds),

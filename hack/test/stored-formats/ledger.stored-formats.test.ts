@@ -38,7 +38,6 @@ test.for([
     home,
     away: Object.assign(external, { make: async () => undefined }),
     place: 'external',
-    witness: { write: async () => undefined },
   });
   await ledger.tend(signal);
   expect((await ledger.read(signal))?.record.formatVersion).toBe(CLOSED_FORMAT + 1);

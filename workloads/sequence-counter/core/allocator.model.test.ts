@@ -1,27 +1,29 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { faultPlans } from '../testing/fault-plans.ts';
+import { counterSettings, faultPlans } from '../testing/fault-plans.ts';
 import { findViolation } from '../testing/find-violation.ts';
 import { findInversions } from '../testing/load/checkers.ts';
 import { schedules } from '../testing/schedules.ts';
 import { type Fault, simulate } from '../testing/simulation.ts';
 import * as core from './allocator.ts';
 
+const losesWrites = ({ kind }: Fault): boolean => ['failover', 'rollback', 'recreate'].includes(kind);
+
 describe('the allocator under faults, in virtual time', () => {
   it.each(['Strict', 'Unique', 'Confirmed'] as const)(
     '%s: no schedule issues a number twice or violates the ordering guarantee',
     (ordering) => {
-      let answered = 0;
+      const healthyCounts: number[] = [];
       fc.assert(
-        fc.property(fc.integer(), faultPlans, (seed, faults) => {
-          const answers = simulate({ core, ordering, seed, faults });
-          answered += answers.length;
+        fc.property(fc.integer(), faultPlans, counterSettings, (seed, faults, counter) => {
+          const answers = simulate({ core, ordering, seed, faults, counter });
+          if (counter.max === undefined && !faults.some(losesWrites)) healthyCounts.push(answers.length);
           expect(findViolation(answers, ordering)).toBeUndefined();
         }),
         { numRuns: schedules.ofCore },
       );
       // Check liveness too, because an allocator that issues no numbers is trivially safe.
-      expect(answered / schedules.ofCore).toBeGreaterThan(300);
+      expect(healthyCounts.reduce((a, b) => a + b) / healthyCounts.length).toBeGreaterThan(300);
     },
     600_000,
   );
@@ -29,9 +31,9 @@ describe('the allocator under faults, in virtual time', () => {
   it('Confirmed preserves ordering under any clock drift, unlike Strict', () => {
     const verdict = (ordering: core.Ordering, seed: number, faults: readonly Fault[]): string | undefined =>
       findViolation(simulate({ core, ordering, seed, faults, wildClocks: true }), ordering);
-    // Exclude faults that roll back or recreate the ledger. Only the resource's status reveals those, and a replica
-    // reads the status when a lease expires.
-    const honest = faultPlans.map((all) => all.filter(({ kind }) => kind !== 'rollback' && kind !== 'recreate'));
+    // Exclude faults that roll back or recreate the ledger. Only the replicas' Leases reveal those, and a replica
+    // reads them when a lease expires.
+    const honest = faultPlans.map((all) => all.filter((fault) => !losesWrites(fault)));
     fc.assert(
       fc.property(fc.integer(), honest, (seed, faults) => {
         expect(verdict('Confirmed', seed, faults)).toBeUndefined();
@@ -84,10 +86,35 @@ describe('the allocator under faults, in virtual time', () => {
     );
   }, 600_000);
 
+  it('Unique: a replica does not reserve the numbers of a write that a failover lost', () => {
+    for (let seed = 0; seed < 50; seed++) {
+      const faults: Fault[] = [{ at: 100 + 97 * seed, kind: 'failover', process: 0, ms: seed }];
+      expect(findViolation(simulate({ core, ordering: 'Unique', seed, faults }), 'Unique')).toBeUndefined();
+    }
+  });
+
+  it.each(['Strict', 'Confirmed'] as const)(
+    '%s: a bounded counter issues its whole range across restarts',
+    (ordering) => {
+      const faults = [100, 400, 700, 2_500, 2_800, 3_100].map((at, process) => ({
+        at,
+        kind: 'stop' as const,
+        process,
+        ms: 10,
+      }));
+      for (let seed = 1; seed <= 20; seed += 1) {
+        const answers = simulate({ core, ordering, seed, faults, counter: { max: 100n }, flawless: true });
+        // A request that is waiting for confirmation when its process stops gets no response.
+        expect(answers.length).toBeGreaterThan(ordering === 'Strict' ? 99 : 90);
+        expect(Math.max(...answers.map(({ value }) => Number(value)))).toBe(100);
+      }
+    },
+  );
+
   it('is exact above 2^53, and stops at 2^63 − 1', () => {
     for (const start of [2n ** 53n - 60n, 2n ** 63n - 300n]) {
       for (const ordering of ['Strict', 'Unique'] as const) {
-        const answers = simulate({ core, ordering, seed: 7, faults: [], start, step: 7n });
+        const answers = simulate({ core, ordering, seed: 7, faults: [], counter: { start, step: 7n } });
         expect(findViolation(answers, ordering)).toBeUndefined();
         expect(answers.every(({ value }) => value >= start && value < 2n ** 63n && (value - start) % 7n === 0n)).toBe(
           true,

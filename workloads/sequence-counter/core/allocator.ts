@@ -1,3 +1,4 @@
+import { type Claim, claimOf, isContested } from './claim.ts';
 import { type BatchState, Confirmations } from './confirmations.ts';
 import { type Identity, identityText, isPredecessor } from './identity.ts';
 import { expiryOf, type HeldLease, heldLease, type Instant, isLeaseValid } from './lease-clock.ts';
@@ -7,15 +8,15 @@ import {
   acquire,
   type CounterConfig,
   type Demand,
-  endOf,
   type HolderEndpoint,
   type LedgerRecord,
   release,
+  remainingNumbers,
   renew,
   reserveOnly,
 } from './record.ts';
 import { type Floor, type LedgerSnapshot, newMemory, regression, remember } from './regression-check.ts';
-import type { Range } from './value.ts';
+import type { Marks, Range } from './value.ts';
 
 /**
  * The ordering guarantee of a counter. With `Unique`, every process reserves its own blocks. With `Strict`, only the
@@ -38,10 +39,12 @@ export interface AllocatorOptions {
   readonly onBlock?: (counter: string, block: Range, epoch: bigint) => void;
 }
 
-/** The next action for the driver, which performs it and reports the result. Only one store call runs at a time. */
+/** The next action for the driver, which performs it and reports the result. Only one read or write runs at a time. */
 export type AllocatorAction =
   | { readonly kind: 'read'; readonly withFloor: boolean }
   | { readonly kind: 'write'; readonly record: LedgerRecord; readonly over: LedgerSnapshot }
+  /** Record the claim's marks outside the store and read the others. Call `next` again without waiting for the result. */
+  | { readonly kind: 'claim'; readonly claim: Claim }
   /** Wait until this monotonic time (ms), unless a result or new demand is reported first. */
   | { readonly kind: 'wait'; readonly until: number };
 
@@ -81,7 +84,6 @@ interface Write {
   readonly sentAt: Instant;
   readonly over: LedgerSnapshot;
   readonly record: LedgerRecord;
-  readonly demands: readonly Demand[];
   readonly blocks: ReadonlyMap<string, Range>;
   /** The last batch of taken numbers that may be returned to clients if this write succeeds (`Confirmed` ordering). */
   readonly confirms: number;
@@ -98,7 +100,14 @@ interface Counter {
   readonly pool: Pool;
   /** How many numbers pending requests are waiting for. */
   waiting: number;
-  exhausted: boolean;
+  /** The high-water mark after the reservation of the pool's last block. */
+  high: bigint;
+}
+
+interface PendingClaim {
+  readonly claim: Claim;
+  /** The monotonic time (ms) of the next attempt, or infinity while one is in flight. */
+  dueAt: number;
 }
 
 /** The minimum interval between the ledger reads that confirm the holder's lease under `Confirmed` ordering. */
@@ -115,14 +124,16 @@ const SUCCESSOR_HEAD_START_MS = 300;
 const PREPARE_MS = 400;
 const FIRST_RETRY_MS = 50;
 const MAX_RETRY_MS = 1_000;
+/** A block is at most this fraction of the numbers below `max`, so that a crash does not use up a small range. */
+const BLOCKS_PER_RANGE = 16n;
 
 /**
  * Decides which numbers a process may issue and which ledger operations it must perform. It does no I/O and reads no
  * clock: the driver passes in the monotonic and wall-clock times and performs what `next` returns, so a test can replay
  * any interleaving.
  *
- * Numbers are issued only from blocks that this process reserved by compare-and-swap. Clocks affect only ordering and
- * availability.
+ * Numbers are issued only from blocks that this process reserved by compare-and-swap and then claimed (see `Claim`).
+ * Clocks affect only ordering and availability.
  */
 export class Allocator {
   private readonly options: AllocatorOptions;
@@ -136,6 +147,9 @@ export class Allocator {
   private callInFlight: Read | Write | undefined;
   /** A write with an unknown outcome, which the next read resolves. */
   private unresolvedWrite: Write | undefined;
+  private pendingClaim: PendingClaim | undefined;
+  /** Whether the last action was a read that checked the ledger against the floor. */
+  private isJustChecked = false;
   private lease: HeldLease | undefined;
   /** The epoch in which the pooled numbers were reserved, or undefined before the ledger is acquired. */
   private epoch: bigint | undefined;
@@ -155,7 +169,7 @@ export class Allocator {
     this.counters = new Map(
       options.counters.map((config) => [
         config.name,
-        { config, pool: new Pool(config.step, options.pool), waiting: 0, exhausted: false },
+        { config, pool: new Pool(config.step, options.pool), waiting: 0, high: 0n },
       ]),
     );
   }
@@ -168,9 +182,11 @@ export class Allocator {
     const counter = this.counters.get(name);
     if (counter === undefined) throw new Error(`Counter ${name} is not configured.`);
     if (this.refusalReason !== undefined) return { kind: 'regressed', reason: this.refusalReason };
-    if (!this.mayIssue(now) || this.epoch === undefined) return { kind: 'elsewhere' };
+    if (!this.mayIssue(now)) return { kind: 'elsewhere' };
     const ranges = counter.pool.take(count);
-    if (ranges === undefined) return { kind: counter.exhausted ? 'exhausted' : 'refill' };
+    if (ranges === undefined || this.epoch === undefined) {
+      return { kind: this.isFullyReserved(counter) ? 'exhausted' : 'refill' };
+    }
     const taken = { kind: 'taken', ranges, epoch: this.epoch, low: counter.pool.low } as const;
     return this.options.ordering === 'Confirmed' ? { ...taken, batch: this.confirmations.join() } : taken;
   }
@@ -191,6 +207,46 @@ export class Allocator {
    * not serve a request.
    */
   next(now: Instant): AllocatorAction {
+    const pending = this.pendingClaim;
+    if (pending !== undefined && now.monotonic >= pending.dueAt) {
+      pending.dueAt = Number.POSITIVE_INFINITY;
+      return { kind: 'claim', claim: pending.claim };
+    }
+    const action = this.nextStoreCall(now);
+    this.isJustChecked = false;
+    if (action.kind !== 'wait' || pending === undefined) return action;
+    return { kind: 'wait', until: Math.min(action.until, pending.dueAt) };
+  }
+
+  /** Reports that the claim's marks are recorded. `others` are the highest marks that other processes have recorded. */
+  claimDone(claim: Claim, others: Marks, now: Instant): void {
+    if (this.pendingClaim?.claim !== claim) return;
+    this.pendingClaim = undefined;
+    if (!isContested(claim, others)) {
+      this.refill(claim, now);
+      return;
+    }
+    this.outdated = true;
+    if (this.lease !== undefined) this.dropLeaseAndNumbers();
+  }
+
+  /**
+   * Whether blocks are used even if their claim fails. A `Strict` holder does so, and then needs only its store. No
+   * other process reserves numbers during its lease, and its own memory reveals a lost write.
+   */
+  get isClaimOptional(): boolean {
+    return this.options.ordering === 'Strict';
+  }
+
+  /** Reports that the claim could not be recorded or compared. */
+  claimFailed(claim: Claim, now: Instant): void {
+    if (this.pendingClaim?.claim !== claim) return;
+    if (this.isClaimOptional) this.claimDone(claim, new Map(), now);
+    else if (this.stopping) this.pendingClaim = undefined;
+    else this.pendingClaim.dueAt = now.monotonic + MAX_RETRY_MS;
+  }
+
+  private nextStoreCall(now: Instant): AllocatorAction {
     if (this.callInFlight !== undefined) return { kind: 'wait', until: Number.POSITIVE_INFINITY };
     if (this.lease !== undefined && !isLeaseValid(this.lease, now)) this.dropLeaseAndNumbers();
     if (now.monotonic < this.retryAt) return { kind: 'wait', until: this.retryAt };
@@ -215,10 +271,11 @@ export class Allocator {
       return;
     }
     this.refusalReason = undefined;
+    this.isJustChecked = withFloor;
     remember(snapshot, this.memory);
     const wasApplied = unresolvedWrite !== undefined && snapshot.record.nonce === unresolvedWrite.record.nonce;
     this.updateKnownLedger(snapshot, withFloor || (this.holds(now) && (wasApplied || this.wasChecked(snapshot))), now);
-    if (wasApplied) this.onWriteApplied(unresolvedWrite, now);
+    if (wasApplied) this.onWriteApplied(unresolvedWrite);
     // Drop the lease if the ledger shows another holder or epoch. Either another process took over despite the lease,
     // or a release by this process was applied after all.
     const { holder, epoch } = snapshot.record;
@@ -245,7 +302,7 @@ export class Allocator {
     const snapshot = { record: write.record, version, id: write.over.id };
     remember(snapshot, this.memory);
     this.updateKnownLedger(snapshot, true, now);
-    this.onWriteApplied(write, now);
+    this.onWriteApplied(write);
   }
 
   /**
@@ -295,6 +352,10 @@ export class Allocator {
       deadlineInMs: this.lease === undefined ? undefined : this.lease.deadline - now.monotonic,
       refusalReason: this.refusalReason,
       record,
+      seenMarks: this.memory.highs,
+      isExhausted:
+        this.mayIssue(now) &&
+        [...this.counters.values()].every((one) => one.pool.left === 0 && this.isFullyReserved(one)),
       reservedNumbers: new Map([...this.counters].map(([name, { pool }]) => [name, pool.left])),
     };
   }
@@ -310,6 +371,12 @@ export class Allocator {
     return this.lease !== undefined && isLeaseValid(this.lease, now);
   }
 
+  /** Whether no further block of the counter will reach its pool. */
+  private isFullyReserved({ config }: Counter): boolean {
+    if (this.known === undefined || this.pendingClaim?.claim.blocks.has(config.name) === true) return false;
+    return remainingNumbers(this.known.record, config) === 0n;
+  }
+
   private mayIssue(now: Instant): boolean {
     if (this.stopping) return false;
     return this.options.ordering === 'Unique' || this.holds(now);
@@ -319,8 +386,9 @@ export class Allocator {
     if (this.lease !== undefined) {
       // A ledger that names this process but differs from its last write may be an old copy from before a takeover.
       if (!known.floorChecked) return this.read(true);
-      if (this.stopping) return this.release(known, now);
-      const demands = this.demands(now);
+      // Wait for a pending claim, so that its blocks can be returned too.
+      if (this.stopping && this.pendingClaim === undefined) return this.release(known, now);
+      const demands = this.demands(known, now);
       const renewAt = this.lease.sentAt.monotonic + this.options.leaseMs / 4;
       if (demands.length === 0 && now.monotonic < renewAt) {
         const confirmAt = this.confirmations.areOpen ? this.confirmAt : Number.POSITIVE_INFINITY;
@@ -329,7 +397,7 @@ export class Allocator {
         return this.read(false);
       }
       const author = this.author();
-      return this.write('renew', known, renew(known.record, author, demands), demands, now);
+      return this.write('renew', known, renew(known.record, author, demands), now);
     }
     if (this.stopping) this.isReleased = true;
     const takeoverAt = this.stopping ? Number.POSITIVE_INFINITY : this.takeoverAt(known);
@@ -339,19 +407,18 @@ export class Allocator {
     // process was paused.
     if (!known.floorChecked) return this.read(true);
     if (now.monotonic < takeoverAt) return { kind: 'wait', until: takeoverAt };
-    const demands = this.demands(now);
-    return this.write('acquire', known, acquire(known.record, this.author(), demands, true), demands, now);
+    return this.write('acquire', known, acquire(known.record, this.author(), this.demands(known, now), true), now);
   }
 
   private nextUnique(known: KnownLedger, now: Instant): AllocatorAction {
     if (this.stopping) return this.nextDuringShutdown(known, now);
-    const demands = this.demands(now);
+    const demands = this.demands(known, now);
     if (demands.length === 0) return this.poll(now, Number.POSITIVE_INFINITY);
-    if (this.epoch !== undefined) {
-      return this.write('reserve', known, reserveOnly(known.record, this.author(), demands), demands, now);
-    }
-    if (!known.floorChecked) return this.read(true);
-    return this.write('acquire', known, acquire(known.record, this.author(), demands, false), demands, now);
+    // A write over the cached version would also succeed in a store that has lost another process's reservation.
+    if (!this.isJustChecked) return this.read(true);
+    const author = this.author();
+    if (this.epoch !== undefined) return this.write('reserve', known, reserveOnly(known.record, author, demands), now);
+    return this.write('acquire', known, acquire(known.record, author, demands, false), now);
   }
 
   /** Returns the monotonic time (ms) from which this process may attempt a takeover. */
@@ -363,12 +430,18 @@ export class Allocator {
     return expiryOf(changedAt, Math.max(record.leaseMs, this.options.leaseMs));
   }
 
-  private demands(now: Instant): Demand[] {
+  private demands({ record }: KnownLedger, now: Instant): Demand[] {
+    if (this.pendingClaim !== undefined || this.stopping) return [];
     const demands: Demand[] = [];
-    for (const { config, pool, waiting, exhausted } of this.counters.values()) {
-      const isLow = pool.low || (this.options.ordering === 'Unique' && pool.isShort(now.monotonic));
-      if (exhausted || (!isLow && waiting <= pool.left)) continue;
-      demands.push({ counter: config, count: pool.blockSize(now.monotonic, waiting) });
+    for (const { config, pool, waiting } of this.counters.values()) {
+      const isShort = this.options.ordering === 'Unique' && pool.isShort(now.monotonic);
+      const isNeeded = pool.low || waiting > pool.left;
+      if (!isNeeded && !isShort) continue;
+      const remaining = remainingNumbers(record, config);
+      const limit = Math.max(Number(remaining / BLOCKS_PER_RANGE), waiting, 1);
+      const size = pool.blockSize(now.monotonic, waiting);
+      if (remaining === 0n || (size > limit && !isNeeded)) continue;
+      demands.push({ counter: config, count: Math.min(size, limit) });
     }
     return demands;
   }
@@ -382,27 +455,23 @@ export class Allocator {
     purpose: Write['purpose'],
     over: LedgerSnapshot,
     { record, blocks }: { record: LedgerRecord; blocks: ReadonlyMap<string, Range> },
-    demands: readonly Demand[],
     sentAt: Instant,
   ): AllocatorAction {
-    const write: Write = {
-      ...{ kind: 'write', purpose, sentAt, over, record, demands, blocks },
-      confirms: this.confirmations.begin(),
-    };
-    this.callInFlight = write;
+    this.callInFlight = { kind: 'write', purpose, sentAt, over, record, blocks, confirms: this.confirmations.begin() };
     return { kind: 'write', record, over };
   }
 
   private release(known: KnownLedger, now: Instant): AllocatorAction {
     const record = release(known.record, this.author(), this.tails(), this.options.counters);
-    return this.write('release', known, { record, blocks: new Map() }, [], now);
+    return this.write('release', known, { record, blocks: new Map() }, now);
   }
 
+  /** Returns each counter's unissued range, up to the mark of its last reservation, which may be beyond `max`. */
   private tails(): Map<string, Range> {
     const tails = new Map<string, Range>();
-    for (const [name, { pool }] of this.counters) {
-      const tail = pool.tail();
-      if (tail !== undefined) tails.set(name, tail);
+    for (const [name, { config, pool, high }] of this.counters) {
+      const first = pool.tail()?.first;
+      if (first !== undefined) tails.set(name, { first, count: Number((high - first) / config.step) });
     }
     return tails;
   }
@@ -412,17 +481,17 @@ export class Allocator {
    * since.
    */
   private nextDuringShutdown(known: KnownLedger, now: Instant): AllocatorAction {
-    const newest = [...this.tails()].some(([name, tail]) => {
-      const counter = this.counters.get(name);
-      return counter !== undefined && endOf(tail, counter.config.step) === known.record.marks.get(name)?.high;
-    });
-    if (newest) return this.release(known, now);
+    if (this.pendingClaim !== undefined) return { kind: 'wait', until: Number.POSITIVE_INFINITY };
+    const isNewest = [...this.counters].some(
+      ([name, { pool, high }]) => pool.left > 0 && high === known.record.marks.get(name)?.high,
+    );
+    if (isNewest) return this.release(known, now);
     this.isReleased = true;
     this.dropLeaseAndNumbers();
     return this.poll(now, Number.POSITIVE_INFINITY);
   }
 
-  private onWriteApplied({ purpose, sentAt, record, demands, blocks, confirms }: Write, now: Instant): void {
+  private onWriteApplied({ purpose, sentAt, over, record, blocks, confirms }: Write): void {
     // The compare-and-swap succeeded, which confirms that no other process had taken over the ledger before this write.
     if (purpose !== 'acquire' && this.lease !== undefined) this.confirmations.confirm(confirms);
     if (purpose === 'release') {
@@ -439,15 +508,16 @@ export class Allocator {
       this.invited = false;
     }
     this.epoch = record.epoch;
-    for (const { counter: config } of demands) {
-      const counter = this.counters.get(config.name);
-      const block = blocks.get(config.name);
+    if (blocks.size > 0) this.pendingClaim = { claim: claimOf(blocks, over.record, record), dueAt: 0 };
+  }
+
+  private refill({ blocks, after, epoch }: Claim, now: Instant): void {
+    for (const [name, block] of blocks) {
+      const counter = this.counters.get(name);
       if (counter === undefined) continue;
-      if (block === undefined) counter.exhausted = true;
-      else {
-        counter.pool.refill(block, now.monotonic);
-        this.options.onBlock?.(config.name, block, record.epoch);
-      }
+      counter.pool.refill(block, now.monotonic);
+      counter.high = after.get(name) ?? 0n;
+      this.options.onBlock?.(name, block, epoch);
     }
   }
 
@@ -458,6 +528,7 @@ export class Allocator {
   private dropLeaseAndNumbers(): void {
     this.lease = undefined;
     this.epoch = undefined;
+    this.pendingClaim = undefined;
     this.confirmations.lose();
     for (const { pool } of this.counters.values()) pool.clear();
   }
@@ -527,5 +598,9 @@ export interface AllocatorView {
   /** The reason why the ledger is not trusted. No numbers are issued while it is set. */
   readonly refusalReason: string | undefined;
   readonly record: LedgerRecord | undefined;
+  /** The highest marks that this process has seen in the ledger. */
+  readonly seenMarks: Marks;
+  /** Whether this process rejects every request because all counters have reached their maximum. */
+  readonly isExhausted: boolean;
   readonly reservedNumbers: ReadonlyMap<string, number>;
 }

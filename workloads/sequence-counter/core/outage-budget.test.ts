@@ -25,6 +25,7 @@ test.each([10, 1_000, 10_000])(
       const action = allocator.next(now);
       if (action.kind === 'wait') return action.until;
       if (action.kind === 'read') allocator.readDone({ record, version: '1', id: 'ledger' }, undefined, now);
+      else if (action.kind === 'claim') allocator.claimDone(action.claim, new Map(), now);
       else {
         record = action.record;
         allocator.writeDone('1', now);

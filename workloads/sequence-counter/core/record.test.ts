@@ -55,7 +55,12 @@ describe('a ledger record', () => {
               expect(value <= MAX_VALUE && value >= start).toBe(true);
               given.add(value);
             }
-            if (last !== undefined) expect(endOf(last, step)).toBe(record.marks.get('default')?.high);
+            if (last !== undefined) {
+              const high = record.marks.get('default')?.high ?? 0n;
+              expect(high).toBeGreaterThan(before.marks.get('default')?.high ?? 0n);
+              // The mark is beyond the block only at the end of the range.
+              expect(endOf(last, step) === high || endOf(last, step) > MAX_VALUE).toBe(true);
+            }
           }
           expect(record.epoch).toBeGreaterThanOrEqual(before.epoch);
           expect(record.marks.get('default')?.high).toBeGreaterThanOrEqual(before.marks.get('default')?.high ?? 0n);

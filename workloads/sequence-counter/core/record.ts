@@ -1,8 +1,8 @@
 import { alignUp, MAX_VALUE, type NumberFormat } from '@sluice/contract';
 import type { Cycle } from './cycle.ts';
-import type { Range } from './value.ts';
+import { larger, type Marks, type Range } from './value.ts';
 
-/** The configuration of one counter. Start and step change only when a new SequenceCounter reuses a retained ledger. */
+/** The configuration of one counter. The ledger may have been written with another start or step. */
 export interface CounterConfig {
   readonly name: string;
   readonly start: bigint;
@@ -145,29 +145,38 @@ function reserve(record: LedgerRecord, demands: readonly Demand[]): Reservation 
   const marks = new Map(record.marks);
   const blocks = new Map<string, Range>();
   for (const { counter, count } of demands) {
-    const { name, start, step, max = MAX_VALUE } = counter;
-    const mark = alignedMark(marks.get(name) ?? { high: start }, counter);
+    const { name, step } = counter;
+    const remaining = remainingNumbers(record, counter);
+    if (remaining === 0n) continue;
+    const mark = alignedMark(record, counter);
     const first = mark.rest ?? mark.high;
-    // Every reservation raises the high-water mark, even one that only claims returned numbers (`rest`). An unchanged
-    // mark then proves that nothing was reserved in between, which rollback detection relies on.
-    const least = mark.high + step;
-    const wanted = first + BigInt(count) * step;
-    const high = min(wanted > least ? wanted : least, first + ((max - first) / step + 1n) * step);
-    if (first > max || high < least) {
-      marks.set(name, mark);
-      continue;
-    }
-    blocks.set(name, { first, count: Number((high - first) / step) });
+    // Every reservation raises the high-water mark, even one that only claims returned numbers (`rest`) or the last
+    // ones before `max`. An unchanged mark then proves that nothing was reserved in between, which rollback detection
+    // relies on.
+    const high = larger(first + min(BigInt(count), remaining) * step, mark.high + step);
+    blocks.set(name, { first, count: Number(min((high - first) / step, remaining)) });
     marks.set(name, { high });
   }
   return { record: { ...record, marks }, blocks };
 }
 
-/** A retained ledger may have been written with another start or step. Continue at the next number of the current sequence. */
-function alignedMark(mark: CounterMark, { start, step }: CounterConfig): CounterMark {
-  const { high, rest = high } = mark;
-  const isAligned = [high, rest].every((value) => alignUp(value, start, step) === value);
-  return isAligned ? mark : { high: alignUp(high, start, step) };
+/** Returns how many numbers of a counter the ledger can still grant. */
+export function remainingNumbers(record: LedgerRecord, counter: CounterConfig): bigint {
+  const { step, max = MAX_VALUE } = counter;
+  const { high, rest: first = high } = alignedMark(record, counter);
+  return first > max ? 0n : (max - first) / step + 1n;
+}
+
+export function marksOf({ marks }: LedgerRecord): Marks {
+  return new Map([...marks].map(([name, { high }]) => [name, high]));
+}
+
+/** Returns the counter's mark, raised to the current sequence if it was written with another start or step. */
+export function alignedMark({ marks }: LedgerRecord, { name, start, step }: CounterConfig): CounterMark {
+  const mark = marks.get(name) ?? { high: start };
+  const high = alignUp(mark.high, start, step);
+  const rest = alignUp(mark.rest ?? mark.high, start, step);
+  return rest < high ? { high, rest } : { high };
 }
 
 function min(a: bigint, b: bigint): bigint {

@@ -14,6 +14,16 @@ export function larger(a: bigint, b: bigint): bigint {
   return a > b ? a : b;
 }
 
+/** For each counter name, the first number that has not been reserved. */
+export type Marks = ReadonlyMap<string, bigint>;
+
+/** Returns the larger mark of each counter. */
+export function highestMarks(...all: readonly Marks[]): Map<string, bigint> {
+  const highest = new Map<string, bigint>();
+  for (const marks of all) for (const [name, high] of marks) highest.set(name, larger(high, highest.get(name) ?? 0n));
+  return highest;
+}
+
 /** The `count` numbers `first`, `first + step`, and so on. Reservations and responses consist of ranges. */
 export interface Range {
   readonly first: bigint;

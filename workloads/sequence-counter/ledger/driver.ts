@@ -1,17 +1,21 @@
 import type { Clock } from '@sluice/runtime/clock';
-import { unlessAborted } from '@sluice/runtime/kube';
+import { deadlineSignal, unlessAborted } from '@sluice/runtime/kube';
 import type { Logger } from '@sluice/runtime/telemetry';
 import type { Allocator, AllocatorAction, TakeResult } from '../core/allocator.ts';
+import type { Claim } from '../core/claim.ts';
 import type { BatchState } from '../core/confirmations.ts';
 import type { Instant } from '../core/lease-clock.ts';
 import { LedgerRefused } from '../core/regression-check.ts';
 import { type Ledger, LedgerConflict } from './ledger.ts';
+import type { Witness } from './witness.ts';
 
 export interface DriverOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly allocator: Allocator;
   readonly ledger: Ledger;
+  /** Where blocks are claimed. A standalone process has no such place, and uses its blocks at once. */
+  readonly witness?: Pick<Witness, 'claim'> | undefined;
   /** The timeout for a store call, in ms. The outcome of a call that times out is unknown. */
   readonly timeoutMs: number;
   /** Called after each store call, because waiting requests may then be servable. */
@@ -31,6 +35,8 @@ const FLOOR_CALLS = 5;
 
 /** Performs the actions that the allocator requests, one store call at a time. */
 export class Driver {
+  /** The error of the last store call that failed, until a call of the same kind succeeds. */
+  private readonly errors = new Map<'read' | 'write', string>();
   private readonly options: DriverOptions;
   private cancelTimer: () => void = () => undefined;
   private closed = false;
@@ -44,6 +50,11 @@ export class Driver {
   now(): Instant {
     const { clock } = this.options;
     return { monotonic: clock.monotonic(), wall: clock.now() };
+  }
+
+  /** Why store calls are failing, or undefined if they are not. */
+  get storeError(): string | undefined {
+    return this.errors.get('read') ?? this.errors.get('write');
   }
 
   take(counter: string, count: number): TakeResult {
@@ -72,11 +83,13 @@ export class Driver {
       return;
     }
     this.cancelTimer();
-    void this.perform(action).then(() => {
+    const result = action.kind === 'claim' ? this.claim(action.claim) : this.perform(action);
+    void result.then(() => {
       if (this.options.allocator.released) this.onReleased?.();
       this.options.onChange();
       this.advance();
     });
+    if (action.kind === 'claim') this.advance();
   }
 
   /**
@@ -111,7 +124,26 @@ export class Driver {
     this.cancelTimer = clock.setTimer(Math.max(until - clock.monotonic(), 1), () => this.advance());
   }
 
-  private async perform(action: Exclude<AllocatorAction, { kind: 'wait' }>): Promise<void> {
+  private async claim(claim: Claim): Promise<void> {
+    const { allocator, clock, log, witness, timeoutMs } = this.options;
+    const calls = allocator.isClaimOptional ? 1 : FLOOR_CALLS;
+    const deadline = deadlineSignal(clock, {
+      signal: undefined,
+      timeoutMs: timeoutMs * calls,
+      what: "the replicas' Leases",
+    });
+    try {
+      const others = witness && (await unlessAborted(witness.claim(claim.after, deadline.signal), deadline.signal));
+      allocator.claimDone(claim, others ?? new Map(), this.now());
+    } catch (error) {
+      log.warn({ err: error }, 'Cannot record the reserved numbers in the Lease of this replica. Retrying.');
+      allocator.claimFailed(claim, this.now());
+    } finally {
+      deadline.dispose();
+    }
+  }
+
+  private async perform(action: Extract<AllocatorAction, { kind: 'read' | 'write' }>): Promise<void> {
     const { ledger, clock, onCall } = this.options;
     const timeoutMs = this.options.timeoutMs * (action.kind === 'read' && action.withFloor ? FLOOR_CALLS : 1);
     const timeout = new AbortController();
@@ -124,6 +156,7 @@ export class Driver {
         action.kind === 'read'
           ? await this.read(ledger, action, timeout.signal)
           : await this.write(ledger, action, timeout.signal);
+      if (outcome !== 'unknown') this.errors.delete(action.kind);
       onCall?.(action.kind, outcome, (clock.monotonic() - startedAt) / 1000);
     } finally {
       cancel();
@@ -156,6 +189,7 @@ export class Driver {
     } catch (error) {
       if (error instanceof LedgerRefused) return this.refuse(error.message);
       log.warn({ err: error }, 'Cannot read the ledger. Retrying.');
+      this.errors.set('read', (error as Error).message);
       allocator.readFailed(this.now());
       return 'unknown';
     }
@@ -191,6 +225,7 @@ export class Driver {
         { err: error },
         'A ledger write has an unknown outcome. The numbers that it reserves stay unused unless a read confirms it.',
       );
+      this.errors.set('write', (error as Error).message);
       allocator.writeUnknown(this.now());
       return 'unknown';
     }

@@ -3,7 +3,7 @@ import { type Clock, pause } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
 import type { AllocatorView } from '../core/allocator.ts';
 import { type Assigned, type Assignments, assign, type KeyedRequest } from '../core/assignment.ts';
-import type { CounterConfig, LedgerRecord } from '../core/record.ts';
+import { type CounterConfig, type LedgerRecord, marksOf } from '../core/record.ts';
 import { type Floor, LedgerRefused, newMemory, regression, remember } from '../core/regression-check.ts';
 import type { Grant } from '../core/value.ts';
 import { counterErrors, isLaterVersion, rejections } from '../errors.ts';
@@ -93,6 +93,8 @@ export class GaplessNumbers {
       deadlineInMs: undefined,
       refusalReason,
       record,
+      seenMarks: this.memory.highs,
+      isExhausted: false,
       reservedNumbers,
     };
   }
@@ -240,7 +242,7 @@ export class GaplessNumbers {
       this.unwitnessed = undefined;
       // Do not abort writing the high-water marks at shutdown, because the next process needs them to detect a
       // rollback.
-      await witness.write(record, new AbortController().signal);
+      await witness.write(marksOf(record), new AbortController().signal);
       await pause(clock, WITNESS_MS, this.closing.signal).catch(() => undefined);
     }
   }

@@ -1,9 +1,9 @@
 import { DESTINATION_KEY, HOME, isUnverifiedLedger, ledgerName, originKeys } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import { isConflict, type KubeClient, type KubeObject, Lease, type Resource } from '@sluice/runtime/kube';
-import type { LedgerRecord } from '../core/record.ts';
+import { type LedgerRecord, marksOf } from '../core/record.ts';
 import { type Floor, LedgerRefused, type LedgerSnapshot } from '../core/regression-check.ts';
-import { larger, parseValue } from '../core/value.ts';
+import { highestMarks, type Marks, parseValue } from '../core/value.ts';
 import { leaseWith, recordOf } from './lease-record.ts';
 import { LedgerConflict } from './ledger.ts';
 import type { HomeLedger } from './movable-ledger.ts';
@@ -28,7 +28,7 @@ const sequenceCounter: Resource<CounterStatus> = {
 export interface LeaseLedgerOptions {
   readonly client: KubeClient;
   readonly clock: Clock;
-  readonly witness: Witness;
+  readonly witness: Pick<Witness, 'read'>;
   readonly namespace: string;
   /** Name of the SequenceCounter. */
   readonly name: string;
@@ -74,16 +74,17 @@ export function createLeaseLedger(options: LeaseLedgerOptions): HomeLedger {
   }
 
   /**
-   * Returns the high-water marks in the ledger Lease. They are the lower bound for rollback detection until the
-   * operator has written the resource's status. A `Gapless` counter never reads the Lease otherwise, and marks that a
-   * user has raised may not have reached the external store yet.
+   * Returns the high-water marks in the ledger Lease. For a ledger in an external store, they include those of replicas
+   * whose Leases were deleted, and those that a user has raised but that have not reached the store yet.
    */
-  async function verifiedMarks(resource: KubeObject | undefined, signal: AbortSignal): Promise<LedgerRecord['marks']> {
+  async function mirroredMarks(resource: CounterStatus | undefined, signal: AbortSignal): Promise<Marks> {
     const lease = await client.get(Lease, key, { signal, timeoutMs });
     if (lease === undefined) throw refuse(MISSING);
+    const isAccepted = floorOf(resource).ledgerId !== undefined && !isRestored(resource);
     const expected = resource?.metadata.annotations?.[originKeys.ledgerUid] ?? lease.metadata.uid;
-    if (isUnverifiedLedger(lease.metadata) || expected !== lease.metadata.uid) throw refuse(UNVERIFIED);
-    return recordOf(lease).marks;
+    const isUnverified = isUnverifiedLedger(lease.metadata) || expected !== lease.metadata.uid;
+    if (!isAccepted && isUnverified) throw refuse(UNVERIFIED);
+    return marksOf(recordOf(lease));
   }
 
   return {
@@ -98,13 +99,11 @@ export function createLeaseLedger(options: LeaseLedgerOptions): HomeLedger {
       if (refusal !== undefined && clock.monotonic() < refusal.until) throw new LedgerRefused(refusal.reason);
       const resource = await client.get(sequenceCounter, { namespace, name }, { signal, timeoutMs });
       const floor = floorOf(resource);
-      const [reported, marks = []] = await Promise.all([
+      const recorded = await Promise.all([
         witness.read(resource?.metadata.uid, signal),
-        floor.ledgerId === undefined || isRestored(resource) ? verifiedMarks(resource, signal) : undefined,
+        mirroredMarks(resource, signal),
       ]);
-      const witnessed = new Map(reported);
-      for (const [counter, { high }] of marks) witnessed.set(counter, larger(high, witnessed.get(counter) ?? 0n));
-      return { ...floor, witnessed };
+      return { ...floor, witnessed: highestMarks(...recorded) };
     },
     write: async (record, over, signal) => {
       const lease = objects.get(over.record);
@@ -114,9 +113,6 @@ export function createLeaseLedger(options: LeaseLedgerOptions): HomeLedger {
       try {
         const object = leaseWith(record, { ...lease, metadata }, clock.now());
         const written = await client.replace(Lease, object, { signal, timeoutMs });
-        // Record the marks before issuing from this block, so that a successor sees them even if the ledger is lost or
-        // rolled back.
-        await witness.write(record, signal);
         return snapshotOf(written, record).version;
       } catch (error) {
         if (isConflict(error)) throw new LedgerConflict('the Lease has changed since it was read');

@@ -89,6 +89,8 @@ describe('a ledger in a Lease', () => {
     return createLeaseLedger({ ...options, client, witness: createWitness({ ...options, client, pod }) });
   };
 
+  const markAt = (high: bigint) => new Map([['default', high]]);
+
   /** Fakes an API server with the named Leases and compare-and-swap. Reading any other Lease is forbidden. */
   function leasesOf(names: readonly string[]) {
     const leases = new Map<string, Lease>(
@@ -119,7 +121,7 @@ describe('a ledger in a Lease', () => {
     return { leases, client };
   }
 
-  it('records reserved numbers in the Lease of the replica before any of them is issued', async () => {
+  it('is checked against the marks that any replica has claimed in its Lease', async () => {
     const { leases, client } = leasesOf(['c-ledger', 'c-0', 'c-1']);
     const first = leaseWith(emptyRecord(counters, 3_000), leases.get('c-ledger') ?? lease(), 0);
     leases.set('c-ledger', first);
@@ -127,6 +129,7 @@ describe('a ledger in a Lease', () => {
     const snapshot = await ledger.read(never);
     if (snapshot === undefined) throw new Error('no ledger');
     await ledger.write({ ...snapshot.record, marks: new Map([['default', { high: 1_001n }]]) }, snapshot, never);
+    await createWitness({ ...options, client }).claim(markAt(1_001n), never);
     expect(leases.get('c-0')?.metadata.annotations).toMatchObject({
       'high.sluice.dev/default': '00000000000000001001',
     });
@@ -144,14 +147,24 @@ describe('a ledger in a Lease', () => {
     expect(regression(whole, newMemory(), floor, counters)).toBeUndefined();
   });
 
-  it('is written even if the Lease of the replica cannot be updated', async () => {
+  it('shows a claim the marks of other replicas and of another process of the same pod, but not its own', async () => {
+    const { client } = leasesOf(['c-ledger', 'c-0', 'c-1']);
+    const witnessOf = (pod: string) => createWitness({ ...options, client, pod });
+    const first = witnessOf('c-0');
+    expect(await first.claim(markAt(101n), never)).toEqual(new Map());
+    expect(await first.claim(markAt(201n), never)).toEqual(new Map());
+    expect(await witnessOf('c-0').claim(markAt(201n), never)).toEqual(markAt(201n));
+    expect(await witnessOf('c-1').claim(markAt(301n), never)).toEqual(markAt(201n));
+    expect(await first.claim(markAt(401n), never)).toEqual(markAt(301n));
+  });
+
+  it('catches up on the marks of a claim that failed', async () => {
     const { leases, client } = leasesOf(['c-ledger']);
-    leases.set('c-ledger', leaseWith(emptyRecord(counters, 3_000), leases.get('c-ledger') ?? lease(), 0));
-    const ledger = open(client);
-    const snapshot = await ledger.read(never);
-    if (snapshot === undefined) throw new Error('no ledger');
-    const record = { ...snapshot.record, marks: new Map([['default', { high: 11n }]]) };
-    expect(await ledger.write(record, snapshot, never)).toBe('2');
+    const witness = createWitness({ ...options, client });
+    await expect(witness.claim(markAt(11n), never)).rejects.toThrow();
+    leases.set('c-0', { ...lease(), metadata: { name: 'c-0', resourceVersion: '1' } });
+    await witness.write(new Map(), never);
+    expect(await witness.read(undefined, never)).toEqual(markAt(11n));
   });
 
   it('is replaced by PUT with the version that was read, and a rejection is a conflict', async () => {

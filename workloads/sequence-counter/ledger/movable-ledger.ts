@@ -24,7 +24,6 @@ export interface MovableLedgerOptions {
   readonly away: ExternalLedgerStore;
   /** The name that `destination` uses for the `away` store. */
   readonly place: string;
-  readonly witness: Pick<Witness, 'write'>;
 }
 
 /** A call to the external store failed. */
@@ -94,11 +93,7 @@ export class MovableLedger implements Ledger {
     const copy = this.copies.get(over.record);
     if (copy === undefined)
       throw new Error('A ledger write must be based on a snapshot that was read from the same ledger.');
-    const written = await this.replace(copy, record, signal);
-    // Copying the high-water marks to this replica's own Lease is best effort: an unavailable API server must not make
-    // the holder lose its lease on the ledger.
-    if (copy.at === 'away') await this.bestEffort(signal, (brief) => this.options.witness.write(record, brief));
-    return this.useCopy(written).version;
+    return this.useCopy(await this.replace(copy, record, signal)).version;
   }
 
   async close(): Promise<void> {
@@ -247,7 +242,7 @@ export interface MigrationLoopOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly ledger: MovableLedger;
-  readonly witness: Pick<Witness, 'report'>;
+  readonly witness: Pick<Witness, 'report' | 'write'>;
   /** Returns why the ledger is not trusted, or undefined if it is. */
   readonly refusalReason: () => string | undefined;
 }
@@ -275,6 +270,7 @@ export async function runMigrationLoop(
     const shouldReport = failures >= FAILURES_BEFORE_REPORT;
     isUsable = failures === 0 || (isUsable && !shouldReport);
     const usable = isUsable ? ledger.place : undefined;
+    await witness.write(new Map(), signal);
     await witness.report({ ledger: refusalReason(), store: shouldReport ? message : undefined, usable }, signal);
     // Add jitter so that the replicas do not all run at the same time.
     await pause(clock, MIGRATION_INTERVAL_MS * (0.75 + random() / 2), signal).catch(() => undefined);

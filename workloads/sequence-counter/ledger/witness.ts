@@ -1,8 +1,7 @@
 import { HIGH_PREFIX, memberName, paddedValue, wordKeys } from '@sluice/contract';
 import { controllerOf, KubeApiError, type KubeClient, Lease, retryOnConflict } from '@sluice/runtime/kube';
 import type { Logger } from '@sluice/runtime/telemetry';
-import type { LedgerRecord } from '../core/record.ts';
-import { larger, parseValue } from '../core/value.ts';
+import { highestMarks, type Marks, parseValue } from '../core/value.ts';
 
 /**
  * A second record of the high-water marks, outside the ledger: each replica writes the marks that it has reserved to
@@ -13,12 +12,14 @@ export interface Witness {
    * Reads the largest high-water marks in the Leases of all replicas. `owner` is the resource's UID, and Leases of
    * other owners are ignored.
    */
-  read(owner: string | undefined, signal: AbortSignal): Promise<ReadonlyMap<string, bigint>>;
+  read(owner: string | undefined, signal: AbortSignal): Promise<Marks>;
   /**
-   * Writes the high-water marks if any has increased. Never rejects, because the block is already reserved and the next
-   * write catches up.
+   * Writes the high-water marks of a reservation, and then resolves to the largest marks that other processes have
+   * written. If it rejects, the next `write` catches up.
    */
-  write(record: LedgerRecord, signal: AbortSignal): Promise<void>;
+  claim(marks: Marks, signal: AbortSignal): Promise<Marks>;
+  /** Writes those of `marks` that have increased, and any that an earlier call failed to write. Never rejects. */
+  write(marks: Marks, signal: AbortSignal): Promise<void>;
   /**
    * Reports current problems to the operator and clears resolved ones. Never rejects, because the next call retries.
    */
@@ -54,7 +55,13 @@ const PARALLEL_READS = 4;
 const MAX_MESSAGE_LENGTH = 500;
 
 export function createWitness({ client, log, namespace, name, pod, timeoutMs }: WitnessOptions): Witness {
-  const written = new Map<string, bigint>();
+  let wanted: Marks = new Map();
+  let written: Marks = new Map();
+  /** The marks that other processes have written to this replica's Lease, such as an earlier one of the same pod. */
+  let inherited: Marks = new Map();
+  let owner: string | undefined;
+  /** Marks are written one call at a time, so that this process does not mistake its own for inherited ones. */
+  let lastWrite: Promise<unknown> = Promise.resolve();
   /**
    * The last report written. It starts as undefined, because an earlier process of this pod may have left a stale
    * report.
@@ -82,15 +89,26 @@ export function createWitness({ client, log, namespace, name, pod, timeoutMs }: 
     return leases;
   }
 
-  async function writeOnce(marks: ReadonlyMap<string, bigint>, signal: AbortSignal): Promise<void> {
+  async function writeOnce(signal: AbortSignal): Promise<void> {
+    const marks = marksAbove(wanted, written);
+    if (marks.size === 0) return;
     const lease = await client.get(Lease, { namespace, name: pod }, { signal, timeoutMs });
     if (lease === undefined) throw new Error(`Lease ${pod} does not exist.`);
-    const before = marksOf(lease);
+    const before = marksIn(lease);
+    owner = controllerOf(lease)?.uid;
+    inherited = highestMarks(inherited, marksAbove(before, written));
     const annotations = { ...lease.metadata.annotations };
-    for (const [counter, high] of marks) {
-      annotations[HIGH_PREFIX + counter] = paddedValue(larger(high, before.get(counter) ?? 0n));
-    }
+    for (const [counter, high] of highestMarks(before, marks)) annotations[HIGH_PREFIX + counter] = paddedValue(high);
     await client.replace(Lease, { ...lease, metadata: { ...lease.metadata, annotations } }, { signal, timeoutMs });
+    written = highestMarks(written, marks);
+  }
+
+  function writeMarks(marks: Marks, signal: AbortSignal): Promise<void> {
+    wanted = highestMarks(wanted, marks);
+    // Conflicts can occur because this replica's key pin and reports are written to the same Lease.
+    const write = lastWrite.then(() => retryOnConflict(() => writeOnce(signal)));
+    lastWrite = write.catch(() => undefined);
+    return write;
   }
 
   async function reportOnce(status: ReplicaReport, signal: AbortSignal): Promise<void> {
@@ -123,35 +141,31 @@ export function createWitness({ client, log, namespace, name, pod, timeoutMs }: 
         );
       }
     },
-    read: async (owner, signal) => {
-      const largest = new Map<string, bigint>();
-      for (const lease of await memberLeases(signal)) {
-        const of = controllerOf(lease)?.uid;
-        if (owner !== undefined && of !== undefined && of !== owner) continue;
-        for (const [counter, high] of marksOf(lease)) largest.set(counter, larger(high, largest.get(counter) ?? 0n));
-      }
-      return largest;
+    read: async (ownerUid, signal) => highestMarksIn(await memberLeases(signal), ownerUid),
+    claim: async (marks, signal) => {
+      await writeMarks(marks, signal);
+      const others = (await memberLeases(signal)).filter(({ metadata }) => metadata.name !== pod);
+      return highestMarks(inherited, highestMarksIn(others, owner));
     },
-    write: async ({ marks }, signal) => {
-      const risen = [...marks].filter(([counter, { high }]) => high > (written.get(counter) ?? 0n));
-      if (risen.length === 0) return;
-      const highs = new Map(risen.map(([counter, { high }]) => [counter, high]));
-      try {
-        // Conflicts can occur because this replica's key pin is written to the same Lease.
-        await retryOnConflict(() => writeOnce(highs, signal));
-        for (const [counter, high] of highs) written.set(counter, high);
-      } catch (error) {
-        log.warn(
-          { err: error },
-          'Cannot record the high-water marks in the Lease of this replica. The next ledger write tries again.',
-        );
-      }
-    },
+    write: (marks, signal) =>
+      writeMarks(marks, signal).catch((error: unknown) => {
+        log.warn({ err: error }, 'Cannot record the high-water marks in the Lease of this replica. Retrying.');
+      }),
   };
 }
 
+function marksAbove(marks: Marks, bounds: Marks): Marks {
+  return new Map([...marks].filter(([counter, high]) => high > (bounds.get(counter) ?? 0n)));
+}
+
+/** Returns the largest marks in the Leases, ignoring those that another resource than `owner` controls. */
+function highestMarksIn(leases: readonly Lease[], owner: string | undefined): Marks {
+  const isOwned = (lease: Lease): boolean => owner === undefined || (controllerOf(lease)?.uid ?? owner) === owner;
+  return highestMarks(...leases.filter(isOwned).map(marksIn));
+}
+
 /** Parses the high-water marks in a Lease. Unlike in the ledger itself, malformed values are ignored. */
-function marksOf({ metadata: { annotations = {} } }: Lease): Map<string, bigint> {
+function marksIn({ metadata: { annotations = {} } }: Lease): Marks {
   const marks = new Map<string, bigint>();
   for (const [key, text] of Object.entries(annotations)) {
     if (key.startsWith(HIGH_PREFIX) && /^\d{20}$/.test(text))

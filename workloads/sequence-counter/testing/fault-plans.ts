@@ -1,31 +1,42 @@
 import fc from 'fast-check';
+import type { CounterConfig } from '../core/record.ts';
 import type { Fault } from './simulation.ts';
 
 const kinds: readonly Fault['kind'][] = [
   'crash',
   'stop',
+  'reconfigure',
   'pause',
   'suspend',
   'partition',
   'deafness',
   'wallClock',
+  'apiOutage',
+  'failover',
   'rollback',
   'recreate',
 ];
 
 /**
- * Generates up to ten faults within 14 s. Rollback and recreation stop the counter, so they are rare to leave time for
+ * Generates up to ten faults within 14 s. Lost writes stop the counter, so they are rare to leave time for
  * the other faults.
  */
 export const faultPlans: fc.Arbitrary<Fault[]> = fc.array(
   fc.record({
     at: fc.integer({ min: 100, max: 14_000 }),
     kind: fc.oneof(
-      { weight: 12, arbitrary: fc.constantFrom(...kinds.slice(0, -2)) },
-      { weight: 1, arbitrary: fc.constantFrom(...kinds.slice(-2)) },
+      { weight: 9, arbitrary: fc.constantFrom(...kinds.slice(0, -3)) },
+      { weight: 1, arbitrary: fc.constantFrom(...kinds.slice(-3)) },
     ),
     process: fc.integer({ min: 0, max: 2 }),
     ms: fc.integer({ min: 10, max: 6_000 }),
   }),
   { maxLength: 10 },
+);
+
+/** Generates unbounded, bounded and cycling counters. A schedule requests about 1,300 numbers. */
+export const counterSettings: fc.Arbitrary<Partial<CounterConfig>> = fc.oneof(
+  { weight: 3, arbitrary: fc.record({ start: fc.bigInt(0n, 9n), step: fc.bigInt(1n, 3n) }) },
+  { weight: 1, arbitrary: fc.record({ max: fc.bigInt(1n, 1_500n) }) },
+  { weight: 1, arbitrary: fc.record({ cycle: fc.record({ min: fc.bigInt(0n, 5n), max: fc.bigInt(6n, 200n) }) }) },
 );

@@ -3,8 +3,12 @@ import { countDuplicates, findInversions } from './load/checkers.ts';
 import type { SimulatedResponse } from './simulation.ts';
 
 /** Returns a description of the first guarantee that the history violates, or undefined if it is valid. */
-export function findViolation(answers: readonly SimulatedResponse[], ordering: Ordering): string | undefined {
+export function findViolation(responses: readonly SimulatedResponse[], ordering: Ordering): string | undefined {
+  // The manual's one exception: a `Strict` holder issues numbers without the API server, and the store loses them.
+  const answers = ordering === 'Strict' ? responses.filter(({ mayBeLost }) => mayBeLost?.() !== true) : responses;
   if (countDuplicates(answers) > 0) return 'a number was issued twice';
+  const pairs = answers.flatMap(({ received }) => (received ? [`${received.cycle} ${received.value}`] : []));
+  if (new Set(pairs).size < pairs.length) return 'a number was issued twice in one cycle';
   if (ordering === 'Unique') return undefined;
   // Skip responses that follow a lease renewal lost in a rollback. `Strict` cannot guarantee their order, because to
   // the other replicas a lost renewal looks like a dead holder.

@@ -98,9 +98,9 @@ export class GaplessSimulation {
       close: async () => undefined,
     };
     const witness = {
-      write: async ({ marks }: LedgerRecord) => {
+      write: async (marks: ReadonlyMap<string, bigint>) => {
         await travel();
-        for (const [name, { high }] of marks) {
+        for (const [name, high] of marks) {
           if (high > (this.witnessed.get(name) ?? 0n)) this.witnessed.set(name, high);
         }
       },

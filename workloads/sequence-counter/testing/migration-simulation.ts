@@ -3,14 +3,15 @@ import { HOME } from '@sluice/contract';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { seededRandom, VirtualClock } from '@sluice/runtime/testing';
 import { Allocator, type Ordering } from '../core/allocator.ts';
-import { emptyRecord, type LedgerRecord } from '../core/record.ts';
+import { emptyRecord } from '../core/record.ts';
 import type { LedgerSnapshot } from '../core/regression-check.ts';
-import { valuesOf } from '../core/value.ts';
+import { highestMarks, type Marks, valuesOf } from '../core/value.ts';
 import { Dispenser } from '../gateway/dispenser.ts';
 import { Driver } from '../ledger/driver.ts';
 import { type ExternalLedgerStore, LedgerConflict } from '../ledger/ledger.ts';
 import { type HomeLedger, MovableLedger, runMigrationLoop } from '../ledger/movable-ledger.ts';
 import type { ReplicaReport } from '../ledger/witness.ts';
+import { ReplicaLeases } from './faulty-stores.ts';
 import type { SimulatedResponse } from './simulation.ts';
 
 const counter = { name: 'default', start: 1n, step: 1n };
@@ -47,7 +48,7 @@ export class MigrationSimulation {
   destination = HOME;
   private readonly random: () => number;
   private readonly ordering: Ordering;
-  private readonly witnessed = new Map<string, bigint>();
+  private readonly leases = new ReplicaLeases();
   private readonly replicas: Replica[];
   private crash: CrashPoint | undefined;
   private writes = 0;
@@ -93,11 +94,6 @@ export class MigrationSimulation {
   partsOf(replica: Replica) {
     const { clock } = this;
     const log = createLogger('test', 'silent');
-    const remember = ({ marks }: LedgerRecord): void => {
-      for (const [name, { high }] of marks) {
-        if (high > (this.witnessed.get(name) ?? 0n)) this.witnessed.set(name, high);
-      }
-    };
     const away: ExternalLedgerStore = this.view(this.away, replica);
     const homeView = this.view(this.home, replica);
     const home: HomeLedger = {
@@ -106,20 +102,18 @@ export class MigrationSimulation {
         const found = await homeView.read(new AbortController().signal);
         return found && { ...found, destination: this.destination };
       },
-      write: async (record, over, signal) => {
-        const version = await homeView.write(record, over, signal);
-        remember(record);
-        return version;
-      },
       readFloor: async () => {
         await this.travel(replica, this.home);
-        return { highWater: new Map(), witnessed: new Map(this.witnessed) };
+        return this.leases.floor;
       },
     };
     const witness = {
-      write: async (record: LedgerRecord) => {
+      write: async () => undefined,
+      claim: async (marks: Marks) => {
         await this.travel(replica, this.home);
-        remember(record);
+        const inherited = this.leases.raise(replica.name, marks);
+        await this.travel(replica, this.home);
+        return highestMarks(inherited, this.leases.highestExcept(replica.name));
       },
       report: async (refusalReason: ReplicaReport) => void this.reports.set(replica.name, refusalReason),
     };
@@ -134,9 +128,9 @@ export class MigrationSimulation {
         return String(this.nonce);
       },
     });
-    const ledger = new MovableLedger({ clock, home, away, place: PLACE, witness });
+    const ledger = new MovableLedger({ clock, home, away, place: PLACE });
     const driver = new Driver({
-      ...{ clock, log, allocator, ledger, timeoutMs: TIMEOUT_MS },
+      ...{ clock, log, allocator, ledger, witness, timeoutMs: TIMEOUT_MS },
       onChange: () => dispenser.changed(),
     });
     const dispenser = new Dispenser({ clock, local: driver, timeoutMs: 3_000, maxWaiting: 1_000 });

@@ -1,10 +1,11 @@
 import type { Allocator, Ordering } from '../core/allocator.ts';
+import type { Claim } from '../core/claim.ts';
+import { type CycledNumber, inCycle } from '../core/cycle.ts';
 import type { Instant } from '../core/lease-clock.ts';
 import type { PoolLimits } from '../core/pool.ts';
-import type { CounterConfig, LedgerRecord } from '../core/record.ts';
-import { emptyRecord } from '../core/record.ts';
-import type { Floor, LedgerSnapshot } from '../core/regression-check.ts';
-import { valuesOf } from '../core/value.ts';
+import { type CounterConfig, emptyRecord, endOf } from '../core/record.ts';
+import { highestMarks, type Range, valuesOf } from '../core/value.ts';
+import { FaultyStore, ReplicaLeases } from './faulty-stores.ts';
 import { createTimeline, type Timeline } from './timeline.ts';
 
 /** The code under test. The mutation test passes a modified copy. */
@@ -19,6 +20,8 @@ export interface Fault {
     | 'crash'
     /** SIGTERM: a graceful handover, then a new process in the same pod. */
     | 'stop'
+    /** Like `stop`, but the new process has a higher `start` and `max`, and another `step`. */
+    | 'reconfigure'
     /** SIGSTOP and SIGCONT. Messages that arrive during the pause are handled before any timer. */
     | 'pause'
     /** The machine is suspended, which also stops the monotonic clock. */
@@ -29,6 +32,10 @@ export interface Fault {
     | 'deafness'
     /** The wall clock jumps. */
     | 'wallClock'
+    /** The API server does not respond to the process. */
+    | 'apiOutage'
+    /** The store fails over to a standby that lacks the last few writes. */
+    | 'failover'
     /** The ledger is restored from a backup (`rollback`), or deleted and recreated empty (`recreate`). */
     | 'rollback'
     | 'recreate';
@@ -41,9 +48,8 @@ export interface SimulationOptions {
   readonly ordering: Ordering;
   readonly seed: number;
   readonly faults: readonly Fault[];
-  /** First number of the counter. */
-  readonly start?: bigint;
-  readonly step?: bigint;
+  /** The settings of the counter, which by default counts from 1 without a limit. */
+  readonly counter?: Partial<CounterConfig>;
   /** Disables random message loss and delay. Injected faults still apply. */
   readonly flawless?: boolean;
   /** Gives each process its own clock rate, up to three times faster or slower than virtual time. */
@@ -51,17 +57,18 @@ export interface SimulationOptions {
 }
 
 export interface SimulatedResponse {
+  /** The number in the ledger, which keeps increasing when the counter wraps around. */
   readonly value: bigint;
+  readonly received?: CycledNumber;
   readonly epoch: bigint;
   readonly start: number;
   readonly end: number;
   /** The process and incarnation that responded. */
   readonly by: string;
-  /**
-   * Whether the number was issued within one lease duration after a ledger rollback undid a lease renewal in the
-   * number's epoch. That epoch's holder may still rely on the renewal.
-   */
+  /** Whether the store lost writes within the last lease duration. A holder may still rely on a lost renewal. */
   readonly afterLostRenewal?: boolean;
+  /** Whether the number is from a block whose claim failed, and the store lost writes at any time. */
+  readonly mayBeLost?: () => boolean;
 }
 
 const LEASE_MS = 2_000;
@@ -78,10 +85,11 @@ const podNames = ['counter-0', 'counter-0', 'counter-1'] as const;
  */
 export function simulate(options: SimulationOptions): SimulatedResponse[] {
   const timeline = createTimeline(options.seed);
-  const counter: CounterConfig = { name: 'default', start: options.start ?? 1n, step: options.step ?? 1n };
-  const store = new Store(emptyRecord([counter], LEASE_MS), timeline, options.ordering !== 'Confirmed');
+  const counter: CounterConfig = { name: 'default', start: 1n, step: 1n, ...options.counter };
+  const store = new FaultyStore(emptyRecord([counter], LEASE_MS), timeline, options.ordering !== 'Confirmed');
+  const leases = new ReplicaLeases();
   const answers: SimulatedResponse[] = [];
-  const processes = podNames.map((pod, index) => new Process(index, pod, counter, options, timeline, store));
+  const processes = podNames.map((pod, index) => new Process(index, pod, counter, options, timeline, store, leases));
   for (const process of processes) {
     process.onReleased = () => {
       const successor = processes[Math.floor(timeline.random() * processes.length)];
@@ -112,99 +120,20 @@ function isCoveredByGuarantee({ kind, process }: Fault, _index: number, faults: 
   return kind !== 'wallClock' || !faults.some((other) => other.kind === 'suspend' && other.process === process);
 }
 
-function injectFault(fault: Fault, process: Process, store: Store, counter: CounterConfig): void {
+function injectFault(fault: Fault, process: Process, store: FaultyStore, counter: CounterConfig): void {
   const { kind, ms } = fault;
   if (kind === 'crash') process.crash(ms % 1_000);
   else if (kind === 'stop') process.stop(ms % 1_000);
+  else if (kind === 'reconfigure') process.reconfigure(ms);
   else if (kind === 'pause') process.pause(ms, false);
   else if (kind === 'suspend') process.pause(ms, true);
   else if (kind === 'partition') process.cutOff('request', ms);
   else if (kind === 'deafness') process.cutOff('reply', ms);
   else if (kind === 'wallClock') process.setWallClock(ms - 3_000);
-  else if (kind === 'rollback') store.rollBack();
+  else if (kind === 'apiOutage') process.cutOffApi(ms);
+  else if (kind === 'failover') store.failOver(1 + (ms % 3));
+  else if (kind === 'rollback') store.restoreDump();
   else store.recreate(emptyRecord([counter], LEASE_MS));
-}
-
-/** Simulates one object with compare-and-swap, as in an API server, and the resource status that mirrors it. */
-class Store {
-  private readonly timeline: Timeline;
-  private readonly lags: boolean;
-  private readonly history: LedgerRecord[] = [];
-  /** The ledger records that their own holder replaced with a later write in the same epoch. */
-  private readonly renewed = new Set<LedgerRecord>();
-  /** The time of the last rollback to a record in `renewed`, by epoch. */
-  private readonly restoredAt = new Map<bigint, number>();
-  private record: LedgerRecord;
-  private version = 1;
-  private id = 1;
-  /**
-   * The resource's status as of the last ledger rollback or recreation. The simulation assumes that the status was up
-   * to date at that moment.
-   */
-  private ownFloor: Floor = { highWater: new Map() };
-
-  /** If `lags` is true, the store occasionally violates its contract and returns a stale version. */
-  constructor(record: LedgerRecord, timeline: Timeline, lags: boolean) {
-    this.record = record;
-    this.timeline = timeline;
-    this.lags = lags;
-  }
-
-  get floor(): Floor {
-    return this.ownFloor;
-  }
-
-  /**
-   * Reads the ledger. With `lags`, it occasionally returns the previous version, as a cache or lagging member would.
-   */
-  read(): LedgerSnapshot {
-    const old = this.history.at(-1);
-    if (this.lags && old !== undefined && this.timeline.random() < 0.02) {
-      return { record: old, version: String(this.version - 1), id: String(this.id) };
-    }
-    return { record: this.record, version: String(this.version), id: String(this.id) };
-  }
-
-  write(record: LedgerRecord, over: LedgerSnapshot): string | undefined {
-    const current = over.version === String(this.version) && over.id === String(this.id);
-    if (!current) return undefined;
-    this.history.push(this.record);
-    if (record.epoch === this.record.epoch) this.renewed.add(this.record);
-    this.record = record;
-    this.version += 1;
-    return String(this.version);
-  }
-
-  rollBack(): void {
-    const index = Math.floor(this.timeline.random() * this.history.length);
-    const old = this.history[index];
-    if (old === undefined) return;
-    this.mirror();
-    this.record = old;
-    this.version += 1;
-    if (this.renewed.has(old)) this.restoredAt.set(old.epoch, this.timeline.now());
-  }
-
-  mayHaveLostRenewal(epoch: bigint): boolean {
-    const at = this.restoredAt.get(epoch);
-    return at !== undefined && this.timeline.now() < at + LEASE_MS;
-  }
-
-  recreate(record: LedgerRecord): void {
-    this.mirror();
-    this.record = record;
-    this.version += 1;
-    this.id += 1;
-  }
-
-  private mirror(): void {
-    const highWater = new Map<string, bigint>(this.ownFloor.highWater);
-    for (const [name, { high }] of this.record.marks) {
-      const before = highWater.get(name) ?? -1n;
-      highWater.set(name, high - 1n > before ? high - 1n : before);
-    }
-    this.ownFloor = { ledgerId: this.ownFloor.ledgerId ?? String(this.id), highWater };
-  }
 }
 
 /** A request that has its numbers and waits for confirmation. */
@@ -217,10 +146,13 @@ interface Pending {
 class Process {
   private readonly index: number;
   private readonly pod: string;
-  private readonly counter: CounterConfig;
+  private counter: CounterConfig;
+  /** The settings with which the next process starts. */
+  private nextCounter: CounterConfig;
   private readonly options: SimulationOptions;
   private readonly timeline: Timeline;
-  private readonly store: Store;
+  private readonly store: FaultyStore;
+  private readonly leases: ReplicaLeases;
   private readonly rate: number;
   private readonly pool: PoolLimits;
   private allocator: Allocator | undefined;
@@ -235,6 +167,9 @@ class Process {
   /** Requests that must not be answered until the store confirms their batch. */
   private pending: Pending[] = [];
   private cut: { readonly what: 'request' | 'reply'; readonly until: number } | undefined;
+  private apiCutUntil = 0;
+  /** The blocks that were used although their claim failed. */
+  private readonly unclaimed: Range[] = [];
   onReleased: () => void = () => undefined;
 
   constructor(
@@ -243,20 +178,24 @@ class Process {
     counter: CounterConfig,
     options: SimulationOptions,
     timeline: Timeline,
-    store: Store,
+    store: FaultyStore,
+    leases: ReplicaLeases,
   ) {
     this.index = index;
     this.pod = pod;
     this.counter = counter;
+    this.nextCounter = counter;
     this.options = options;
     this.timeline = timeline;
     this.store = store;
+    this.leases = leases;
     this.rate = options.wildClocks === true ? 3 ** (2 * timeline.random() - 1) : 0.98 + timeline.random() * 0.04;
     this.pool = timeline.random() < 0.5 ? smallBlocks : largeBlocks;
   }
 
   start(): void {
     this.pending = [];
+    this.counter = this.nextCounter;
     this.incarnation += 1;
     const incarnation = this.incarnation;
     let writes = 0;
@@ -296,6 +235,16 @@ class Process {
     });
   }
 
+  reconfigure(amount: number): void {
+    const { start, max, cycle } = this.nextCounter;
+    // The settings of a cycling counter are immutable.
+    if (cycle === undefined) {
+      const raised = { start: start + BigInt(amount % 300), step: BigInt(1 + (amount % 3)) };
+      this.nextCounter = { ...this.nextCounter, ...raised, ...(max !== undefined && { max: max + 300n }) };
+    }
+    this.stop(amount % 1_000);
+  }
+
   pause(ms: number, clockStops: boolean): void {
     if (this.inbox !== undefined || this.allocator === undefined) return;
     const paused = this.allocator;
@@ -314,6 +263,10 @@ class Process {
 
   cutOff(what: 'request' | 'reply', ms: number): void {
     this.cut = { what, until: this.timeline.now() + ms };
+  }
+
+  cutOffApi(ms: number): void {
+    this.apiCutUntil = this.timeline.now() + ms;
   }
 
   setWallClock(byMs: number): void {
@@ -340,11 +293,16 @@ class Process {
     allocator.want(this.counter.name, taken.kind === 'refill' ? count : 0);
     if (taken.kind === 'taken') {
       const by = `${this.index}.${this.incarnation}`;
-      const afterLostRenewal = this.store.mayHaveLostRenewal(taken.epoch);
+      const afterLostRenewal = this.store.sinceLossMs < LEASE_MS;
+      const { counter } = this;
+      const { step } = counter;
       const answer = (): void => {
         const end = this.timeline.now() + this.latency();
-        for (const value of valuesOf(taken.ranges, this.counter.step)) {
-          answers.push({ value, epoch: taken.epoch, start, end, by, afterLostRenewal });
+        for (const value of valuesOf(taken.ranges, step)) {
+          const isUnclaimed = this.unclaimed.some((block) => value >= block.first && value < endOf(block, step));
+          const mayBeLost = (): boolean => isUnclaimed && this.store.hasLostWrites;
+          const received = inCycle(value, counter);
+          answers.push({ value, received, epoch: taken.epoch, start, end, by, afterLostRenewal, mayBeLost });
         }
       };
       if (taken.batch === undefined) answer();
@@ -395,11 +353,19 @@ class Process {
       });
       return;
     }
+    if (action.kind === 'claim') {
+      this.claim(allocator, action.claim);
+      this.drive();
+      return;
+    }
     if (action.kind === 'read') {
-      // Read the resource's status before the ledger, so that the status is never ahead of the ledger.
-      const run = () => [this.store.floor, this.store.read()] as const;
-      this.callStore(allocator, run, ([floor, snapshot]) => {
-        allocator.readDone(snapshot, action.withFloor ? floor : undefined, this.now());
+      // The floor is read before the ledger, so it is outdated if the request for the ledger is delayed.
+      const floor = action.withFloor ? this.leases.floor : undefined;
+      const isFloorUnavailable = action.withFloor && this.timeline.now() < this.apiCutUntil;
+      const read = () => this.store.read();
+      this.callStore(allocator, read, (snapshot) => {
+        if (isFloorUnavailable) allocator.readFailed(this.now());
+        else allocator.readDone(snapshot, floor, this.now());
       });
       return;
     }
@@ -413,6 +379,31 @@ class Process {
       },
       true,
     );
+  }
+
+  /** Simulates the write to the process's own Lease and the read of the others. Either may be slow or fail. */
+  private claim(allocator: Allocator, claim: Claim): void {
+    const { random, after, now } = this.timeline;
+    const step = (action: () => void): void => {
+      const fate = this.options.flawless === true ? 1 : random();
+      const fails = fate < 0.01 || now() < this.apiCutUntil;
+      const fail = (): void => {
+        if (allocator.isClaimOptional) this.unclaimed.push(...claim.blocks.values());
+        allocator.claimFailed(claim, this.now());
+      };
+      after(fate < 0.05 ? random() * TIMEOUT_MS : this.latency(), () =>
+        this.deliver(() => {
+          if (this.allocator !== allocator) return;
+          if (fails) fail();
+          else action();
+          this.drive();
+        }),
+      );
+    };
+    step(() => {
+      const inherited = this.leases.raise(this.pod, claim.after);
+      step(() => allocator.claimDone(claim, highestMarks(inherited, this.leases.highestExcept(this.pod)), this.now()));
+    });
   }
 
   /**

@@ -30,6 +30,16 @@ export const uniqueNumbersBugs: readonly SeededBug[] = [
     },
   },
   {
+    name: 'a block is used although another replica has claimed its numbers',
+    guarantee: 'unique numbers',
+    file: `${core}/allocator.ts`,
+    edits: [['!isContested(claim, others)', '!isContested(claim, new Map())']],
+    caughtBy: {
+      file: `${core}/allocator.model.test.ts`,
+      test: 'the allocator under faults, in virtual time > Unique: a replica does not reserve the numbers of a write that a failover lost',
+    },
+  },
+  {
     name: 'a short suspension of the machine extends the lease',
     guarantee: 'unique numbers',
     file: `${core}/lease-clock.ts`,

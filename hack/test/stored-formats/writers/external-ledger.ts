@@ -45,6 +45,12 @@ export async function openMovableLedger(
 ): Promise<MovableLedgers.MovableLedger> {
   const { systemClock: clock } = await tree.load<typeof Clocks>('operator/runtime/clock.ts');
   const { MovableLedger } = await tree.load<typeof MovableLedgers>(`${COUNTER}/ledger/movable-ledger.ts`);
-  const witness = { write: async () => undefined };
-  return new MovableLedger({ clock, home, away: await store.open(tree, name), place: DESTINATION, witness });
+  const ofEarlierCommits = { witness: { write: async () => undefined } };
+  return new MovableLedger({
+    ...ofEarlierCommits,
+    clock,
+    home,
+    away: await store.open(tree, name),
+    place: DESTINATION,
+  });
 }
