@@ -147,7 +147,7 @@ spec:
                 store:
                   type: object
                   description: Data store of the ledger, the durable record of reserved numbers. Changing it migrates the ledger without
-                    downtime. Cannot be changed while ordering is Gapless.
+                    downtime. Only ledgerName can be changed while ordering is Gapless.
                   default:
                     type: Lease
                   properties:
@@ -161,6 +161,16 @@ spec:
                         - Redis
                         - Etcd
                       default: Lease
+                    ledgerName:
+                      type: string
+                      description: Name of the ledger in an external store. A new SequenceCounter continues the ledger that has its name, even
+                        if the namespace or cluster was lost. Defaults to <namespace>/<name>. Set it to tell apart
+                        counters of different clusters that share a store, or to start over.
+                      minLength: 1
+                      maxLength: 200
+                      x-kubernetes-validations:
+                        - rule: self.matches('^[A-Za-z0-9][-A-Za-z0-9._/]*$')
+                          message: must be letters, digits, "-", ".", "_" and "/", starting with a letter or digit
                     rehearse:
                       type: boolean
                       description: "Dry run of a migration: the replicas test this store but leave the ledger in its current store. The
@@ -184,8 +194,8 @@ spec:
                                 digit'
                         table:
                           type: string
-                          description: "Name of the ledger table. Gapless ordering also uses a second table, with the suffix _numbers. Default:
-                            sluice_ledger."
+                          description: "Name of the ledger table. Gapless ordering also uses a table with the suffix _numbers, and for families
+                            one with the suffix _series. Default: sluice_ledger."
                           minLength: 1
                           maxLength: 55
                           default: sluice_ledger
@@ -241,7 +251,8 @@ spec:
                       message: etcd is required when type is Etcd and is not allowed otherwise
                 counters:
                   type: array
-                  description: Named counters, 1 to 32. Defaults to one counter named "default". Counters can be added but not removed.
+                  description: Named counters, 1 to 32. Defaults to one counter named "default". A counter that is removed keeps its
+                    high-water mark, and continues there if it is added again. A cycling counter cannot be removed.
                   minItems: 1
                   maxItems: 32
                   x-kubernetes-list-type: map
@@ -267,14 +278,16 @@ spec:
                             message: must be lower-case letters, digits and "-", starting and ending with a letter or digit
                       start:
                         type: integer
-                        description: "First number that the counter issues, 0 to 2^53 − 1. Cannot be changed. Default: 1."
+                        description: "First number that the counter issues, 0 to 2^53 − 1. It cannot be lowered. If it is raised above the next
+                          number, for example after an import, the counter continues there once its pods have been
+                          replaced. Default: 1."
                         minimum: 0
                         maximum: 9007199254740991
                         format: int64
                         default: 1
                         x-kubernetes-validations:
-                          - rule: self == oldSelf
-                            message: "may not change: numbers based on the current start may already have been issued"
+                          - rule: self >= oldSelf
+                            message: "may not change to a lower number: numbers based on the current start may already have been issued"
                             reason: FieldValueForbidden
                       step:
                         type: integer
@@ -309,10 +322,16 @@ spec:
                         properties:
                           prefix:
                             type: string
-                            description: Text to put before the digits, for example "INV-".
+                            description: Text to put before the digits, for example "INV-". In a family, the name of a part in braces, such as
+                              {month}, is replaced by its value.
                             minLength: 0
                             maxLength: 32
                             default: ""
+                          suffix:
+                            type: string
+                            description: Text to put after the digits. In a family, it can contain parts as prefix does.
+                            minLength: 0
+                            maxLength: 32
                           padding:
                             type: integer
                             description: "Minimum number of digits, 0 to 20. Shorter numbers are padded with leading zeros. Default: 0."
@@ -342,7 +361,8 @@ spec:
                       readers:
                         type: array
                         description: Additional token subjects (sub claims) with read-only access, 1 to 32. They can read the position of the
-                          counter and the state of issued numbers, but cannot request numbers. Requires subjects.
+                          counter and the state of issued numbers, but cannot request numbers. Requires subjects or
+                          series.
                         minItems: 1
                         maxItems: 32
                         x-kubernetes-list-type: atomic
@@ -351,8 +371,54 @@ spec:
                           description: "A client identity: the sub claim of its token."
                           minLength: 1
                           maxLength: 256
+                      administrators:
+                        type: array
+                        description: Token subjects (sub claims) that may use every series of this counter, set its next number, retire it, and
+                          see and settle the numbers of all clients, 1 to 32. Requires ordering Gapless and
+                          spec.auth.jwt.
+                        minItems: 1
+                        maxItems: 32
+                        x-kubernetes-list-type: atomic
+                        items:
+                          type: string
+                          description: "A client identity: the sub claim of its token."
+                          minLength: 1
+                          maxLength: 256
+                      series:
+                        type: object
+                        description: Makes the counter a family of series, such as one for each tenant and month. A client names the series in
+                          each request, and a series starts at start on its first use. Requires ordering Gapless.
+                        required:
+                          - parts
+                        properties:
+                          parts:
+                            type: array
+                            description: The parts of a series name, 1 to 4. A request gives their values in this order, separated by "/".
+                            minItems: 1
+                            maxItems: 4
+                            x-kubernetes-list-type: atomic
+                            items:
+                              type: object
+                              description: One part of the name of a series.
+                              required:
+                                - name
+                              properties:
+                                name:
+                                  type: string
+                                  description: Name of the part, for example tenant. It can be used in format.
+                                  minLength: 1
+                                  maxLength: 63
+                                  x-kubernetes-validations:
+                                    - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                                      message: must be lower-case letters, digits and "-", starting and ending with a letter or digit
+                                claim:
+                                  type: string
+                                  description: Name of a token claim, for example tenant_id or sub. A client may then use only the series in which this
+                                    part is a value of that claim. Requires spec.auth.jwt.
+                                  minLength: 1
+                                  maxLength: 256
                     x-kubernetes-validations:
-                      - rule: "!has(self.readers) || has(self.subjects)"
+                      - rule: "!has(self.readers) || has(self.subjects) || has(self.series)"
                         message: "readers requires subjects: without subjects, every client may request numbers"
                       - rule: "!has(self.min) || !has(self.max) || self.min < self.max"
                         message: min must be less than max
@@ -364,9 +430,13 @@ spec:
                           has(self.min) == has(oldSelf.min) && (!has(self.min) || self.min == oldSelf.min))"
                         message: "min, max and cycle may not change once cycle is true: numbers of the current cycle could be issued twice"
                         reason: FieldValueForbidden
+                      - rule: "!(has(oldSelf.cycle) && oldSelf.cycle) || self.start == oldSelf.start"
+                        message: "start may not change once cycle is true: numbers of the current cycle could be issued twice"
+                        reason: FieldValueForbidden
                   x-kubernetes-validations:
-                    - rule: oldSelf.all(o, self.exists(n, n.name == o.name))
-                      message: "a counter may not be removed: if it were added again, it would issue the same numbers twice"
+                    - rule: oldSelf.all(o, !(has(o.cycle) && o.cycle) || self.exists(n, n.name == o.name))
+                      message: "a cycling counter may not be removed: if it were added again with another range, it could issue the same
+                        numbers twice"
                       reason: FieldValueForbidden
                 leaseDurationSeconds:
                   type: integer
@@ -1148,7 +1218,8 @@ spec:
                   type: string
                   description: What happens to the ledger (the record of reserved numbers) when this resource is deleted. Retain, the
                     default, keeps it, so a new SequenceCounter with the same name continues above it. Delete removes
-                    it, so a new SequenceCounter issues the same numbers again.
+                    the ledger Lease, so a new SequenceCounter issues the same numbers again unless it finds the ledger
+                    in an external store.
                   enum:
                     - Retain
                     - Delete
@@ -1165,6 +1236,11 @@ spec:
                   message: upgrade InWindow requires maintenance.windows
                 - rule: "!self.counters.exists(c, has(c.subjects)) || (has(self.auth) && has(self.auth.jwt))"
                   message: "subjects of a counter require auth.jwt: clients are identified by their tokens"
+                - rule: self.ordering == 'Gapless' || !self.counters.exists(c, has(c.series) || has(c.administrators))
+                  message: series and administrators of a counter require ordering Gapless
+                - rule: "!self.counters.exists(c, has(c.administrators) || (has(c.series) && c.series.parts.exists(p, has(p.claim)))) ||
+                    (has(self.auth) && has(self.auth.jwt))"
+                  message: "administrators and the claims of series require auth.jwt: clients are identified by their tokens"
                 - rule: "!has(self.limits) || (has(self.auth) && has(self.auth.jwt))"
                   message: "limits require auth.jwt: clients are identified by their tokens"
                 - rule: self.ordering != 'Gapless' || !has(self.store.rehearse) || !self.store.rehearse
@@ -1173,7 +1249,8 @@ spec:
                   message: ordering Gapless requires store type Postgres, which records each number in a row
                 - rule: self.ordering != 'Gapless' || !self.counters.exists(c, (has(c.cycle) && c.cycle))
                   message: "with ordering Gapless no counter may cycle: each number can be recorded only once"
-                - rule: self.ordering != 'Gapless' || oldSelf.ordering != 'Gapless' || self.store == oldSelf.store
+                - rule: self.ordering != 'Gapless' || oldSelf.ordering != 'Gapless' || (has(self.store.postgres) && self.store.postgres ==
+                    oldSelf.store.postgres)
                   message: "store may not change while ordering is Gapless: the records of issued numbers and their idempotency keys are
                     not migrated"
                   reason: FieldValueForbidden
@@ -1335,6 +1412,14 @@ spec:
                     and table of an external store."
                   minLength: 1
                   maxLength: 400
+                ordering:
+                  type: string
+                  description: Ordering that the replicas provide. It follows spec.ordering when a change has been rolled out.
+                  enum:
+                    - Unique
+                    - Strict
+                    - Confirmed
+                    - Gapless
                 holder:
                   type: string
                   description: Pod that holds the lease and issues numbers, as pod/incarnation. Set only with Strict or Confirmed
@@ -1393,7 +1478,8 @@ spec:
                         maxLength: 20
                       highWater:
                         type: string
-                        description: "High-water mark: the highest reserved number of this counter. No higher number has been issued."
+                        description: "High-water mark: the highest reserved number of this counter. No higher number has been issued. It is 0
+                          for a family, whose series count separately."
                         minLength: 1
                         maxLength: 20
                       remaining:

@@ -11,10 +11,10 @@ import { Allocator } from '../../workloads/sequence-counter/core/allocator.ts';
 import { emptyRecord } from '../../workloads/sequence-counter/core/record.ts';
 import { larger } from '../../workloads/sequence-counter/core/value.ts';
 import { createCounterService } from '../../workloads/sequence-counter/counter-service.ts';
-import { createGaplessSource } from '../../workloads/sequence-counter/gapless-source.ts';
+import { createGaplessSource } from '../../workloads/sequence-counter/gapless/gapless-source.ts';
+import { createPostgresRegister } from '../../workloads/sequence-counter/gapless/postgres-register.ts';
 import { openFileLedger } from '../../workloads/sequence-counter/ledger/file-ledger.ts';
 import { createPostgresStore } from '../../workloads/sequence-counter/ledger/postgres-ledger.ts';
-import { createPostgresRegister } from '../../workloads/sequence-counter/ledger/postgres-register.ts';
 import type { NumberSource, SourceTelemetry } from '../../workloads/sequence-counter/number-source.ts';
 import { createSharedSource } from '../../workloads/sequence-counter/shared-source.ts';
 

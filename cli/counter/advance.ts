@@ -1,12 +1,12 @@
 import { SequenceCounter, type SequenceCounterEntry } from '@sluice/api';
-import { ADVANCE_KEY, ADVANCE_REASON_KEY, MAX_VALUE, originKeys } from '@sluice/contract';
+import { ADVANCE_KEY, ADVANCE_REASON_KEY, MAX_VALUE, originKeys, REVISION_MARK } from '@sluice/contract';
 import { keyOf, retryOnConflict } from '@sluice/runtime';
 import { UsageError } from '../plugin/errors.ts';
 import { currentCondition, readiness, waitingOn } from '../plugin/readiness.ts';
 import { getNamed } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
 import { waitFor } from '../plugin/wait.ts';
-import { highWaterOf, type LiveCounter, readLiveCounter } from './high-water.ts';
+import { highWaterOf, type LiveCounter, readLiveCounter, revisionOf } from './high-water.ts';
 
 export interface AdvanceFlags {
   readonly reason: string;
@@ -23,11 +23,28 @@ export function planAdvance(live: LiveCounter, pairs: readonly string[]): string
     pairs,
     spec.counters.map(({ name }) => name),
   );
-  if (currentCondition(live.counter, 'LedgerRegressed')?.status !== 'True') {
-    throw new Error(`the ledger of ${metadata.name} can be advanced only while LedgerRegressed is True`);
+  const regressed = currentCondition(live.counter, 'LedgerRegressed');
+  if (regressed?.status !== 'True') {
+    const ready = currentCondition(live.counter, 'Ready');
+    const remedy =
+      ready?.reason === 'StoreUnavailable' ? ready.message : 'To skip numbers of a running counter, raise its start';
+    throw new Error(`the ledger of ${metadata.name} can be advanced only while LedgerRegressed is True. ${remedy}`);
   }
-  for (const entry of spec.counters) checkMark(live, entry, marks.get(entry.name));
-  const request = spec.counters.map(({ name }) => `${name}=${marks.get(name)}`);
+  const revision = revisionOf(live);
+  const isExact = spec.ordering === 'Gapless' && regressed.reason === 'LedgerBehind';
+  const request: string[] = [];
+  for (const entry of spec.counters) {
+    const mark = marks.get(entry.name);
+    if (entry.series !== undefined && mark !== undefined) {
+      throw new UsageError(`${entry.name} is a family. Omit it, and first raise its series with PUT /v1/series`);
+    }
+    const mayOmit = entry.series !== undefined || (isExact && revision !== undefined);
+    if (mark === undefined && mayOmit) continue;
+    checkMark(live, entry, mark, isExact);
+    request.push(`${entry.name}=${mark}`);
+  }
+  // The revision tells this request from that of an earlier incident with the same numbers.
+  if (revision !== undefined || request.length === 0) request.push(`${REVISION_MARK}=${revision ?? 0n}`);
   const spent = metadata.annotations?.[originKeys.spentAdvance];
   if (!spent?.split(',').every((pair) => request.includes(pair.trim()))) return request.join(',');
   throw new Error(`${spent} was used for an earlier incident. Choose numbers above all that were issued since`);
@@ -40,6 +57,8 @@ function parseMarks(pairs: readonly string[], known: readonly string[]): Map<str
     if (name === undefined || digits === undefined) {
       throw new UsageError(`"${pair}" is not of the form name=number, such as ${known[0]}=1300000`);
     }
+    // The condition's message lists the revision among the marks, so accept it when it is pasted.
+    if (name === REVISION_MARK) continue;
     if (!known.includes(name)) throw new UsageError(`unknown counter ${name}. The counters are ${known.join(', ')}`);
     if (marks.has(name)) throw new UsageError(`counter ${name} is specified twice`);
     marks.set(name, BigInt(digits));
@@ -47,11 +66,11 @@ function parseMarks(pairs: readonly string[], known: readonly string[]): Map<str
   return marks;
 }
 
-function checkMark(live: LiveCounter, entry: SequenceCounterEntry, mark: bigint | undefined): void {
+function checkMark(live: LiveCounter, entry: SequenceCounterEntry, mark: bigint | undefined, isExact: boolean): void {
   const { name, step, max, cycle } = entry;
-  // As in the operator, only a resource that was restored without its status may resume without skipping a number.
+  // As in the operator, only a Gapless counter, or one that was restored without its status, may resume without a gap.
   const hasStatus = live.counter.status?.counters?.some(({ ledgerUID }) => ledgerUID !== undefined);
-  const least = (highWaterOf(live, entry) ?? 0n) + (hasStatus ? BigInt(step) : 0n);
+  const least = (highWaterOf(live, entry) ?? 0n) + (hasStatus && !isExact ? BigInt(step) : 0n);
   if (mark === undefined) throw new UsageError(`every counter must be advanced. Add ${name}=<at least ${least}>`);
   if (mark < least) {
     throw new Error(
@@ -83,5 +102,6 @@ export async function advance(
     if (regressed?.status === 'False') return readiness(counter);
     return waitingOn(counter.metadata.resourceVersion === metadata.resourceVersion ? undefined : regressed);
   });
-  session.print(`SequenceCounter ${metadata.name} continues above ${metadata.annotations?.[ADVANCE_KEY]}.`);
+  const marks = metadata.annotations?.[ADVANCE_KEY]?.split(',').filter((pair) => !pair.startsWith(REVISION_MARK)) ?? [];
+  session.print(`SequenceCounter ${metadata.name} continues${marks.length > 0 ? ` above ${marks}` : ''}.`);
 }

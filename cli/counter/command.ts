@@ -21,7 +21,7 @@ export function addCounterCommands({ program, action }: Plugin): void {
       ),
     );
   group
-    .command('advance <counter> <name=number...>')
+    .command('advance <counter> [name=number...]')
     .description('Resume after a ledger regression, above the given numbers.')
     .requiredOption('--reason <text>', 'why the ledger is advanced, which is recorded in an event')
     .addOption(timeoutOption(300))

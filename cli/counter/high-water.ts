@@ -1,5 +1,5 @@
 import { SequenceCounter, type SequenceCounterEntry } from '@sluice/api';
-import { alignUp, HIGH_PREFIX } from '@sluice/contract';
+import { alignUp, HIGH_PREFIX, REST_PREFIX, REVISION_MARK } from '@sluice/contract';
 import { Lease } from '@sluice/runtime';
 import { getNamed } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
@@ -28,7 +28,22 @@ export function highWaterOf({ counter, leases }: LiveCounter, entry: SequenceCou
   const unreserved = leases
     .map(({ metadata }) => numberIn(metadata.annotations?.[HIGH_PREFIX + entry.name]))
     .reduce((a, b) => (a > b ? a : b), mirrored === 0n ? 0n : mirrored + 1n);
-  return unreserved > start ? alignUp(unreserved, start, step) - step : undefined;
+  // A Gapless counter first uses up the numbers that a former holder returned, which does not raise the mark.
+  const ledger = leases
+    .map(({ metadata }) => metadata.annotations ?? {})
+    .find((annotations) => REST_PREFIX + entry.name in annotations);
+  const hasRest =
+    counter.spec.ordering === 'Gapless' &&
+    ledger !== undefined &&
+    numberIn(ledger[HIGH_PREFIX + entry.name]) >= unreserved;
+  const next = hasRest ? numberIn(ledger[REST_PREFIX + entry.name]) : unreserved;
+  return next > start ? alignUp(next, start, step) - step : undefined;
+}
+
+/** Returns the highest revision of a Gapless counter that any Lease records, or undefined if there is none. */
+export function revisionOf({ leases }: LiveCounter): bigint | undefined {
+  const revisions = leases.map(({ metadata }) => numberIn(metadata.annotations?.[HIGH_PREFIX + REVISION_MARK]));
+  return revisions.reduce((a, b) => (a > b ? a : b), 0n) || undefined;
 }
 
 function numberIn(text = ''): bigint {

@@ -8,13 +8,16 @@ import { highWaterOf, type LiveCounter } from './high-water.ts';
 export function peekView(live: LiveCounter): View {
   const { counter } = live;
   const store = counter.status?.store;
-  const items = counter.spec.counters.map((entry) => {
-    const { name, start, step, max, cycle } = entry;
-    const highWater = highWaterOf(live, entry);
-    const last = max === undefined || cycle ? MAX_VALUE : BigInt(max);
-    const remaining = (last - (highWater ?? BigInt(start - step))) / BigInt(step);
-    return { name, highWater: highWater?.toString(), remaining: String(remaining > 0n ? remaining : 0n) };
-  });
+  // The positions of a family's series are in its database, which only the replicas can read.
+  const items = counter.spec.counters
+    .filter(({ series }) => series === undefined)
+    .map((entry) => {
+      const { name, start, step, max, cycle } = entry;
+      const highWater = highWaterOf(live, entry);
+      const last = max === undefined || cycle ? MAX_VALUE : BigInt(max);
+      const remaining = (last - (highWater ?? BigInt(start - step))) / BigInt(step);
+      return { name, highWater: highWater?.toString(), remaining: String(remaining > 0n ? remaining : 0n) };
+    });
   const rows = items.map(({ name, highWater, remaining }) => [name, highWater, remaining, store]);
   const table = formatTable(['COUNTER', 'HIGH-WATER', 'REMAINING', 'STORE'], rows);
   const regressed = currentCondition(counter, 'LedgerRegressed')?.status === 'True';

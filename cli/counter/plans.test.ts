@@ -16,7 +16,7 @@ function live({ spec = {}, status = {}, annotations = {} } = {}): LiveCounter {
   ];
   const counter = {
     metadata: { name: 'ids', annotations },
-    spec: { replicas: 3, ordering: 'Strict', counters, ...spec },
+    spec: { replicas: 3, ordering: 'Strict', store: { type: 'Lease' }, counters, ...spec },
     status: {
       conditions: [{ type: 'LedgerRegressed', status: 'True' }],
       counters: [{ name: 'a', highWater: '100', ledgerUID: 'uid' }],

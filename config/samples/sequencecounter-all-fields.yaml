@@ -12,10 +12,10 @@ spec:
   ordering: Unique
   # Version of the Sluice workload to run. Must be listed in the operator’s image catalog.
   version: "1.0.0"
-  # Data store of the ledger, the durable record of reserved numbers. Changing it migrates the ledger without downtime. Cannot be changed while ordering is Gapless.
+  # Data store of the ledger, the durable record of reserved numbers. Changing it migrates the ledger without downtime. Only ledgerName can be changed while ordering is Gapless.
   store:
     type: Lease
-  # Named counters, 1 to 32. Defaults to one counter named "default". Counters can be added but not removed.
+  # Named counters, 1 to 32. Defaults to one counter named "default". A counter that is removed keeps its high-water mark, and continues there if it is added again. A cycling counter cannot be removed.
   counters:
     - name: default
       start: 1

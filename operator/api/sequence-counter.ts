@@ -45,7 +45,13 @@ import { tracing } from './tracing.ts';
 import { upgradeFields, upgradeRules, upgradeStatus, upToDateCondition } from './upgrade-policy.ts';
 
 const format = object('Display format of the numbers. If set, responses also contain each number as formatted text.', {
-  prefix: text('Text to put before the digits, for example "INV-".', { min: 0, max: 32, default: '' }),
+  prefix: text(
+    'Text to put before the digits, for example "INV-". In a family, the name of a part in braces, such as {month}, is replaced by its value.',
+    { min: 0, max: 32, default: '' },
+  ),
+  suffix: optional(
+    text('Text to put after the digits. In a family, it can contain parts as prefix does.', { min: 0, max: 32 }),
+  ),
   padding: integer('Minimum number of digits, 0 to 20. Shorter numbers are padded with leading zeros.', {
     min: 0,
     max: 20,
@@ -60,6 +66,25 @@ const format = object('Display format of the numbers. If set, responses also con
   ),
 });
 
+const series = object(
+  'Makes the counter a family of series, such as one for each tenant and month. A client names the series in each request, and a series starts at start on its first use. Requires ordering Gapless.',
+  {
+    parts: listOf(
+      object('One part of the name of a series.', {
+        name: label('Name of the part, for example tenant. It can be used in format.'),
+        claim: optional(
+          text(
+            'Name of a token claim, for example tenant_id or sub. A client may then use only the series in which this part is a value of that claim. Requires spec.auth.jwt.',
+            { max: 256 },
+          ),
+        ),
+      }),
+      'The parts of a series name, 1 to 4. A request gives their values in this order, separated by "/".',
+      { min: 1, max: 4 },
+    ),
+  },
+);
+
 const MAX = Number.MAX_SAFE_INTEGER;
 
 const cycles = (one: string): string => `(has(${one}.cycle) && ${one}.cycle)`;
@@ -68,17 +93,21 @@ const counter = object(
   'A named sequence of numbers.',
   {
     name: label('Name that clients use to select the counter. Must be unique in the list.'),
-    start: integer('First number that the counter issues, 0 to 2^53 − 1. Cannot be changed.', {
-      min: 0,
-      max: MAX,
-      default: 1,
-      rules: [
-        {
-          rule: 'self == oldSelf',
-          message: 'may not change: numbers based on the current start may already have been issued',
-        },
-      ],
-    }),
+    start: integer(
+      'First number that the counter issues, 0 to 2^53 − 1. It cannot be lowered. If it is raised above the next number, for example after an import, the counter continues there once its pods have been replaced.',
+      {
+        min: 0,
+        max: MAX,
+        default: 1,
+        rules: [
+          {
+            rule: 'self >= oldSelf',
+            message:
+              'may not change to a lower number: numbers based on the current start may already have been issued',
+          },
+        ],
+      },
+    ),
     step: integer('Increment between consecutive numbers, 1 to 1000000. Cannot be changed.', {
       min: 1,
       max: 1_000_000,
@@ -119,15 +148,23 @@ const counter = object(
     readers: optional(
       listOf(
         text('A client identity: the sub claim of its token.', { max: 256 }),
-        'Additional token subjects (sub claims) with read-only access, 1 to 32. They can read the position of the counter and the state of issued numbers, but cannot request numbers. Requires subjects.',
+        'Additional token subjects (sub claims) with read-only access, 1 to 32. They can read the position of the counter and the state of issued numbers, but cannot request numbers. Requires subjects or series.',
         { min: 1, max: 32 },
       ),
     ),
+    administrators: optional(
+      listOf(
+        text('A client identity: the sub claim of its token.', { max: 256 }),
+        'Token subjects (sub claims) that may use every series of this counter, set its next number, retire it, and see and settle the numbers of all clients, 1 to 32. Requires ordering Gapless and spec.auth.jwt.',
+        { min: 1, max: 32 },
+      ),
+    ),
+    series: optional(series),
   },
   {
     rules: [
       {
-        rule: '!has(self.readers) || has(self.subjects)',
+        rule: '!has(self.readers) || has(self.subjects) || has(self.series)',
         message: 'readers requires subjects: without subjects, every client may request numbers',
       },
       {
@@ -147,6 +184,10 @@ const counter = object(
         message:
           'min, max and cycle may not change once cycle is true: numbers of the current cycle could be issued twice',
       },
+      {
+        rule: `!${cycles('oldSelf')} || self.start == oldSelf.start`,
+        message: 'start may not change once cycle is true: numbers of the current cycle could be issued twice',
+      },
     ],
   },
 );
@@ -158,7 +199,7 @@ const counter = object(
 export const STORE_KEY = 'sluice.dev_ledger-url';
 
 const store = object(
-  'Data store of the ledger, the durable record of reserved numbers. Changing it migrates the ledger without downtime. Cannot be changed while ordering is Gapless.',
+  'Data store of the ledger, the durable record of reserved numbers. Changing it migrates the ledger without downtime. Only ledgerName can be changed while ordering is Gapless.',
   {
     type: choice(
       'Type of data store. Lease keeps the ledger in a Kubernetes Lease object and needs no external service.',
@@ -166,6 +207,16 @@ const store = object(
       {
         default: 'Lease',
       },
+    ),
+    ledgerName: optional(
+      textLike(
+        'Name of the ledger in an external store. A new SequenceCounter continues the ledger that has its name, even if the namespace or cluster was lost. Defaults to <namespace>/<name>. Set it to tell apart counters of different clusters that share a store, or to start over.',
+        {
+          max: 200,
+          expression: '^[A-Za-z0-9][-A-Za-z0-9._/]*$',
+          message: 'must be letters, digits, "-", ".", "_" and "/", starting with a letter or digit',
+        },
+      ),
     ),
     rehearse: optional(
       flag(
@@ -178,7 +229,7 @@ const store = object(
           `Name of a Secret in the same namespace that holds the connection URL (postgres://user:password@host/database) in the key ${STORE_KEY}. The URL may lead to PgBouncer in transaction mode. Its sslmode parameter has the same meaning as in libpq.`,
         ),
         table: textLike(
-          'Name of the ledger table. Gapless ordering also uses a second table, with the suffix _numbers.',
+          'Name of the ledger table. Gapless ordering also uses a table with the suffix _numbers, and for families one with the suffix _series.',
           {
             max: 55,
             default: 'sluice_ledger',
@@ -247,15 +298,16 @@ const spec = object(
     counters: listBy(
       'name',
       counter,
-      'Named counters, 1 to 32. Defaults to one counter named "default". Counters can be added but not removed.',
+      'Named counters, 1 to 32. Defaults to one counter named "default". A counter that is removed keeps its high-water mark, and continues there if it is added again. A cycling counter cannot be removed.',
       {
         min: 1,
         max: 32,
         default: [{ name: 'default' }],
         rules: [
           {
-            rule: 'oldSelf.all(o, self.exists(n, n.name == o.name))',
-            message: 'a counter may not be removed: if it were added again, it would issue the same numbers twice',
+            rule: `oldSelf.all(o, !${cycles('o')} || self.exists(n, n.name == o.name))`,
+            message:
+              'a cycling counter may not be removed: if it were added again with another range, it could issue the same numbers twice',
           },
         ],
       },
@@ -297,7 +349,7 @@ const spec = object(
     service: optional(serviceSettings()),
     deletionPolicy: optional(
       choice(
-        'What happens to the ledger (the record of reserved numbers) when this resource is deleted. Retain, the default, keeps it, so a new SequenceCounter with the same name continues above it. Delete removes it, so a new SequenceCounter issues the same numbers again.',
+        'What happens to the ledger (the record of reserved numbers) when this resource is deleted. Retain, the default, keeps it, so a new SequenceCounter with the same name continues above it. Delete removes the ledger Lease, so a new SequenceCounter issues the same numbers again unless it finds the ledger in an external store.',
         ['Retain', 'Delete'],
       ),
     ),
@@ -309,6 +361,14 @@ const spec = object(
       {
         rule: '!self.counters.exists(c, has(c.subjects)) || (has(self.auth) && has(self.auth.jwt))',
         message: 'subjects of a counter require auth.jwt: clients are identified by their tokens',
+      },
+      {
+        rule: "self.ordering == 'Gapless' || !self.counters.exists(c, has(c.series) || has(c.administrators))",
+        message: 'series and administrators of a counter require ordering Gapless',
+      },
+      {
+        rule: '!self.counters.exists(c, has(c.administrators) || (has(c.series) && c.series.parts.exists(p, has(p.claim)))) || (has(self.auth) && has(self.auth.jwt))',
+        message: 'administrators and the claims of series require auth.jwt: clients are identified by their tokens',
       },
       {
         rule: '!has(self.limits) || (has(self.auth) && has(self.auth.jwt))',
@@ -328,7 +388,7 @@ const spec = object(
         message: 'with ordering Gapless no counter may cycle: each number can be recorded only once',
       },
       {
-        rule: "self.ordering != 'Gapless' || oldSelf.ordering != 'Gapless' || self.store == oldSelf.store",
+        rule: "self.ordering != 'Gapless' || oldSelf.ordering != 'Gapless' || (has(self.store.postgres) && self.store.postgres == oldSelf.store.postgres)",
         message:
           'store may not change while ordering is Gapless: the records of issued numbers and their idempotency keys are not migrated',
       },
@@ -346,6 +406,14 @@ const status = object('Most recently observed state of the SequenceCounter.', {
       'Data store that currently holds the ledger (the record of reserved numbers): Lease, or the type, Secret and table of an external store.',
       { max: 400 },
     ),
+  ),
+  ordering: optional(
+    choice('Ordering that the replicas provide. It follows spec.ordering when a change has been rolled out.', [
+      'Unique',
+      'Strict',
+      'Confirmed',
+      'Gapless',
+    ]),
   ),
   holder: optional(
     text(
@@ -381,7 +449,7 @@ const status = object('Most recently observed state of the SequenceCounter.', {
         ),
         epoch: optional(decimal64('Number of times a pod has taken over the ledger of this counter.')),
         highWater: decimal64(
-          'High-water mark: the highest reserved number of this counter. No higher number has been issued.',
+          'High-water mark: the highest reserved number of this counter. No higher number has been issued. It is 0 for a family, whose series count separately.',
         ),
         remaining: decimal64('Count of numbers that this counter can still reserve before it is exhausted.'),
         ledgerUID: optional(

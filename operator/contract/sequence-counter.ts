@@ -18,9 +18,34 @@ export const PEER_PORT = 8443;
 /** The display format of a number. */
 export interface NumberFormat {
   readonly prefix: string;
+  readonly suffix?: string;
   /** The minimum number of digits. */
   readonly padding: number;
   readonly encoding: 'Decimal' | 'Crockford32';
+}
+
+/** Makes a counter a family of series. The name of a series has a value for each part, separated by "/". */
+export interface SeriesSettings {
+  readonly parts: readonly {
+    readonly name: string;
+    /** The token claim that must contain the part's value. */
+    readonly claim?: string;
+  }[];
+}
+
+/** Matches the name of a part of a series name, in braces, in the prefix or suffix of a family. */
+export const PLACEHOLDER = /\{([^{}]*)\}/g;
+
+/** Returns a message if the format of a family has a placeholder that is not one of its parts. */
+export function placeholderProblem({
+  format,
+  series,
+}: Pick<CounterSettings['counters'][number], 'format' | 'series'>): string | undefined {
+  if (series === undefined) return undefined;
+  const known = series.parts.map(({ name }) => `{${name}}`);
+  const used = [format?.prefix, format?.suffix].flatMap((text) => text?.match(PLACEHOLDER) ?? []);
+  const unknown = used.find((placeholder) => !known.includes(placeholder));
+  return unknown && `format contains ${unknown}, but series.parts defines only ${known.join(', ')}`;
 }
 
 /** The JSON configuration file of a replica. */
@@ -41,6 +66,9 @@ export interface CounterSettings {
     readonly subjects?: readonly string[];
     /** Additional token subjects with read-only access. */
     readonly readers?: readonly string[];
+    /** The token subjects that may manage the series and all numbers of a Gapless counter. */
+    readonly administrators?: readonly string[];
+    readonly series?: SeriesSettings;
   }[];
   readonly leaseDurationSeconds: number;
   readonly outageBudgetSeconds: number;
@@ -65,6 +93,8 @@ export interface StoreSettings {
   readonly folder: string;
   /** The key of the ledger in the store: the UID of the SequenceCounter that created it. */
   readonly ledger: string;
+  /** The name by which a recreated SequenceCounter finds the key. Default: `<namespace>/<name>`. */
+  readonly ledgerName?: string;
   /** The table name, for Postgres only. */
   readonly table?: string;
 }
@@ -103,7 +133,10 @@ export const originKeys = {
    * On the ledger Lease and the SequenceCounter: the UID of the SequenceCounter that uses the ledger, or used it last.
    */
   counterUid: 'ledger.sluice.dev/counter-uid',
-  /** On the ledger Lease and the SequenceCounter: the key of the ledger in an external store. */
+  /**
+   * On the ledger Lease and the SequenceCounter: the key of the ledger in an external store. The replicas change it when
+   * they find the ledger of an earlier SequenceCounter with the same name.
+   */
   storeKey: 'ledger.sluice.dev/store-key',
   /** On the Lease: the `spec.deletionPolicy` that applies if the SequenceCounter disappears without being finalized. */
   deletionPolicy: 'ledger.sluice.dev/deletion-policy',
@@ -115,6 +148,9 @@ export const originKeys = {
    */
   spentAdvance: 'ledger.sluice.dev/spent-advance',
 } as const;
+
+/** The form of a ledger's key in an external store. */
+export const STORE_KEY_PATTERN = /^[\w-]{1,64}$/;
 
 /** The metadata of a ledger Lease that `isUnverifiedLedger` reads. */
 export interface LedgerMetadata {
@@ -146,13 +182,17 @@ export const HOME = 'Lease';
 
 /**
  * Annotations on a replica's Lease: why the replica does not trust the ledger (`ledger`), why it cannot use the
- * external store (`store`), and the name of that store if it is usable (`usable`).
+ * external store (`store`), the name of that store if it is usable (`usable`), and any other `NotReadyReason`.
  */
 export const wordKeys = {
   ledger: 'sluice.dev/ledger-trouble',
   store: 'sluice.dev/store-trouble',
   usable: 'sluice.dev/store-usable',
+  notReady: 'sluice.dev/not-ready',
 } as const;
+
+/** Why a replica with a sound ledger and store does not issue numbers as the spec requires. */
+export type NotReadyReason = 'Exhausted' | 'ChangingOrdering';
 
 /**
  * The prefix of the annotation that holds a counter's first unreserved value (one step above its high-water mark), on the ledger Lease
@@ -160,6 +200,14 @@ export const wordKeys = {
  * annotation name.
  */
 export const HIGH_PREFIX = 'high.sluice.dev/';
+/**
+ * The high-water mark that counts the transactions of a Gapless counter. It reveals the loss of any write, including
+ * those that raise no other mark, such as a settlement or a number of a family. No counter can have this name.
+ */
+export const REVISION_MARK = 'Revision';
+/** What an advance adds to `REVISION_MARK`, so that it also exceeds the revisions that no Lease has recorded. */
+export const REVISION_MARGIN = 1_000_000n;
+
 /**
  * The prefix of the annotation that holds the first unissued value of a counter's last reserved block after a graceful
  * handover. The counter's name follows the prefix.

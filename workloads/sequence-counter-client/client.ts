@@ -79,16 +79,21 @@ export class SequenceCounterClient {
   /**
    * Requests numbers with an idempotency key, such as `order-4711`. A counter with `ordering: Gapless` always returns
    * the same numbers for the same key, even to another process. The key must have 1 to 200 printable characters without
-   * spaces. Any other counter returns new numbers each time, which the client reports through `onKeyIgnored`.
+   * spaces. Any other counter returns new numbers each time, which the client reports through `onKeyIgnored`. If the
+   * counter is a family, `series` names the series, such as `acme/2027-01`.
    */
-  async numbersFor(key: string, count = 1): Promise<readonly bigint[]> {
-    const { numbers, isKeyIgnored } = await this.request(key, count);
+  async numbersFor(key: string, count = 1, series?: string): Promise<readonly bigint[]> {
+    const { numbers, isKeyIgnored } = await this.request(key, count, series);
     if (isKeyIgnored) this.onKeyIgnored(key);
     return numbers;
   }
 
-  private async request(key: string, count: number): Promise<{ numbers: bigint[]; isKeyIgnored: boolean }> {
-    const body = { count, ...(this.counter !== undefined && { counter: this.counter }) };
+  private async request(
+    key: string,
+    count: number,
+    series?: string,
+  ): Promise<{ numbers: bigint[]; isKeyIgnored: boolean }> {
+    const body = { count, counter: this.counter, series };
     const headers = { 'idempotency-key': key, prefer: 'return=minimal' };
     let isKeyIgnored = false;
     const onSuccess = (reply: Reply): void => {

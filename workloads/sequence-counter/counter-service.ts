@@ -1,3 +1,4 @@
+import { REVISION_MARK } from '@sluice/contract';
 import {
   AccessLog,
   type AuthConfig,
@@ -19,6 +20,7 @@ import type { CounterConfig } from './core/record.ts';
 import { createAdmission } from './gateway/admission.ts';
 import { addNumberRoutes } from './gateway/number-routes.ts';
 import { addCounterRoutes } from './gateway/routes.ts';
+import { addSeriesRoutes } from './gateway/series-routes.ts';
 import { counterMetrics } from './metrics.ts';
 import type { NumberSource, SourceTelemetry } from './number-source.ts';
 
@@ -86,7 +88,8 @@ export function createCounterService(options: CounterServiceOptions): CounterSer
   const source = options.source({ registry, metrics });
   const endOfTurn = createResponseBatcher();
   const admit = createAdmission(systemClock, options.numbersPerSecondPerSubject);
-  const auth = options.auth === undefined ? undefined : createTokenVerifier({ config: options.auth.jwt, registry });
+  const claims = counters.flatMap(({ series }) => series?.parts.flatMap(({ claim }) => claim ?? []) ?? []);
+  const auth = options.auth && createTokenVerifier({ config: options.auth.jwt, registry, claims });
   const accessLog = options.accessLog === true ? new AccessLog(log, systemClock) : undefined;
   const app = createService({
     name: 'Sluice sequence counter',
@@ -112,16 +115,19 @@ export function createCounterService(options: CounterServiceOptions): CounterSer
       if (fields !== undefined) {
         Object.assign(fields, {
           counter: request.counter,
+          series: request.series,
           count: request.count,
           first: grant.ranges[0]?.first.toString(),
         });
       }
       return grant;
     },
-    isIdempotent: source.book !== undefined,
     record: () => source.view().record,
   });
-  if (source.book !== undefined) addNumberRoutes(app, counters, source.book);
+  if (source.book !== undefined) {
+    addNumberRoutes(app, counters, source.book);
+    addSeriesRoutes(app, counters, source.book);
+  }
   const admin = createAdminServer({ registry, health });
   addChecks(health, source, options.isKeyPublished);
   exposeState(metrics, source);
@@ -180,7 +186,8 @@ function exposeState(metrics: Metrics<typeof counterMetrics>, source: NumberSour
     for (const gauge of [metrics.reservedNumbers, metrics.reservedNumbersDeprecated])
       for (const [counter, reservedNumbers] of view.reservedNumbers) gauge.set({ counter }, reservedNumbers);
     for (const gauge of [metrics.highWater, metrics.highWaterDeprecated])
-      for (const [counter, { high }] of view.record?.marks ?? []) gauge.set({ counter }, Number(high));
+      for (const [counter, { high }] of view.record?.marks ?? [])
+        if (counter !== REVISION_MARK) gauge.set({ counter }, Number(high));
     metrics.holds.set(view.holds ? 1 : 0);
     metrics.epoch.set(Number(view.record?.epoch ?? 0n));
     metrics.leaseSeconds.set(view.holds ? Math.max(view.deadlineInMs ?? 0, 0) / 1000 : 0);

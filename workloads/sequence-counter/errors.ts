@@ -32,6 +32,21 @@ export const counterErrors = defineErrors({
     status: 409,
     title: 'The number is already marked as Used or Void, and its state cannot be changed',
   },
+  invalidSeries: {
+    code: 'SLUICE_INVALID_SERIES',
+    status: 400,
+    title: 'The series name is missing, does not fit the family, or is given for a counter that has no series',
+  },
+  seriesRetired: {
+    code: 'SLUICE_SERIES_RETIRED',
+    status: 410,
+    title: 'The series is retired and issues no new numbers',
+  },
+  nextRejected: {
+    code: 'SLUICE_NEXT_REJECTED',
+    status: 409,
+    title: 'The next number of a series can only be raised, to a number of its sequence',
+  },
   ledgerInUse: { code: 'SLUICE_LEDGER_IN_USE', status: 503, title: 'The ledger file is locked by another process' },
   ledgerUnreadable: { code: 'SLUICE_LEDGER_UNREADABLE', status: 500, title: 'The ledger cannot be read' },
   notDurable: {

@@ -1,8 +1,8 @@
 import type { ShutdownStep } from '@sluice/kit';
 import type { createRegistry, Metrics } from '@sluice/runtime/telemetry';
 import type { AllocatorView } from './core/allocator.ts';
-import type { IssuedNumberStore } from './core/assignment.ts';
 import type { Grant } from './core/value.ts';
+import type { NumberBook } from './gapless/register.ts';
 import type { NumberRequest } from './gateway/routes.ts';
 import type { counterMetrics } from './metrics.ts';
 
@@ -11,10 +11,14 @@ export interface NumberSource {
   readonly waiting: number;
   /** Whether the first read of the ledger has completed, regardless of what it found. */
   readonly hasReadLedger: boolean;
+  /** Why calls to the ledger store are failing, or undefined if they are not. */
+  readonly storeError: string | undefined;
   /** Whether another replica holds the ledger, and requests cannot be forwarded to it yet. */
   readonly isConnecting?: boolean;
+  /** Whether the source still provides the previous ordering. */
+  readonly isChangingOrdering?: boolean;
   /** The record of each issued number, if the source keeps one. */
-  readonly book?: IssuedNumberStore;
+  readonly book?: NumberBook | undefined;
   start(): void;
   /** Resolves to the numbers for a request, or rejects with a CodedError. */
   next(request: NumberRequest): Promise<Grant>;

@@ -7,6 +7,23 @@ import type { CounterConfig } from './core/record.ts';
 
 const callers = Type.Optional(Type.Array(Type.String({ minLength: 1, maxLength: 256 }), { minItems: 1 }));
 
+/** The schema of `series` in a counter, which a manifest shares with the configuration file. */
+export const seriesSchema = Type.Object(
+  {
+    parts: Type.Array(
+      Type.Object(
+        {
+          name: Type.String({ pattern: '^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$' }),
+          claim: Type.Optional(Type.String({ minLength: 1, maxLength: 256 })),
+        },
+        { additionalProperties: false },
+      ),
+      { minItems: 1, maxItems: 4 },
+    ),
+  },
+  { additionalProperties: false },
+);
+
 const fields: Record<keyof CounterSettings, Type.TSchema> = {
   name: Type.String({ minLength: 1, maxLength: 253 }),
   ordering: Type.Enum(['Unique', 'Strict', 'Confirmed', 'Gapless']),
@@ -20,12 +37,15 @@ const fields: Record<keyof CounterSettings, Type.TSchema> = {
       format: Type.Optional(
         Type.Object({
           prefix: Type.String({ maxLength: 32 }),
+          suffix: Type.Optional(Type.String({ maxLength: 32 })),
           padding: Type.Integer({ minimum: 0, maximum: 20 }),
           encoding: Type.Enum(['Decimal', 'Crockford32']),
         }),
       ),
       subjects: callers,
       readers: callers,
+      administrators: callers,
+      series: Type.Optional(seriesSchema),
     }),
     { minItems: 1, maxItems: 32 },
   ),
@@ -39,6 +59,7 @@ const fields: Record<keyof CounterSettings, Type.TSchema> = {
       place: Type.String({ minLength: 1 }),
       folder: Type.String({ minLength: 1 }),
       ledger: Type.String({ minLength: 1 }),
+      ledgerName: Type.Optional(Type.String({ minLength: 1 })),
       table: Type.Optional(Type.String({ pattern: '^[a-z_][a-z0-9_]{0,62}$' })),
     }),
   ),
@@ -97,7 +118,7 @@ export function parseReplicaConfig(text: string): ReplicaConfig {
 }
 
 export function counterConfigOf(settings: CounterSettings['counters'][number]): CounterConfig {
-  const { name, start, step, max, cycle, format, subjects, readers } = settings;
+  const { name, start, step, max, cycle, format, subjects, readers, administrators, series } = settings;
   return {
     name,
     start: BigInt(start),
@@ -106,5 +127,7 @@ export function counterConfigOf(settings: CounterSettings['counters'][number]): 
     ...(format !== undefined && { format }),
     ...(subjects !== undefined && { subjects: new Set(subjects) }),
     ...(readers !== undefined && { readers: new Set(readers) }),
+    ...(administrators !== undefined && { administrators: new Set(administrators) }),
+    ...(series !== undefined && { series }),
   };
 }

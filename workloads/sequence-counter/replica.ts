@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { hasHolder, paddedValue, variables } from '@sluice/contract';
+import { paddedValue, variables } from '@sluice/contract';
 import {
   type CertificateFiles,
   installShutdown,
@@ -13,18 +13,11 @@ import { systemClock } from '@sluice/runtime/clock';
 import { connectInCluster, connectKubeconfig } from '@sluice/runtime/kube';
 import { createLogger, type Logger } from '@sluice/runtime/telemetry';
 import { startActivityReporter } from './activity-reporter.ts';
-import { Allocator, type AllocatorOptions, type Ordering } from './core/allocator.ts';
 import { type Identity, identityText } from './core/identity.ts';
-import { limitsForOutage, type PoolLimits } from './core/pool.ts';
-import { createCounterService } from './counter-service.ts';
-import { createGaplessSource } from './gapless-source.ts';
-import { createLeaseLedger } from './ledger/lease-ledger.ts';
-import { MovableLedger, runMigrationLoop } from './ledger/movable-ledger.ts';
+import { type CounterService, createCounterService } from './counter-service.ts';
 import { openRegister, openStore } from './ledger/stores.ts';
-import { createWitness } from './ledger/witness.ts';
-import type { NumberSource, SourceTelemetry } from './number-source.ts';
 import { type ReplicaConfig, readReplicaConfig } from './replica-config.ts';
-import { createSharedSource } from './shared-source.ts';
+import { assembleReplica } from './replica-source.ts';
 import { startPeers } from './stream/peers.ts';
 
 export interface ReplicaOptions {
@@ -56,47 +49,28 @@ export async function startReplica(options: ReplicaOptions): Promise<void> {
   const cluster =
     options.kubeconfig === undefined ? connectInCluster() : await connectKubeconfig({ path: options.kubeconfig });
   const { client } = cluster;
-  const timeoutMs = Math.max(config.leaseMs / 3, 1_000);
+  const { counters, leaseMs } = config;
   const shared = { client, clock: systemClock, log, namespace, name: config.name };
-  const witness = createWitness({ client, log, namespace, name: config.name, pod: identity.pod, timeoutMs });
-  const home = createLeaseLedger({ ...shared, witness, timeoutMs });
-  const { store, counters, ordering, leaseMs } = config;
   const onCompactionCheck = (isOverdue: boolean): void => service.metrics.compactionOverdue.set(isOverdue ? 1 : 0);
-  const movable =
-    store &&
-    new MovableLedger({
-      clock: systemClock,
-      home,
-      away: openStore(store, { log, onCompactionCheck }),
-      place: store.place,
-    });
-  const peers = hasHolder(ordering)
-    ? await startPeers({ ...shared, identity, counters, leaseMs, host, port: options.peerPort, podIp })
-    : undefined;
-  const source = (telemetry: SourceTelemetry): NumberSource => {
-    if (ordering === 'Gapless') {
-      const register = openRegister(store, counters);
-      return createGaplessSource({ ...shared, counters, register, readFloor: home.readFloor, witness }, telemetry);
-    }
-    const allocator = new Allocator({
-      ...allocatorOptions({ ...config, ordering }, identity),
-      // Log each block for audits, which may ask years later which replica issued a number and when.
-      onBlock: (counter, { first, count }, epoch) =>
-        log.info({ counter, first: String(first), count, epoch: String(epoch) }, 'numbers reserved'),
-      ...(peers !== undefined && { endpoint: peers.endpoint }),
-    });
-    return createSharedSource(
-      { ...shared, allocator, ledger: movable ?? home, witness, storeTimeoutMs: timeoutMs, peers },
-      telemetry,
-    );
-  };
-  const service = createCounterService({
+  const parts = await assembleReplica(config, {
+    ...shared,
+    identity,
+    random: Math.random,
+    // Use random nonces rather than a counter, so that a process never mistakes a write by an earlier process of the
+    // same name for its own.
+    newNonce: () => paddedValue(randomBytes(8).readBigUInt64BE()),
+    openStore: (store) => openStore(store, { log, onCompactionCheck }),
+    openRegister: (store, key) => openRegister(store, { name: key, counters, log }),
+    startPeers: () => startPeers({ ...shared, identity, counters, leaseMs, host, port: options.peerPort, podIp }),
+  });
+  const { peers } = parts;
+  const service: CounterService = createCounterService({
     version,
     log,
     accessLog: options.accessLog,
     tracing: await startTracing('sequence-counter', version, log, systemClock),
     counters,
-    source,
+    source: parts.createSource,
     auth: config.auth,
     numbersPerSecondPerSubject: config.numbersPerSecondPerSubject,
     certificate,
@@ -105,13 +79,7 @@ export async function startReplica(options: ReplicaOptions): Promise<void> {
   const address = await service.listen(port, host);
   if (adminPort !== undefined) await service.listenAdmin(adminPort, host);
   const shutdown = new AbortController();
-  const refusalReason = (): string | undefined => service.source.view().refusalReason;
-  const migrationLoop =
-    movable &&
-    runMigrationLoop(
-      { clock: systemClock, random: Math.random, ledger: movable, witness, refusalReason },
-      shutdown.signal,
-    );
+  const reports = parts.runReports(service.source, shutdown.signal);
   const issued = async (): Promise<number> =>
     (await service.metrics.numbers.get()).values.reduce((total, { value }) => total + value, 0);
   const activityReport = startActivityReporter({ ...shared, pod: identity.pod, issued });
@@ -123,7 +91,7 @@ export async function startReplica(options: ReplicaOptions): Promise<void> {
         name: 'ledger migration',
         run: async () => {
           shutdown.abort();
-          await migrationLoop;
+          await reports;
         },
       },
       ...service.stopSteps(LAME_DUCK_MS),
@@ -132,7 +100,7 @@ export async function startReplica(options: ReplicaOptions): Promise<void> {
       {
         name: 'cluster',
         run: async () => {
-          await movable?.close();
+          await parts.close();
           cluster.close();
         },
       },
@@ -148,29 +116,6 @@ function logStartup(log: Logger, config: ReplicaConfig, address: string, identit
     log.warn(
       'Authentication is disabled: any client that can reach this service can request numbers. Configure spec.auth.jwt to require tokens.',
     );
-}
-
-/** The configuration of a replica whose ordering reserves blocks, which is every ordering except `Gapless`. */
-type BlockConfig = ReplicaConfig & { readonly ordering: Ordering };
-
-function allocatorOptions(config: BlockConfig, identity: Identity): AllocatorOptions {
-  const { ordering, counters, leaseMs } = config;
-  return {
-    ordering,
-    identity,
-    counters,
-    leaseMs,
-    pool: poolLimits(config),
-    // Use random nonces rather than a counter, so that a process never mistakes a write by an earlier process of the
-    // same name for its own.
-    newNonce: () => paddedValue(randomBytes(8).readBigUInt64BE()),
-  };
-}
-
-/** Returns the block size limits. `Unique` reserves enough numbers to last for the configured outage budget. */
-function poolLimits({ ordering, outageBudgetSeconds }: BlockConfig): PoolLimits {
-  if (ordering !== 'Unique') return { horizonSeconds: 60, smallestBlock: 100, largestBlock: 1_000_000 };
-  return limitsForOutage(outageBudgetSeconds);
 }
 
 function identityFromEnvironment(): { identity: Identity; namespace: string } {

@@ -1,4 +1,4 @@
-import type { Clock } from '@sluice/runtime/clock';
+import { type Clock, pause } from '@sluice/runtime/clock';
 import { countRejected } from '@sluice/runtime/serve';
 import type { Logger } from '@sluice/runtime/telemetry';
 import type { Allocator } from './core/allocator.ts';
@@ -20,12 +20,21 @@ export interface SharedSourceOptions {
   readonly peers?: Peers | undefined;
 }
 
+export interface SharedSource extends NumberSource {
+  /**
+   * Ends the use of blocks without a gap. Resolves when no replica holds the ledger, or after `limitMs` if its holder
+   * has crashed. Requests that have no numbers by then are rejected with `reason`.
+   */
+  retire(limitMs: number, reason: Error): Promise<void>;
+}
+
 const HAND_OVER_MS = 3_000;
+const RETIRE_POLL_MS = 20;
 
 /**
  * Creates a source that issues numbers from blocks that this process has reserved, or forwards requests to the holder.
  */
-export function createSharedSource(options: SharedSourceOptions, { registry, metrics }: SourceTelemetry): NumberSource {
+export function createSharedSource(options: SharedSourceOptions, { registry, metrics }: SourceTelemetry): SharedSource {
   const { clock, log, allocator, ledger, peers } = options;
   for (const result of ['granted', 'retried']) metrics.forwarded.inc({ result }, 0);
   const changed = (): void => {
@@ -65,12 +74,22 @@ export function createSharedSource(options: SharedSourceOptions, { registry, met
       const { refusalReason, record } = view();
       return refusalReason !== undefined || record !== undefined;
     },
+    get storeError() {
+      return driver.storeError;
+    },
     get isConnecting() {
       return link?.isConnecting === true;
     },
     start: () => driver.advance(),
     next: ({ counter, count }) => dispenser.next(counter, count),
     view,
+    retire: async (limitMs, reason) => {
+      await handOver(driver, link, log);
+      const deadline = clock.monotonic() + limitMs;
+      while (view().record?.holder !== '' && clock.monotonic() < deadline) await pause(clock, RETIRE_POLL_MS);
+      dispenser.close(reason);
+      driver.halt();
+    },
     stopSteps: (service, lameDuck) => {
       // If another replica is connected, hand over the ledger first and then forward requests. A lone replica releases
       // the ledger last, because no other replica could serve its requests in flight.

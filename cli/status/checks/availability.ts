@@ -17,6 +17,8 @@ const stoppedReasons = [
   'CheckingFence',
   'NoLeader',
   'NoHolder',
+  'StoreUnavailable',
+  'Exhausted',
 ];
 
 export function isHibernated(resource: SluiceResource): boolean {

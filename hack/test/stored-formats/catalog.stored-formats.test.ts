@@ -12,7 +12,7 @@ import { FORMAT as EVENT_FORMAT } from '../../../workloads/order-book/publishing
 import { HANDOVER_FORMAT } from '../../../workloads/order-book/publishing/handover-record.ts';
 import { FORMAT as OUTBOX_FORMAT } from '../../../workloads/order-book/publishing/outbox-segment.ts';
 import { CLOSED_FORMAT, FORMAT_VERSION } from '../../../workloads/sequence-counter/core/record.ts';
-import { NUMBERS_TABLE_FORMAT } from '../../../workloads/sequence-counter/ledger/numbers-table.ts';
+import { NUMBERS_TABLE_FORMAT } from '../../../workloads/sequence-counter/gapless/numbers-table.ts';
 import { STATE_FORMAT } from '../../../workloads/sequence-counter/standalone/state-directory.ts';
 import { FORMAT as PARQUET_FORMAT } from '../../../workloads/trade-history/archive/parquet.ts';
 import { FORMAT as HISTORY_FORMAT } from '../../../workloads/trade-history/store/schema.ts';
@@ -64,9 +64,8 @@ const storedVersions: Record<Format, (path: string, bytes: Buffer) => (number | 
   },
   // The header of a SQLite file has `user_version` at offset 60.
   counterState: (path, bytes) => (path.startsWith('state/') ? [bytes.readUInt32BE(60)] : []),
-  gaplessTable: (_, bytes) => [
-    numbersIn(bytes, /format-version=(\d+)/g)[0] ?? (bytes.includes('part integer') ? 2 : 1),
-  ],
+  // Versions 2 and 3 each added a column.
+  gaplessTable: (_, bytes) => [1 + ['part integer', 'epoch numeric'].filter((column) => bytes.includes(column)).length],
   tradeHistory: (_, bytes) => numbersIn(bytes, /\.state VALUES \((\d+)/g),
   // In the footer, a field header and a length separate a key from its value.
   parquetArchive: (_, bytes) => numbersIn(bytes, /sluice\.format..(\d+)/gs),

@@ -50,7 +50,7 @@ async function startPostgresStore(): Promise<ExternalStore> {
       const statements = sql.split('\n').filter((line) => !/^($|--|\\|SET |SELECT pg_catalog)/.test(line));
       return Buffer.from(statements.join('\n'));
     },
-    restore: (dump) => executeSql(url, `DROP TABLE IF EXISTS ${TABLE}, ${TABLE}_numbers; ${dump}`),
+    restore: (dump) => executeSql(url, `DROP TABLE IF EXISTS ${TABLE}, ${TABLE}_numbers, ${TABLE}_series; ${dump}`),
     stop: () => server.stop(),
   };
 }

@@ -1,15 +1,15 @@
 import { systemClock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import type { KeyedRequest } from '../../../workloads/sequence-counter/core/assignment.ts';
-import { GaplessNumbers } from '../../../workloads/sequence-counter/ledger/gapless.ts';
-import { NUMBERS_TABLE_FORMAT } from '../../../workloads/sequence-counter/ledger/numbers-table.ts';
-import type { NumberRegister } from '../../../workloads/sequence-counter/ledger/register.ts';
+import { GaplessNumbers } from '../../../workloads/sequence-counter/gapless/gapless-numbers.ts';
+import { NUMBERS_TABLE_FORMAT } from '../../../workloads/sequence-counter/gapless/numbers-table.ts';
+import type { NumberRegister, Take } from '../../../workloads/sequence-counter/gapless/register.ts';
+import { applyTo, firstOf } from '../../../workloads/sequence-counter/testing/register-calls.ts';
 import { fixturesOf } from './catalog.ts';
 import { type ExternalStore, executeSql, externalStores } from './external-stores.ts';
 import { fileMatching, readFixture } from './fixture-file.ts';
 import { workingTree } from './source-tree.ts';
-import { openRegister, requests, takeNumbers, writeGaplessTable } from './writers/gapless-table.ts';
+import { family, familyOperations, openRegister, requests, writeGaplessTable } from './writers/gapless-table.ts';
 import { counters } from './writers/ledger-inputs.ts';
 
 const fixtures = fixturesOf('gapless-table').map((fixture) => ({
@@ -35,21 +35,25 @@ async function open(dump: Buffer): Promise<NumberRegister> {
   return register;
 }
 
-const take = (register: NumberRegister, request: KeyedRequest) => takeNumbers(workingTree, register, request);
-const newRequest = (key: string): KeyedRequest => ({ subject: 'carol', key, counter: 'tickets', count: 2 });
+const take = async (register: NumberRegister, request: Take) =>
+  firstOf((await applyTo(register, counters, [request]))[0]);
+const list = (register: NumberRegister, counter: string) =>
+  register.listNumbers({ counter, after: { series: undefined, number: -1n }, limit: 100 });
+const settlement = { kind: 'settle', isAdministrator: false, counter: 'tickets', state: 'Used', note: '' } as const;
+const newRequest = (key: string): Take => ({ kind: 'take', subject: 'carol', key, counter: 'tickets', count: 2 });
 
 describe.for(fixtures)('$name', ({ dump }) => {
   test('lists its numbers', async () => {
     const register = await open(dump);
     const unsettled = { state: 'Open', note: '', takenAt: new Date('2023-11-14T22:13:20Z') };
     const bob = { ...unsettled, subject: 'bob "é"', key: 'order-2' };
-    expect(await register.list('tickets', 0n, 100)).toEqual([
+    expect(await list(register, 'tickets')).toMatchObject([
       { ...unsettled, subject: 'alice', key: 'order-1', number: 1n, state: 'Used' },
       { ...bob, number: 2n },
       { ...bob, number: 3n, state: 'Void', note: 'misprint' },
       { ...bob, number: 4n },
     ]);
-    expect(await register.list('invoices', 0n, 100)).toEqual([
+    expect(await list(register, 'invoices')).toMatchObject([
       { ...unsettled, subject: 'alice', key: 'order-3', number: 9_007_199_254_740_993n },
       { ...unsettled, subject: 'alice', key: 'order-3', number: 9_007_199_254_741_003n },
     ]);
@@ -59,40 +63,66 @@ describe.for(fixtures)('$name', ({ dump }) => {
     const register = await open(dump);
     // Take several numbers in a row, after which the gapless number register tries to write without reading first.
     for (const first of [5n, 7n, 9n, 11n]) {
-      expect(await take(register, newRequest(`new-${first}`))).toEqual({ kind: 'given', first });
+      expect(await take(register, newRequest(`new-${first}`))).toBe(first);
     }
-    expect(await take(register, requests.several)).toEqual({ kind: 'given', first: 2n });
-    expect(await take(register, newRequest('new-7'))).toEqual({ kind: 'given', first: 7n });
-    expect(await take(register, { ...requests.invoice, key: 'new' })).toEqual({
-      kind: 'given',
-      first: 9_007_199_254_741_013n,
-    });
-    const settled = await register.settle({
-      subject: 'bob "é"',
-      counter: 'tickets',
-      number: 2n,
-      state: 'Used',
-      note: '',
-    });
-    expect(settled?.state).toBe('Used');
-    const numbers = (await register.list('tickets', 0n, 100)).map(({ number }) => Number(number));
+    expect(await take(register, requests.several)).toBe(2n);
+    expect(await take(register, newRequest('new-7'))).toBe(7n);
+    expect(await take(register, { ...requests.invoice, key: 'new' })).toBe(9_007_199_254_741_013n);
+    const [settled] = await applyTo(register, counters, [{ ...settlement, subject: 'bob "é"', number: 2n }]);
+    expect(settled).toMatchObject({ state: 'Used' });
+    const numbers = (await list(register, 'tickets')).map(({ number }) => Number(number));
     expect(numbers).toEqual([1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]);
+  });
+
+  test('is upgraded by its owner, and then repeats old and new responses after a change of format', async () => {
+    await postgres.restore(dump);
+    const register = await openRegister(workingTree, postgres.url);
+    onTestFinished(() => register.close());
+    const takeWith = async (prefix: string | undefined, request: Take) => {
+      const format = prefix === undefined ? {} : { format: { prefix, padding: 0, encoding: 'Decimal' } as const };
+      const [grant] = await applyTo(
+        register,
+        counters.map((counter) => ({ ...counter, ...format })),
+        [request],
+      );
+      return grant;
+    };
+    // A replica reads the ledger while it is idle. The first read upgrades the table, and the second records the formats.
+    for (const _ of [1, 2]) await applyTo(register, counters, []);
+    expect(await takeWith('A-', newRequest('new'))).toMatchObject({ stored: { texts: ['A-5', 'A-6'] } });
+    expect(await takeWith('B-', newRequest('new'))).toMatchObject({ stored: { texts: ['A-5', 'A-6'] } });
+    expect(await takeWith('B-', requests.invoice)).toMatchObject({ stored: { step: 10n, texts: undefined } });
   });
 });
 
-test('a new table declares its version and otherwise equals the first fixture of that version', async () => {
+test('the series of a family open with their positions and responses', async () => {
+  await postgres.restore(newest);
+  const register = await openRegister(workingTree, postgres.url, { counters: [family] });
+  onTestFinished(() => register.close());
+  expect(await register.listSeries('receipts', '', 10)).toEqual([
+    { counter: 'receipts', series: '2026', next: 70n, isRetired: true },
+    { counter: 'receipts', series: '2027', next: 2n, isRetired: false },
+  ]);
+  const [retried] = await applyTo(register, [family], [familyOperations[0]]);
+  expect(retried).toEqual({
+    ranges: [{ first: 1n, count: 1 }],
+    epoch: 0n,
+    stored: { step: 1n, texts: ['R-001/2027'] },
+  });
+});
+
+test('a new table equals the first fixture of that version', async () => {
   await postgres.restore(Buffer.alloc(0));
   const lines = (dump: Buffer | undefined): string[] => String(dump).split('\n');
   const written = lines(fileMatching(await writeGaplessTable(workingTree, postgres), /^dump$/));
   const first = fixtures.find(({ versions }) => versions.gaplessTable?.includes(NUMBERS_TABLE_FORMAT));
-  const comment = `COMMENT ON TABLE public.sluice_ledger_numbers IS 'sluice.dev/format-version=${NUMBERS_TABLE_FORMAT}';`;
-  expect(new Set(written)).toEqual(new Set([...lines(first?.dump), comment]));
+  expect(new Set(written)).toEqual(new Set(lines(first?.dump)));
 });
 
 test('a comment by an administrator does not affect the table', async () => {
   const register = await open(newest);
   await executeSql(postgres.url, "COMMENT ON TABLE sluice_ledger_numbers IS 'Invoices, keep for 10 years'");
-  expect(await take(register, newRequest('new'))).toEqual({ kind: 'given', first: 5n });
+  expect(await take(register, newRequest('new'))).toBe(5n);
 });
 
 describe('a table of a later format', () => {
@@ -111,9 +141,10 @@ describe('a table of a later format', () => {
     await executeSql(postgres.url, `${migration}; ${change}`);
     const before = await postgres.dump();
     await expect(take(register, newRequest('d'))).rejects.toMatchObject(refusal);
-    await expect(register.list('tickets', 0n, 100)).rejects.toMatchObject(refusal);
-    const settlement = { subject: 'carol', counter: 'tickets', number: 5n, state: 'Used', note: '' } as const;
-    await expect(register.settle(settlement)).rejects.toMatchObject(refusal);
+    await expect(list(register, 'tickets')).rejects.toMatchObject(refusal);
+    await expect(applyTo(register, counters, [{ ...settlement, subject: 'carol', number: 5n }])).rejects.toMatchObject(
+      refusal,
+    );
     expect(await postgres.dump()).toEqual(before);
   });
 
@@ -126,7 +157,7 @@ describe('a table of a later format', () => {
       ...{ timeoutMs: 60_000, maxWaiting: 10 },
     });
     numbers.start();
-    await expect(numbers.next(newRequest('new'))).rejects.toMatchObject(refusal);
+    await expect(numbers.submit(newRequest('new'))).rejects.toMatchObject(refusal);
     expect(numbers.view()).toMatchObject({ refusalReason: cause });
     await numbers.close();
   });

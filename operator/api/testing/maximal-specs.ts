@@ -142,7 +142,12 @@ export const maximalSequenceCounter = {
   ordering: 'Confirmed',
   version: '1.1.0-rc.1',
   ...upgradePolicy,
-  store: { type: 'Postgres', rehearse: true, postgres: { secretName: 'ledger-db', table: 'ledger' } },
+  store: {
+    type: 'Postgres',
+    rehearse: true,
+    ledgerName: 'eu/numbers',
+    postgres: { secretName: 'ledger-db', table: 'ledger' },
+  },
   counters: Array.from({ length: 32 }, (_, n) => ({
     name: `counter-${n}`,
     start: 1,
@@ -152,6 +157,7 @@ export const maximalSequenceCounter = {
     cycle: true,
     format: {
       prefix: 'NL-',
+      suffix: '/A',
       padding: 20,
       encoding: 'Crockford32',
     },

@@ -156,10 +156,35 @@ export const sequenceCounterRejections: readonly Rejection[] = [
     'supported values: "RSA", "EC", "OKP"',
   ),
   update(
-    'the start changes',
-    { counters: [{ name: 'a', start: 1 }] },
+    'the start is lowered',
     { counters: [{ name: 'a', start: 5 }] },
-    'may not change: numbers based on the current start may already have been issued',
+    { counters: [{ name: 'a', start: 1 }] },
+    'may not change to a lower number: numbers based on the current start may already have been issued',
+  ),
+  update(
+    'the start of a cycling counter is raised',
+    { counters: [{ name: 'a', start: 1, max: 9, cycle: true }] },
+    { counters: [{ name: 'a', start: 5, max: 9, cycle: true }] },
+    'start may not change once cycle is true',
+  ),
+  create(
+    'a family without Gapless ordering',
+    { counters: [{ name: 'a', series: { parts: [{ name: 'year' }] } }] },
+    'series and administrators of a counter require ordering Gapless',
+  ),
+  create(
+    'a series claim without tokens',
+    {
+      ordering: 'Gapless',
+      store: { type: 'Postgres', postgres: { secretName: 'a' } },
+      counters: [{ name: 'a', series: { parts: [{ name: 'tenant', claim: 'tid' }] } }],
+    },
+    'administrators and the claims of series require auth.jwt',
+  ),
+  create(
+    'a ledger name with a space',
+    { store: { ledgerName: 'my ledger' } },
+    'must be letters, digits, "-", ".", "_" and "/"',
   ),
   update(
     'the step changes',
@@ -168,10 +193,10 @@ export const sequenceCounterRejections: readonly Rejection[] = [
     'may not change: numbers based on the current step may already have been issued',
   ),
   update(
-    'a counter is removed',
-    { counters: [{ name: 'a' }, { name: 'b' }] },
+    'a cycling counter is removed',
+    { counters: [{ name: 'a' }, { name: 'b', max: 9, cycle: true }] },
     { counters: [{ name: 'a' }] },
-    'a counter may not be removed',
+    'a cycling counter may not be removed',
   ),
   named('a name that is too long', 'c'.repeat(41), 'metadata.name must be at most 40 characters'),
 ];

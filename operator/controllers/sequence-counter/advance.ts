@@ -1,20 +1,23 @@
-import { alignUp, MAX_VALUE } from '@sluice/contract';
-import { highWaterIn, knownMarks, readLedger, witnessedMarks } from './ledger.ts';
+import { alignUp, MAX_VALUE, REVISION_MARGIN, REVISION_MARK } from '@sluice/contract';
+import { type GrantedAdvance, highWaterIn, knownMarks, nextNumbers, readLedger, witnessedMarks } from './ledger.ts';
 import { ADVANCE_KEY, ADVANCE_REASON_KEY, MAX_REQUEST_LENGTH } from './names.ts';
 import type { Observed } from './observe.ts';
 import { originOf, statusLedgerUid } from './origin.ts';
-import type { Regression } from './regression.ts';
+import { isStranded, type Regression } from './regression.ts';
 
 export type Advance =
   | { readonly kind: 'none' }
   | { readonly kind: 'rejected'; readonly message: string }
-  | { readonly kind: 'granted'; readonly marks: ReadonlyMap<string, bigint>; readonly request: string };
+  | ({ readonly kind: 'granted' } & GrantedAdvance);
+
+/** A pair may also name `REVISION_MARK`, which only makes a request differ from that of an earlier incident. */
+const PAIR = new RegExp(`^\\s*([a-z0-9-]+|${REVISION_MARK})=(\\d{1,19})\\s*$`);
 
 type Evidence = Pick<Observed, 'counter' | 'ledger' | 'members'>;
 
 /**
  * Validates a user's request to advance the ledger and resume a stopped SequenceCounter. The request needs a reason,
- * and must move every counter forward. Has no side effects.
+ * and must not move any counter backward. Has no side effects.
  */
 export function readAdvance(evidence: Evidence, regression: Regression): Advance {
   const { counter } = evidence;
@@ -29,30 +32,53 @@ export function readAdvance(evidence: Evidence, regression: Regression): Advance
       `The ${ADVANCE_KEY} annotation was set before the restore. Change it to values above every number issued since then.`,
     );
   }
-  const marks = new Map<string, bigint>();
+  const requested = new Map<string, bigint>();
   for (const pair of request.split(',')) {
-    const [, name, digits] = /^\s*([a-z0-9-]+)=(\d{1,19})\s*$/.exec(pair) ?? [];
+    const [, name, digits] = PAIR.exec(pair) ?? [];
     if (name === undefined || digits === undefined) {
       return rejected(`Invalid ${ADVANCE_KEY} annotation: "${pair.trim()}" is not of the form counter=number.`);
     }
-    marks.set(name, BigInt(digits));
+    requested.set(name, BigInt(digits));
   }
-  for (const { name, start, step } of counter.spec.counters) {
-    const requested = marks.get(name);
-    const least = smallestAdvance(evidence, name, BigInt(step));
+  const { ledger, members } = evidence;
+  const known = nextNumbers(counter, ledger, members);
+  // A Gapless counter must not skip a number, so a new request may name the last known one, or leave a counter at it.
+  const isExact =
+    counter.spec.ordering === 'Gapless' &&
+    regression.reason === 'LedgerBehind' &&
+    request !== originOf(counter).spentAdvance;
+  const unknown = [...requested.keys()].find((name) => name !== REVISION_MARK && !known.has(name));
+  if (isExact && unknown !== undefined)
+    return rejected(`The ${ADVANCE_KEY} annotation names the unknown counter ${unknown}.`);
+  const marks = new Map<string, bigint>();
+  for (const { name, start, step, series } of counter.spec.counters) {
+    const knownNext = known.get(name) ?? BigInt(start);
+    const last = requested.get(name);
+    // The series of a family are raised through the HTTP API. An unused ledger knows no marks to leave a counter at.
+    if (series !== undefined || (isExact && last === undefined && known.has(REVISION_MARK))) {
+      marks.set(name, knownNext);
+      continue;
+    }
+    const least = isExact ? atLeastZero(knownNext - BigInt(step)) : smallestAdvance(evidence, name, BigInt(step));
     if (least === undefined)
       return rejected(
         `The highWater of counter ${name} in status.counters is not a valid number. Correct it before you advance the counter.`,
       );
-    const next = alignUp((requested ?? 0n) + 1n, BigInt(start), BigInt(step));
-    if (requested === undefined || next <= least || requested > MAX_VALUE) {
+    const next = alignUp((last ?? 0n) + 1n, BigInt(start), BigInt(step));
+    if (last === undefined || next <= least || last > MAX_VALUE) {
       return rejected(
         `The ${ADVANCE_KEY} annotation must set counter ${name} to a number from ${least} to ${MAX_VALUE}.`,
       );
     }
     marks.set(name, next);
   }
-  return { kind: 'granted', marks, request };
+  const hasOnlyFamilies = counter.spec.counters.every(({ series }) => series !== undefined);
+  if (hasOnlyFamilies && request === originOf(counter).spentAdvance) {
+    return rejected(`The ${ADVANCE_KEY} annotation was set before this incident, and must be changed.`);
+  }
+  const revision = known.get(REVISION_MARK);
+  if (revision !== undefined) marks.set(REVISION_MARK, revision + REVISION_MARGIN);
+  return { kind: 'granted', marks, request, abandonsStore: isStranded(evidence) };
 }
 
 /**
@@ -71,8 +97,7 @@ function smallestAdvance({ counter, ledger, members }: Evidence, name: string, s
   if (statusLedgerUid(counter) === undefined) {
     // After a restore, an advance request may specify the last reserved number itself, so that a Gapless counter can
     // resume without a gap.
-    const reserved = (knownMarks(counter, ledger, members).get(name) ?? 0n) - step;
-    return reserved > 0n ? reserved : 0n;
+    return atLeastZero((knownMarks(counter, ledger, members).get(name) ?? 0n) - step);
   }
   const mirrored = highWaterIn(counter.status, name);
   if (mirrored === undefined) return undefined;
@@ -80,6 +105,10 @@ function smallestAdvance({ counter, ledger, members }: Evidence, name: string, s
   // Require one step beyond the known high-water mark, so that an advance request that was already granted is not
   // granted again after the next ledger regression.
   return (witnessed > mirrored ? witnessed : mirrored) + step;
+}
+
+function atLeastZero(value: bigint): bigint {
+  return value > 0n ? value : 0n;
 }
 
 function rejected(message: string): Advance {

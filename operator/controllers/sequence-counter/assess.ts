@@ -1,4 +1,4 @@
-import { HOME, replicaOrdinalOf } from '@sluice/contract';
+import { HOME, placeholderProblem, replicaOrdinalOf } from '@sluice/contract';
 import type { ConditionInput } from '@sluice/runtime';
 import { degraded } from '../children/degraded.ts';
 import { type Exposure, exposureBefore, exposureOf } from '../children/exposure.ts';
@@ -14,7 +14,7 @@ import { type ChannelState, channelRejection, followChannel } from '../framework
 import { imageFor, type StatefulModel } from '../framework/stateful-kind.ts';
 import { type Advance, readAdvance } from './advance.ts';
 import { isBound, storeKeyOf } from './binding.ts';
-import { knownMarks, type Ledger, readLedger } from './ledger.ts';
+import { type Ledger, nextNumbers, readLedger } from './ledger.ts';
 import type { Observed } from './observe.ts';
 import { countReplicasWithAccess, type Placement, placementOf, reportedErrors } from './placement.ts';
 import { findRegression, type Regression } from './regression.ts';
@@ -29,7 +29,7 @@ export interface Model extends StatefulModel {
   /** The user's request to advance the ledger and resume after a regression. */
   readonly advance: Advance;
   /**
-   * Per counter, the first number that neither the ledger, the status nor a replica's Lease shows as reserved. Empty
+   * Per counter, the first number that neither the ledger, the status nor a replica's Lease shows as used. Empty
    * unless the ledger has regressed.
    */
   readonly knownMarks: ReadonlyMap<string, bigint>;
@@ -42,6 +42,8 @@ export interface Model extends StatefulModel {
   readonly exposure: Exposure;
   /** The error that a replica reports about the external store. */
   readonly storeError: string | undefined;
+  /** Any other reason that a replica reports for not issuing numbers as specified. See `NotReadyReason`. */
+  readonly notReadyReason: string | undefined;
   /** The number of replicas that can use the store specified in the spec. */
   readonly replicasWithStoreAccess: number;
   /** The number of replicas that need a Lease. */
@@ -61,7 +63,11 @@ export function assess(observed: Observed, nowMs: number, earlierRejection?: Rej
   const regression = findRegression(observed);
   const placement = placementOf(counter, ledger);
   const storeKey = storeKeyOf(counter, ledger);
-  const rejection = earlierRejection ?? rejectionOf(observed, isOpen) ?? gaplessRejection(observed, placement);
+  const rejection =
+    earlierRejection ??
+    rejectionOf(observed, isOpen) ??
+    formatRejection(observed) ??
+    gaplessRejection(observed, placement);
   return {
     rejection,
     exposure: rejection === undefined ? exposureOf({ ...observed, primary: counter, nowMs }) : exposureBefore(counter),
@@ -72,7 +78,7 @@ export function assess(observed: Observed, nowMs: number, earlierRejection?: Rej
     ledger: ledger === undefined ? undefined : readLedger(ledger),
     regression,
     advance: regression === undefined ? { kind: 'none' } : readAdvance(observed, regression),
-    knownMarks: regression === undefined ? new Map() : knownMarks(counter, ledger, members),
+    knownMarks: regression === undefined ? new Map() : nextNumbers(counter, ledger, members),
     storeKey,
     rollout: rolloutOf(counter, statefulSet, {
       image,
@@ -82,6 +88,7 @@ export function assess(observed: Observed, nowMs: number, earlierRejection?: Rej
     channelState: followChannel(counter, observed, nowMs),
     placement,
     storeError: reportedErrors(members).store,
+    notReadyReason: reportedErrors(members).notReady,
     replicasWithStoreAccess: countReplicasWithAccess(placement.wanted, members),
     members: membersInUse(observed),
     degraded: degraded(members.map((lease) => [lease.metadata.name, lease])),
@@ -93,6 +100,14 @@ function rejectionOf({ counter, images }: Observed, isOpen: boolean): Rejection 
   return (
     channelRejection(counter, images) ?? versionRejection(spec.version, images) ?? authRejection(spec.auth, isOpen)
   );
+}
+
+function formatRejection({ counter }: Observed): Rejection | undefined {
+  for (const entry of counter.spec.counters) {
+    const problem = placeholderProblem(entry);
+    if (problem !== undefined) return { reason: 'InvalidFormat', message: `Counter ${entry.name}: ${problem}.` };
+  }
+  return undefined;
 }
 
 /**

@@ -7,6 +7,7 @@ import {
   originKeys,
   paddedValue,
   REST_PREFIX,
+  STORE_KEY_PATTERN,
 } from '@sluice/contract';
 import { controllerOf, controllerReference, isOwn, type Lease } from '@sluice/runtime';
 import { labeledOwner } from '../children/labels.ts';
@@ -45,10 +46,10 @@ export function isUnverified(counter: SequenceCounter, lease: Lease): boolean {
   return !isBound(counter, lease) && (originOf(counter).ledgerUid ?? uid) !== uid;
 }
 
-/** The key of the ledger in an external store. It is part of the replicas' configuration, so it must not change. */
+/** The key of the ledger in an external store. It is part of the replicas' configuration, so a change replaces the pods. */
 export function storeKeyOf(counter: SequenceCounter, lease: Lease | undefined): string {
   const recorded = lease === undefined ? originOf(counter).storeKey : lease.metadata.annotations?.[originKeys.storeKey];
-  return recorded !== undefined && /^[\w-]{1,64}$/.test(recorded) ? recorded : (counter.metadata.uid ?? '');
+  return recorded !== undefined && STORE_KEY_PATTERN.test(recorded) ? recorded : (counter.metadata.uid ?? '');
 }
 
 /** Returns the ledger Lease bound to `counter`. It has an owner reference only under deletionPolicy Delete. */

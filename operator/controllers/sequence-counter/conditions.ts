@@ -1,5 +1,5 @@
 import type { SequenceCounter } from '@sluice/api';
-import { hasHolder } from '@sluice/contract';
+import { HOME, hasHolder, REVISION_MARK } from '@sluice/contract';
 import type { ConditionInput } from '@sluice/runtime';
 import { blocksReady } from '../children/exposure.ts';
 import { truncateMessage } from '../sanitize-text.ts';
@@ -27,13 +27,36 @@ export function ledgerRegressed(counter: SequenceCounter, model: Model): Conditi
 
 /** Returns the message that tells the user how to resume a stopped counter. */
 export function nextStep({ spec }: SequenceCounter, { advance, knownMarks }: Model): string {
-  if (advance.kind === 'rejected') return advance.message;
-  const step = `To resume, annotate the resource with ${ADVANCE_KEY} (counter=number, …, above every number in use) and ${ADVANCE_REASON_KEY}.`;
+  const annotate = `annotate the resource with ${ADVANCE_KEY} (counter=number, …, above every number in use) and ${ADVANCE_REASON_KEY}`;
+  const hasFamily = spec.counters.some(({ series }) => series !== undefined);
+  const raiseSeries = hasFamily
+    ? 'set the next number of each series that lost numbers with PUT /v1/series, and then '
+    : '';
+  const remedy = advance.kind === 'rejected' ? advance.message : `To resume, ${raiseSeries}${annotate}.`;
   const reserved = spec.counters.flatMap(({ name, start, step }) => {
     const last = (knownMarks.get(name) ?? 0n) - BigInt(step);
     return last < BigInt(start) ? [] : [`${name}=${last}`];
   });
-  return reserved.length === 0 ? step : `${step} Last known high-water marks: ${reserved.join(', ')}.`;
+  if (knownMarks.has(REVISION_MARK)) reserved.push(`${REVISION_MARK}=${knownMarks.get(REVISION_MARK)}`);
+  return reserved.length === 0 ? remedy : `${remedy} Last known high-water marks: ${reserved.join(', ')}.`;
+}
+
+/** Returns the message for an external store that the counter needs and cannot use, or undefined if there is none. */
+function storeOutage(
+  { spec }: SequenceCounter,
+  { placement: { now, wanted }, ledger, storeError }: Model,
+): string | undefined {
+  if (storeError === undefined) return undefined;
+  if (now !== HOME) {
+    const replace =
+      spec.ordering === 'Gapless' ? 'point its Secret to a new database' : 'set spec.store to another store';
+    return `Cannot use ${now}, which holds the ledger. Restore it, or if it is lost for good, ${replace} and then advance the ledger. A replica reports: ${storeError}`;
+  }
+  // A new counter first searches its store for earlier numbers, and a Gapless counter cannot work without it.
+  const isNeeded = wanted !== HOME && (ledger?.epoch === 0n || spec.ordering === 'Gapless');
+  return isNeeded
+    ? `Cannot use ${wanted}. Correct the store, its Secret or spec.store. A replica reports: ${storeError}`
+    : undefined;
 }
 
 /** Returns the `Exposed` condition, or undefined without `spec.expose`. */
@@ -46,7 +69,8 @@ export function exposed({ spec }: SequenceCounter, { exposure, isolation }: Mode
 }
 
 /** Returns the `Ready` condition, which summarizes whether all replicas issue numbers according to the spec. */
-export function ready({ spec }: SequenceCounter, model: Model): ConditionInput {
+export function ready(counter: SequenceCounter, model: Model): ConditionInput {
+  const { spec } = counter;
   const type = 'Ready';
   const no = (reason: string, message: string): ConditionInput => ({ type, status: 'False', reason, message });
   const { rejection, regression, rollout, ledger } = model;
@@ -61,6 +85,8 @@ export function ready({ spec }: SequenceCounter, model: Model): ConditionInput {
       message: 'Scaled to zero replicas. The ledger (the record of reserved numbers) is kept.',
     };
   }
+  const outage = storeOutage(counter, model);
+  if (outage !== undefined) return no('StoreUnavailable', truncateMessage(outage));
   if (!rollout.complete) {
     return no(
       'Progressing',
@@ -70,6 +96,12 @@ export function ready({ spec }: SequenceCounter, model: Model): ConditionInput {
   const { now, wanted } = model.placement;
   if (spec.ordering === 'Gapless' && now !== wanted)
     return no('LedgerPending', `Waiting for the ledger to be migrated to ${wanted}.`);
+  if (model.notReadyReason === 'Exhausted') {
+    return no('Exhausted', 'Every counter has reached its max. Raise spec.counters[].max, or add a counter.');
+  }
+  if (model.notReadyReason === 'ChangingOrdering') {
+    return no('Progressing', `Waiting for all replicas to switch to ordering ${spec.ordering}.`);
+  }
   if (hasHolder(spec.ordering) && ledger.holder === '') {
     return no('NoHolder', 'Waiting for a replica to acquire the ledger Lease and start issuing numbers.');
   }

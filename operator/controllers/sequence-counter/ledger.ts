@@ -1,5 +1,15 @@
 import type { SequenceCounter } from '@sluice/api';
-import { DESTINATION_KEY, HIGH_PREFIX, HOME, ledgerKeys, ledgerName, originKeys, paddedValue } from '@sluice/contract';
+import {
+  DESTINATION_KEY,
+  HIGH_PREFIX,
+  HOME,
+  ledgerKeys,
+  ledgerName,
+  originKeys,
+  paddedValue,
+  REST_PREFIX,
+  REVISION_MARK,
+} from '@sluice/contract';
 import type { Lease } from '@sluice/runtime';
 import { isValidText } from '../sanitize-text.ts';
 import { boundLedger, isUnverified, retainedLedger, storeKeyOf } from './binding.ts';
@@ -55,28 +65,35 @@ export function firstLedger(counter: SequenceCounter): Lease {
   return ledgerObject(counter, 0n, new Map(highs));
 }
 
-/** Returns a ledger whose marks are above every number that may be in use. `lease` is the existing ledger, if any. */
+/** A request to advance the ledger that has passed every check. */
+export interface GrantedAdvance {
+  /** The next number of each counter, and the next `REVISION_MARK` if the ledger has one. */
+  readonly marks: ReadonlyMap<string, bigint>;
+  readonly request: string;
+  /** Whether the ledger is reopened in its Lease, because its external store is lost. */
+  readonly abandonsStore: boolean;
+}
+
+/** Returns a ledger that continues above every number that may be in use. `lease` is the existing ledger, if any. */
 export function raisedLedger(
   counter: SequenceCounter,
   lease: Lease | undefined,
-  marks: ReadonlyMap<string, bigint>,
-  request: string,
+  { marks, request, abandonsStore }: GrantedAdvance,
 ): Lease {
   const current = lease === undefined ? undefined : readLedger(lease);
   const highs = new Map(current?.highs);
-  for (const { name, start } of counter.spec.counters) {
-    const known = [highs.get(name) ?? BigInt(start), marks.get(name) ?? 0n];
-    highs.set(
-      name,
-      known.reduce((a, b) => (a > b ? a : b)),
-    );
+  const rests: Record<string, string> = {};
+  for (const [name, next] of marks) {
+    const high = highs.get(name) ?? 0n;
+    if (next >= high) highs.set(name, next);
+    else if (next >= (restIn(lease, name) ?? high)) rests[REST_PREFIX + name] = paddedValue(next);
   }
   // Raise the epoch by a wide margin, because replicas may have seen epochs that are not in the status yet.
   const epochs = [current?.epoch ?? 0n, numberIn(counter.status?.epoch) ?? 0n];
   const above = epochs.reduce((a, b) => (a > b ? a : b)) + 1_000n;
   const epoch = above < LARGEST_TEXT ? above : LARGEST_TEXT;
   const raised = ledgerObject(counter, epoch, highs);
-  const place = locationAnnotations(counter, lease);
+  const place = abandonsStore ? reopenedAnnotations(lease) : locationAnnotations(counter, lease);
   const isExternal = place[ledgerKeys.successor] !== undefined;
   // A ledger that was restored into its Lease gets a new store key, because the external store may hold a later state
   // under the old one.
@@ -84,6 +101,7 @@ export function raisedLedger(
   const storeKey = isRestored && !isExternal ? (counter.metadata.uid ?? '') : storeKeyOf(counter, lease);
   const annotations = {
     ...raised.metadata.annotations,
+    ...rests,
     ...place,
     [originKeys.storeKey]: storeKey,
     [ADVANCED_KEY]: request,
@@ -122,7 +140,36 @@ export function knownMarks(
     const high = known.reduce((a, b) => (a > b ? a : b));
     return [name, high < LARGEST_TEXT ? high : LARGEST_TEXT] as const;
   });
-  return new Map(marks);
+  const revisions = [highs?.get(REVISION_MARK) ?? 0n, witnessed.get(REVISION_MARK) ?? 0n];
+  const revision = revisions.reduce((a, b) => (a > b ? a : b));
+  return new Map(revision === 0n ? marks : [...marks, [REVISION_MARK, revision]]);
+}
+
+/**
+ * Like `knownMarks`, but gives the exact position of a Gapless counter that is using up the numbers that a former holder
+ * returned to the ledger. Its high-water mark stays above them in the meantime.
+ */
+export function nextNumbers(
+  counter: SequenceCounter,
+  lease: Lease | undefined,
+  members: readonly Lease[],
+): Map<string, bigint> {
+  const marks = knownMarks(counter, lease, members);
+  if (counter.spec.ordering !== 'Gapless') return marks;
+  const highs = lease && readLedger(lease)?.highs;
+  return new Map(
+    [...marks].map(([name, high]) => [name, high === highs?.get(name) ? (restIn(lease, name) ?? high) : high]),
+  );
+}
+
+function restIn(lease: Lease | undefined, name: string): bigint | undefined {
+  return numberIn(lease?.metadata.annotations?.[REST_PREFIX + name] ?? '');
+}
+
+/** Opens the ledger in its Lease. It counts the migrations there and back, so the abandoned copy is the older one. */
+function reopenedAnnotations(lease: Lease | undefined): Record<string, string> {
+  const moves = numberIn(lease?.metadata.annotations?.[ledgerKeys.moves]) ?? 0n;
+  return { [ledgerKeys.moves]: paddedValue(moves + 2n) };
 }
 
 /**

@@ -49,19 +49,23 @@ function configText(counter: SequenceCounter, { externalStore, storeKey }: Store
   const settings: CounterSettings = {
     name: metadata.name,
     ordering,
-    counters: counters.map(({ name, start, step, min = start, max, cycle, format, subjects, readers }) => ({
-      ...{ name, start, step },
-      ...(max !== undefined && { max }),
-      ...(cycle && { cycle: { min } }),
-      ...(format !== undefined && { format }),
-      ...(subjects !== undefined && { subjects }),
-      ...(readers !== undefined && { readers }),
-    })),
+    counters: counters.map(
+      ({ name, start, step, min = start, max, cycle, format, subjects, readers, administrators, series }) => ({
+        ...{ name, start, step },
+        ...(max !== undefined && { max }),
+        ...(cycle && { cycle: { min } }),
+        ...(format !== undefined && { format }),
+        ...(subjects !== undefined && { subjects }),
+        ...(readers !== undefined && { readers }),
+        ...(administrators !== undefined && { administrators }),
+        ...(series !== undefined && { series }),
+      }),
+    ),
     leaseDurationSeconds,
     outageBudgetSeconds,
     ...(auth?.jwt !== undefined && { auth: { jwt: auth.jwt } }),
     ...limits,
-    ...(externalStore !== undefined && { store: storeSettings(externalStore, storeKey) }),
+    ...(externalStore !== undefined && { store: storeSettings(externalStore, storeKey, spec.store.ledgerName) }),
   };
   return JSON.stringify(settings);
 }

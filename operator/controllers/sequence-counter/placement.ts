@@ -60,10 +60,15 @@ export function currentDestination({ metadata: { annotations = {} } }: Lease): s
 const FOLDER = '/etc/sluice-ledger';
 
 /** Returns the settings with which a replica connects to the external store. */
-export function storeSettings(externalStore: string, storeKey: string): StoreSettings {
+export function storeSettings(externalStore: string, storeKey: string, ledgerName: string | undefined): StoreSettings {
   const { type, table } = EXTERNAL_STORE.exec(externalStore)?.groups ?? {};
   const where = { place: externalStore, folder: FOLDER, ledger: storeKey };
-  return { type: type as StoreSettings['type'], ...where, ...(table !== undefined && { table }) };
+  return {
+    type: type as StoreSettings['type'],
+    ...where,
+    ...(table !== undefined && { table }),
+    ...(ledgerName !== undefined && { ledgerName }),
+  };
 }
 
 type PodSpec = NonNullable<NonNullable<StatefulSet['spec']>['template']['spec']>;
@@ -83,11 +88,12 @@ export function storeVolume(externalStore: string | undefined) {
   return { volumes, volumeMounts: [{ name: 'ledger', mountPath: FOLDER, readOnly: true }] };
 }
 
-/** Returns the first ledger error and the first store error that the replicas report in their Leases. */
+/** Returns the first error of each kind that the replicas report in their Leases. */
 export function reportedErrors(members: readonly Lease[]) {
   const [ledger] = reportedValues(members, 'ledger');
   const [store] = reportedValues(members, 'store');
-  return { ledger, store };
+  const [notReady] = reportedValues(members, 'notReady');
+  return { ledger, store, notReady };
 }
 
 /** Counts the replicas whose Leases report that they can use the external store named `place`. */

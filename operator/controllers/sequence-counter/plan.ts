@@ -17,7 +17,7 @@ import { firstLedger, raisedLedger, readLedger } from './ledger.ts';
 import { ledgerLabels } from './names.ts';
 import { type ChildrenInput, childrenOf, routesOf, stoppedStatefulSet } from './objects.ts';
 import type { Observed } from './observe.ts';
-import { originAnnotations } from './origin.ts';
+import { originAnnotations, originOf } from './origin.ts';
 import { currentDestination, destinationOf } from './placement.ts';
 import { numbersStatus, statusOf } from './status.ts';
 
@@ -79,6 +79,9 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): Cou
   const hasLedger = (ledger ?? created) !== undefined && !isWaiting && model.regression?.stopsPods !== true;
   const trusted = ledger !== undefined && model.regression === undefined && !isWaiting;
   const origin = trusted ? { lease: ledger, storeKey: model.storeKey, store: model.placement.now } : undefined;
+  // The replicas change the key when they find an earlier ledger in the external store.
+  const isKeyChanged = (originOf(counter).storeKey ?? model.storeKey) !== model.storeKey;
+  const isAdopted = trusted && isKeyChanged && model.ledger?.advanced === undefined;
   const status = statusOf(counter, model, numbers.status, idle, nowMs);
   return {
     before,
@@ -92,7 +95,7 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): Cou
     ...(!isDenied(rejection) && { annotations: originAnnotations(counter, origin) }),
     events: eventsOf(counter, model, status, {
       isWritten: (created ?? raised) !== undefined,
-      isReused: isForeign && !isWaiting,
+      isReused: (isForeign && !isWaiting) || isAdopted,
     }),
     after,
     ...(delays.length > 0 && { requeueAfterMs: Math.min(...delays) }),
@@ -153,7 +156,7 @@ function unwanted(
 function ledgerToCreate({ counter, ledger }: Observed, { rejection, regression, advance }: Model): Lease | undefined {
   if (rejection !== undefined || ledger !== undefined) return undefined;
   if (regression === undefined) return firstLedger(counter);
-  return advance.kind === 'granted' ? raisedLedger(counter, undefined, advance.marks, advance.request) : undefined;
+  return advance.kind === 'granted' ? raisedLedger(counter, undefined, advance) : undefined;
 }
 
 function ledgerToRaise({ counter, ledger }: Observed, { rejection, advance }: Model): LedgerChange | undefined {
@@ -161,7 +164,7 @@ function ledgerToRaise({ counter, ledger }: Observed, { rejection, advance }: Mo
   // Apply each advance request only once, although the replicas take a while to raise the ledger in an external store
   // to the new high-water marks.
   if (readLedger(ledger)?.advanced === advance.request) return undefined;
-  return { kind: 'ReplaceLedger', lease: raisedLedger(counter, ledger, advance.marks, advance.request) };
+  return { kind: 'ReplaceLedger', lease: raisedLedger(counter, ledger, advance) };
 }
 
 /**

@@ -6,11 +6,17 @@ import { isUnverified } from './binding.ts';
 import { highWaterIn, type Ledger, numberIn, readLedger, witnessedMarks } from './ledger.ts';
 import { ADVANCE_KEY } from './names.ts';
 import { originOf, statusLedgerUid } from './origin.ts';
-import { placementOf, reportedErrors } from './placement.ts';
+import { countReplicasWithAccess, placementOf, reportedErrors } from './placement.ts';
 
 /** Why no numbers may be issued from the ledger. */
 export interface Regression {
-  readonly reason: 'LedgerMissing' | 'LedgerReplaced' | 'LedgerBehind' | 'LedgerUnreadable' | 'LedgerUnverified';
+  readonly reason:
+    | 'LedgerMissing'
+    | 'LedgerReplaced'
+    | 'LedgerBehind'
+    | 'LedgerUnreadable'
+    | 'LedgerUnverified'
+    | 'LedgerUnreachable';
   readonly message: string;
   /**
    * Whether the StatefulSet must be scaled to zero, because replicas of earlier releases cannot be stopped through the
@@ -66,17 +72,29 @@ function compareLedger(evidence: Evidence): Regression | undefined {
       message: `The ledger was rolled back: its epoch decreased from ${epoch} to ${ledger.epoch}.`,
     };
   }
-  // The Lease mirrors an external ledger only periodically, so the replicas' marks may be ahead of it.
-  if (placementOf(counter, lease).now === HOME) return markBehind(counter, ledger, witnessedMarks(members));
+  const { now, wanted } = placementOf(counter, lease);
+  const reported = reportedErrors(members);
   // Ignore the replicas' errors about a new ledger until the status has its UID, because they accept the ledger only
-  // after that.
-  const ledgerError = known === ledger.uid ? reportedErrors(members).ledger : undefined;
-  if (ledgerError !== undefined)
-    return {
-      reason: 'LedgerBehind',
-      message: truncateMessage(`A replica reports a problem with the ledger: ${ledgerError}.`),
-    };
+  // after that. In the Lease, only an unused ledger can have a problem that the operator cannot see for itself.
+  const isReportRelevant = known === ledger.uid && (now !== HOME || (ledger.epoch === 0n && wanted !== HOME));
+  if (isReportRelevant && reported.ledger !== undefined) {
+    const message = truncateMessage(`A replica reports a problem with the ledger: ${reported.ledger}.`);
+    return { reason: 'LedgerBehind', message };
+  }
+  if (now === HOME) return markBehind(counter, ledger, witnessedMarks(members));
+  if (isStranded(evidence)) {
+    const message = `The ledger cannot be migrated from ${now} to ${wanted}, because no replica can use ${now}.`;
+    return { reason: 'LedgerUnreachable', message };
+  }
+  // The Lease mirrors an external ledger only periodically, so the replicas' marks may be ahead of it.
   return markBehind(counter, ledger, new Map());
+}
+
+/** Whether the spec moves the ledger out of an external store that no replica can use. An advance abandons that store. */
+export function isStranded({ counter, ledger, members }: Pick<Evidence, 'counter' | 'ledger' | 'members'>): boolean {
+  const { now, wanted, isRehearsal } = placementOf(counter, ledger);
+  const isLeaving = now !== HOME && now !== wanted && !isRehearsal;
+  return isLeaving && reportedErrors(members).store !== undefined && countReplicasWithAccess(now, members) === 0;
 }
 
 /**

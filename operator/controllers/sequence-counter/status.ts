@@ -40,6 +40,7 @@ export function statusOf(
     'take numbers',
     own.filter((one) => one !== undefined),
   );
+  const ordering = providedOrdering(counter, model);
   const stalled = model.regression === undefined ? [] : [model.regression.reason];
   const kept = keptConditions(counter, exposure)?.filter(
     ({ type }) => !['UpToDate', 'Degraded'].includes(type) || conditions.some((one) => one.type === type),
@@ -50,10 +51,20 @@ export function statusOf(
     ...replicasStatus(counter, rollout),
     ...channelStatus(channelState),
     ...(model.ledger !== undefined && { store: placement.now }),
+    ...(ordering !== undefined && { ordering }),
     ...(exposure.claim !== undefined && { exposed: exposure.claim }),
     ...numbers,
     ...(idle.activity !== undefined && { activity: idle.activity }),
   };
+}
+
+/** Returns the value of `status.ordering`. `Gapless` replicas keep reserving blocks until it changes. */
+function providedOrdering(
+  { spec, status }: SequenceCounter,
+  { rollout, placement }: Model,
+): SequenceCounterStatus['ordering'] {
+  const isPlaced = spec.ordering !== 'Gapless' || placement.now === placement.wanted;
+  return rollout.complete && isPlaced ? spec.ordering : status?.ordering;
 }
 
 /**
@@ -86,7 +97,9 @@ function numbersOf(counter: SequenceCounter, ledger: Ledger): NumbersStatus {
     const last = max === undefined || cycle ? MAX_VALUE : BigInt(max);
     const high = alignUp(ledger.highs.get(name) ?? 0n, BigInt(start), BigInt(step));
     const left = high > last ? 0n : (last - high) / BigInt(step) + 1n;
-    const highWater = high > BigInt(start) ? high - BigInt(step) : 0n;
+    // The mark passes `max` when the last numbers are returned to the ledger and reserved again.
+    const reserved = high - BigInt(step) < last ? high - BigInt(step) : last;
+    const highWater = high > BigInt(start) ? reserved : 0n;
     return { name, ...shared, highWater: String(highWater), remaining: String(left), ledgerUID: ledger.uid };
   });
   const [first] = entries;

@@ -23,6 +23,8 @@ export interface Caller {
   readonly subject: string;
   /** The values of the claims `scope` (RFC 8693, section 4.2), `scp` and `roles` (RFC 9068, section 2.2.3.1). */
   readonly scopes: ReadonlySet<string>;
+  /** The values of the claims that the verifier was asked to keep. */
+  readonly claims?: ReadonlyMap<string, readonly string[]>;
 }
 
 export interface TokenVerifier {
@@ -66,6 +68,8 @@ export interface TokenVerifierOptions {
   readonly config: AuthConfig['jwt'];
   /** Another issuer whose tokens are accepted as well. */
   readonly also?: AuthConfig['jwt'] | undefined;
+  /** The names of top-level claims to keep in the caller. */
+  readonly claims?: readonly string[];
   readonly registry: Registry;
   readonly clock?: Clock;
 }
@@ -77,7 +81,7 @@ export interface TokenVerifierOptions {
  * checked again on every use.
  */
 export function createTokenVerifier(options: TokenVerifierOptions): TokenVerifier {
-  const { registry, clock = systemClock } = options;
+  const { registry, claims = [], clock = systemClock } = options;
   const [first, second] = [issuerOf(options.config, clock), options.also && issuerOf(options.also, clock)];
   const { authentications } = createMetrics(authMetrics, registry);
   const countKnown = countWith(authentications, { result: 'cached' });
@@ -119,7 +123,8 @@ export function createTokenVerifier(options: TokenVerifierOptions): TokenVerifie
     }
     if (isRevoked(payload, config.revoked))
       throw new CodedError(serviceErrors.unauthenticated, 'The token was revoked.');
-    const caller = { subject: sub, scopes: scopesOf(payload) };
+    const kept = claims.length > 0 && { claims: new Map(claims.map((name) => [name, claimValues(payload[name])])) };
+    const caller = { subject: sub, scopes: scopesOf(payload), ...kept };
     cache.set(token, { caller, expires: exp, notBefore: nbf ?? 0, keySet, keys }, headerBytes);
     return caller;
   }
@@ -249,4 +254,11 @@ function rejection(error: unknown): CodedError {
         ? `The claim "${error.claim}" of the token is missing or has a value that this service does not accept.`
         : 'The token could not be verified with the keys of the issuer.';
   return new CodedError(serviceErrors.unauthenticated, message, { cause: error });
+}
+
+/** Returns the values of a claim that is a string, an integer or a list of them. Any other claim has none. */
+function claimValues(claim: unknown): string[] {
+  return [claim]
+    .flat()
+    .flatMap((value) => (typeof value === 'string' || Number.isSafeInteger(value) ? String(value) : []));
 }

@@ -1,4 +1,4 @@
-import { CLOSED_FORMAT, FORMAT_VERSION, type LedgerRecord } from './record.ts';
+import { CLOSED_FORMAT, type CounterMark, FORMAT_VERSION, type LedgerRecord } from './record.ts';
 import type { LedgerSnapshot } from './regression-check.ts';
 import { larger } from './value.ts';
 
@@ -55,15 +55,37 @@ export function isAdvanced({ successor, nonce }: LedgerRecord): boolean {
 }
 
 /**
- * Returns a record without a holder, with a higher epoch than both records and the larger of their high-water marks.
+ * Returns `record` raised to the marks of `advance`, or `record` itself if it has reached them. If `advance` has a later
+ * epoch, the result also has no holder and an epoch above it, so applying an advance twice evicts no holder.
  */
-export function advancedBy(record: LedgerRecord, { epoch, marks }: LedgerRecord): LedgerRecord {
+export function advancedBy(record: LedgerRecord, advance: LedgerRecord): LedgerRecord {
+  const marks = new Map(record.marks);
+  for (const [name, mark] of advance.marks) marks.set(name, furthestMark(marks.get(name) ?? mark, mark));
+  if (advance.epoch <= record.epoch)
+    return marksText(marks) === marksText(record.marks) ? record : { ...record, marks };
   const { endpoint: _gone, ...kept } = record;
-  const next = larger(record.epoch, epoch) + 1n;
-  const highs = [...marks].map(([name, { high }]) => {
-    return [name, { high: larger(high, record.marks.get(name)?.high ?? 0n) }] as const;
-  });
-  return { ...kept, epoch: next, holder: '', nonce: `raised ${next}`, marks: new Map([...record.marks, ...highs]) };
+  const epoch = advance.epoch + 1n;
+  return { ...kept, epoch, holder: '', nonce: `raised ${epoch}`, marks };
+}
+
+function furthestMark(a: CounterMark, b: CounterMark): CounterMark {
+  const high = larger(a.high, b.high);
+  const rest = larger(a.rest ?? a.high, b.rest ?? b.high);
+  return rest < high ? { high, rest } : { high };
+}
+
+/** Returns whether `record` has a lower epoch or high-water mark than `other`, or lacks one of its marks. */
+export function isBehind(record: LedgerRecord, other: LedgerRecord): boolean {
+  const hasLowerMark = [...other.marks].some(([name, { high }]) => (record.marks.get(name)?.high ?? -1n) < high);
+  return hasLowerMark || record.epoch < other.epoch;
+}
+
+/** Serializes marks for a comparison, in any order. */
+export function marksText(marks: LedgerRecord['marks']): string {
+  return [...marks]
+    .map(([name, { high, rest }]) => `${name} ${high} ${rest}`)
+    .sort()
+    .join();
 }
 
 function movesOf({ snapshot }: Copy): number {

@@ -1,4 +1,4 @@
-import { alignUp, MAX_VALUE, type NumberFormat } from '@sluice/contract';
+import { alignUp, MAX_VALUE, type NumberFormat, type SeriesSettings } from '@sluice/contract';
 import type { Cycle } from './cycle.ts';
 import { larger, type Marks, type Range } from './value.ts';
 
@@ -16,6 +16,10 @@ export interface CounterConfig {
   readonly subjects?: ReadonlySet<string>;
   /** Additional callers with read-only access. */
   readonly readers?: ReadonlySet<string>;
+  /** The callers that may manage the series and all numbers of a Gapless counter. */
+  readonly administrators?: ReadonlySet<string>;
+  /** Makes the counter a family, in which each series counts separately. */
+  readonly series?: SeriesSettings;
 }
 
 export interface CounterMark {
@@ -55,6 +59,10 @@ export interface LedgerRecord {
   readonly moves?: number;
   /** The copy that the ledger was migrated to. If set, no more numbers are reserved from this copy. */
   readonly successor?: string;
+  /** `Gapless`: the counters that issue no new numbers. The series of a family are retired in their own rows. */
+  readonly retired?: readonly string[];
+  /** `Gapless`: the formats of the counters when the table of numbers began to store the text of each number. */
+  readonly earlierFormats?: Readonly<Record<string, NumberFormat>>;
 }
 
 export const FORMAT_VERSION = 1;

@@ -1,5 +1,7 @@
+import { REVISION_MARK } from '@sluice/contract';
 import type { CounterConfig, LedgerRecord } from './record.ts';
 import { FORMAT_VERSION } from './record.ts';
+import { larger } from './value.ts';
 
 /** The state of a ledger as returned by one read. */
 export interface LedgerSnapshot {
@@ -75,7 +77,13 @@ export function regression(
       return `the high-water mark of counter ${name} is ${high}, but numbers up to ${mirrored} may be in use`;
     }
   }
-  return undefined;
+  const revision = record.marks.get(REVISION_MARK)?.high ?? 0n;
+  const reached = larger(memory.highs.get(REVISION_MARK) ?? 0n, floor?.witnessed?.get(REVISION_MARK) ?? 0n);
+  return revision < reached ? lostTransactions(revision, reached) : undefined;
+}
+
+export function lostTransactions(revision: bigint, reached: bigint): string {
+  return `the database has lost transactions: its revision is ${revision}, but it had reached ${reached}`;
 }
 
 export function remember(snapshot: LedgerSnapshot, memory: ObservedLedgerState): void {

@@ -35,6 +35,8 @@ export interface Range {
 export interface Grant {
   readonly ranges: readonly Range[];
   readonly epoch: bigint;
+  /** The step and texts that were stored with the numbers. They take precedence over the counter's current settings. */
+  readonly stored?: { readonly step: bigint; readonly texts: readonly string[] | undefined };
 }
 
 export function valuesOf(ranges: readonly Range[], step: bigint): bigint[] {

@@ -38,7 +38,7 @@ interface Waiter {
    * Resolves the request with its numbers, or with undefined if it is `localOnly` and this process is not the holder.
    */
   readonly resolve: (grant: Grant | undefined) => void;
-  readonly reject: (error: CodedError) => void;
+  readonly reject: (error: Error) => void;
 }
 
 /** A request whose numbers have been taken but not yet confirmed. */
@@ -74,6 +74,7 @@ export class Dispenser {
   private readonly wanted = new Map<string, number>();
   private forwardedInFlight = 0;
   private sweeping = false;
+  private closeReason: Error | undefined;
 
   constructor(options: DispenserOptions) {
     this.options = options;
@@ -126,6 +127,12 @@ export class Dispenser {
     for (const waiter of retry) this.serve(waiter);
   }
 
+  /** Rejects with `reason` every request that has to wait, now or later. None of them has received numbers. */
+  close(reason: Error): void {
+    this.closeReason = reason;
+    this.changed();
+  }
+
   /** Resolves the confirmed requests. Returns the requests whose numbers are void, which must be served again. */
   private settle(): Waiter[] {
     const byState = Object.groupBy(this.unconfirmed, ({ batch }) => this.options.local.stateOf(batch));
@@ -173,6 +180,10 @@ export class Dispenser {
 
   private queue(waiter: Waiter): void {
     const { local } = this.options;
+    if (this.closeReason !== undefined) {
+      waiter.reject(this.closeReason);
+      return;
+    }
     this.waiters.push(waiter);
     const total = (this.wanted.get(waiter.counter) ?? 0) + waiter.count;
     this.wanted.set(waiter.counter, total);

@@ -2,7 +2,9 @@ import { createHealth, createService } from '@sluice/kit';
 import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
 import type { FastifyInstance } from 'fastify';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import type { NumberEntry } from '../core/assignment.ts';
+import { emptyRecord } from '../core/record.ts';
+import type { NumberEntry } from '../gapless/register.ts';
+import { applyOperations } from '../gapless/transaction.ts';
 import { addNumberRoutes } from './number-routes.ts';
 
 const counters = [{ name: 'default', start: 1n, step: 1n }];
@@ -15,19 +17,38 @@ beforeAll(() => {
   const log = createLogger('test', 'silent');
   app = createService({ name: 'c', version: '1', log, registry: createRegistry(), health: createHealth() });
   entries = ['', 'alice', ''].map((subject, index) => {
-    return { number: BigInt(index + 1), state: 'Open', note: '', takenAt, subject, key: `order-${index + 1}` };
+    return {
+      counter: 'default',
+      part: 0,
+      number: BigInt(index + 1),
+      state: 'Open',
+      note: '',
+      takenAt,
+      subject,
+      key: `order-${index + 1}`,
+    };
   });
   addNumberRoutes(app, counters, {
-    list: async (_counter, after, limit) => {
+    listNumbers: async ({ after, limit }) => {
       if (isUnavailable) throw new Error('connect ECONNREFUSED');
-      return entries.filter(({ number }) => number > after).slice(0, limit);
+      return entries.filter(({ number }) => number > after.number).slice(0, limit);
     },
-    settle: async ({ subject, number, state, note }) => {
-      const index = entries.findIndex((one) => one.number === number && one.subject === subject);
-      const before = entries[index];
-      if (before?.state === 'Open') entries[index] = { ...before, state, note };
-      return entries[index];
+    settle: async (settlement) => {
+      const state = {
+        record: emptyRecord(counters, 0),
+        origin: '',
+        now: takenAt,
+        storesResponses: false,
+        entries,
+        series: new Map(),
+      };
+      const [result] = applyOperations(state, counters, [settlement]).results;
+      if (result === undefined || !('number' in result)) throw result;
+      entries = entries.map((one) => (one.number === result.number ? result : one));
+      return result;
     },
+    listSeries: () => expect.unreachable(),
+    updateSeries: () => expect.unreachable(),
   });
 });
 afterAll(() => app.close());

@@ -1,13 +1,17 @@
 import { CodedError, rejectForeignPage, serviceErrors } from '@sluice/kit';
-import type { FastifyInstance } from 'fastify';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
 import * as Type from 'typebox';
-import { type IssuedNumberStore, type NumberEntry, numberStates } from '../core/assignment.ts';
 import type { CounterConfig } from '../core/record.ts';
 import { counterErrors, isLaterVersion } from '../errors.ts';
-import { counterFor, counterName, decimal, lookUpErrors } from './routes.ts';
+import { type NumberBook, type NumberEntry, numberStates } from '../gapless/register.ts';
+import { storable } from '../gapless/series.ts';
+import { checkListedSeries, checkSeries, counterFor, isAdministrator, subjectOf } from './access.ts';
+import { counterName, decimal, KEY_PATTERN, lookUpErrors, seriesName } from './routes.ts';
 
 const entry = Type.Object({
+  series: Type.Optional(Type.String()),
   number: decimal,
+  text: Type.Optional(Type.String({ description: 'The number in the display format in which it was issued.' })),
   state: Type.Enum([...numberStates], {
     description:
       'Used: the number is in use. Void: the number will never be used. Open: the caller has not reported either state yet.',
@@ -16,27 +20,43 @@ const entry = Type.Object({
   key: Type.Optional(
     Type.String({
       description:
-        'The Idempotency-Key of the request that obtained the number. Returned only to the caller that sent it.',
+        'The Idempotency-Key of the request that obtained the number. Returned only to the caller that sent it and to administrators.',
     }),
   ),
   note: Type.Optional(
     Type.String({
-      description: 'The note that was stored with the state. Returned only to the caller that obtained the number.',
+      description:
+        'The note that was stored with the state. Returned only to the caller that obtained the number and to administrators.',
     }),
   ),
 });
 
+export const pageSize = Type.Integer({
+  minimum: 1,
+  maximum: 1_000,
+  description: 'Maximum number of entries to return. Defaults to 100.',
+});
+
+/** The errors of every route that runs a transaction. */
+export const transactionErrors = [
+  ...lookUpErrors,
+  counterErrors.overloaded,
+  counterErrors.ledgerRegressed,
+  counterErrors.laterVersion,
+];
+
 const listQuery = Type.Object(
   {
     counter: Type.Optional(counterName),
+    series: Type.Optional(seriesName),
+    state: Type.Optional(Type.Enum([...numberStates], { description: 'Lists only the numbers in this state.' })),
     after: Type.Optional(decimal),
-    limit: Type.Optional(
-      Type.Integer({
-        minimum: 1,
-        maximum: 1_000,
-        description: 'Maximum number of entries to return. Defaults to 100.',
-      }),
-    ),
+    afterSeries: Type.Optional({
+      ...seriesName,
+      description:
+        'In a list of all series of a family: the series of the last entry of the previous page, whose number is after.',
+    }),
+    limit: Type.Optional(pageSize),
   },
   { additionalProperties: false },
 );
@@ -46,7 +66,15 @@ const settleParams = Type.Object({ number: decimal });
 const settleBody = Type.Object(
   {
     counter: Type.Optional(counterName),
+    series: Type.Optional(seriesName),
     state: Type.Enum(['Used', 'Void']),
+    key: Type.Optional(
+      Type.String({
+        pattern: KEY_PATTERN,
+        description:
+          'The Idempotency-Key of the request that obtained the number. If the record of the number was lost, a retry with this key returns the number again.',
+      }),
+    ),
     note: Type.Optional(
       Type.String({
         maxLength: 200,
@@ -60,11 +88,7 @@ const settleBody = Type.Object(
 /**
  * Adds `GET /v1/numbers` and `PUT /v1/numbers/{number}`, which list and set the states of a gapless counter's numbers.
  */
-export function addNumberRoutes(
-  app: FastifyInstance,
-  counters: readonly CounterConfig[],
-  book: IssuedNumberStore,
-): void {
+export function addNumberRoutes(app: FastifyInstance, counters: readonly CounterConfig[], book: NumberBook): void {
   app.get<{ Querystring: Type.Static<typeof listQuery> }>(
     '/v1/numbers',
     {
@@ -76,11 +100,22 @@ export function addNumberRoutes(
       config: { errors: [...lookUpErrors, counterErrors.laterVersion] },
     },
     async (request, reply) => {
-      const { counter: name, after = '0', limit = 100 } = request.query;
+      const { counter: name, series, state, after, afterSeries, limit = 100 } = request.query;
       const counter = counterFor(request, counters, name);
-      const entries = await orUnavailable(book.list(counter.name, numberFrom(after), limit));
+      checkListedSeries(request, counter, series);
+      const isWholeFamily = counter.series !== undefined && series === undefined;
+      if (isWholeFamily ? (after === undefined) !== (afterSeries === undefined) : afterSeries !== undefined) {
+        const message =
+          'A list of all series of a family is continued with both after and afterSeries, and any other list with after alone.';
+        throw new CodedError(serviceErrors.invalidRequest, message);
+      }
+      // Start below 0, which is the first number of a counter with `start: 0`.
+      const position = { series: afterSeries, number: after === undefined ? -1n : numberFrom(after) };
+      const entries = await orUnavailable(
+        book.listNumbers({ counter: counter.name, series, state, after: position, limit }),
+      );
       reply.header('cache-control', 'no-store');
-      return { counter: counter.name, numbers: entries.map((one) => formatEntry(one, subjectOf(request))) };
+      return { counter: counter.name, numbers: entries.map((one) => formatEntry(one, request, counter)) };
     },
   );
 
@@ -95,63 +130,58 @@ export function addNumberRoutes(
       },
       config: {
         errors: [
-          ...lookUpErrors,
+          ...transactionErrors,
           serviceErrors.foreignOrigin,
           counterErrors.unknownNumber,
           counterErrors.numberSettled,
-          counterErrors.laterVersion,
+          counterErrors.keyReused,
         ],
       },
       preValidation: async (request) => rejectForeignPage(request),
     },
     async (request) => {
-      const { counter: name, state, note = '' } = request.body;
+      const { counter: name, series, state, key, note = '' } = request.body;
       const counter = counterFor(request, counters, name);
-      const subject = subjectOf(request);
-      const number = numberFrom(request.params.number);
-      const settled = await orUnavailable(
-        book.settle({ subject, counter: counter.name, number, state, note: sanitizeNote(note) }),
-      );
-      if (settled === undefined) throw new CodedError(counterErrors.unknownNumber);
-      if (settled.state !== state) {
-        throw new CodedError(
-          counterErrors.numberSettled,
-          `Number ${number} is already marked as ${settled.state}, and its state cannot be changed.`,
-        );
-      }
-      return formatEntry(settled, subject);
+      checkSeries(request, counter, series);
+      const settled = await book.settle({
+        kind: 'settle',
+        counter: counter.name,
+        series,
+        subject: subjectOf(request),
+        isAdministrator: isAdministrator(request, counter),
+        number: numberFrom(request.params.number),
+        state,
+        note: storable(note),
+        key,
+      });
+      return formatEntry(settled, request, counter);
     },
   );
 }
 
-function subjectOf({ caller }: { readonly caller?: { readonly subject: string } | undefined }): string {
-  return caller?.subject ?? '';
-}
-
 /**
- * Formats an entry for `reader`. Only the subject that took a number sees its key and note. That the number was taken
- * is no secret, because the next number implies it.
+ * Formats an entry for the caller. Only administrators and the subject that took a number see its key and note. That
+ * the number was taken is no secret, because the next number implies it.
  */
-function formatEntry(
-  { number, state, takenAt, subject, key, note }: NumberEntry,
-  reader: string,
-): Type.Static<typeof entry> {
-  const own = subject === reader ? { key, ...(note !== '' && { note }) } : {};
-  return { number: String(number), state, takenAt: takenAt.toISOString(), ...own };
+function formatEntry(stored: NumberEntry, request: FastifyRequest, counter: CounterConfig): Type.Static<typeof entry> {
+  const { series, number, response, state, takenAt, subject, key, note } = stored;
+  const formatted: Type.Static<typeof entry> = { number: String(number), state, takenAt: takenAt.toISOString() };
+  if (series !== undefined) formatted.series = series;
+  if (response?.text !== undefined) formatted.text = response.text;
+  if (subject !== subjectOf(request) && !isAdministrator(request, counter)) return formatted;
+  // A number that was recorded without its key has a substitute, which contains a space.
+  if (!key.includes(' ')) formatted.key = key;
+  if (note !== '') formatted.note = note;
+  return formatted;
 }
 
-/** Removes NUL characters, which a text column cannot store, and replaces unpaired surrogates. */
-function sanitizeNote(note: string): string {
-  return note.replaceAll('\0', '').toWellFormed();
-}
-
-function numberFrom(text: string): bigint {
+export function numberFrom(text: string): bigint {
   const number = BigInt(text);
   if (number < 2n ** 63n) return number;
   throw new CodedError(serviceErrors.invalidRequest, `${text} is not a valid counter number. The maximum is 2^63 - 1.`);
 }
 
-async function orUnavailable<T>(call: Promise<T>): Promise<T> {
+export async function orUnavailable<T>(call: Promise<T>): Promise<T> {
   return call.catch((cause: unknown) => {
     if (isLaterVersion(cause)) throw cause;
     const message = 'The database that stores the issued numbers is unavailable. Retry the request.';

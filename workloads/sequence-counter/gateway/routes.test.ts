@@ -3,7 +3,8 @@ import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
 import type { FastifyInstance } from 'fastify';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { LedgerRecord } from '../core/record.ts';
-import { addCounterRoutes, counterFor } from './routes.ts';
+import { counterFor } from './access.ts';
+import { addCounterRoutes } from './routes.ts';
 
 const counters = [
   { name: 'default', start: 1n, step: 1n },
@@ -162,4 +163,14 @@ it('readers of a counter have read-only access', () => {
   for (const forbidden of [send('auditor', 'POST'), send('auditor', 'PUT'), send('other', 'GET')]) {
     expect(forbidden).toThrow(expect.objectContaining({ code: 'SLUICE_FORBIDDEN' }));
   }
+});
+
+it('a mistyped counter name lists only the counters that the caller may use', () => {
+  const own = ['acme', 'globex', 'initech'].map((name) => ({ name, start: 1n, step: 1n, subjects: new Set([name]) }));
+  const request = { caller: { subject: 'globex', scopes: new Set<string>() }, method: 'POST' };
+  expect(() => counterFor(request, own, 'glbex')).toThrow(
+    'Counter "glbex" does not exist. Available counters: globex.',
+  );
+  // The first counter is the default, and its name is not revealed either.
+  expect(() => counterFor(request, own, undefined)).toThrow(/not allowed to use the first counter/);
 });

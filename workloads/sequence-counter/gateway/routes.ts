@@ -1,11 +1,13 @@
+import { MAX_VALUE } from '@sluice/contract';
 import { CodedError, rejectForeignPage, reportIgnored, serviceErrors } from '@sluice/kit';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
+import type { FastifyInstance } from 'fastify';
 import * as Type from 'typebox';
 import { inCycle, rangesInCycle } from '../core/cycle.ts';
+import { textOf } from '../core/number-text.ts';
 import type { CounterConfig, LedgerRecord } from '../core/record.ts';
 import { type Grant, valuesOf } from '../core/value.ts';
 import { counterErrors } from '../errors.ts';
-import { textOf } from './number-text.ts';
+import { checkSeries, counterFor, subjectOf } from './access.ts';
 
 /** Largest `count` of one request. */
 export const MAX_COUNT = 1_000;
@@ -19,9 +21,18 @@ export const counterName = Type.String({
   description: 'Name of the counter. Defaults to the first configured counter.',
 });
 
+export const seriesName = Type.String({
+  pattern: '^[\\x21-\\x7e]{1,403}$',
+  description:
+    'Name of a series in a family, such as acme/2027-01: a value for each part of the family, separated by "/". Not allowed for other counters.',
+});
+
+export const KEY_PATTERN = '^[\\x21-\\x7e]{1,200}$';
+
 const nextObject = Type.Object(
   {
     counter: Type.Optional(counterName),
+    series: Type.Optional(seriesName),
     count: Type.Optional(
       Type.Integer({
         minimum: 1,
@@ -38,7 +49,7 @@ const nextBody = Type.Unsafe<Type.Static<typeof nextObject> | null>({ ...nextObj
 const nextHeaders = Type.Object({
   'idempotency-key': Type.Optional(
     Type.String({
-      pattern: '^[\\x21-\\x7e]{1,200}$',
+      pattern: KEY_PATTERN,
       description:
         'A unique key for the request: 1 to 200 printable characters without spaces. A retry with the same key returns the same numbers. Required with Gapless ordering, and otherwise ignored, which the response header sluice-ignored reports.',
     }),
@@ -55,10 +66,12 @@ export const decimal = Type.String({ pattern: '^\\d{1,20}$', description: 'A 64-
 
 const nextResponse = Type.Object({
   counter: Type.String(),
+  series: Type.Optional(Type.String()),
   value: Type.String({ description: 'The first issued number, a 64-bit integer as a decimal string.' }),
   values: Type.Optional(
     Type.Array(decimal, {
-      description: 'All issued numbers in ascending order. Present only if the request specifies count.',
+      description:
+        'All issued numbers, which ascend unless the counter wraps around. Present only if the request specifies count.',
     }),
   ),
   ranges: Type.Optional(
@@ -95,13 +108,19 @@ const nextResponse = Type.Object({
 });
 
 /** The errors of every route that looks up a counter and accesses its ledger. */
-export const lookUpErrors = [serviceErrors.forbidden, counterErrors.unknownCounter, counterErrors.noNumbers];
+export const lookUpErrors = [
+  serviceErrors.forbidden,
+  counterErrors.unknownCounter,
+  counterErrors.invalidSeries,
+  counterErrors.noNumbers,
+];
 const nextErrors = [
   ...lookUpErrors,
   serviceErrors.foreignOrigin,
   counterErrors.keyMissing,
   counterErrors.keyReused,
   counterErrors.exhausted,
+  counterErrors.seriesRetired,
   counterErrors.rateLimited,
   counterErrors.overloaded,
   counterErrors.ledgerRegressed,
@@ -125,6 +144,7 @@ const peekResponse = Type.Object({
 
 export interface NumberRequest {
   readonly counter: string;
+  readonly series?: string | undefined;
   readonly count: number;
   /** The subject of the caller's token, or '' if there is no token. */
   readonly subject: string;
@@ -134,13 +154,11 @@ export interface NumberRequest {
 export interface CounterRoutes {
   readonly counters: readonly CounterConfig[];
   readonly next: (request: NumberRequest) => Promise<Grant>;
-  /** Whether a repeated Idempotency-Key returns the same numbers. */
-  readonly isIdempotent?: boolean;
   readonly record: () => LedgerRecord | undefined;
 }
 
 /** Adds `POST /v1/next` and `GET /v1/peek`. Taking a number is a POST, because proxies may retry or cache a GET. */
-export function addCounterRoutes(app: FastifyInstance, { counters, next, record, isIdempotent }: CounterRoutes): void {
+export function addCounterRoutes(app: FastifyInstance, { counters, next, record }: CounterRoutes): void {
   app.post<{ Body: Type.Static<typeof nextBody>; Headers: Type.Static<typeof nextHeaders> }>(
     '/v1/next',
     {
@@ -155,17 +173,21 @@ export function addCounterRoutes(app: FastifyInstance, { counters, next, record,
     async (request, reply) => {
       // Reject cross-origin browser requests. Otherwise any web page could consume numbers.
       rejectForeignPage(request);
-      const { counter: name, count } = request.body ?? {};
+      const { counter: name, series, count } = request.body ?? {};
       const counter = counterFor(request, counters, name);
+      checkSeries(request, counter, series);
       rejectConflictingQuery(request.query as object, { counter: counter.name, count: String(count ?? 1) });
-      const { ranges, epoch } = await next({
+      const { ranges, epoch, stored } = await next({
         counter: counter.name,
+        series,
         count: count ?? 1,
-        subject: request.caller?.subject ?? '',
+        subject: subjectOf(request),
         key: request.headers['idempotency-key'],
       });
-      if (!isIdempotent && request.headers['idempotency-key'] !== undefined) reportIgnored(reply, 'idempotency-key');
-      const { format, cycle, step } = counter;
+      if (stored === undefined && request.headers['idempotency-key'] !== undefined)
+        reportIgnored(reply, 'idempotency-key');
+      const { format, cycle } = counter;
+      const step = stored?.step ?? counter.step;
       const cycled = rangesInCycle(ranges, counter);
       const first = cycled[0]?.first ?? 0n;
       reply.header('cache-control', 'no-store');
@@ -174,7 +196,9 @@ export function addCounterRoutes(app: FastifyInstance, { counters, next, record,
         value: String(first),
         epoch: String(epoch),
       };
-      if (format !== undefined) response.text = textOf(first, format);
+      if (series !== undefined) response.series = series;
+      const text = stored ? stored.texts?.[0] : format && textOf(first, format);
+      if (text !== undefined) response.text = text;
       if (cycle !== undefined) response.cycle = String(inCycle(ranges[0]?.first ?? 0n, counter).cycle);
       if (count === undefined) return response;
       if (MINIMAL.test(request.headers.prefer ?? '')) {
@@ -186,8 +210,8 @@ export function addCounterRoutes(app: FastifyInstance, { counters, next, record,
         };
       }
       const numbers = valuesOf(cycled, step);
-      const texts = format && numbers.map((number) => textOf(number, format));
-      return { ...response, values: numbers.map(String), ...(texts !== undefined && { texts }) };
+      const texts = stored ? stored.texts : format && numbers.map((number) => textOf(number, format));
+      return { ...response, values: numbers.map(String), ...(texts !== undefined && { texts: [...texts] }) };
     },
   );
 
@@ -203,6 +227,10 @@ export function addCounterRoutes(app: FastifyInstance, { counters, next, record,
     },
     async (request, reply) => {
       const counter = counterFor(request, counters, request.query.counter);
+      if (counter.series !== undefined) {
+        const message = `Counter ${counter.name} is a family, and each of its series has its own position. Use GET /v1/series.`;
+        throw new CodedError(counterErrors.invalidSeries, message);
+      }
       const ledger = record();
       if (ledger === undefined) {
         const message = 'This replica has not read the ledger yet. Retry the request.';
@@ -220,31 +248,6 @@ export function addCounterRoutes(app: FastifyInstance, { counters, next, record,
 }
 
 /**
- * Returns the counter called `name`, or the first counter if `name` is undefined. Throws SLUICE_UNKNOWN_COUNTER if it
- * does not exist, and SLUICE_FORBIDDEN if the caller may not use it.
- */
-export function counterFor(
-  { caller, method }: Pick<FastifyRequest, 'caller' | 'method'>,
-  counters: readonly CounterConfig[],
-  name: string | undefined,
-): CounterConfig {
-  const counter = name === undefined ? counters[0] : counters.find((one) => one.name === name);
-  if (counter === undefined) {
-    const known = counters.map((one) => one.name).join(', ');
-    throw new CodedError(
-      counterErrors.unknownCounter,
-      `Counter "${name}" does not exist. Available counters: ${known}.`,
-    );
-  }
-  if (counter.subjects?.has(caller?.subject ?? '') !== false) return counter;
-  if (method === 'GET' && counter.readers?.has(caller?.subject ?? '')) return counter;
-  throw new CodedError(
-    serviceErrors.forbidden,
-    `The subject of this token is not allowed to use counter ${counter.name}. Use the token of a subject that the counter lists in its subjects field.`,
-  );
-}
-
-/**
  * The counter and the count are read from the body. A query that specifies different ones is rejected, because the client would get numbers
  * that it did not request. Other query parameters, such as a cache buster, are ignored.
  */
@@ -258,8 +261,9 @@ function rejectConflictingQuery(query: object, effective: Readonly<Record<'count
 }
 
 /** Returns the largest value that may have been issued, or 0 if there is none. */
-function highWater(record: LedgerRecord, { name, start, step }: CounterConfig): bigint {
+function highWater(record: LedgerRecord, { name, start, step, max = MAX_VALUE }: CounterConfig): bigint {
   const { high, rest } = record.marks.get(name) ?? { high: start };
   const free = rest ?? high;
-  return free > start ? free - step : 0n;
+  if (free <= start) return 0n;
+  return free - step < max ? free - step : max;
 }

@@ -32,11 +32,13 @@ export type CallOutcome = 'done' | 'conflict' | 'unknown';
  * slow.
  */
 const FLOOR_CALLS = 5;
+/** A write error expires unless it is repeated, because a replica that is not the holder may never write again. */
+const WRITE_ERROR_MS = 5_000;
 
 /** Performs the actions that the allocator requests, one store call at a time. */
 export class Driver {
-  /** The error of the last store call that failed, until a call of the same kind succeeds. */
-  private readonly errors = new Map<'read' | 'write', string>();
+  private readError: string | undefined;
+  private writeError: { readonly message: string; readonly until: number } | undefined;
   private readonly options: DriverOptions;
   private cancelTimer: () => void = () => undefined;
   private closed = false;
@@ -54,7 +56,8 @@ export class Driver {
 
   /** Why store calls are failing, or undefined if they are not. */
   get storeError(): string | undefined {
-    return this.errors.get('read') ?? this.errors.get('write');
+    const isCurrent = this.options.clock.monotonic() < (this.writeError?.until ?? 0);
+    return this.readError ?? (isCurrent ? this.writeError?.message : undefined);
   }
 
   take(counter: string, count: number): TakeResult {
@@ -110,9 +113,14 @@ export class Driver {
     });
   }
 
-  async close(): Promise<void> {
+  /** Makes no further store calls. */
+  halt(): void {
     this.closed = true;
     this.cancelTimer();
+  }
+
+  async close(): Promise<void> {
+    this.halt();
     await this.options.ledger.close();
   }
 
@@ -156,7 +164,8 @@ export class Driver {
         action.kind === 'read'
           ? await this.read(ledger, action, timeout.signal)
           : await this.write(ledger, action, timeout.signal);
-      if (outcome !== 'unknown') this.errors.delete(action.kind);
+      if (outcome !== 'unknown' && action.kind === 'read') this.readError = undefined;
+      if (outcome !== 'unknown' && action.kind === 'write') this.writeError = undefined;
       onCall?.(action.kind, outcome, (clock.monotonic() - startedAt) / 1000);
     } finally {
       cancel();
@@ -189,7 +198,7 @@ export class Driver {
     } catch (error) {
       if (error instanceof LedgerRefused) return this.refuse(error.message);
       log.warn({ err: error }, 'Cannot read the ledger. Retrying.');
-      this.errors.set('read', (error as Error).message);
+      this.readError = (error as Error).message;
       allocator.readFailed(this.now());
       return 'unknown';
     }
@@ -225,7 +234,8 @@ export class Driver {
         { err: error },
         'A ledger write has an unknown outcome. The numbers that it reserves stay unused unless a read confirms it.',
       );
-      this.errors.set('write', (error as Error).message);
+      const until = this.now().monotonic + this.options.timeoutMs + WRITE_ERROR_MS;
+      this.writeError = { message: (error as Error).message, until };
       allocator.writeUnknown(this.now());
       return 'unknown';
     }

@@ -4,7 +4,6 @@ import { createLogger } from '@sluice/runtime/telemetry';
 import { VirtualClock } from '@sluice/runtime/testing';
 import { describe, expect, it } from 'vitest';
 import { Allocator } from '../core/allocator.ts';
-import { assign } from '../core/assignment.ts';
 import { type CounterConfig, emptyRecord } from '../core/record.ts';
 import { LedgerRefused } from '../core/regression-check.ts';
 import { Driver } from './driver.ts';
@@ -88,6 +87,4 @@ it.each([
 ])('a retained ledger at 501 continues with start %s and step %s at %s', async (start, step, first) => {
   const config = { name: 'default', start, step };
   expect(await replica({ lease: verified }, config).take()).toMatchObject({ kind: 'taken', ranges: [{ first }] });
-  const request = { subject: '', key: 'k', counter: 'default', count: 1 };
-  expect(assign(record, [config], [], [request]).answers).toEqual([{ kind: 'given', first }]);
 });

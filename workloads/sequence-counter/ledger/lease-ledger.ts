@@ -1,4 +1,12 @@
-import { DESTINATION_KEY, HOME, isUnverifiedLedger, ledgerName, originKeys } from '@sluice/contract';
+import {
+  type CounterSettings,
+  DESTINATION_KEY,
+  HOME,
+  isUnverifiedLedger,
+  ledgerName,
+  originKeys,
+  STORE_KEY_PATTERN,
+} from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import { isConflict, type KubeClient, type KubeObject, Lease, type Resource } from '@sluice/runtime/kube';
 import { type LedgerRecord, marksOf } from '../core/record.ts';
@@ -10,12 +18,15 @@ import type { HomeLedger } from './movable-ledger.ts';
 import type { Witness } from './witness.ts';
 
 interface CounterStatus extends KubeObject {
-  status?: { counters?: { name: string; highWater: string; ledgerUID?: string }[] };
+  status?: {
+    ordering?: CounterSettings['ordering'];
+    counters?: { name: string; highWater: string; ledgerUID?: string }[];
+  };
 }
 
 /**
  * The SequenceCounter resource. A replica reads only its metadata and status, to detect a ledger that was rolled back
- * or replaced.
+ * or replaced, and to follow a change of ordering.
  */
 const sequenceCounter: Resource<CounterStatus> = {
   group: 'sluice.dev',
@@ -36,6 +47,18 @@ export interface LeaseLedgerOptions {
   readonly timeoutMs: number;
 }
 
+export interface LeaseLedger extends HomeLedger {
+  /** Like `write`, but also points the Lease to an existing ledger in an external store. */
+  adopt(
+    record: LedgerRecord,
+    over: LedgerSnapshot,
+    target: { storeKey: string; destination: string },
+    signal: AbortSignal,
+  ): Promise<string>;
+  /** Reads `status.ordering`, the ordering that all replicas were last known to provide. */
+  readOrdering(signal: AbortSignal): Promise<CounterSettings['ordering'] | undefined>;
+}
+
 const MISSING = 'the ledger is missing';
 const UNVERIFIED = 'the ledger was restored from a backup or cannot be verified, and must be advanced';
 /**
@@ -52,7 +75,7 @@ const REFUSAL_MS = 1_000;
  * `read` and `readFloor` reject with `LedgerRefused` for a restored ledger. This does not depend on the operator,
  * because a backup tool may restore the pods first.
  */
-export function createLeaseLedger(options: LeaseLedgerOptions): HomeLedger {
+export function createLeaseLedger(options: LeaseLedgerOptions): LeaseLedger {
   const { client, clock, witness, namespace, name, timeoutMs } = options;
   const key = { namespace, name: ledgerName(name) };
   /** The Lease that each snapshot came from, so that a write preserves the fields that the ledger does not own. */
@@ -87,13 +110,35 @@ export function createLeaseLedger(options: LeaseLedgerOptions): HomeLedger {
     return marksOf(recordOf(lease));
   }
 
+  async function write(
+    record: LedgerRecord,
+    over: LedgerSnapshot,
+    signal: AbortSignal,
+    added: Readonly<Record<string, string>> = {},
+  ): Promise<string> {
+    const lease = objects.get(over.record);
+    if (lease === undefined)
+      throw new Error('A ledger write must be based on a snapshot that was read from the same ledger.');
+    const annotations = { ...lease.metadata.annotations, ...added };
+    const metadata = { ...lease.metadata, annotations, resourceVersion: over.version, uid: over.id };
+    try {
+      const object = leaseWith(record, { ...lease, metadata }, clock.now());
+      const written = await client.replace(Lease, object, { signal, timeoutMs });
+      return snapshotOf(written, record).version;
+    } catch (error) {
+      if (isConflict(error)) throw new LedgerConflict('the Lease has changed since it was read');
+      throw error;
+    }
+  }
+
   return {
     read: async (signal) => {
       const lease = await client.get(Lease, key, { signal, timeoutMs });
       if (lease === undefined) return undefined;
       if (isUnverifiedLedger(lease.metadata)) throw new LedgerRefused(UNVERIFIED);
       const destination = lease.metadata.annotations?.[DESTINATION_KEY] ?? HOME;
-      return { ...snapshotOf(lease), destination };
+      const storeKey = lease.metadata.annotations?.[originKeys.storeKey] ?? '';
+      return { ...snapshotOf(lease), destination, ...(STORE_KEY_PATTERN.test(storeKey) && { storeKey }) };
     },
     readFloor: async (signal) => {
       if (refusal !== undefined && clock.monotonic() < refusal.until) throw new LedgerRefused(refusal.reason);
@@ -105,20 +150,11 @@ export function createLeaseLedger(options: LeaseLedgerOptions): HomeLedger {
       ]);
       return { ...floor, witnessed: highestMarks(...recorded) };
     },
-    write: async (record, over, signal) => {
-      const lease = objects.get(over.record);
-      if (lease === undefined)
-        throw new Error('A ledger write must be based on a snapshot that was read from the same ledger.');
-      const metadata = { ...lease.metadata, resourceVersion: over.version, uid: over.id };
-      try {
-        const object = leaseWith(record, { ...lease, metadata }, clock.now());
-        const written = await client.replace(Lease, object, { signal, timeoutMs });
-        return snapshotOf(written, record).version;
-      } catch (error) {
-        if (isConflict(error)) throw new LedgerConflict('the Lease has changed since it was read');
-        throw error;
-      }
-    },
+    write,
+    adopt: (record, over, { storeKey, destination }, signal) =>
+      write(record, over, signal, { [originKeys.storeKey]: storeKey, [DESTINATION_KEY]: destination }),
+    readOrdering: async (signal) =>
+      (await client.get(sequenceCounter, { namespace, name }, { signal, timeoutMs }))?.status?.ordering,
     close: async () => undefined,
   };
 }

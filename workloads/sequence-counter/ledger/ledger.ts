@@ -28,6 +28,11 @@ export interface Ledger extends LedgerStore {
   readFloor(signal: AbortSignal): Promise<Floor | undefined>;
 }
 
+/** A call to the external store failed, or the store cannot take the ledger. */
+export class ExternalStoreError extends Error {
+  override readonly name = 'OutsideError';
+}
+
 /** A write was rejected because the ledger has changed since it was read. */
 export class LedgerConflict extends Error {
   override readonly name = 'LedgerConflict';

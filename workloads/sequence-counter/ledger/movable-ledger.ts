@@ -1,12 +1,11 @@
 import { HOME } from '@sluice/contract';
-import { type Clock, pause, type Random } from '@sluice/runtime/clock';
+import type { Clock } from '@sluice/runtime/clock';
 import { deadlineSignal, unlessAborted } from '@sluice/runtime/kube';
-import { advancedBy, type Copy, closedFor, isAdvanced, locate } from '../core/ledger-location.ts';
+import { advancedBy, type Copy, closedFor, isAdvanced, isBehind, locate, marksText } from '../core/ledger-location.ts';
 import { CLOSED_FORMAT, type LedgerRecord } from '../core/record.ts';
-import type { Floor, LedgerSnapshot } from '../core/regression-check.ts';
+import { type Floor, LedgerRefused, type LedgerSnapshot } from '../core/regression-check.ts';
 import { larger } from '../core/value.ts';
-import { type ExternalLedgerStore, type Ledger, LedgerConflict } from './ledger.ts';
-import type { Witness } from './witness.ts';
+import { type ExternalLedgerStore, ExternalStoreError, type Ledger, LedgerConflict } from './ledger.ts';
 
 /** The copy of the ledger in the Kubernetes API, which also specifies the store that the ledger should be in. */
 export interface HomeLedger extends Ledger {
@@ -16,6 +15,8 @@ export interface HomeLedger extends Ledger {
 export interface HomeSnapshot extends LedgerSnapshot {
   /** The name of the store that the operator wants the ledger to be in. */
   readonly destination: string;
+  /** The key of the ledger in the external store, if the Lease records one. */
+  readonly storeKey?: string | undefined;
 }
 
 export interface MovableLedgerOptions {
@@ -24,11 +25,8 @@ export interface MovableLedgerOptions {
   readonly away: ExternalLedgerStore;
   /** The name that `destination` uses for the `away` store. */
   readonly place: string;
-}
-
-/** A call to the external store failed. */
-class ExternalStoreError extends Error {
-  override readonly name = 'OutsideError';
+  /** Called before each step of `tend`, which does nothing if it rejects. */
+  readonly checkName?: (home: HomeSnapshot, signal: AbortSignal) => Promise<void>;
 }
 
 /** The timeout for best-effort calls, which are not worth a long wait. */
@@ -52,6 +50,7 @@ export class MovableLedger implements Ledger {
   private verifiedHomeId = '';
   /** The ID of the Lease, which identifies the ledger in either store. */
   private id = '';
+  private lostReason: string | undefined;
   /** Maps each ledger record to the copy of the ledger that it was read from or written to. */
   private readonly copies = new WeakMap<LedgerRecord, Copy>();
 
@@ -62,6 +61,11 @@ export class MovableLedger implements Ledger {
   /** The name of the external store. */
   get place(): string {
     return this.options.place;
+  }
+
+  /** Why no copy of the ledger can be opened, as of the last call of `tend`, or undefined if one can. */
+  get absenceReason(): string | undefined {
+    return this.lostReason;
   }
 
   async read(signal: AbortSignal): Promise<LedgerSnapshot | undefined> {
@@ -105,8 +109,12 @@ export class MovableLedger implements Ledger {
    * Every replica must call it periodically.
    */
   async tend(signal: AbortSignal): Promise<void> {
-    const found = await this.options.home.read(signal);
+    const found = await this.options.home.read(signal).catch((error: unknown) => {
+      if (error instanceof LedgerRefused) this.lostReason = error.message;
+      throw error;
+    });
     if (found === undefined) return;
+    await this.options.checkName?.(found, signal);
     const home = this.copyOf('home', found);
     const isWantedAway = found.destination === this.options.place;
     // Create a closed copy of the ledger in the external store to prove in advance that the store is writable. This
@@ -118,14 +126,16 @@ export class MovableLedger implements Ledger {
     // Do not migrate a record that a later release wrote, because the migration would overwrite its format version.
     if ([home, away].some(({ snapshot }) => snapshot.record.formatVersion > CLOSED_FORMAT)) return;
     const location = locate(home, away);
+    const isOverridden = isAdvanced(found.record);
+    const isLost = location.kind === 'lost' && !isOverridden;
+    this.lostReason = isLost ? `${this.options.place} no longer has the ledger that was migrated to it` : undefined;
+    if (isLost) return;
     if (location.kind === 'open' && (location.copy.at === 'away') === isWantedAway) {
       if (isWantedAway) await this.mirror(home, await this.applyAdvance(home, away, signal), signal);
       return;
     }
     if (location.kind !== 'between') {
       const [from, to] = location.copy.at === 'away' ? [away, home] : [home, away];
-      const isOverridden = isAdvanced(found.record);
-      if (location.kind === 'lost' && !isOverridden) return;
       const { record } = from.snapshot;
       await this.replace(from, closedFor(isOverridden ? advancedBy(record, found.record) : record, to), signal);
     }
@@ -137,7 +147,8 @@ export class MovableLedger implements Ledger {
    */
   private async applyAdvance(home: Copy, away: Copy, signal: AbortSignal): Promise<Copy> {
     const { record } = home.snapshot;
-    return isAdvanced(record) ? this.replace(away, advancedBy(away.snapshot.record, record), signal) : away;
+    const advanced = isAdvanced(record) ? advancedBy(away.snapshot.record, record) : away.snapshot.record;
+    return advanced === away.snapshot.record ? away : this.replace(away, advanced, signal);
   }
 
   /**
@@ -171,7 +182,8 @@ export class MovableLedger implements Ledger {
   private async mirror(home: Copy, away: Copy, signal: AbortSignal): Promise<void> {
     const { moves, ...seen } = home.snapshot.record;
     const { moves: _of, ...record } = closedFor(away.snapshot.record, away);
-    if (statusFieldsOf(seen) === statusFieldsOf(record)) return;
+    // The Lease is evidence of a rollback of the external store, so it is never lowered.
+    if (isBehind(record, seen) || (statusFieldsOf(seen) === statusFieldsOf(record) && !isAdvanced(seen))) return;
     await this.replace(home, { ...record, ...(moves !== undefined && { moves }) }, signal);
   }
 
@@ -233,54 +245,7 @@ export class MovableLedger implements Ledger {
   }
 }
 
-/** Serializes the fields that the resource's status depends on. Renewals change the others several times a second. */
+/** Serializes the fields that the operator depends on. Renewals change the others several times a second. */
 function statusFieldsOf({ epoch, holder, marks, successor }: LedgerRecord): string {
-  return JSON.stringify([String(epoch), holder, successor, [...marks].map(([name, { high }]) => [name, String(high)])]);
-}
-
-export interface MigrationLoopOptions {
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly ledger: MovableLedger;
-  readonly witness: Pick<Witness, 'report' | 'write'>;
-  /** Returns why the ledger is not trusted, or undefined if it is. */
-  readonly refusalReason: () => string | undefined;
-}
-
-const MIGRATION_INTERVAL_MS = 2_000;
-const MIGRATION_TIMEOUT_MS = 10_000;
-/** Consecutive failures before an error is reported. A busy machine occasionally misses a response. */
-const FAILURES_BEFORE_REPORT = 3;
-
-/** Calls `ledger.tend` periodically until `signal` aborts, and reports the results to the operator. Never rejects. */
-export async function runMigrationLoop(
-  { clock, random, ledger, witness, refusalReason }: MigrationLoopOptions,
-  signal: AbortSignal,
-): Promise<void> {
-  let failures = 0;
-  let isUsable = false;
-  while (!signal.aborted) {
-    const step = deadlineSignal(clock, { signal, timeoutMs: MIGRATION_TIMEOUT_MS, what: 'the ledger migration check' });
-    const message = await unlessAborted(ledger.tend(step.signal), step.signal).then(
-      () => undefined,
-      externalStoreErrorOf,
-    );
-    step.dispose();
-    failures = message === undefined ? 0 : failures + 1;
-    const shouldReport = failures >= FAILURES_BEFORE_REPORT;
-    isUsable = failures === 0 || (isUsable && !shouldReport);
-    const usable = isUsable ? ledger.place : undefined;
-    await witness.write(new Map(), signal);
-    await witness.report({ ledger: refusalReason(), store: shouldReport ? message : undefined, usable }, signal);
-    // Add jitter so that the replicas do not all run at the same time.
-    await pause(clock, MIGRATION_INTERVAL_MS * (0.75 + random() / 2), signal).catch(() => undefined);
-  }
-}
-
-/**
- * Returns the message of an error from the external store, or undefined for any other error. A write conflict only
- * means that another replica was faster, and the API server is monitored elsewhere.
- */
-function externalStoreErrorOf(error: unknown): string | undefined {
-  return error instanceof ExternalStoreError ? error.message : undefined;
+  return JSON.stringify([String(epoch), holder, successor, marksText(marks)]);
 }

@@ -1,15 +1,15 @@
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { startPostgres } from '../../../hack/test/servers/postgres.ts';
 import type { BrokerServer } from '../../../hack/test/servers/server.ts';
-import { assign } from '../core/assignment.ts';
 import { emptyRecord } from '../core/record.ts';
 import type { LedgerSnapshot } from '../core/regression-check.ts';
+import { createPostgresRegister } from '../gapless/postgres-register.ts';
 import { runCounterLoad } from '../testing/load/run-counter-load.ts';
 import { configure, rowsOf, urlOf } from '../testing/postgres.ts';
+import { applyTo, firstOf, takeRequest } from '../testing/register-calls.ts';
 import { createMachine } from '../testing/standalone.ts';
 import { LedgerConflict } from './ledger.ts';
 import { createPostgresStore } from './postgres-ledger.ts';
-import { createPostgresRegister } from './postgres-register.ts';
 
 const counters = [{ name: 'default', start: 1n, step: 1n }];
 const { signal } = new AbortController();
@@ -25,15 +25,10 @@ function open(table: string, parameters = '') {
   const options = { url: async () => urlOf(server) + parameters, table, name: 'a' };
   const [store, register] = [createPostgresStore(options), createPostgresRegister({ ...options, counters })];
   onTestFinished(() => store.close().then(() => register.close()));
-  const take = (key: string) => {
-    const requests = [{ subject: '', key, counter: 'default', count: 1 }];
-    return register.transact(requests, ({ record, given }) => {
-      const { answers, ...write } = assign(record ?? expect.unreachable(), counters, given, requests);
-      return { result: answers[0], write };
-    });
-  };
-  const settle = () =>
-    register.settle({ subject: '', counter: 'default', number: 1n, state: 'Used', note: "it's $1 \\" });
+  const take = async (key: string) => firstOf((await applyTo(register, counters, [takeRequest(key)]))[0]);
+  const settlement = { kind: 'settle', isAdministrator: false, subject: '', counter: 'default', number: 1n } as const;
+  const settle = async () =>
+    (await applyTo(register, counters, [{ ...settlement, state: 'Used', note: "it's $1 \\" }]))[0];
   return { store, take, settle, read: async () => (await store.read(signal)) as LedgerSnapshot };
 }
 
@@ -107,9 +102,9 @@ test.for([
   }
   const accepting = open(table, '&sluice_verify_durability=false');
   expect(await accepting.read()).toEqual(before);
-  expect(await accepting.take('e')).toEqual({ kind: 'given', first: 4n });
+  expect(await accepting.take('e')).toBe(4n);
   await repair();
-  expect(await take('d')).toEqual({ kind: 'given', first: 5n });
+  expect(await take('d')).toBe(5n);
 });
 
 test('a write fails if a restored ledger has reached the same version with other content', async () => {

@@ -9,14 +9,14 @@ import { startPgBouncer } from '../../../hack/test/servers/pgbouncer.ts';
 import { startPostgres } from '../../../hack/test/servers/postgres.ts';
 import type { BrokerServer } from '../../../hack/test/servers/server.ts';
 import { byTier, LONG_TAG } from '../../../hack/test/tier.ts';
-import { assign } from '../core/assignment.ts';
 import { emptyRecord } from '../core/record.ts';
+import { createPostgresRegister } from '../gapless/postgres-register.ts';
 import { runLoadWithFaults } from '../testing/disturbed-load.ts';
 import { configure, rowsOf, urlOf } from '../testing/postgres.ts';
+import { applyTo, firstOf, takeRequest } from '../testing/register-calls.ts';
 import { createReplicaSet } from '../testing/replicas.ts';
 import { createMachine } from '../testing/standalone.ts';
 import { createPostgresStore } from './postgres-ledger.ts';
-import { createPostgresRegister } from './postgres-register.ts';
 
 const numbers = byTier({ short: 300, long: 5_000 });
 let postgres: BrokerServer;
@@ -85,12 +85,9 @@ test('a Gapless request takes one round trip from a sole writer, two otherwise, 
   const roundTrips: number[] = [];
   for (const [index, register] of [a, a, a, a, b, b, b].entries()) {
     query.mockClear();
-    const requests = [{ subject: '', key: `key-${index}`, counter: 'default', count: 1 }];
-    const answer = await register.transact(requests, ({ record, given }) => {
-      const { answers, ...write } = assign(record ?? expect.unreachable(), counters, given, requests);
-      return { result: answers[0], write };
-    });
-    expect(answer).toEqual({ kind: 'given', first: BigInt(index + 1) });
+    expect((await applyTo(register, counters, [takeRequest(`key-${index}`)])).map(firstOf)).toEqual([
+      BigInt(index + 1),
+    ]);
     roundTrips.push(query.mock.calls.length);
   }
   // The first request also creates the table.

@@ -2,13 +2,12 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { StoreSettings } from '@sluice/contract';
 import { UsageError } from '@sluice/kit';
-import type { CounterConfig } from '../core/record.ts';
+import { createPostgresRegister, type PostgresRegisterOptions } from '../gapless/postgres-register.ts';
+import type { NumberRegister } from '../gapless/register.ts';
 import { createEtcdStore, type EtcdStoreOptions } from './etcd-store.ts';
 import type { ExternalLedgerStore } from './ledger.ts';
 import { createPostgresStore } from './postgres-ledger.ts';
-import { createPostgresRegister } from './postgres-register.ts';
 import { createRedisStore } from './redis-store.ts';
-import type { NumberRegister } from './register.ts';
 
 /** Where a store reports problems that do not fail a call. */
 export type StoreReporting = Pick<EtcdStoreOptions, 'log' | 'onCompactionCheck'>;
@@ -38,14 +37,19 @@ export function openStore(
 }
 
 /**
- * Opens the register of gapless numbers, which is stored next to a PostgreSQL ledger. Throws a UsageError for any other
- * store.
+ * Opens the register of gapless numbers, which is stored next to the PostgreSQL ledger with the key that `name` returns.
+ * Throws a UsageError for any other store.
  */
-export function openRegister(store: StoreSettings | undefined, counters: readonly CounterConfig[]): NumberRegister {
-  if (store?.type !== 'Postgres')
-    throw new UsageError('Gapless ordering requires a PostgreSQL ledger store. Set spec.store.type to Postgres.');
-  const { folder, ledger: name, table = '' } = store;
-  return createPostgresRegister({ url: () => addressIn(folder), table, name, counters });
+export function openRegister(
+  { type, folder, table = '' }: StoreSettings,
+  options: Pick<PostgresRegisterOptions, 'name' | 'counters' | 'log'>,
+): NumberRegister {
+  if (type !== 'Postgres') throw gaplessNeedsPostgres();
+  return createPostgresRegister({ ...options, url: () => addressIn(folder), table });
+}
+
+export function gaplessNeedsPostgres(): UsageError {
+  return new UsageError('Gapless ordering requires a PostgreSQL ledger store. Set spec.store.type to Postgres.');
 }
 
 async function textIn(folder: string, file: string): Promise<string | undefined> {

@@ -28,9 +28,9 @@ export interface Witness {
 
 /**
  * A replica's report to the operator: why the ledger is not trusted (`ledger`), why the external store is unusable
- * (`store`), and that store's name if it is usable (`usable`).
+ * (`store`), that store's name if it is usable (`usable`), and any other reason why it is not ready (`notReady`).
  */
-export type ReplicaReport = { readonly [kind in keyof typeof wordKeys]: string | undefined };
+export type ReplicaReport = { readonly [kind in keyof typeof wordKeys]?: string | undefined };
 
 export interface WitnessOptions {
   readonly client: KubeClient;

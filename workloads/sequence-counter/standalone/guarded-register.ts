@@ -1,5 +1,6 @@
 import { LedgerRefused } from '../core/regression-check.ts';
-import type { NumberRegister } from '../ledger/register.ts';
+import { isRepair } from '../gapless/gapless-numbers.ts';
+import type { NumberRegister } from '../gapless/register.ts';
 import { withAdvanceHint } from './guarded-allocator.ts';
 import type { GuardedLedger } from './guarded-ledger.ts';
 
@@ -14,9 +15,11 @@ export function guardRegister(register: NumberRegister, ledger: GuardedLedger): 
   };
   return {
     ...register,
-    transact: async (requests, decide) => {
+    transact: async (operations, decide) => {
+      const isRepairing = ledger.stopReason !== undefined && operations.length > 0 && operations.every(isRepair);
+      if (isRepairing) return register.transact(operations, decide);
       await check();
-      const result = await register.transact(requests, decide);
+      const result = await register.transact(operations, decide);
       await check();
       return result;
     },

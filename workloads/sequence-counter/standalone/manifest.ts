@@ -1,9 +1,9 @@
-import type { CounterSettings } from '@sluice/contract';
+import { type CounterSettings, placeholderProblem } from '@sluice/contract';
 import { type AuthConfig, parseAuthConfig, parseYaml, readTextFile, UsageError, type YamlOptions } from '@sluice/kit';
 import { Ajv, type ErrorObject } from 'ajv';
 import * as Type from 'typebox';
 import type { CounterConfig } from '../core/record.ts';
-import { counterConfigOf } from '../replica-config.ts';
+import { counterConfigOf, seriesSchema } from '../replica-config.ts';
 import { NAME } from './counter-names.ts';
 
 /** What a standalone counter takes from a SequenceCounter manifest. */
@@ -31,7 +31,19 @@ const yamlOptions: YamlOptions = {
   optionalFields: [
     ...UNUSED_FIELDS,
     ...['kind', 'ordering', 'counters', 'limits', 'accessLog'],
-    ...['start', 'step', 'min', 'cycle', 'readers', 'format', 'prefix', 'padding', 'encoding'],
+    ...[
+      'start',
+      'step',
+      'min',
+      'cycle',
+      'readers',
+      'administrators',
+      'format',
+      'prefix',
+      'suffix',
+      'padding',
+      'encoding',
+    ],
   ],
   uncheckedFields: [...UNUSED_FIELDS, 'tls'],
 };
@@ -42,6 +54,7 @@ const callers = Type.Optional(Type.Array(Type.String({ minLength: 1, maxLength: 
 const format = Type.Object(
   {
     prefix: Type.String({ maxLength: 32, default: '' }),
+    suffix: Type.Optional(Type.String({ maxLength: 32 })),
     padding: Type.Integer({ minimum: 0, maximum: 20, default: 0 }),
     encoding: Type.Enum(['Decimal', 'Crockford32'], { default: 'Decimal' }),
   },
@@ -58,6 +71,8 @@ const counter = Type.Object(
     format: Type.Optional(format),
     subjects: callers,
     readers: callers,
+    administrators: callers,
+    series: Type.Optional(seriesSchema),
   },
   closed,
 );
@@ -120,13 +135,16 @@ function problemOf(
   entry: Type.Static<typeof counter>,
   { counters, ordering }: Type.Static<typeof spec>,
 ): string | undefined {
-  const { name, start, min, max, cycle, subjects, readers } = entry;
+  const { name, start, min, max, cycle, subjects, readers, administrators, series } = entry;
   if (counters.filter((other) => other.name === name).length > 1) return 'the name is listed twice';
   if (cycle ? max === undefined : min !== undefined) return 'cycle requires max, and min requires cycle';
   if (max !== undefined && start > max) return 'start must be at most max';
   if (max !== undefined && min !== undefined && min >= max) return 'min must be less than max';
   if (cycle && ordering === 'Gapless') return 'with ordering Gapless no counter may cycle';
-  return readers !== undefined && subjects === undefined ? 'readers requires subjects' : undefined;
+  if ((series ?? administrators) !== undefined && ordering !== 'Gapless')
+    return 'series and administrators require ordering Gapless';
+  if (readers !== undefined && (subjects ?? series) === undefined) return 'readers requires subjects';
+  return placeholderProblem(entry);
 }
 
 function describe({ instancePath, message, params, data }: ErrorObject): string {
@@ -158,6 +176,11 @@ export function checkManifest(manifest: Manifest, has: Readonly<Record<'fileLedg
     (numbersPerSecondPerSubject !== undefined || counters.some(({ subjects }) => subjects !== undefined))
   ) {
     throw new UsageError('subjects and limits require spec.auth.jwt or --auth-issuer');
+  }
+  const needsTokens = ({ administrators, series }: CounterConfig): boolean =>
+    administrators !== undefined || series?.parts.some(({ claim }) => claim !== undefined) === true;
+  if (!has.auth && counters.some(needsTokens)) {
+    throw new UsageError('administrators and the claims of series require spec.auth.jwt or --auth-issuer');
   }
   if (needsTls && !has.tls) throw new UsageError('spec.tls requires --tls-cert and --tls-key');
 }

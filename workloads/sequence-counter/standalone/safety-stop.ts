@@ -1,6 +1,7 @@
-import { MAX_VALUE } from '@sluice/contract';
+import { MAX_VALUE, REVISION_MARGIN, REVISION_MARK } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { CLOSED_FORMAT, type CounterMark, FORMAT_VERSION, type LedgerRecord } from '../core/record.ts';
+import { lostTransactions } from '../core/regression-check.ts';
 import { larger } from '../core/value.ts';
 import { counterErrors } from '../errors.ts';
 
@@ -64,8 +65,13 @@ export function stopIfBehind(record: LedgerRecord, known: Progress, nonce: strin
 function rollbackOf({ epoch, marks }: LedgerRecord, known: Progress): string | undefined {
   for (const [name, seen] of known.highs) {
     const high = marks.get(name)?.high ?? START;
-    if (high < seen) return `the high-water mark of counter ${name} was rolled back from ${seen - 1n} to ${high - 1n}`;
+    if (high < seen && name !== REVISION_MARK) {
+      return `the high-water mark of counter ${name} was rolled back from ${seen - 1n} to ${high - 1n}`;
+    }
   }
+  const revision = marks.get(REVISION_MARK)?.high ?? 0n;
+  const reached = known.highs.get(REVISION_MARK) ?? 0n;
+  if (revision < reached) return lostTransactions(revision, reached);
   return epoch < known.epoch ? `the epoch was rolled back from ${known.epoch} to ${epoch}` : undefined;
 }
 
@@ -79,7 +85,12 @@ export function advance(record: LedgerRecord, known: Progress, targets: Numbers,
     throw rejected('The ledger belongs to a SequenceCounter resource or to a later release. Advance it there.');
   }
   const { epoch, highs } = furthest(progressOf(record), known);
+  const marks = new Map<string, CounterMark>();
   for (const [name, high] of highs) {
+    if (name === REVISION_MARK) {
+      marks.set(name, { high: high + REVISION_MARGIN });
+      continue;
+    }
     const target = targets.get(name);
     if (target === undefined) {
       throw rejected(`Counter ${name} is not listed. Add ${name}=<number> with a number of at least ${high - 1n}.`);
@@ -90,7 +101,6 @@ export function advance(record: LedgerRecord, known: Progress, targets: Numbers,
       );
     }
   }
-  const marks = new Map<string, CounterMark>();
   for (const [name, target] of targets) {
     if (target > MAX_VALUE) throw rejected(`${name}=${target} is too large. The largest number is ${MAX_VALUE}.`);
     marks.set(name, { high: target + 1n });

@@ -2,9 +2,9 @@ import { randomBytes, randomUUID } from 'node:crypto';
 import { systemClock as clock } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
 import type { CounterConfig } from '../core/record.ts';
-import { createGaplessSource } from '../gapless-source.ts';
+import { createGaplessSource } from '../gapless/gapless-source.ts';
+import { createPostgresRegister } from '../gapless/postgres-register.ts';
 import { STANDALONE_TABLE } from '../ledger/postgres-ledger.ts';
-import { createPostgresRegister } from '../ledger/postgres-register.ts';
 import type { NumberSource, SourceTelemetry } from '../number-source.ts';
 import { createSharedSource } from '../shared-source.ts';
 import { GuardedAllocator } from './guarded-allocator.ts';
@@ -37,7 +37,7 @@ export function gaplessSource(
   telemetry: SourceTelemetry,
 ): NumberSource {
   const register = guardRegister(
-    createPostgresRegister({ url: async () => url, table: STANDALONE_TABLE, name, counters }),
+    createPostgresRegister({ url: async () => url, table: STANDALONE_TABLE, name, counters, log }),
     ledger,
   );
   // The guard takes the place of the marks that replicas keep in their Leases.

@@ -1,17 +1,17 @@
+import { REVISION_MARK } from '@sluice/contract';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { seededRandom, VirtualClock } from '@sluice/runtime/testing';
-import type { Assignment } from '../core/assignment.ts';
 import { emptyRecord, type LedgerRecord } from '../core/record.ts';
 import { LedgerRefused } from '../core/regression-check.ts';
-import { GaplessNumbers } from '../ledger/gapless.ts';
-import type { Decision, NumberRegister } from '../ledger/register.ts';
+import { GaplessNumbers } from '../gapless/gapless-numbers.ts';
+import type { Decision, NumberEntry, NumberRegister } from '../gapless/register.ts';
 import type { Observation } from './load/checkers.ts';
 
 const counter = { name: 'default', start: 1n, step: 1n };
 
 interface State {
   readonly record: LedgerRecord;
-  readonly made: readonly Assignment[];
+  readonly made: readonly NumberEntry[];
 }
 
 export interface KeyedObservation extends Observation {
@@ -68,7 +68,7 @@ export class GaplessSimulation {
 
   /** Simulates a user who advances the ledger far beyond all issued numbers. */
   advanceLedger(): void {
-    const marks = new Map([[counter.name, { high: 1_000_000n }]]);
+    const marks = new Map([counter.name, REVISION_MARK].map((name) => [name, { high: 1_000_000n }]));
     this.state = { ...this.state, record: { ...this.state.record, epoch: this.state.record.epoch + 1_000n, marks } };
   }
 
@@ -86,15 +86,24 @@ export class GaplessSimulation {
         await travel();
         if (this.isCut) throw new Error('no connection');
         const { record, made } = this.state;
-        const isRequested = ({ key }: Assignment): boolean => requests.some((request) => request.key === key);
-        const decision = decide({ record, origin: String(this.server), given: made.filter(isRequested) });
+        const entries = made.filter(({ key }) =>
+          requests.some((request) => request.kind === 'take' && request.key === key),
+        );
+        const decision = decide({
+          record,
+          origin: String(this.server),
+          now: new Date(0),
+          storesResponses: true,
+          entries,
+          series: new Map(),
+        });
         this.write(decision);
         if (this.random() < this.loss) throw new Error('connection reset');
         await travel();
         return decision.result;
       },
-      list: async () => [],
-      settle: async () => undefined,
+      listNumbers: async () => [],
+      listSeries: async () => [],
       close: async () => undefined,
     };
     const witness = {
@@ -119,9 +128,9 @@ export class GaplessSimulation {
     replica.numbers.start();
   }
 
-  private write({ write }: Decision<unknown>): void {
+  private write({ changes: write }: Decision<unknown>): void {
     if (write === undefined) return;
-    this.state = { record: write.record, made: [...this.state.made, ...write.made] };
+    this.state = { record: write.record, made: [...this.state.made, ...write.inserted] };
     this.history.push({ at: this.clock.monotonic(), state: this.state });
   }
 
@@ -134,7 +143,13 @@ export class GaplessSimulation {
     for (;;) {
       const replica = this.replicas[Math.floor(this.random() * this.replicas.length)];
       try {
-        const grant = await replica?.numbers.next({ subject: '', key, counter: counter.name, count: 1 });
+        const grant = await replica?.numbers.submit({
+          kind: 'take',
+          subject: '',
+          key,
+          counter: counter.name,
+          count: 1,
+        });
         const [range] = grant?.ranges ?? [];
         // A response from a killed process never reaches the client.
         if (range === undefined || replica?.isAlive !== true) throw new Error('no answer');

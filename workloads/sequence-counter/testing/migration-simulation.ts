@@ -9,7 +9,8 @@ import { highestMarks, type Marks, valuesOf } from '../core/value.ts';
 import { Dispenser } from '../gateway/dispenser.ts';
 import { Driver } from '../ledger/driver.ts';
 import { type ExternalLedgerStore, LedgerConflict } from '../ledger/ledger.ts';
-import { type HomeLedger, MovableLedger, runMigrationLoop } from '../ledger/movable-ledger.ts';
+import { type HomeLedger, MovableLedger } from '../ledger/movable-ledger.ts';
+import { runReportLoop } from '../ledger/report-loop.ts';
 import type { ReplicaReport } from '../ledger/witness.ts';
 import { ReplicaLeases } from './faulty-stores.ts';
 import type { SimulatedResponse } from './simulation.ts';
@@ -206,8 +207,8 @@ class Replica {
     this.parts = parts;
     const { clock } = this.simulation;
     const { allocator, driver, ledger, witness, random } = parts;
-    const refusalReason = (): string | undefined => allocator.view(driver.now()).refusalReason;
-    void runMigrationLoop({ clock, random, ledger, witness, refusalReason }, this.over.signal);
+    const source = { view: () => allocator.view(driver.now()), storeError: undefined };
+    void runReportLoop({ clock, random, ledger, witness, source }, this.over.signal);
     driver.advance();
   }
 

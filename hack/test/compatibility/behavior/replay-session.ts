@@ -60,19 +60,17 @@ async function startBook(tree: SourceTree, { config, timeMs }: Server, folder: s
 /** The API of a gapless counter has all routes. Its source grants every request. */
 async function startCounter(tree: SourceTree, { config }: Server): Promise<Running> {
   const { createCounterService } = await tree.load<typeof Counter>('workloads/sequence-counter/counter-service.ts');
+  const ofEarlierReleases = { list: async () => [] };
   const source: NumberSource = {
     waiting: 0,
     hasReadLedger: true,
+    storeError: undefined,
     book: {
-      list: async () => [],
-      settle: async ({ number, state, note, subject }) => ({
-        number,
-        state,
-        note,
-        subject,
-        key: 'a',
-        takenAt: new Date(0),
-      }),
+      ...ofEarlierReleases,
+      listNumbers: async () => [],
+      listSeries: async () => [],
+      settle: async (settlement) => ({ ...settlement, key: 'a', part: 0, takenAt: new Date(0) }),
+      updateSeries: async () => ({ next: 1n, isRetired: false }),
     },
     start: () => undefined,
     next: async ({ count }) => ({ ranges: [{ first: 1n, count }], epoch: 1n }),

@@ -7,8 +7,8 @@ import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
 import { addIssuerRoutes } from '../../../../workloads/issuer/issuer.ts';
 import { loadSigningKey } from '../../../../workloads/issuer/signing-key.ts';
 import { startBook } from '../../../../workloads/order-book/service/book-service.ts';
-import type { IssuedNumberStore } from '../../../../workloads/sequence-counter/core/assignment.ts';
 import { createCounterService } from '../../../../workloads/sequence-counter/counter-service.ts';
+import type { NumberBook } from '../../../../workloads/sequence-counter/gapless/register.ts';
 import type { NumberSource } from '../../../../workloads/sequence-counter/number-source.ts';
 import { createApp } from '../../../../workloads/trade-history/api/app.ts';
 import { Database } from '../../../../workloads/trade-history/store/database.ts';
@@ -70,8 +70,9 @@ async function ofCounter(): Promise<OpenApiDocument> {
   const source: NumberSource = {
     waiting: 0,
     hasReadLedger: true,
+    storeError: undefined,
     // Setting `book`, the store of issued numbers, makes the service add the routes of gapless counters.
-    book: {} as IssuedNumberStore,
+    book: {} as NumberBook,
     start: () => undefined,
     next: unused,
     view: unused,

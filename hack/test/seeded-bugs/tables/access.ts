@@ -9,8 +9,8 @@ export const accessBugs: readonly SeededBug[] = [
   {
     name: 'a counter that is restricted to some subjects serves every caller',
     guarantee: 'access and secrets',
-    file: 'workloads/sequence-counter/gateway/routes.ts',
-    edits: [["counter.subjects?.has(caller?.subject ?? '') !== false", 'counter.subjects?.size !== 0']],
+    file: 'workloads/sequence-counter/gateway/access.ts',
+    edits: [['counter.subjects?.has(subjectOf(request)) !== false', 'counter.subjects?.size !== 0']],
     caughtBy: {
       file: 'workloads/sequence-counter/gateway/routes.test.ts',
       test: 'a counter that lists subjects rejects all other callers',

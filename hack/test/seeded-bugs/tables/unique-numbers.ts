@@ -1,6 +1,7 @@
 import type { SeededBug } from '../seeded-bug.ts';
 
 const core = 'workloads/sequence-counter/core';
+const gapless = 'workloads/sequence-counter/gapless';
 const ledger = 'workloads/sequence-counter/ledger';
 
 export const uniqueNumbersBugs: readonly SeededBug[] = [
@@ -65,20 +66,23 @@ export const uniqueNumbersBugs: readonly SeededBug[] = [
   {
     name: 'a retried request gets a different number',
     guarantee: 'unique numbers',
-    file: `${core}/assignment.ts`,
-    edits: [['new Map(given.map((one) => [identityOf(one), one]))', 'new Map<string, Assignment>()']],
+    file: `${gapless}/transaction.ts`,
+    edits: [
+      ['if (earlier.length > 0)', 'if (earlier.length < 0)'],
+      ['draft.entriesOf(ANONYMOUS, key)', 'earlier.slice(0, 0)'],
+    ],
     caughtBy: {
-      file: `${ledger}/gapless.test.ts`,
+      file: `${gapless}/gapless-numbers.test.ts`,
       test: 'gapless numbers > have no gaps when processes crash and database responses are lost',
     },
   },
   {
     name: 'a process overwrites a newer write by another process',
     guarantee: 'unique numbers',
-    file: `${ledger}/postgres-register.ts`,
+    file: `${gapless}/register-sql.ts`,
     edits: [["'id = $2 AND version = $3'", "'id = $2 AND version >= $3'"]],
     caughtBy: {
-      file: `${ledger}/postgres-register.integration.test.ts`,
+      file: `${gapless}/postgres-register.integration.test.ts`,
       test: 'assigns numbers to each request once and without gaps, across writers and retries',
     },
   },

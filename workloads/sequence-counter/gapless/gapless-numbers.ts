@@ -2,13 +2,12 @@ import { CodedError } from '@sluice/kit';
 import { type Clock, pause } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
 import type { AllocatorView } from '../core/allocator.ts';
-import { type Assigned, type Assignments, assign, type KeyedRequest } from '../core/assignment.ts';
-import { type CounterConfig, type LedgerRecord, marksOf } from '../core/record.ts';
+import { type CounterConfig, type LedgerRecord, marksOf, remainingNumbers } from '../core/record.ts';
 import { type Floor, LedgerRefused, newMemory, regression, remember } from '../core/regression-check.ts';
-import type { Grant } from '../core/value.ts';
 import { counterErrors, isLaterVersion, rejections } from '../errors.ts';
-import type { Decision, NumberRegister, TransactionState } from './register.ts';
-import type { Witness } from './witness.ts';
+import type { Witness } from '../ledger/witness.ts';
+import type { Decision, NumberRegister, Operation, TransactionState } from './register.ts';
+import { type Applied, applyOperations, type Results } from './transaction.ts';
 
 export interface GaplessOptions {
   readonly clock: Clock;
@@ -18,6 +17,8 @@ export interface GaplessOptions {
   /** Reads the high-water marks that the cluster records outside the ledger. */
   readonly readFloor: (signal: AbortSignal) => Promise<Floor | undefined>;
   readonly witness: Pick<Witness, 'write'>;
+  /** Returns why the store has no open ledger, or undefined if the ledger is still being migrated to it. */
+  readonly absenceReason?: () => string | undefined;
   /** How long a request waits for numbers, in ms. */
   readonly timeoutMs: number;
   /** The maximum number of waiting requests. Further requests are rejected. */
@@ -27,21 +28,24 @@ export interface GaplessOptions {
 }
 
 interface Waiter {
-  readonly request: KeyedRequest;
-  readonly resolve: (grant: Grant) => void;
+  readonly operation: Operation;
+  readonly resolve: (result: Results[Operation['kind']]) => void;
   readonly reject: (error: CodedError) => void;
 }
 
 /** The result of a transaction. */
 type Outcome =
-  | ({ readonly kind: 'assigned' } & Assignments)
+  | ({ readonly kind: 'applied'; readonly record: LedgerRecord } & Applied)
+  /** Series of a family were changed while the counter is stopped. */
+  | ({ readonly kind: 'repaired' } & Applied)
   /** The ledger is not open in this store, because it is migrating to or from it. */
   | { readonly kind: 'absent' }
   /** The response came from a server that this process has not yet checked against the cluster's high-water marks. */
   | { readonly kind: 'unverifiedServer'; readonly origin: string }
   | { readonly kind: 'regressed'; readonly reason: string };
 
-const MAX_BATCH = 1_000;
+/** A transaction takes further operations until it has this many numbers. */
+const MAX_BATCH = 2_000;
 const RETRY_MS = 100;
 /** The interval at which the ledger is read while there are no requests. */
 const IDLE_READ_MS = 2_000;
@@ -65,6 +69,7 @@ export class GaplessNumbers {
   private record: LedgerRecord | undefined;
   private refusalReason: string | undefined;
   private hasRead = false;
+  private lastError: string | undefined;
   private verifiedServer: { readonly origin: string; readonly floor: Floor } | undefined;
   private unverifiedServer: { readonly origin: string; readonly since: number } | undefined;
   private unwitnessed: LedgerRecord | undefined;
@@ -85,8 +90,15 @@ export class GaplessNumbers {
     return this.hasRead;
   }
 
+  /** Why transactions are failing, or undefined if they are not. */
+  get storeError(): string | undefined {
+    return this.lastError;
+  }
+
   view(): AllocatorView {
     const { record, refusalReason } = this;
+    const isUsedUp = (counter: CounterConfig): boolean =>
+      record !== undefined && counter.series === undefined && remainingNumbers(record, counter) === 0n;
     const reservedNumbers = new Map(this.options.counters.map(({ name }) => [name, 0]));
     return {
       holds: false,
@@ -94,7 +106,7 @@ export class GaplessNumbers {
       refusalReason,
       record,
       seenMarks: this.memory.highs,
-      isExhausted: false,
+      isExhausted: this.options.counters.every(isUsedUp),
       reservedNumbers,
     };
   }
@@ -104,10 +116,14 @@ export class GaplessNumbers {
   }
 
   /**
-   * Resolves to the numbers for a request. Rejects with SLUICE_COUNTER_EXHAUSTED, SLUICE_KEY_REUSED,
+   * Resolves to the result of an operation when it is durable. Rejects with the errors of `applyOperations`, or with
    * SLUICE_LEDGER_LATER_VERSION, SLUICE_LEDGER_REGRESSED, SLUICE_NO_NUMBERS (after the timeout) or SLUICE_OVERLOADED.
    */
-  next(request: KeyedRequest): Promise<Grant> {
+  submit<Given extends Operation>(operation: Given): Promise<Results[Given['kind']]> {
+    return this.enqueue(operation) as Promise<Results[Given['kind']]>;
+  }
+
+  private enqueue(operation: Operation): Promise<Results[Operation['kind']]> {
     return new Promise((resolve, reject) => {
       const { clock, timeoutMs, maxWaiting } = this.options;
       if (this.waiters.size >= maxWaiting) {
@@ -116,7 +132,7 @@ export class GaplessNumbers {
       }
       const cancel = clock.setTimer(timeoutMs, () => {
         const message =
-          'Timed out waiting for the ledger database to assign numbers. Retry with the same Idempotency-Key.';
+          'Timed out waiting for the ledger database. Retry the same request, with the same Idempotency-Key if it had one.';
         this.waiters.delete(waiter);
         reject(new CodedError(counterErrors.noNumbers, message, { retryAfterSeconds: 1 }));
       });
@@ -127,7 +143,7 @@ export class GaplessNumbers {
           settle(value);
         };
       };
-      const waiter: Waiter = { request, resolve: settled(resolve), reject: settled(reject) };
+      const waiter: Waiter = { operation, resolve: settled(resolve), reject: settled(reject) };
       this.waiters.add(waiter);
       this.wake();
     });
@@ -143,11 +159,23 @@ export class GaplessNumbers {
 
   private async run(): Promise<void> {
     while (!this.closing.signal.aborted) {
-      const batch = [...this.waiters].slice(0, MAX_BATCH);
-      const isServed = await this.serve(batch);
+      const isServed = await this.serve(this.nextBatch());
       if (!isServed) await pause(this.options.clock, RETRY_MS, this.closing.signal).catch(() => undefined);
       else if (this.waiters.size === 0) await this.idle();
     }
+  }
+
+  private nextBatch(): Waiter[] {
+    const waiters = [...this.waiters];
+    const repairs = this.refusalReason === undefined ? [] : waiters.filter(({ operation }) => isRepair(operation));
+    const batch: Waiter[] = [];
+    let numbers = 0;
+    for (const waiter of repairs.length > 0 ? repairs : waiters) {
+      if (numbers >= MAX_BATCH) break;
+      batch.push(waiter);
+      numbers += waiter.operation.kind === 'take' ? waiter.operation.count : 1;
+    }
+    return batch;
   }
 
   /** Runs one transaction for `batch`. Resolves to whether its requests were answered. */
@@ -155,61 +183,88 @@ export class GaplessNumbers {
     const { clock, log, register, onCall } = this.options;
     const startedAt = clock.monotonic();
     const reportCall = (outcome: 'done' | 'unknown'): void => onCall?.(outcome, (clock.monotonic() - startedAt) / 1000);
-    const requests = batch.map(({ request }) => request);
+    const operations = batch.map(({ operation }) => operation);
     try {
-      const outcome = await register.transact(requests, (state) => this.decide(state, requests));
+      const outcome = await register.transact(operations, (state) => this.decide(state, operations));
       reportCall('done');
       this.hasRead = true;
-      return await this.applyOutcome(outcome, batch);
+      const isServed = await this.applyOutcome(outcome, batch);
+      this.lastError = undefined;
+      return isServed;
     } catch (error) {
       if (isLaterVersion(error)) {
         reportCall('done');
-        return this.refuse(error, batch);
+        return this.refuse(error.message, batch, error);
       }
-      if (error instanceof LedgerRefused) return this.refuse(rejections.regressed(error.message), batch);
+      if (error instanceof LedgerRefused) return this.refuse(error.message, batch);
       reportCall('unknown');
+      this.lastError = (error as Error).message;
       log.warn({ err: error }, 'A ledger transaction has an unknown outcome. Retrying its requests.');
       return false;
     }
   }
 
   /** Rejects a batch of requests with an error that a retry cannot fix. Returns whether any request was answered. */
-  private refuse(error: CodedError, batch: readonly Waiter[]): boolean {
-    if (this.refusalReason !== error.message) this.options.log.error({ code: error.code }, error.message);
+  private refuse(reason: string, batch: readonly Waiter[], error = rejections.regressed(reason)): boolean {
+    if (this.refusalReason !== reason) this.options.log.error({ code: error.code }, error.message);
     this.hasRead = true;
-    this.refusalReason = error.message;
+    this.lastError = undefined;
+    this.refusalReason = reason;
     for (const { reject } of batch) reject(error);
     return batch.length > 0;
   }
 
-  private decide({ record, origin, given }: TransactionState, requests: readonly KeyedRequest[]): Decision<Outcome> {
-    if (record === undefined || record.successor !== undefined) return { result: { kind: 'absent' } };
-    if (this.verifiedServer?.origin !== origin) return { result: { kind: 'unverifiedServer', origin } };
-    const { counters } = this.options;
-    const reason = regression({ record, version: '', id: '' }, this.memory, this.verifiedServer.floor, counters);
-    if (reason !== undefined) return { result: { kind: 'regressed', reason } };
-    const assignments = assign(record, counters, given, requests);
-    const result = { kind: 'assigned', ...assignments } as const;
-    return assignments.made.length === 0 ? { result } : { result, write: assignments };
+  private decide(state: TransactionState, operations: readonly Operation[]): Decision<Outcome> {
+    const { record } = state;
+    if (record === undefined) return { result: { kind: 'absent' } };
+    const obstacle = this.obstacleIn(record, state.origin);
+    const isRepairing = this.refusalReason !== undefined && operations.length > 0 && operations.every(isRepair);
+    if (obstacle !== undefined && !isRepairing) return { result: obstacle };
+    const applied = applyOperations({ ...state, record }, this.options.counters, operations);
+    const { changes } = applied;
+    if (obstacle === undefined) {
+      return { result: { kind: 'applied', record: changes?.record ?? record, ...applied }, changes };
+    }
+    // Keep the revision, which would otherwise catch up with the lost one and end the stop.
+    return { result: { kind: 'repaired', ...applied }, changes: changes && { ...changes, record } };
+  }
+
+  /** Returns why no operation may be applied to `record`, or undefined if they may. */
+  private obstacleIn(record: LedgerRecord, origin: string): Outcome | undefined {
+    if (record.successor !== undefined) return { kind: 'absent' };
+    if (this.verifiedServer?.origin !== origin) return { kind: 'unverifiedServer', origin };
+    const reason = regression(
+      { record, version: '', id: '' },
+      this.memory,
+      this.verifiedServer.floor,
+      this.options.counters,
+    );
+    return reason === undefined ? undefined : { kind: 'regressed', reason };
   }
 
   private async applyOutcome(outcome: Outcome, batch: readonly Waiter[]): Promise<boolean> {
-    this.refusalReason = outcome.kind === 'regressed' ? outcome.reason : undefined;
     switch (outcome.kind) {
-      case 'absent':
+      case 'absent': {
+        const reason = this.options.absenceReason?.();
+        if (reason !== undefined) return this.refuse(reason, batch);
+        this.refusalReason = undefined;
         return false;
+      }
       case 'unverifiedServer':
         await this.verifyServer(outcome.origin);
         return false;
       case 'regressed':
-        for (const { reject } of batch) reject(rejections.regressed(outcome.reason));
-        return batch.length > 0;
-      case 'assigned': {
-        const { record, made, answers } = outcome;
+        return this.refuse(outcome.reason, batch);
+      case 'repaired':
+        respond(batch, outcome);
+        return true;
+      case 'applied': {
+        const { record, changes } = outcome;
         remember({ record, version: '', id: '' }, this.memory);
         this.record = record;
-        if (made.length > 0) this.scheduleWitnessWrite(record);
-        for (const [index, waiter] of batch.entries()) respond(waiter, answers[index], record.epoch);
+        this.refusalReason = undefined;
+        if (changes !== undefined) this.scheduleWitnessWrite(record);
+        respond(batch, outcome);
         return true;
       }
     }
@@ -259,13 +314,17 @@ export class GaplessNumbers {
   }
 }
 
-function respond({ request, resolve, reject }: Waiter, assigned: Assigned | undefined, epoch: bigint): void {
-  if (assigned?.kind === 'given') resolve({ ranges: [{ first: assigned.first, count: request.count }], epoch });
-  else if (assigned?.kind === 'exhausted') {
-    reject(rejections.exhausted(request.counter));
-  } else {
-    const message =
-      'This Idempotency-Key was already used with a different counter or count. Use a new key for each new request.';
-    reject(new CodedError(counterErrors.keyReused, message));
+/**
+ * Whether an operation is allowed while the counter is stopped. The cluster does not know which series of a family
+ * have lost numbers, so an administrator raises them before the counter resumes.
+ */
+export function isRepair({ kind, series }: Operation): boolean {
+  return kind === 'update' && series !== undefined;
+}
+
+function respond(batch: readonly Waiter[], { results }: Applied): void {
+  for (const [index, result] of results.entries()) {
+    if (result instanceof CodedError) batch[index]?.reject(result);
+    else batch[index]?.resolve(result);
   }
 }

@@ -7,10 +7,10 @@ const DIGITS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
 /** The check digit is the value modulo 37, which needs five additional symbols. */
 const CHECK_DIGITS = `${DIGITS}*~$=U`;
 
-export function textOf(value: bigint, { prefix, padding, encoding }: NumberFormat): string {
+export function textOf(value: bigint, { prefix, suffix = '', padding, encoding }: NumberFormat): string {
   const digits = encoding === 'Decimal' ? String(value) : base32(value);
   const check = encoding === 'Decimal' ? '' : (CHECK_DIGITS[Number(value % 37n)] ?? '');
-  return `${prefix}${digits.padStart(padding, '0')}${check}`;
+  return `${prefix}${digits.padStart(padding, '0')}${check}${suffix}`;
 }
 
 function base32(value: bigint): string {

@@ -3,11 +3,11 @@ import { Pool } from 'pg';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startPostgres } from '../../../hack/test/servers/postgres.ts';
 import type { BrokerServer } from '../../../hack/test/servers/server.ts';
-import { type Assigned, assign, type KeyedRequest } from '../core/assignment.ts';
 import { emptyRecord } from '../core/record.ts';
-import { createPostgresStore } from './postgres-ledger.ts';
+import { createPostgresStore } from '../ledger/postgres-ledger.ts';
+import { applyTo, firstOf } from '../testing/register-calls.ts';
 import { createPostgresRegister } from './postgres-register.ts';
-import type { NumberRegister } from './register.ts';
+import type { NumberRegister, Take } from './register.ts';
 
 const counters = ['default', 'other'].map((name) => ({ name, start: 10n, step: 5n, max: 5_000n }));
 let server: BrokerServer;
@@ -27,13 +27,15 @@ async function openTwo(name: string): Promise<[NumberRegister, NumberRegister]> 
   return [createPostgresRegister({ ...options, counters }), createPostgresRegister({ ...options, counters })];
 }
 
-const take = (register: NumberRegister, requests: readonly KeyedRequest[]): Promise<readonly Assigned[]> =>
-  register.transact(requests, ({ record, given }) => {
-    if (record === undefined) throw new Error('no ledger');
-    const { answers, ...write } = assign(record, counters, given, requests);
-    return write.made.length === 0 ? { result: answers } : { result: answers, write };
-  });
-const request = (key: string, count = 1): KeyedRequest => ({ subject: '\\"\u0000{é', key, counter: 'default', count });
+const take = async (register: NumberRegister, requests: readonly Take[]) =>
+  (await applyTo(register, counters, requests)).map(firstOf);
+const request = (key: string, count = 1): Take => ({
+  kind: 'take',
+  subject: '\\"\u0000{é',
+  key,
+  counter: 'default',
+  count,
+});
 
 it('assigns numbers to each request once and without gaps, across writers and retries', async () => {
   const registers = await openTwo('mixed');
@@ -50,14 +52,16 @@ it('assigns numbers to each request once and without gaps, across writers and re
     const answers = await take(register, requests).catch((error: Error) => expect.fail(error.message));
     for (const [index, answer] of answers.entries()) {
       const { key = '' } = requests[index] ?? {};
-      if (answer.kind !== 'given') throw new Error(answer.kind);
-      expect(first.get(key) ?? answer.first).toBe(answer.first);
-      first.set(key, answer.first);
+      if (typeof answer !== 'bigint') throw new Error(answer);
+      expect(first.get(key) ?? answer).toBe(answer);
+      first.set(key, answer);
     }
   }
-  const [{ list, close }, other] = registers;
+  const [{ listNumbers, close }, other] = registers;
   for (const { name } of counters) {
-    const numbers = (await list(name, 0n, 10_000)).map(({ number }) => number);
+    const numbers = (await listNumbers({ counter: name, after: { series: undefined, number: 0n }, limit: 10_000 })).map(
+      ({ number }) => number,
+    );
     expect(numbers.length).toBeGreaterThan(10);
     expect(numbers).toEqual(numbers.map((_, index) => 10n + 5n * BigInt(index)));
   }
@@ -68,11 +72,16 @@ it('returns the original numbers to a retried request after the counter is nearl
   const [register, other] = await openTwo('full');
   const [before] = await take(register, [request('large', 900)]);
   for (const key of ['a', 'b', 'c']) await take(register, [request(key)]);
-  expect(await take(register, [request('large', 900), request('d')])).toEqual([
-    before,
-    { kind: 'given', first: 4_525n },
-  ]);
-  expect(await take(register, [request('other', 900)])).toEqual([{ kind: 'exhausted' }]);
+  expect(await take(register, [request('large', 900), request('d')])).toEqual([before, 4_525n]);
+  expect(await take(register, [request('other', 900)])).toEqual(['SLUICE_COUNTER_EXHAUSTED']);
+  await Promise.all([register.close(), other.close()]);
+});
+
+it('a sole writer finds the open number of a key that was sent before authentication was enabled', async () => {
+  const [register, other] = await openTwo('anonymous');
+  for (const key of ['a', 'b', 'c']) await take(register, [{ ...request(key), subject: '' }]);
+  expect(await take(register, [request('a')])).toEqual([10n]);
+  expect(await take(other, [request('a'), { ...request('a'), subject: 'second' }])).toEqual([10n, 25n]);
   await Promise.all([register.close(), other.close()]);
 });
 
@@ -88,6 +97,6 @@ it('waits for another writer and then succeeds, even if transactions are seriali
   await expect.poll(waiting, { timeout: 30_000 }).toBe(1);
   await writer.query('COMMIT');
   writer.release();
-  expect(await taken).toEqual([{ kind: 'given', first: 20n }]);
+  expect(await taken).toEqual([20n]);
   await Promise.all([register.close(), other.close(), pool.end()]);
 });

@@ -1,7 +1,7 @@
 import { CodedError } from '@sluice/kit';
-import { counterErrors } from './errors.ts';
-import { GaplessNumbers, type GaplessOptions } from './ledger/gapless.ts';
-import { type NumberSource, type SourceTelemetry, waitingLimits } from './number-source.ts';
+import { counterErrors } from '../errors.ts';
+import { type NumberSource, type SourceTelemetry, waitingLimits } from '../number-source.ts';
+import { GaplessNumbers, type GaplessOptions } from './gapless-numbers.ts';
 
 /** Creates the source for `Gapless` ordering. Every request needs an idempotency key, and every number is recorded. */
 export function createGaplessSource(
@@ -20,7 +20,15 @@ export function createGaplessSource(
     get hasReadLedger() {
       return numbers.hasReadLedger;
     },
-    book: options.register,
+    get storeError() {
+      return numbers.storeError;
+    },
+    book: {
+      listNumbers: options.register.listNumbers,
+      listSeries: options.register.listSeries,
+      settle: (operation) => numbers.submit(operation),
+      updateSeries: (operation) => numbers.submit(operation),
+    },
     start: () => numbers.start(),
     next: async ({ key, ...request }) => {
       if (key === undefined) {
@@ -28,7 +36,7 @@ export function createGaplessSource(
           'This counter is Gapless and requires an Idempotency-Key header. Send a unique key with each request, and reuse it for retries.';
         throw new CodedError(counterErrors.keyMissing, message);
       }
-      return numbers.next({ ...request, key });
+      return numbers.submit({ ...request, kind: 'take', key });
     },
     view: () => numbers.view(),
     stopSteps: (service, lameDuck) => [lameDuck(false), service, { name: 'ledger', run: () => numbers.close() }],

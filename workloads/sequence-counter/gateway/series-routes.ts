@@ -1,0 +1,108 @@
+import { alignUp } from '@sluice/contract';
+import { CodedError, rejectForeignPage, serviceErrors } from '@sluice/kit';
+import type { FastifyInstance } from 'fastify';
+import * as Type from 'typebox';
+import type { CounterConfig } from '../core/record.ts';
+import { counterErrors } from '../errors.ts';
+import type { NumberBook } from '../gapless/register.ts';
+import type { SeriesState } from '../gapless/series.ts';
+import { checkAdministrator, checkListedSeries, checkSeries, counterFor } from './access.ts';
+import { numberFrom, orUnavailable, pageSize, transactionErrors } from './number-routes.ts';
+import { counterName, decimal, seriesName } from './routes.ts';
+
+const next = { ...decimal, description: 'The next number that the series issues, as a decimal string.' };
+const retired = Type.Boolean({ description: 'Whether the series rejects requests for new numbers.' });
+const entry = Type.Object({ series: Type.Optional(Type.String()), next, retired });
+
+const listQuery = Type.Object(
+  {
+    counter: Type.Optional(counterName),
+    series: Type.Optional(seriesName),
+    after: Type.Optional({ ...seriesName, description: 'The last series of the previous page.' }),
+    limit: Type.Optional(pageSize),
+  },
+  { additionalProperties: false },
+);
+const listResponse = Type.Object({ counter: Type.String(), series: Type.Array(entry) });
+
+const updateBody = Type.Object(
+  {
+    counter: Type.Optional(counterName),
+    series: Type.Optional(seriesName),
+    next: Type.Optional(next),
+    retired: Type.Optional(retired),
+  },
+  { additionalProperties: false },
+);
+
+/** Adds `GET /v1/series` and `PUT /v1/series`. A gapless counter that is not a family is one series without a name. */
+export function addSeriesRoutes(app: FastifyInstance, counters: readonly CounterConfig[], book: NumberBook): void {
+  app.get<{ Querystring: Type.Static<typeof listQuery> }>(
+    '/v1/series',
+    {
+      schema: {
+        summary: 'List the series of a counter with their next numbers',
+        querystring: listQuery,
+        response: { 200: listResponse },
+      },
+      config: { errors: transactionErrors },
+    },
+    async (request, reply) => {
+      const { counter: name, series, after, limit = 100 } = request.query;
+      const counter = counterFor(request, counters, name);
+      checkListedSeries(request, counter, series);
+      reply.header('cache-control', 'no-store');
+      if (counter.series !== undefined && series === undefined) {
+        const entries = await orUnavailable(book.listSeries(counter.name, after ?? '', limit));
+        return { counter: counter.name, series: entries.map((one) => formatSeries(counter, one.series, one)) };
+      }
+      if (after !== undefined) {
+        throw new CodedError(
+          serviceErrors.invalidRequest,
+          'The parameter after applies only to a list of all series of a family.',
+        );
+      }
+      const state = await book.updateSeries({ kind: 'update', counter: counter.name, series });
+      return { counter: counter.name, series: [formatSeries(counter, series, state)] };
+    },
+  );
+
+  app.put<{ Body: Type.Static<typeof updateBody> }>(
+    '/v1/series',
+    {
+      schema: {
+        summary: 'Raise the next number of a series, or retire or resume it',
+        body: updateBody,
+        response: { 200: entry },
+      },
+      config: { errors: [...transactionErrors, serviceErrors.foreignOrigin, counterErrors.nextRejected] },
+      preValidation: async (request) => rejectForeignPage(request),
+    },
+    async (request) => {
+      const { body } = request;
+      const counter = counterFor(request, counters, body.counter);
+      checkAdministrator(request, counter);
+      checkSeries(request, counter, body.series);
+      const state = await book.updateSeries({
+        kind: 'update',
+        counter: counter.name,
+        series: body.series,
+        next: body.next === undefined ? undefined : numberFrom(body.next),
+        isRetired: body.retired,
+      });
+      return formatSeries(counter, body.series, state);
+    },
+  );
+}
+
+function formatSeries(
+  { start, step }: CounterConfig,
+  series: string | undefined,
+  state: SeriesState,
+): Type.Static<typeof entry> {
+  return {
+    ...(series !== undefined && { series }),
+    next: String(alignUp(state.next, start, step)),
+    retired: state.isRetired,
+  };
+}

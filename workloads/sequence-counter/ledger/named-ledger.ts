@@ -1,0 +1,170 @@
+import { STORE_KEY_PATTERN } from '@sluice/contract';
+import { unlessAborted } from '@sluice/runtime/kube';
+import type { Logger } from '@sluice/runtime/telemetry';
+import { chooseStart, type EarlierLedger, isUnplaced } from '../core/ledger-name.ts';
+import { CLOSED_FORMAT, type LedgerRecord } from '../core/record.ts';
+import { LedgerRefused, type LedgerSnapshot } from '../core/regression-check.ts';
+import type { LeaseLedger } from './lease-ledger.ts';
+import { type ExternalLedgerStore, ExternalStoreError, LedgerConflict } from './ledger.ts';
+import type { HomeLedger, HomeSnapshot } from './movable-ledger.ts';
+
+export interface NamedLedgerOptions {
+  readonly log: Logger;
+  readonly lease: LeaseLedger;
+  /** Opens the object with this key in the external store. */
+  readonly open: (key: string) => ExternalLedgerStore;
+  /** The name of the external store. */
+  readonly place: string;
+  readonly name: string;
+  /** The key to use unless the Lease records one. */
+  readonly key: string;
+}
+
+/** A name is stored as a closed ledger record whose successor lists the keys. No key contains a colon. */
+const NAME_PREFIX = 'name:';
+const KEYS_PREFIX = 'keys ';
+
+/**
+ * Connects a ledger Lease with the ledger of the same name in an external store, so that a counter continues after its
+ * namespace or cluster was lost. `home` and `away` are the two copies for a `MovableLedger`.
+ */
+export class NamedLedger {
+  /** The Lease. A ledger that has never been used can be read only after the store was searched for its name. */
+  readonly home: HomeLedger;
+  /** The ledger with the current `key`. */
+  readonly away: ExternalLedgerStore;
+  private readonly options: NamedLedgerOptions;
+  private current: { readonly key: string; readonly store: ExternalLedgerStore };
+  /** The state of the Lease for which the name is known to be recorded. */
+  private recordedFor: string | undefined;
+
+  constructor(options: NamedLedgerOptions) {
+    this.options = options;
+    this.current = { key: options.key, store: options.open(options.key) };
+    this.home = { ...options.lease, read: (signal) => this.readHome(signal) };
+    this.away = {
+      read: (signal) => this.current.store.read(signal),
+      make: (record, signal) => this.current.store.make(record, signal),
+      write: (record, over, signal) => this.current.store.write(record, over, signal),
+      close: () => this.current.store.close(),
+    };
+  }
+
+  get key(): string {
+    return this.current.key;
+  }
+
+  /**
+   * Records the name of a ledger that is in use. Rejects with `ExternalStoreError` if the ledger must not be migrated to
+   * the store, because another one has its name. A ledger that is already there keeps working.
+   */
+  async checkName(home: HomeSnapshot, signal: AbortSignal): Promise<void> {
+    const { log, name } = this.options;
+    if (this.recordedFor === this.stateOf(home)) return;
+    const isInStore = home.record.successor !== undefined;
+    const keys = await this.withName(signal, async (keys, setKeys) => {
+      if (!keys.includes(this.key) && (keys.length === 0 || isInStore)) await setKeys([...keys, this.key]);
+      return keys;
+    }).catch((error: unknown) => {
+      if (!isInStore) throw error;
+      log.warn({ err: error }, `Cannot record the ledger name ${name} in the store. Retrying.`);
+    });
+    if (keys === undefined) return;
+    const other = keys.find((key) => key !== this.key);
+    if (other !== undefined) {
+      const message = `The name ${name} already belongs to the ledger ${other} in the store. Set spec.store.ledgerName to a new name.`;
+      if (!isInStore) throw new ExternalStoreError(message);
+      log.warn({ failing: 'ledger name' }, message);
+    }
+    this.recordedFor = this.stateOf(home);
+  }
+
+  private async readHome(signal: AbortSignal): Promise<HomeSnapshot | undefined> {
+    const { lease, log, name, place } = this.options;
+    const home = await lease.read(signal);
+    if (home === undefined) return undefined;
+    this.useKey(home.storeKey ?? this.key);
+    if (!isUnplaced(home.record) || this.recordedFor === this.stateOf(home)) return home;
+    try {
+      const earlier = await this.findEarlier(home, signal);
+      if (earlier === undefined) {
+        this.recordedFor = this.stateOf(home);
+        return home;
+      }
+      // The nonce stays empty, so the earlier ledger is raised to the marks of the Lease as in an advance.
+      const record = { ...home.record, formatVersion: CLOSED_FORMAT, successor: `${place} ${earlier.id}` };
+      await lease.adopt(record, home, { storeKey: earlier.key, destination: place }, signal);
+      log.info({ key: earlier.key }, `Continuing the earlier ledger named ${name}.`);
+    } catch (error) {
+      // A conflict means that another replica was faster.
+      if (!(error instanceof LedgerConflict)) throw error;
+    }
+    return this.readHome(signal);
+  }
+
+  /** Returns the earlier ledger to continue, or takes the name. Rejects with `LedgerRefused` if neither is safe. */
+  private findEarlier(home: HomeSnapshot, signal: AbortSignal): Promise<{ key: string; id: string } | undefined> {
+    const { name } = this.options;
+    return this.withName(signal, async (keys, setKeys) => {
+      if (keys.includes(this.key)) return undefined;
+      const found = new Map<string, LedgerSnapshot | undefined>();
+      for (const key of keys) found.set(key, await this.withStore(key, (store) => store.read(signal)));
+      // A name may also be a key, which is how a user selects a ledger that has no name or an ambiguous one.
+      if (keys.length === 0 && name !== this.key && STORE_KEY_PATTERN.test(name)) {
+        const snapshot = await this.withStore(name, (store) => store.read(signal));
+        if (snapshot !== undefined) found.set(name, snapshot);
+      }
+      const earlier: EarlierLedger[] = [...found].map(([key, snapshot]) => ({ key, record: snapshot?.record }));
+      const start = chooseStart(home.record, name, earlier);
+      if (start.kind === 'stop') throw new LedgerRefused(start.reason);
+      if (start.kind === 'continue') return { key: start.key, id: found.get(start.key)?.id ?? '' };
+      await setKeys([this.key]);
+      return undefined;
+    });
+  }
+
+  /** Calls `use` with the keys that have the name, and a function that replaces them by compare-and-swap. */
+  private async withName<T>(
+    signal: AbortSignal,
+    use: (keys: readonly string[], setKeys: (keys: readonly string[]) => Promise<void>) => Promise<T>,
+  ): Promise<T> {
+    const call = this.withStore(NAME_PREFIX + this.options.name, async (store) => {
+      const snapshot = await store.read(signal);
+      const keys = snapshot?.record.successor?.slice(KEYS_PREFIX.length).split(' ') ?? [];
+      return use(keys, async (next) => {
+        await (snapshot ? store.write(nameRecord(next), snapshot, signal) : store.make(nameRecord(next), signal));
+      });
+    });
+    return unlessAborted(call, signal).catch((error: Error) => {
+      if (error instanceof LedgerConflict || error instanceof LedgerRefused) throw error;
+      throw new ExternalStoreError(error.message, { cause: error });
+    });
+  }
+
+  private async withStore<T>(key: string, use: (store: ExternalLedgerStore) => Promise<T>): Promise<T> {
+    const store = this.options.open(key);
+    try {
+      return await use(store);
+    } finally {
+      await store.close();
+    }
+  }
+
+  private useKey(key: string): void {
+    if (key === this.key) return;
+    void this.current.store.close();
+    this.current = { key, store: this.options.open(key) };
+  }
+
+  /** A store that has lost the name has also lost the ledger or its writes, and both end with a new epoch. */
+  private stateOf({ id, record }: HomeSnapshot): string {
+    return JSON.stringify([id, this.key, record.successor, record.successor && String(record.epoch)]);
+  }
+}
+
+function nameRecord(keys: readonly string[]): LedgerRecord {
+  const successor = KEYS_PREFIX + keys.join(' ');
+  // A record without any mark counts as damaged.
+  const marks = new Map([['none', { high: 0n }]]);
+  return { formatVersion: CLOSED_FORMAT, epoch: 0n, holder: '', leaseMs: 0, nonce: successor, marks, successor };
+}

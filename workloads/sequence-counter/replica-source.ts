@@ -1,0 +1,141 @@
+import { hasHolder, type StoreSettings } from '@sluice/contract';
+import type { Clock, Random } from '@sluice/runtime/clock';
+import type { KubeClient } from '@sluice/runtime/kube';
+import type { Logger } from '@sluice/runtime/telemetry';
+import { Allocator, type Ordering } from './core/allocator.ts';
+import type { Identity } from './core/identity.ts';
+import { limitsForOutage, type PoolLimits } from './core/pool.ts';
+import { createGaplessSource } from './gapless/gapless-source.ts';
+import type { NumberRegister } from './gapless/register.ts';
+import { createTransitionSource } from './gapless/transition-source.ts';
+import { createLeaseLedger, type LeaseLedger } from './ledger/lease-ledger.ts';
+import type { ExternalLedgerStore, Ledger } from './ledger/ledger.ts';
+import { MovableLedger } from './ledger/movable-ledger.ts';
+import { NamedLedger } from './ledger/named-ledger.ts';
+import { runReportLoop } from './ledger/report-loop.ts';
+import { gaplessNeedsPostgres } from './ledger/stores.ts';
+import { createWitness } from './ledger/witness.ts';
+import type { NumberSource, SourceTelemetry } from './number-source.ts';
+import type { ReplicaConfig } from './replica-config.ts';
+import { createSharedSource, type SharedSource } from './shared-source.ts';
+import type { Peers } from './stream/peers.ts';
+
+/** Everything outside its process that a replica uses, so that a simulation can run the same code. */
+export interface ReplicaEnvironment {
+  readonly client: KubeClient;
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Logger;
+  readonly namespace: string;
+  readonly identity: Identity;
+  /** Returns a string that is unique across all writes of all processes. */
+  readonly newNonce: () => string;
+  readonly openStore: (store: StoreSettings) => ExternalLedgerStore;
+  /** `key` returns the current key of the ledger. */
+  readonly openRegister: (store: StoreSettings, key: () => string) => NumberRegister;
+  readonly startPeers: () => Promise<Peers | undefined>;
+}
+
+export interface ReplicaParts {
+  readonly peers: Peers | undefined;
+  createSource(telemetry: SourceTelemetry): NumberSource;
+  /** Migrates the ledger and reports to the operator until `signal` aborts. */
+  runReports(source: NumberSource, signal: AbortSignal): Promise<void>;
+  close(): Promise<void>;
+}
+
+/** Assembles the ledger and the source of numbers that `config` specifies. */
+export async function assembleReplica(config: ReplicaConfig, environment: ReplicaEnvironment): Promise<ReplicaParts> {
+  const { client, clock, random, log, namespace, identity, newNonce } = environment;
+  const { name, store, counters, leaseMs } = config;
+  const timeoutMs = Math.max(leaseMs / 3, 1_000);
+  const witness = createWitness({ client, log, namespace, name, pod: identity.pod, timeoutMs });
+  const lease = createLeaseLedger({ client, clock, witness, namespace, name, timeoutMs });
+  const external = store && openExternalLedger(store, `${namespace}/${name}`, lease, environment);
+  const ledger = external?.ledger ?? lease;
+  const blockOrdering = await blockOrderingOf(config, lease);
+  const peers = blockOrdering && hasHolder(blockOrdering) ? await environment.startPeers() : undefined;
+
+  function createBlocks(ordering: Ordering, from: Ledger, telemetry: SourceTelemetry): SharedSource {
+    const allocator = new Allocator({
+      ordering,
+      identity,
+      counters: counters.filter(({ series }) => series === undefined),
+      leaseMs,
+      pool: poolLimits(ordering, config.outageBudgetSeconds),
+      newNonce,
+      // Log each block for audits, which may ask years later which replica issued a number and when.
+      onBlock: (counter, { first, count }, epoch) =>
+        log.info({ counter, first: String(first), count, epoch: String(epoch) }, 'numbers reserved'),
+      ...(peers !== undefined && { endpoint: peers.endpoint }),
+    });
+    return createSharedSource(
+      { clock, log, allocator, ledger: from, witness, storeTimeoutMs: timeoutMs, peers },
+      telemetry,
+    );
+  }
+
+  function createSource(telemetry: SourceTelemetry): NumberSource {
+    if (config.ordering !== 'Gapless') return createBlocks(config.ordering, ledger, telemetry);
+    if (store === undefined || external === undefined) throw gaplessNeedsPostgres();
+    const register = environment.openRegister(store, external.key);
+    const absenceReason = (): string | undefined => external.ledger.absenceReason;
+    const gapless = createGaplessSource(
+      { clock, log, counters, register, readFloor: lease.readFloor, witness, absenceReason },
+      telemetry,
+    );
+    if (blockOrdering === undefined) return gapless;
+    return createTransitionSource({
+      clock,
+      leaseMs,
+      ledger,
+      gapless,
+      createBlocks: (from) => createBlocks(blockOrdering, from, telemetry),
+      isRolledOut: async (signal) => (await lease.readOrdering(signal)) === 'Gapless',
+    });
+  }
+
+  return {
+    peers,
+    createSource,
+    runReports: (source, signal) => runReportLoop({ clock, random, ledger: external?.ledger, witness, source }, signal),
+    close: () => ledger.close(),
+  };
+}
+
+function openExternalLedger(
+  store: StoreSettings,
+  defaultName: string,
+  lease: LeaseLedger,
+  { clock, log, openStore }: ReplicaEnvironment,
+): { readonly ledger: MovableLedger; readonly key: () => string } {
+  const { place, ledger: key, ledgerName: name = defaultName } = store;
+  const named = new NamedLedger({ log, lease, place, name, key, open: (ledger) => openStore({ ...store, ledger }) });
+  const { home, away } = named;
+  const ledger = new MovableLedger({
+    clock,
+    home,
+    away,
+    place,
+    checkName: (found, signal) => named.checkName(found, signal),
+  });
+  return { ledger, key: () => named.key };
+}
+
+/**
+ * Returns the ordering under which the replica reserves blocks. A `Gapless` replica does so only while the rollout from
+ * another ordering is in progress. If it cannot tell, it does not, which costs at most a gap.
+ */
+async function blockOrderingOf({ ordering }: ReplicaConfig, lease: LeaseLedger): Promise<Ordering | undefined> {
+  if (ordering !== 'Gapless') return ordering;
+  const previous = await lease.readOrdering(new AbortController().signal).catch(() => undefined);
+  if (previous === undefined || previous === 'Gapless') return undefined;
+  // Only a holder can return all unused numbers.
+  return previous === 'Unique' ? 'Strict' : previous;
+}
+
+/** Returns the block size limits. `Unique` reserves enough numbers to last for the configured outage budget. */
+function poolLimits(ordering: Ordering, outageBudgetSeconds: number): PoolLimits {
+  if (ordering !== 'Unique') return { horizonSeconds: 60, smallestBlock: 100, largestBlock: 1_000_000 };
+  return limitsForOutage(outageBudgetSeconds);
+}
