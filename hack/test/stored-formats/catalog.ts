@@ -113,6 +113,7 @@ export const catalog: readonly Fixture[] = [
   { writer: 'gapless-table', commit: '8997417', versions: { gaplessTable: [2] } },
   // This commit is the first that stores the format version in the PostgreSQL table's comment.
   { writer: 'gapless-table', commit: 'a641843', versions: { gaplessTable: [2] } },
+  { writer: 'gapless-table', commit: '153a69b', versions: { gaplessTable: [3] } },
   { writer: 'trade-history', commit: '7f4e4fe', versions: { tradeHistory: [1] } },
   { writer: 'archived-history', commit: 'b3a4cdb', versions: { tradeHistory: [1] } },
   { writer: 'archived-history', commit: '1913f9f', versions: { tradeHistory: [2] } },
