@@ -11,6 +11,7 @@ export const STANDALONE_TESTS: readonly string[] = [
   'workloads/order-book-verification/bad-input/bad-input',
   'workloads/order-book-verification/kills/binary-orders',
   'workloads/sequence-counter/repeated-flag',
+  'workloads/sequence-counter/standalone/data-folder',
   'workloads/sequence-counter/standalone/manifest',
   'workloads/sequence-counter-client/client',
 ].map((name) => `${name}.integration.test.ts`);

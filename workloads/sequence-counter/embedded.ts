@@ -12,21 +12,32 @@ import {
 import { systemClock } from '@sluice/runtime/clock';
 import { createLogger, type Logger } from '@sluice/runtime/telemetry';
 import type { CounterConfig } from './core/record.ts';
+import type { LedgerSnapshot } from './core/regression-check.ts';
 import { createCounterService } from './counter-service.ts';
 import { rejections } from './errors.ts';
-import { openFileLedger } from './ledger/file-ledger.ts';
+import { hasFileLedger, openFileLedger } from './ledger/file-ledger.ts';
+import type { LedgerStore } from './ledger/ledger.ts';
 import { openPostgresLedger, unusableDatabase } from './ledger/postgres-ledger.ts';
 import type { NumberSource, SourceTelemetry } from './number-source.ts';
 import { parseCounters } from './standalone/counter-names.ts';
+import { DataFolder } from './standalone/data-folder.ts';
 import { withAdvanceHint } from './standalone/guarded-allocator.ts';
 import { GuardedLedger } from './standalone/guarded-ledger.ts';
 import { checkManifest, type Manifest } from './standalone/manifest.ts';
 import { blockSource, gaplessSource } from './standalone/sources.ts';
-import { openStateDirectory } from './standalone/state-directory.ts';
+import { openStateDirectory, type StateDirectory } from './standalone/state-directory.ts';
+
+/** How often a process checks that its ledger file is still in place. */
+const FILE_POLL_MS = 1_000;
+
+interface FolderStore {
+  readonly folder: string;
+  /** Whether to disregard the ledger that the state directory has recorded for the folder. */
+  readonly isNew: boolean;
+}
 
 /** The location of the ledger: a folder that only this process uses, or a database shared with other processes. */
-export type EmbeddedStore =
-  { readonly folder: string } | { readonly url: string; readonly name: string; readonly isNew: boolean };
+export type EmbeddedStore = FolderStore | { readonly url: string; readonly name: string; readonly isNew: boolean };
 
 export interface EmbeddedOptions {
   readonly version: string;
@@ -102,17 +113,42 @@ async function openLedger(
   log: Logger,
 ): Promise<GuardedLedger> {
   const copy = openStateDirectory(stateDir, process.env, log);
-  const opened =
-    'folder' in store ? openFileLedger(store.folder, counters) : await openPostgresLedger({ ...store, counters, log });
+  if ('folder' in store) return openInFolder(store, counters, copy, log);
+  const opened = await openPostgresLedger({ ...store, counters, log });
   const ledger = new GuardedLedger({ store: opened, copy, log, newNonce: randomUUID });
-  await ledger.read(new AbortController().signal).catch((error: Error) => {
-    throw error instanceof CodedError ? error : unusableDatabase(error);
-  });
-  // Refuse to start if a file ledger was stopped after a rollback. A running process would lock the file, and
-  // `sluice-counter advance` could then not repair the ledger.
-  if ('folder' in store && ledger.stopReason !== undefined)
-    throw rejections.regressed(withAdvanceHint(ledger.stopReason));
+  await firstRead(ledger);
   return ledger;
+}
+
+async function openInFolder(
+  { folder, isNew }: FolderStore,
+  counters: readonly CounterConfig[],
+  copy: StateDirectory,
+  log: Logger,
+): Promise<GuardedLedger> {
+  const dataFolder = new DataFolder(folder, copy);
+  if (isNew && hasFileLedger(folder))
+    log.warn(`${folder} already has a ledger, which is used. Omit --new-ledger, so that its deletion is detected.`);
+  if (!isNew) dataFolder.rejectIfMissing();
+  const store = openFileLedger(folder, counters);
+  if (!isNew) dataFolder.rejectIfReplaced(await firstRead(store));
+  const ledger = new GuardedLedger({ store, copy, log, newNonce: randomUUID, pollMs: FILE_POLL_MS });
+  const { id } = await firstRead(ledger);
+  dataFolder.remember(id);
+  // Refuse to start if the ledger was stopped after a rollback. A running process would lock the file, and
+  // `sluice-counter advance` could then not repair the ledger.
+  if (ledger.stopReason !== undefined) throw rejections.regressed(withAdvanceHint(ledger.stopReason));
+  return ledger;
+}
+
+async function firstRead(ledger: LedgerStore): Promise<LedgerSnapshot> {
+  try {
+    const snapshot = await ledger.read(new AbortController().signal);
+    if (snapshot === undefined) throw new Error('the ledger was deleted');
+    return snapshot;
+  } catch (error) {
+    throw error instanceof CodedError ? error : unusableDatabase(error as Error);
+  }
 }
 
 function withoutPassword(url: string): string {

@@ -69,12 +69,12 @@ export function counterCommand(version: string, actions?: Actions): Command {
     .addOption(
       new Option(
         '--new-ledger',
-        'with --ledger: create the ledger; use only on the first start, because a new ledger starts from the beginning',
+        'create a ledger that starts from the beginning; use it only once: with --ledger on the first start, or with --data to start over after the ledger was deleted',
       ).default(false),
     )
     .option(
       '--state-dir <folder>',
-      'with --data or --ledger: keep a copy of the high-water marks here to detect a restored ledger (default: $XDG_STATE_HOME/sluice-counter or ~/.local/state/sluice-counter)',
+      'with --data or --ledger: keep a copy of the high-water marks here to detect a restored or deleted ledger (default: $XDG_STATE_HOME/sluice-counter or ~/.local/state/sluice-counter)',
     )
     .option('--no-state-dir', 'do not keep a copy of the high-water marks outside the ledger')
     .addOption(

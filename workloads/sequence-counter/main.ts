@@ -8,7 +8,7 @@ import { type Manifest, readManifest } from './standalone/manifest.ts';
 const version = process.env.APP_VERSION ?? '1.0.0';
 
 function storeOf({ data, ledger = '', ledgerName: name, newLedger: isNew }: Flags): EmbeddedStore {
-  return data === undefined ? { url: ledger, name, isNew } : { folder: data };
+  return data === undefined ? { url: ledger, name, isNew } : { folder: data, isNew };
 }
 
 async function manifestOf({ manifest }: Flags): Promise<Manifest | undefined> {

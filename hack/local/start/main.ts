@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parse, stringify } from 'yaml';
 import repository from '../../../package.json' with { type: 'json' };
 import { createCommand, integer, runProgram } from '../../../workloads/kit/index.ts';
+import { hasFileLedger } from '../../../workloads/sequence-counter/ledger/file-ledger.ts';
 import { programPath } from '../../test/programs.ts';
 import { rejectFlagsTakenByNpm } from '../install/npm-flags.ts';
 import { placeOrders, SAMPLE_SYMBOL, sampleRound } from './sample-traffic.ts';
@@ -72,6 +73,8 @@ async function main(): Promise<void> {
   const bookFlags = ['--symbols', await symbolsFile(flags), '--data', flags.data, '--loopback-only'];
   const book = await startServer(programPath('order-book'), flags.bookPort, bookFlags);
   const counterFlags = ['--data', flags.data];
+  // Deleting the directory resets this sample. The counter would otherwise refuse to start over.
+  if (!hasFileLedger(flags.data)) counterFlags.push('--new-ledger');
   const counter = await startServer(programPath('sequence-counter'), flags.counterPort, counterFlags);
   const servers = [book, counter];
 

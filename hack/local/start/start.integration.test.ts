@@ -67,3 +67,14 @@ test('npm start shows a labeled trade, serves both programs, and keeps their dat
   expect(stdout).toContain(`Port ${port} is not available`);
   expect(stdout).not.toContain('Sample traffic');
 });
+
+test('npm start starts over after its data directory was deleted', async () => {
+  const data = await dataFolder();
+  for (let run = 0; run < 2; run++) {
+    const started = start(data, '--no-sample-traffic');
+    const { counter } = await started.printed('Press Ctrl-C');
+    expect(await json(`${counter}/v1/next`, 'POST')).toMatchObject({ value: '1' });
+    await started.stop();
+    await rm(data, { recursive: true });
+  }
+});

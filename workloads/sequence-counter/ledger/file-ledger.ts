@@ -1,11 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { accessSync, constants, existsSync, linkSync, mkdirSync, statSync, unlinkSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { paddedValue } from '@sluice/contract';
 import { CodedError, createdDirectories } from '@sluice/kit';
 import { syncDirectoryBlocking } from '@sluice/kit/sync-directory';
+import { trackFile } from '@sluice/kit/track-file';
 import { type CounterConfig, emptyRecord, type LedgerRecord } from '../core/record.ts';
+import { LedgerRefused } from '../core/regression-check.ts';
 import { parseValue } from '../core/value.ts';
 import { counterErrors } from '../errors.ts';
 import { type Ledger, LedgerConflict } from './ledger.ts';
@@ -28,6 +30,11 @@ interface MarkRow {
 
 const FILE_NAME = 'ledger.sqlite';
 
+/** Makes a commit survive a power failure. On macOS, a plain fsync leaves the data in the drive's cache. */
+export const DURABLE_COMMITS = 'PRAGMA synchronous = FULL; PRAGMA fullfsync = ON;';
+
+const DETACHED = `${FILE_NAME} was deleted, moved or replaced while this process was using it. Stop the process, and then put the file back or run "sluice-counter advance <counter>=<number> --new-ledger"`;
+
 const SCHEMA = `
   CREATE TABLE ledger (
     one INTEGER PRIMARY KEY CHECK (one = 1),
@@ -41,7 +48,7 @@ const SCHEMA = `
  * Opens a ledger in a SQLite file, for one process at a time. The file stays locked while the process runs, and the
  * kernel releases the lock on exit, so a free lock proves that the previous process is gone. A write succeeds only
  * after fsync. An existing file that holds no ledger is rejected, because restarting at 1 would issue duplicate
- * numbers.
+ * numbers. Once the file has been deleted, moved or replaced, every read and write rejects with `LedgerRefused`.
  */
 export function openFileLedger(
   folder: string,
@@ -57,15 +64,40 @@ export function openFileLedger(
     const database = openLedger(path);
     // Make the new file's directory entry durable too.
     syncDirectoryBlocking(folder);
-    return {
-      read: async () => readSnapshot(database),
-      readFloor: async () => undefined,
-      write: async (record, over) => writeRecord(database, record, Number(over.version), over.id),
-      close: async () => database.close(),
-    };
+    return ledgerIn(database, trackFile(resolve(path)));
   } catch (error) {
     throw openError(error, path);
   }
+}
+
+/** SQLite can keep using a file that is no longer at its path, but the next process would not see those writes. */
+function ledgerIn(database: DatabaseSync, isInPlace: () => boolean): Ledger {
+  // A file that returns stays refused, because another ledger may have issued numbers in its place.
+  let wasDetached = false;
+  const isDetached = (): boolean => {
+    wasDetached ||= !isInPlace();
+    return wasDetached;
+  };
+  const rejectIfDetached = (): void => {
+    if (isDetached()) throw new LedgerRefused(DETACHED);
+  };
+  return {
+    async read() {
+      rejectIfDetached();
+      return readSnapshot(database);
+    },
+    readFloor: async () => undefined,
+    async write(record, over) {
+      rejectIfDetached();
+      const version = writeRecord(database, record, Number(over.version), over.id);
+      rejectIfDetached();
+      return version;
+    },
+    async close() {
+      // On close, SQLite deletes its rollback journal by path, which may by now be that of another ledger.
+      if (!isDetached()) database.close();
+    },
+  };
 }
 
 export function hasFileLedger(folder: string): boolean {
@@ -81,7 +113,7 @@ function createLedger(path: string, record: LedgerRecord): void {
   try {
     const database = new DatabaseSync(draft);
     try {
-      database.exec('PRAGMA synchronous = FULL; BEGIN EXCLUSIVE;');
+      database.exec(`${DURABLE_COMMITS} BEGIN EXCLUSIVE;`);
       database.exec(SCHEMA);
       database.prepare('INSERT INTO ledger VALUES (1, ?, 0, ?, ?, ?, ?, ?)').run(...columnsOf(randomUUID(), record));
       saveMarks(database, record);
@@ -105,7 +137,7 @@ function openLedger(path: string): DatabaseSync {
     );
   const database = new DatabaseSync(path);
   try {
-    database.exec('PRAGMA locking_mode = EXCLUSIVE; PRAGMA synchronous = FULL; BEGIN EXCLUSIVE; COMMIT;');
+    database.exec(`PRAGMA locking_mode = EXCLUSIVE; ${DURABLE_COMMITS} BEGIN EXCLUSIVE; COMMIT;`);
     checkPages(database);
     const found = readSnapshot(database);
     if (found === undefined) throw new Error('it contains no ledger record');

@@ -4,14 +4,16 @@ import { CodedError } from '@sluice/kit';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { inCycle } from '../core/cycle.ts';
 import { type CounterConfig, emptyRecord } from '../core/record.ts';
+import type { LedgerSnapshot } from '../core/regression-check.ts';
 import type { EmbeddedStore } from '../embedded.ts';
 import { counterErrors } from '../errors.ts';
 import { hasFileLedger, openFileLedger } from '../ledger/file-ledger.ts';
 import { LedgerConflict, type LedgerStore } from '../ledger/ledger.ts';
 import { openPostgresLedger, unusableDatabase } from '../ledger/postgres-ledger.ts';
 import { parseCounters, parseTargets } from './counter-names.ts';
+import { DataFolder } from './data-folder.ts';
 import type { Manifest } from './manifest.ts';
-import { advance, type Numbers, noProgress, progressOf } from './safety-stop.ts';
+import { advance, furthest, type Numbers, noProgress, type Progress, progressOf } from './safety-stop.ts';
 import { type MarkCopy, openStateDirectory } from './state-directory.ts';
 
 export interface AdvanceOptions {
@@ -32,21 +34,26 @@ export async function runAdvance(options: AdvanceOptions): Promise<void> {
   const given = parseTargets(options.targets);
   const counters = options.manifest?.counters ?? parseCounters(given.keys());
   const targets = beforeNextStep(given, counters);
-  // A new ledger is created with the target numbers already applied, so that no running process can read it with the
-  // counters at their start values.
-  const initial = advance(emptyRecord(counters, 0), noProgress, targets, randomUUID());
   if ('folder' in store && !newLedger && !hasFileLedger(store.folder)) {
     const message = `There is no ledger in ${store.folder}. Check the path, or add --new-ledger to recreate a lost ledger.`;
     throw new CodedError(counterErrors.ledgerUnreadable, message);
   }
   const copy = openStateDirectory(options.stateDir, process.env, log);
+  const dataFolder = 'folder' in store ? new DataFolder(store.folder, copy) : undefined;
   const isCreated = 'folder' in store ? !hasFileLedger(store.folder) : newLedger;
+  const earlier = { epoch: 0n, highs: dataFolder?.earlierMarks() ?? new Map() };
+  // A new ledger is created with the target numbers already applied, so that no running process can read it with the
+  // counters at their start values.
+  const initial = advance(emptyRecord(counters, 0), isCreated ? earlier : noProgress, targets, randomUUID());
   const ledger =
     'folder' in store
       ? openFileLedger(store.folder, counters, initial)
       : await openPostgresLedger({ ...store, counters, initial, log });
   try {
-    if (!isCreated) await advanceLedger(ledger, copy, targets);
+    if (!isCreated) await advanceLedger(ledger, copy, earlier, targets);
+    const { id, record } = await readLedger(ledger);
+    copy.save(id, progressOf(record).highs);
+    dataFolder?.remember(id);
   } catch (error) {
     throw error instanceof CodedError ? error : unusableDatabase(error as Error);
   } finally {
@@ -69,17 +76,20 @@ function beforeNextStep(targets: Numbers, counters: readonly CounterConfig[]): N
 }
 
 /** Repeats the compare-and-swap while running processes change the ledger. */
-async function advanceLedger(ledger: LedgerStore, copy: MarkCopy, targets: Numbers): Promise<void> {
-  const { signal } = new AbortController();
-  const snapshot = await ledger.read(signal);
-  if (snapshot === undefined) throw new Error('the ledger was deleted');
-  const known = { epoch: 0n, highs: copy.load(snapshot.id) };
+async function advanceLedger(ledger: LedgerStore, copy: MarkCopy, earlier: Progress, targets: Numbers): Promise<void> {
+  const snapshot = await readLedger(ledger);
+  const known = furthest(earlier, { epoch: 0n, highs: copy.load(snapshot.id) });
   try {
     const record = advance(snapshot.record, known, targets, randomUUID());
-    await ledger.write(record, snapshot, signal);
-    copy.save(snapshot.id, progressOf(record).highs);
+    await ledger.write(record, snapshot, new AbortController().signal);
   } catch (error) {
     if (!(error instanceof LedgerConflict)) throw error;
-    await advanceLedger(ledger, copy, targets);
+    await advanceLedger(ledger, copy, earlier, targets);
   }
+}
+
+async function readLedger(ledger: LedgerStore): Promise<LedgerSnapshot> {
+  const snapshot = await ledger.read(new AbortController().signal);
+  if (snapshot === undefined) throw new Error('the ledger was deleted');
+  return snapshot;
 }

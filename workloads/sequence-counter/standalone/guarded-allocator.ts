@@ -1,4 +1,10 @@
-import { Allocator, type AllocatorOptions, type AllocatorView, type TakeResult } from '../core/allocator.ts';
+import {
+  Allocator,
+  type AllocatorAction,
+  type AllocatorOptions,
+  type AllocatorView,
+  type TakeResult,
+} from '../core/allocator.ts';
 import type { Instant } from '../core/lease-clock.ts';
 import type { GuardedLedger } from './guarded-ledger.ts';
 
@@ -9,12 +15,13 @@ export function withAdvanceHint(reason: string): string {
 
 /**
  * An allocator that tells clients and the log why the ledger was stopped after a rollback. The base `Allocator` sees
- * only that the ledger record is closed.
+ * only that the ledger record is closed. It also reads the ledger as often as the ledger requires.
  */
 export class GuardedAllocator extends Allocator {
-  private readonly ledger: Pick<GuardedLedger, 'stopReason'>;
+  private readonly ledger: Pick<GuardedLedger, 'stopReason' | 'pollMs'>;
+  private nudgeAt = 0;
 
-  constructor(options: AllocatorOptions, ledger: Pick<GuardedLedger, 'stopReason'>) {
+  constructor(options: AllocatorOptions, ledger: Pick<GuardedLedger, 'stopReason' | 'pollMs'>) {
     super(options);
     this.ledger = ledger;
   }
@@ -22,6 +29,17 @@ export class GuardedAllocator extends Allocator {
   override take(name: string, count: number, now: Instant): TakeResult {
     const taken = super.take(name, count, now);
     return taken.kind === 'regressed' ? { ...taken, reason: this.explain(taken.reason) } : taken;
+  }
+
+  override next(now: Instant): AllocatorAction {
+    const { pollMs } = this.ledger;
+    if (pollMs === undefined) return super.next(now);
+    if (now.monotonic >= this.nudgeAt) {
+      this.nudgeAt = now.monotonic + pollMs;
+      this.nudge();
+    }
+    const action = super.next(now);
+    return action.kind === 'wait' ? { kind: 'wait', until: Math.min(action.until, this.nudgeAt) } : action;
   }
 
   override view(now: Instant): AllocatorView {

@@ -10,6 +10,8 @@ export interface GuardedLedgerOptions {
   readonly copy: MarkCopy;
   readonly log: Logger;
   readonly newNonce: () => string;
+  /** How often the ledger must be read, in ms. By default, the allocator decides. */
+  readonly pollMs?: number;
 }
 
 /**
@@ -30,6 +32,10 @@ export class GuardedLedger implements Ledger {
   /** The reason why the ledger is marked as stopped, as of the last read, or undefined if it is not stopped. */
   get stopReason(): string | undefined {
     return this.reason;
+  }
+
+  get pollMs(): number | undefined {
+    return this.options.pollMs;
   }
 
   async read(signal: AbortSignal): Promise<LedgerSnapshot | undefined> {

@@ -1,11 +1,14 @@
-import { accessSync, constants, existsSync, mkdirSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { accessSync, constants, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { paddedValue } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
+import { syncDirectoryBlocking } from '@sluice/kit/sync-directory';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { parseValue } from '../core/value.ts';
 import { counterErrors } from '../errors.ts';
+import { DURABLE_COMMITS } from '../ledger/file-ledger.ts';
 import type { Numbers } from './safety-stop.ts';
 
 /** A copy of the high-water marks outside the ledger, which reveals a restore that happened while no process was running. */
@@ -16,6 +19,16 @@ export interface MarkCopy {
   save(ledgerId: string, highs: Numbers): void;
 }
 
+/** The ID of the ledger that was last used in each `--data` folder, by the folder's absolute path. */
+interface FolderIndex {
+  /** Returns undefined if no ledger was recorded. Throws SLUICE_STATE_UNUSABLE if the record cannot be read. */
+  ledgerAt(folder: string): string | undefined;
+  /** Logs a failure instead of throwing. The caller must hold the lock of the ledger. */
+  saveLedgerAt(folder: string, ledgerId: string): void;
+}
+
+export type StateDirectory = MarkCopy & FolderIndex;
+
 /** The format version of a state file, stored as SQLite's `user_version`. */
 export const STATE_FORMAT = 1;
 
@@ -25,19 +38,28 @@ export const STATE_FORMAT = 1;
  */
 const LOCK_TIMEOUT_MS = 2_000;
 
-const noCopy: MarkCopy = { load: () => new Map(), save: () => undefined };
+const noCopy: StateDirectory = {
+  load: () => new Map(),
+  save: () => undefined,
+  ledgerAt: () => undefined,
+  saveLedgerAt: () => undefined,
+};
 
 /**
  * Opens the directory that `--state-dir` names, or none for `--no-state-dir`. Throws SLUICE_STATE_UNUSABLE if it is not
  * writable. Without either flag, uses the user's state directory and only logs that problem.
  */
-export function openStateDirectory(flag: string | false | undefined, env: NodeJS.ProcessEnv, log: Logger): MarkCopy {
+export function openStateDirectory(
+  flag: string | false | undefined,
+  env: NodeJS.ProcessEnv,
+  log: Logger,
+): StateDirectory {
   if (flag === false) return noCopy;
   try {
     const directory = flag ?? defaultDirectory(env);
     mkdirSync(directory, { recursive: true });
     accessSync(directory, constants.R_OK | constants.W_OK | constants.X_OK);
-    return copyIn(directory, log);
+    return { ...copyIn(directory, log), ...indexIn(directory, log) };
   } catch (cause) {
     const problem = `The state directory cannot be used: ${(cause as Error).message}.`;
     const remedy = 'Set --state-dir to a writable directory, or use --no-state-dir.';
@@ -78,6 +100,36 @@ function copyIn(directory: string, log: Logger): MarkCopy {
   };
 }
 
+/** Each folder has a file that is named after the SHA-256 hash of its path, and that contains only the ledger's UUID. */
+function indexIn(directory: string, log: Logger): FolderIndex {
+  const pathOf = (folder: string): string =>
+    join(directory, `${createHash('sha256').update(folder).digest('hex')}.ledger-id`);
+  return {
+    ledgerAt(folder) {
+      const path = pathOf(folder);
+      if (!existsSync(path)) return undefined;
+      try {
+        const ledgerId = readFileSync(path, 'utf8').trim();
+        if (!/^[\da-f-]{36}$/.test(ledgerId)) throw new Error('it contains no ledger ID');
+        return ledgerId;
+      } catch (cause) {
+        const message = `Cannot read ${path}: ${(cause as Error).message}. Delete the file if you are sure that the ledger in ${folder} was not deleted or replaced.`;
+        throw new CodedError(counterErrors.stateUnusable, message, { cause });
+      }
+    },
+    saveLedgerAt(folder, ledgerId) {
+      const path = pathOf(folder);
+      try {
+        writeFileSync(`${path}.new`, `${ledgerId}\n`, { flush: true });
+        renameSync(`${path}.new`, path);
+        syncDirectoryBlocking(directory);
+      } catch (error) {
+        log.warn({ err: error }, `Cannot write ${path}. The deletion of ${folder} may not be detected.`);
+      }
+    },
+  };
+}
+
 function withDatabase<T>(path: string, body: (database: DatabaseSync) => T): T {
   const database = new DatabaseSync(path, { timeout: LOCK_TIMEOUT_MS });
   try {
@@ -101,7 +153,7 @@ function readMarks(database: DatabaseSync): Numbers {
 }
 
 function raiseMarks(database: DatabaseSync, highs: Numbers): void {
-  database.exec('PRAGMA synchronous = FULL; BEGIN IMMEDIATE');
+  database.exec(`${DURABLE_COMMITS} BEGIN IMMEDIATE`);
   if (formatOf(database) === 0) {
     database.exec(
       `CREATE TABLE mark (name TEXT PRIMARY KEY, high TEXT NOT NULL) STRICT; PRAGMA user_version = ${STATE_FORMAT}`,

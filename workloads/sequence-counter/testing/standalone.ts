@@ -10,6 +10,8 @@ export interface StandaloneProcess {
   readonly url: string;
   /** Requests one number. Resolves to it, or to the code and detail of the error. */
   next(): Promise<string>;
+  /** Returns what the process has printed so far. */
+  output(): string;
   end(signal: NodeJS.Signals): Promise<void>;
 }
 
@@ -57,7 +59,7 @@ export function createMachine(): Machine {
         const { value, code, detail } = (await response.json()) as Partial<Record<string, string>>;
         return value ?? `${code}: ${detail}`;
       };
-      return { url, next, end };
+      return { url, next, output: () => chunks.join(''), end };
     },
   };
 }
