@@ -6,6 +6,7 @@ export const STANDALONE_TESTS: readonly string[] = [
   'hack/local/install/install',
   'hack/local/start/start',
   'workloads/order-book/crash',
+  'workloads/order-book/directory-lost',
   'workloads/order-book-client/accounts',
   'workloads/order-book-client/client',
   'workloads/order-book-verification/bad-input/bad-input',

@@ -83,6 +83,11 @@ export const errors = defineErrors({
     title: 'The volume has a replicated log, but the order book is configured with a file journal',
   },
   directoryUnusable: { code: 'SLUICE_DIRECTORY_UNUSABLE', status: 500, title: 'The data directory cannot be used' },
+  directoryLost: {
+    code: 'SLUICE_DIRECTORY_LOST',
+    status: 500,
+    title: 'The data directory or its journal was deleted, moved or replaced while in use',
+  },
   unreachable: { code: 'SLUICE_UNREACHABLE', status: 503, title: 'The order book is unreachable' },
   ambiguousSymbol: {
     code: 'SLUICE_AMBIGUOUS_SYMBOL',

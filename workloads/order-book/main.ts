@@ -7,6 +7,7 @@ import {
   installShutdown,
   listenHost,
   runProgram,
+  type ShutdownStep,
   startFaultReporter,
   startTracing,
   trackFaults,
@@ -28,6 +29,7 @@ import { pageMode } from './page/routes.ts';
 import { publishFromOptions } from './publishing/flags.ts';
 import { type BookService, startBook } from './service/book-service.ts';
 import { DataGuard } from './service/data-guard.ts';
+import { watchDirectory } from './service/directory-watch.ts';
 import { startLeaderLease } from './service/leader-lease.ts';
 import { followLeaseTimeline } from './service/lease-timeline.ts';
 import { podAdmission } from './service/pod-admission.ts';
@@ -94,15 +96,20 @@ async function main(): Promise<void> {
   });
   process.off('SIGTERM', end);
   const steps = [...service.stopSteps];
+  const stopBeforeStore = (step: ShutdownStep): void => {
+    const index = steps.findIndex(({ name }) => name === 'store');
+    steps.splice(index, 0, step);
+  };
+  if (pod === undefined) {
+    // Exit without a graceful shutdown, which would write a snapshot to whatever directory is now at the path.
+    const exit = (error: Error): void => void runProgram(() => Promise.reject(error));
+    stopBeforeStore(watchDirectory(systemClock, service.store, exit));
+  }
   if (backup !== undefined) {
     const { exchange } = service.store;
     const thread = startBackupThread({ location: backup, directory, logLevel: flags.logLevel }, exchange, systemClock);
     // The last snapshot lets the store discard the journal, so the rest of it is archived first.
-    steps.splice(
-      steps.findIndex(({ name }) => name === 'store'),
-      0,
-      thread,
-    );
+    stopBeforeStore(thread);
   }
   if (members !== undefined) steps.push(members.stopStep);
   if (pod !== undefined) {

@@ -45,5 +45,10 @@ export interface BookStore {
    * Transfers leadership, if this member is the leader and another is available. Absent if the book is not replicated.
    */
   handOver?(): Promise<void>;
+  /**
+   * Rejects with SLUICE_DIRECTORY_LOST if the journal or its directory was deleted, moved or replaced. Absent if the book
+   * is replicated.
+   */
+  verifyFiles?(): Promise<void>;
   close(): Promise<void>;
 }

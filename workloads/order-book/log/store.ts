@@ -147,6 +147,10 @@ export class Store implements BookStore {
     return events.lead();
   }
 
+  async verifyFiles(): Promise<void> {
+    await this.journal.verifyFiles?.();
+  }
+
   /**
    * Writes a final snapshot if commands were applied since the last one, and releases the directory. The caller must
    * have stopped submitting commands.

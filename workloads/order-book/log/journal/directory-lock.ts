@@ -8,6 +8,10 @@ const SQLITE_BUSY = 5;
 const SQLITE_FULL = 13;
 const SQLITE_CANTOPEN = 14;
 
+export function lockPath(directory: string): string {
+  return join(directory, 'lock');
+}
+
 /**
  * Locks the data directory exclusively and returns a function that releases the lock. Throws SLUICE_DIRECTORY_IN_USE if
  * another process holds the lock, and SLUICE_DISK_FULL or SLUICE_DIRECTORY_UNUSABLE if the lock cannot be created.
@@ -18,7 +22,7 @@ const SQLITE_CANTOPEN = 14;
 export function lockDirectory(directory: string): () => void {
   let database: DatabaseSync | undefined;
   try {
-    database = new DatabaseSync(join(directory, 'lock'), { timeout: 1_000 });
+    database = new DatabaseSync(lockPath(directory), { timeout: 1_000 });
     database.exec('BEGIN EXCLUSIVE');
   } catch (error) {
     database?.close();

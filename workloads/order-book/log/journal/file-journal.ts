@@ -3,6 +3,7 @@ import { CodedError } from '@sluice/kit/coded-error';
 import { errors } from '../../errors.ts';
 import { type Disk, type DiskFile, isDiskFull, isForbidden } from './disk.ts';
 import { diskFullAtStartup, reasonOf } from './failure.ts';
+import type { JournalEnd } from './file-check.ts';
 import { END_MARK, encodeHeader, FRAME_HEADER_BYTES, type Frame } from './frame.ts';
 import type { Journal } from './journal.ts';
 import { type JournalTail, type ReadOptions, type ReadReport, readJournal } from './journal-reader.ts';
@@ -40,6 +41,7 @@ export async function openFileJournal(
 /** The segment that is appended to. */
 interface OpenSegment {
   readonly file: DiskFile;
+  readonly path: string;
   length: number;
   /** The size in bytes up to which frames are appended to this segment, or 0 if none can be appended. */
   capacity: number;
@@ -73,6 +75,10 @@ export class FileJournal implements Journal {
     } catch (error) {
       throw openError(options.directory, error);
     }
+  }
+
+  get end(): JournalEnd {
+    return { path: this.segment.path, length: this.segment.length };
   }
 
   async append(frame: Frame): Promise<void> {
@@ -184,12 +190,13 @@ function lengthOf(frame: Frame): number {
 async function openSegment(options: FileJournalOptions, tail: JournalTail): Promise<OpenSegment> {
   const { start, length, capacity } = tail;
   if (length === 0) return createSegment(options, start, 0);
-  const file = await options.disk.open(join(options.directory, segmentName(start)));
+  const path = join(options.directory, segmentName(start));
+  const file = await options.disk.open(path);
   if (capacity === 0) {
     await file.truncate(length);
     await file.datasync();
   }
-  return { file, length, capacity };
+  return { file, path, length, capacity };
 }
 
 /**
@@ -204,9 +211,10 @@ async function createSegment(options: FileJournalOptions, start: number, zeros: 
     const capacity = zeros === 0 ? await fill(file, segmentBytes) : zeros;
     await file.write(encodeSegmentHeader(start), 0);
     await file.datasync();
-    await disk.rename(path, join(directory, segmentName(start)));
+    const finalPath = join(directory, segmentName(start));
+    await disk.rename(path, finalPath);
     await disk.syncDirectory(directory);
-    return { file, length: SEGMENT_HEADER_BYTES, capacity };
+    return { file, path: finalPath, length: SEGMENT_HEADER_BYTES, capacity };
   } catch (error) {
     await file.close();
     await disk.remove(path).catch(() => undefined);

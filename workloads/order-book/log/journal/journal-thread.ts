@@ -1,7 +1,9 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { blockingDisk } from './blocking-disk.ts';
+import { lockPath } from './directory-lock.ts';
 import { disk } from './disk.ts';
 import { failureOf } from './failure.ts';
+import { FileCheck } from './file-check.ts';
 import { FileJournal } from './file-journal.ts';
 import type { Reply, Request, ThreadOptions } from './threaded-journal.ts';
 
@@ -11,14 +13,19 @@ import type { Reply, Request, ThreadOptions } from './threaded-journal.ts';
  * Background work runs in the Node.js thread pool.
  */
 const { directory, segmentBytes, tail } = workerData as ThreadOptions;
-const opened = FileJournal.open({ disk: blockingDisk, background: disk, directory, segmentBytes }, tail);
+const opened = FileJournal.open({ disk: blockingDisk, background: disk, directory, segmentBytes }, tail).then(
+  (journal) => ({ journal, files: new FileCheck(lockPath(directory), journal.end) }),
+);
 // Opening can fail before the `open` request arrives. That request reports the error, so avoid an unhandled rejection.
 opened.catch(() => undefined);
 let last: Promise<void> = Promise.resolve();
 
 async function perform(request: Request): Promise<void> {
-  const journal = await opened;
-  if (request.kind === 'append') await journal.append(request.frame);
+  const { journal, files } = await opened;
+  if (request.kind === 'append') {
+    await journal.append(request.frame);
+    files.follow(journal.end);
+  } else if (request.kind === 'verify') files.verify(journal.end);
   else if (request.kind === 'discard') await journal.discardThrough(request.through);
   else if (request.kind === 'close') await journal.close();
 }

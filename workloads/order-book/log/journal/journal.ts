@@ -15,5 +15,7 @@ export interface Journal {
   append(frame: Frame): Promise<void>;
   /** Discards the commands up to and including `sequence`, which no retained snapshot needs. */
   discardThrough(sequence: number): Promise<void>;
+  /** Rejects with SLUICE_DIRECTORY_LOST if the files that the journal has open were deleted, moved or replaced. */
+  verifyFiles?(): Promise<void>;
   close(): Promise<void>;
 }

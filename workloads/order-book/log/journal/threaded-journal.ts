@@ -11,7 +11,7 @@ export interface ThreadOptions {
 }
 
 type Task =
-  | { readonly kind: 'open' | 'close' }
+  | { readonly kind: 'open' | 'verify' | 'close' }
   | { readonly kind: 'append'; readonly frame: Frame }
   | { readonly kind: 'discard'; readonly through: number };
 export type Request = Task & { readonly id: number };
@@ -68,6 +68,10 @@ export class ThreadedJournal implements Journal {
 
   discardThrough(sequence: number): Promise<void> {
     return this.request({ kind: 'discard', through: sequence });
+  }
+
+  verifyFiles(): Promise<void> {
+    return this.request({ kind: 'verify' });
   }
 
   async close(): Promise<void> {
