@@ -13,6 +13,7 @@ import type { LedgerSnapshot } from '../core/regression-check.ts';
 import { recordingLog } from '../testing/recording-log.ts';
 import { createEtcdStore, type EtcdStoreOptions } from './etcd-store.ts';
 import { type ExternalLedgerStore, LedgerConflict } from './ledger.ts';
+import { recordText } from './record-json.ts';
 
 const { signal } = new AbortController();
 const recordAt = (start: bigint) => emptyRecord([{ name: 'default', start, step: 1n }], 3_000);
@@ -112,6 +113,15 @@ describe('an unresponsive first endpoint', () => {
     const stale = open(`http://127.0.0.1:1,${etcd.url}`, { name, clock }).write(recordAt(200n), before, signal);
     await expect(stale).rejects.toBeInstanceOf(LedgerConflict);
   });
+});
+
+test('a write replaces a record that was serialized differently', async () => {
+  const name = randomUUID();
+  const value = JSON.stringify(JSON.parse(recordText(recordAt(100n))), undefined, 2);
+  await admin('kv/put', { key: base64(`/sluice/ledgers/${name}`), value: base64(value) });
+  const store = open(etcd.url, { name });
+  const version = await store.write(recordAt(200n), await read(store), signal);
+  expect(await read(store)).toMatchObject({ version, record: recordAt(200n) });
 });
 
 test('credentials go to a proxy that asks for Basic authentication', async () => {

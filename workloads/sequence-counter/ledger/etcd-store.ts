@@ -1,5 +1,7 @@
 import { type Clock, systemClock } from '@sluice/runtime/clock';
-import { EtcdClient, type EtcdClientOptions, EtcdError } from './etcd-client.ts';
+import type { LedgerRecord } from '../core/record.ts';
+import type { LedgerSnapshot } from '../core/regression-check.ts';
+import { EtcdClient, type EtcdClientOptions, EtcdError, type EtcdResponse } from './etcd-client.ts';
 import { type ExternalLedgerStore, LedgerConflict } from './ledger.ts';
 import { recordFrom, recordText } from './record-json.ts';
 
@@ -25,7 +27,11 @@ interface KeyValue {
 interface KvResponse {
   readonly header: { readonly cluster_id: string; readonly revision: string };
   readonly kvs?: readonly KeyValue[];
+}
+
+interface TxnResponse extends Pick<KvResponse, 'header'> {
   readonly succeeded?: boolean;
+  readonly responses?: readonly { readonly response_range?: Pick<KvResponse, 'kvs'> }[];
 }
 
 /** A ledger in an etcd key. Reads are linearizable, and a write succeeds once a quorum of members has it on disk. */
@@ -37,17 +43,27 @@ export function createEtcdStore(options: EtcdStoreOptions): ExternalLedgerStore 
   let wasOverdue = false;
   let nextCheckAt = Number.NEGATIVE_INFINITY;
 
-  /** Puts the record if the key is still at `revision`, where 0 means that it does not exist. Resolves to the new revision. */
-  async function put(value: string, revision: string, signal: AbortSignal): Promise<string> {
-    const compare = [{ key, target: 'MOD', result: 'EQUAL', mod_revision: revision }];
-    const success = [{ request_put: { key, value: base64(value) } }];
-    const { body, maybeDuplicated } = await client.call<KvResponse>('/v3/kv/txn', { compare, success }, signal);
-    if (body.succeeded === true) return body.header.revision;
-    // The compare-and-swap may have failed because another etcd member already applied this same write. The caller's
-    // next read shows whether it did.
-    if (maybeDuplicated)
-      throw new Error('The outcome of the write is unknown, because an etcd member did not respond.');
-    throw new LedgerConflict(`The ledger is no longer at version ${revision}.`);
+  /**
+   * Puts the record if the key is as `expected`, and otherwise reads the key. Revision 0 means that it does not exist.
+   */
+  function putIf(record: LedgerRecord, expected: { revision: string; value?: string }, signal: AbortSignal) {
+    const { revision, value } = expected;
+    const compare: object[] = [{ key, target: 'MOD', result: 'EQUAL', mod_revision: revision }];
+    if (value !== undefined) compare.push({ key, target: 'VALUE', result: 'EQUAL', value });
+    const success = [{ request_put: { key, value: base64(recordText(record)) } }];
+    const failure = [{ request_range: { key } }];
+    return client.call<TxnResponse>('/v3/kv/txn', { compare, success, failure }, signal);
+  }
+
+  /** Compares the value too, because other writes can reach the same revision again after etcd was restored. */
+  async function write(record: LedgerRecord, over: LedgerSnapshot, signal: AbortSignal): Promise<string> {
+    const revision = over.version;
+    const response = await putIf(record, { revision, value: base64(recordText(over.record)) }, signal);
+    const found = response.body.responses?.[0]?.response_range?.kvs?.[0];
+    const isUnchanged = found?.mod_revision === revision && recordIn(found).nonce === over.record.nonce;
+    if (!isUnchanged) return revisionOf(response, revision);
+    // etcd compares bytes, and another release may have serialized the same record differently.
+    return revisionOf(await putIf(record, { revision, value: found.value }, signal), revision);
   }
 
   /**
@@ -87,15 +103,28 @@ export function createEtcdStore(options: EtcdStoreOptions): ExternalLedgerStore 
       });
       const [found] = kvs;
       if (found === undefined) return undefined;
-      const record = recordFrom(Buffer.from(found.value, 'base64').toString());
+      const record = recordIn(found);
       return { id: `${header.cluster_id}-${found.create_revision}`, version: found.mod_revision, record };
     },
     async make(record, signal) {
-      await put(recordText(record), '0', signal);
+      revisionOf(await putIf(record, { revision: '0' }, signal), '0');
     },
-    write: (record, over, signal) => put(recordText(record), over.version, signal),
+    write,
     close: async () => closed.abort(),
   };
+}
+
+/** Returns the revision that a compare-and-swap over `expected` created. Throws if it failed. */
+function revisionOf({ body, maybeDuplicated }: EtcdResponse<TxnResponse>, expected: string): string {
+  if (body.succeeded === true) return body.header.revision;
+  // The compare-and-swap may have failed because another etcd member already applied this same write. The caller's
+  // next read shows whether it did.
+  if (maybeDuplicated) throw new Error('The outcome of the write is unknown, because an etcd member did not respond.');
+  throw new LedgerConflict(`The ledger is no longer at version ${expected}.`);
+}
+
+function recordIn({ value }: KeyValue): LedgerRecord {
+  return recordFrom(Buffer.from(value, 'base64').toString());
 }
 
 function base64(text: string): string {

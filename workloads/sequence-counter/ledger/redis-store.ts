@@ -18,10 +18,11 @@ export interface RedisStoreOptions {
 const TIMEOUT_MS = 5_000;
 /**
  * A compare-and-swap. Redis runs the script atomically, so no other command can run between the check and the write.
+ * It compares the nonce too, because other writes can reach the same version number again after a failover or a restore.
  */
 const WRITE = `
-local now = redis.call('HMGET', KEYS[1], 'id', 'version')
-if now[1] ~= ARGV[1] or now[2] ~= ARGV[2] then return false end
+local now = redis.call('HMGET', KEYS[1], 'id', 'version', 'record')
+if now[1] ~= ARGV[1] or now[2] ~= ARGV[2] or cjson.decode(now[3]).nonce ~= ARGV[4] then return false end
 local version = redis.call('HINCRBY', KEYS[1], 'version', 1)
 redis.call('HSET', KEYS[1], 'record', ARGV[3])
 return tostring(version)`;
@@ -66,7 +67,8 @@ export function createRedisStore(options: RedisStoreOptions): ExternalLedgerStor
       }
     },
     async write(record, over) {
-      const version = await send('EVAL', WRITE, '1', key, over.id, over.version, recordText(record));
+      const values = [over.id, over.version, recordText(record), over.record.nonce];
+      const version = await send('EVAL', WRITE, '1', key, ...values);
       if (typeof version !== 'string') throw new LedgerConflict(`the ledger is no longer at version ${over.version}`);
       return version;
     },
