@@ -8,6 +8,8 @@ import type { LedgerSnapshot } from '../core/regression-check.ts';
 export class SimulatedStore {
   /** Whether the server is gone, so that every call fails. */
   isLost = false;
+  /** Whether a recreated ledger gets the ID of the previous one, as it can in an etcd cluster that was reinitialized. */
+  repeatsIds = false;
   private current: LedgerSnapshot | undefined;
   private created = 0;
 
@@ -21,7 +23,7 @@ export class SimulatedStore {
   make(record: LedgerRecord): boolean {
     this.connect();
     if (this.current !== undefined) return false;
-    this.created += 1;
+    if (!this.repeatsIds) this.created += 1;
     this.current = { record, version: '1', id: `ledger-${this.created}` };
     return true;
   }
