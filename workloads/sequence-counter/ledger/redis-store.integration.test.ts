@@ -9,6 +9,7 @@ import { createAuthority, issueCertificate } from '../../../hack/test/servers/ce
 import { startMutualTlsRedis } from '../../../hack/test/servers/redis.ts';
 import { startSniRouter } from '../../../hack/test/servers/sni-router.ts';
 import { CLOSED_FORMAT, type LedgerRecord } from '../core/record.ts';
+import { redisReply } from '../testing/replicated-server.ts';
 import { openStore } from './stores.ts';
 
 const never = new AbortController().signal;
@@ -82,6 +83,8 @@ test('a rotated client certificate is used without a restart', async () => {
     'tls.crt': client.cert,
     'tls.key': client.key,
   });
+  // By default, Redis postpones writing its log while the disk is busy, so the kill could lose the ledger.
+  await redisReply(redis, 'CONFIG', 'SET', 'appendfsync', 'always');
   await store.make(record, never);
   const nextAuthority = createAuthority(folder, 'next-ca');
   writeFileSync(serverFiles.clientCaFile, nextAuthority.cert);
