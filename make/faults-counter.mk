@@ -4,8 +4,8 @@
 counter-model: $(READY) ## Check 102,000 fault schedules in virtual time
 	@$(LONG_TESTS) --only model
 
-counter-faults: $(READY) ## Kill, pause and partition replicas under load [NUMBERS=1e7 FAULTS=30 ORDERING=Strict STORE=Lease]
-	@$(NODE) workloads/sequence-counter/testing/faults/main.ts --numbers $(or $(NUMBERS),1e7) --faults $(or $(FAULTS),30) --ordering $(or $(ORDERING),Strict) --store $(or $(STORE),Lease)
+counter-faults: $(READY) ## Kill, pause and partition replicas under load, or fail their store over [NUMBERS=1e7 FAULTS=30 ORDERING=Strict STORE=Lease FAILOVERS=50 SEED=1]
+	@$(NODE) workloads/sequence-counter/testing/faults/main.ts --numbers $(or $(NUMBERS),1e7) --faults $(or $(FAULTS),30) --ordering $(or $(ORDERING),Strict) $(if $(STORE),--store $(STORE)) $(if $(FAILOVERS),--failovers $(FAILOVERS) --seed $(or $(SEED),1))
 
 counter-move: $(READY) ## Migrate the ledger through all stores under load, with a crash at every step
 	@$(NODE) workloads/sequence-counter/testing/faults/main.ts --campaign moves

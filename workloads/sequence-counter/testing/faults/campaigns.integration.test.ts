@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { LONG_TAG } from '../../../../hack/test/tier.ts';
 import { runUpgrades } from './availability.ts';
+import { runFailovers } from './failovers.ts';
 import { runFaults } from './faults.ts';
 import { runMoves } from './moves.ts';
 
@@ -22,6 +23,22 @@ test('a ledger migrates to PostgreSQL and back when the migrating replica is kil
   const figures = await runMoves(['Postgres'], quiet);
   expect(figures).toMatchObject({ moves: 8, crashes: 10, duplicates: 0, inversions: 0, lostMarks: 0, failed: 0 });
 });
+
+test.for([
+  { ordering: 'Unique', store: 'Redis' },
+  { ordering: 'Gapless', store: 'Postgres' },
+] as const)(
+  'a $ordering counter repeats no number when $store fails over to a stale standby',
+  {
+    ...limit,
+    tags: LONG_TAG,
+  },
+  async (combination) => {
+    const figures = await runFailovers({ ...combination, failovers: 6, seed: 1 }, quiet);
+    expect(figures).toMatchObject({ failovers: 6, duplicates: 0 });
+    expect(figures.lostReservations).toBeGreaterThan(0);
+  },
+);
 
 test('no request fails in a rolling upgrade', { ...limit, tags: LONG_TAG }, async () => {
   expect(await runUpgrades(1, quiet)).toMatchObject({ duplicates: 0, inversions: 0, upgrades: { failed: 0 } });

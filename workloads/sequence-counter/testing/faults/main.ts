@@ -7,7 +7,9 @@ import { parseArgs } from 'node:util';
 import { systemClock } from '@sluice/runtime';
 import { createScreen, during } from '../../../../cli/screen/screen.ts';
 import { countOf, oneOf } from '../../../../hack/test/flags.ts';
+import { replicatedStores } from '../replicated-server.ts';
 import { runApiOutage, runUpgrades } from './availability.ts';
+import { type FailoverCampaign, runFailovers } from './failovers.ts';
 import { type FaultCampaign, runFaults } from './faults.ts';
 import { runMoves } from './moves.ts';
 import { externalStores } from './store.ts';
@@ -18,26 +20,43 @@ const { values } = parseArgs({
     numbers: { type: 'string', default: '1e7' },
     faults: { type: 'string', default: '30' },
     ordering: { type: 'string', default: 'Strict' },
-    store: { type: 'string', default: 'Lease' },
+    store: { type: 'string' },
+    failovers: { type: 'string' },
+    seed: { type: 'string', default: '1' },
     times: { type: 'string', default: '10' },
     minutes: { type: 'string', default: '10' },
   },
 });
 
+const ordering = oneOf('ordering', ['Strict', 'Confirmed', 'Unique', 'Gapless'], values.ordering);
+
 function faultCampaign(): FaultCampaign {
-  const ordering = oneOf('ordering', ['Strict', 'Confirmed', 'Unique', 'Gapless'], values.ordering);
   const stores = ordering === 'Gapless' ? (['Postgres'] as const) : (['Lease', ...externalStores] as const);
   return {
     ordering,
-    store: oneOf('store', stores, values.store),
+    store: oneOf('store', stores, values.store ?? 'Lease'),
     numbers: countOf('numbers', values.numbers, 1e9),
     faults: countOf('faults', values.faults, 3_000),
   };
 }
 
-const name = oneOf('campaign', ['faults', 'moves', 'upgrades', 'no-api'], values.campaign);
+function failoverCampaign(): FailoverCampaign {
+  const stores = ordering === 'Gapless' ? (['Postgres'] as const) : replicatedStores;
+  return {
+    ordering,
+    store: oneOf('store', stores, values.store ?? 'Postgres'),
+    failovers: countOf('failovers', values.failovers ?? '', 1_000),
+    seed: countOf('seed', values.seed, 2 ** 32 - 1),
+  };
+}
+
+const name =
+  values.failovers === undefined
+    ? oneOf('campaign', ['faults', 'moves', 'upgrades', 'no-api'], values.campaign)
+    : 'failovers';
 const campaigns: Record<typeof name, (report: (progress: string) => void) => Promise<{ holds: boolean }>> = {
   faults: (report) => runFaults(faultCampaign(), report),
+  failovers: (report) => runFailovers(failoverCampaign(), report),
   moves: (report) => runMoves(externalStores, report),
   upgrades: (report) => runUpgrades(countOf('times', values.times, 500), report),
   'no-api': (report) => runApiOutage(60 * countOf('minutes', values.minutes, 60), report),

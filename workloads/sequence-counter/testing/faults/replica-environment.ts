@@ -35,12 +35,15 @@ const CRD = join(root, 'crds/sluice.dev_sequencecounters.yaml');
 /** Approximate time for which a Service keeps routing requests to a terminating pod. */
 const ENDPOINTS_MS = 1_000;
 export const WAIT_LIMITS = { limitMs: 120_000, everyMs: 50 } as const;
-const ordinals = [0, 1, 2];
+export const ordinals = [0, 1, 2];
 
 export type ReplicaEnvironmentOptions = Pick<
   CounterSettings,
   'ordering' | 'leaseDurationSeconds' | 'outageBudgetSeconds'
->;
+> & {
+  /** Limits how many numbers a replica reserves at once (see saboteur.ts). */
+  readonly largestBlock?: number;
+};
 
 /**
  * Runs three replicas as processes against a real API server, each through its own proxy. This class simulates the
@@ -103,9 +106,14 @@ export class ReplicaEnvironment {
   }
 
   async addStore(type: StoreSettings['type']): Promise<Store> {
-    this.store = await startStore(type);
-    this.stores.push(this.store);
-    return this.store;
+    return this.useStore(await startStore(type));
+  }
+
+  /** Configures newly started replicas with `store`, and stops it with the environment. */
+  useStore<S extends Store>(store: S): S {
+    this.store = store;
+    this.stores.push(store);
+    return store;
   }
 
   /**
@@ -188,7 +196,11 @@ export class ReplicaEnvironment {
         ...(this.store !== undefined && { store: this.store.settings }),
         kubeconfig: this.kubeconfigOf(ordinal),
         program: join(this.folder, 'saboteur.js'),
-        env: { FUSES: this.folder, NODE_COMPILE_CACHE: join(this.folder, 'compiled') },
+        env: {
+          FUSES: this.folder,
+          LARGEST_BLOCK: String(this.options.largestBlock ?? ''),
+          NODE_COMPILE_CACHE: join(this.folder, 'compiled'),
+        },
       });
       const isGone = (): boolean => this.isOver || child.exitCode !== null || child.signalCode !== null;
       await eventually(`replica ${ordinal} has read the ledger`, WAIT_LIMITS, async () => {

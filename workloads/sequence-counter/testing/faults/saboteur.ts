@@ -1,12 +1,13 @@
 /**
  * Wraps the counter program to inject faults that signals cannot cause. The program itself has no hooks for them. The
  * FUSES environment variable names a folder. A file in it that is named after a move step, such as `after close`, kills
- * the first replica that reaches that step.
+ * the first replica that reaches that step. LARGEST_BLOCK limits how many numbers the replica reserves at once.
  */
 import { unlinkSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
 import { join } from 'node:path';
 import type { Copy } from '../../core/ledger-location.ts';
+import { Pool, type PoolLimits } from '../../core/pool.ts';
 import type { LedgerRecord } from '../../core/record.ts';
 import { MovableLedger } from '../../ledger/movable-ledger.ts';
 
@@ -61,6 +62,17 @@ writes.replace = function (copy, record, signal) {
   const [wasOpen, isOpen] = [copy.snapshot.record, record].map(({ successor }) => successor === undefined);
   return wasOpen === isOpen ? call() : around(isOpen ? 'open' : 'close', call);
 };
+
+// A block normally lasts a minute or more at any request rate, so a short fault would rarely meet a reservation.
+const largestBlock = Number(process.env.LARGEST_BLOCK);
+if (largestBlock > 0) {
+  const { blockSize } = Pool.prototype;
+  Pool.prototype.blockSize = function (...parameters) {
+    const pool = this as unknown as { limits: PoolLimits };
+    pool.limits = { ...pool.limits, largestBlock };
+    return blockSize.apply(this, parameters);
+  };
+}
 
 await import('../../main.ts');
 // Write the compile cache now. Node.js would write it only on a clean exit, and this process may be killed.

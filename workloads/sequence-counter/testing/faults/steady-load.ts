@@ -3,6 +3,7 @@ import { type IncomingMessage, request } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '@sluice/runtime';
+import { counterErrors } from '../../errors.ts';
 import type { Observation } from '../load/checkers.ts';
 
 export const CALLS_PER_SECOND = 100;
@@ -46,6 +47,8 @@ export class SteadyLoad {
   retried = 0;
   /** Number of calls that failed after all retries. */
   failed = 0;
+  /** When the latest request that was rejected with SLUICE_LEDGER_REGRESSED was sent, as `performance.now()`. */
+  regressedAt = 0;
   private readonly urls: () => readonly string[];
   private readonly options: SteadyLoadOptions;
   private readonly inFlight = new Set<Promise<void>>();
@@ -121,6 +124,7 @@ export class SteadyLoad {
       ...(key !== undefined && { 'idempotency-key': key }),
     };
     const options = { method: 'POST', headers, signal: AbortSignal.timeout(TIMEOUT_MS) };
+    const sentAt = performance.now();
     try {
       // Avoid `fetch`, which would use more CPU than the replicas do.
       const result = await new Promise<IncomingMessage>((resolve, reject) => {
@@ -128,7 +132,9 @@ export class SteadyLoad {
           .on('error', reject)
           .end(JSON.stringify({ count: this.options.count }));
       });
-      return ((await json(result)) as { readonly ranges?: readonly IssuedRange[] }).ranges;
+      const { ranges, code } = (await json(result)) as { ranges?: readonly IssuedRange[]; code?: string };
+      if (code === counterErrors.ledgerRegressed.code) this.regressedAt = Math.max(this.regressedAt, sentAt);
+      return ranges;
     } catch {
       return undefined;
     }
