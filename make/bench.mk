@@ -52,8 +52,8 @@ bench-restore: $(READY) ## Measure the time and peak memory of a restore [ORDERS
 bench-history: $(READY) ## Measure the history's latency and ingest rate, and the cost of account events [ROUNDS=3 ONLY=latency,reads,ingest,book]
 	@$(NODE) bench/trade-history/main.ts
 
-bench-counter: $(READY) ## Compare counter throughput over HTTP with Redis and PostgreSQL [ROUNDS=3]
-	@ROUNDS=$(or $(ROUNDS),3) $(NODE) bench/sequence-counter/main.ts
+bench-counter: $(READY) ## Compare counter throughput over HTTP with Redis and PostgreSQL, or of many series with one [ROUNDS=3 SERIES=24000]
+	@ROUNDS=$(or $(ROUNDS),3) SERIES=$(SERIES) $(NODE) bench/sequence-counter/$(if $(SERIES),series,main).ts
 
 ab: $(READY) ## Load a counter with ApacheBench [REQUESTS=100000]
 	@$(NODE) bench/sequence-counter/ab.ts --requests $(or $(REQUESTS),100000)

@@ -31,7 +31,7 @@ export async function startPinned(
   entry: string,
   args: readonly string[],
   flags: readonly string[] = [],
-): Promise<PinnedServer & { readonly greeting: string }> {
+): Promise<PinnedServer & { readonly greeting: string; readonly pid: number }> {
   return startProgram(await bundled(entry, args, flags));
 }
 
@@ -40,6 +40,7 @@ async function startProgram(program: BundledProgram): ReturnType<typeof startPin
   const greeting = await firstLine(child);
   return {
     greeting,
+    pid: child.pid ?? 0,
     port: Number.parseInt(greeting, 10),
     cpuSeconds: () => cpuSeconds(child.pid ?? 0),
     stop: async () => {

@@ -119,7 +119,7 @@ export function counterCommand(version: string, actions?: Actions): Command {
     .description(
       'Advance the counters of a standalone ledger past the given numbers. Use it to resume issuing numbers after a restore from a backup.',
     )
-    .argument('<counter=number...>', 'the last used number of each counter; the counter resumes at the next number')
+    .argument('[counter=number...]', 'the last used number of each counter; the counter resumes at the next number')
     .addHelpText('after', ADVANCE_HELP)
     .action((targets: string[]) => actions?.advance(command.opts<Flags>(), targets));
   return addAuthOptions(addTlsOptions(addListenOptions(command)));

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { alignUp } from '@sluice/contract';
-import { CodedError } from '@sluice/kit';
+import { CodedError, UsageError } from '@sluice/kit';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { inCycle } from '../core/cycle.ts';
 import { type CounterConfig, emptyRecord } from '../core/record.ts';
@@ -33,6 +33,7 @@ export async function runAdvance(options: AdvanceOptions): Promise<void> {
   const log = createLogger('sequence-counter', options.logLevel ?? 'warn');
   const given = parseTargets(options.targets);
   const counters = options.manifest?.counters ?? parseCounters(given.keys());
+  if (counters.length === 0) throw new UsageError('advance needs <counter>=<number> for every counter');
   const targets = beforeNextStep(given, counters);
   if ('folder' in store && !newLedger && !hasFileLedger(store.folder)) {
     const message = `There is no ledger in ${store.folder}. Check the path, or add --new-ledger to recreate a lost ledger.`;
@@ -60,6 +61,10 @@ export async function runAdvance(options: AdvanceOptions): Promise<void> {
     await ledger.close();
   }
   for (const counter of counters) {
+    if (counter.series !== undefined) {
+      process.stdout.write(`Each series of ${counter.name} continues at its next number.\n`);
+      continue;
+    }
     const next = (targets.get(counter.name) ?? 0n) + 1n;
     process.stdout.write(`Counter ${counter.name} continues at ${inCycle(next, counter).value}.\n`);
   }
@@ -68,8 +73,12 @@ export async function runAdvance(options: AdvanceOptions): Promise<void> {
 /** Raises each target to just below the counter's next number, so that its last issued number is a valid target. */
 function beforeNextStep(targets: Numbers, counters: readonly CounterConfig[]): Numbers {
   const raised = new Map(targets);
-  for (const { name, start, step } of counters) {
-    const target = targets.get(name);
+  for (const { name, start, step, series } of counters) {
+    if (series !== undefined && targets.has(name)) {
+      throw new UsageError(`${name} is a family. Omit it, and first raise its series with PUT /v1/series`);
+    }
+    // The mark of a family is never used, and stays at its start.
+    const target = series === undefined ? targets.get(name) : start - 1n;
     if (target !== undefined) raised.set(name, alignUp(target + 1n, start, step) - 1n);
   }
   return raised;

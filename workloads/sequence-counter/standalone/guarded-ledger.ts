@@ -72,7 +72,10 @@ export class GuardedLedger implements Ledger {
    * ledger, which is safe because `read` has already checked that ledger's high-water marks for a rollback.
    */
   async readFloor(): Promise<Floor | undefined> {
-    return this.ledgerId === undefined ? undefined : { ledgerId: this.ledgerId, highWater: new Map() };
+    if (this.ledgerId === undefined) return undefined;
+    // The next read is compared with the reservations of the other processes that share the state directory.
+    this.known = furthest(this.known, { epoch: 0n, highs: this.options.copy.load(this.ledgerId) });
+    return { ledgerId: this.ledgerId, highWater: new Map() };
   }
 
   async write(record: LedgerRecord, over: LedgerSnapshot, signal: AbortSignal): Promise<string> {

@@ -51,3 +51,23 @@ test('a gapless counter survives a kill, and stops after a restore until it is a
   expect(await run('advance', 'a=5', ...args)).toMatchObject({ code: 0, output: 'Counter a continues at 10.\n' });
   await expect.poll(() => take(third, 'three')).toMatchObject({ value: '10' });
 });
+
+test('a counter with max 100 continues with 2 after SIGTERM, and loses only a small block in a crash', async () => {
+  const { home, start } = createMachine();
+  writeFileSync(join(home, 'c.yaml'), 'spec: { counters: [{ name: a, max: 100 }] }');
+  const args = ['--manifest', join(home, 'c.yaml'), '--data', join(home, 'data')];
+  const first = await start(...args);
+  expect(await first.next()).toBe('1');
+  await first.end('SIGTERM');
+  const second = await start(...args);
+  expect(await second.next()).toBe('2');
+  await second.end('SIGKILL');
+  const third = await start(...args);
+  const resumedAt = Number(await third.next());
+  expect(resumedAt).toBeLessThan(20);
+  expect(await take(third, 'k', { count: 99 - resumedAt })).toMatchObject({ value: String(resumedAt + 1) });
+  await third.end('SIGTERM');
+  const last = await start(...args);
+  expect(await last.next()).toBe('100');
+  expect(await last.next()).toContain('SLUICE_COUNTER_EXHAUSTED');
+});

@@ -41,6 +41,6 @@ export function gaplessSource(
     ledger,
   );
   // The guard takes the place of the marks that replicas keep in their Leases.
-  const withoutLeases = { readFloor: async () => undefined, witness: { write: async () => undefined } };
+  const withoutLeases = { readFloor: () => ledger.readFloor(), witness: { write: async () => undefined } };
   return createGaplessSource({ clock, log, counters, register, ...withoutLeases }, telemetry);
 }

@@ -1,0 +1,62 @@
+import { join } from 'node:path';
+import { expect, inject, onTestFinished, test } from 'vitest';
+import { withCommit } from '../../hack/test/stored-formats/source-tree.ts';
+import { LONG_TAG } from '../../hack/test/tier.ts';
+import { startStore } from './testing/faults/store.ts';
+import { runCounterLoad } from './testing/load/run-counter-load.ts';
+import { createReplicaSet } from './testing/replicas.ts';
+
+/** The last release whose ledgers have no name, and whose table of gapless numbers has format 2. */
+const RELEASE = '7d3b1b02';
+
+// The short tier also runs in shallow clones, which have no history.
+test.for([
+  { ordering: 'Gapless', type: 'Postgres' },
+  { ordering: 'Strict', type: 'Redis' },
+  { ordering: 'Unique', type: 'Etcd' },
+] as const)(
+  '$ordering on $type: replicas of two releases run together, and the ledger is then found by its name',
+  { tags: LONG_TAG, timeout: 300_000 },
+  ({ ordering, type }) =>
+    withCommit({ commit: RELEASE }, async (tree) => {
+      const replicas = await createReplicaSet(inject('kubeconfig'));
+      const store = await startStore(type);
+      onTestFinished(async () => {
+        await replicas.reset();
+        await replicas.close();
+        await store.stop();
+      });
+      const current = { ordering, store: store.settings };
+      const released = { ...current, program: join(tree.root, 'workloads/sequence-counter/main.ts') };
+      const take = async (url: string, key: string): Promise<number> => {
+        const response = await fetch(`${url}/v1/next`, { method: 'POST', headers: { 'idempotency-key': key } });
+        return Number(((await response.json()) as { value?: string }).value);
+      };
+      await replicas.createLedger();
+      const old = await Promise.all([0, 1].map((ordinal) => replicas.start(ordinal, released)));
+      await replicas.send(store.settings.place);
+      const oldUrl = replicas.running(0).url;
+      const first = await take(oldUrl, 'before-the-upgrade');
+
+      const upgraded = await replicas.start(2, current);
+      const baseUrl = [...old, upgraded].map(({ url }) => url);
+      const figures = await runCounterLoad({ baseUrl, numbers: 3_000, clients: 6, keyed: true });
+      expect(figures).toMatchObject({ answers: 3_000, duplicates: 0, retried: 0 });
+      if (ordering !== 'Unique') expect(figures).toMatchObject({ missing: 0, inverted: false });
+      const last = await take(upgraded.url, 'last');
+      if (ordering === 'Gapless') {
+        expect([await take(upgraded.url, 'before-the-upgrade'), await take(oldUrl, 'last')]).toEqual([first, last]);
+      }
+
+      // The namespace is deleted and applied again, which gives the counter a new Lease and a new key.
+      await replicas.reset();
+      await replicas.createLedger();
+      const recreated = await replicas.start(0, {
+        ordering,
+        store: { ...store.settings, ledger: crypto.randomUUID() },
+      });
+      const next = await take(recreated.url, 'next');
+      expect(next).toBeGreaterThan(last);
+      if (ordering === 'Gapless') expect([next, await take(recreated.url, 'last')]).toEqual([last + 1, last]);
+    }),
+);
