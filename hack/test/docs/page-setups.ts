@@ -190,6 +190,7 @@ export const pageSetups: Readonly<Record<string, PageSetup>> = {
     },
   },
   'sequence-counter/ordering.md': { notRun: { 'curl -X POST http://invoices': NEEDS_PODS } },
+  'sequence-counter/series.md': { notRun: { 'curl http://invoices': NEEDS_PODS } },
   'sequence-counter/standalone.md': {
     files: { 'apiVersion:': 'counter.yaml' },
     replace: { 'postgres://counter:secret@db.example/numbers': '$POSTGRES_URL' },
