@@ -4,7 +4,7 @@ import { startPostgres } from '../../../hack/test/servers/postgres.ts';
 import { startRedis } from '../../../hack/test/servers/redis.ts';
 import type { BrokerServer } from '../../../hack/test/servers/server.ts';
 import { type FaultProxy, startFaultProxy } from '../../../operator/runtime/testing/fault-proxy.ts';
-import { rowsOf, urlOf } from './postgres.ts';
+import { configure, rowsOf, urlOf } from './postgres.ts';
 
 export const replicatedStores = ['Postgres', 'Redis'] as const;
 export type ReplicatedType = (typeof replicatedStores)[number];
@@ -21,7 +21,13 @@ interface Engine {
 }
 
 const postgres: Engine = {
-  startPrimary: () => startPostgres(),
+  startPrimary: async () => {
+    const primary = await startPostgres();
+    // Standbys inherit this setting. One that has just lost its primary can sleep this long, 5 s by default, before it
+    // acts on a promotion.
+    await configure(primary, { wal_retrieve_retry_interval: '100ms' });
+    return primary;
+  },
   startStandby: (primary, linkPort) =>
     startPostgres(undefined, { ...primary, url: `postgres://127.0.0.1:${linkPort}` }),
   urlOf,
