@@ -63,4 +63,5 @@ const campaigns: Record<typeof name, (report: (progress: string) => void) => Pro
 };
 const figures = await during(createScreen(systemClock, process.stderr), name, ({ update }) => campaigns[name](update));
 console.log(JSON.stringify(figures));
-process.exitCode = figures.holds ? 0 : 1;
+// Exit explicitly, because Node.js 24 sometimes spins forever in its cleanup of handles after a campaign.
+process.exit(figures.holds ? 0 : 1);
