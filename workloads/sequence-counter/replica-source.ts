@@ -1,24 +1,24 @@
 import { hasHolder, type StoreSettings } from '@sluice/contract';
+import { UsageError } from '@sluice/kit';
 import type { Clock, Random } from '@sluice/runtime/clock';
 import type { KubeClient } from '@sluice/runtime/kube';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { Allocator, type Ordering } from './core/allocator.ts';
 import type { Identity } from './core/identity.ts';
 import { limitsForOutage, type PoolLimits } from './core/pool.ts';
-import { createGaplessSource } from './gapless/gapless-source.ts';
 import type { NumberRegister } from './gapless/register.ts';
-import { createTransitionSource } from './gapless/transition-source.ts';
+import { createGaplessSource } from './gapless-source.ts';
 import { createLeaseLedger, type LeaseLedger } from './ledger/lease-ledger.ts';
 import type { ExternalLedgerStore, Ledger } from './ledger/ledger.ts';
 import { MovableLedger } from './ledger/movable-ledger.ts';
 import { NamedLedger } from './ledger/named-ledger.ts';
 import { runReportLoop } from './ledger/report-loop.ts';
-import { gaplessNeedsPostgres } from './ledger/stores.ts';
 import { createWitness } from './ledger/witness.ts';
 import type { NumberSource, SourceTelemetry } from './number-source.ts';
 import type { ReplicaConfig } from './replica-config.ts';
 import { createSharedSource, type SharedSource } from './shared-source.ts';
 import type { Peers } from './stream/peers.ts';
+import { createTransitionSource } from './transition-source.ts';
 
 /** Everything outside its process that a replica uses, so that a simulation can run the same code. */
 export interface ReplicaEnvironment {
@@ -77,7 +77,9 @@ export async function assembleReplica(config: ReplicaConfig, environment: Replic
 
   function createSource(telemetry: SourceTelemetry): NumberSource {
     if (config.ordering !== 'Gapless') return createBlocks(config.ordering, ledger, telemetry);
-    if (store === undefined || external === undefined) throw gaplessNeedsPostgres();
+    if (store?.type !== 'Postgres' || external === undefined) {
+      throw new UsageError('Gapless ordering requires a PostgreSQL ledger store. Set spec.store.type to Postgres.');
+    }
     const register = environment.openRegister(store, external.key);
     const absenceReason = (): string | undefined => external.ledger.absenceReason;
     const gapless = createGaplessSource(

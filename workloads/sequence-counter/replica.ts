@@ -15,7 +15,8 @@ import { createLogger, type Logger } from '@sluice/runtime/telemetry';
 import { startActivityReporter } from './activity-reporter.ts';
 import { type Identity, identityText } from './core/identity.ts';
 import { type CounterService, createCounterService } from './counter-service.ts';
-import { openRegister, openStore } from './ledger/stores.ts';
+import { createPostgresRegister } from './gapless/postgres-register.ts';
+import { addressIn, openStore } from './ledger/stores.ts';
 import { type ReplicaConfig, readReplicaConfig } from './replica-config.ts';
 import { assembleReplica } from './replica-source.ts';
 import { startPeers } from './stream/peers.ts';
@@ -60,7 +61,8 @@ export async function startReplica(options: ReplicaOptions): Promise<void> {
     // same name for its own.
     newNonce: () => paddedValue(randomBytes(8).readBigUInt64BE()),
     openStore: (store) => openStore(store, { log, onCompactionCheck }),
-    openRegister: (store, key) => openRegister(store, { name: key, counters, log }),
+    openRegister: ({ folder, table = '' }, key) =>
+      createPostgresRegister({ url: () => addressIn(folder), table, name: key, counters, log }),
     startPeers: () => startPeers({ ...shared, identity, counters, leaseMs, host, port: options.peerPort, podIp }),
   });
   const { peers } = parts;

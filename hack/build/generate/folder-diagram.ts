@@ -69,6 +69,7 @@ const columns: readonly Column[] = [
       'workloads/sequence-counter': { title: 'sequence-counter/main.ts', about: 'flags and composition' },
       'workloads/sequence-counter/stream': { about: 'WebSocket and peer connections' },
       'workloads/sequence-counter/gateway': { about: 'HTTP API' },
+      'workloads/sequence-counter/gapless': { about: 'recorded numbers and series' },
       'workloads/sequence-counter/ledger': { about: 'compare-and-swap in each store' },
       'workloads/sequence-counter/core': { about: 'blocks, epochs, high-water marks', color: 'pure' },
       'workloads/kit': { about: 'HTTP server, auth, metrics, shutdown' },

@@ -165,6 +165,15 @@ export const folders: Readonly<Record<string, Folder>> = {
     './errors.ts',
     './core',
   ),
+  'workloads/sequence-counter/gapless': folder(
+    'The record of gapless numbers and series does not depend on the protocols.',
+    contract,
+    runtime,
+    kit,
+    './errors.ts',
+    './core',
+    './ledger',
+  ),
   'workloads/sequence-counter/gateway': folder(
     'The HTTP API does not depend on a specific ledger store.',
     contract,
@@ -172,6 +181,7 @@ export const folders: Readonly<Record<string, Folder>> = {
     kit,
     './errors.ts',
     './core',
+    './gapless',
   ),
   'workloads/sequence-counter/stream': folder(
     'The streaming protocols for WebSocket clients and between replicas.',

@@ -1,7 +1,7 @@
 import type { NotReadyReason } from '@sluice/contract';
 import { type Clock, pause, type Random } from '@sluice/runtime/clock';
 import { deadlineSignal, unlessAborted } from '@sluice/runtime/kube';
-import type { NumberSource } from '../number-source.ts';
+import type { AllocatorView } from '../core/allocator.ts';
 import { ExternalStoreError } from './ledger.ts';
 import type { MovableLedger } from './movable-ledger.ts';
 import type { ReplicaReport, Witness } from './witness.ts';
@@ -12,7 +12,11 @@ export interface ReportLoopOptions {
   /** Absent if the replica has no external store. */
   readonly ledger: MovableLedger | undefined;
   readonly witness: Pick<Witness, 'report' | 'write'>;
-  readonly source: Pick<NumberSource, 'view' | 'storeError' | 'isChangingOrdering'>;
+  readonly source: {
+    view(): AllocatorView;
+    readonly storeError: string | undefined;
+    readonly isChangingOrdering?: boolean;
+  };
 }
 
 const INTERVAL_MS = 2_000;

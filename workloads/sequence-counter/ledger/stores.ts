@@ -1,9 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { StoreSettings } from '@sluice/contract';
-import { UsageError } from '@sluice/kit';
-import { createPostgresRegister, type PostgresRegisterOptions } from '../gapless/postgres-register.ts';
-import type { NumberRegister } from '../gapless/register.ts';
 import { createEtcdStore, type EtcdStoreOptions } from './etcd-store.ts';
 import type { ExternalLedgerStore } from './ledger.ts';
 import { createPostgresStore } from './postgres-ledger.ts';
@@ -36,28 +33,13 @@ export function openStore(
   }
 }
 
-/**
- * Opens the register of gapless numbers, which is stored next to the PostgreSQL ledger with the key that `name` returns.
- * Throws a UsageError for any other store.
- */
-export function openRegister(
-  { type, folder, table = '' }: StoreSettings,
-  options: Pick<PostgresRegisterOptions, 'name' | 'counters' | 'log'>,
-): NumberRegister {
-  if (type !== 'Postgres') throw gaplessNeedsPostgres();
-  return createPostgresRegister({ ...options, url: () => addressIn(folder), table });
-}
-
-export function gaplessNeedsPostgres(): UsageError {
-  return new UsageError('Gapless ordering requires a PostgreSQL ledger store. Set spec.store.type to Postgres.');
-}
-
 async function textIn(folder: string, file: string): Promise<string | undefined> {
   const text = await readFile(join(folder, file), 'utf8').catch(() => '');
   return text.trim() === '' ? undefined : text.trim();
 }
 
-async function addressIn(folder: string): Promise<string> {
+/** Reads the store's URL from the folder of its Secret. */
+export async function addressIn(folder: string): Promise<string> {
   const address = await textIn(folder, 'url');
   if (address === undefined) throw new Error('The Secret of the ledger store does not exist or has no connection URL.');
   return address;

@@ -181,7 +181,7 @@ export const outageAlerts: readonly Alert[] = [
       remedy: [
         {
           id: 'advance',
-          text: '[Advance the ledger](../sequence-counter/failure-modes.md#advancing-the-ledger) to a `NUMBER` safely above every number in use, and give a `REASON`. Pass one pair for each `COUNTER` in `spec.counters`',
+          text: '[Advance the ledger](../sequence-counter/failure-modes.md#advancing-the-ledger) to a `NUMBER` safely above every number in use, and give a `REASON`. For `Gapless` ordering, give [exactly the last number](../sequence-counter/failure-modes.md#recovering-a-gapless-counter). Pass one pair for each `COUNTER` in `spec.counters`',
           command: sluice('counter advance "$NAME" "$COUNTER=$NUMBER" --reason "$REASON"'),
         },
       ],

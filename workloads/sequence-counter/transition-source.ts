@@ -1,9 +1,9 @@
 import { CodedError } from '@sluice/kit';
 import { type Clock, pause } from '@sluice/runtime/clock';
-import { counterErrors } from '../errors.ts';
-import type { Ledger } from '../ledger/ledger.ts';
-import type { NumberSource } from '../number-source.ts';
-import type { SharedSource } from '../shared-source.ts';
+import { counterErrors } from './errors.ts';
+import type { Ledger } from './ledger/ledger.ts';
+import type { NumberSource } from './number-source.ts';
+import type { SharedSource } from './shared-source.ts';
 
 export interface TransitionOptions {
   readonly clock: Clock;

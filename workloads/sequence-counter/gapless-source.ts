@@ -1,7 +1,7 @@
 import { CodedError } from '@sluice/kit';
-import { counterErrors } from '../errors.ts';
-import { type NumberSource, type SourceTelemetry, waitingLimits } from '../number-source.ts';
-import { GaplessNumbers, type GaplessOptions } from './gapless-numbers.ts';
+import { counterErrors } from './errors.ts';
+import { GaplessNumbers, type GaplessOptions } from './gapless/gapless-numbers.ts';
+import { type NumberSource, type SourceTelemetry, waitingLimits } from './number-source.ts';
 
 /** Creates the source for `Gapless` ordering. Every request needs an idempotency key, and every number is recorded. */
 export function createGaplessSource(
