@@ -22,5 +22,7 @@ export function peekView(live: LiveCounter): View {
   const table = formatTable(['COUNTER', 'HIGH-WATER', 'REMAINING', 'STORE'], rows);
   const regressed = currentCondition(counter, 'LedgerRegressed')?.status === 'True';
   const note = regressed ? '\n\nThe ledger has regressed, so higher numbers may have been issued.' : '';
-  return { data: { items, store, regressed }, text: table + note };
+  const families = counter.spec.counters.filter(({ series }) => series !== undefined).map(({ name }) => name);
+  const omitted = families.length === 0 ? '' : `\n\nGET /v1/series lists the series of ${families.join(', ')}.`;
+  return { data: { items, store, regressed }, text: table + omitted + note };
 }

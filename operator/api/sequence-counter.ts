@@ -79,7 +79,7 @@ const series = object(
           ),
         ),
       }),
-      'The parts of a series name, 1 to 4. A request gives their values in this order, separated by "/".',
+      'The parts of a series name, 1 to 4. A request gives their values in this order, separated by "/". Their names and order cannot be changed.',
       { min: 1, max: 4 },
     ),
   },
@@ -183,6 +183,11 @@ const counter = object(
         rule: `!${cycles('oldSelf')} || (${cycles('self')} && self.max == oldSelf.max && has(self.min) == has(oldSelf.min) && (!has(self.min) || self.min == oldSelf.min))`,
         message:
           'min, max and cycle may not change once cycle is true: numbers of the current cycle could be issued twice',
+      },
+      {
+        rule: 'has(self.series) == has(oldSelf.series) && (!has(self.series) || self.series.parts.map(p, p.name) == oldSelf.series.parts.map(p, p.name))',
+        message:
+          'series may not be added or removed, and the names of its parts may not change: the series would start again under new names; add a counter instead',
       },
       {
         rule: `!${cycles('oldSelf')} || self.start == oldSelf.start`,

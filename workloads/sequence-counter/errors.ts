@@ -85,7 +85,7 @@ export const rejections = {
   exhausted: (counter: string): CodedError => {
     return new CodedError(
       counterErrors.exhausted,
-      `Counter ${counter} does not have enough numbers left before its maximum. Request fewer numbers, or use another counter.`,
+      `Counter ${counter} does not have enough numbers left before its maximum. Request fewer numbers, raise its max, or use another counter.`,
     );
   },
   regressed: (reason: string): CodedError => {

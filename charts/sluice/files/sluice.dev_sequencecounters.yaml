@@ -393,7 +393,8 @@ spec:
                         properties:
                           parts:
                             type: array
-                            description: The parts of a series name, 1 to 4. A request gives their values in this order, separated by "/".
+                            description: The parts of a series name, 1 to 4. A request gives their values in this order, separated by "/". Their
+                              names and order cannot be changed.
                             minItems: 1
                             maxItems: 4
                             x-kubernetes-list-type: atomic
@@ -429,6 +430,11 @@ spec:
                       - rule: "!(has(oldSelf.cycle) && oldSelf.cycle) || ((has(self.cycle) && self.cycle) && self.max == oldSelf.max &&
                           has(self.min) == has(oldSelf.min) && (!has(self.min) || self.min == oldSelf.min))"
                         message: "min, max and cycle may not change once cycle is true: numbers of the current cycle could be issued twice"
+                        reason: FieldValueForbidden
+                      - rule: has(self.series) == has(oldSelf.series) && (!has(self.series) || self.series.parts.map(p, p.name) ==
+                          oldSelf.series.parts.map(p, p.name))
+                        message: "series may not be added or removed, and the names of its parts may not change: the series would start again
+                          under new names; add a counter instead"
                         reason: FieldValueForbidden
                       - rule: "!(has(oldSelf.cycle) && oldSelf.cycle) || self.start == oldSelf.start"
                         message: "start may not change once cycle is true: numbers of the current cycle could be issued twice"

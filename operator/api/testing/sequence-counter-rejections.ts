@@ -9,6 +9,12 @@ const jwt = (change: object) => ({
 const jwtAnd = (more: object) => ({ auth: { ...jwt({ jwksURL: url }).auth, ...more } });
 const rsa = { kty: 'RSA', kid: 'a', n: 'AQAB', e: 'AQAB' };
 
+const family = (parts: readonly object[]): object => ({
+  ordering: 'Gapless',
+  store: { type: 'Postgres', postgres: { secretName: 'a' } },
+  counters: [{ name: 'a', series: { parts } }],
+});
+
 export const sequenceCounterRejections: readonly Rejection[] = [
   ...networkPolicyRejections(create),
   ...podSettingsRejections(create),
@@ -167,6 +173,18 @@ export const sequenceCounterRejections: readonly Rejection[] = [
     { counters: [{ name: 'a', start: 5, max: 9, cycle: true }] },
     'start may not change once cycle is true',
   ),
+  update(
+    'the parts of a family are reordered',
+    family([{ name: 'tenant' }, { name: 'month' }]),
+    family([{ name: 'month' }, { name: 'tenant' }]),
+    'the names of its parts may not change',
+  ),
+  update(
+    'a family becomes a single series',
+    family([{ name: 'year' }]),
+    { ...family([]), counters: [{ name: 'a' }] },
+    'series may not be added or removed',
+  ),
   create(
     'a family without Gapless ordering',
     { counters: [{ name: 'a', series: { parts: [{ name: 'year' }] } }] },
@@ -174,11 +192,7 @@ export const sequenceCounterRejections: readonly Rejection[] = [
   ),
   create(
     'a series claim without tokens',
-    {
-      ordering: 'Gapless',
-      store: { type: 'Postgres', postgres: { secretName: 'a' } },
-      counters: [{ name: 'a', series: { parts: [{ name: 'tenant', claim: 'tid' }] } }],
-    },
+    family([{ name: 'tenant', claim: 'tid' }]),
     'administrators and the claims of series require auth.jwt',
   ),
   create(

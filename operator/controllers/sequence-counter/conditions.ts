@@ -27,7 +27,11 @@ export function ledgerRegressed(counter: SequenceCounter, model: Model): Conditi
 
 /** Returns the message that tells the user how to resume a stopped counter. */
 export function nextStep({ spec }: SequenceCounter, { advance, knownMarks }: Model): string {
-  const annotate = `annotate the resource with ${ADVANCE_KEY} (counter=number, …, above every number in use) and ${ADVANCE_REASON_KEY}`;
+  const numbers =
+    spec.ordering === 'Gapless'
+      ? 'exactly the last number in use, and the revision below'
+      : 'above every number in use';
+  const annotate = `run "kubectl sluice counter advance", or annotate the resource with ${ADVANCE_KEY} (counter=number, …, ${numbers}) and ${ADVANCE_REASON_KEY}`;
   const hasFamily = spec.counters.some(({ series }) => series !== undefined);
   const raiseSeries = hasFamily
     ? 'set the next number of each series that lost numbers with PUT /v1/series, and then '

@@ -1,3 +1,4 @@
+import { REVISION_MARK } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { type Clock, pause } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
@@ -6,7 +7,7 @@ import { type CounterConfig, type LedgerRecord, marksOf, remainingNumbers } from
 import { type Floor, LedgerRefused, newMemory, regression, remember } from '../core/regression-check.ts';
 import { counterErrors, isLaterVersion, rejections } from '../errors.ts';
 import type { Witness } from '../ledger/witness.ts';
-import type { Decision, NumberRegister, Operation, TransactionState } from './register.ts';
+import type { Changes, Decision, NumberRegister, Operation, TransactionState } from './register.ts';
 import { type Applied, applyOperations, type Results } from './transaction.ts';
 
 export interface GaplessOptions {
@@ -36,7 +37,7 @@ interface Waiter {
 /** The result of a transaction. */
 type Outcome =
   | ({ readonly kind: 'applied'; readonly record: LedgerRecord } & Applied)
-  /** Series of a family were changed while the counter is stopped. */
+  /** Repairs were applied while the counter is stopped. */
   | ({ readonly kind: 'repaired' } & Applied)
   /** The ledger is not open in this store, because it is migrating to or from it. */
   | { readonly kind: 'absent' }
@@ -225,8 +226,11 @@ export class GaplessNumbers {
     if (obstacle === undefined) {
       return { result: { kind: 'applied', record: changes?.record ?? record, ...applied }, changes };
     }
-    // Keep the revision, which would otherwise catch up with the lost one and end the stop.
-    return { result: { kind: 'repaired', ...applied }, changes: changes && { ...changes, record } };
+    // An advance replaces a closed record, so only series that have their own rows can be repaired in one.
+    const wouldBeUndone = record.successor !== undefined && operations.some(({ series }) => series === undefined);
+    const changesNumbers = changes !== undefined && changes.updated.length > 0;
+    if (wouldBeUndone || changesNumbers) return { result: obstacle };
+    return { result: { kind: 'repaired', ...applied }, changes: changes && atRevisionOf(record, changes) };
   }
 
   /** Returns why no operation may be applied to `record`, or undefined if they may. */
@@ -315,11 +319,17 @@ export class GaplessNumbers {
 }
 
 /**
- * Whether an operation is allowed while the counter is stopped. The cluster does not know which series of a family
- * have lost numbers, so an administrator raises them before the counter resumes.
+ * Whether an operation is allowed while the counter is stopped: raising a series, or recording a lost number with its
+ * key. Both must precede the advance, after which clients get the next numbers and retry their keys.
  */
-export function isRepair({ kind, series }: Operation): boolean {
-  return kind === 'update' && series !== undefined;
+export function isRepair(operation: Operation): boolean {
+  return operation.kind === 'update' || (operation.kind === 'settle' && operation.key !== undefined);
+}
+
+/** Keeps the revision of `record`, which would otherwise catch up with the lost one and end the stop. */
+function atRevisionOf(record: LedgerRecord, changes: Changes): Changes {
+  const marks = new Map(changes.record.marks).set(REVISION_MARK, record.marks.get(REVISION_MARK) ?? { high: 0n });
+  return { ...changes, record: { ...changes.record, marks } };
 }
 
 function respond(batch: readonly Waiter[], { results }: Applied): void {

@@ -53,7 +53,7 @@ async function startCounter(name: string, spec: object) {
       return (await response.json()) as Record<string, unknown>;
     };
     return {
-      next: (key: string, body: object = {}) => send('POST', 'next', body, key),
+      next: (key: string, body: object = {}, query = '') => send('POST', `next${query}`, body, key),
       get: (path: string) => send('GET', path),
       put: (path: string, body: object) => send('PUT', path, body),
     };
@@ -88,9 +88,17 @@ test('a new tenant or month gets its own series at once, with the name in the te
     expect(await acme.get(path)).toMatchObject(forbidden);
   }
   expect(await acme.put('numbers/1', { series: '42/2027-01', state: 'Void' })).toMatchObject(forbidden);
-  for (const body of [{}, { series: 'acme' }, { series: 'acme//2027' }, { counter: 'tickets', series: 'acme' }]) {
+  for (const body of [
+    {},
+    { series: 'acme' },
+    { series: 'acme//2027' },
+    { series: 'acme/märz' },
+    { counter: 'tickets', series: 'acme' },
+  ]) {
     expect(await acme.next('f', body)).toMatchObject({ code: 'SLUICE_INVALID_SERIES' });
   }
+  const conflicting = await acme.next('f', { series: 'acme/2027-01' }, '?series=acme/2027-02');
+  expect(conflicting).toMatchObject({ code: 'SLUICE_INVALID_REQUEST' });
   expect(await as('auditor').get('series?after=42/2027-01&limit=2')).toEqual({
     counter: 'invoices',
     series: [
@@ -115,6 +123,9 @@ test('an administrator sets the next number after an import, retires a series, l
     await admin.put('series', { ...target, retired: false });
     expect(await acme.next(`b${index}`, target)).toMatchObject({ value: '501' });
   }
+  const inQuery = { code: 'SLUICE_INVALID_REQUEST', detail: expect.stringContaining('into the body') };
+  expect(await admin.put('series?counter=tickets', { series: 'acme/2027', next: '900' })).toMatchObject(inQuery);
+  expect(await admin.put('numbers/500?series=acme/2027', { counter: 'tickets', state: 'Void' })).toMatchObject(inQuery);
   await as('agency').next('a', { series: 'globex/2027' });
   await acme.put('numbers/500', { series: 'acme/2027', state: 'Void', note: 'duplicate order' });
   const open = [
@@ -177,10 +188,14 @@ test('a dump that predates a Void stops the counter, and a family resumes withou
   await restore();
   expect(await acme.next('d', { series })).toMatchObject(regressed);
   expect(await as('admin').put('series', { series, next: '4' })).toMatchObject({ next: '4' });
+  // The lost number is recorded before its client can retry. Nothing else can be changed yet.
+  const lost = { series, state: 'Used', key: 'c', subject: 'acme-billing' };
+  expect(await acme.put('numbers/3', { ...lost, subject: 'agency' })).toMatchObject(forbidden);
+  expect(await as('admin').put('numbers/3', lost)).toMatchObject({ number: '3', key: 'c' });
+  expect(await acme.put('numbers/2', { series, state: 'Used', key: 'b' })).toMatchObject(regressed);
   expect(await acme.next('d', { series })).toMatchObject(regressed);
   expect(await advance()).toMatchObject({ code: 0 });
   await expect.poll(() => acme.next('d', { series })).toMatchObject({ value: '4' });
-  expect(await acme.put('numbers/3', { series, state: 'Used', key: 'c' })).toMatchObject({ number: '3', key: 'c' });
   expect(await acme.next('c', { series })).toMatchObject({ text: 'INV-acme-0003/2027' });
   expect(await acme.get(`numbers?series=${series}`)).toMatchObject({
     numbers: ['1', '2', '3', '4'].map((number) => ({ number })),

@@ -176,7 +176,7 @@ function updateSeries({ draft, counter }: Context, update: UpdateSeries): Series
   const { next = before.next, isRetired = before.isRetired } = update;
   if (next === before.next && isRetired === before.isRetired) return before;
   if (next < before.next) {
-    const message = `The next number of series ${seriesId(update)} is ${before.next}. It cannot be lowered to ${next}, because numbers would be issued twice.`;
+    const message = `The next number of series ${seriesId(update)} is ${before.next}. It cannot be lowered to ${next}, because the numbers in between may be in use.`;
     return new CodedError(counterErrors.nextRejected, message);
   }
   if (next !== before.next && !isInSequence(counter, next)) {

@@ -6,7 +6,15 @@ import { counterErrors, isLaterVersion } from '../errors.ts';
 import { type NumberBook, type NumberEntry, numberStates } from '../gapless/register.ts';
 import { storable } from '../gapless/series.ts';
 import { checkListedSeries, checkSeries, counterFor, isAdministrator, subjectOf } from './access.ts';
-import { counterName, decimal, KEY_PATTERN, lookUpErrors, seriesName } from './routes.ts';
+import {
+  counterName,
+  decimal,
+  KEY_PATTERN,
+  lookUpErrors,
+  rejectConflictingQuery,
+  seriesCursor,
+  seriesName,
+} from './routes.ts';
 
 const entry = Type.Object({
   series: Type.Optional(Type.String()),
@@ -52,7 +60,7 @@ const listQuery = Type.Object(
     state: Type.Optional(Type.Enum([...numberStates], { description: 'Lists only the numbers in this state.' })),
     after: Type.Optional(decimal),
     afterSeries: Type.Optional({
-      ...seriesName,
+      ...seriesCursor,
       description:
         'In a list of all series of a family: the series of the last entry of the previous page, whose number is after.',
     }),
@@ -73,6 +81,14 @@ const settleBody = Type.Object(
         pattern: KEY_PATTERN,
         description:
           'The Idempotency-Key of the request that obtained the number. If the record of the number was lost, a retry with this key returns the number again.',
+      }),
+    ),
+    subject: Type.Optional(
+      Type.String({
+        minLength: 1,
+        maxLength: 256,
+        description:
+          'For an administrator who records a lost number: the subject that sent key. Defaults to the caller.',
       }),
     ),
     note: Type.Optional(
@@ -140,14 +156,19 @@ export function addNumberRoutes(app: FastifyInstance, counters: readonly Counter
       preValidation: async (request) => rejectForeignPage(request),
     },
     async (request) => {
-      const { counter: name, series, state, key, note = '' } = request.body;
+      const { counter: name, series, state, key, subject = subjectOf(request), note = '' } = request.body;
       const counter = counterFor(request, counters, name);
+      rejectConflictingQuery(request.query, { counter: counter.name, series });
       checkSeries(request, counter, series);
+      if (subject !== subjectOf(request) && !isAdministrator(request, counter)) {
+        const message = `Only the administrators of counter ${counter.name} may record a number for another subject.`;
+        throw new CodedError(serviceErrors.forbidden, message);
+      }
       const settled = await book.settle({
         kind: 'settle',
         counter: counter.name,
         series,
-        subject: subjectOf(request),
+        subject,
         isAdministrator: isAdministrator(request, counter),
         number: numberFrom(request.params.number),
         state,

@@ -22,10 +22,14 @@ export const counterName = Type.String({
 });
 
 export const seriesName = Type.String({
-  pattern: '^[\\x21-\\x7e]{1,403}$',
+  minLength: 1,
+  maxLength: 403,
   description:
     'Name of a series in a family, such as acme/2027-01: a value for each part of the family, separated by "/". Not allowed for other counters.',
 });
+
+/** The position in a list of series. */
+export const seriesCursor = Type.String({ pattern: '^[\\x21-\\x7e]{1,403}$' });
 
 export const KEY_PATTERN = '^[\\x21-\\x7e]{1,200}$';
 
@@ -175,8 +179,10 @@ export function addCounterRoutes(app: FastifyInstance, { counters, next, record 
       rejectForeignPage(request);
       const { counter: name, series, count } = request.body ?? {};
       const counter = counterFor(request, counters, name);
+      // A counter without series has always ignored a query parameter of that name.
+      const ofFamily = counter.series && { series };
+      rejectConflictingQuery(request.query, { counter: counter.name, count: String(count ?? 1), ...ofFamily });
       checkSeries(request, counter, series);
-      rejectConflictingQuery(request.query as object, { counter: counter.name, count: String(count ?? 1) });
       const { ranges, epoch, stored } = await next({
         counter: counter.name,
         series,
@@ -248,14 +254,15 @@ export function addCounterRoutes(app: FastifyInstance, { counters, next, record 
 }
 
 /**
- * The counter and the count are read from the body. A query that specifies different ones is rejected, because the client would get numbers
- * that it did not request. Other query parameters, such as a cache buster, are ignored.
+ * A request with a body takes its parameters from there. A query that specifies other values than the `effective` ones
+ * is rejected, because the request would change something else than the client intended. Other query parameters, such as
+ * a cache buster, are ignored.
  */
-function rejectConflictingQuery(query: object, effective: Readonly<Record<'counter' | 'count', string>>): void {
+export function rejectConflictingQuery(query: unknown, effective: Readonly<Record<string, string | undefined>>): void {
   for (const [name, value] of Object.entries(effective)) {
-    const given: unknown = Reflect.get(query, name);
+    const given: unknown = Reflect.get(query as object, name);
     if (given === undefined || given === value) continue;
-    const message = `The query parameter "${name}" is not supported: put counter and count into the body, as JSON.`;
+    const message = `The query parameter "${name}" is not supported: put ${name} into the body, as JSON.`;
     throw new CodedError(serviceErrors.invalidRequest, message);
   }
 }

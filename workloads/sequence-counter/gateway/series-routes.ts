@@ -8,17 +8,17 @@ import type { NumberBook } from '../gapless/register.ts';
 import type { SeriesState } from '../gapless/series.ts';
 import { checkAdministrator, checkListedSeries, checkSeries, counterFor } from './access.ts';
 import { numberFrom, orUnavailable, pageSize, transactionErrors } from './number-routes.ts';
-import { counterName, decimal, seriesName } from './routes.ts';
+import { counterName, decimal, rejectConflictingQuery, seriesCursor, seriesName } from './routes.ts';
 
-const next = { ...decimal, description: 'The next number that the series issues, as a decimal string.' };
-const retired = Type.Boolean({ description: 'Whether the series rejects requests for new numbers.' });
-const entry = Type.Object({ series: Type.Optional(Type.String()), next, retired });
+const nextNumber = { ...decimal, description: 'The next number that the series issues, as a decimal string.' };
+const isRetired = Type.Boolean({ description: 'Whether the series rejects requests for new numbers.' });
+const entry = Type.Object({ series: Type.Optional(Type.String()), next: nextNumber, retired: isRetired });
 
 const listQuery = Type.Object(
   {
     counter: Type.Optional(counterName),
     series: Type.Optional(seriesName),
-    after: Type.Optional({ ...seriesName, description: 'The last series of the previous page.' }),
+    after: Type.Optional({ ...seriesCursor, description: 'The last series of the previous page.' }),
     limit: Type.Optional(pageSize),
   },
   { additionalProperties: false },
@@ -29,8 +29,8 @@ const updateBody = Type.Object(
   {
     counter: Type.Optional(counterName),
     series: Type.Optional(seriesName),
-    next: Type.Optional(next),
-    retired: Type.Optional(retired),
+    next: Type.Optional(nextNumber),
+    retired: Type.Optional(isRetired),
   },
   { additionalProperties: false },
 );
@@ -81,16 +81,18 @@ export function addSeriesRoutes(app: FastifyInstance, counters: readonly Counter
     async (request) => {
       const { body } = request;
       const counter = counterFor(request, counters, body.counter);
+      const { series, next, retired } = body;
+      rejectConflictingQuery(request.query, { counter: counter.name, series, next, retired: retired?.toString() });
       checkAdministrator(request, counter);
-      checkSeries(request, counter, body.series);
+      checkSeries(request, counter, series);
       const state = await book.updateSeries({
         kind: 'update',
         counter: counter.name,
-        series: body.series,
-        next: body.next === undefined ? undefined : numberFrom(body.next),
-        isRetired: body.retired,
+        series,
+        next: next === undefined ? undefined : numberFrom(next),
+        isRetired: retired,
       });
-      return formatSeries(counter, body.series, state);
+      return formatSeries(counter, series, state);
     },
   );
 }

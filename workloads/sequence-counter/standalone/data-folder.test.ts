@@ -61,6 +61,7 @@ test('an idle allocator reads the ledger as often as the ledger requires', async
     const action = allocator.next(now);
     if (action.kind === 'wait') now = { monotonic: action.until, wall: action.until };
     else if (action.kind === 'write') allocator.writeDone(await ledger.write(action.record, action.over, signal), now);
+    else if (action.kind === 'claim') allocator.claimDone(action.claim, new Map(), now);
     else {
       reads.push(now.monotonic);
       allocator.readDone(await ledger.read(signal), undefined, now);

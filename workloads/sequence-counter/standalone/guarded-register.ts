@@ -1,8 +1,10 @@
 import { LedgerRefused } from '../core/regression-check.ts';
 import { isRepair } from '../gapless/gapless-numbers.ts';
 import type { NumberRegister } from '../gapless/register.ts';
-import { withAdvanceHint } from './guarded-allocator.ts';
 import type { GuardedLedger } from './guarded-ledger.ts';
+
+const REMEDY =
+  'Raise each series of a family that lost numbers with PUT /v1/series. Then run "sluice-counter advance" with --manifest, and with <counter>=<last number> for every other counter';
 
 /**
  * Gives a gapless counter the rollback detection of `ledger`, which must be the register's ledger. The check before a
@@ -11,7 +13,7 @@ import type { GuardedLedger } from './guarded-ledger.ts';
 export function guardRegister(register: NumberRegister, ledger: GuardedLedger): NumberRegister {
   const check = async (): Promise<void> => {
     await ledger.read(new AbortController().signal);
-    if (ledger.stopReason !== undefined) throw new LedgerRefused(withAdvanceHint(ledger.stopReason));
+    if (ledger.stopReason !== undefined) throw new LedgerRefused(`${ledger.stopReason}. ${REMEDY}`);
   };
   return {
     ...register,

@@ -104,11 +104,11 @@ export const keptPromisesBugs: readonly SeededBug[] = [
   {
     name: 'a replica issues numbers before it records its reservation',
     guarantee: 6,
-    file: `${ledger}/lease-ledger.ts`,
-    edits: [['await witness.write(record, signal);', '']],
+    file: `${ledger}/witness.ts`,
+    edits: [['await writeMarks(marks, signal);', '']],
     caughtBy: {
       file: `${ledger}/ledgers.test.ts`,
-      test: 'a ledger in a Lease > records reserved numbers in the Lease of the replica before any of them is issued',
+      test: 'a ledger in a Lease > is checked against the marks that any replica has claimed in its Lease',
     },
   },
   {
