@@ -9,7 +9,7 @@ const jwt = (change: object) => ({
 const jwtAnd = (more: object) => ({ auth: { ...jwt({ jwksURL: url }).auth, ...more } });
 const rsa = { kty: 'RSA', kid: 'a', n: 'AQAB', e: 'AQAB' };
 
-const family = (parts: readonly object[]): object => ({
+const family = (parts: readonly object[]): Record<string, unknown> => ({
   ordering: 'Gapless',
   store: { type: 'Postgres', postgres: { secretName: 'a' } },
   counters: [{ name: 'a', series: { parts } }],
