@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -34,7 +35,8 @@ describe('replicas whose ledger migrates to another store under load', () => {
   async function storeAt(url: string): Promise<StoreSettings> {
     await writeFile(join(folder, 'url'), `${url}\n`);
     const place = 'Postgres/logins/ledgers';
-    return { type: 'Postgres', place, folder, ledger: crypto.randomUUID(), table: 'ledgers' };
+    const ledger = crypto.randomUUID();
+    return { type: 'Postgres', place, folder, ledger, ledgerName: `moves/${ledger}`, table: 'ledgers' };
   }
   const rightUrl = (): string => `${server.url}/postgres?user=sluice`;
 
@@ -70,6 +72,11 @@ describe('replicas whose ledger migrates to another store under load', () => {
   it('keep using the Lease while the store URL is wrong, and migrate when it is corrected', {
     tags: LONG_TAG,
   }, async () => {
+    // Use the ledger first, because a new counter waits until it has searched its store for earlier numbers.
+    const first = await replicas.start(0, { ordering: 'Strict' });
+    await runCounterLoad({ baseUrl: first.url, numbers: 1, clients: 1 });
+    first.process.kill('SIGTERM');
+    await once(first.process, 'exit');
     const store = await storeAt('postgres://127.0.0.1:1/nowhere');
     const urls = (await replicas.startThree('Strict', store)).map(({ url }) => url);
     const moved = replicas.send(store.place);

@@ -88,10 +88,13 @@ describe('replicas with a faulty connection to the API server', () => {
     const { url } = await startProxied(0, 'Unique');
     // The size of a reservation follows the request rate, so take numbers until enough of them are reserved.
     let taken = 0;
+    // The latest block may not be claimed yet. The one before it is, because a replica reserves one at a time.
+    const highWaters = new Set([0]);
     const reserved = async (): Promise<number> => {
       taken += (await runCounterLoad({ baseUrl: url, numbers: 20, clients: 1 })).answers;
       const { highWater } = (await (await fetch(`${url}/v1/peek`)).json()) as { highWater: string };
-      return Number(highWater) - taken;
+      highWaters.add(Number(highWater));
+      return ([...highWaters].at(-2) ?? 0) - taken;
     };
     await expect.poll(reserved).toBeGreaterThan(100);
     for (const proxy of proxies) {

@@ -69,7 +69,7 @@ test.for([
   const snapshot = await read();
   await store.write(snapshot.record, snapshot, signal);
   const settings = await rowsOf(server, `SELECT setting, count(*)::int FROM ${table}_log GROUP BY setting`);
-  expect(settings).toEqual([{ setting: expected, count: 8 }]);
+  expect(settings).toEqual([{ setting: expected, count: 9 }]);
 });
 
 const fsync = (value: string) => () => configure(server, { fsync: value });
