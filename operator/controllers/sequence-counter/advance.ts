@@ -20,6 +20,15 @@ type Evidence = Pick<Observed, 'counter' | 'ledger' | 'members'>;
  * and must not move any counter backward. Has no side effects.
  */
 export function readAdvance(evidence: Evidence, regression: Regression): Advance {
+  const advance = validateAdvance(evidence, regression);
+  const { counter, ledger } = evidence;
+  const request = counter.metadata.annotations?.[ADVANCE_KEY];
+  // The marks pass a request as soon as it is applied, which is no reason to ask the user for higher numbers.
+  const isApplied = request === (ledger && readLedger(ledger)?.advanced) && request !== originOf(counter).spentAdvance;
+  return advance.kind === 'rejected' && isApplied && regression.stopsPods !== true ? { kind: 'none' } : advance;
+}
+
+function validateAdvance(evidence: Evidence, regression: Regression): Advance {
   const { counter } = evidence;
   const { [ADVANCE_KEY]: request, [ADVANCE_REASON_KEY]: reason = '' } = counter.metadata.annotations ?? {};
   if (request === undefined) return { kind: 'none' };
@@ -43,10 +52,13 @@ export function readAdvance(evidence: Evidence, regression: Regression): Advance
   const { ledger, members } = evidence;
   const known = nextNumbers(counter, ledger, members);
   // A Gapless counter must not skip a number, so a new request may name the last known one, or leave a counter at it.
-  const isExact =
-    counter.spec.ordering === 'Gapless' &&
-    regression.reason === 'LedgerBehind' &&
-    request !== originOf(counter).spentAdvance;
+  const isExact = counter.spec.ordering === 'Gapless' && regression.reason === 'LedgerBehind';
+  const hasFamily = counter.spec.counters.some(({ series }) => series !== undefined);
+  if ((isExact || hasFamily) && request === originOf(counter).spentAdvance) {
+    return rejected(
+      `The ${ADVANCE_KEY} annotation was set before this incident. Change it to the last number in use of each counter, and add ${REVISION_MARK} if those are the same.`,
+    );
+  }
   const unknown = [...requested.keys()].find((name) => name !== REVISION_MARK && !known.has(name));
   if (isExact && unknown !== undefined)
     return rejected(`The ${ADVANCE_KEY} annotation names the unknown counter ${unknown}.`);
@@ -71,10 +83,6 @@ export function readAdvance(evidence: Evidence, regression: Regression): Advance
       );
     }
     marks.set(name, next);
-  }
-  const hasOnlyFamilies = counter.spec.counters.every(({ series }) => series !== undefined);
-  if (hasOnlyFamilies && request === originOf(counter).spentAdvance) {
-    return rejected(`The ${ADVANCE_KEY} annotation was set before this incident, and must be changed.`);
   }
   const revision = known.get(REVISION_MARK);
   if (revision !== undefined) marks.set(REVISION_MARK, revision + REVISION_MARGIN);

@@ -36,7 +36,11 @@ export function nextStep({ spec }: SequenceCounter, { advance, knownMarks }: Mod
   const raiseSeries = hasFamily
     ? 'set the next number of each series that lost numbers with PUT /v1/series, and then '
     : '';
-  const remedy = advance.kind === 'rejected' ? advance.message : `To resume, ${raiseSeries}${annotate}.`;
+  let remedy = `To resume, ${raiseSeries}${annotate}.`;
+  if (advance.kind === 'rejected') {
+    // A user who corrected only the annotation would make the series of a family repeat their lost numbers.
+    remedy = hasFamily ? `To resume, ${raiseSeries}correct the annotation. ${advance.message}` : advance.message;
+  }
   const reserved = spec.counters.flatMap(({ name, start, step }) => {
     const last = (knownMarks.get(name) ?? 0n) - BigInt(step);
     return last < BigInt(start) ? [] : [`${name}=${last}`];
