@@ -26,7 +26,12 @@ export function ledgerRegressed(counter: SequenceCounter, model: Model): Conditi
 }
 
 /** Returns the message that tells the user how to resume a stopped counter. */
-export function nextStep({ spec }: SequenceCounter, { advance, knownMarks }: Model): string {
+export function nextStep(counter: SequenceCounter, model: Model): string {
+  const { spec } = counter;
+  const { advance, knownMarks, regression } = model;
+  // The replicas apply an advance in the store, so it has no effect while they cannot use that.
+  const outage = regression?.reason === 'LedgerBehind' ? storeOutage(counter, model) : undefined;
+  if (outage !== undefined) return outage;
   const numbers =
     spec.ordering === 'Gapless'
       ? 'exactly the last number in use, and the revision below'

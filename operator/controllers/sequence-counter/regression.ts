@@ -77,15 +77,15 @@ function compareLedger(evidence: Evidence): Regression | undefined {
   // Ignore the replicas' errors about a new ledger until the status has its UID, because they accept the ledger only
   // after that. In the Lease, only an unused ledger can have a problem that the operator cannot see for itself.
   const isReportRelevant = known === ledger.uid && (now !== HOME || (ledger.epoch === 0n && wanted !== HOME));
+  if (isStranded(evidence)) {
+    const message = `The ledger cannot be migrated from ${now} to ${wanted}, because no replica can use ${now}.`;
+    return { reason: 'LedgerUnreachable', message };
+  }
   if (isReportRelevant && reported.ledger !== undefined) {
     const message = truncateMessage(`A replica reports a problem with the ledger: ${reported.ledger}.`);
     return { reason: 'LedgerBehind', message };
   }
   if (now === HOME) return markBehind(counter, ledger, witnessedMarks(members));
-  if (isStranded(evidence)) {
-    const message = `The ledger cannot be migrated from ${now} to ${wanted}, because no replica can use ${now}.`;
-    return { reason: 'LedgerUnreachable', message };
-  }
   // The Lease mirrors an external ledger only periodically, so the replicas' marks may be ahead of it.
   return markBehind(counter, ledger, new Map());
 }
