@@ -132,13 +132,15 @@ export function retainedLedger(
   const raised = [...marks]
     .map(([counter, high]) => [HIGH_PREFIX + counter, paddedValue(high)] as const)
     .filter(([key, high]) => high > (annotations[key] ?? ''));
+  // Returned numbers below a raised mark have been issued since.
+  const staleRests = raised.map(([key]) => REST_PREFIX + key.slice(HIGH_PREFIX.length));
+  const kept = Object.entries(annotations).filter(([key]) => !staleRests.includes(key));
   const metadata = {
     ...withoutFinalizer(lease).metadata,
     labels: { ...labels, ...ledgerLabels(name) },
     annotations: {
       [originKeys.storeKey]: counterUid,
-      ...annotations,
-      ...Object.fromEntries(raised),
+      ...Object.fromEntries([...kept, ...raised]),
       ...(version !== undefined && { [DATA_VERSION_ANNOTATION]: version }),
       [originKeys.counterUid]: counterUid,
       [originKeys.ledgerUid]: isVerified ? uid : UNVERIFIED,

@@ -38,13 +38,19 @@ export function nextStep(counter: SequenceCounter, model: Model): string {
       : 'above every number in use';
   const annotate = `run "kubectl sluice counter advance", or annotate the resource with ${ADVANCE_KEY} (counter=number, …, ${numbers}) and ${ADVANCE_REASON_KEY}`;
   const hasFamily = spec.counters.some(({ series }) => series !== undefined);
-  const raiseSeries = hasFamily
-    ? 'set the next number of each series that lost numbers with PUT /v1/series, and then '
-    : '';
+  const raiseSeries =
+    hasFamily && regression?.stopsPods !== true
+      ? 'set the next number of each series that lost numbers with PUT /v1/series, and then '
+      : '';
   let remedy = `To resume, ${raiseSeries}${annotate}.`;
   if (advance.kind === 'rejected') {
     // A user who corrected only the annotation would make the series of a family repeat their lost numbers.
-    remedy = hasFamily ? `To resume, ${raiseSeries}correct the annotation. ${advance.message}` : advance.message;
+    remedy =
+      raiseSeries !== '' ? `To resume, ${raiseSeries}correct the annotation. ${advance.message}` : advance.message;
+  }
+  if (hasFamily && regression?.stopsPods === true) {
+    remedy +=
+      ' If the database has lost numbers too, stop the clients until you have raised each series after the advance.';
   }
   const reserved = spec.counters.flatMap(({ name, start, step }) => {
     const last = (knownMarks.get(name) ?? 0n) - BigInt(step);

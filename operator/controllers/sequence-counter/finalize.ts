@@ -1,9 +1,10 @@
-import { originKeys } from '@sluice/contract';
+import { HOME, originKeys } from '@sluice/contract';
 import { controllerOf, defaultPlanSettings, type Lease } from '@sluice/runtime';
 import { isOrphaning } from '../framework/orphaning.ts';
 import { hasFinalizer, isBound, isMarkedForDeletion, type Retention, referenceTo, UNVERIFIED } from './binding.ts';
-import { knownMarks, placeholderLedger } from './ledger.ts';
+import { knownMarks, placeholderLedger, witnessedMarks } from './ledger.ts';
 import type { Observed } from './observe.ts';
+import { placementOf } from './placement.ts';
 import { findRegression } from './regression.ts';
 
 /** What happens to the ledger when its SequenceCounter is deleted. */
@@ -25,13 +26,19 @@ export function disposeLedger(observed: Observed): readonly LedgerDisposal[] | '
   const { counter, ledger: lease, members } = observed;
   const { name, uid: counterUid = '', finalizers = [] } = counter.metadata;
   if (!finalizers.includes(defaultPlanSettings.finalizer)) return [];
-  const isStopped = findRegression(observed) !== undefined;
+  const regression = findRegression(observed);
+  // An unverified ledger runs no pods, without which the series of a family could not be raised before the advance.
+  const needsPods = regression?.isInStore === true && counter.spec.counters.some(({ series }) => series !== undefined);
+  const isStopped = regression !== undefined && !needsPods;
   const deletes = counter.spec.deletionPolicy === 'Delete';
   if (lease === undefined) {
     const isNeeded = isStopped && !deletes && !observed.isLedgerNameTaken;
     return isNeeded ? [{ kind: 'CreatePlaceholder', lease: placeholderLedger(counter, members) }] : [];
   }
-  const marks = isStopped ? { marks: knownMarks(counter, lease, members) } : {};
+  // The replicas' Leases are deleted too, and may be the only record of writes that an external store has just lost.
+  const isExternal = placementOf(counter, lease).now !== HOME;
+  const witnessed = isExternal ? { marks: witnessedMarks(members) } : {};
+  const marks = isStopped ? { marks: knownMarks(counter, lease, members) } : witnessed;
   const version = counter.status?.selectedVersion ?? counter.status?.version;
   const retain: LedgerDisposal = {
     kind: 'RetainLedger',

@@ -23,6 +23,8 @@ export interface Regression {
    * status.
    */
   readonly stopsPods?: true;
+  /** Whether replicas found it in the external store. They find it again as long as the Lease has the highest marks. */
+  readonly isInStore?: true;
 }
 
 interface Evidence {
@@ -83,7 +85,7 @@ function compareLedger(evidence: Evidence): Regression | undefined {
   }
   if (isReportRelevant && reported.ledger !== undefined) {
     const message = truncateMessage(`A replica reports a problem with the ledger: ${reported.ledger}.`);
-    return { reason: 'LedgerBehind', message };
+    return { reason: 'LedgerBehind', message, ...(now !== HOME && { isInStore: true }) };
   }
   if (now === HOME) return markBehind(counter, ledger, witnessedMarks(members));
   // The Lease mirrors an external ledger only periodically, so the replicas' marks may be ahead of it.
