@@ -97,7 +97,7 @@ describe('a ledger that migrates while numbers are issued', () => {
     const simulation = new MigrationSimulation('Strict', 6);
     await simulation.clock.advance(6_000);
     expect([...simulation.reports.values()].map(({ usable }) => usable)).toEqual([PLACE, PLACE, PLACE]);
-    expect([simulation.place, simulation.away.now?.record.formatVersion]).toEqual(['home', CLOSED_FORMAT]);
+    expect([simulation.place, simulation.away.store.read()?.record.formatVersion]).toEqual(['home', CLOSED_FORMAT]);
     simulation.away.isCut = true;
     await simulation.clock.advance(60_000);
     expect([...simulation.reports.values()].map(({ usable }) => usable)).toEqual([undefined, undefined, undefined]);
@@ -136,7 +136,7 @@ describe('a ledger in an external store', () => {
 
   /** Simulates the operator's write when a user advances the ledger past lost numbers. */
   function advanceLedger(simulation: MigrationSimulation, to: bigint): void {
-    const { now } = simulation.home;
+    const now = simulation.home.store.read();
     if (now === undefined) throw new Error('no ledger');
     const { epoch, successor = `${PLACE} ?` } = now.record;
     const record: LedgerRecord = {
@@ -144,21 +144,21 @@ describe('a ledger in an external store', () => {
       ...{ formatVersion: CLOSED_FORMAT, successor, nonce: '', holder: '', epoch: epoch + 1_000n },
       marks: new Map([['default', { high: to }]]),
     };
-    simulation.home.now = { ...now, record, version: String(Number(now.version) + 1) };
+    simulation.home.store.write(record, now);
   }
 
   it('is unaffected by a restore of the API server, because the copy in the Lease is recognized as older', async () => {
     const simulation = await simulationAfterMigration();
-    const { now } = simulation.home;
+    const now = simulation.home.store.read();
     if (now === undefined) throw new Error('no ledger');
     const { successor: _none, ...record } = now.record;
-    simulation.home.now = { ...now, record: { ...record, formatVersion: 1 }, version: '1000' };
+    simulation.home.store.restore({ ...now, record: { ...record, formatVersion: 1 } });
     simulation.kill(0);
     simulation.kill(1);
     simulation.kill(2);
     await simulation.clock.advance(8_000);
     expect(await countIssuedIn(simulation, 1_000)).toBeGreaterThan(10);
-    expect(simulation.home.now.record.successor).toContain(PLACE);
+    expect(simulation.home.store.read()?.record.successor).toContain(PLACE);
     expect(findViolation(simulation.answers, 'Strict')).toBeUndefined();
   });
 
@@ -166,13 +166,11 @@ describe('a ledger in an external store', () => {
     'stops issuing numbers until it is advanced if the external copy is %s',
     async (kind) => {
       const simulation = await simulationAfterMigration();
-      const { now } = simulation.away;
+      const now = simulation.away.store.read();
       if (now === undefined) throw new Error('no ledger outside');
       const marks = new Map([['default', { high: 1n }]]);
-      simulation.away.now =
-        kind === 'deleted'
-          ? undefined
-          : { ...now, record: { ...now.record, marks }, version: String(Number(now.version) + 1) };
+      if (kind === 'deleted') simulation.away.store.restore(undefined);
+      else simulation.away.store.write({ ...now.record, marks }, now);
       await simulation.clock.advance(6_000);
       expect(await countIssuedIn(simulation, 2_000)).toBe(0);
       // A closed copy is refused even if its high-water marks are as high as any that a replica has seen.

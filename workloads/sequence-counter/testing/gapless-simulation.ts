@@ -1,16 +1,19 @@
 import { REVISION_MARK } from '@sluice/contract';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { seededRandom, VirtualClock } from '@sluice/runtime/testing';
-import { emptyRecord, type LedgerRecord } from '../core/record.ts';
-import { LedgerRefused } from '../core/regression-check.ts';
+import { emptyRecord } from '../core/record.ts';
+import { LedgerRefused, type LedgerSnapshot } from '../core/regression-check.ts';
 import { GaplessNumbers } from '../gapless/gapless-numbers.ts';
 import type { Decision, NumberEntry, NumberRegister } from '../gapless/register.ts';
 import type { Observation } from './load/checkers.ts';
+import { SimulatedStore } from './simulated-store.ts';
 
 const counter = { name: 'default', start: 1n, step: 1n };
 
-interface State {
-  readonly record: LedgerRecord;
+/** What a standby contained at a time. */
+interface Backup {
+  readonly at: number;
+  readonly ledger: LedgerSnapshot | undefined;
   readonly made: readonly NumberEntry[];
 }
 
@@ -34,14 +37,16 @@ export class GaplessSimulation {
   private readonly random: () => number;
   private readonly replicas: { numbers: GaplessNumbers; isAlive: boolean }[] = [];
   private readonly witnessed = new Map<string, bigint>();
-  private readonly history: { readonly at: number; readonly state: State }[] = [];
-  private state: State = { record: emptyRecord([counter], 0), made: [] };
+  private readonly history: Backup[] = [];
+  private readonly store = new SimulatedStore();
+  private made: readonly NumberEntry[] = [];
   private server = 1;
   private requestCount = 0;
   private isOver = false;
 
   constructor(seed: number) {
     this.random = seededRandom(seed);
+    this.store.make(emptyRecord([counter], 0));
     for (const index of [0, 1, 2]) this.start(index);
     const sendRequest = (): void => {
       if (this.isOver) return;
@@ -63,13 +68,18 @@ export class GaplessSimulation {
   failOver(lostMs: number): void {
     this.server += 1;
     const until = this.clock.monotonic() - lostMs;
-    if (lostMs > 0) this.state = this.history.findLast(({ at }) => at <= until)?.state ?? this.state;
+    const standby = this.history.findLast(({ at }) => at <= until);
+    if (lostMs === 0 || standby === undefined) return;
+    this.store.restore(standby.ledger);
+    this.made = standby.made;
   }
 
   /** Simulates a user who advances the ledger far beyond all issued numbers. */
   advanceLedger(): void {
     const marks = new Map([counter.name, REVISION_MARK].map((name) => [name, { high: 1_000_000n }]));
-    this.state = { ...this.state, record: { ...this.state.record, epoch: this.state.record.epoch + 1_000n, marks } };
+    const ledger = this.store.read();
+    if (ledger !== undefined)
+      this.store.write({ ...ledger.record, epoch: ledger.record.epoch + 1_000n, marks }, ledger);
   }
 
   /** Stops sending new requests. Resolves when all are answered, or after a minute of virtual time. */
@@ -85,19 +95,19 @@ export class GaplessSimulation {
       transact: async (requests, decide) => {
         await travel();
         if (this.isCut) throw new Error('no connection');
-        const { record, made } = this.state;
-        const entries = made.filter(({ key }) =>
+        const ledger = this.store.read();
+        const entries = this.made.filter(({ key }) =>
           requests.some((request) => request.kind === 'take' && request.key === key),
         );
         const decision = decide({
-          record,
+          record: ledger?.record,
           origin: String(this.server),
           now: new Date(0),
           storesResponses: true,
           entries,
           series: new Map(),
         });
-        this.write(decision);
+        if (ledger !== undefined) this.write(ledger, decision);
         if (this.random() < this.loss) throw new Error('connection reset');
         await travel();
         return decision.result;
@@ -128,10 +138,11 @@ export class GaplessSimulation {
     replica.numbers.start();
   }
 
-  private write({ changes: write }: Decision<unknown>): void {
+  private write(over: LedgerSnapshot, { changes: write }: Decision<unknown>): void {
     if (write === undefined) return;
-    this.state = { record: write.record, made: [...this.state.made, ...write.inserted] };
-    this.history.push({ at: this.clock.monotonic(), state: this.state });
+    this.store.write(write.record, over);
+    this.made = [...this.made, ...write.inserted];
+    this.history.push({ at: this.clock.monotonic(), ledger: this.store.backUp(), made: this.made });
   }
 
   private async request(): Promise<void> {

@@ -1,10 +1,8 @@
-import { randomUUID } from 'node:crypto';
 import { HOME } from '@sluice/contract';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { seededRandom, VirtualClock } from '@sluice/runtime/testing';
 import { Allocator, type Ordering } from '../core/allocator.ts';
 import { emptyRecord } from '../core/record.ts';
-import type { LedgerSnapshot } from '../core/regression-check.ts';
 import { highestMarks, type Marks, valuesOf } from '../core/value.ts';
 import { Dispenser } from '../gateway/dispenser.ts';
 import { Driver } from '../ledger/driver.ts';
@@ -13,6 +11,7 @@ import { type HomeLedger, MovableLedger } from '../ledger/movable-ledger.ts';
 import { runReportLoop } from '../ledger/report-loop.ts';
 import type { ReplicaReport } from '../ledger/witness.ts';
 import { ReplicaLeases } from './faulty-stores.ts';
+import { SimulatedStore } from './simulated-store.ts';
 import type { SimulatedResponse } from './simulation.ts';
 
 const counter = { name: 'default', start: 1n, step: 1n };
@@ -24,7 +23,7 @@ export const PLACE = 'Postgres/logins/ledgers';
  * An in-memory store. Each process accesses it through its own view, which stops working when the process is killed.
  */
 interface Document {
-  now: LedgerSnapshot | undefined;
+  readonly store: SimulatedStore;
   /** Whether the store is unreachable, so that calls to it get no response. */
   isCut: boolean;
 }
@@ -42,8 +41,8 @@ export interface CrashPoint {
 export class MigrationSimulation {
   readonly clock = new VirtualClock();
   readonly answers: SimulatedResponse[] = [];
-  readonly home: Document;
-  readonly away: Document = { now: undefined, isCut: false };
+  readonly home: Document = { store: new SimulatedStore(), isCut: false };
+  readonly away: Document = { store: new SimulatedStore(), isCut: false };
   /** The latest report from each replica. */
   readonly reports = new Map<string, ReplicaReport>();
   destination = HOME;
@@ -58,10 +57,7 @@ export class MigrationSimulation {
   constructor(ordering: Ordering, seed: number) {
     this.random = seededRandom(seed);
     this.ordering = ordering;
-    this.home = {
-      now: { record: emptyRecord([counter], LEASE_MS), version: '1', id: 'lease' },
-      isCut: false,
-    };
+    this.home.store.make(emptyRecord([counter], LEASE_MS));
     this.replicas = [0, 1, 2].map((index) => new Replica(this, index));
     for (const replica of this.replicas) replica.start();
     const sendRequest = (): void => {
@@ -83,12 +79,12 @@ export class MigrationSimulation {
 
   /** The store in which the ledger is open, or undefined during a migration. */
   get place(): 'home' | 'away' | undefined {
-    const moves = (document: Document): number => document.now?.record.moves ?? 0;
+    const moves = (document: Document): number => document.store.read()?.record.moves ?? 0;
     const [newest, name] =
-      this.away.now !== undefined && moves(this.away) > moves(this.home)
+      this.away.store.read() !== undefined && moves(this.away) > moves(this.home)
         ? [this.away, 'away' as const]
         : [this.home, 'home' as const];
-    return newest.now?.record.successor === undefined ? name : undefined;
+    return newest.store.read()?.record.successor === undefined ? name : undefined;
   }
 
   /** Creates a replica's components, connected to the simulated stores. */
@@ -139,38 +135,29 @@ export class MigrationSimulation {
   }
 
   private view(document: Document, replica: Replica): ExternalLedgerStore {
-    /** Simulates a write. `change` returns the new content or throws. */
-    const write = async (change: (now: LedgerSnapshot | undefined) => LedgerSnapshot): Promise<LedgerSnapshot> => {
+    /** Simulates a write. `change` performs it, and returns undefined for a conflict. */
+    const write = async <T>(change: () => T | undefined): Promise<T> => {
       await this.travel(replica, document);
       this.writes += 1;
       const isLast = this.crash?.write === this.writes;
       if (isLast && this.crash?.after === false) await replica.kill();
-      const next = change(document.now);
-      document.now = next;
+      const result = change();
+      if (result === undefined) throw new LedgerConflict('the ledger has changed');
       if (isLast) await replica.kill();
       await this.travel(replica, document);
-      return next;
+      return result;
     };
     return {
       read: async () => {
         await this.travel(replica, document);
-        const { now } = document;
+        const snapshot = document.store.read();
         await this.travel(replica, document);
-        return now && { ...now, record: { ...now.record } };
+        return snapshot;
       },
       make: async (record) => {
-        await write((now) => {
-          if (now !== undefined) throw new LedgerConflict('it is there');
-          return { record, version: '1', id: randomUUID() };
-        });
+        await write(() => document.store.make(record) || undefined);
       },
-      write: async (record, over) => {
-        const next = await write((now) => {
-          if (now?.version !== over.version || now.id !== over.id) throw new LedgerConflict('changed');
-          return { record, version: String(Number(now.version) + 1), id: now.id };
-        });
-        return next.version;
-      },
+      write: (record, over) => write(() => document.store.write(record, over)),
       close: async () => undefined,
     };
   }
