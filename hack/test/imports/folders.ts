@@ -361,6 +361,8 @@ export const testTools: readonly string[] = ['hack/test', 'hack/build/images', '
 export const testsMayAlso: Readonly<Record<string, readonly string[]>> = {
   // These tests may import the order book, because the operator writes the flags and limits that it reads.
   'operator/controllers/order-book': [kit, 'workloads/order-book'],
+  // The lifecycle simulation runs the controller together with the real replicas.
+  'operator/controllers/sequence-counter': [kit, 'workloads/sequence-counter'],
   // These tests use the third-party clients.
   'workloads/trade-history': ['workloads/order-book', 'workloads/order-book-verification'],
   // These tests inject crashes, full disks and bad input with the same tools that are available to users.

@@ -139,7 +139,12 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
   const workflows = ['test', 'nightly', 'release'].map((name) => `.github/workflows/${name}.yml`);
   const actionlint = [...workflows, 'docs/pipelines/github.yml'].map((path) => `../../../${path}`);
   const depcruise = ['--config', 'dependency-cruiser.config.ts', '--output-type', 'err-long', ...sources];
-  const counterModels = ['core/allocator.model', 'ledger/gapless', 'ledger/movable-ledger'];
+  const counterModels = [
+    'core/allocator.model',
+    'gapless/gapless-numbers',
+    'ledger/movable-ledger',
+    'testing/lifecycle/schedule',
+  ];
   const page = 'workloads/order-book/page/browser';
   const verification = 'workloads/order-book-verification';
   return [
@@ -170,10 +175,11 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     suite('standalone', 'real order book and counter processes, without other servers', vitest('standalone')),
     campaign(
       'model',
-      '102,000 fault schedules against the four ordering modes of the counter and its ledger migration',
+      '102,000 fault schedules against the four ordering modes of the counter and its ledger migration, and 2,000 lifecycles with the operator',
       [
         'env',
         'SLUICE_SCHEDULES=20000',
+        'SLUICE_LIFECYCLES=2000',
         ...vitest('unit'),
         ...counterModels.map((name) => `sequence-counter/${name}.test.ts`),
       ],

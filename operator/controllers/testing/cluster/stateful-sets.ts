@@ -14,12 +14,16 @@ import { hasEnded, isReady } from './pod-state.ts';
 const revisionLabel = 'controller-revision-hash';
 export const defaultStorageClass = 'standard';
 
+interface StatefulSetsInput extends Pick<PartInput, 'client'> {
+  readonly stage: Pick<PartInput['stage'], 'objects' | 'find'>;
+}
+
 /**
  * Simulates the StatefulSet controller with `podManagementPolicy: Parallel`. It creates missing pods and their claims,
  * and deletes surplus pods. With RollingUpdate, it then replaces outdated pods one at a time from the highest ordinal
  * down, each after all higher ordinals are ready.
  */
-export function statefulSets({ stage, client }: PartInput): Part {
+export function statefulSets({ stage, client }: StatefulSetsInput): Part {
   const podsOf = (set: StatefulSet): Pod[] =>
     stage.objects(Pod).filter((pod) => controllerOf(pod)?.uid === set.metadata.uid);
   const ordinalOf = (pod: Pod): number => Number(pod.metadata.name.slice(pod.metadata.name.lastIndexOf('-') + 1));

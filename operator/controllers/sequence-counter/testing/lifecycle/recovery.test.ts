@@ -1,0 +1,111 @@
+import { describe, expect, it } from 'vitest';
+import { findGaps, listNumbers, recordLostNumbers } from './audit.ts';
+import { emptyBackup } from './database.ts';
+import { invoices, startScenario, tenants } from './scenario.ts';
+
+const REGRESSED = 'SLUICE_LEDGER_REGRESSED';
+const target = { counter: invoices.name };
+
+describe('a dump that predates a Void is restored', () => {
+  it('the counter stops, and continues without a gap after an advance', async () => {
+    const scenario = await startScenario();
+    const { world, clients } = scenario;
+    await scenario.take(2);
+    await scenario.loseWritesOf(() => world.complete(clients.settle(target, 2n, 'Void')));
+    expect(await scenario.take(1)).toEqual([REGRESSED]);
+    expect(world.condition('Ready')?.message).toContain('the database has lost transactions');
+    await scenario.advance('invoices=2');
+    expect(await scenario.take(1)).toEqual([3]);
+  });
+});
+
+describe('a failover loses invoices 4 and 5, and the administrator advances the counter to 5', () => {
+  it('it continues with 6, other series are untouched, and the lost numbers can be recorded', async () => {
+    const scenario = await startScenario({ counters: [invoices, { ...invoices, name: 'credit-notes' }] });
+    const { world, clients } = scenario;
+    await scenario.take(3);
+    await scenario.loseWritesOf(() => scenario.take(2));
+    expect(await scenario.take(1)).toEqual([REGRESSED]);
+    await scenario.advance('invoices=5');
+    expect(await scenario.take(1)).toEqual([6]);
+    expect(await scenario.take(1, { counter: 'credit-notes' })).toEqual([1]);
+    expect(await findGaps(world, clients, target, invoices)).toEqual([4n, 5n]);
+    await recordLostNumbers(world, clients, target, [4n, 5n]);
+    expect(await listNumbers(world, clients, target)).toEqual([1n, 2n, 3n, 4n, 5n, 6n]);
+  });
+
+  it('a second failover stops it again, and its remedy skips no number', async () => {
+    const scenario = await startScenario();
+    await scenario.take(3);
+    await scenario.loseWritesOf(() => scenario.take(2));
+    await scenario.advance('invoices=5');
+    await scenario.loseWritesOf(() => scenario.take(2));
+    expect(await scenario.take(1)).toEqual([REGRESSED]);
+    await scenario.user.recover();
+    // The user's own request got 8.
+    expect(scenario.clients.responses.map(({ numbers }) => Number(numbers[0]))).toEqual([1, 2, 3, 4, 5, 6, 7, 8]);
+  });
+
+  it('the remedy of a second failover still includes raising the series of a family', async () => {
+    const scenario = await startScenario({ counters: [invoices, tenants] });
+    for (const _incident of [1, 2]) {
+      await scenario.loseWritesOf(() => scenario.take(2, { counter: tenants.name, series: 'acme' }));
+      expect(scenario.world.condition('LedgerRegressed')?.message).toContain('PUT /v1/series');
+      await scenario.user.recover();
+    }
+    expect(scenario.findViolation()).toBeUndefined();
+  });
+});
+
+describe('the Redis store is lost for good', () => {
+  it.each([
+    { when: 'while the counter runs', isEmptiedFirst: false },
+    { when: 'after it was emptied', isEmptiedFirst: true },
+  ])('$when: Ready is False, and its remedy works', async ({ isEmptiedFirst }) => {
+    const scenario = await startScenario({ ordering: 'Strict', store: 'redis' });
+    const { world, user } = scenario;
+    await scenario.take(3);
+    scenario.restore(world.database('redis'), emptyBackup);
+    if (isEmptiedFirst) await scenario.wait(10);
+    world.database('redis').state = 'lost';
+    await scenario.wait(15);
+    expect(world.condition('Ready')?.status).toBe('False');
+    await user.recover();
+    expect(user.remedies).toEqual(['another store', 'advance']);
+    expect(scenario.findViolation()).toBeUndefined();
+  });
+});
+
+describe('one apply changes Strict on the Lease to Gapless on PostgreSQL', () => {
+  it.each([2, 3])('with %i replicas, no request is refused and no number is skipped', async (replicas) => {
+    for (let seed = 1; seed <= 3; seed++) {
+      const scenario = await startScenario({ ordering: 'Strict', store: 'lease', replicas }, seed);
+      const { clients, kubectl, user } = scenario;
+      scenario.startTraffic(10);
+      await scenario.wait(2);
+      await kubectl.apply({ ordering: 'Gapless', store: 'postgres' });
+      await user.recover();
+      await clients.stop();
+      const issued = new Set(clients.responses.flatMap(({ numbers }) => numbers));
+      expect(clients.refusals.map(({ code }) => code)).toEqual([]);
+      expect(BigInt(issued.size)).toBe(clients.lastNumber(target));
+      expect(clients.responses.at(-1)?.stored).toBeDefined();
+      expect(scenario.findViolation()).toBeUndefined();
+    }
+  });
+});
+
+describe('an exhausted counter', () => {
+  it.each(['Unique', 'Strict', 'Confirmed', 'Gapless'] as const)(
+    '%s: is not Ready until its max is raised',
+    async (ordering) => {
+      const scenario = await startScenario({ ordering, replicas: 1, counters: [{ ...invoices, max: 3 }] });
+      expect(await scenario.take(4)).toEqual([1, 2, 3, 'SLUICE_COUNTER_EXHAUSTED']);
+      await scenario.wait(5);
+      expect(scenario.world.condition('Ready')).toMatchObject({ status: 'False', reason: 'Exhausted' });
+      await scenario.user.recover();
+      expect(scenario.user.remedies).toEqual(['max']);
+      expect(scenario.clients.lastNumber(target)).toBe(4n);
+    },
+  );
+});
