@@ -6,6 +6,9 @@ import { larger } from './value.ts';
 // copy. At most one copy is open at a time, because the old one is closed before the new one is opened, both by
 // compare-and-swap. A replica that finds both closed opens the successor.
 
+/** The nonce of a Lease that mirrors a ledger in an external store. */
+export const MIRROR_NONCE = 'mirror';
+
 /** One of the two copies of a ledger. */
 export interface Copy {
   readonly at: 'home' | 'away';
@@ -34,6 +37,8 @@ export function locate(home: Copy, away: Copy | undefined): LedgerLocation {
   if (successor === undefined) return { kind: 'open', copy: newest };
   // Do not reopen a record of an unknown format, because that would overwrite its format version with this release's.
   if (other?.address !== successor || record.formatVersion > CLOSED_FORMAT) return { kind: 'lost', copy: newest };
+  // A mirror proves that the migration had completed. Repeating it would hide that the store has lost everything since.
+  if (newest.at === 'home' && record.nonce === MIRROR_NONCE) return { kind: 'lost', copy: newest };
   const opened = { ...record, formatVersion: FORMAT_VERSION, moves: movesOf(newest) + 1 };
   return { kind: 'between', copy: other, record: opened };
 }

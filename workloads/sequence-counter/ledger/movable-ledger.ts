@@ -1,7 +1,16 @@
 import { HOME } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import { deadlineSignal, unlessAborted } from '@sluice/runtime/kube';
-import { advancedBy, type Copy, closedFor, isAdvanced, isBehind, locate, marksText } from '../core/ledger-location.ts';
+import {
+  advancedBy,
+  type Copy,
+  closedFor,
+  isAdvanced,
+  isBehind,
+  locate,
+  MIRROR_NONCE,
+  marksText,
+} from '../core/ledger-location.ts';
 import { CLOSED_FORMAT, type LedgerRecord } from '../core/record.ts';
 import { type Floor, LedgerRefused, type LedgerSnapshot } from '../core/regression-check.ts';
 import { larger } from '../core/value.ts';
@@ -184,7 +193,7 @@ export class MovableLedger implements Ledger {
     const { moves: _of, ...record } = closedFor(away.snapshot.record, away);
     // The Lease is evidence of a rollback of the external store, so it is never lowered.
     if (isBehind(record, seen) || (statusFieldsOf(seen) === statusFieldsOf(record) && !isAdvanced(seen))) return;
-    await this.replace(home, { ...record, ...(moves !== undefined && { moves }) }, signal);
+    await this.replace(home, { ...record, nonce: MIRROR_NONCE, ...(moves !== undefined && { moves }) }, signal);
   }
 
   private async createExternalCopy(home: Copy, signal: AbortSignal): Promise<Copy | undefined> {

@@ -19,6 +19,25 @@ describe('a dump that predates a Void is restored', () => {
   });
 });
 
+describe('a dump that predates the migration to the store is restored', () => {
+  it('the counter stops, although its Lease has the latest marks', async () => {
+    const scenario = await startScenario({ ordering: 'Strict', store: 'lease' });
+    const { world, kubectl } = scenario;
+    const database = world.database('postgres');
+    await kubectl.apply({ ordering: 'Gapless', store: 'postgres', counters: [tenants] });
+    await world.runUntil('the closed copy', () => [...database.backUp().ledgers.values()].filter(Boolean).length === 2);
+    const acme = { counter: tenants.name, series: 'acme' };
+    await scenario.loseWritesOf(async () => {
+      await scenario.wait(15);
+      expect(await scenario.take(1, acme)).toEqual([1]);
+      await scenario.wait(5);
+    });
+    expect(await scenario.take(1, acme)).toEqual([REGRESSED]);
+    await scenario.user.recover();
+    expect(scenario.findViolation()).toBeUndefined();
+  });
+});
+
 describe('a failover loses invoices 4 and 5, and the administrator advances the counter to 5', () => {
   it('it continues with 6, other series are untouched, and the lost numbers can be recorded', async () => {
     const scenario = await startScenario({ counters: [invoices, { ...invoices, name: 'credit-notes' }] });
