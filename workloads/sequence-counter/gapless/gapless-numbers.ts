@@ -267,7 +267,8 @@ export class GaplessNumbers {
         remember({ record, version: '', id: '' }, this.memory);
         this.record = record;
         this.refusalReason = undefined;
-        if (changes !== undefined) this.scheduleWitnessWrite(record);
+        // A retry changes nothing, but may be the first to respond with numbers whose commit had an unknown outcome.
+        if (changes !== undefined || batch.length > 0) this.scheduleWitnessWrite(record);
         respond(batch, outcome);
         return true;
       }
