@@ -45,7 +45,10 @@ export interface StoreInput {
 /** Returns the replicas' configuration file. */
 function configText(counter: SequenceCounter, { externalStore, storeKey }: StoreInput): string {
   const { metadata, spec } = counter;
-  const { ordering, counters, leaseDurationSeconds, outageBudgetSeconds, auth, limits } = spec;
+  // A ledger in Redis or etcd must first be migrated, and a Gapless replica cannot open those stores.
+  const isMigrating = spec.ordering === 'Gapless' && externalStore?.startsWith('Postgres/') === false;
+  const ordering = isMigrating ? 'Confirmed' : spec.ordering;
+  const { counters, leaseDurationSeconds, outageBudgetSeconds, auth, limits } = spec;
   const settings: CounterSettings = {
     name: metadata.name,
     ordering,

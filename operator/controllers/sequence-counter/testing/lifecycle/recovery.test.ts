@@ -38,6 +38,26 @@ describe('a dump that predates the migration to the store is restored', () => {
   });
 });
 
+describe('a failover loses a number whose commit had an unknown outcome', () => {
+  it('the counter stops, although only the memory of a replaced replica had the number', async () => {
+    const scenario = await startScenario({ replicas: 1 });
+    const { world, clients } = scenario;
+    const database = world.database('postgres');
+    await scenario.take(1);
+    await scenario.wait(1);
+    const standby = database.backUp();
+    database.responseLoss = 1;
+    expect(await scenario.take(1)).toEqual([2]);
+    database.responseLoss = 0;
+    scenario.restore(database, standby);
+    await scenario.wait(0.5);
+    for (const replica of world.kubelet.replicas) replica.kill();
+    await scenario.wait(10);
+    expect(await scenario.take(1)).toEqual([REGRESSED]);
+    expect(clients.lastNumber(target)).toBe(2n);
+  });
+});
+
 describe('a failover loses invoices 4 and 5, and the administrator advances the counter to 5', () => {
   it('it continues with 6, other series are untouched, and the lost numbers can be recorded', async () => {
     const scenario = await startScenario({ counters: [invoices, { ...invoices, name: 'credit-notes' }] });
@@ -111,6 +131,17 @@ describe('one apply changes Strict on the Lease to Gapless on PostgreSQL', () =>
       expect(clients.responses.at(-1)?.stored).toBeDefined();
       expect(scenario.findViolation()).toBeUndefined();
     }
+  });
+});
+
+describe('one apply changes Strict on Redis to Gapless on PostgreSQL', () => {
+  it('the only replica keeps starting, and migrates the ledger', async () => {
+    const scenario = await startScenario({ ordering: 'Strict', store: 'redis', replicas: 1 });
+    await scenario.take(3);
+    await scenario.kubectl.apply({ ordering: 'Gapless', store: 'postgres' });
+    await scenario.user.recover();
+    expect(scenario.findViolation()).toBeUndefined();
+    expect(scenario.clients.responses.at(-1)).toMatchObject({ numbers: [4n], stored: expect.anything() });
   });
 });
 

@@ -20,6 +20,8 @@ export interface Surroundings {
   readonly client: KubeClient;
   readonly network: PeerNetwork;
   readonly isApiServerDown: boolean;
+  /** Errors that would end a process. */
+  readonly failures: string[];
   database(secretName: string): Database;
   /** Returns a number that no earlier call has returned. */
   nextId(): number;
@@ -56,7 +58,7 @@ export class Replica {
       numbersPerSecondPerSubject: undefined,
       store: settings.store,
     };
-    void this.start();
+    this.start().catch((error: Error) => world.failures.push(`${this.name} cannot start: ${error.message}`));
   }
 
   /** The result of the readiness probe. */

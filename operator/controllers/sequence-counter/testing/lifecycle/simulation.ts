@@ -35,6 +35,7 @@ export class Simulation {
 
   /** Returns a message for the first promise that the responses so far break. */
   findViolation(): string | undefined {
+    if (this.world.failures.length > 0) return this.world.failures[0];
     const { responses, refusals } = this.clients;
     const lost = [...this.world.databases.values()].flatMap(({ lostEntries }) => lostEntries);
     const lostKeys = new Set(lost.map(({ key }) => key));

@@ -55,8 +55,8 @@ export const specChanges: Readonly<Record<string, SpecChange>> = {
     ordering === 'Gapless' ? {} : { store: world.pick(['lease', ...externalStores] as const) },
   ordering: ({ counters }, world) =>
     counters.some(({ series }) => series !== undefined) ? {} : { ordering: world.pick(blockOrderings) },
-  gapless: ({ counters, store }) => {
-    if (counters.some(({ cycle }) => cycle === true)) return {};
-    return { ordering: 'Gapless', store: store === 'postgres-2' ? store : 'postgres' };
+  gapless: ({ counters, ordering }, world) => {
+    if (ordering === 'Gapless' || counters.some(({ cycle }) => cycle === true)) return {};
+    return { ordering: 'Gapless', store: world.pick(['postgres', 'postgres', 'postgres-2'] as const) };
   },
 };

@@ -31,6 +31,7 @@ export class World implements Surroundings {
   readonly kubelet: Kubelet;
   /** The external stores, by the name of their Secret. */
   readonly databases = new Map<string, Database>();
+  readonly failures: string[] = [];
   private readonly print: ((line: string) => void) | undefined;
   private readonly stopOperator: () => Promise<void>;
   private isClosed = false;
