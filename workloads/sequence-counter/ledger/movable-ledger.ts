@@ -128,7 +128,8 @@ export class MovableLedger implements Ledger {
     const isWantedAway = found.destination === this.options.place;
     // Create a closed copy of the ledger in the external store to prove in advance that the store is writable. This
     // does not start a migration.
-    const mayCreate = isWantedAway || found.record.successor === undefined;
+    // A ledger that is to leave an emptied store needs a copy there too, to which an advance can be applied.
+    const mayCreate = isWantedAway || (found.record.successor?.startsWith(`${this.options.place} `) ?? true);
     const away =
       (await this.readExternalCopy(signal)) ?? (mayCreate ? await this.createExternalCopy(home, signal) : undefined);
     if (away === undefined) return;

@@ -115,6 +115,19 @@ describe('the Redis store is lost for good', () => {
   });
 });
 
+describe('the store is emptied, and the user specifies another one', () => {
+  it('an advance resumes the counter, which then migrates', async () => {
+    const scenario = await startScenario({ ordering: 'Strict', store: 'redis' });
+    const { world, kubectl, user } = scenario;
+    await scenario.take(3);
+    scenario.restore(world.database('redis'), emptyBackup);
+    await kubectl.apply({ store: 'lease' });
+    await user.recover();
+    expect(world.counter?.status?.store).toBe('Lease');
+    expect(scenario.findViolation()).toBeUndefined();
+  });
+});
+
 describe('one apply changes Strict on the Lease to Gapless on PostgreSQL', () => {
   it.each([2, 3])('with %i replicas, no request is refused and no number is skipped', async (replicas) => {
     for (let seed = 1; seed <= 3; seed++) {

@@ -62,15 +62,18 @@ async function play(simulation: Simulation, steps: string[]): Promise<void> {
   simulation.startTraffic(3);
   await world.clock.advance(2_000 + world.random() * 8_000);
   await faults.dump();
-  for (let left = world.pick([2, 3, 4, 5]); left > 0; left--) {
-    const name = world.pick([...faultNames, ...Object.keys(specChanges)]);
+  // Each schedule draws from a few kinds of steps, so that rare combinations and repetitions are likely in some.
+  const kinds = [...faultNames, ...Object.keys(specChanges), 'store', 'gapless'];
+  const choices = Array.from({ length: world.pick([3, 5, 20]) }, () => world.pick(kinds));
+  for (let left = world.pick([2, 3, 4, 5, 8]); left > 0; left--) {
+    const name = world.pick(choices);
     const change = specChanges[name];
     steps.push(name);
     world.note(`step: ${name}`);
     if (change === undefined) await faults[name as keyof Faults]();
     else await kubectl.apply(change(kubectl.manifest, world));
     if (world.random() < 0.4) await user.recover();
-    else await world.clock.advance(world.random() * 5_000);
+    else await world.clock.advance(world.random() * world.pick([1_000, 6_000]));
     if (world.random() < 0.3) await faults.dump();
   }
   await user.recover(SETTLING_MS);
