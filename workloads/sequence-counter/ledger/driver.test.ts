@@ -177,4 +177,16 @@ describe('the driver', () => {
     expect(calls.length).toBe(before);
     expect(ledger.closed).toBe(true);
   });
+
+  it('forgets a failed read when it becomes the holder, which only writes', async () => {
+    ledger.record = { ...ledger.record, epoch: 1n, holder: 'c-1/v/b' };
+    driver.advance();
+    await clock.advance(1);
+    vi.spyOn(ledger, 'read').mockRejectedValue(new Error('connection refused'));
+    await clock.advance(1_000);
+    expect(driver.storeError).toBe('connection refused');
+    await clock.advance(3_000);
+    expect(driver.take('default', 1).kind).toBe('taken');
+    expect(driver.storeError).toBeUndefined();
+  });
 });

@@ -164,7 +164,8 @@ export class Driver {
         action.kind === 'read'
           ? await this.read(ledger, action, timeout.signal)
           : await this.write(ledger, action, timeout.signal);
-      if (outcome !== 'unknown' && action.kind === 'read') this.readError = undefined;
+      // A write clears a read error too, because a `Strict` holder may never read again.
+      if (outcome !== 'unknown') this.readError = undefined;
       if (outcome !== 'unknown' && action.kind === 'write') this.writeError = undefined;
       onCall?.(action.kind, outcome, (clock.monotonic() - startedAt) / 1000);
     } finally {
