@@ -41,6 +41,10 @@ export class Database {
     this.random = random;
   }
 
+  get hasRegister(): boolean {
+    return this.tables.size > 0;
+  }
+
   backUp(): Backup {
     const ledgers = new Map([...this.ledgers].map(([key, store]) => [key, store.backUp()]));
     return { ledgers, tables: new Map(this.tables) };

@@ -17,6 +17,7 @@ export class Faults {
   private readonly dumps = new Map<Database, Backup>();
   /** Until this time, the API server may lack marks that a store must not lose. */
   private unwitnessedUntil = 0;
+  private isAdopting = false;
   private lastLossAt = Number.NEGATIVE_INFINITY;
 
   constructor(simulation: Simulation) {
@@ -115,8 +116,13 @@ export class Faults {
     if (kubectl.manifest.store === 'lease') return;
     await kubectl.recreateNamespace();
     await kubectl.apply();
-    // Until the new Lease mirrors the ledger, the store has the only record of it.
-    await user.recover();
+    this.isAdopting = true;
+  }
+
+  /** After the namespace was deleted, waits until the new Lease mirrors the ledger, which only its store has till then. */
+  async awaitAdoption(): Promise<void> {
+    if (this.isAdopting) await this.simulation.user.recover();
+    this.isAdopting = false;
   }
 
   private async kill(count: number): Promise<void> {
@@ -146,6 +152,7 @@ export class Faults {
 
   private async storeThatMayLoseWrites(): Promise<Database | undefined> {
     const { world } = this.simulation;
+    await this.awaitAdoption();
     await world.clock.advance(Math.max(0, this.unwitnessedUntil - world.now));
     return this.store();
   }

@@ -12,7 +12,7 @@ export interface CounterEntry {
 
 /** The external stores of the simulation, by the name of their Secret. */
 export const externalStores = ['postgres', 'postgres-2', 'redis'] as const;
-export type StoreName = 'lease' | (typeof externalStores)[number];
+type StoreName = 'lease' | (typeof externalStores)[number];
 
 /** What the user keeps in version control. */
 export interface Manifest {

@@ -1,7 +1,8 @@
 import { seriesId } from '../../../../../workloads/sequence-counter/gapless/series.ts';
+import { countMissing } from '../../../../../workloads/sequence-counter/testing/load/checkers.ts';
 import { findGaps, recordLostNumbers } from './audit.ts';
 import { Faults } from './faults.ts';
-import { type Manifest, targetsOf } from './manifest.ts';
+import { targetsOf } from './manifest.ts';
 import { Simulation } from './simulation.ts';
 import { randomManifest, specChanges } from './spec-changes.ts';
 import { SETTLING_MS } from './user.ts';
@@ -33,6 +34,8 @@ const faultNames: readonly (keyof Faults)[] = [
   'deleteCounter',
   'deleteNamespace',
 ];
+
+const gracefulSteps = ['deletePod', 'prefix', 'max', 'replicas', 'store', 'gapless'];
 
 /** Runs the random life of a counter that `seed` determines. `print` receives a trace. */
 export async function runSchedule(seed: number, print?: (line: string) => void): Promise<Outcome> {
@@ -70,6 +73,7 @@ async function play(simulation: Simulation, steps: string[]): Promise<void> {
     const change = specChanges[name];
     steps.push(name);
     world.note(`step: ${name}`);
+    if (name === 'store' || name === 'gapless') await faults.awaitAdoption();
     if (change === undefined) await faults[name as keyof Faults]();
     else await kubectl.apply(change(kubectl.manifest, world));
     if (world.random() < 0.4) await user.recover();
@@ -79,14 +83,26 @@ async function play(simulation: Simulation, steps: string[]): Promise<void> {
   await user.recover(SETTLING_MS);
   await clients.stop();
   const wasAlwaysGapless = first.ordering === 'Gapless' && !steps.includes('ordering');
-  if (wasAlwaysGapless) await audit(simulation, steps.includes('start') ? undefined : first);
+  if (wasAlwaysGapless) await audit(simulation, steps.includes('start') || steps.includes('counters'));
+  if (first.ordering !== 'Unique' && steps.every((name) => gracefulSteps.includes(name))) assertNoGap(simulation);
+}
+
+/** Throws if a number is missing between those that the clients received. */
+function assertNoGap({ clients }: Simulation): void {
+  for (const [id, responses] of Map.groupBy(clients.responses, seriesId)) {
+    // A restart at the end of the range moves the mark beyond `max`, which leaves a gap if `max` is raised later.
+    if (responses.some(({ config }) => config.max !== undefined)) continue;
+    const numbers = responses.flatMap((one) => one.numbers.map((value) => ({ ...one, value, count: 1 })));
+    const missing = countMissing(numbers, responses[0]?.config.step);
+    if (missing > 0) throw new Error(`${missing} numbers of ${id} were skipped, although every step was graceful.`);
+  }
 }
 
 /**
- * Records the numbers that the register lacks, and throws unless it is then complete. If the counters still have the
- * start of the `original` manifest, only numbers that the store has lost may be missing.
+ * Records the numbers that the register lacks, and throws unless it is then complete. Unless a start has changed,
+ * only numbers that the store has lost may be missing.
  */
-async function audit({ world, kubectl, clients, user }: Simulation, original: Manifest | undefined): Promise<void> {
+async function audit({ world, kubectl, clients, user }: Simulation, hasStartChanged: boolean): Promise<void> {
   const lost = world.database(kubectl.manifest.store).lostEntries;
   for (const entry of kubectl.manifest.counters) {
     for (const target of targetsOf([entry])) {
@@ -96,7 +112,7 @@ async function audit({ world, kubectl, clients, user }: Simulation, original: Ma
       // An advance cannot name a number below 0, so it skips 0 in an unused counter that starts there.
       if (user.advances.some(({ counter, last }) => counter === id && last === 0n)) lostNumbers.push(0n);
       const skipped = gaps.find((number) => !lostNumbers.includes(number));
-      if (original !== undefined && skipped !== undefined) throw new Error(`Number ${id} ${skipped} was skipped.`);
+      if (!hasStartChanged && skipped !== undefined) throw new Error(`Number ${id} ${skipped} was skipped.`);
       await recordLostNumbers(world, clients, target, gaps);
       const [left] = await findGaps(world, clients, target, entry);
       if (left !== undefined) throw new Error(`Number ${id} ${left} is missing after it was recorded.`);

@@ -46,9 +46,12 @@ export const specChanges: Readonly<Record<string, SpecChange>> = {
   max: ({ counters }) => ({
     counters: counters.map((one) => (one.max === undefined || one.cycle ? one : { ...one, max: one.max + 50 })),
   }),
-  counters: ({ counters }) => {
+  counters: ({ counters }, world) => {
     const others = counters.filter(({ name }) => name !== tickets.name);
-    return { counters: others.length < counters.length ? others : [...counters, tickets] };
+    return {
+      counters:
+        others.length < counters.length ? others : [...counters, { ...tickets, start: world.pick([0, 1, 300]) }],
+    };
   },
   replicas: (_, world) => ({ replicas: world.pick([1, 2, 3]) }),
   store: ({ ordering }, world) =>
@@ -57,6 +60,8 @@ export const specChanges: Readonly<Record<string, SpecChange>> = {
     counters.some(({ series }) => series !== undefined) ? {} : { ordering: world.pick(blockOrderings) },
   gapless: ({ counters, ordering }, world) => {
     if (ordering === 'Gapless' || counters.some(({ cycle }) => cycle === true)) return {};
-    return { ordering: 'Gapless', store: world.pick(['postgres', 'postgres', 'postgres-2'] as const) };
+    // A register is not migrated, so a counter that was Gapless before returns to its database.
+    const earlier = externalStores.find((name) => world.database(name).hasRegister);
+    return { ordering: 'Gapless', store: earlier ?? world.pick(['postgres', 'postgres', 'postgres-2'] as const) };
   },
 };
