@@ -82,7 +82,9 @@ function validateAdvance(evidence: Evidence, regression: Regression): Advance {
         `The ${ADVANCE_KEY} annotation must set counter ${name} to a number from ${least} to ${MAX_VALUE}.`,
       );
     }
-    marks.set(name, next);
+    // The known mark may be from an earlier `start`. The replicas would refuse a ledger that stays just below it.
+    const isJustBelow = next < knownNext && next + BigInt(step) > knownNext;
+    marks.set(name, isJustBelow ? next + BigInt(step) : next);
   }
   const revision = known.get(REVISION_MARK);
   if (revision !== undefined) marks.set(REVISION_MARK, revision + REVISION_MARGIN);

@@ -96,6 +96,18 @@ describe('a failover loses invoices 4 and 5, and the administrator advances the 
   });
 });
 
+describe('a failover loses numbers of a counter whose start then changes', () => {
+  it('an advance to the last known number resumes it', async () => {
+    const tickets = { name: 'tickets', start: 0, step: 2 };
+    const scenario = await startScenario({ counters: [invoices, tickets] });
+    await scenario.loseWritesOf(() => scenario.take(1, { counter: tickets.name }), 1);
+    await scenario.kubectl.apply({ counters: [invoices, { ...tickets, start: 1 }] });
+    await scenario.wait(15);
+    await scenario.advance('tickets=0');
+    expect(await scenario.take(1, { counter: tickets.name })).toEqual([3]);
+  });
+});
+
 describe('the Redis store is lost for good', () => {
   it.each([
     { when: 'while the counter runs', isEmptiedFirst: false },
