@@ -71,6 +71,8 @@ export class User {
     const ready = world.condition('Ready');
     if (world.isApiServerDown) return 'The API server is unavailable.';
     if (ready === undefined || ready.observedGeneration !== world.counter?.metadata.generation) return 'No status yet.';
+    // No other remedy takes effect while the spec is rejected.
+    if (world.condition('Accepted')?.status === 'False') return `${ready.reason}: ${ready.message}`;
     const regressed = world.condition('LedgerRegressed');
     if (regressed?.status === 'True') return `${regressed.reason}: ${regressed.message}`;
     const unmet = [ready, world.condition('LedgerPlaced')].filter((one) => one?.status === 'False');
