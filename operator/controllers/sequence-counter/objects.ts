@@ -28,6 +28,7 @@ import { fromField, restrictedContainer, restrictedPod, USER } from '../children
 import { type PodTemplate, withPodSettings } from '../children/pod-settings.ts';
 import { desiredRoutes, type ObservedRoutes } from '../children/routes.ts';
 import { CONFIG_ANNOTATION, configMap, digest, httpService, peerPort } from '../children/service.ts';
+import { isUpdating } from '../children/stateful-set-update.ts';
 import { tracingEnvironment } from '../children/tracing.ts';
 import { requestedImage, withRequestedImage } from '../children/workload-container.ts';
 import { counterChild, counterLabels } from './names.ts';
@@ -35,6 +36,8 @@ import { storeSettings, storeVolume } from './placement.ts';
 
 const CONFIG_FOLDER = '/etc/sluice';
 const CONFIG_FILE = 'config.json';
+/** On the pod template: the generation of the StatefulSet whose rollout a later configuration interrupted. */
+const INTERRUPTION_ANNOTATION = 'sluice.dev/interrupted-generation';
 
 /** The external store that the replicas need, if any, and the key of the ledger in it. */
 export interface StoreInput {
@@ -228,10 +231,25 @@ function podTemplate(counter: SequenceCounter, input: ChildrenInput): PodTemplat
   const annotations = {
     // A configuration change triggers a rolling update, in which each pod hands over the ledger gracefully.
     [CONFIG_ANNOTATION]: configDigest(counter, input),
+    ...interruptionAnnotation(counter, input),
     ...(!isEarlier && settingsAnnotations(pod, platform)),
   };
   const metadata = { labels: counterLabels(counter.metadata.name), annotations };
   return withPodSettings({ metadata, spec: podSpec(counter, input, resources) }, pod, platform);
+}
+
+/**
+ * A container that starts during a rollout reads the new ConfigMap, even in a pod of the old revision. If the
+ * configuration is then reverted, that pod would look up to date. A change that interrupts a rollout therefore makes the
+ * template differ from every earlier one.
+ */
+function interruptionAnnotation(counter: SequenceCounter, input: ChildrenInput): Record<string, string> {
+  const { live } = input;
+  const annotations = live?.spec?.template.metadata?.annotations ?? {};
+  const isChanging = annotations[CONFIG_ANNOTATION] !== configDigest(counter, input);
+  if (isChanging && isUpdating(live)) return { [INTERRUPTION_ANNOTATION]: String(live?.metadata.generation) };
+  const kept = annotations[INTERRUPTION_ANNOTATION];
+  return kept === undefined ? {} : { [INTERRUPTION_ANNOTATION]: kept };
 }
 
 function podSpec(

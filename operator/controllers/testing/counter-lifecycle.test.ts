@@ -330,3 +330,20 @@ describe('a counter that is restored from a backup', () => {
     expect(stateOf(operator, restored)).toEqual(serving(1));
   });
 });
+
+test('a configuration that is reverted during its rollout replaces every pod, because any may have read it', async () => {
+  const operator = await withCounter();
+  const template = () => operator.model.peek(StatefulSet, key)?.spec?.template;
+  const change = async (patch: object): Promise<void> => {
+    await operator.client.mergePatch(SequenceCounter, key, { spec: patch });
+    await operator.settle();
+  };
+  const original = template();
+  // No StatefulSet controller runs, so the rollout never completes.
+  await change({ leaseDurationSeconds: 9 });
+  await change({ leaseDurationSeconds: 3 });
+  const reverted = template();
+  expect(reverted).not.toEqual(original);
+  await change({ replicas: 4 });
+  expect(template()).toEqual(reverted);
+});

@@ -8,6 +8,7 @@ import {
   acquire,
   type CounterConfig,
   type Demand,
+  endOf,
   type HolderEndpoint,
   type LedgerRecord,
   release,
@@ -102,6 +103,8 @@ interface Counter {
   waiting: number;
   /** The high-water mark after the reservation of the pool's last block. */
   high: bigint;
+  /** The first value after that block. It is below `high` only at the end of the counter's range. */
+  end: bigint;
 }
 
 interface PendingClaim {
@@ -169,7 +172,7 @@ export class Allocator {
     this.counters = new Map(
       options.counters.map((config) => [
         config.name,
-        { config, pool: new Pool(config.step, options.pool), waiting: 0, high: 0n },
+        { config, pool: new Pool(config.step, options.pool), waiting: 0, high: 0n, end: 0n },
       ]),
     );
   }
@@ -469,9 +472,9 @@ export class Allocator {
   /** Returns each counter's unissued range, up to the mark of its last reservation, which may be beyond `max`. */
   private tails(): Map<string, Range> {
     const tails = new Map<string, Range>();
-    for (const [name, { config, pool, high }] of this.counters) {
-      const first = pool.tail()?.first;
-      if (first !== undefined) tails.set(name, { first, count: Number((high - first) / config.step) });
+    for (const [name, { config, pool, high, end }] of this.counters) {
+      const first = pool.tail()?.first ?? end;
+      if (first < high) tails.set(name, { first, count: Number((high - first) / config.step) });
     }
     return tails;
   }
@@ -482,8 +485,8 @@ export class Allocator {
    */
   private nextDuringShutdown(known: KnownLedger, now: Instant): AllocatorAction {
     if (this.pendingClaim !== undefined) return { kind: 'wait', until: Number.POSITIVE_INFINITY };
-    const isNewest = [...this.counters].some(
-      ([name, { pool, high }]) => pool.left > 0 && high === known.record.marks.get(name)?.high,
+    const isNewest = [...this.tails().keys()].some(
+      (name) => this.counters.get(name)?.high === known.record.marks.get(name)?.high,
     );
     if (isNewest) return this.release(known, now);
     this.isReleased = true;
@@ -517,6 +520,7 @@ export class Allocator {
       if (counter === undefined) continue;
       counter.pool.refill(block, now.monotonic);
       counter.high = after.get(name) ?? 0n;
+      counter.end = endOf(block, counter.config.step);
       this.options.onBlock?.(name, block, epoch);
     }
   }
@@ -530,7 +534,10 @@ export class Allocator {
     this.epoch = undefined;
     this.pendingClaim = undefined;
     this.confirmations.lose();
-    for (const { pool } of this.counters.values()) pool.clear();
+    for (const counter of this.counters.values()) {
+      counter.pool.clear();
+      counter.end = counter.high;
+    }
   }
 
   /** Reports whether this process wrote this exact version or checked it against the floor. */

@@ -70,4 +70,7 @@ test('a counter with max 100 continues with 2 after SIGTERM, and loses only a sm
   const last = await start(...args);
   expect(await last.next()).toBe('100');
   expect(await last.next()).toContain('SLUICE_COUNTER_EXHAUSTED');
+  await last.end('SIGTERM');
+  writeFileSync(join(home, 'c.yaml'), 'spec: { counters: [{ name: a, max: 200 }] }');
+  expect(await (await start(...args)).next()).toBe('101');
 });

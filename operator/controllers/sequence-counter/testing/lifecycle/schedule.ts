@@ -90,8 +90,6 @@ async function play(simulation: Simulation, steps: string[]): Promise<void> {
 /** Throws if a number is missing between those that the clients received. */
 function assertNoGap({ clients }: Simulation): void {
   for (const [id, responses] of Map.groupBy(clients.responses, seriesId)) {
-    // A restart at the end of the range moves the mark beyond `max`, which leaves a gap if `max` is raised later.
-    if (responses.some(({ config }) => config.max !== undefined)) continue;
     const numbers = responses.flatMap((one) => one.numbers.map((value) => ({ ...one, value, count: 1 })));
     const missing = countMissing(numbers, responses[0]?.config.step);
     if (missing > 0) throw new Error(`${missing} numbers of ${id} were skipped, although every step was graceful.`);
