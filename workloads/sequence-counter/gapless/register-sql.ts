@@ -51,8 +51,12 @@ export interface SeriesRow {
  */
 const ORIGIN = "pg_postmaster_start_time() || ' ' || pg_relation_filenode(tableoid)";
 
-/** Makes a transaction use the indexes even before the server has statistics for the tables. */
-export const USE_INDEXES = 'SET LOCAL enable_seqscan = off';
+/**
+ * Makes a transaction use plain index lookups even before the server has statistics for the tables. It would expect a
+ * large result, and spend more time on starting parallel workers or compiling the query than on running it.
+ */
+export const USE_INDEXES = `SELECT set_config('enable_seqscan', 'off', true),
+  set_config('max_parallel_workers_per_gather', '0', true), set_config('jit', 'off', true)`;
 
 /** Builds the statements for the ledger with the key `ledger` in `table`, and for its numbers and series. */
 export class RegisterSql {
