@@ -86,3 +86,11 @@ test('move does not fail on a store error that may stem from an earlier attempt'
   expect(moveProgress(counter, 1_000)).toEqual({ waiting: 'no such Secret' });
   expect(() => moveProgress(counter, 20_000)).toThrow('no such Secret');
 });
+
+test('the advance of a Gapless counter is exact, and differs from an earlier request with the same revision', () => {
+  const conditions = [{ type: 'LedgerRegressed', status: 'True', reason: 'LedgerBehind' }];
+  const annotations = { 'ledger.sluice.dev/spent-advance': 'a=200,Revision=7' };
+  const { counter, leases } = live({ spec: { ordering: 'Gapless' }, status: { conditions }, annotations });
+  const withRevision = [...leases, leaseWith({ [`${HIGH_PREFIX}Revision`]: paddedValue(7n) }, 'ids-1')];
+  expect(planAdvance({ counter, leases: withRevision }, ['a=200'])).toBe('a=200,Revision=8');
+});

@@ -205,6 +205,12 @@ export const HIGH_PREFIX = 'high.sluice.dev/';
  * those that raise no other mark, such as a settlement or a number of a family. No counter can have this name.
  */
 export const REVISION_MARK = 'Revision';
+/** Returns the pair with which an advance request names the known revision, and differs from the `spent` request. */
+export function revisionPair(known: bigint, spent = ''): string {
+  const earlier = BigInt(new RegExp(`${REVISION_MARK}=(\\d+)`).exec(spent)?.[1] ?? -1);
+  return `${REVISION_MARK}=${earlier < known ? known : earlier + 1n}`;
+}
+
 /** What an advance adds to `REVISION_MARK`, so that it also exceeds the revisions that no Lease has recorded. */
 export const REVISION_MARGIN = 1_000_000n;
 

@@ -1,10 +1,11 @@
 import type { SequenceCounter } from '@sluice/api';
-import { HOME, hasHolder, REVISION_MARK } from '@sluice/contract';
+import { HOME, hasHolder, REVISION_MARK, revisionPair } from '@sluice/contract';
 import type { ConditionInput } from '@sluice/runtime';
 import { blocksReady } from '../children/exposure.ts';
 import { truncateMessage } from '../sanitize-text.ts';
 import type { Model } from './assess.ts';
 import { ADVANCE_KEY, ADVANCE_REASON_KEY } from './names.ts';
+import { originOf } from './origin.ts';
 
 export function ledgerRegressed(counter: SequenceCounter, model: Model): ConditionInput {
   const type = 'LedgerRegressed';
@@ -56,7 +57,8 @@ export function nextStep(counter: SequenceCounter, model: Model): string {
     const last = (knownMarks.get(name) ?? 0n) - BigInt(step);
     return last < BigInt(start) ? [] : [`${name}=${last}`];
   });
-  if (knownMarks.has(REVISION_MARK)) reserved.push(`${REVISION_MARK}=${knownMarks.get(REVISION_MARK)}`);
+  const revision = knownMarks.get(REVISION_MARK);
+  if (revision !== undefined) reserved.push(revisionPair(revision, originOf(counter).spentAdvance));
   return reserved.length === 0 ? remedy : `${remedy} Last known high-water marks: ${reserved.join(', ')}.`;
 }
 

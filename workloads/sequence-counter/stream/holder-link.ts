@@ -46,6 +46,8 @@ interface Frame {
   readonly groups: readonly (readonly Waiting[])[];
 }
 
+/** How long the responses of a previous holder are awaited. */
+export const DRAIN_MS = 250;
 const RECONNECT_MS = 100;
 const CONNECT_MS = 2_000;
 
@@ -59,7 +61,9 @@ export class HolderLink implements RemoteSource {
   private socket: TLSSocket | undefined;
   private ready = false;
   private unsent: Waiting[] = [];
-  private readonly frames = new Map<number, Frame>();
+  private frames = new Map<number, Frame>();
+  /** The connections to previous holders, with the frames that they have yet to answer. */
+  private readonly draining = new Map<TLSSocket, Map<number, Frame>>();
   private lastFrame = 0;
   private watching = false;
   private cancelReconnect: () => void = () => undefined;
@@ -77,12 +81,13 @@ export class HolderLink implements RemoteSource {
   }
 
   /**
-   * Connects to `target`, or disconnects if it is undefined. A connection to a previous holder is closed, because that
-   * replica would reject requests.
+   * Connects to `target`, or disconnects if it is undefined. A previous holder gets no further requests, because it
+   * would reject them.
    */
   follow(target: HolderEndpoint | undefined): void {
     if (target?.address === this.target?.address && target?.pin === this.target?.pin) return;
     this.target = target;
+    this.drain();
     this.drop();
     if (target !== undefined) this.connect(target);
   }
@@ -96,6 +101,20 @@ export class HolderLink implements RemoteSource {
 
   close(): void {
     this.follow(undefined);
+  }
+
+  /** Sets the connection aside for `DRAIN_MS`, because the ledger can show a release before the last responses arrive. */
+  private drain(): void {
+    const { socket, frames } = this;
+    if (socket === undefined || frames.size === 0) return;
+    this.draining.set(socket, frames);
+    this.socket = undefined;
+    this.frames = new Map();
+    this.options.clock.setTimer(DRAIN_MS, () => {
+      this.draining.delete(socket);
+      socket.destroy();
+      abandon(frames);
+    });
   }
 
   private connect(target: HolderEndpoint): void {
@@ -142,15 +161,18 @@ export class HolderLink implements RemoteSource {
   }
 
   private receive(socket: TLSSocket, message: unknown): void {
-    if (socket !== this.socket) return;
     if (isNumberResponses(message)) {
-      const frame = this.frames.get(message.id);
-      this.frames.delete(message.id);
+      const frames = socket === this.socket ? this.frames : this.draining.get(socket);
+      const frame = frames?.get(message.id);
+      frames?.delete(message.id);
       frame?.groups.forEach((group, index) => {
         const step = this.options.stepOf(group[0]?.counter ?? '');
         splitAmongRequests(message.answers[index] ?? null, group, step);
       });
-    } else if (isReleased(message)) {
+      return;
+    }
+    if (socket !== this.socket) return;
+    if (isReleased(message)) {
       this.options.onReleased(message.invited);
     } else if (!this.ready) {
       // This is the welcome message, after which the holder accepts requests.
@@ -222,12 +244,14 @@ export class HolderLink implements RemoteSource {
     this.socket = undefined;
     this.ready = false;
     socket?.destroy();
-    const frames = [...this.frames.values()];
-    this.frames.clear();
-    for (const { groups } of frames) {
-      for (const { resolve } of groups.flat()) resolve(undefined);
-    }
+    abandon(this.frames);
   }
+}
+
+function abandon(frames: Map<number, Frame>): void {
+  const groups = [...frames.values()].flatMap((frame) => frame.groups);
+  frames.clear();
+  for (const { resolve } of groups.flat()) resolve(undefined);
 }
 
 /** Splits the numbers granted for a group's total among its requests. */

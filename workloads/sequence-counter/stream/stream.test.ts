@@ -4,13 +4,14 @@ import { connect, createSecureContext } from 'node:tls';
 import { CodedError, createProcessKey, encodeFrame, pinOf } from '@sluice/kit';
 import { systemClock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
+import { VirtualClock } from '@sluice/runtime/testing';
 import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { LINUX_TAG } from '../../../hack/test/tier.ts';
 import type { Grant } from '../core/value.ts';
 import { splitRanges, valuesOf } from '../core/value.ts';
 import { counterErrors } from '../errors.ts';
-import { HolderLink } from './holder-link.ts';
+import { DRAIN_MS, HolderLink } from './holder-link.ts';
 import { createPeerServer, type PeerServer } from './peer-server.ts';
 
 const soon = { timeout: 20_000 };
@@ -65,6 +66,7 @@ describe('a replica and the holder', () => {
     published: string | undefined = peerKey.pin,
     pinned = holderKey.pin,
     silenceMs = 120_000,
+    clock = systemClock,
   ): Promise<HolderLink> {
     next = 0n;
     requestedCounts.length = 0;
@@ -85,7 +87,7 @@ describe('a replica and the holder', () => {
     });
     port = await server.listen(0, '127.0.0.1');
     link = new HolderLink({
-      clock: systemClock,
+      clock,
       log,
       key: peerKey,
       pod: 'counter-1',
@@ -103,6 +105,24 @@ describe('a replica and the holder', () => {
     link?.close();
     await server?.close();
     expectedPin = published;
+  });
+
+  it('keep a response that arrives after the ledger has shown the release, but do not wait for one forever', async () => {
+    const clock = new VirtualClock();
+    const replica = await start(undefined, undefined, undefined, clock);
+    await vi.waitFor(() => expect(replica.connected).toBe(true), soon);
+    const responses: ((grant: Grant) => void)[] = [];
+    serve = () => new Promise((resolve) => responses.push(resolve));
+    const answered = replica.request('default', 1);
+    await vi.waitFor(() => expect(responses).toHaveLength(1), soon);
+    const unanswered = replica.request('default', 1);
+    await vi.waitFor(() => expect(responses).toHaveLength(2), soon);
+    replica.follow(undefined);
+    const grant = { ranges: [{ first: 7n, count: 1 }], epoch: 3n };
+    responses[0]?.(grant);
+    expect(await answered).toEqual(grant);
+    await clock.advance(DRAIN_MS);
+    expect(await unanswered).toBeUndefined();
   });
 
   it('allow at most four hello messages per address to wait for the API server, and still admit another address', {

@@ -1,3 +1,4 @@
+import { DRAIN_MS } from '../../../../../workloads/sequence-counter/stream/holder-link.ts';
 import type { PeerLink, Peers } from '../../../../../workloads/sequence-counter/stream/peers.ts';
 import type { Process } from './process.ts';
 
@@ -80,7 +81,10 @@ export class PeerNetwork {
         const target = named === address ? undefined : named;
         if (target === peer.target) return;
         peer.target = target;
-        dropRequests(peer);
+        const unanswered = [...peer.pending];
+        peer.process.setTimer(DRAIN_MS, () => {
+          for (const drop of unanswered) drop();
+        });
       },
       close: async () => this.disconnect(address),
     };
