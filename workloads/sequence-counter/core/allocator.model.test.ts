@@ -86,6 +86,15 @@ describe('the allocator under faults, in virtual time', () => {
     );
   }, 600_000);
 
+  it('Strict: a holder that cannot claim its first block does not start an epoch that a failover can lose', () => {
+    const faults: Fault[] = [
+      { at: 1_082, kind: 'pause', process: 0, ms: 1_957 },
+      { at: 910, kind: 'apiOutage', process: 0, ms: 2_132 },
+      { at: 3_023, kind: 'failover', process: 0, ms: 246 },
+    ];
+    expect(findViolation(simulate({ core, ordering: 'Strict', seed: -544_951_737, faults }), 'Strict')).toBeUndefined();
+  });
+
   it('Unique: a replica does not reserve the numbers of a write that a failover lost', () => {
     for (let seed = 0; seed < 50; seed++) {
       const faults: Fault[] = [{ at: 100 + 97 * seed, kind: 'failover', process: 0, ms: seed }];

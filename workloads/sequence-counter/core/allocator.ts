@@ -109,6 +109,7 @@ interface Counter {
 
 interface PendingClaim {
   readonly claim: Claim;
+  readonly purpose: Write['purpose'];
   /** The monotonic time (ms) of the next attempt, or infinity while one is in flight. */
   dueAt: number;
 }
@@ -234,11 +235,12 @@ export class Allocator {
   }
 
   /**
-   * Whether blocks are used even if their claim fails. A `Strict` holder does so, and then needs only its store. No
-   * other process reserves numbers during its lease, and its own memory reveals a lost write.
+   * Whether the pending blocks are used even if their claim fails. A `Strict` holder that has claimed its first blocks
+   * does so, and then needs only its store. No other process reserves numbers during its lease, and its own memory
+   * reveals a lost write.
    */
   get isClaimOptional(): boolean {
-    return this.options.ordering === 'Strict';
+    return this.options.ordering === 'Strict' && this.pendingClaim?.purpose === 'renew';
   }
 
   /** Reports that the claim could not be recorded or compared. */
@@ -511,7 +513,7 @@ export class Allocator {
       this.invited = false;
     }
     this.epoch = record.epoch;
-    if (blocks.size > 0) this.pendingClaim = { claim: claimOf(blocks, over.record, record), dueAt: 0 };
+    if (blocks.size > 0) this.pendingClaim = { claim: claimOf(blocks, over.record, record), purpose, dueAt: 0 };
   }
 
   private refill({ blocks, after, epoch }: Claim, now: Instant): void {
