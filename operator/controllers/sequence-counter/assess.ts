@@ -1,5 +1,5 @@
 import { HOME, placeholderProblem, replicaOrdinalOf } from '@sluice/contract';
-import type { ConditionInput } from '@sluice/runtime';
+import type { ConditionInput, Lease } from '@sluice/runtime';
 import { degraded } from '../children/degraded.ts';
 import { type Exposure, exposureBefore, exposureOf } from '../children/exposure.ts';
 import { hasPolicy, isolationOf } from '../children/network-policy.ts';
@@ -14,7 +14,7 @@ import { type ChannelState, channelRejection, followChannel } from '../framework
 import { imageFor, type StatefulModel } from '../framework/stateful-kind.ts';
 import { type Advance, readAdvance } from './advance.ts';
 import { isBound, storeKeyOf } from './binding.ts';
-import { type Ledger, nextNumbers, readLedger } from './ledger.ts';
+import { type Ledger, nextNumbers, readLedger, witnessedMarks } from './ledger.ts';
 import type { Observed } from './observe.ts';
 import { countReplicasWithAccess, type Placement, placementOf, reportedErrors } from './placement.ts';
 import { findRegression, type Regression } from './regression.ts';
@@ -126,12 +126,20 @@ function gaplessRejection({ counter, ledger }: Observed, { now, wanted }: Placem
  * Replica counts alone are not enough, because pods terminate in any order and some may belong to a deleted
  * StatefulSet.
  */
-function membersInUse({ counter, members, statefulSet, surplusPods }: Observed): number {
+function membersInUse({ counter, ledger, members, statefulSet, surplusPods }: Observed): number {
   const { replicas } = counter.spec;
   const { metadata, spec, status } = statefulSet ?? {};
   const isScaledIn = spec?.replicas !== undefined && spec.replicas <= replicas;
   const isObserved = (status?.observedGeneration ?? 0) >= (metadata?.generation ?? 1);
   const settled = isScaledIn && isObserved && (status?.replicas ?? 0) <= replicas;
   const used = settled ? surplusPods : members.map(({ metadata: { name } }) => name);
-  return Math.max(replicas, ...used.map((name) => (replicaOrdinalOf(counter.metadata.name, name) ?? 0) + 1));
+  // The Lease of a former replica may be the only record of numbers that an external store has lost.
+  const highs = ledger && readLedger(ledger)?.highs;
+  const isAhead = (member: Lease): boolean =>
+    [...witnessedMarks([member])].some(([name, high]) => high > (highs?.get(name) ?? 0n));
+  const evidence = members.filter(isAhead).map(({ metadata: { name } }) => name);
+  return Math.max(
+    replicas,
+    ...[...used, ...evidence].map((name) => (replicaOrdinalOf(counter.metadata.name, name) ?? 0) + 1),
+  );
 }

@@ -347,3 +347,18 @@ test('a configuration that is reverted during its rollout replaces every pod, be
   await change({ replicas: 4 });
   expect(template()).toEqual(reverted);
 });
+
+test('scaling in keeps the Lease of a replica until the ledger Lease has reached its marks', async () => {
+  const operator = await withCounter({ store: postgres }, inPostgres);
+  const { client, model, settle } = operator;
+  const annotations = { [HIGH]: paddedValue(600_001n) };
+  await client.mergePatch(Lease, { ...key, name: 'a-1' }, { metadata: { annotations } });
+  await client.mergePatch(SequenceCounter, key, { spec: { replicas: 1 } });
+  await settle();
+  const status = { replicas: 1, observedGeneration: model.peek(StatefulSet, key)?.metadata.generation };
+  await client.mergePatch(StatefulSet, key, { status }, { subresource: 'status' });
+  await settle();
+  expect(leases(operator).sort()).toEqual(['a-0', 'a-1', 'a-ledger']);
+  await reserve(operator, 600_001n);
+  expect(leases(operator).sort()).toEqual(['a-0', 'a-ledger']);
+});
