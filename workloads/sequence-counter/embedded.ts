@@ -16,7 +16,7 @@ import type { LedgerSnapshot } from './core/regression-check.ts';
 import { createCounterService } from './counter-service.ts';
 import { rejections } from './errors.ts';
 import { hasFileLedger, openFileLedger } from './ledger/file-ledger.ts';
-import type { LedgerStore } from './ledger/ledger.ts';
+import { type LedgerStore, readExisting } from './ledger/ledger.ts';
 import { openPostgresLedger, unusableDatabase } from './ledger/postgres-ledger.ts';
 import type { NumberSource, SourceTelemetry } from './number-source.ts';
 import { parseCounters } from './standalone/counter-names.ts';
@@ -143,9 +143,7 @@ async function openInFolder(
 
 async function firstRead(ledger: LedgerStore): Promise<LedgerSnapshot> {
   try {
-    const snapshot = await ledger.read(new AbortController().signal);
-    if (snapshot === undefined) throw new Error('the ledger was deleted');
-    return snapshot;
+    return await readExisting(ledger);
   } catch (error) {
     throw error instanceof CodedError ? error : unusableDatabase(error as Error);
   }

@@ -63,6 +63,7 @@ export function assess(observed: Observed, nowMs: number, earlierRejection?: Rej
   const regression = findRegression(observed);
   const placement = placementOf(counter, ledger);
   const storeKey = storeKeyOf(counter, ledger);
+  const reported = reportedErrors(members);
   const rejection =
     earlierRejection ??
     rejectionOf(observed, isOpen) ??
@@ -87,8 +88,8 @@ export function assess(observed: Observed, nowMs: number, earlierRejection?: Rej
     }),
     channelState: followChannel(counter, observed, nowMs),
     placement,
-    storeError: reportedErrors(members).store,
-    notReadyReason: reportedErrors(members).notReady,
+    storeError: reported.store,
+    notReadyReason: reported.notReady,
     replicasWithStoreAccess: countReplicasWithAccess(placement.wanted, members),
     members: membersInUse(observed),
     degraded: degraded(members.map((lease) => [lease.metadata.name, lease])),

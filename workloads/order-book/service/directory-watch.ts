@@ -1,5 +1,5 @@
 import type { CodedError, ShutdownStep } from '@sluice/kit';
-import type { Clock } from '@sluice/runtime/clock';
+import { type Clock, every } from '@sluice/runtime/clock';
 import { errors, hasCode } from '../errors.ts';
 import type { BookStore } from '../log/book-store.ts';
 
@@ -16,11 +16,7 @@ export function watchDirectory(clock: Clock, store: BookStore, onLost: (error: C
       // Any other error means that the journal has failed, which orders and the liveness probe already report.
       if (hasCode(error, errors.directoryLost)) onLost(error);
     });
-  const tick = (): void => {
-    cancel = clock.setTimer(CHECK_MS, tick);
-    void check();
-  };
-  let cancel = clock.setTimer(CHECK_MS, tick);
+  const cancel = every(clock, CHECK_MS, () => void check());
   return {
     name: 'directory watch',
     run: () => {

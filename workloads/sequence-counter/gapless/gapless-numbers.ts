@@ -219,7 +219,7 @@ export class GaplessNumbers {
     const { record } = state;
     if (record === undefined) return { result: { kind: 'absent' } };
     const obstacle = this.obstacleIn(record, state.origin);
-    const isRepairing = this.refusalReason !== undefined && operations.length > 0 && operations.every(isRepair);
+    const isRepairing = this.refusalReason !== undefined && isRepairBatch(operations);
     if (obstacle !== undefined && !isRepairing) return { result: obstacle };
     const applied = applyOperations({ ...state, record }, this.options.counters, operations);
     const { changes } = applied;
@@ -323,8 +323,13 @@ export class GaplessNumbers {
  * Whether an operation is allowed while the counter is stopped: raising a series, or recording a lost number with its
  * key. Both must precede the advance, after which clients get the next numbers and retry their keys.
  */
-export function isRepair(operation: Operation): boolean {
+function isRepair(operation: Operation): boolean {
   return operation.kind === 'update' || (operation.kind === 'settle' && operation.key !== undefined);
+}
+
+/** Whether a transaction has operations, and all of them are allowed while the counter is stopped. */
+export function isRepairBatch(operations: readonly Operation[]): boolean {
+  return operations.length > 0 && operations.every(isRepair);
 }
 
 /** Keeps the revision of `record`, which would otherwise catch up with the lost one and end the stop. */

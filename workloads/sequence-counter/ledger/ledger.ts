@@ -37,3 +37,10 @@ export class ExternalStoreError extends Error {
 export class LedgerConflict extends Error {
   override readonly name = 'LedgerConflict';
 }
+
+/** Reads a ledger that the caller has just opened. Rejects if it no longer exists. */
+export async function readExisting(ledger: LedgerStore): Promise<LedgerSnapshot> {
+  const snapshot = await ledger.read(new AbortController().signal);
+  if (snapshot === undefined) throw new Error('the ledger was deleted');
+  return snapshot;
+}

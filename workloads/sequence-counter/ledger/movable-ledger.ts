@@ -11,9 +11,9 @@ import {
   MIRROR_NONCE,
   marksText,
 } from '../core/ledger-location.ts';
-import { CLOSED_FORMAT, type LedgerRecord } from '../core/record.ts';
+import { CLOSED_FORMAT, type LedgerRecord, marksOf } from '../core/record.ts';
 import { type Floor, LedgerRefused, type LedgerSnapshot } from '../core/regression-check.ts';
-import { larger } from '../core/value.ts';
+import { highestMarks } from '../core/value.ts';
 import { type ExternalLedgerStore, ExternalStoreError, type Ledger, LedgerConflict } from './ledger.ts';
 
 /** The copy of the ledger in the Kubernetes API, which also specifies the store that the ledger should be in. */
@@ -92,14 +92,10 @@ export class MovableLedger implements Ledger {
     this.verifiedHomeId = '';
     const externalCopy = this.bestEffort(signal, (brief) => this.readExternalCopy(brief));
     const floor = await this.options.home.readFloor(signal);
-    const marks = (await externalCopy)?.snapshot.record.marks;
-    if (floor === undefined || marks === undefined) return floor;
+    const record = (await externalCopy)?.snapshot.record;
+    if (floor === undefined || record === undefined) return floor;
     // Include the external store's marks, because the API server's records may have been restored from a backup.
-    const witnessed = new Map(floor.witnessed);
-    for (const [name, { high }] of marks) {
-      witnessed.set(name, larger(high, witnessed.get(name) ?? 0n));
-    }
-    return { ...floor, witnessed };
+    return { ...floor, witnessed: highestMarks(floor.witnessed ?? new Map(), marksOf(record)) };
   }
 
   async write(record: LedgerRecord, over: LedgerSnapshot, signal: AbortSignal): Promise<string> {

@@ -4,11 +4,10 @@ import { CodedError, UsageError } from '@sluice/kit';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { inCycle } from '../core/cycle.ts';
 import { type CounterConfig, emptyRecord } from '../core/record.ts';
-import type { LedgerSnapshot } from '../core/regression-check.ts';
 import type { EmbeddedStore } from '../embedded.ts';
 import { counterErrors } from '../errors.ts';
 import { hasFileLedger, openFileLedger } from '../ledger/file-ledger.ts';
-import { LedgerConflict, type LedgerStore } from '../ledger/ledger.ts';
+import { LedgerConflict, type LedgerStore, readExisting } from '../ledger/ledger.ts';
 import { openPostgresLedger, unusableDatabase } from '../ledger/postgres-ledger.ts';
 import { parseCounters, parseTargets } from './counter-names.ts';
 import { DataFolder } from './data-folder.ts';
@@ -52,7 +51,7 @@ export async function runAdvance(options: AdvanceOptions): Promise<void> {
       : await openPostgresLedger({ ...store, counters, initial, log });
   try {
     if (!isCreated) await advanceLedger(ledger, copy, earlier, targets);
-    const { id, record } = await readLedger(ledger);
+    const { id, record } = await readExisting(ledger);
     copy.save(id, progressOf(record).highs);
     dataFolder?.remember(id);
   } catch (error) {
@@ -86,7 +85,7 @@ function beforeNextStep(targets: Numbers, counters: readonly CounterConfig[]): N
 
 /** Repeats the compare-and-swap while running processes change the ledger. */
 async function advanceLedger(ledger: LedgerStore, copy: MarkCopy, earlier: Progress, targets: Numbers): Promise<void> {
-  const snapshot = await readLedger(ledger);
+  const snapshot = await readExisting(ledger);
   const known = furthest(earlier, { epoch: 0n, highs: copy.load(snapshot.id) });
   try {
     const record = advance(snapshot.record, known, targets, randomUUID());
@@ -95,10 +94,4 @@ async function advanceLedger(ledger: LedgerStore, copy: MarkCopy, earlier: Progr
     if (!(error instanceof LedgerConflict)) throw error;
     await advanceLedger(ledger, copy, earlier, targets);
   }
-}
-
-async function readLedger(ledger: LedgerStore): Promise<LedgerSnapshot> {
-  const snapshot = await ledger.read(new AbortController().signal);
-  if (snapshot === undefined) throw new Error('the ledger was deleted');
-  return snapshot;
 }

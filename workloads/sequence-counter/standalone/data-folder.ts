@@ -2,7 +2,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { CodedError } from '@sluice/kit';
 import type { LedgerSnapshot } from '../core/regression-check.ts';
-import { larger } from '../core/value.ts';
+import { highestMarks } from '../core/value.ts';
 import { counterErrors } from '../errors.ts';
 import { hasFileLedger } from '../ledger/file-ledger.ts';
 import type { Numbers } from './safety-stop.ts';
@@ -30,11 +30,7 @@ export class DataFolder {
 
   /** Returns the highest marks of the ledgers that were last used in the folder, except for the ledger `exceptId`. */
   earlierMarks(exceptId?: string): Numbers {
-    const highs = new Map<string, bigint>();
-    for (const id of this.ledgerIds.filter((id) => id !== exceptId)) {
-      for (const [name, high] of this.state.load(id)) highs.set(name, larger(high, highs.get(name) ?? 0n));
-    }
-    return highs;
+    return highestMarks(...this.ledgerIds.filter((id) => id !== exceptId).map((id) => this.state.load(id)));
   }
 
   /** Throws SLUICE_LEDGER_REGRESSED if the folder had a ledger and has none now. */

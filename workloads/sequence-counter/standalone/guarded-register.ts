@@ -1,5 +1,5 @@
 import { LedgerRefused } from '../core/regression-check.ts';
-import { isRepair } from '../gapless/gapless-numbers.ts';
+import { isRepairBatch } from '../gapless/gapless-numbers.ts';
 import type { NumberRegister } from '../gapless/register.ts';
 import type { GuardedLedger } from './guarded-ledger.ts';
 
@@ -18,7 +18,7 @@ export function guardRegister(register: NumberRegister, ledger: GuardedLedger): 
   return {
     ...register,
     transact: async (operations, decide) => {
-      const isRepairing = ledger.stopReason !== undefined && operations.length > 0 && operations.every(isRepair);
+      const isRepairing = ledger.stopReason !== undefined && isRepairBatch(operations);
       if (isRepairing) return register.transact(operations, decide);
       await check();
       const result = await register.transact(operations, decide);

@@ -1,8 +1,8 @@
 import { MAX_VALUE, REVISION_MARGIN, REVISION_MARK } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
-import { CLOSED_FORMAT, type CounterMark, FORMAT_VERSION, type LedgerRecord } from '../core/record.ts';
+import { CLOSED_FORMAT, type CounterMark, FORMAT_VERSION, type LedgerRecord, marksOf } from '../core/record.ts';
 import { lostTransactions } from '../core/regression-check.ts';
-import { larger } from '../core/value.ts';
+import { highestMarks, larger } from '../core/value.ts';
 import { counterErrors } from '../errors.ts';
 
 /** A number for each counter name. */
@@ -27,14 +27,12 @@ export const START = 1n;
 const EPOCH_MARGIN = 1_000_000n;
 const STOP_PREFIX = 'stopped: ';
 
-export function progressOf({ epoch, marks }: LedgerRecord): Progress {
-  return { epoch, highs: new Map([...marks].map(([name, { high }]) => [name, high])) };
+export function progressOf(record: LedgerRecord): Progress {
+  return { epoch: record.epoch, highs: marksOf(record) };
 }
 
 export function furthest(a: Progress, b: Progress): Progress {
-  const highs = new Map(a.highs);
-  for (const [name, high] of b.highs) highs.set(name, larger(high, highs.get(name) ?? 0n));
-  return { epoch: larger(a.epoch, b.epoch), highs };
+  return { epoch: larger(a.epoch, b.epoch), highs: highestMarks(a.highs, b.highs) };
 }
 
 /** Returns the reason why the ledger record was marked as stopped after a rollback, or undefined if it was not. */
