@@ -61,16 +61,17 @@ export class NamedLedger {
   async checkName(home: HomeSnapshot, signal: AbortSignal): Promise<void> {
     const { log, name } = this.options;
     if (this.recordedFor === this.stateOf(home)) return;
+    const own = this.keyOf(home);
     const isInStore = home.record.successor !== undefined;
     const keys = await this.withName(signal, async (keys, setKeys) => {
-      if (!keys.includes(this.key) && (keys.length === 0 || isInStore)) await setKeys([...keys, this.key]);
+      if (!keys.includes(own) && (keys.length === 0 || isInStore)) await setKeys([...keys, own]);
       return keys;
     }).catch((error: unknown) => {
       if (!isInStore) throw error;
       log.warn({ err: error }, `Cannot record the ledger name ${name} in the store. Retrying.`);
     });
     if (keys === undefined) return;
-    const other = keys.find((key) => key !== this.key);
+    const other = keys.find((key) => key !== own);
     if (other !== undefined) {
       const message = `The name ${name} already belongs to the ledger ${other} in the store. Set spec.store.ledgerName to a new name.`;
       if (!isInStore) throw new ExternalStoreError(message);
@@ -81,9 +82,12 @@ export class NamedLedger {
 
   private async readHome(signal: AbortSignal): Promise<HomeSnapshot | undefined> {
     const { lease, log, name, place } = this.options;
+    const before = this.current;
     const home = await lease.read(signal);
     if (home === undefined) return undefined;
-    this.useKey(home.storeKey ?? this.key);
+    // Responses can overtake each other, and an older one must not switch back to the key from before an adoption.
+    if (this.current !== before) return this.readHome(signal);
+    this.useKey(this.keyOf(home));
     if (!isUnplaced(home.record) || this.recordedFor === this.stateOf(home)) return home;
     try {
       const earlier = await this.findEarlier(home, signal);
@@ -105,12 +109,13 @@ export class NamedLedger {
   /** Returns the earlier ledger to continue, or takes the name. Rejects with `LedgerRefused` if neither is safe. */
   private findEarlier(home: HomeSnapshot, signal: AbortSignal): Promise<{ key: string; id: string } | undefined> {
     const { name } = this.options;
+    const own = this.keyOf(home);
     return this.withName(signal, async (keys, setKeys) => {
-      if (keys.includes(this.key)) return undefined;
+      if (keys.includes(own)) return undefined;
       const found = new Map<string, LedgerSnapshot | undefined>();
       for (const key of keys) found.set(key, await this.withStore(key, (store) => store.read(signal)));
       // A name may also be a key, which is how a user selects a ledger that has no name or an ambiguous one.
-      if (keys.length === 0 && name !== this.key && STORE_KEY_PATTERN.test(name)) {
+      if (keys.length === 0 && name !== own && STORE_KEY_PATTERN.test(name)) {
         const snapshot = await this.withStore(name, (store) => store.read(signal));
         if (snapshot !== undefined) found.set(name, snapshot);
       }
@@ -118,7 +123,7 @@ export class NamedLedger {
       const start = chooseStart(home.record, name, earlier);
       if (start.kind === 'stop') throw new LedgerRefused(start.reason);
       if (start.kind === 'continue') return { key: start.key, id: found.get(start.key)?.id ?? '' };
-      await setKeys([this.key]);
+      await setKeys([own]);
       return undefined;
     });
   }
@@ -150,6 +155,10 @@ export class NamedLedger {
     }
   }
 
+  private keyOf(home: HomeSnapshot): string {
+    return home.storeKey ?? this.options.key;
+  }
+
   private useKey(key: string): void {
     if (key === this.key) return;
     void this.current.store.close();
@@ -157,8 +166,9 @@ export class NamedLedger {
   }
 
   /** A store that has lost the name has also lost the ledger or its writes, and both end with a new epoch. */
-  private stateOf({ id, record }: HomeSnapshot): string {
-    return JSON.stringify([id, this.key, record.successor, record.successor && String(record.epoch)]);
+  private stateOf(home: HomeSnapshot): string {
+    const { id, record } = home;
+    return JSON.stringify([id, this.keyOf(home), record.successor, record.successor && String(record.epoch)]);
   }
 }
 
