@@ -16,7 +16,7 @@ import { type Advance, readAdvance } from './advance.ts';
 import { isBound, storeKeyOf } from './binding.ts';
 import { type Ledger, nextNumbers, readLedger, witnessedMarks } from './ledger.ts';
 import type { Observed } from './observe.ts';
-import { countReplicasWithAccess, type Placement, placementOf, reportedErrors } from './placement.ts';
+import { countReplicasWithAccess, currentMembers, type Placement, placementOf, reportedErrors } from './placement.ts';
 import { findRegression, type Regression } from './regression.ts';
 import { type Rollout, rolloutOf } from './rollout.ts';
 
@@ -63,7 +63,8 @@ export function assess(observed: Observed, nowMs: number, earlierRejection?: Rej
   const regression = findRegression(observed);
   const placement = placementOf(counter, ledger);
   const storeKey = storeKeyOf(counter, ledger);
-  const reported = reportedErrors(members);
+  const current = currentMembers(counter, members);
+  const reported = reportedErrors(current);
   const rejection =
     earlierRejection ??
     rejectionOf(observed, isOpen) ??
@@ -90,9 +91,9 @@ export function assess(observed: Observed, nowMs: number, earlierRejection?: Rej
     placement,
     storeError: reported.store,
     notReadyReason: reported.notReady,
-    replicasWithStoreAccess: countReplicasWithAccess(placement.wanted, members),
+    replicasWithStoreAccess: countReplicasWithAccess(placement.wanted, current),
     members: membersInUse(observed),
-    degraded: degraded(members.map((lease) => [lease.metadata.name, lease])),
+    degraded: degraded(current.map((lease) => [lease.metadata.name, lease])),
   };
 }
 

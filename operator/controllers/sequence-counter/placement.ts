@@ -1,5 +1,5 @@
 import { CA_KEY, type SequenceCounter, STORE_KEY } from '@sluice/api';
-import { DESTINATION_KEY, HOME, ledgerKeys, type StoreSettings, wordKeys } from '@sluice/contract';
+import { DESTINATION_KEY, HOME, ledgerKeys, replicaOrdinalOf, type StoreSettings, wordKeys } from '@sluice/contract';
 import type { ConditionInput, Lease, StatefulSet } from '@sluice/runtime';
 import { truncateMessage } from '../sanitize-text.ts';
 
@@ -86,6 +86,14 @@ export function storeVolume(externalStore: string | undefined) {
     { name: 'ledger', secret: { secretName, optional: true, defaultMode: 0o440, items } },
   ];
   return { volumes, volumeMounts: [{ name: 'ledger', mountPath: FOLDER, readOnly: true }] };
+}
+
+/**
+ * Returns the Leases of the replicas that the spec asks for. A former replica's Lease may be kept for its marks, but
+ * nothing withdraws the errors in it.
+ */
+export function currentMembers({ metadata, spec }: SequenceCounter, members: readonly Lease[]): Lease[] {
+  return members.filter((lease) => (replicaOrdinalOf(metadata.name, lease.metadata.name) ?? 0) < spec.replicas);
 }
 
 /** Returns the first error of each kind that the replicas report in their Leases. */

@@ -6,7 +6,7 @@ import { isUnverified } from './binding.ts';
 import { highWaterIn, type Ledger, numberIn, readLedger, witnessedMarks } from './ledger.ts';
 import { ADVANCE_KEY } from './names.ts';
 import { originOf, statusLedgerUid } from './origin.ts';
-import { countReplicasWithAccess, placementOf, reportedErrors } from './placement.ts';
+import { countReplicasWithAccess, currentMembers, placementOf, reportedErrors } from './placement.ts';
 
 /** Why no numbers may be issued from the ledger. */
 export interface Regression {
@@ -75,7 +75,7 @@ function compareLedger(evidence: Evidence): Regression | undefined {
     };
   }
   const { now, wanted } = placementOf(counter, lease);
-  const reported = reportedErrors(members);
+  const reported = reportedErrors(currentMembers(counter, members));
   // Ignore the replicas' errors about a new ledger until the status has its UID, because they accept the ledger only
   // after that. In the Lease, only an unused ledger can have a problem that the operator cannot see for itself.
   const isReportRelevant = known === ledger.uid && (now !== HOME || (ledger.epoch === 0n && wanted !== HOME));
@@ -96,7 +96,8 @@ function compareLedger(evidence: Evidence): Regression | undefined {
 export function isStranded({ counter, ledger, members }: Pick<Evidence, 'counter' | 'ledger' | 'members'>): boolean {
   const { now, wanted, isRehearsal } = placementOf(counter, ledger);
   const isLeaving = now !== HOME && now !== wanted && !isRehearsal;
-  return isLeaving && reportedErrors(members).store !== undefined && countReplicasWithAccess(now, members) === 0;
+  const current = currentMembers(counter, members);
+  return isLeaving && reportedErrors(current).store !== undefined && countReplicasWithAccess(now, current) === 0;
 }
 
 /**
