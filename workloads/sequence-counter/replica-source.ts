@@ -93,7 +93,7 @@ export async function assembleReplica(config: ReplicaConfig, environment: Replic
       ledger,
       gapless,
       createBlocks: (from) => createBlocks(blockOrdering, from, telemetry),
-      isRolledOut: async (signal) => (await lease.readOrdering(signal)) === 'Gapless',
+      isRolledOut: async (signal) => (await previousOrdering(lease, signal)) === undefined,
     });
   }
 
@@ -126,14 +126,20 @@ function openExternalLedger(
 
 /**
  * Returns the ordering under which the replica reserves blocks. A `Gapless` replica does so only while the rollout from
- * another ordering is in progress. If it cannot tell, it does not, which costs at most a gap.
+ * another ordering is in progress. If it cannot tell, it assumes so until the API server responds, because a holder may
+ * still have a block of lower numbers.
  */
 async function blockOrderingOf({ ordering }: ReplicaConfig, lease: LeaseLedger): Promise<Ordering | undefined> {
   if (ordering !== 'Gapless') return ordering;
-  const previous = await lease.readOrdering(new AbortController().signal).catch(() => undefined);
-  if (previous === undefined || previous === 'Gapless') return undefined;
+  const previous = await previousOrdering(lease, new AbortController().signal).catch(() => 'Confirmed' as const);
   // Only a holder can return all unused numbers.
   return previous === 'Unique' ? 'Strict' : previous;
+}
+
+/** Returns the ordering that the counter is changing from, or undefined if it is new or has reached `Gapless`. */
+async function previousOrdering(lease: LeaseLedger, signal: AbortSignal): Promise<Ordering | undefined> {
+  const provided = await lease.readOrdering(signal);
+  return provided === 'Gapless' ? undefined : provided;
 }
 
 /** Returns the block size limits. `Unique` reserves enough numbers to last for the configured outage budget. */

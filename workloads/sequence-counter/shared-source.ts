@@ -1,7 +1,9 @@
+import { CodedError } from '@sluice/kit';
 import { type Clock, pause } from '@sluice/runtime/clock';
 import { countRejected } from '@sluice/runtime/serve';
 import type { Logger } from '@sluice/runtime/telemetry';
 import type { Allocator } from './core/allocator.ts';
+import { counterErrors } from './errors.ts';
 import { Dispenser } from './gateway/dispenser.ts';
 import { Driver, type DriverOptions } from './ledger/driver.ts';
 import type { Ledger } from './ledger/ledger.ts';
@@ -81,7 +83,8 @@ export function createSharedSource(options: SharedSourceOptions, { registry, met
       return link?.isConnecting === true;
     },
     start: () => driver.advance(),
-    next: ({ counter, count }) => dispenser.next(counter, count),
+    next: ({ counter, count, series }) =>
+      series === undefined ? dispenser.next(counter, count) : Promise.reject(notGaplessYet()),
     view,
     retire: async (limitMs, reason) => {
       await handOver(driver, link, log);
@@ -109,6 +112,12 @@ export function createSharedSource(options: SharedSourceOptions, { registry, met
       ];
     },
   };
+}
+
+/** The error for a request that only a `Gapless` replica can serve, while the change to that ordering is in progress. */
+export function notGaplessYet(): CodedError {
+  const message = 'The counter is still changing to Gapless ordering. Retry when it is ready.';
+  return new CodedError(counterErrors.noNumbers, message, { retryAfterSeconds: 1 });
 }
 
 async function handOver(driver: Driver, link: PeerLink | undefined, log: Logger): Promise<void> {

@@ -1,9 +1,7 @@
-import { CodedError } from '@sluice/kit';
 import { type Clock, pause } from '@sluice/runtime/clock';
-import { counterErrors } from './errors.ts';
 import type { Ledger } from './ledger/ledger.ts';
 import type { NumberSource } from './number-source.ts';
-import type { SharedSource } from './shared-source.ts';
+import { notGaplessYet, type SharedSource } from './shared-source.ts';
 
 export interface TransitionOptions {
   readonly clock: Clock;
@@ -62,8 +60,7 @@ export function createTransitionSource(options: TransitionOptions): NumberSource
   ): (argument: Argument) => Promise<Result> {
     return async (argument) => {
       if (isSwitched) return call(argument);
-      const message = 'The counter is still changing to Gapless ordering. Retry when it is ready.';
-      throw new CodedError(counterErrors.noNumbers, message, { retryAfterSeconds: 1 });
+      throw notGaplessYet();
     };
   }
 
@@ -92,7 +89,7 @@ export function createTransitionSource(options: TransitionOptions): NumberSource
       void watchRollout();
     },
     next: async (request) => {
-      if (isSwitched || request.series !== undefined) return afterSwitch(gapless.next)(request);
+      if (isSwitched) return gapless.next(request);
       return blocks.next(request).catch((error: unknown) => {
         if (error !== retired) throw error;
         return gapless.next(request);

@@ -159,6 +159,55 @@ describe('one apply changes Strict on the Lease to Gapless on PostgreSQL', () =>
   });
 });
 
+describe('a replica cannot reach the API server when it starts as Gapless', () => {
+  it.each([1, 2, 3])('it issues no number above the block of the holder (seed %i)', async (seed) => {
+    const scenario = await startScenario({ ordering: 'Strict' }, seed);
+    const { world, kubectl, user } = scenario;
+    scenario.startTraffic(30);
+    await kubectl.apply({ ordering: 'Gapless' });
+    const findLast = () =>
+      world.kubelet.replicas.find(({ name, config }) => name.startsWith('numbers-0') && config.ordering === 'Gapless');
+    await world.runUntil('the last Gapless replica', () => findLast() !== undefined);
+    world.stopApiServer(4_000);
+    findLast()?.kill();
+    await user.recover();
+    await scenario.clients.stop();
+    expect(scenario.findViolation()).toBeUndefined();
+    expect(scenario.clients.responses.at(-1)?.stored).toBeDefined();
+  });
+
+  it.each([[invoices], [tenants]])('it reserves no block if the counter was Gapless before', async (entry) => {
+    const scenario = await startScenario({ replicas: 1, counters: [entry] });
+    const series = entry === tenants ? { counter: tenants.name, series: 'acme' } : target;
+    expect(await scenario.take(2, series)).toEqual([1, 2]);
+    scenario.world.stopApiServer(5_000);
+    for (const replica of scenario.world.kubelet.replicas) replica.kill();
+    await scenario.wait(15);
+    expect(await scenario.take(1, series)).toEqual([3]);
+    expect(scenario.clients.responses.at(-1)?.stored).toBeDefined();
+  });
+});
+
+describe('a counter is scaled in while its store is lost', () => {
+  it('the last error of the former replica does not keep it from recovering', async () => {
+    const scenario = await startScenario();
+    const { world, kubectl, user } = scenario;
+    const isAhead = async () => {
+      await scenario.take(1);
+      return scenario.clients.responses.at(-1)?.replica.startsWith('numbers-1') === true;
+    };
+    while (!(await isAhead()));
+    scenario.restore(world.database('postgres'), emptyBackup);
+    world.database('postgres').state = 'lost';
+    await scenario.wait(10);
+    await kubectl.apply({ replicas: 1 });
+    await scenario.wait(10);
+    await user.recover();
+    expect(user.remedies).toContain('advance');
+    expect(scenario.findViolation()).toBeUndefined();
+  });
+});
+
 describe('one apply changes Strict on Redis to Gapless on PostgreSQL', () => {
   it('the only replica keeps starting, and migrates the ledger', async () => {
     const scenario = await startScenario({ ordering: 'Strict', store: 'redis', replicas: 1 });
@@ -167,6 +216,19 @@ describe('one apply changes Strict on Redis to Gapless on PostgreSQL', () => {
     await scenario.user.recover();
     expect(scenario.findViolation()).toBeUndefined();
     expect(scenario.clients.responses.at(-1)).toMatchObject({ numbers: [4n], stored: expect.anything() });
+  });
+
+  it('a family that is added in the same apply can be retried until the change is complete', async () => {
+    const scenario = await startScenario({ ordering: 'Strict', store: 'redis', replicas: 1 });
+    const { world, kubectl } = scenario;
+    const acme = { counter: tenants.name, series: 'acme' };
+    await kubectl.apply({ ordering: 'Gapless', store: 'postgres', counters: [invoices, tenants] });
+    await world.runUntil('a migrating replica', () =>
+      world.kubelet.replicas.some(({ isReady, config }) => isReady && config.ordering === 'Confirmed'),
+    );
+    expect(await scenario.take(1, acme)).toEqual(['SLUICE_NO_NUMBERS']);
+    await scenario.wait(30);
+    expect(await scenario.take(1, acme)).toEqual([1]);
   });
 });
 
