@@ -20,6 +20,11 @@ export interface NamedLedgerOptions {
   readonly key: string;
 }
 
+interface FoundLedger {
+  readonly key: string;
+  readonly snapshot: LedgerSnapshot | undefined;
+}
+
 /** A name is stored as a closed ledger record whose successor lists the keys. No key contains a colon. */
 const NAME_PREFIX = 'name:';
 const KEYS_PREFIX = 'keys ';
@@ -96,7 +101,10 @@ export class NamedLedger {
         return home;
       }
       // The nonce stays empty, so the earlier ledger is raised to the marks of the Lease as in an advance.
-      const record = { ...home.record, formatVersion: CLOSED_FORMAT, successor: `${place} ${earlier.id}` };
+      const successor = `${place} ${earlier.snapshot?.id ?? ''}`;
+      // The count of migrations continues, or a closed copy in a former store could later count as the newest.
+      const moves = Math.max(0, (earlier.snapshot?.record.moves ?? 0) - 1);
+      const record = { ...home.record, formatVersion: CLOSED_FORMAT, successor, ...(moves > 0 && { moves }) };
       await lease.adopt(record, home, { storeKey: earlier.key, destination: place }, signal);
       log.info({ key: earlier.key }, `Continuing the earlier ledger named ${name}.`);
     } catch (error) {
@@ -107,7 +115,7 @@ export class NamedLedger {
   }
 
   /** Returns the earlier ledger to continue, or takes the name. Rejects with `LedgerRefused` if neither is safe. */
-  private findEarlier(home: HomeSnapshot, signal: AbortSignal): Promise<{ key: string; id: string } | undefined> {
+  private findEarlier(home: HomeSnapshot, signal: AbortSignal): Promise<FoundLedger | undefined> {
     const { name } = this.options;
     const own = this.keyOf(home);
     return this.withName(signal, async (keys, setKeys) => {
@@ -122,7 +130,7 @@ export class NamedLedger {
       const earlier: EarlierLedger[] = [...found].map(([key, snapshot]) => ({ key, record: snapshot?.record }));
       const start = chooseStart(home.record, name, earlier);
       if (start.kind === 'stop') throw new LedgerRefused(start.reason);
-      if (start.kind === 'continue') return { key: start.key, id: found.get(start.key)?.id ?? '' };
+      if (start.kind === 'continue') return { key: start.key, snapshot: found.get(start.key) };
       await setKeys([own]);
       return undefined;
     });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { emptyBackup } from './database.ts';
 import { invoices, startScenario, tenants } from './scenario.ts';
 
 const REGRESSED = 'SLUICE_LEDGER_REGRESSED';
@@ -43,6 +44,23 @@ describe('a counter issues 1 to 3, its namespace is deleted, and the same manife
     await user.recover();
     expect(user.remedies).toEqual(['ledgerName']);
     expect(world.counter?.status?.store).toBe('Postgres/postgres/sluice_ledger');
+  });
+
+  it('it can return to a store of the earlier counter after its current store was emptied', async () => {
+    const scenario = await startScenario({ ordering: 'Strict', store: 'redis' });
+    const { world, kubectl, user } = scenario;
+    for (const store of ['lease', 'redis', 'postgres'] as const) {
+      await kubectl.apply({ store });
+      await user.recover();
+    }
+    await kubectl.recreateNamespace();
+    await kubectl.apply();
+    await user.recover();
+    scenario.restore(world.database('postgres'), emptyBackup);
+    await kubectl.apply({ store: 'redis' });
+    await user.recover();
+    expect(world.counter?.status?.store).toBe('Redis/redis');
+    expect(scenario.findViolation()).toBeUndefined();
   });
 
   it('it stops and offers an advance if the earlier counter had moved back to its Lease', async () => {
