@@ -4,12 +4,14 @@ import type { Simulation } from './simulation.ts';
 
 /** The time that replicas need to record their marks in the API server, with a margin for a restart. */
 const WITNESS_MS = 6_000;
+/** The time that a running `Gapless` replica needs for that. */
+const RECORD_MS = 1_000;
 
 /**
  * The faults of a random schedule. They avoid the combinations in which a number can be issued twice:
  *
  * - `Strict` and `Gapless`: a store loses writes around an outage of the API server.
- * - `Gapless`: a store loses writes around the time that a replica is killed.
+ * - `Gapless`: a store loses writes around the time that a replica is killed, or just before its Lease is deleted.
  * - The namespace is deleted while the ledger is not in the store that the manifest names, or that store has lost data.
  */
 export class Faults {
@@ -105,6 +107,7 @@ export class Faults {
 
   async deleteCounter(): Promise<void> {
     const { world, kubectl } = this.simulation;
+    if (this.runs('Gapless')) await world.clock.advance(Math.max(0, this.lastLossAt + RECORD_MS - world.now));
     await kubectl.deleteCounter(world.pick(['Background', 'Foreground'] as const));
     await world.clock.advance(world.random() * 3_000);
     await kubectl.apply();
