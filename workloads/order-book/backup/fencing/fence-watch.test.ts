@@ -51,3 +51,11 @@ test('the target records a stop only until a member resumes', async () => {
   await watch.check({ stop: { id: 'second', sequence: 7 } });
   expect(await hasStopped(7)).toBe(true);
 });
+
+test.each(['<html>Console</html>', ''])('an endpoint that returns %j for every path fences nothing', async (page) => {
+  const rig = new BackupRig();
+  rig.target.read = async () => Buffer.from(page);
+  const watch = new FenceWatch(rig.archive(), rig.clock);
+  await expect(watch.check({ checkRequests: ['first'] })).rejects.toMatchObject({ code: 'SLUICE_BACKUP_UNAVAILABLE' });
+  expect(watch.annotations()).toEqual({ 'sluice.dev/fence-check-failed': 'first' });
+});

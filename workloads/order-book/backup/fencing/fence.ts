@@ -8,6 +8,8 @@ import { WriterNotes } from './writer-notes.ts';
 const FENCE_NAME = 'fenced';
 const PROBE_NAME = 'fence-probe';
 const SUCCESSOR_NAME = 'successor';
+/** Nothing ever writes an object with this name. */
+const ABSENT_NAME = 'fence-absent';
 
 /** The holder of a fence with which an order book has closed its own history, to continue on a later timeline. */
 export const LATER_TIMELINE = 'later-timeline';
@@ -38,6 +40,10 @@ export class Fence {
 
   async holder(): Promise<string | undefined> {
     const holder = await this.read(FENCE_NAME);
+    if (holder !== undefined && (await this.read(ABSENT_NAME)) !== undefined) {
+      const message = `${this.target.description} returns content for an object that does not exist. Check that the endpoint is the API of the store, and not its web console or a proxy's error page.`;
+      throw new CodedError(errors.backupUnavailable, message);
+    }
     this.isPresent = holder !== undefined && holder !== LATER_TIMELINE;
     return holder;
   }
