@@ -31,7 +31,7 @@ export function addBackupCommands({ program, action }: Plugin): void {
       '--dry-run',
       'print the manifest or the annotation instead of applying it, and run the checks of --in-place',
     )
-    .option('--force', 'restore in place even if the restored orders predate the balances, and are therefore canceled')
+    .option('--force', 'restore in place even if that undoes a promotion, or cancels orders that predate the balances')
     .addOption(timeoutOption(600))
     .action(action(restore));
 }

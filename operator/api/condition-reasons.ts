@@ -82,6 +82,7 @@ export const conditionReasons: readonly ConditionReasons[] = [
       ['UnsupportedByImage', 'False', 'OrderBook: the image does not support balances or API keys.', 'warning'],
       ['TooLarge', 'False', 'OrderBook: the symbols and accounts do not fit into a ConfigMap.', 'warning'],
       ['InvalidSchedule', 'False', 'OrderBook: `spec.backup.schedule` never fires.', 'warning'],
+      ['BackupTargetInUse', 'False', 'OrderBook: `spec.backup` leaves a target that a standby follows.', 'warning'],
       ['InvalidTimeZone', 'False', 'A maintenance window has an unknown time zone.', 'warning'],
       ['AddressesRequired', 'False', 'OrderBook: `spec.publish` has no `addresses`.', 'warning'],
       ['ConsentRequired', 'False', 'OrderBook: a broker Secret must use the required key names.', 'warning'],
@@ -176,6 +177,7 @@ export const conditionReasons: readonly ConditionReasons[] = [
       ['QuorumLost', 'True', 'OrderBook: at least half of the voting members lost their volumes.', 'warning'],
       ['RestoreUnverified', 'True', 'OrderBook: restored from a cluster backup, and may lack later orders.', 'warning'],
       ['Fenced', 'True', 'OrderBook: a promoted standby has replaced it.', 'warning'],
+      ['FenceMissing', 'True', 'OrderBook: it was fenced, and the fence is no longer in the backup target.', 'warning'],
       ['AlreadyPromoted', 'True', 'OrderBook: another standby was promoted first.', 'warning'],
       ['BackupFails', 'True', 'Backup: the backup pod reports the error in the message.', 'warning'],
       ['Halted', 'True', 'FleetUpgrade: an upgraded resource stayed unhealthy.', 'warning'],
@@ -308,6 +310,12 @@ export const conditionReasons: readonly ConditionReasons[] = [
       ['Promoting', 'False', 'The standby is fencing its primary and restoring the last commands.', 'info'],
       ['AlreadyPromoted', 'False', 'Another standby was promoted from the same backups.', 'warning'],
       ['Fenced', 'False', 'A promoted standby has replaced the order book, which rejects all commands.', 'warning'],
+      [
+        'FenceMissing',
+        'False',
+        'The order book stays fenced, although the fence was deleted or has expired.',
+        'warning',
+      ],
       ['DataLost', 'False', 'The volumes lack acknowledged commands.', 'warning'],
       ['QuorumLost', 'False', 'At least half of the voting members lost their volumes.', 'warning'],
       [

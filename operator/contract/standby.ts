@@ -31,7 +31,7 @@ export const fenceKeys = {
   isPresent: 'sluice.dev/fence-present',
   /** On the backup Lease: the location of the backup history that the pod checked. */
   location: 'sluice.dev/fence-location',
-  /** On the leader Lease, while the leader rejects commands: the location of the fenced backup history. */
+  /** On the leader Lease and a member's Lease, once the member has seen a fence: the location of the fenced backup history. */
   enforced: 'sluice.dev/fenced',
   /** On a member's Lease: the directories of the backup histories that its data belongs to, comma-separated. */
   lineage: 'sluice.dev/lineage',

@@ -32,7 +32,7 @@ export interface RestoreRequest {
   readonly toTime?: string;
   /** Whether the operator only runs the checks. */
   readonly dryRun?: true;
-  /** Whether the user accepts that the restored orders are canceled, because they predate the balances. */
+  /** Whether the user accepts that a promotion is undone, or that orders from before the balances are canceled. */
   readonly force?: true;
 }
 

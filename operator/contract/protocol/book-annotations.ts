@@ -19,6 +19,8 @@ export const bookRequests = codec({
   acceptDataLoss: field('sluice.dev/accept-data-loss', type.anyText),
   /** Confirms that the volumes of a restored order book are complete. The value names the incident. */
   confirmRestore: field('sluice.dev/confirm-restore', type.anyText),
+  /** Lets `spec.backup` leave a target that a standby has followed. The value names the history and that target. */
+  abandonStandby: field('sluice.dev/abandon-standby', type.anyText),
 });
 
 const presence: FieldType<true> = { decode: () => true, encode: () => '' };

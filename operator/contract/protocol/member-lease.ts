@@ -41,6 +41,7 @@ export const memberReport = codec({
   sequence: volatileField(reportKeys.sequence, type.paddedDecimal),
   version: field(reportKeys.version, type.version),
   lineage: field(fenceKeys.lineage, type.orEmpty(type.list)),
+  fencedLocation: field(fenceKeys.enforced, type.orEmpty(type.nonEmptyText)),
   // Not validated, because a member without a request counts as cleared to accept commands.
   checkRequest: field(fenceKeys.checkRequest, type.orEmpty(type.nonEmptyText)),
   /** Like `checkRequest`, from a member that still accepts commands; see `leaderDirectives.fenceTimeoutSeconds`. */

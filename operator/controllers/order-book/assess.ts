@@ -1,4 +1,5 @@
 import { type BookOperation, type PreflightCheck, preflight } from '@sluice/api';
+import { bookRequests } from '@sluice/contract';
 import type { ConditionInput } from '@sluice/runtime';
 import { hasPolicy, isolationOf } from '../children/network-policy.ts';
 import { hasPodSettings } from '../children/platform.ts';
@@ -17,6 +18,7 @@ import { scheduleRejection } from './backup/backup-pod.ts';
 import { backupSummary } from './backup/backup-status.ts';
 import { assessRecovery, hasRecoverContainer } from './backup/recovery.ts';
 import { assessStandby, fenced } from './backup/standby.ts';
+import { targetChangeRejection } from './backup/target-change.ts';
 import { idlenessOf } from './hibernation.ts';
 import { podProblem } from './lifecycle/members-state.ts';
 import { lifecycleOf } from './lifecycle/phases.ts';
@@ -63,6 +65,7 @@ function factsOf(observed: Observed, nowMs: number, earlierRejection: Rejection 
   const rejection =
     earlierRejection ??
     rejectionOf(observed, image, isOpen) ??
+    targetChangeRejection(observed) ??
     supportRejection(observed, currentReport !== undefined) ??
     recovery.rejection;
   const data = assessData(observed);
@@ -112,8 +115,12 @@ function firstFailedCheck(
   observed: Observed,
   { rejection, fence, data, throttled }: Pick<Facts, 'rejection' | 'fence' | 'data' | 'throttled'>,
 ): PreflightCheck | undefined {
-  // A demotion is the way out of a fence, and then the state of the data decides what can be checked.
-  const stop = operation === 'demote' ? (data.stop ?? fence) : (fence ?? data.stop);
+  const isUndo = operation === 'restore' && fence?.reason === 'FenceMissing';
+  // A request from before the fence expired must not undo the promotion.
+  if (isUndo && bookRequests.read(observed.book).restore?.force !== true)
+    return { name: 'The undo of the promotion is confirmed', problem: fence.message, needsUser: true };
+  // A demotion and an undo are the ways out of a fence, and then the state of the data decides what can be checked.
+  const stop = operation === 'demote' || isUndo ? (data.stop ?? fence) : (fence ?? data.stop);
   const ready: ConditionInput | undefined = stop && { type: 'Ready', status: 'False', ...stop };
   const conditions = [accepted(rejection), volumeSized(observed), ready, throttled.published]
     .concat(backupSummary(observed, false).conditions)

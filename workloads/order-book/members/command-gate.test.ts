@@ -43,7 +43,7 @@ async function volumeAfter(last: Partial<GateView> = {}) {
   return { start, clock };
 }
 
-const fence = { isPresent: true, location: 's3://books/old', unfenced: [] };
+const fence = 's3://books/old';
 
 test.for<[string, (gate: CommandGate) => Partial<GateView>, string | undefined]>([
   ['no fence', checked, undefined],

@@ -4,7 +4,7 @@ import type { Clock } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { errors } from '../errors.ts';
 import { Clearance, type ClearanceView } from './clearance.ts';
-import { FenceLatch, type FenceReport } from './fence-latch.ts';
+import { FenceLatch } from './fence-latch.ts';
 import { Lineage } from './lineage.ts';
 import type { OpenText, StoredText } from './volume-file.ts';
 
@@ -15,7 +15,8 @@ export interface GateView extends Omit<ClearanceView, 'needsCheck'> {
   readonly hasBackups: boolean;
   /** False if the Leases show that the order book has never been backed up. */
   readonly mayHaveHistory: boolean;
-  readonly fence: FenceReport | undefined;
+  /** The location of a fenced history that the data belongs to. */
+  readonly fence: string | undefined;
   readonly fenceTimeoutSeconds: number | undefined;
   /** The ID of the transition for which the operator has paused the order book. */
   readonly pause: string | undefined;
@@ -24,6 +25,7 @@ export interface GateView extends Omit<ClearanceView, 'needsCheck'> {
 /** The gate's part of the member's Lease. */
 export interface GateReport {
   readonly lineage: readonly string[];
+  readonly fencedLocation: string | undefined;
   /** Set while this member rejects commands until the fences have been checked. */
   readonly checkRequest: string | undefined;
   /** Set while this member accepts commands, and needs a further check to go on. */
@@ -106,6 +108,7 @@ export class CommandGate {
     const request = isRequesting ? clearance.request() : isPaused ? undefined : NOT_STARTED;
     return {
       lineage: this.lineage.folders,
+      fencedLocation: this.fence.location,
       checkRequest: clearance.isGranted ? undefined : request,
       renewalRequest: clearance.isGranted ? request : undefined,
       paused: id !== undefined && isPaused ? { id, sequence: BigInt(sequence) } : undefined,

@@ -13,20 +13,18 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 const start = () => new FenceLatch(textsIn(folder)('fenced'), createLogger('test', 'silent'));
 
-test('a fence survives restarts, a missing report and another backup target, until it is deleted', async () => {
+test('a fence survives restarts, also when it is no longer reported', async () => {
   expect(start().rejection()).toBeUndefined();
-  for (const report of [{ isPresent: true, location: 'a' }, undefined, { isPresent: false, location: 'b' }]) {
+  for (const report of ['a', undefined]) {
     await start().observe(report);
     expect(start().rejection()?.code).toBe('SLUICE_FENCED');
   }
-  await start().observe({ isPresent: false, location: 'a' });
-  expect(start().rejection()).toBeUndefined();
 });
 
 test('a fence that cannot be stored takes effect, and is stored later', async () => {
   const latch = start();
   rmSync(folder, { recursive: true });
-  await expect(latch.observe({ isPresent: true, location: 'a' })).rejects.toThrow('ENOENT');
+  await expect(latch.observe('a')).rejects.toThrow('ENOENT');
   expect(latch.rejection()?.code).toBe('SLUICE_FENCED');
   mkdirSync(folder);
   await latch.observe(undefined);

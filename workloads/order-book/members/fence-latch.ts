@@ -3,18 +3,9 @@ import type { Logger } from '@sluice/runtime/telemetry';
 import { errors } from '../errors.ts';
 import type { StoredText } from './volume-file.ts';
 
-/** The result of the backup pod's last check for a fence. */
-export interface FenceReport {
-  readonly isPresent: boolean;
-  /** The location of the backup history that was checked. */
-  readonly location: string;
-  /** The locations of the other histories that the check found without a fence. */
-  readonly unfenced?: readonly string[];
-}
-
 /**
- * Records on the member's volume that a standby has replaced the order book. Only a report that the same fence was
- * deleted clears it, so restarts, outages and changes to `spec.backup` leave the order book stopped.
+ * Records on the member's volume that a standby has replaced the order book. Nothing clears the record, because a fence
+ * that is missing later may have expired while the standby still runs. A demotion or a restore replaces the volume.
  */
 export class FenceLatch {
   private readonly file: StoredText;
@@ -37,18 +28,13 @@ export class FenceLatch {
     return new CodedError(errors.fenced, message);
   }
 
-  /** Takes effect at once. Rejects if the volume cannot be written, and then retries the write at the next call. */
-  observe(report: FenceReport | undefined): Promise<void> {
-    const { location } = this;
-    if (report?.isPresent === true && report.location !== location) {
-      this.log.error({ backups: report.location }, 'a standby was promoted; rejecting all commands');
-      return this.file.set(report.location);
-    }
-    const isDeleted =
-      location !== undefined &&
-      report?.isPresent === false &&
-      [report.location, ...(report.unfenced ?? [])].includes(location);
-    if (isDeleted) this.log.warn({ backups: location }, 'the fence was deleted; accepting commands again');
-    return this.file.set(isDeleted ? undefined : location);
+  /**
+   * `reported` is the location of a fence that the backup pod or another member reports. It takes effect at once.
+   * Rejects if the volume cannot be written, and then retries the write at the next call.
+   */
+  observe(reported: string | undefined): Promise<void> {
+    if (reported !== undefined && this.location === undefined)
+      this.log.error({ backups: reported }, 'a standby was promoted; rejecting all commands');
+    return this.file.set(reported ?? this.location);
   }
 }

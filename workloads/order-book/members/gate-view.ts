@@ -22,13 +22,15 @@ export function gateView({ leader, backup, peers, runningPeers }: GateLeases): G
     failedRequests: failedRequests ?? [],
     // A peer that a fence has stopped is cleared too, but the same report then stops this member.
     isPeerCleared: backup !== undefined && runningPeers.some(isCleared),
-    fence:
-      isPresent !== undefined && location !== undefined
-        ? { isPresent, location, unfenced: check?.unfenced ?? [] }
-        : undefined,
+    fence: isPresent === true ? location : fenceOf(runningPeers),
     fenceTimeoutSeconds,
     pause,
   };
+}
+
+/** A member with a new volume takes over its peers' record of a fence, which may be missing from the target by now. */
+function fenceOf(peers: readonly Lease[]): string | undefined {
+  return peers.map((peer) => memberReport.read(peer).fencedLocation).find((location) => location !== undefined);
 }
 
 function hasLineage(peer: Lease): boolean {

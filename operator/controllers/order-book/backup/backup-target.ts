@@ -113,7 +113,7 @@ function secretItems({ target, encryption, previousKeys = [] }: BackupPlace) {
   ];
 }
 
-function storeOf({ s3, azure, gcs }: Target) {
+export function storeOf({ s3, azure, gcs }: Target) {
   return s3 ?? azure ?? gcs;
 }
 

@@ -87,21 +87,31 @@ function hibernationObstacle(book: OrderBook): string | undefined {
 }
 
 /**
- * Returns why the order book rejects commands, if its leader enforces a fence. Members that `lackData` report nothing,
- * so the backup pod's report counts for them, also when the fence has been deleted.
+ * Returns why the order book rejects commands, if its leader enforces a fence or did so last. Members that `lackData`
+ * report nothing, so the backup pod's report counts for them.
  */
 export function fenced({ book, lease, backup }: Observed, lackData: boolean): Explanation | undefined {
   const { isFenced, fenceLocation, fenceCheck } = backupReport.read(backup.lease);
   const location = lackData && isFenced === true ? fenceLocation : leaderReport.read(lease).fencedLocation;
-  if (location === undefined || (lackData && fenceCheck?.unfenced.includes(location) === true)) return undefined;
+  if (location === undefined) return undefined;
   const { name, namespace } = book.metadata;
+  if (isFenced === false) {
+    const last = lackData ? book.status?.backup?.lastSequence : readReport(lease)?.sequence;
+    return fenceMissing(book, location, last ?? '<last command>');
+  }
   const cause =
     fenceCheck?.writer?.isSuperseded === true ? 'a restore in place has closed' : 'a standby was promoted from';
   const taken = BigInt(fenceCheck?.successor?.sequence ?? Number.MAX_SAFE_INTEGER);
   const isAhead = BigInt(readReport(lease)?.sequence ?? 0) > taken;
   const missing = isAhead ? ` Its volumes hold the only copy of the commands after ${taken}.` : '';
-  const message = `The order book rejects all commands, because ${cause} its backups, ${location}.${missing} If its successor no longer exists, delete the object "fenced" there. To make it a standby, run: kubectl sluice book demote ${name} -n ${namespace}`;
+  const message = `The order book rejects all commands, because ${cause} its backups, ${location}.${missing} If its successor no longer exists, delete the object "fenced" there, and this message then shows how to resume. To make it a standby, run: kubectl sluice book demote ${name} -n ${namespace}`;
   return { reason: 'Fenced', message: truncateMessage(message) };
+}
+
+function fenceMissing({ metadata: { name, namespace } }: OrderBook, location: string, sequence: string): Explanation {
+  const restore = `kubectl sluice backup restore ${name} -n ${namespace} --in-place --to-sequence ${sequence} --force`;
+  const message = `The order book rejects all commands, because it was fenced in ${location}. The backup target no longer shows that fence. If the promoted order book still exists, delete this one and its PersistentVolumeClaims, and recreate it as a standby. To undo the promotion and give up its orders, run: ${restore}`;
+  return { reason: 'FenceMissing', message: truncateMessage(message) };
 }
 
 /** Returns why the order book rejects commands, if its leader waits for a check of the fences. */

@@ -1,39 +1,13 @@
 import { standbyKeys, transitionKeys } from '@sluice/contract';
 import { PersistentVolumeClaim } from '@sluice/runtime';
-import { describe, expect, onTestFinished, test } from 'vitest';
-import { type ActionName, actions } from '../testing/sites/actions.ts';
-import { perform, play } from '../testing/sites/play.ts';
+import { describe, expect, test } from 'vitest';
+import { play } from '../testing/sites/play.ts';
 import { followRemedy } from '../testing/sites/remedies.ts';
+import { startSites } from '../testing/sites/scenario.ts';
 import type { Site } from '../testing/sites/site.ts';
-import { BALANCES, type Setup } from '../testing/sites/user.ts';
+import { BALANCES } from '../testing/sites/user.ts';
 
 // Combinations of operations at two simulated sites. The client's record judges every run; see testing/sites/record.ts.
-
-/** Starts a primary in the east. */
-async function sites(setup: Partial<Setup> = {}) {
-  const user = await perform({ setup: { replicas: 1, storageClass: 'fixed', publishes: false, ...setup }, steps: [] });
-  const { world } = user;
-  const { east, west, record } = world;
-  onTestFinished(() => {
-    expect(record.failure, record.trace.join('\n')).toBeUndefined();
-  });
-  const until = async (condition: () => boolean, limitS = 200) =>
-    expect(await world.until(condition, limitS), record.trace.join('\n')).toBe(true);
-  const act = (site: Site, action: ActionName, amount = 0) => actions[action](user, site, amount);
-  const reaches = (site: Site, reason: string, type = 'Ready') => until(() => site.condition(type)?.reason === reason);
-  const serves = (site: Site) => until(() => record.isServing(site) && site.book?.status?.phase === 'Serving');
-  const wait = (seconds: number) => world.until(() => false, seconds);
-  async function createStandby() {
-    await user.createStandby(west);
-    await reaches(west, 'Standby');
-  }
-  async function switchOver(from: Site) {
-    await act(from, 'switch over');
-    await serves(world.other(from));
-    await reaches(from, 'Standby');
-  }
-  return { user, world, east, west, record, until, act, reaches, serves, wait, createStandby, switchOver };
-}
 
 const claimUids = (site: Site) => site.model.objects(PersistentVolumeClaim).map(({ metadata }) => metadata.uid);
 const sequenceOf = (site: Site) => site.kubelet.members[0]?.volume.log?.exchange.sequence ?? 0;
@@ -41,7 +15,7 @@ const options = { timeout: 60_000 };
 
 describe('two writers', options, () => {
   test('the primary is down for a restore in place, and its standby is promoted', async () => {
-    const { east, west, record, act, until, reaches, serves, wait, createStandby } = await sites({
+    const { east, west, record, act, until, reaches, serves, wait, createStandby } = await startSites({
       operatorDelayMs: 2_000,
     });
     await createStandby();
@@ -58,7 +32,7 @@ describe('two writers', options, () => {
   });
 
   test('a reapplied primary is restored in place, and the standby of its earlier UID is promoted', async () => {
-    const { east, west, record, act, until, reaches, serves, wait, createStandby } = await sites();
+    const { east, west, record, act, until, reaches, serves, wait, createStandby } = await startSites();
     await createStandby();
     await act(east, 'delete and reapply');
     await serves(east);
@@ -73,7 +47,7 @@ describe('two writers', options, () => {
   });
 
   test('all volumes of a demoted book are replaced, and it is reapplied after the promotion', async () => {
-    const { east, west, act, until, reaches, serves, createStandby } = await sites({
+    const { east, west, act, until, reaches, serves, createStandby } = await startSites({
       replicas: 3,
       storageClass: 'offline',
     });
@@ -93,7 +67,7 @@ describe('two writers', options, () => {
   });
 
   test('a promotion that writes the fence first stops the restore, and the volume is kept', async () => {
-    const { east, west, act, until, reaches, serves, createStandby } = await sites();
+    const { east, west, act, until, reaches, serves, createStandby } = await startSites();
     await createStandby();
     const claims = claimUids(east);
     await act(east, 'restore in place');
@@ -105,7 +79,7 @@ describe('two writers', options, () => {
   });
 
   test('after a switchover, delete the demoted book and reapply its manifest over its retained volume', async () => {
-    const { east, west, record, act, reaches, createStandby, switchOver } = await sites();
+    const { east, west, record, act, reaches, createStandby, switchOver } = await startSites();
     await createStandby();
     await switchOver(east);
     await act(east, 'delete and reapply');
@@ -117,7 +91,7 @@ describe('two writers', options, () => {
   });
 
   test('a standby that is deleted and reapplied over its retained volume stays a standby', async () => {
-    const { west, act, reaches, createStandby } = await sites();
+    const { west, act, reaches, createStandby } = await startSites();
     await createStandby();
     const claims = claimUids(west);
     await act(west, 'delete and reapply');
@@ -126,7 +100,7 @@ describe('two writers', options, () => {
   });
 
   test('the primary stops seconds after its standby is created, and wakes after the promotion', async () => {
-    const { east, west, record, act, reaches, serves, createStandby } = await sites();
+    const { east, west, record, act, reaches, serves, createStandby } = await startSites();
     await act(east, 'hibernate');
     await createStandby();
     await act(west, 'promote');
@@ -138,7 +112,7 @@ describe('two writers', options, () => {
   });
 
   test('a withdrawn demotion does not resume after a promotion that it could not see', async () => {
-    const { east, west, record, act, reaches, serves, wait, createStandby } = await sites();
+    const { east, west, record, act, reaches, serves, wait, createStandby } = await startSites();
     await createStandby();
     await act(east, 'demote');
     await reaches(east, 'Demoted');
@@ -152,7 +126,7 @@ describe('two writers', options, () => {
   });
 
   test('after a withdrawn demotion, the book is Ready only once it accepts orders', async () => {
-    const { east, act, reaches, createStandby } = await sites();
+    const { east, act, reaches, createStandby } = await startSites();
     await createStandby();
     await act(east, 'demote');
     await reaches(east, 'Demoted');
@@ -162,7 +136,7 @@ describe('two writers', options, () => {
   });
 
   test('with a fence timeout, a primary that is cut off stops before the promotion completes', async () => {
-    const { east, west, record, act, serves, createStandby } = await sites({ fenceTimeoutSeconds: 60 });
+    const { east, west, record, act, serves, createStandby } = await startSites({ fenceTimeoutSeconds: 60 });
     await createStandby();
     east.startOutage('target', 600_000);
     await act(west, 'promote');
@@ -174,7 +148,7 @@ describe('two writers', options, () => {
     ['without a standby starts', false, 'Serving'],
     ['with a standby waits', true, 'CheckingFence'],
   ] as const)('while the backup target is unreachable, a book %s', async ([, hasStandby, phase]) => {
-    const { east, record, act, wait, createStandby } = await sites();
+    const { east, record, act, wait, createStandby } = await startSites();
     if (hasStandby) await createStandby();
     await wait(30);
     east.startOutage('target', 600_000);
@@ -184,7 +158,7 @@ describe('two writers', options, () => {
   });
 
   test('order IDs continue across a switchover, and skip ahead after an unplanned promotion', async () => {
-    const { east, west, act, serves, createStandby, switchOver } = await sites();
+    const { east, west, act, serves, createStandby, switchOver } = await startSites();
     await createStandby();
     await switchOver(east);
     expect(sequenceOf(west)).toBeLessThan(1_000);
@@ -196,7 +170,7 @@ describe('two writers', options, () => {
 
 describe('irreversible steps', options, () => {
   test('a typo in storageClassName, then a restore in place', async () => {
-    const { east, record, act, until, reaches, serves } = await sites();
+    const { east, record, act, until, reaches, serves } = await startSites();
     const claims = claimUids(east);
     await act(east, 'mistype the storage class');
     await act(east, 'restore in place');
@@ -208,7 +182,7 @@ describe('irreversible steps', options, () => {
   });
 
   test("the standby's spec lacks the primary's balances", async () => {
-    const { user, east, west, record, act, reaches, serves, wait, createStandby } = await sites();
+    const { user, east, west, record, act, reaches, serves, wait, createStandby } = await startSites();
     await createStandby();
     await act(east, 'enable balances');
     await reaches(west, 'StandbyFails');
@@ -221,7 +195,7 @@ describe('irreversible steps', options, () => {
   });
 
   test('demote checks the broker before it pauses', async () => {
-    const { east, record, act, reaches, wait, createStandby } = await sites({ publishes: true });
+    const { east, record, act, reaches, wait, createStandby } = await startSites({ publishes: true });
     await createStandby();
     east.startOutage('broker', 60_000);
     await reaches(east, 'BrokerUnreachable', 'Published');
@@ -232,7 +206,7 @@ describe('irreversible steps', options, () => {
   });
 
   test('a dry run of a restore tries the backups and pauses nothing', async () => {
-    const { user, east, record, reaches, wait } = await sites();
+    const { user, east, record, reaches, wait } = await startSites();
     const request = {
       replaces: east.book?.metadata.uid,
       toSequence: east.book?.status?.backup?.lastSequence,
@@ -247,7 +221,7 @@ describe('irreversible steps', options, () => {
 
 describe('remedies', options, () => {
   test('the only volume is lost, the backups are complete, restore in place', async () => {
-    const { user, east, act, reaches, serves } = await sites();
+    const { user, east, act, reaches, serves } = await startSites();
     await act(east, 'lose a volume');
     await reaches(east, 'DataLost');
     const [, sequence] = /--in-place --to-sequence (\d+)/.exec(east.condition('Ready')?.message ?? '') ?? [];
@@ -257,7 +231,7 @@ describe('remedies', options, () => {
   });
 
   test('switch over, then restore the new primary in place, and switch back', async () => {
-    const { east, west, act, until, reaches, serves, createStandby, switchOver } = await sites({ replicas: 3 });
+    const { east, west, act, until, reaches, serves, createStandby, switchOver } = await startSites({ replicas: 3 });
     await createStandby();
     await switchOver(east);
     await act(west, 'restore in place');
@@ -268,7 +242,7 @@ describe('remedies', options, () => {
   });
 
   test('after scaling in, the loss of the only volume is not blamed on a quorum with the removed members', async () => {
-    const { east, act, until, reaches } = await sites({ replicas: 3 });
+    const { east, act, until, reaches } = await startSites({ replicas: 3 });
     await act(east, 'scale');
     await until(() => east.kubelet.members.length === 1);
     await act(east, 'lose a volume');
@@ -276,8 +250,8 @@ describe('remedies', options, () => {
     expect(east.condition('Ready')?.message).toContain('--in-place');
   });
 
-  test('a fenced book that has lost its volume reports the loss once the fence is deleted', async () => {
-    const { user, east, west, act, reaches, serves, wait, createStandby } = await sites();
+  test('a fenced book that has lost its volume is restored once the fence is deleted', async () => {
+    const { user, east, west, act, reaches, serves, wait, createStandby } = await startSites();
     await createStandby();
     await act(west, 'promote');
     await serves(west);
@@ -286,11 +260,13 @@ describe('remedies', options, () => {
     await wait(20);
     await user.remove(west, { withVolumes: true });
     expect(await followRemedy(user, east)).toBe(true);
-    await reaches(east, 'DataLost');
+    await reaches(east, 'FenceMissing');
+    expect(await followRemedy(user, east)).toBe(true);
+    await serves(east);
   });
 
   test('a promotion after an undone one issues none of its order IDs again', async () => {
-    const { user, east, west, act, reaches, serves, createStandby } = await sites();
+    const { user, east, west, act, reaches, serves, wait, createStandby } = await startSites();
     const firstIds: number[] = [];
     for (const _ of [1, 2]) {
       await createStandby();
@@ -300,13 +276,18 @@ describe('remedies', options, () => {
       await reaches(east, 'Fenced');
       await user.remove(west, { withVolumes: true });
       await followRemedy(user, east);
+      await reaches(east, 'FenceMissing');
+      await wait(20);
+      await followRemedy(user, east);
       await serves(east);
+      await wait(20);
     }
-    expect(firstIds.map((id) => Math.floor(id / 1e10))).toEqual([1, 2]);
+    // The undo continues in range 2, after that of the first promoted book.
+    expect(firstIds.map((id) => Math.floor(id / 1e10))).toEqual([1, 3]);
   });
 
   test("the status has a remedy for a standby's fixed volume, and reports the commands that only a fenced book has", async () => {
-    const { east, west, act, reaches, serves, wait, createStandby } = await sites();
+    const { east, west, act, reaches, serves, wait, createStandby } = await startSites();
     await createStandby();
     await act(west, 'expand the volumes');
     await reaches(west, 'GrowthNotSupported', 'VolumeSized');
@@ -320,7 +301,7 @@ describe('remedies', options, () => {
   });
 
   test.each([false, true])('a standby loses its volume as it starts (after a switchover: %s)', async (hasSwitched) => {
-    const { user, east, west, act, until, reaches, serves, createStandby, switchOver } = await sites();
+    const { user, east, west, act, until, reaches, serves, createStandby, switchOver } = await startSites();
     await createStandby();
     if (hasSwitched) await switchOver(east);
     const standby = hasSwitched ? east : west;
@@ -333,7 +314,7 @@ describe('remedies', options, () => {
   });
 
   test('an order book that is applied again on one of its three volumes reports the lost quorum', async () => {
-    const { user, east, act, reaches, serves } = await sites({ replicas: 3 });
+    const { user, east, act, reaches, serves } = await startSites({ replicas: 3 });
     await act(east, 'delete and reapply');
     await act(east, 'lose two volumes');
     await reaches(east, 'QuorumLost');
@@ -342,7 +323,7 @@ describe('remedies', options, () => {
   });
 
   test('a refused demotion of such an order book names the lost quorum', async () => {
-    const { east, west, act, reaches, serves, createStandby } = await sites({ replicas: 3 });
+    const { east, west, act, reaches, serves, createStandby } = await startSites({ replicas: 3 });
     await createStandby();
     await act(east, 'delete and reapply');
     await act(east, 'lose two volumes');
@@ -354,7 +335,7 @@ describe('remedies', options, () => {
   });
 
   test('a standby is reapplied on a volume whose promotion the operator has not seen', async () => {
-    const { user, west, act, reaches, serves, wait, createStandby } = await sites({
+    const { user, west, act, reaches, serves, wait, createStandby } = await startSites({
       fenceTimeoutSeconds: 60,
       operatorDelayMs: 2_000,
     });
@@ -369,7 +350,7 @@ describe('remedies', options, () => {
   });
 
   test('a promoted order book is reapplied without its volume, and its stale standby takes over', async () => {
-    const { user, east, west, act, until, reaches, serves, createStandby, switchOver } = await sites();
+    const { user, east, west, act, until, reaches, serves, createStandby, switchOver } = await startSites();
     await createStandby();
     await switchOver(east);
     await act(west, 'delete and reapply');
@@ -381,7 +362,7 @@ describe('remedies', options, () => {
   });
 
   test('an order book of three members is reapplied with one', async () => {
-    const { user, east, serves } = await sites({ replicas: 3 });
+    const { user, east, serves } = await startSites({ replicas: 3 });
     await user.remove(east);
     await user.reapply(east, (spec) => ({ ...spec, replicas: 1 }));
     await serves(east);
@@ -389,7 +370,7 @@ describe('remedies', options, () => {
   });
 
   test('an unfinished restore is remembered when the operator replaces its unbound claim', async () => {
-    const { user, east, act, until, reaches } = await sites({ storageClass: 'offline', operatorDelayMs: 2_000 });
+    const { user, east, act, until, reaches } = await startSites({ storageClass: 'offline', operatorDelayMs: 2_000 });
     await act(east, 'restore in place');
     await until(() => east.book?.status?.phase === 'DeletingVolumes');
     await act(east, 'mistype the size');
@@ -400,7 +381,7 @@ describe('remedies', options, () => {
   });
 
   test('a demotion that waits for a member says why that member cannot run', async () => {
-    const { east, act, until, reaches, wait } = await sites({ replicas: 3, storageClass: 'rounding' });
+    const { east, act, until, reaches, wait } = await startSites({ replicas: 3, storageClass: 'rounding' });
     await act(east, 'demote');
     await reaches(east, 'Demoted');
     await act(east, 'mistype the size');
@@ -424,7 +405,7 @@ describe('remedies', options, () => {
   });
 
   test('an accepted data loss does not hide why the member fails', async () => {
-    const { user, west, act, until, reaches, createStandby } = await sites();
+    const { user, west, act, until, reaches, createStandby } = await startSites();
     await createStandby();
     await act(west, 'promote');
     await until(() => west.kubelet.members.some(({ volume }) => volume.log !== undefined));
@@ -436,7 +417,7 @@ describe('remedies', options, () => {
   });
 
   test('a lost status neither repeats a restore nor returns to the earlier timeline', async () => {
-    const { east, act, until, serves, wait } = await sites();
+    const { east, act, until, serves, wait } = await startSites();
     await act(east, 'restore in place');
     await until(() => east.book?.status?.timeline === 2);
     await serves(east);

@@ -12,6 +12,8 @@ export interface FenceQuestions extends Omit<Writer, 'isResuming'> {
   readonly checkRequests?: readonly string[];
   /** Whether the current history must be closed for a restore in place. */
   readonly isClosing?: boolean;
+  /** Whether a member has seen a fence, so that a restore in place undoes a promotion. */
+  readonly wasReplaced?: boolean;
 }
 
 interface Inspected extends FenceState {
@@ -75,7 +77,7 @@ export class FenceWatch {
     let others = await inspectAll();
     if (isClosing && (await closeFollowed(others.flat()))) others = await inspectAll();
     await this.archive.fence.notes.record(writer);
-    if (isClosing && !others.flat().some(isPromoted)) await this.archive.fence.supersede();
+    if (isClosing && !others.flat().some(isPromoted)) await this.close(questions);
     const own = await inspect(this.archive);
     const histories = [...others.flat(), own];
     const promoted = histories.findLast(isPromoted);
@@ -97,6 +99,14 @@ export class FenceWatch {
       },
     };
     return { check, fenced: fenced?.archive };
+  }
+
+  private async close({ wasReplaced = false }: FenceQuestions): Promise<void> {
+    const { fence } = this.archive;
+    const isUndoing = wasReplaced && (await fence.holder()) === undefined;
+    // The standby's own note may have expired with the fence, or belong to an earlier history of the data.
+    if (isUndoing && (await fence.notes.promotions()) === 0) await fence.notes.recordPromotion('unknown');
+    await fence.supersede();
   }
 
   /** Members without a standby may resume while the target is unreachable, and could not take the note back. */

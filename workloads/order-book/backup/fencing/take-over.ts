@@ -16,8 +16,12 @@ export function skipUnarchived(restored: Restored, undone: number): Restored {
   return { ...restored, sequence: toSequence };
 }
 
-/** Returns the result of a restore in place, with the skip if the members of `replaced` were lost instead of paused. */
+/**
+ * Returns the result of a restore in place, with the skip if the members of `replaced` were lost instead of paused, or
+ * if the restore undoes a promotion.
+ */
 export async function afterReplaced(restored: Restored, replaced: Archive): Promise<Restored> {
   const { hasStopped } = await replaced.fence.notes.read((await replaced.contents()).end);
-  return hasStopped ? restored : skipUnarchived(restored, await replaced.fence.notes.promotions());
+  const undone = await replaced.fence.notes.promotions();
+  return hasStopped && undone === 0 ? restored : skipUnarchived(restored, undone);
 }

@@ -69,6 +69,7 @@ export class BookLeases {
       lineage: reports.flatMap(({ lineage }) => lineage ?? []),
       checkRequests: reports.map((report) => report.checkRequest ?? report.renewalRequest).filter(isIdentifier),
       isMemberWaiting: reports.some(({ checkRequest }) => checkRequest !== undefined),
+      wasReplaced: reports.some(({ fencedLocation }) => fencedLocation !== undefined),
       stop: stopOf(reports, directives.pause),
       timeoutSeconds: directives.fenceTimeoutSeconds,
       sequence: Number(sequence ?? 0),

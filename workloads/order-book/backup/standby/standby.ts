@@ -133,7 +133,7 @@ export class Standby {
     await archive.fence.notes.recordPromotion(recoveryId);
     const undone = Math.max(0, (await archive.fence.notes.promotions()) - 1);
     await archive.fence.nameSuccessor({ folder: ownFolder, sequence });
-    return hasStopped ? restored : skipUnarchived(restored, undone);
+    return hasStopped && undone === 0 ? restored : skipUnarchived(restored, undone);
   }
 
   private async report(): Promise<StandbyDirectives> {

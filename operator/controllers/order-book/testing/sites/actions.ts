@@ -1,4 +1,4 @@
-import { bookRequestKeys, leaderReport, standbyKeys, transitionKeys } from '@sluice/contract';
+import { backupName, backupReport, bookRequestKeys, leaderReport, standbyKeys, transitionKeys } from '@sluice/contract';
 import { type KubeObject, keyOf, Lease, PersistentVolumeClaim, Pod, type Resource } from '@sluice/runtime';
 import { awaitedHistory } from '../../lifecycle/records.ts';
 import type { Outage } from './host.ts';
@@ -111,6 +111,18 @@ export const actions = {
     await user.edit(site, (spec) => ({ ...spec, symbols: kept, delistedSymbols: changed.map(({ name }) => name) }));
     await user.world.until(() => false, 40 * amount);
     await user.edit(site, ({ delistedSymbols: _, ...spec }) => ({ ...spec, symbols: [...kept, ...changed] }));
+  },
+  'change the backup prefix': async (user, site) => {
+    // The simulation has one store, so it cannot follow an accepted change.
+    const lease = site.model.peek(Lease, { ...site.key, name: backupName(site.key.name) });
+    const s3 = site.book?.spec.backup?.target.s3;
+    if (s3 === undefined || backupReport.read(lease).fenceCheck?.hasStandby !== true) return;
+    const target = { s3: { ...s3, prefix: 'other' } };
+    await user.edit(site, (spec) => ({ ...spec, ...(spec.backup && { backup: { ...spec.backup, target } }) }));
+  },
+  'expire a fence that the site has seen': async ({ world }, { kubelet }) => {
+    const locations = kubelet.members.flatMap(({ volume }) => volume.texts.get('fenced') ?? []);
+    for (const location of locations) world.target.objects.delete(`${location.split(' ')[0]}/fenced`);
   },
   'correct the spec': (user, site) => user.correct(site),
   'delete and reapply': async (user, site) => {

@@ -91,11 +91,10 @@ export class ClientRecord {
     this.lastAcknowledged.delete(log);
   }
 
-  /** The user gives up whatever the other site has accepted. */
+  /** The user gives up the orders that the other site has accepted, but their IDs stay used. */
   undidPromotion(site: Site): void {
     this.of(site).replacedAt = undefined;
     this.of(this.world.other(site)).replacedAt = undefined;
-    for (const [id, issuer] of this.issued) if (issuer !== site) this.issued.delete(id);
   }
 
   promoted(site: Site): void {

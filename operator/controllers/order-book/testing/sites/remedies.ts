@@ -21,12 +21,14 @@ const remedies: readonly Remedy[] = [
     offer: /StorageClass \S+ does not exist|SLUICE_(SYMBOL|BALANCES)_CHANGED|spec\.(balances|symbols)|unbound|9\.9\.9/,
     act: correctSpec,
   },
+  { offer: /Set spec\.backup\.target back/, act: (user, site) => user.correct(site) },
   { offer: /Promote the standby now|To continue as a standby/, suits: isPromotable, act: promoteOther },
   {
     offer: /[Rr]emove (the|one of the) annotation/,
     act: (user, site) => user.annotate(site, { [transitionKeys.restore]: null, [transitionKeys.demote]: null }),
   },
   { offer: /delete the object "fenced"/, suits: hasNoData, act: undoPromotion },
+  { offer: /To undo the promotion.* --to-sequence (\d+)/, suits: hasNoData, act: restoreUndone },
   { offer: /recreate it as a standby|To continue as a standby/, suits: hasBackups, act: recreateAsStandby },
   { offer: /kubectl sluice book demote/, act: (user, site) => user.request(site, transitionKeys.demote) },
   {
@@ -41,7 +43,7 @@ const remedies: readonly Remedy[] = [
     act: (user, site) => user.edit(site, (spec) => ({ ...spec, storage: { ...spec.storage, size: '20Gi' } })),
   },
   // The message offers a restore and the acceptance of the loss. The last digit decides which one the user takes.
-  { offer: /--in-place --to-sequence (\d*[02468])\b/, act: (user, site, [, last]) => user.restore(site, Number(last)) },
+  { offer: /--in-place --to-sequence (\d*[02468])"/, act: (user, site, [, last]) => user.restore(site, Number(last)) },
   // This site has fenced the other and then lost its promotion. The other's message offers to undo that, which loses nothing.
   {
     offer: /it was waiting for the data/,
@@ -56,7 +58,7 @@ function isPromotable(site: Site): boolean {
 }
 
 function offersUndo(site: Site): boolean {
-  return site.condition('Ready')?.message.includes('delete the object "fenced"') === true;
+  return site.condition('Ready')?.message.match(/delete the object "fenced"|To undo the promotion/) != null;
 }
 
 function hasBackups(site: Site): boolean {
@@ -86,6 +88,12 @@ async function undoPromotion(user: User, site: Site): Promise<void> {
   const reported = /its backups, (\S+)/.exec(site.condition('Ready')?.message ?? '')?.[1];
   for (const folder of [...folders, reported]) world.target.objects.delete(`${folder}/fenced`);
   world.record.undidPromotion(site);
+}
+
+async function restoreUndone(user: User, site: Site, [, last]: RegExpExecArray): Promise<void> {
+  if (!(await user.remove(user.world.other(site), { withVolumes: true }))) return;
+  user.world.record.undidPromotion(site);
+  await user.restore(site, Number(last), { force: true });
 }
 
 function promoteOther(user: User, site: Site): Promise<void> {

@@ -29,7 +29,13 @@ const ofPrimary: readonly ActionName[] = [
   'restore in place, and promote meanwhile',
   'demote, and withdraw it',
 ];
-const ofStandby: readonly ActionName[] = ['promote', 'promote', 'delete and reapply'];
+const ofStandby: readonly ActionName[] = [
+  'promote',
+  'promote',
+  'promote',
+  'delete and reapply',
+  'expire a fence that the site has seen',
+];
 const names = Object.keys(actions) as ActionName[];
 
 /** Half of the steps move the order book between sites or timelines, and the others disturb those moves. */

@@ -49,14 +49,19 @@ export class User {
     this.setup = setup;
   }
 
+  private get backup(): NonNullable<OrderBookSpec['backup']> {
+    const { fenceTimeoutSeconds } = this.setup;
+    return { ...backup, verify: false, ...(fenceTimeoutSeconds !== undefined && { fenceTimeoutSeconds }) };
+  }
+
   createPrimary(site: Site): Promise<void> {
-    const { replicas, storageClass, publishes, usesKafka, fenceTimeoutSeconds } = this.setup;
+    const { replicas, storageClass, publishes, usesKafka } = this.setup;
     const spec = {
       replicas,
       symbols: SYMBOLS,
       auth: { allowAnonymous: true },
       storage: { size: '1Gi', storageClassName: storageClass },
-      backup: { ...backup, verify: false, ...(fenceTimeoutSeconds !== undefined && { fenceTimeoutSeconds }) },
+      backup: this.backup,
       ...(publishes && { publish: (usesKafka ? publishToKafka : publishTo)(site.name) }),
     };
     return this.create(site, spec as OrderBookSpec);
@@ -92,7 +97,7 @@ export class User {
   async correct(site: Site): Promise<void> {
     const { storageClass } = this.setup;
     const mayFix = (storage: OrderBookSpec['storage']): boolean => storage.storageClassName === 'typo';
-    await this.edit(site, (spec) => ({ ...spec, version: '1.0.0' }));
+    await this.edit(site, (spec) => ({ ...spec, version: '1.0.0', backup: this.backup }));
     await this.edit(site, (spec) => (this.wantsBalances ? { ...spec, balances: BALANCES } : spec));
     await this.edit(site, ({ delistedSymbols: _, ...spec }) => ({ ...spec, symbols: SYMBOLS }));
     await this.edit(site, ({ storage, ...spec }) => ({
@@ -114,9 +119,9 @@ export class User {
     if (site.book !== undefined) await this.annotate(site, { [key]: currentHistory(site.book) });
   }
 
-  async restore(site: Site, toSequence: number): Promise<void> {
+  async restore(site: Site, toSequence: number, options: { force?: true } = {}): Promise<void> {
     if (site.book === undefined) return;
-    const request = { replaces: currentHistory(site.book), toSequence: String(toSequence) };
+    const request = { replaces: currentHistory(site.book), toSequence: String(toSequence), ...options };
     await this.annotate(site, { [transitionKeys.restore]: JSON.stringify(request) });
   }
 
