@@ -105,6 +105,7 @@ describe('the released format of', () => {
     sequence: ['sequence', 2n ** 64n - 1n, '18446744073709551615'],
     version: ['version', '1.0.0', '1.0.0'],
     lineage: ['lineage', ['ns/spot/u', 'ns/spot/v'], 'ns/spot/u,ns/spot/v'],
+    fencedLocation: ['fenced', 'ns/spot/a in s3://b', 'ns/spot/a in s3://b'],
     checkRequest: ['fence-check-request', 'n', 'n'],
     renewalRequest: ['fence-renewal-request', 'n', 'n'],
     paused: ['paused', { id: 't', sequence: 42n }, 't/42'],
@@ -163,6 +164,7 @@ describe('the released format of', () => {
     restore: ['restore', { replaces: 'u', toSequence: '7' }, '{"replaces":"u","toSequence":"7"}'],
     acceptDataLoss: ['accept-data-loss', '1-42', '1-42'],
     confirmRestore: ['confirm-restore', '1-42-u', '1-42-u'],
+    abandonStandby: ['abandon-standby', '1a2b3c4d', '1a2b3c4d'],
   });
   hasFormats('podRequests', podRequests, { reclone: ['reclone', true, ''] });
   hasFormats('templateRecords', templateRecords, {

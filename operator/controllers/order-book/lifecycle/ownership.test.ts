@@ -1,16 +1,16 @@
+import type { BackupPlace, OrderBookSpec } from '@sluice/api';
 import { PersistentVolumeClaim } from '@sluice/runtime';
 import { describe, expect, test } from 'vitest';
+import { backup } from '../testing/plans.ts';
 import { followRemedy } from '../testing/sites/remedies.ts';
 import { startSites } from '../testing/sites/scenario.ts';
 
 const options = { timeout: 60_000 };
 
 describe('the primary leaves its backup target, and the standby is then promoted', options, () => {
-  const edits = {
-    'a changed prefix': ({ backup, ...spec }) => ({
-      ...spec,
-      backup: { ...backup, target: { s3: { ...backup.target.s3, prefix: 'other' } } },
-    }),
+  const target = { s3: { ...backup.target.s3, prefix: 'other' } } as BackupPlace['target'];
+  const edits: Record<string, (spec: OrderBookSpec) => OrderBookSpec> = {
+    'a changed prefix': (spec) => ({ ...spec, backup: { ...backup, ...spec.backup, target } }),
     'a removed spec.backup': ({ backup: _, ...spec }) => spec,
   };
 
