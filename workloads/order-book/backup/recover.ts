@@ -9,9 +9,9 @@ import { segmentName } from '../log/journal/segment.ts';
 import { SnapshotStore } from '../log/journal/snapshot-store.ts';
 import { encodeExchange } from '../log/snapshot.ts';
 import type { Archive } from './archive.ts';
-import type { Limit } from './limit.ts';
+import { protectedRestore, type RestoreRequest } from './protected-restore.ts';
 import { isoOf } from './range.ts';
-import { type Restored, restore } from './restore.ts';
+import type { Restored } from './restore.ts';
 
 export const RECOVERY_FORMAT = 1;
 
@@ -25,18 +25,21 @@ interface RecoveryRecord {
 }
 
 const recordPath = (directory: string): string => `${directory}.recovery.json`;
+/** The report is kept on the volume, because the pod and its logs are replaced soon after a restore. */
+const reportPath = (directory: string): string => `${directory}.restore.txt`;
 
 /**
- * Creates a data directory that holds the order book's state at `limit`. With `recoveryId`, it also records the result
- * for `earlierRecovery`. A failure leaves no files behind, and a killed process leaves no data directory.
+ * Creates a data directory that holds the result of `protectedRestore`, and stores its report for `readReport`. With
+ * `recoveryId`, it also records the result for `earlierRecovery`. A failure leaves no files behind, and a killed process
+ * leaves no data directory.
  */
 export function recover(
   archive: Archive,
   directory: string,
-  limit: Limit,
+  request: RestoreRequest,
   recoveryId?: string,
 ): Promise<RecoveryResult> {
-  return recoverWith(() => restore(archive, limit), archive, directory, recoveryId);
+  return recoverWith(() => protectedRestore(archive, request), archive, directory, recoveryId);
 }
 
 /** Like `recover`, with the state that `restoreState` resolves to. */
@@ -48,7 +51,8 @@ export async function recoverWith(
 ): Promise<RecoveryResult> {
   const temporary = `${directory}.part`;
   const cleanUp = async (): Promise<void> => {
-    for (const path of [temporary, recordPath(directory)]) await rm(path, { recursive: true, force: true });
+    for (const path of [temporary, recordPath(directory), reportPath(directory)])
+      await rm(path, { recursive: true, force: true });
   };
   await cleanUp().catch((error) => Promise.reject(unusable(directory, error)));
   const restored = await restoreState();
@@ -60,6 +64,8 @@ export async function recoverWith(
     await new SnapshotStore(disk, temporary).save({ sequence, content });
     // Create an empty journal segment that starts after the restored snapshot.
     await writeDurably(join(temporary, segmentName(sequence + 1)), '');
+    if (restored.report !== undefined)
+      await writeDurably(reportPath(directory), restored.report.map((line) => `${line}\n`).join(''));
     // Write the recovery record before renaming the data directory, so that restored data never exists without it.
     if (recoveryId !== undefined) {
       const record: RecoveryRecord = { formatVersion: RECOVERY_FORMAT, recoveryId, result };
@@ -72,6 +78,13 @@ export async function recoverWith(
   }
   await disk.syncDirectory(dirname(directory));
   return result;
+}
+
+/** Returns the report of the restore that created `directory`. It is empty after a restore to the newest state. */
+export function readReport(directory: string): Promise<string> {
+  return readFile(reportPath(directory), 'utf8').catch((error) =>
+    error.code === 'ENOENT' ? '' : Promise.reject(error),
+  );
 }
 
 export function resultOf(

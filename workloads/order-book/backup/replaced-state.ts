@@ -5,7 +5,7 @@ import type { Transfer } from '../exchange/ledger/commands.ts';
 import { hasSameTerms, TRANSFERS_KEPT } from '../exchange/ledger/transfers.ts';
 import type { Book, Phase } from '../matching/book.ts';
 
-/** What a restore in place needs to know about the latest state of the history that it replaces. */
+/** What a restore needs to know about the latest state of the history whose commands it undoes. */
 export interface ReplacedState {
   readonly sequence: number;
   readonly markets: readonly ReplacedMarket[];

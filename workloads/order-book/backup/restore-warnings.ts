@@ -8,11 +8,27 @@ import { type ReplacedState, undoneTransfers } from './replaced-state.ts';
 /** The maximum length of the names in one warning. */
 const MAX_LIST_LENGTH = 200;
 
+/** The instructions for lifting a safety stop. Each completes a sentence such as "To resume one, …". */
+export interface Remedies {
+  readonly unblock: string;
+  readonly resume: string;
+}
+
+const PLUGIN_REMEDIES: Remedies = {
+  unblock: 'run "kubectl sluice book unblock <book> <account>"',
+  resume: 'run "kubectl sluice book resume <book> <symbol>"',
+};
+
+export const STANDALONE_REMEDIES: Remedies = {
+  unblock: 'send {"on":false} to PUT /v1/accounts/<account>/kill-switch as an administrator',
+  resume: 'send {"phase":"continuous"} to PUT /v1/symbols/<symbol>/phase as an administrator',
+};
+
 /**
  * Returns what a user must know before `restored` replaces `latest`, most serious first: at most six warnings of under
  * 500 characters each. The result is the same before and after the safety stops of `latest` are applied to `restored`.
  */
-export function restoreWarnings(restored: Exchange, latest: ReplacedState): string[] {
+export function restoreWarnings(restored: Exchange, latest: ReplacedState, remedies = PLUGIN_REMEDIES): string[] {
   const { transfers, isComplete, overpaidAccounts } = undoneTransfers(restored, latest);
   const overpaid = new Set(overpaidAccounts);
   const blocked = new Set([...restored.blocked, ...latest.blocked, ...overpaid]);
@@ -29,7 +45,7 @@ export function restoreWarnings(restored: Exchange, latest: ReplacedState): stri
       ? 'Accounts with an undone withdrawal'
       : `The restore undoes at least ${TRANSFERS_KEPT} transfers, too many to identify every withdrawal, so all funded accounts`;
     warnings.push(
-      `${cause} will be blocked: ${list(overpaidAccounts)}. Send the withdrawals again with their original IDs, then run "kubectl sluice book unblock <book> <account>".`,
+      `${cause} will be blocked: ${list(overpaidAccounts)}. Send the withdrawals again with their original IDs, then ${remedies.unblock}.`,
     );
   }
   if (transfers.length > 0) {
@@ -41,7 +57,7 @@ export function restoreWarnings(restored: Exchange, latest: ReplacedState): stri
   }
   if (otherBlocked.length > 0) {
     warnings.push(
-      `Accounts that are blocked now or at the recovery target will be blocked: ${list(otherBlocked)}. To let one trade, run "kubectl sluice book unblock <book> <account>".`,
+      `Accounts that are blocked now or at the recovery target will be blocked: ${list(otherBlocked)}. To let one trade, ${remedies.unblock}.`,
     );
   }
   const blockedOrders = [...blocked].reduce((sum, account) => sum + restored.orders.openCount(account), 0);
@@ -49,7 +65,7 @@ export function restoreWarnings(restored: Exchange, latest: ReplacedState): stri
     warnings.push(`${count(blockedOrders, 'restored order')} of blocked accounts will be canceled.`);
   if (stopped.length > 0) {
     warnings.push(
-      `Symbols that are halted or in a call phase now or at the recovery target will not trade: ${list(stopped)}. To resume one, run "kubectl sluice book resume <book> <symbol>".`,
+      `Symbols that are halted or in a call phase now or at the recovery target will not trade: ${list(stopped)}. To resume one, ${remedies.resume}.`,
     );
   }
   return warnings;

@@ -20,7 +20,7 @@ export interface Restored {
   readonly exchange: Exchange;
   /** The last restored command, if the sequence numbers of `exchange` were advanced beyond it. */
   readonly sequence?: number;
-  /** The history that the state comes from, if that is a later timeline of the one that was requested. */
+  /** The history that the state comes from, if that is another timeline than the one that was requested. */
   readonly history?: string;
   /** The point in time that the restored state corresponds to. */
   readonly timeMs: number;
@@ -28,6 +28,8 @@ export interface Restored {
   readonly progress: Progress;
   /** The snapshot that the restore started from. */
   readonly base: Point & { readonly keyId: string | undefined };
+  /** The lines that describe the consequences of a restore to an earlier point for the user. */
+  readonly report?: readonly string[];
 }
 
 export interface RestoreOptions extends Limit {
@@ -35,6 +37,8 @@ export interface RestoreOptions extends Limit {
   readonly beginBefore?: number;
   /** Called with the name of each damaged object, even if the restore succeeds without it. */
   readonly onDamaged?: (name: string) => void;
+  /** Called with the last restored command after the snapshot and after each frame, even if the restore fails later. */
+  readonly onReached?: (sequence: number) => void;
 }
 
 /**
@@ -185,6 +189,7 @@ class Restore {
    */
   private async replay(exchange: Exchange, from: Progress, end: number) {
     let progress = from;
+    this.options.onReached?.(exchange.sequence);
     for (let listings = 1; exchange.sequence < end; ) {
       const segment = segmentAfter(this.contents, exchange.sequence);
       const stored =
@@ -199,6 +204,7 @@ class Restore {
       let { commandMs } = progress;
       for (const { frame } of framesAfter(segment, stored.content, exchange.sequence)) {
         const applied = applyWithin(exchange, frame, this.options);
+        this.options.onReached?.(exchange.sequence);
         commandMs = applied.commandMs ?? commandMs;
         if (applied.stoppedBy !== undefined)
           return { progress: { ...progress, commandMs }, stoppedBy: applied.stoppedBy };

@@ -6,7 +6,8 @@ import { createCommand, integer, UsageError } from '@sluice/kit';
 import { recoveryOffset, timelineFile } from '../../log/timeline-file.ts';
 import { type HistoryFilter, listHistories, requireHistories, selectHistory } from '../histories.ts';
 import { archiveOf, type LocationFlags, type TargetFlags, targetOf } from '../location.ts';
-import { recover } from '../recover.ts';
+import { readReport, recover } from '../recover.ts';
+import { STANDALONE_REMEDIES } from '../restore-warnings.ts';
 import { userCredentials, userProfile } from '../s3/credentials.ts';
 import type { Target } from '../target.ts';
 import { runBackupProgram } from './failure.ts';
@@ -47,9 +48,9 @@ async function restore(flags: LocationFlags & { data: string; toSequence?: numbe
   const target = await openTarget(flags);
   const archive = archiveOf(target, flags, await selectHistory(target, flags));
   console.error(`Restoring ${archive.description}…`);
-  const { sequence } = await recover(archive, data, limit);
+  const { sequence } = await recover(archive, data, { ...limit, remedies: STANDALONE_REMEDIES });
   await writeFile(timelineFile(data), `${1 + recoveryOffset(randomUUID())}`, { flush: true });
-  console.log(`Restored the commands up to ${sequence} to ${data}.`);
+  console.log(`${await readReport(data)}Restored the commands up to ${sequence} to ${data}.`);
 }
 
 await runBackupProgram(() => {

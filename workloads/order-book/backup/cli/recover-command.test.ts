@@ -2,11 +2,16 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { CodedError, UsageError } from '@sluice/kit';
+import { systemClock } from '@sluice/runtime/clock';
+import { createLogger } from '@sluice/runtime/telemetry';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { errors } from '../../errors.ts';
+import { place } from '../../exchange/testing/command-flow.ts';
 import { disk } from '../../log/journal/disk.ts';
 import { replayDirectory } from '../../log/replay.ts';
+import { Sequencer } from '../../log/sequencer.ts';
 import { digest, encodeExchange } from '../../log/snapshot.ts';
+import { Store } from '../../log/store.ts';
 import { restoreInPlace } from '../restore-in-place.ts';
 import { BackupRig, keyring } from '../testing/backup-rig.ts';
 import { describeFailure } from './failure.ts';
@@ -91,6 +96,42 @@ test('a restore in place prints the blocked accounts, and keeps the list on the 
   expect(output).toContain('\nBlocked account: alice\nRecovered the order book up to command 4');
   expect(readFileSync(path('volume', 'data.restore.txt'), 'utf8')).toContain('Blocked account: alice');
   expect(await runRecover(inPlace)).toBe(output);
+});
+
+test('Cancel a bid, withdraw everything, and restore to before that as a new OrderBook', async () => {
+  const timeMs = rig.clock.now();
+  const funds = { kind: 'transfer', timeMs, account: 'alice', asset: 'EUR', amount: 10n ** 9n } as const;
+  const withdrawal = { ...funds, type: 'withdrawal', id: 'payout' } as const;
+  rig.book.append([
+    { kind: 'balances', timeMs, feeAccount: 'fees' },
+    { kind: 'asset', name: 'EUR', decimals: 6 },
+    { kind: 'asset', name: 'BTC', decimals: 4 },
+    { kind: 'settlement', symbol: 'BTC-EUR', base: 'BTC', quote: 'EUR' },
+    { ...funds, type: 'deposit', id: 'euros' },
+    { ...funds, type: 'deposit', id: 'coins', account: 'bob', asset: 'BTC' },
+    place({ account: 'alice', timeMs }),
+  ]);
+  const toSequence = rig.book.exchange.sequence;
+  // Switching the kill switch on and off cancels the bid.
+  const killSwitch = { kind: 'kill', timeMs, account: 'alice' } as const;
+  rig.book.append([{ ...killSwitch, blocked: true }, { ...killSwitch, blocked: false }, withdrawal]);
+  await rig.clock.advance(10_000);
+  copyBackups();
+  const output = await runRecover({ ...flags, toSequence });
+
+  const store = await Store.start({ directory: flags.data, clock: systemClock, log: createLogger('test', 'silent') });
+  try {
+    const sequencer = new Sequencer({ exchange: store.exchange, log: store.log, maxPending: 10 });
+    const ask = place({ account: 'bob', side: 1, timeMs });
+    expect(await sequencer.submit(ask)).toMatchObject({ kind: 'order', trades: [] });
+    expect(await sequencer.submit(place({ account: 'alice', timeMs }))).toMatchObject({ rejection: 'accountBlocked' });
+    expect(await sequencer.submit(withdrawal)).toMatchObject({ transferred: { balance: { available: 0n } } });
+  } finally {
+    await store.close();
+  }
+  expect(output).toMatch(/will be blocked: alice\. .* "kubectl sluice book unblock /);
+  expect(readFileSync(path('volume', 'data.restore.txt'), 'utf8')).toContain('Blocked account: alice');
+  expect(result()).toMatchObject({ sequence: toSequence });
 });
 
 test.for([{ toSequence: 3 }, { toTime: '2026-01-01T00:00:17Z' }])(

@@ -1,17 +1,11 @@
 import { existsSync } from 'node:fs';
-import { readFile, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { ordinalOf } from '@sluice/contract';
-import { CodedError, UsageError } from '@sluice/kit';
-import { errors } from '../../errors.ts';
-import type { Archive } from '../archive.ts';
-import { afterReplaced } from '../fencing/take-over.ts';
-import { selectHistory, selectTimeline } from '../histories.ts';
-import type { Limit } from '../limit.ts';
+import { UsageError } from '@sluice/kit';
+import { selectHistory } from '../histories.ts';
 import { archiveOf, type LocationFlags, targetOf } from '../location.ts';
-import { dataPaths, earlierRecovery, recover, recoverWith } from '../recover.ts';
-import type { Restored } from '../restore.ts';
-import { previewRestoreInPlace } from '../restore-in-place.ts';
+import { dataPaths, earlierRecovery, readReport, recover } from '../recover.ts';
 
 export interface RecoverFlags extends LocationFlags {
   pod: string;
@@ -41,28 +35,13 @@ export async function runRecover(flags: RecoverFlags): Promise<string> {
   const target = targetOf(flags);
   if (result === undefined) {
     const limit = { toSequence, toTimeMs: toTime === undefined ? undefined : parseTime(toTime) };
-    const archive = await selectTimeline(archiveOf(target, flags, await selectHistory(target, flags)), limit);
+    const archive = archiveOf(target, flags, await selectHistory(target, flags));
     const replaced = flags.replaces ? archiveOf(target, flags, flags.replaces) : undefined;
-    result = await (replaced
-      ? recoverWith(() => restoreAndReport(archive, limit, replaced, data), archive, data, recoveryId)
-      : recover(archive, data, limit, recoveryId));
+    result = await recover(archive, data, { ...limit, replaced }, recoveryId);
   }
   if (flags.result) await writeFile(flags.result, JSON.stringify(result));
-  const report = flags.replaces && existsSync(reportPath(data)) ? await readFile(reportPath(data), 'utf8') : '';
+  const report = await readReport(data);
   return `${report}Recovered the order book up to command ${result.sequence} from ${target.description}.`;
-}
-
-/** The report of a restore in place is kept on the volume, because the pod and its logs are replaced soon afterward. */
-const reportPath = (data: string): string => `${data}.restore.txt`;
-
-async function restoreAndReport(archive: Archive, limit: Limit, replaced: Archive, data: string): Promise<Restored> {
-  const { restored, warnings, details } = await previewRestoreInPlace(archive, limit, replaced);
-  const report = [...warnings, ...details].map((line) => `${line}\n`).join('');
-  await writeFile(reportPath(data), report, { flush: true }).catch((error: NodeJS.ErrnoException) => {
-    const message = `Cannot write ${reportPath(data)} (${error.code}). Check that the volume is writable and large enough.`;
-    throw new CodedError(errors.directoryUnusable, message, { cause: error });
-  });
-  return afterReplaced(restored, replaced);
 }
 
 /** `Date.parse` alone would read a time without an offset as local time, and February 30 as a day in March. */

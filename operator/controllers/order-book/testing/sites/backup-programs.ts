@@ -2,12 +2,10 @@ import { backupVariables, type RecoveryResult } from '@sluice/contract';
 import { createMetrics } from '@sluice/runtime/telemetry';
 import { Registry } from 'prom-client';
 import type { Archive } from '../../../../../workloads/order-book/backup/archive.ts';
-import { afterReplaced } from '../../../../../workloads/order-book/backup/fencing/take-over.ts';
-import { selectTimeline } from '../../../../../workloads/order-book/backup/histories.ts';
 import { backupMetrics } from '../../../../../workloads/order-book/backup/metrics.ts';
+import { protectedRestore } from '../../../../../workloads/order-book/backup/protected-restore.ts';
 import { resultOf, volumeInUse } from '../../../../../workloads/order-book/backup/recover.ts';
-import { type Restored, restore } from '../../../../../workloads/order-book/backup/restore.ts';
-import { restoreInPlace } from '../../../../../workloads/order-book/backup/restore-in-place.ts';
+import type { Restored } from '../../../../../workloads/order-book/backup/restore.ts';
 import { BackupService } from '../../../../../workloads/order-book/backup/service/backup-service.ts';
 import { BookLeases } from '../../../../../workloads/order-book/backup/service/book-leases.ts';
 import { Standby } from '../../../../../workloads/order-book/backup/standby/standby.ts';
@@ -78,7 +76,6 @@ async function restoreFrom(process: Process, archive: Archive): Promise<Restored
   const toSequence = process.variable(backupVariables.toSequence);
   const limit = { toSequence: toSequence === undefined ? undefined : Number(toSequence) };
   const replaces = process.variable(backupVariables.replaces);
-  if (replaces === undefined) return restore(archive, limit);
-  const replaced = archiveOf(process, replaces);
-  return afterReplaced(await restoreInPlace(await selectTimeline(archive, limit), limit, replaced), replaced);
+  const replaced = replaces === undefined ? undefined : archiveOf(process, replaces);
+  return protectedRestore(archive, { ...limit, replaced });
 }

@@ -1,0 +1,131 @@
+import { describe, expect, onTestFinished, test } from 'vitest';
+import type { Command } from '../exchange/command.ts';
+import { place } from '../exchange/testing/command-flow.ts';
+import { digest, encodeExchange } from '../log/snapshot.ts';
+import { HALTED } from '../matching/book.ts';
+import { protectedRestore } from './protected-restore.ts';
+import { BackupRig, keyring } from './testing/backup-rig.ts';
+
+const timeMs = 1_000;
+const transfer = (type: 'deposit' | 'withdrawal', account: string) =>
+  ({ kind: 'transfer', id: `${type}-${account}`, timeMs, type, account, asset: 'EUR', amount: 10n ** 9n }) as const;
+const OLD_KEY = 'o'.repeat(32);
+
+/** Archives the deposits of three accounts, which are the recovery target. */
+async function funded() {
+  const rig = new BackupRig();
+  onTestFinished(() => rig.stop());
+  rig.keys = keyring(OLD_KEY);
+  await rig.start();
+  /** Writes the commands to their own segment, and resolves to the last sequence number. */
+  const archive = async (...commands: Command[]): Promise<number> => {
+    rig.book.append(commands);
+    await rig.clock.advance(10_000);
+    return rig.book.exchange.sequence;
+  };
+  const toSequence = await archive(
+    { kind: 'balances', timeMs, feeAccount: 'fees' },
+    { kind: 'asset', name: 'EUR', decimals: 6 },
+    { kind: 'asset', name: 'BTC', decimals: 4 },
+    { kind: 'settlement', symbol: 'BTC-EUR', base: 'BTC', quote: 'EUR' },
+    { kind: 'key', id: 'leaked', account: 'alice', publicKey: '', readOnly: false, description: '', createdMs: timeMs },
+    ...['alice', 'bob', 'carol'].map((account) => transfer('deposit', account)),
+  );
+  const restoreNewBook = async (source = rig.archive()) => {
+    const { exchange, report = [] } = await protectedRestore(source, { toSequence });
+    return { exchange, report, blocked: [...exchange.blocked].sort() };
+  };
+  return { rig, archive, toSequence, restoreNewBook };
+}
+
+test('a new book keeps revocations and halts, and continues its numbers from the recovery target', async () => {
+  const { archive, toSequence, restoreNewBook } = await funded();
+  await archive(
+    { ...transfer('deposit', 'dave'), asset: 'BTC' },
+    place({ account: 'dave', side: 1 }),
+    place({ account: 'bob' }),
+    { kind: 'revokeKey', id: 'leaked' },
+    { kind: 'phase', timeMs, symbol: 'BTC-EUR', phase: 'halted' },
+    { kind: 'symbol', name: 'SOL-EUR', tickSize: '1', lotSize: '1' },
+  );
+  const { exchange } = await restoreNewBook();
+  expect(exchange).toMatchObject({ sequence: toSequence, lastRestore: undefined });
+  expect(exchange.keys.byId.size).toBe(0);
+  expect(exchange.markets.get('BTC-EUR')).toMatchObject({ tradeSequence: 0, book: { phase: HALTED } });
+  expect(exchange.markets.has('SOL-EUR')).toBe(false);
+});
+
+test('a restore to the newest state changes and reports nothing', async () => {
+  const { rig, archive } = await funded();
+  const last = await archive(transfer('withdrawal', 'alice'), { kind: 'kill', timeMs, account: 'bob', blocked: true });
+  for (const limit of [{}, { toSequence: last }]) {
+    const { exchange, report = [] } = await protectedRestore(rig.archive(), limit);
+    expect({ state: digest(exchange), report }).toEqual({ state: rig.newest, report: [] });
+  }
+});
+
+describe('a restore to an earlier point compares with the newest readable state', () => {
+  const unchecked = (sequence: number, cause: string) =>
+    expect.stringMatching(`^The commands after ${sequence} could not be checked\\. .*${cause}`);
+
+  test.for(['damaged', 'missing'])('if the last segment is %s', async (fault) => {
+    const { rig, archive, restoreNewBook } = await funded();
+    const readable = await archive(transfer('withdrawal', 'alice'));
+    const segment = rig.segmentOf(await archive(transfer('withdrawal', 'bob')));
+    if (fault === 'damaged') rig.damage(segment);
+    else rig.target.objects.delete(segment);
+    const { blocked, report } = await restoreNewBook();
+    expect(blocked).toEqual(['alice']);
+    expect(report[0]).toEqual(unchecked(readable, fault));
+  });
+
+  test('if the segment right after the target is damaged', async () => {
+    const { rig, archive, toSequence, restoreNewBook } = await funded();
+    rig.damage(rig.segmentOf(await archive(transfer('withdrawal', 'alice'))));
+    expect(await restoreNewBook()).toMatchObject({ blocked: [], report: [unchecked(toSequence, 'damaged')] });
+  });
+
+  test('if a later snapshot bridges a damaged segment', async () => {
+    const { rig, archive, restoreNewBook } = await funded();
+    const segment = rig.segmentOf(await archive(transfer('withdrawal', 'alice')));
+    await rig.snapshot();
+    rig.damage(segment);
+    const { blocked, report } = await restoreNewBook();
+    expect(blocked).toEqual(['alice']);
+    expect(report.join()).not.toContain('could not be checked');
+  });
+
+  test('if more snapshots are damaged than a restore skips', async () => {
+    const { rig, archive, restoreNewBook } = await funded();
+    for (const account of ['alice', 'bob', 'carol']) {
+      await archive(transfer('withdrawal', account));
+      await rig.snapshot();
+    }
+    for (const name of rig.target.names('/snapshot-').slice(1)) rig.damage(name);
+    expect((await restoreNewBook()).blocked).toEqual(['alice', 'bob', 'carol']);
+  });
+
+  test('if the key of the newest backups is lost', async () => {
+    const { rig, archive, restoreNewBook } = await funded();
+    const readable = await archive(transfer('withdrawal', 'alice'));
+    rig.keys = keyring('n'.repeat(32), OLD_KEY);
+    await rig.start();
+    await archive(transfer('withdrawal', 'bob'));
+    const { blocked, report } = await restoreNewBook(rig.archive(keyring(OLD_KEY)));
+    expect(blocked).toEqual(['alice']);
+    expect(report[0]).toEqual(unchecked(readable, 'is encrypted with key'));
+  });
+});
+
+test('a withdrawal on a later timeline is checked if that is the source, and otherwise the timeline is named', async () => {
+  const { rig, restoreNewBook } = await funded();
+  const { exchange } = await protectedRestore(rig.archive(), {});
+  exchange.apply(transfer('withdrawal', 'alice'), 1);
+  const later = rig.archive().sibling('uid-2');
+  const point = { sequence: exchange.sequence, timeMs: rig.clock.now() + 60_000 };
+  const progress = { entry: 1, epoch: 1, lastSequence: point.sequence };
+  await later.writeSnapshot(point, { progress, content: encodeExchange(exchange) }, rig.keys.current);
+  await later.writeWatermark(point, rig.keys.current);
+  expect((await restoreNewBook(later)).blocked).toEqual(['alice']);
+  expect((await restoreNewBook()).report).toEqual([expect.stringContaining('The history uid-2 has later backups')]);
+});
