@@ -59,6 +59,9 @@ export async function restore(
   session.print(
     `OrderBook ${name} is ready, restored to sequence ${status?.recovery?.sequence} (${status?.recovery?.time}).`,
   );
+  if ((toTime ?? toSequence ?? backup) === undefined || book.spec.balances === undefined) return;
+  const report = `kubectl exec ${name}-0 -n ${namespace} -c order-book -- cat /data/book.restore.txt`;
+  session.warn(`Accounts whose withdrawal was undone are blocked. To list them, run: ${report}`);
 }
 
 /** Also rejects the retained volumes of an earlier restore, from which the new book would continue without restoring. */
