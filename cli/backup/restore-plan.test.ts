@@ -57,6 +57,13 @@ test("does not share the source's stream, address or backup volume", () => {
   expect(warnings).toHaveLength(3);
 });
 
+test('Rehearse a restore to a new book that has spec.tls', () => {
+  const tls = { secretName: 'spot-tls' };
+  const { book, warnings } = planRestore(source({ tls }), 'copy', {});
+  expect(book.spec.tls).toEqual(tls);
+  expect(warnings).toEqual([expect.stringMatching(/Secret spot-tls may lack .* copy\.ns\.svc/)]);
+});
+
 test('warns if the source hibernated before its last commands were archived', () => {
   const book = source();
   const behind = {

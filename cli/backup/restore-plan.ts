@@ -37,6 +37,8 @@ export function planRestore(source: OrderBook, name: string, target: RecoveryTar
     history && 'spec.history is not copied, because that history follows the source.',
     publish && 'spec.publish is not copied. Set it with a new subject before clients trade.',
     service && "spec.service is not copied, because it could claim the source's external address.",
+    shared.tls &&
+      `spec.tls is copied, but the certificate in Secret ${shared.tls.secretName} may lack the new Service names, such as ${name}.${namespace}.svc. Add them, or set spec.tls.secretName to another certificate.`,
     backup?.target.volume && `spec.backup is not copied, so ${name} has no backups. Set it with a separate volume.`,
     mayBeStale &&
       `archiving has stopped (${backedUp.reason}). Commands after ${source.status?.backup?.lastTime} may be missing.`,
