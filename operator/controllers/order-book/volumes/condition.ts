@@ -63,7 +63,7 @@ function unbound(claim: PersistentVolumeClaim): ConditionInput | undefined {
   const { name } = claim.metadata;
   return no(
     'ClaimPending',
-    `Claim ${name} has no volume yet. If this lasts, run "kubectl describe pvc ${name}" for the cause.`,
+    `Claim ${name} has no volume yet. If this lasts, run "kubectl describe pvc ${name}" for the cause, or set spec.storage.storageClassName to another class.`,
   );
 }
 

@@ -5,8 +5,8 @@ import { claimName } from '../names.ts';
 import type { Observed } from '../observed.ts';
 import { quantityBytes } from '../quantity.ts';
 import { isNeverBound, provides, requestedBytes } from './claim-state.ts';
-import { claimsInUse, claimTemplateOf, describeStorage, TEMPLATE_ANNOTATION, type TemplateStorage } from './claims.ts';
-import { classOfNewClaims } from './storage-class.ts';
+import { claimsInUse, claimTemplateOf, describeStorage, type TemplateStorage } from './claims.ts';
+import { classOfNewClaims, wasRecreatedFor } from './storage-class.ts';
 
 // A volume that has another class or cannot expand is replaced: its member gets an empty one and copies the others' state.
 
@@ -30,13 +30,12 @@ export function claimsToReplace({ book, claims, expandableClasses }: Observed): 
 }
 
 /** Whether the StatefulSet would create claims with the size and class of the spec. */
-export function hasCurrentClaimTemplate({ book, statefulSet }: Observed): boolean {
+export function hasCurrentClaimTemplate(observed: Observed): boolean {
+  const { book, statefulSet } = observed;
+  if (wasRecreatedFor(book.spec.storage, statefulSet)) return true;
   const template = claimTemplateOf(statefulSet);
-  const { size, storageClassName } = book.spec.storage;
-  // An admission webhook may have changed the template, and would do so again.
-  if (statefulSet?.metadata.annotations?.[TEMPLATE_ANNOTATION] === describeStorage(book.spec.storage)) return true;
-  const actual = template?.spec?.storageClassName;
-  return requestedBytes(template) === quantityBytes(size) && (storageClassName ?? actual) === actual;
+  const hasSize = requestedBytes(template) === quantityBytes(book.spec.storage.size);
+  return hasSize && template?.spec?.storageClassName === classOfNewClaims(observed);
 }
 
 /** Returns the effect that lets the plan replace the immutable claim template, if more claims may be created from it. */
@@ -56,10 +55,10 @@ function needsClaimTemplate({ book, statefulSet, claims, podRejection }: Observe
   return isDeletingVolumes || claimsInUse({ book, claims }).every(isNeverBound);
 }
 
-/** A class that is removed from the spec stays in use, unless it does not exist and has provided no volume. */
+/** Whether a class that was removed from the spec does not exist, and no claim has a volume. */
 function revertsToDefaultClass({ book, statefulSet, claims, isClassMissing = false }: Observed): boolean {
   const { storage } = book.spec;
-  const wasTried = statefulSet?.metadata.annotations?.[TEMPLATE_ANNOTATION] === describeStorage(storage);
+  const wasTried = wasRecreatedFor(storage, statefulSet);
   return isClassMissing && storage.storageClassName === undefined && !wasTried && claims.every(isNeverBound);
 }
 

@@ -182,6 +182,30 @@ describe('a claim that was never bound follows the spec', () => {
   });
 });
 
+describe('a class that is removed from the spec', () => {
+  const unnamed = { size: '1Gi' };
+  const pending = (ordinal: number) => ({ ...claim(ordinal, before), status: { phase: 'Pending' as const } });
+  /** Returns the class in the claim template that the plan applies. */
+  const templateClass = (observed: Observed) =>
+    planned(observed, NOW_MS).find<StatefulSet>('StatefulSet', 'spot')?.spec?.volumeClaimTemplates?.[0]?.spec
+      ?.storageClassName;
+
+  test('stays in use if it has provided a volume', () => {
+    const claims = [claim(0, { ...before, storageClassName: 'standard' }), claim(1, before), pending(2)];
+    expect(templateClass({ ...healthy(unnamed, before), claims })).toBe('slow');
+  });
+
+  test('gives way to the class of the volumes, even before a claim was replaced', () => {
+    expect(templateClass(healthy(unnamed, { ...before, storageClassName: 'broken' }))).toBe('slow');
+  });
+
+  test('gives way to the default class only if the book never had data', () => {
+    const observed = { ...healthy(unnamed, before, 1), claims: [pending(0)], lease: undefined };
+    expect(templateClass(observed)).toBeUndefined();
+    expect(templateClass({ ...observed, book: { ...observed.book, status: { sequence: '7' } } })).toBe('slow');
+  });
+});
+
 describe('FileSystemResizePending on three members', () => {
   const larger = { ...before, size: '2Gi' };
   function resizing(nodeError?: string, annotations: Record<string, string> = { 'sluice.dev/resized': 'true' }) {
