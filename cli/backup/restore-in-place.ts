@@ -12,6 +12,10 @@ import { type RecoveryTarget, recoveryPoint } from './restore-plan.ts';
 export function planRestoreInPlace(book: OrderBook, target: RecoveryTarget): RestoreRequest {
   if ((target.backup ?? target.toSequence ?? target.toTime) === undefined)
     throw new UsageError('--in-place needs --to-time, --to-sequence or --from-backup');
+  const hasFailed = book.status?.transition?.type === 'Restore' && book.status.recovery?.phase === 'Failed';
+  const remedy = currentCondition(book, 'Transitioning')?.message;
+  // No backup pod runs after a failed restore, so the status has no range against which to check the target.
+  if (hasFailed && target.backup === undefined && remedy !== undefined) throw new Error(remedy);
   const { target: formerTarget, uid, toSequence, toTime } = recoveryPoint(book, target);
   if (formerTarget !== undefined)
     throw new Error(`Backup ${target.backup?.metadata.name} is in a former backup target. Restore it under a new name`);

@@ -97,6 +97,19 @@ test('a restore in place names the history that it replaces, and needs a target'
   expect(() => planRestoreInPlace(source(), { toSequence: '41' })).toThrow('range from 5 to 40');
 });
 
+test('after a failed restore in place, the command repeats the remedy in the status', () => {
+  const transition = { type: 'Restore', id: 'a', phase: 'Recovering', replaces: 'uid-spot', timeline: 2 } as const;
+  const state = {
+    type: 'Transitioning',
+    status: 'True',
+    reason: 'Recovering',
+    message: 'Set the annotation.',
+  } as const;
+  const conditions = [{ ...state, observedGeneration: 1, lastTransitionTime: times.lastTime }];
+  const book: OrderBook = { ...source(), status: { transition, conditions, recovery: { phase: 'Failed' } } };
+  expect(() => planRestoreInPlace(book, { toSequence: '9' })).toThrow('Set the annotation.');
+});
+
 test('The first restore did not go back far enough', () => {
   const restoredInPlace = { ...source(), status: { backup: range, timeline: 2 } };
   const promoted = source({ bootstrap: { recovery: { orderBookName: 'spot', standby: true } } });

@@ -1,4 +1,4 @@
-import { type BookOperation, type OrderBook, preflight } from '@sluice/api';
+import { type BookOperation, type OrderBook, type PreflightCheck, preflight } from '@sluice/api';
 import { currentCondition } from '../plugin/readiness.ts';
 import type { Session } from '../plugin/session.ts';
 
@@ -48,9 +48,16 @@ function refusalOf({ metadata, status }: OrderBook, operation: BookOperation): s
  * Lists the checks that the operator runs before the operation, and returns whether all pass. Throws if one fails that
  * needs a user. The list goes to stderr, because a dry run may print a document.
  */
-export function showPreflight(session: Session, book: OrderBook, operation: BookOperation): boolean {
+export function showPreflight(
+  session: Session,
+  book: OrderBook,
+  operation: BookOperation,
+  furtherChecks: readonly PreflightCheck[] = [],
+): boolean {
   const conditions = (book.status?.conditions ?? []).flatMap(({ type }) => currentCondition(book, type) ?? []);
-  const checks = preflight(operation, { book, conditions, readyReplicas: book.status?.readyReplicas ?? 0 });
+  const checks = preflight(operation, { book, conditions, readyReplicas: book.status?.readyReplicas ?? 0 }).concat(
+    furtherChecks,
+  );
   for (const { name, problem, needsUser } of checks)
     session.progress(
       problem === undefined ? `ok      ${name}` : `${needsUser ? 'FAILED ' : 'waiting'} ${name}: ${problem}`,

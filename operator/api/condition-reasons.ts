@@ -358,6 +358,21 @@ export const conditionReasons: readonly ConditionReasons[] = [
     ],
   },
   {
+    type: 'RequestUnfulfilled',
+    kinds: [BOOK],
+    note: 'The message covers every such annotation, and the reason is that of the first.',
+    reasons: [
+      ['RequestDeferred', 'True', 'The annotation takes effect after the event in the message.', 'info'],
+      ['RequestIgnored', 'True', 'The annotation has a wrong value, or does not apply to this order book.', 'info'],
+      [
+        'InvalidRequest',
+        'True',
+        'A restore or demotion is invalid, and `Transitioning` reports another request.',
+        'info',
+      ],
+    ],
+  },
+  {
     type: 'VolumeSized',
     kinds: [BOOK],
     reasons: [

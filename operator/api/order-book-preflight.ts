@@ -62,3 +62,21 @@ export function preflight(operation: BookOperation, input: PreflightInput): Pref
   if (publish !== undefined) checks.push(awaited('The broker accepts trades', messageUnlessTrue('Published')));
   return checks;
 }
+
+/** The parts of the backup pod's report that show whether the order book has a standby. */
+export interface StandbyEvidence {
+  readonly isFenced?: boolean | undefined;
+  readonly fenceCheck?: { readonly writer?: { readonly isFollowed: boolean } } | undefined;
+}
+
+/**
+ * Returns the check that a demotion has a standby to hand over to. Undefined if it does not apply: a fenced order book
+ * already has a successor, and the backup pod of an earlier release does not report standbys.
+ */
+export function standbyCheck(book: OrderBook, { isFenced, fenceCheck }: StandbyEvidence): PreflightCheck | undefined {
+  if (isFenced === true || book.status?.phase === 'Fenced' || fenceCheck?.writer === undefined) return undefined;
+  const problem = fenceCheck.writer.isFollowed
+    ? undefined
+    : 'The backup pod has found no standby that follows the current backup history. Create one with the UID in status.backup.uid. A new standby is found within 30 seconds, unless the order book is hibernated.';
+  return { name: 'A standby follows the backups', problem, needsUser: true };
+}

@@ -461,6 +461,8 @@ export const orderBookKind: KindDefinition<OrderBook> = {
     NodeSuspect: 'A member runs on a node that shows signs of failure. Present only with more than one member.',
     Degraded: 'A pod has a persistent error. Present only while it lasts.',
     Transitioning: 'A restore in place or a demotion is in progress. Present only while one is requested.',
+    RequestUnfulfilled:
+      'An annotation requests something that the operator ignores or defers. Present only while that lasts.',
     VolumeSized: 'The volumes have the size and the StorageClass that spec.storage requests.',
   },
   columns: [

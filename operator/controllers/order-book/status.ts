@@ -8,6 +8,7 @@ import { channelStatus, upToDate } from '../framework/release-channel.ts';
 import { statefulConditions } from '../framework/stateful-kind.ts';
 import { type BackupSummary, backupSummary } from './backup/backup-status.ts';
 import { hibernated } from './hibernation.ts';
+import { requestUnfulfilled } from './lifecycle/requests.ts';
 import { isServing } from './members/members.ts';
 import { diverged } from './members/replication.ts';
 import { membersSpread } from './members/spread.ts';
@@ -87,6 +88,12 @@ function isNotTerminating({ metadata }: Pod): boolean {
   return metadata.deletionTimestamp === undefined;
 }
 
+/** While the spec is rejected, no pod is stopped or started. */
+function hibernatedOrUnchanged({ book }: Observed, { rejection, idleness }: Model): ConditionInput | undefined {
+  if (rejection === undefined) return hibernated(book, idleness);
+  return book.status?.conditions?.find(({ type }) => type === 'Hibernated');
+}
+
 function conditionsOf(observed: Observed, model: Model, backups: BackupSummary, idle: IdleState, nowMs: number) {
   const { book, members } = observed;
   const own = [ready(model.lifecycle), volumeSized(observed)];
@@ -103,17 +110,19 @@ function conditionsOf(observed: Observed, model: Model, backups: BackupSummary, 
     model.throttled.published,
     publishingSecure(book),
     publishingDurable(book, observed.lease, model.throttled.published),
-    hibernated(book, model.idleness),
+    hibernatedOrUnchanged(observed, model),
+    requestUnfulfilled(observed, model),
     upToDate(book, model.channelState),
   ].filter((one) => one !== undefined);
   // Remove the conditions of features that the spec no longer enables.
   const all = [...conditions, ...optional, ...backups.conditions, idle.condition];
   const current = new Set(all.map(({ type }) => type));
-  const { publish, hibernation } = book.spec;
+  const { publish } = book.spec;
   const removable = [
     ...(publish === undefined ? publishingConditions : []),
     'PublishingDurable',
-    ...(hibernation === undefined ? ['Hibernated'] : []),
+    'Hibernated',
+    'RequestUnfulfilled',
     ...['MembersSpread', 'NodeSuspect', 'UpToDate', 'BackedUp', 'BackupVerified', 'Transitioning', 'Degraded'],
   ];
   const kept = book.status?.conditions?.filter(({ type }) => current.has(type) || !removable.includes(type));

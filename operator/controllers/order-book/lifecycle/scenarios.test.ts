@@ -381,7 +381,11 @@ describe('remedies', options, () => {
   });
 
   test('a demotion that waits for a member says why that member cannot run', async () => {
-    const { east, act, until, reaches, wait } = await startSites({ replicas: 3, storageClass: 'rounding' });
+    const { east, act, until, reaches, wait, createStandby } = await startSites({
+      replicas: 3,
+      storageClass: 'rounding',
+    });
+    await createStandby();
     await act(east, 'demote');
     await reaches(east, 'Demoted');
     await act(east, 'mistype the size');

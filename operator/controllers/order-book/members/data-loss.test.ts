@@ -192,6 +192,13 @@ describe('after a cluster restore', () => {
     expect([told[dataLossKeys.confirmedRestore], status?.timeline]).toEqual([uid, undefined]);
   });
 
+  test('only a stale confirmation is reported as ignored', () => {
+    const answerTo = (value: string) =>
+      seen(accepting(book, value, bookRequests.keyOf('confirmRestore')), leaseAt(9)).condition('RequestUnfulfilled');
+    expect(answerTo('1-6-earlier')?.message).toContain('does not name the current restore');
+    expect(answerTo('1-6-copy')).toBeUndefined();
+  });
+
   test('accepting the loss starts a timeline', () => {
     expect(seen(accepting(book, '1-6-copy'), leaseAt(6)).accepted).toEqual(['2', undefined]);
   });

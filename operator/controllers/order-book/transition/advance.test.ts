@@ -118,6 +118,15 @@ test.for<[string, Record<string, string>]>([
 });
 
 test.for([
+  ['has found no standby', fenceCheck({ writer: { isFollowed: false } }), 'DemotionRefused'],
+  ['has found a standby', fenceCheck({ writer: { isFollowed: true } }), 'Pausing'],
+  ['has found a fence', { ...fenceCheck({ writer: { isFollowed: false } }), [fenceKeys.isPresent]: 'true' }, 'Pausing'],
+  ['is of an earlier release', fenceCheck({}), 'Pausing'],
+] as const)('a demotion whose backup pod %s', ([, report, reason]) => {
+  expect(operate({ [transitionKeys.demote]: 'uid-spot' })({}, report).state?.reason).toBe(reason);
+});
+
+test.for([
   [42, 'DeletingVolumes'],
   [41, 'PromotedEarly'],
 ] as const)('a demoted book at command 42 whose standby is promoted at %i: %s', ([sequence, reason]) => {

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { currentHistory, MAX_TIMELINE } from '@sluice/contract';
+import { type OrderBook, type PreflightCheck, standbyCheck } from '@sluice/api';
+import { backupReport, bookRequests, currentHistory, MAX_TIMELINE } from '@sluice/contract';
 import { rfc3339 } from '@sluice/runtime';
 import { readReport } from '../members/members.ts';
 import type { Observed } from '../observed.ts';
@@ -33,7 +34,8 @@ function isSameRequest({ book }: Observed, current: Transition, { type, source }
   );
 }
 
-function begin({ book, lease }: Observed, { type, source }: Request, facts: Circumstances, nowMs: number): Step {
+function begin(observed: Observed, { type, source }: Request, facts: Circumstances, nowMs: number): Step {
+  const { book, lease } = observed;
   const hasServed =
     facts.isQuorumLost === true || (book.status?.sequence ?? readReport(lease) ?? facts.lostAfter) !== undefined;
   if (!hasServed) {
@@ -42,16 +44,25 @@ function begin({ book, lease }: Observed, { type, source }: Request, facts: Circ
     return { next: undefined, state: { reason: 'InvalidRequest', message } };
   }
   // A demotion has no step before `Pausing`, because released plugins take any other step for its end.
-  const failed = type === 'Demotion' ? facts.failedCheck('demote') : undefined;
+  const failed = type === 'Demotion' ? failedDemotionCheck(observed, facts) : undefined;
   if (failed !== undefined) {
-    const reason = failed.needsUser ? 'DemotionRefused' : 'DemotionWaits';
-    return { next: undefined, state: { reason, message: `Nothing was paused. ${failed.problem}` } };
+    const message = `Nothing was paused. ${failed.problem}`;
+    if (!failed.needsUser) return { next: undefined, state: { reason: 'DemotionWaits', message } };
+    const withdrawal = `The demotion starts when that is solved. To cancel it, remove the annotation ${bookRequests.keyOf('demote')}.`;
+    return { next: undefined, state: { reason: 'DemotionRefused', message: `${message}\n${withdrawal}` } };
   }
   const id = rfc3339(nowMs).replaceAll(/[-:Z]/g, '').replace('T', '-');
   const timeline = Math.min((book.status?.timeline ?? 1) + 1, MAX_TIMELINE);
   const phase = type === 'Restore' ? 'Checking' : 'Pausing';
   const transition = { type, ...(source && { source }), id, phase, replaces: currentHistory(book), timeline } as const;
   return at(transition, 'The request was accepted.');
+}
+
+/** Returns the first check that fails before the pause, preferring one that needs a user. */
+function failedDemotionCheck({ book, backup }: Observed, facts: Circumstances): PreflightCheck | undefined {
+  const failed = facts.failedCheck('demote');
+  const standby = standbyCheck(book, backupReport.read(backup.lease));
+  return failed?.needsUser === true || standby?.problem === undefined ? failed : standby;
 }
 
 function advanceCommitted(
@@ -73,6 +84,14 @@ function advanceCommitted(
   // A failing restore can be pointed at another target. That takes a new timeline, so that the request is not repeated.
   const hasFailed = current.type === 'Restore' && observed.book.status?.recovery?.phase === 'Failed';
   const source = hasFailed && request?.dryRun !== true ? request?.source : undefined;
+  if (hasFailed && source === undefined) return at(recovering, failedRestore(observed.book, current));
   const next = source === undefined ? recovering : { ...recovering, source, timeline: current.timeline + 1 };
   return at(next, `${current.type === 'Restore' ? 'Restoring from' : 'Following'} ${next.source?.folder}.`);
+}
+
+/** The original request names the history that is already replaced, so the message gives the whole annotation. */
+function failedRestore(book: OrderBook, { source }: Transition): string {
+  const { folder = '', ...target } = source ?? {};
+  const request = JSON.stringify({ replaces: currentHistory(book), uid: folder.split('/').at(-1), ...target });
+  return `The restore from ${folder} has failed, and is retried. The Ready condition has the cause. To choose another target, set the annotation ${bookRequests.keyOf('restore')} to ${request} with that target. An earlier value of "replaces" has no effect.`;
 }

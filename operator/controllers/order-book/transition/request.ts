@@ -17,12 +17,23 @@ export function isIrrevocable(transition: Transition | undefined): boolean {
 
 /** Returns the transition that the annotations request, why they are refused, or undefined if they request none. */
 export function readRequest(book: OrderBook): Request | Rejection | undefined {
-  const requests = [readRestore(book), readDemotion(book)].filter((one) => one !== undefined);
+  const requests = Object.values(readRequests(book)).filter((one) => one !== undefined);
   if (requests.length > 1 && requests.every((one) => 'type' in one))
     return invalid(
       `Remove one of the annotations ${bookRequests.keyOf('restore')} and ${bookRequests.keyOf('demote')}.`,
     );
   return requests.find((one) => 'type' in one) ?? requests[0];
+}
+
+/** Returns the request or the refusal for each annotation that has not been carried out. */
+export function readRequests(book: OrderBook): Record<'restore' | 'demote', Request | Rejection | undefined> {
+  return { restore: readRestore(book), demote: readDemotion(book) };
+}
+
+/** Returns the timeline of `history`, or undefined if that is not a history of this OrderBook. */
+export function timelineOf({ metadata: { uid = '' } }: OrderBook, history: string): number | undefined {
+  const timeline = Number(history.slice(`${uid}-`.length) || 1);
+  return history === historyOf(uid, timeline) ? timeline : undefined;
 }
 
 function readRestore(book: OrderBook): Request | Rejection | undefined {
@@ -51,9 +62,8 @@ function readDemotion(book: OrderBook): Request | Rejection | undefined {
 
 /** A request for an earlier history of this OrderBook has been carried out, and needs no mention. */
 function outdated(book: OrderBook, key: string, history: string): Rejection | undefined {
-  const { metadata, status } = book;
-  const timeline = Number(history.slice(`${metadata.uid}-`.length) || 1);
-  if (history === historyOf(metadata.uid ?? '', timeline) && timeline < (status?.timeline ?? 1)) return undefined;
+  const timeline = timelineOf(book, history);
+  if (timeline !== undefined && timeline < (book.status?.timeline ?? 1)) return undefined;
   const message = `The annotation ${key} has no effect, because it does not name the current history, ${currentHistory(book)}.`;
   return { reason: 'RequestIgnored', message };
 }

@@ -1,0 +1,128 @@
+import { bookRequests, currentHistory, type ValuesOf } from '@sluice/contract';
+import type { ConditionInput } from '@sluice/runtime';
+import { truncateMessage } from '../../sanitize-text.ts';
+import type { Model } from '../model.ts';
+import type { Observed } from '../observed.ts';
+import { isCommitted, isIrrevocable, readRequests, timelineOf } from '../transition/request.ts';
+import type { Explanation } from './explanation.ts';
+
+// Every annotation in `bookRequests` is carried out, or the status says why not. This file reports the requests that no
+// other condition explains. A request that was carried out earlier may stay in the manifest, and is not reported.
+
+type RequestName = keyof ValuesOf<typeof bookRequests>;
+type Check = (observed: Observed, model: Model) => Explanation | undefined;
+
+/** The type requires a check for each request. */
+const checks: Readonly<Record<RequestName, Check>> = {
+  hibernate,
+  wakeAtMs: wake,
+  promote,
+  demote: (observed, model) => transition('demote', observed, model),
+  restore: (observed, model) => transition('restore', observed, model) ?? changedTarget(observed),
+  acceptDataLoss,
+  confirmRestore,
+};
+
+/** Returns the `RequestUnfulfilled` condition, or undefined if there is nothing to report. */
+export function requestUnfulfilled(observed: Observed, model: Model): ConditionInput | undefined {
+  const explanations = (Object.keys(checks) as RequestName[])
+    .filter((name) => bookRequests.has(observed.book, name))
+    .flatMap((name) => checks[name](observed, model) ?? []);
+  if (explanations[0] === undefined) return undefined;
+  const message = truncateMessage(explanations.map((one) => one.message).join(' '));
+  return { type: 'RequestUnfulfilled', status: 'True', reason: explanations[0].reason, message };
+}
+
+function ignored(name: RequestName, cause: string): Explanation {
+  const message = `The annotation ${bookRequests.keyOf(name)} has no effect, because ${cause}.`;
+  return { reason: 'RequestIgnored', message };
+}
+
+function deferred(name: RequestName, event: string): Explanation {
+  const message = `The annotation ${bookRequests.keyOf(name)} takes effect when ${event}. Remove it to cancel the request.`;
+  return { reason: 'RequestDeferred', message };
+}
+
+function hibernate({ book, statefulSet }: Observed, model: Model): Explanation | undefined {
+  if (bookRequests.read(book).hibernate !== true) {
+    const isDisabled = book.metadata.annotations?.[bookRequests.keyOf('hibernate')] === 'false';
+    return isDisabled ? undefined : ignored('hibernate', 'its value is neither "true" nor "false"');
+  }
+  const { rejection, data, standby, idleness, transition } = model;
+  if (rejection !== undefined)
+    return statefulSet?.spec?.replicas === 0 ? undefined : deferred('hibernate', 'the spec is accepted');
+  if (idleness !== undefined) return undefined;
+  if (data.stop !== undefined) return deferred('hibernate', `the order book has recovered from ${data.stop.reason}`);
+  if (standby !== undefined) return ignored('hibernate', 'a standby cannot hibernate');
+  if (transition.state !== undefined) return deferred('hibernate', 'the restore or demotion has ended');
+  return deferred('hibernate', 'the order book has started');
+}
+
+function wake({ book, statefulSet }: Observed, { rejection }: Model): Explanation | undefined {
+  const { wakeAtMs, hibernate } = bookRequests.read(book);
+  if (wakeAtMs === undefined) return ignored('wakeAtMs', 'it is not an RFC 3339 time');
+  const hibernated = book.status?.conditions?.find(({ type, status }) => type === 'Hibernated' && status === 'True');
+  if (hibernated === undefined || wakeAtMs <= Date.parse(hibernated.lastTransitionTime)) return undefined;
+  if (hibernate) return ignored('wakeAtMs', `${bookRequests.keyOf('hibernate')} is "true". Remove that annotation`);
+  const staysStopped = rejection !== undefined && statefulSet?.spec?.replicas === 0;
+  return staysStopped ? deferred('wakeAtMs', 'the spec is accepted') : undefined;
+}
+
+function promote({ book }: Observed, { standby, recovery }: Model): Explanation | undefined {
+  const history = bookRequests.read(book).promote ?? '';
+  if (standby !== undefined) {
+    // An earlier timeline is reported too, because it looks the same as a request that lacks the timeline suffix.
+    if (history === currentHistory(book)) return undefined;
+    return ignored(
+      'promote',
+      `it does not name the current history. To promote this standby, set it to ${currentHistory(book)}`,
+    );
+  }
+  const current = book.status?.timeline ?? 1;
+  const timeline = timelineOf(book, history);
+  // A later timeline starts as a standby after a demotion, and then continues the history of another OrderBook.
+  const wasStandby =
+    current === 1
+      ? book.spec.bootstrap?.recovery.standby === true
+      : recovery.status?.uid !== undefined && timelineOf(book, recovery.status.uid) === undefined;
+  const wasCarriedOut = timeline !== undefined && (timeline < current || (timeline === current && wasStandby));
+  return wasCarriedOut ? undefined : ignored('promote', 'the order book is not a standby');
+}
+
+/** The `Transitioning` condition reports one request, and ignores the annotations once that cannot be withdrawn. */
+function transition(name: 'restore' | 'demote', { book }: Observed, model: Model): Explanation | undefined {
+  const request = readRequests(book)[name];
+  if (request === undefined) return undefined;
+  if (!('type' in request)) return request.message === model.transition.state?.message ? undefined : request;
+  if (!isCommitted(book.status?.transition)) return undefined;
+  return deferred(name, model.standby === undefined ? 'the running restore has ended' : 'this standby is promoted');
+}
+
+/** A restore that has passed its point of no return keeps its target. A time cannot be compared with that target. */
+function changedTarget({ book }: Observed): Explanation | undefined {
+  const running = book.status?.transition;
+  const { replaces, toSequence } = bookRequests.read(book).restore ?? {};
+  if (running?.type !== 'Restore' || !isIrrevocable(running) || replaces !== running.replaces) return undefined;
+  if (toSequence === undefined || toSequence === running.source?.toSequence) return undefined;
+  return ignored('restore', 'its target was changed after the restore had begun. See the Transitioning condition');
+}
+
+const SEE_READY = 'The Ready condition says how to continue';
+
+function acceptDataLoss({ book }: Observed, { data: { stop, timeline } }: Model): Explanation | undefined {
+  if (stop?.reason === 'DataLossAccepted') return undefined;
+  if (stop !== undefined)
+    return ignored('acceptDataLoss', `it does not name a data loss that can be accepted now. ${SEE_READY}`);
+  // An incident begins with its timeline, which the acceptance ends.
+  const [, incidentTimeline] = /^(\d+)-\d+/.exec(bookRequests.read(book).acceptDataLoss ?? '') ?? [];
+  return Number(incidentTimeline) < timeline ? undefined : ignored('acceptDataLoss', 'no data loss awaits a decision');
+}
+
+function confirmRestore({ book, lease }: Observed, { data: { stop } }: Model): Explanation | undefined {
+  if (stop?.reason === 'RestoreUnverified')
+    return ignored('confirmRestore', `it does not name the current restore. ${SEE_READY}`);
+  // The incident of a restore ends with the start of the restored Lease's UID.
+  const [, leaseUid] = /^\d+-\d+-(.+)$/.exec(bookRequests.read(book).confirmRestore ?? '') ?? [];
+  const wasCarriedOut = leaseUid !== undefined && leaseUid === lease?.metadata.uid?.slice(0, 8);
+  return wasCarriedOut ? undefined : ignored('confirmRestore', 'no restored volumes await a confirmation');
+}
