@@ -1,36 +1,18 @@
 import { bookRequestKeys, bookRequests, standbyKeys, transitionKeys } from '@sluice/contract';
 import { PersistentVolumeClaim } from '@sluice/runtime';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { SimulatedClass } from '../../testing/cluster/volumes.ts';
 import { StorageClass } from '../observe.ts';
-import { type ActionName, actions } from '../testing/sites/actions.ts';
-import { perform } from '../testing/sites/play.ts';
 import { followRemedy } from '../testing/sites/remedies.ts';
+import { startSites } from '../testing/sites/scenario.ts';
 import type { Site } from '../testing/sites/site.ts';
 import type { Setup } from '../testing/sites/user.ts';
 
 // Every request of a user is carried out, or answered in the status with a remedy that works.
 
-/** Starts a primary in the east. */
-async function sites(setup: Partial<Setup> = {}) {
-  const user = await perform({ setup: { replicas: 1, storageClass: 'fixed', publishes: false, ...setup }, steps: [] });
-  const { world } = user;
-  const { east, west, record } = world;
-  onTestFinished(() => {
-    expect(record.failure, record.trace.join('\n')).toBeUndefined();
-  });
-  const until = async (condition: () => boolean) =>
-    expect(await world.until(condition, 200), record.trace.join('\n')).toBe(true);
-  const act = (site: Site, action: ActionName, amount = 0) => actions[action](user, site, amount);
-  const reaches = (site: Site, reason: string, type = 'Ready') => until(() => site.condition(type)?.reason === reason);
-  const serves = (site: Site) => until(() => record.isServing(site) && site.book?.status?.phase === 'Serving');
-  const wait = (seconds: number) => world.until(() => false, seconds);
-  return { user, world, east, west, record, until, act, reaches, serves, wait };
-}
-
 describe('stops and remedies', { timeout: 60_000 }, () => {
   test('Three members move to a StorageClass that provisions nothing. Apply the earlier manifest, which names no class', async () => {
-    const { user, east, until, reaches, serves } = await sites({ replicas: 3 });
+    const { user, east, until, reaches, serves } = await startSites({ replicas: 3 });
     const claims = () => east.model.objects(PersistentVolumeClaim);
     const broken: SimulatedClass = {
       apiVersion: 'storage.k8s.io/v1',
@@ -48,7 +30,7 @@ describe('stops and remedies', { timeout: 60_000 }, () => {
   });
 
   test('A restore in place fails. Correct the target in its annotation', async () => {
-    const { user, world, east, until, serves, wait } = await sites({ operatorDelayMs: 2_000 });
+    const { user, world, east, until, serves, wait } = await startSites({ operatorDelayMs: 2_000 });
     await wait(40);
     const last = Number(east.book?.status?.backup?.lastSequence);
     const toSequence = String(last - 1);
@@ -71,7 +53,7 @@ describe('stops and remedies', { timeout: 60_000 }, () => {
   });
 
   test('Demote a book that no standby follows', async () => {
-    const { user, east, west, record, act, reaches, wait } = await sites();
+    const { user, east, west, record, act, reaches, wait } = await startSites();
     await act(east, 'demote');
     await wait(30);
     expect(east.condition('Transitioning')?.reason).toBe('DemotionRefused');
@@ -82,7 +64,7 @@ describe('stops and remedies', { timeout: 60_000 }, () => {
   });
 
   test('Hibernate a book that is QuorumLost', async () => {
-    const { user, east, act, until, reaches } = await sites({ replicas: 3 });
+    const { user, east, act, until, reaches } = await startSites({ replicas: 3 });
     await act(east, 'lose two volumes');
     await reaches(east, 'QuorumLost');
     await act(east, 'hibernate');
@@ -100,7 +82,7 @@ describe('requests without effect', { timeout: 60_000 }, () => {
   const confirm = bookRequests.keyOf('confirmRestore');
 
   async function answering(setup: Partial<Setup> = {}) {
-    const started = await sites(setup);
+    const started = await startSites(setup);
     /** Sets the annotation for a few seconds, and returns the message that it causes. */
     async function answerTo(site: Site, key: string, value: string) {
       await started.user.annotate(site, { [key]: value });

@@ -21,6 +21,8 @@ const checks: Readonly<Record<RequestName, Check>> = {
   restore: (observed, model) => transition('restore', observed, model) ?? changedTarget(observed),
   acceptDataLoss,
   confirmRestore,
+  // This is a consent, and the Accepted condition shows the value if one is needed.
+  abandonStandby: () => undefined,
 };
 
 /** Returns the `RequestUnfulfilled` condition, or undefined if there is nothing to report. */

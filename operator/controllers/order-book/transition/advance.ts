@@ -46,10 +46,8 @@ function begin(observed: Observed, { type, source }: Request, facts: Circumstanc
   // A demotion has no step before `Pausing`, because released plugins take any other step for its end.
   const failed = type === 'Demotion' ? failedDemotionCheck(observed, facts) : undefined;
   if (failed !== undefined) {
-    const message = `Nothing was paused. ${failed.problem}`;
-    if (!failed.needsUser) return { next: undefined, state: { reason: 'DemotionWaits', message } };
-    const withdrawal = `The demotion starts when that is solved. To cancel it, remove the annotation ${bookRequests.keyOf('demote')}.`;
-    return { next: undefined, state: { reason: 'DemotionRefused', message: `${message}\n${withdrawal}` } };
+    const reason = failed.needsUser ? 'DemotionRefused' : 'DemotionWaits';
+    return { next: undefined, state: { reason, message: `Nothing was paused. ${failed.problem}` } };
   }
   const id = rfc3339(nowMs).replaceAll(/[-:Z]/g, '').replace('T', '-');
   const timeline = Math.min((book.status?.timeline ?? 1) + 1, MAX_TIMELINE);
@@ -62,7 +60,9 @@ function begin(observed: Observed, { type, source }: Request, facts: Circumstanc
 function failedDemotionCheck({ book, backup }: Observed, facts: Circumstances): PreflightCheck | undefined {
   const failed = facts.failedCheck('demote');
   const standby = standbyCheck(book, backupReport.read(backup.lease));
-  return failed?.needsUser === true || standby?.problem === undefined ? failed : standby;
+  if (failed?.needsUser === true || standby?.problem === undefined) return failed;
+  const withdrawal = `The demotion starts once a standby is found. To cancel it, remove the annotation ${bookRequests.keyOf('demote')}.`;
+  return { ...standby, problem: `${standby.problem}\n${withdrawal}` };
 }
 
 function advanceCommitted(
