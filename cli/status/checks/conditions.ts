@@ -30,6 +30,7 @@ const rootReadyReasons = [
   'PodRejected',
   'VolumeFull',
   'Fenced',
+  'FenceMissing',
   'AlreadyPromoted',
   'StandbyFails',
   'StandbyStale',

@@ -70,6 +70,9 @@ export const adviceByReason: ReadonlyMap<string, Advice> = new Map(
     AlreadyPromoted: advice(
       'Find out whether the promoted order book still exists, and continue as the message describes.',
     ),
+    FenceMissing: advice(
+      'Find out whether the promoted order book still exists, and continue as the message describes.',
+    ),
     Fenced: replaced,
     HistoryFenced: replaced,
     Hibernated: wake,

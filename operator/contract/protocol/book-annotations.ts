@@ -10,7 +10,7 @@ import { isIdentifier, isTime, propertiesOf } from './json.ts';
 
 /** What a user requests on the OrderBook. */
 export const bookRequests = codec({
-  hibernate: field(bookRequestKeys.hibernate, type.marker),
+  hibernate: field(bookRequestKeys.hibernate, type.flag),
   wakeAtMs: field(bookRequestKeys.wake, type.timeInSeconds),
   promote: field(standbyKeys.promote, type.anyText),
   demote: field(transitionKeys.demote, type.anyText),

@@ -178,6 +178,7 @@ it('a member writes the empty string for a value that it does not have', () => {
   expect(memberReport.write(unset)).toEqual({
     'sluice.dev/log-position': '',
     'sluice.dev/known-voters': '',
+    'sluice.dev/fenced': '',
     'sluice.dev/region': '',
     'sluice.dev/fsync-ms': '',
     'sluice.dev/fence-renewal-request': '',

@@ -46,10 +46,9 @@ function deferred(name: RequestName, event: string): Explanation {
 }
 
 function hibernate({ book, statefulSet }: Observed, model: Model): Explanation | undefined {
-  if (bookRequests.read(book).hibernate !== true) {
-    const isDisabled = book.metadata.annotations?.[bookRequests.keyOf('hibernate')] === 'false';
-    return isDisabled ? undefined : ignored('hibernate', 'its value is neither "true" nor "false"');
-  }
+  const { hibernate: isRequested } = bookRequests.read(book);
+  if (isRequested === undefined) return ignored('hibernate', 'its value is neither "true" nor "false"');
+  if (!isRequested) return undefined;
   const { rejection, data, standby, idleness, transition } = model;
   if (rejection !== undefined)
     return statefulSet?.spec?.replicas === 0 ? undefined : deferred('hibernate', 'the spec is accepted');
