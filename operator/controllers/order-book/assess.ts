@@ -12,7 +12,7 @@ import {
   specifiesAuth,
   versionRejection,
 } from '../framework/acceptance.ts';
-import { channelRejection, followChannel } from '../framework/release-channel.ts';
+import { channelRejection } from '../framework/release-channel.ts';
 import { imageFor } from '../framework/stateful-kind.ts';
 import { scheduleRejection } from './backup/backup-pod.ts';
 import { backupSummary } from './backup/backup-status.ts';
@@ -31,7 +31,7 @@ import { throttledStatus } from './members/throttled-status.ts';
 import type { Facts, Model } from './model.ts';
 import { assessNodes } from './nodes/suspects.ts';
 import { matchesSpec } from './objects.ts';
-import type { Observed } from './observed.ts';
+import type { Effective } from './observed.ts';
 import { published } from './publishing/publishing.ts';
 import { outdatedPublish, publishRejection } from './publishing/secret-keys.ts';
 import { balancesRejection } from './trading/balances.ts';
@@ -44,12 +44,12 @@ import { volumeSized } from './volumes/condition.ts';
  * Derives the `Model` from the observed state, without side effects. `rejection` is the reason why an earlier plan of
  * this reconcile could not be executed.
  */
-export function assess(observed: Observed, nowMs: number, rejection?: Rejection): Model {
+export function assess(observed: Effective, nowMs: number, rejection?: Rejection): Model {
   const facts = factsOf(observed, nowMs, rejection);
   return { ...facts, lifecycle: lifecycleOf(observed, facts, nowMs) };
 }
 
-function factsOf(observed: Observed, nowMs: number, earlierRejection: Rejection | undefined): Facts {
+function factsOf(observed: Effective, nowMs: number, earlierRejection: Rejection | undefined): Facts {
   const { book, statefulSet, pods, images } = observed;
   const isOpen = keepsAnonymousAccess(book, statefulSet);
   const isHeld = !specifiesAuth(book.spec.auth) || outdatedPublish(book) !== undefined;
@@ -83,7 +83,9 @@ function factsOf(observed: Observed, nowMs: number, earlierRejection: Rejection 
     nowMs,
   );
   const isInTransition =
-    (transition.next ?? book.status?.transition) !== undefined || transition.state?.reason === 'DemotionWaits';
+    book.state.step !== 'Steady' ||
+    transition.next.step !== 'Steady' ||
+    transition.explanation?.reason === 'DemotionWaits';
   return {
     rejection,
     isOpen,
@@ -104,7 +106,6 @@ function factsOf(observed: Observed, nowMs: number, earlierRejection: Rejection 
     claimRecords: claimRecordsOf(observed, { recovery, data, hasReport: report !== undefined }),
     // Members that wait for a decision about lost data, or take part in a transition, must keep running.
     idleness: data.stop !== undefined || isInTransition ? undefined : idlenessOf(book, observed.lease, nowMs),
-    channelState: followChannel(book, observed, nowMs),
     throttled,
   };
 }
@@ -112,7 +113,7 @@ function factsOf(observed: Observed, nowMs: number, earlierRejection: Rejection 
 /** Runs the checks on the conditions that this reconcile computes, because the stored ones describe an earlier spec. */
 function firstFailedCheck(
   operation: BookOperation,
-  observed: Observed,
+  observed: Effective,
   { rejection, fence, data, throttled }: Pick<Facts, 'rejection' | 'fence' | 'data' | 'throttled'>,
 ): PreflightCheck | undefined {
   const isUndo = operation === 'restore' && fence?.reason === 'FenceMissing';
@@ -137,7 +138,7 @@ function firstFailedCheck(
 }
 
 function rejectionOf(
-  { book, deferredBook = book, statefulSet, images }: Observed,
+  { book, written, statefulSet, images }: Effective,
   image: string | undefined,
   isOpen: boolean,
 ): Rejection | undefined {
@@ -145,8 +146,8 @@ function rejectionOf(
     channelRejection(book, images) ??
     versionRejection(book.spec.version, images) ??
     symbolsRejection(book) ??
-    limitsRejection(deferredBook) ??
-    balancesRejection(deferredBook) ??
+    limitsRejection(written) ??
+    balancesRejection(written) ??
     scheduleRejection(book) ??
     authRejection(book.spec.auth, isOpen) ??
     publishRejection(book, statefulSet, image)

@@ -1,6 +1,5 @@
 import type { BookPhase } from '@sluice/api';
 import type { Pod } from '@sluice/runtime';
-import type { ChannelState } from '../framework/release-channel.ts';
 import type { StatefulModel } from '../framework/stateful-kind.ts';
 import type { Recovery } from './backup/recovery.ts';
 import type { StandbyState } from './backup/standby.ts';
@@ -35,13 +34,11 @@ export interface Facts extends StatefulModel {
   readonly claimRecords: ClaimRecords;
   /** Whether the OrderBook is hibernating, or when it will be. Undefined if hibernation does not apply. */
   readonly idleness: Idleness | undefined;
-  /** The state of the release channel. Undefined if the version comes from `spec.version`. */
-  readonly channelState: ChannelState | undefined;
   /** The parts of the status that can change with every order. */
   readonly throttled: ThrottledStatus;
 }
 
-/** The facts and the phase that follows from them. The plan and the status make their decisions from it. */
+/** The facts and the phase that follows from them. The phase summarizes them for the status. */
 export interface Model extends Facts {
   readonly lifecycle: Lifecycle;
 }

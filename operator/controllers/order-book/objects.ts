@@ -53,6 +53,7 @@ import {
 import { readServiceSelector } from './members/roles.ts';
 import { antiAffinityOf, spreadOf } from './members/spread.ts';
 import { bookChild, bookLabels, claimName, leaseName } from './names.ts';
+import type { EffectiveBook } from './observed.ts';
 import { hasSidecarCpuShare, memberResources } from './resources.ts';
 import {
   adminSocketVariable,
@@ -100,7 +101,7 @@ export interface ChildrenInput {
 }
 
 /** Returns the children of an OrderBook in dependency order. */
-export function childrenOf(book: OrderBook, input: ChildrenInput): PlannedApply[] {
+export function childrenOf(book: EffectiveBook, input: ChildrenInput): PlannedApply[] {
   const { name } = book.metadata;
   const { tls, backup, service, serviceAccount } = book.spec;
   const selector = bookLabels(name);
@@ -212,7 +213,7 @@ export function adminSocketWanted(book: OrderBook, image: string, statefulSet: S
  */
 const onDeleteStrategy = { type: 'OnDelete', rollingUpdate: null } as unknown as { type: string };
 
-function statefulSet(book: OrderBook, input: ChildrenInput): PlannedApply {
+function statefulSet(book: EffectiveBook, input: ChildrenInput): PlannedApply {
   const { templateStorage, isolation, size, awaitedHistory } = input;
   const { name } = book.metadata;
   const { deletionPolicy } = book.spec;
@@ -281,15 +282,15 @@ function claimTemplate({ metadata }: OrderBook, { size, storageClassName }: Temp
 }
 
 /** Reports whether nothing in the spec or the catalog replaces the members' pods. */
-function isUnchanged(book: OrderBook, { live, image, isReplicated }: ChildrenInput): boolean {
+function isUnchanged(book: EffectiveBook, { live, image, isReplicated }: ChildrenInput): boolean {
   return matchesSpec(book, image, live) && hasPodSettings(live, book.spec.pod) && hasRaftSidecar(live) === isReplicated;
 }
 
-function platformOf(book: OrderBook, input: ChildrenInput): TemplatePlatform {
+function platformOf(book: EffectiveBook, input: ChildrenInput): TemplatePlatform {
   return templatePlatform(input.live, book.spec.pod, input.platform, isUnchanged(book, input));
 }
 
-function podTemplate(book: OrderBook, input: ChildrenInput): PodTemplate {
+function podTemplate(book: EffectiveBook, input: ChildrenInput): PodTemplate {
   const { pod } = book.spec;
   const platform = platformOf(book, input);
   // The pods keep the defaults of an earlier operator version until another change replaces them.
@@ -308,7 +309,7 @@ function podTemplate(book: OrderBook, input: ChildrenInput): PodTemplate {
   return withIdentityLabel(template, input.recovery?.place);
 }
 
-function podSpec(book: OrderBook, input: ChildrenInput, isEarlier: boolean): PodSpec {
+function podSpec(book: EffectiveBook, input: ChildrenInput, isEarlier: boolean): PodSpec {
   const { image, hasAdminSocket, isReplicated } = input;
   const { name } = book.metadata;
   const data = { name: 'data', mountPath: DATA_FOLDER };

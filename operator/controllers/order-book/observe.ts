@@ -17,11 +17,10 @@ import { podRejection } from '../children/rejected-pods.ts';
 import { withRunningImage } from '../children/workload-container.ts';
 import { listLive } from '../framework/live-list.ts';
 import { findClaimHolder, observeBackup } from './backup/observe-backup.ts';
+import { effectiveOf } from './effective.ts';
 import { bookLabels, leaseName } from './names.ts';
 import type { Observed } from './observed.ts';
-import { withTransition } from './transition/apply.ts';
 import { claimsToExpand } from './volumes/claims.ts';
-import { withGrownSize } from './volumes/growth.ts';
 import { classToVerify } from './volumes/storage-class.ts';
 
 export type StorageClass = KubeObject & { allowVolumeExpansion?: boolean };
@@ -57,30 +56,30 @@ export async function observe(
   const { orderBookName } = book.spec.bootstrap?.recovery ?? {};
   const source = orderBookName === undefined ? undefined : ctx.cache.get(OrderBook, { namespace, name: orderBookName });
   const ready = book.status?.conditions?.find(({ type }) => type === 'Ready');
-  const lease = own(ctx.cache.get(Lease, { namespace, name: leaseName(name) }));
-  const pods = ctx.cache.list(Pod, namespace, labels);
-  const grown = withGrownSize({ book, claims, lease, statefulSet: own(statefulSet) });
-  return {
+  const observed: Observed = {
     book,
     statefulSet: own(statefulSet),
     networkPolicy: ctx.cache.get(NetworkPolicy, key),
-    pods,
+    pods: ctx.cache.list(Pod, namespace, labels),
     claims,
-    lease,
+    lease: own(ctx.cache.get(Lease, { namespace, name: leaseName(name) })),
     members: ctx.cache
       .ownedBy(Lease, book.metadata.uid ?? '')
       .filter(({ metadata }) => ordinalOf(name, metadata.name) !== undefined),
-    expandableClasses: await expandableClasses(ctx, claimsToExpand(grown, claims)),
-    isClassMissing: await isClassMissing(
-      ctx,
-      classToVerify({ book: grown, pods, claims, statefulSet: own(statefulSet) }),
-    ),
+    expandableClasses: new Set(),
     images: withRunningImage(images, own(statefulSet)),
     podRejection: await podRejection(ctx, own(statefulSet), ready),
     backup: await observeBackup(ctx, book),
     source,
-    claimHolder: await findClaimHolder(ctx, withTransition(book), source),
     highWaterDueInMs,
+  };
+  // The effective spec decides which further objects the plan needs.
+  const { book: effective } = effectiveOf(observed, ctx.nowMs);
+  return {
+    ...observed,
+    expandableClasses: await expandableClasses(ctx, claimsToExpand(effective, claims)),
+    isClassMissing: await isClassMissing(ctx, classToVerify({ ...observed, book: effective })),
+    claimHolder: await findClaimHolder(ctx, effective, source),
   };
 }
 

@@ -2,12 +2,12 @@ import type { Backup, ImageCatalog, OrderBook } from '@sluice/api';
 import type { Lease, NetworkPolicy, PersistentVolumeClaim, Pod, StatefulSet } from '@sluice/runtime';
 import type { Platform } from '../children/platform.ts';
 import type { FleetView } from '../framework/fleet-permit.ts';
+import type { ChannelState } from '../framework/release-channel.ts';
+import type { BookState } from './transition/state.ts';
 
 /** The observed state from which an OrderBook's plan is computed. */
 export interface Observed {
   readonly book: OrderBook;
-  /** The OrderBook as the user wrote it, if the plan has removed settings from `book` that must wait for an upgrade. */
-  readonly deferredBook?: OrderBook;
   readonly statefulSet: StatefulSet | undefined;
   readonly networkPolicy: NetworkPolicy | undefined;
   readonly pods: readonly Pod[];
@@ -22,8 +22,6 @@ export interface Observed {
   readonly images: ImageCatalog['orderBook'];
   readonly platform?: Platform;
   readonly fleet?: FleetView | undefined;
-  /** The versions that wrote the retained volumes or the backups to restore. The plan derives them. */
-  readonly dataVersions?: readonly (string | undefined)[];
   /** Why the API server rejected a member's pod. */
   readonly podRejection?: string | undefined;
   readonly backup: ObservedBackup;
@@ -33,6 +31,23 @@ export interface Observed {
   readonly claimHolder?: string | undefined;
   /** Milliseconds until the sequence number in the status may be updated again. Zero or less means now. */
   readonly highWaterDueInMs: number;
+}
+
+/** What the plan acts on. `effectiveOf` computes it, and keeps only the pods and claims of members. */
+export interface Effective extends Observed {
+  readonly book: EffectiveBook;
+  /** The OrderBook as the API server stores it, with the spec that the user wrote. */
+  readonly written: OrderBook;
+  /** The state of the release channel. Undefined if the version comes from `spec.version`. */
+  readonly channelState: ChannelState | undefined;
+  /** Whether the effective spec lacks settings that must wait for an upgrade. */
+  readonly hasDeferredSettings: boolean;
+}
+
+/** An OrderBook with the spec that its pods must run now, and the status that applies to their data. */
+export interface EffectiveBook extends OrderBook {
+  /** The stored state. Each step is recorded in the status before anything depends on it. */
+  readonly state: BookState;
 }
 
 /** The observed objects that belong to an OrderBook's backups. */

@@ -1,22 +1,19 @@
 import { isDeepStrictEqual } from 'node:util';
-import { ordinalOf } from '@sluice/contract';
 import { lacksPods, REJECTED_PODS_MS } from '../children/rejected-pods.ts';
 import type { Rejection } from '../framework/acceptance.ts';
-import { channelRequeueMs, DATA_VERSION_ANNOTATION, withChannelVersion } from '../framework/release-channel.ts';
+import { channelRequeueMs } from '../framework/release-channel.ts';
 import { highWaterStep } from '../framework/status-throttle.ts';
 import { idleStateOf } from './activity.ts';
 import { assess } from './assess.ts';
+import { effectiveOf } from './effective.ts';
 import type { BookPlan } from './effects.ts';
 import { eventsOf } from './events.ts';
 import { type Changes, converge, deleteVolumes, NO_CHANGES } from './lifecycle/changes.ts';
-import { finalize } from './lifecycle/deletion.ts';
-import { withRecordedStatus } from './lifecycle/records.ts';
+import { finalize, isDeletionDue } from './lifecycle/deletion.ts';
 import type { Model } from './model.ts';
-import type { Observed } from './observed.ts';
+import type { Effective, Observed } from './observed.ts';
 import { statusOf } from './status.ts';
-import { withSupportedSettings } from './trading/support.ts';
-import { withTransition } from './transition/apply.ts';
-import { withGrownSize } from './volumes/growth.ts';
+import { encodeState } from './transition/state.ts';
 import { volumeRecheckMs } from './volumes/repairs.ts';
 
 const NEXT_STEP_MS = 50;
@@ -29,40 +26,21 @@ const MAX_WAIT_MS = 86_400_000;
  * Computes the desired state from the observed state, without side effects. `rejection` is the reason why a previous
  * plan, computed without it, could not be applied.
  */
-export function plan(everything: Observed, nowMs: number, rejection?: Rejection): BookPlan {
-  const own = withDataVersions(
-    withMembersOnly({ ...everything, book: withTransition(withRecordedStatus(everything)) }),
-  );
-  const observed = withSupportedSettings({ ...own, book: withChannelVersion(withGrownSize(own), own, nowMs) });
-  const model = assess(observed, nowMs, rejection);
-  const withStatus = (changes: Changes): BookPlan => planWithStatus(observed, model, nowMs, changes);
-  switch (model.lifecycle.phase) {
-    case 'Deleting':
-      return finalize(observed, model);
-    case 'Rejected':
-      return withStatus(NO_CHANGES);
-    case 'DeletingVolumes':
-      return withStatus(deleteVolumes(observed, model));
-    case 'Hibernated':
-      return withStatus(converge(observed, model, nowMs, 'stopped'));
-    // The members enforce these phases themselves, from the directives in their Leases.
-    case 'Closing':
-    case 'Fenced':
-    case 'DataLost':
-    case 'Pausing':
-    case 'Demoted':
-    case 'Promoting':
-    case 'Standby':
-    case 'Restoring':
-    case 'VolumeFull':
-    case 'CheckingFence':
-    case 'Progressing':
-    case 'Serving':
-      return withStatus(converge(observed, model, nowMs, 'running'));
-  }
+export function plan(observed: Observed, nowMs: number, rejection?: Rejection): BookPlan {
+  const effective = effectiveOf(observed, nowMs);
+  const model = assess(effective, nowMs, rejection);
+  if (isDeletionDue(effective, nowMs)) return finalize(effective, model);
+  return planWithStatus(effective, model, nowMs, changesOf(effective, model, nowMs));
 }
 
-function planWithStatus(observed: Observed, model: Model, nowMs: number, changes: Changes): BookPlan {
+/** The members enforce a pause, a fence or a data loss themselves, from the directives in their Leases. */
+function changesOf(observed: Effective, model: Model, nowMs: number): Changes {
+  if (model.rejection !== undefined) return NO_CHANGES;
+  if (observed.book.state.step === 'DeletingVolumes') return deleteVolumes(observed, model);
+  return converge(observed, model, nowMs, model.idleness?.shouldHibernate === true ? 'stopped' : 'running');
+}
+
+function planWithStatus(observed: Effective, model: Model, nowMs: number, changes: Changes): BookPlan {
   const { book, highWaterDueInMs } = observed;
   const idle = idleStateOf(observed, model, nowMs);
   const status = statusOf(observed, model, idle, nowMs);
@@ -83,14 +61,14 @@ function planWithStatus(observed: Observed, model: Model, nowMs: number, changes
 
 /** Returns the requeue delays in milliseconds for changes that trigger no watch event. */
 function requeueDelays(
-  observed: Observed,
-  { recovery, idleness, channelState, nodes, transition, lifecycle }: Model,
+  observed: Effective,
+  { recovery, idleness, nodes, transition, lifecycle }: Model,
   nowMs: number,
 ): (number | undefined)[] {
-  const { book, statefulSet, backup } = observed;
+  const { book, statefulSet, backup, channelState } = observed;
   return [
     // The plan acts on the stored step of a transition, and a status write triggers no reconcile.
-    isDeepStrictEqual(transition.next, book.status?.transition) ? undefined : NEXT_STEP_MS,
+    isDeepStrictEqual(encodeState(transition.next), encodeState(book.state)) ? undefined : NEXT_STEP_MS,
     lifecycle.phase === 'Pausing' || lifecycle.phase === 'DeletingVolumes' ? WAIT_FOR_OTHERS_MS : undefined,
     volumeRecheckMs(observed),
     // Poll during a restore, because changes to the OrderBook that is restored from do not trigger a reconcile of this
@@ -102,20 +80,4 @@ function requeueDelays(
     channelRequeueMs(channelState, nowMs),
     nodes.recheckMs,
   ];
-}
-
-/** Keeps only the pods and claims that have a member's name. Any user can copy the labels, but names are unique. */
-function withMembersOnly(observed: Observed): Observed {
-  const { name } = observed.book.metadata;
-  return {
-    ...observed,
-    pods: observed.pods.filter((pod) => ordinalOf(name, pod.metadata.name) !== undefined),
-    claims: observed.claims.filter((claim) => ordinalOf(`data-${name}`, claim.metadata.name) !== undefined),
-  };
-}
-
-function withDataVersions(observed: Observed): Observed {
-  const { book, claims, source } = observed;
-  const ofClaims = claims.map(({ metadata }) => metadata.annotations?.[DATA_VERSION_ANNOTATION]);
-  return { ...observed, dataVersions: [...ofClaims, book.spec.bootstrap && source?.status?.version] };
 }

@@ -15,14 +15,14 @@ import { membersSpread } from './members/spread.ts';
 import type { Lifecycle, Model } from './model.ts';
 import { bookLabels } from './names.ts';
 import { withReadinessLosses } from './nodes/suspects.ts';
-import type { Observed } from './observed.ts';
+import type { Effective } from './observed.ts';
 import { publishingDurable } from './publishing/durability.ts';
 import { publishingSecure } from './publishing/secret-keys.ts';
 import { namingRootSecret } from './trading/api-keys.ts';
 import { balancesInEffect } from './trading/balances.ts';
 import { symbolsInEffect } from './trading/symbols.ts';
 import { transitioning } from './transition/apply.ts';
-import { isCommitted } from './transition/request.ts';
+import { encodeState, isCommitted } from './transition/state.ts';
 import { smallestSize } from './volumes/claims.ts';
 import { volumeSized } from './volumes/condition.ts';
 
@@ -33,16 +33,17 @@ const notReadyReasons = {
   atRest: ['Hibernated', 'Standby', 'Demoted'],
 };
 
-export function statusOf(observed: Observed, model: Model, idle: IdleState, nowMs: number): OrderBookStatus {
-  const { book, pods } = observed;
-  const { report, complete, throttled, idleness, recovery, standby, nodes, data, channelState } = model;
+export function statusOf(observed: Effective, model: Model, idle: IdleState, nowMs: number): OrderBookStatus {
+  const { book, pods, channelState } = observed;
+  const { report, complete, throttled, idleness, recovery, standby, nodes, data } = model;
   const volumeSize = smallestSize(observed.claims);
   const shouldHibernate = idleness?.shouldHibernate === true;
   // The backup pod of a standby starts after the promotion.
   const backups = standby === undefined ? backupSummary(observed, shouldHibernate) : { conditions: [], fields: {} };
   const conditions = conditionsOf(observed, model, backups, idle, nowMs);
-  const { next: transition } = model.transition;
-  const timeline = transition !== undefined && isCommitted(transition) ? transition.timeline : data.timeline;
+  const { next } = model.transition;
+  const transition = encodeState(next);
+  const timeline = isCommitted(next) ? next.timeline : data.timeline;
   const balances = balancesInEffect(book, complete && model.rejection === undefined);
   const symbols = symbolsInEffect(observed, complete && model.rejection === undefined);
   return {
@@ -80,7 +81,7 @@ function ready({ phase, reason, message }: Lifecycle): ConditionInput {
   return { type: 'Ready', status: phase === 'Serving' ? 'True' : 'False', reason, message };
 }
 
-function leaseOfPod({ members, lease }: Observed, { isReplicated }: Model, pod: string): Lease | undefined {
+function leaseOfPod({ members, lease }: Effective, { isReplicated }: Model, pod: string): Lease | undefined {
   return isReplicated ? members.find(({ metadata }) => metadata.name === pod) : lease;
 }
 
@@ -89,12 +90,12 @@ function isNotTerminating({ metadata }: Pod): boolean {
 }
 
 /** While the spec is rejected, no pod is stopped or started. */
-function hibernatedOrUnchanged({ book }: Observed, { rejection, idleness }: Model): ConditionInput | undefined {
+function hibernatedOrUnchanged({ book }: Effective, { rejection, idleness }: Model): ConditionInput | undefined {
   if (rejection === undefined) return hibernated(book, idleness);
   return book.status?.conditions?.find(({ type }) => type === 'Hibernated');
 }
 
-function conditionsOf(observed: Observed, model: Model, backups: BackupSummary, idle: IdleState, nowMs: number) {
+function conditionsOf(observed: Effective, model: Model, backups: BackupSummary, idle: IdleState, nowMs: number) {
   const { book, members } = observed;
   const own = [ready(model.lifecycle), volumeSized(observed)];
   const conditions = statefulConditions(book, model, 'trade for any account', own);
@@ -112,7 +113,7 @@ function conditionsOf(observed: Observed, model: Model, backups: BackupSummary, 
     publishingDurable(book, observed.lease, model.throttled.published),
     hibernatedOrUnchanged(observed, model),
     requestUnfulfilled(observed, model),
-    upToDate(book, model.channelState),
+    upToDate(book, observed.channelState),
   ].filter((one) => one !== undefined);
   // Remove the conditions of features that the spec no longer enables.
   const all = [...conditions, ...optional, ...backups.conditions, idle.condition];

@@ -10,7 +10,7 @@ import { recoveryId } from '../order-book/backup/recovery.ts';
 import { orderBookController } from '../order-book/controller.ts';
 import { leaseName } from '../order-book/names.ts';
 import { StorageClass } from '../order-book/observe.ts';
-import { backup, bookWith, leaseWith, observedWith, planned } from '../order-book/testing/plans.ts';
+import { backup, bookWith, effectiveWith, leaseWith, observedWith, planned } from '../order-book/testing/plans.ts';
 import { sequenceCounterController } from '../sequence-counter/controller.ts';
 import { brokenImage } from './cluster/kubelets.ts';
 import { ClusterSimulator } from './cluster/simulator.ts';
@@ -118,7 +118,10 @@ async function recordBook({ subject, client, annotateLease, now }: Cluster): Pro
 function followingStandby(): Conditioned {
   const recovery = { standby: true, orderBookName: 'spot', uid: 'old', target: backup.target };
   const standby = bookWith({ replicas: 3, backup, bootstrap: { recovery } });
-  const report = { recoveryId: recoveryId(standby), position: { uid: 'old', sequence: 7, time: rfc3339(0) } };
+  const report = {
+    recoveryId: recoveryId(effectiveWith(standby).book),
+    position: { uid: 'old', sequence: 7, time: rfc3339(0) },
+  };
   const lease = leaseWith({ [standbyKeys.report]: JSON.stringify(report) }, leaseName('spot'));
   return { ...standby, status: planned(observedWith(standby, { lease })).status ?? {} };
 }

@@ -8,6 +8,7 @@ import { sampleApp } from '../app-deployment/testing/samples.ts';
 import { readReport } from '../order-book/members/members.ts';
 import { childrenOf as childrenOfBook } from '../order-book/objects.ts';
 import { published } from '../order-book/publishing/publishing.ts';
+import { STEADY } from '../order-book/transition/state.ts';
 import { readLedger } from '../sequence-counter/ledger.ts';
 import { childrenOf as childrenOfCounter } from '../sequence-counter/objects.ts';
 
@@ -53,7 +54,7 @@ describe.for(versions)('programs of $version', ({ version, orderBook, sequenceCo
       recovery: undefined,
       leaseAnnotations: {},
     };
-    const { environment, probes, file } = written(childrenOfBook(book, { ...input, ...beside }));
+    const { environment, probes, file } = written(childrenOfBook({ ...book, state: STEADY }, { ...input, ...beside }));
     expect(environment, advice(version)).toMatchObject(orderBook.environment);
     expect(probes, advice(version)).toEqual(orderBook.probes);
     // The match is exact, because an order book refuses to start with an unknown field.

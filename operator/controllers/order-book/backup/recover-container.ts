@@ -1,9 +1,10 @@
-import type { BackupPlace, OrderBook } from '@sluice/api';
+import type { BackupPlace } from '@sluice/api';
 import { backupVariables, bookVariables, variables } from '@sluice/contract';
 import type { StatefulSet } from '@sluice/runtime';
 import type { ContainerResources } from '../../children/container-resources.ts';
 import { fromField, restrictedContainer } from '../../children/pod-security.ts';
 import { leaseName } from '../names.ts';
+import type { EffectiveBook } from '../observed.ts';
 import { backupPods } from './backup-pod.ts';
 import { type TargetParts, targetParts } from './backup-target.ts';
 import { RECOVER_CONTAINER, recoveryId } from './recovery.ts';
@@ -32,7 +33,11 @@ interface Member {
 }
 
 /** The init container that restores the first member's data directory, and what it needs from the pod. */
-export function recoverParts(book: OrderBook, { place, claimHolder }: RecoverySource, member: Member): RecoverParts {
+export function recoverParts(
+  book: EffectiveBook,
+  { place, claimHolder }: RecoverySource,
+  member: Member,
+): RecoverParts {
   const {
     orderBookName = '',
     namespace,
@@ -41,7 +46,7 @@ export function recoverParts(book: OrderBook, { place, claimHolder }: RecoverySo
     toTime,
     standby = false,
   } = book.spec.bootstrap?.recovery ?? {};
-  const { transition } = book.status ?? {};
+  const { state } = book;
   const parts = targetParts(place, { name: orderBookName, namespace: namespace ?? book.metadata.namespace ?? '', uid });
   const settings = {
     [variables.data]: member.dataFolder,
@@ -49,7 +54,7 @@ export function recoverParts(book: OrderBook, { place, claimHolder }: RecoverySo
     [backupVariables.recoveryResult]: '/dev/termination-log',
     ...(toSequence !== undefined && { [backupVariables.toSequence]: toSequence }),
     ...(toTime !== undefined && { [backupVariables.toTime]: toTime }),
-    ...(transition?.type === 'Restore' && { [backupVariables.replaces]: transition.replaces }),
+    ...(state.step !== 'Steady' && state.type === 'Restore' && { [backupVariables.replaces]: state.replaces }),
     ...(standby && {
       [bookVariables.lease]: leaseName(book.metadata.name),
       [variables.podNamespace]: book.metadata.namespace ?? '',

@@ -4,7 +4,7 @@ import { claimRecords, currentHistory, memberName, parseJson, recoveryResultIn }
 import type { PersistentVolumeClaim, Pod, StatefulSet } from '@sluice/runtime';
 import type { Rejection } from '../../framework/acceptance.ts';
 import type { Report } from '../members/members.ts';
-import type { Observed } from '../observed.ts';
+import type { Effective, EffectiveBook } from '../observed.ts';
 
 // The progress of `spec.bootstrap.recovery`. The first member starts alone, after an init container has restored its data directory.
 
@@ -36,7 +36,7 @@ const none: Recovery = {
 };
 
 /** Determines the progress of the restore, without side effects. `report` is the leader's report, if there is one. */
-export function assessRecovery(observed: Observed, report: Report | undefined): Recovery {
+export function assessRecovery(observed: Effective, report: Report | undefined): Recovery {
   const { book, statefulSet, pods, claims } = observed;
   const recorded = book.status?.recovery?.phase === 'Completed' ? book.status.recovery : undefined;
   if (book.spec.bootstrap === undefined) return { ...none, status: recorded };
@@ -50,7 +50,7 @@ export function assessRecovery(observed: Observed, report: Report | undefined): 
   const hasContainer = hasRecoverContainer(statefulSet);
   const awaitsStatus = hasContainer && recorded === undefined && result !== undefined;
   // The StatefulSet of an order book that is restored in place exists before it gets the init container.
-  const hasLeftRestore = !hasContainer && book.status?.transition?.phase !== 'Recovering';
+  const hasLeftRestore = !hasContainer && book.state.step !== 'Recovering';
   const isDone = hasServed || (statefulSet === undefined ? stamped !== undefined : hasLeftRestore);
   if (isDone && !awaitsStatus) {
     const { phase: _, ...facts } = completed;
@@ -95,9 +95,9 @@ function requestDigest({ metadata, spec }: OrderBook): string {
 }
 
 /** Identifies the restore request of this OrderBook; see `backupVariables.recoveryId`. */
-export function recoveryId(book: OrderBook): string {
+export function recoveryId(book: EffectiveBook): string {
   // A data loss that is accepted during the restore starts a new timeline, but the restored volume must still count.
-  const history = book.status?.transition === undefined ? book.metadata.uid : currentHistory(book);
+  const history = book.state.step === 'Steady' ? book.metadata.uid : currentHistory(book);
   return `${history}-${requestDigest(book)}`;
 }
 
@@ -132,7 +132,7 @@ function volumeInUse({ metadata, spec }: OrderBook, claims: readonly PersistentV
   return { reason: 'VolumeInUse', message };
 }
 
-function noTarget({ book, source }: Observed): Rejection | undefined {
+function noTarget({ book, source }: Effective): Rejection | undefined {
   if (recoveryTarget(book, source) !== undefined) return undefined;
   const { orderBookName: name = '' } = book.spec.bootstrap?.recovery ?? {};
   const why =

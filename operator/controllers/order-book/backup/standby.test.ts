@@ -3,7 +3,16 @@ import { fenceKeys, standbyKeys } from '@sluice/contract';
 import { controllerReference, type Pod, type StatefulSet } from '@sluice/runtime';
 import { expect, test } from 'vitest';
 import type { Observed } from '../observed.ts';
-import { backup, bookWith, createdSet, leaderLease, leaseWith, observedWith, planned } from '../testing/plans.ts';
+import {
+  backup,
+  bookWith,
+  createdSet,
+  effectiveWith,
+  leaderLease,
+  leaseWith,
+  observedWith,
+  planned,
+} from '../testing/plans.ts';
 import { recoveryId } from './recovery.ts';
 
 const recovery = { standby: true, orderBookName: 'spot', uid: 'old', target: backup.target };
@@ -15,7 +24,7 @@ const statefulSet = createdSet(observedWith(book));
 const position = { uid: 'old', sequence: 7, time: '2026-01-01T00:00:00.000Z' };
 
 function planWith(report: object, more: Partial<Observed> = {}, ageMs = 20_000) {
-  const text = JSON.stringify({ recoveryId: recoveryId(book), ...report });
+  const text = JSON.stringify({ recoveryId: recoveryId(effectiveWith(book).book), ...report });
   const lease = leaseWith({ [standbyKeys.report]: text }, 'spot-leader');
   return planned(observedWith(book, { statefulSet, lease, ...more }), Date.parse(position.time) + ageMs);
 }

@@ -12,7 +12,7 @@ import { describeProblem } from '../../children/backup-report.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { Explanation } from '../lifecycle/explanation.ts';
 import { readReport } from '../members/members.ts';
-import type { Observed } from '../observed.ts';
+import type { Effective, Observed } from '../observed.ts';
 import { dataShapeOf } from '../trading/data-shape.ts';
 import { type Recovery, type Restored, recoveryId, restoredIn } from './recovery.ts';
 
@@ -39,7 +39,7 @@ export interface StandbyState extends Explanation {
  * why the promoted order book could not start.
  */
 export function assessStandby(
-  { book, lease }: Observed,
+  { book, lease }: Effective,
   recovery: Recovery,
   failedCheck: () => string | undefined,
   nowMs: number,

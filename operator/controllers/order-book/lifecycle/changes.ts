@@ -10,7 +10,7 @@ import { mainServiceSelector, roleLabels } from '../members/roles.ts';
 import { nextReplacement, type RollingStep, rollingStep } from '../members/rolling-update.ts';
 import type { Model } from '../model.ts';
 import { adminSocketWanted, type ChildrenInput, childrenOf } from '../objects.ts';
-import type { Observed } from '../observed.ts';
+import type { Effective } from '../observed.ts';
 import { obsoleteData, requestSnapshot, transitionAnnotations } from '../transition/apply.ts';
 import { changedClaims, templateStorage } from '../volumes/claims.ts';
 import { volumeRepairs } from '../volumes/repairs.ts';
@@ -30,7 +30,7 @@ export const NO_CHANGES: Changes = { before: [], apply: [], delete: [], after: [
 const singleMember = { members: 1, pods: 1 } as const;
 
 /** Brings all children in line with the spec, and replaces outdated pods one at a time. */
-export function converge(observed: Observed, model: Model, nowMs: number, pods: Pods): Changes {
+export function converge(observed: Effective, model: Model, nowMs: number, pods: Pods): Changes {
   const { book, statefulSet, networkPolicy, backup } = observed;
   const leader = model.report?.holder ?? '';
   const controlled = withControlledPods(observed);
@@ -60,14 +60,14 @@ export function converge(observed: Observed, model: Model, nowMs: number, pods: 
 }
 
 /** Stops all pods, and then deletes their claims and Leases, which must not be applied again meanwhile. */
-export function deleteVolumes(observed: Observed, model: Model): Changes {
+export function deleteVolumes(observed: Effective, model: Model): Changes {
   const input = childrenInput(observed, model, 'stopped', undefined);
   const apply = childrenOf(observed.book, input).filter(({ resource }) => resource.kind === StatefulSet.kind);
   return recreateStatefulSet(observed, input) ?? { ...NO_CHANGES, apply, delete: obsoleteData(observed) };
 }
 
 /** Replaces an outdated claim template. Nothing else changes, because the pods and claims have no owner meanwhile. */
-function recreateStatefulSet(observed: Observed, input: ChildrenInput): Changes | undefined {
+function recreateStatefulSet(observed: Effective, input: ChildrenInput): Changes | undefined {
   const orphaning = claimTemplateChange(observed);
   if (orphaning === undefined) return undefined;
   const { book } = observed;
@@ -80,12 +80,12 @@ function recreateStatefulSet(observed: Observed, input: ChildrenInput): Changes 
 }
 
 /** Keeps the pods that the StatefulSet controls. A foreign pod can have a member's name that is not in use. */
-function withControlledPods(observed: Observed): Observed {
+function withControlledPods(observed: Effective): Effective {
   const uid = observed.statefulSet?.metadata.uid;
   return { ...observed, pods: observed.pods.filter((pod) => uid !== undefined && controllerOf(pod)?.uid === uid) };
 }
 
-function childrenInput(observed: Observed, model: Model, pods: Pods, rolling: RollingStep | undefined): ChildrenInput {
+function childrenInput(observed: Effective, model: Model, pods: Pods, rolling: RollingStep | undefined): ChildrenInput {
   // A spec without an image is rejected, and then nothing is applied.
   const { image = '', report, isolation, isReplicated, recovery, standby, nodes, data } = model;
   const { book, statefulSet, backup, source, claimHolder, platform } = observed;

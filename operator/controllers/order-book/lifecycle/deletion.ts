@@ -6,8 +6,8 @@ import type { BookPlan } from '../effects.ts';
 import { isReplicated, sizeOf } from '../members/replication.ts';
 import type { Model } from '../model.ts';
 import { adminSocketWanted, childrenOf } from '../objects.ts';
-import type { Observed } from '../observed.ts';
-import { isIrrevocable } from '../transition/request.ts';
+import type { Effective } from '../observed.ts';
+import { isIrrevocable } from '../transition/state.ts';
 import { templateStorage, unrecordedClaims } from '../volumes/claims.ts';
 import { retentionSettled, settleUnusedClaims } from '../volumes/retention.ts';
 import { awaitedHistory } from './records.ts';
@@ -20,15 +20,14 @@ const WAIT_FOR_OTHERS_MS = 1_000;
  * Whether the OrderBook is being deleted and may go. A replacement of the volumes that are to be retained finishes first.
  * Otherwise there could be none, and the same manifest would start an empty primary.
  */
-export function isDeletionDue({ book, statefulSet, claims }: Observed, nowMs: number): boolean {
+export function isDeletionDue({ book, statefulSet, claims }: Effective, nowMs: number): boolean {
   const { deletionTimestamp } = book.metadata;
   if (deletionTimestamp === undefined) return false;
-  const { transition } = book.status ?? {};
   const canContinue = statefulSet !== undefined && statefulSet.metadata.deletionTimestamp === undefined;
-  const hasNewVolume = transition?.phase === 'Recovering' && claims.length > 0;
+  const hasNewVolume = book.state.step === 'Recovering' && claims.length > 0;
   const lacksAwaitingClaim =
     claims.length === 0 && book.spec.bootstrap === undefined && awaitedHistory({ claims, statefulSet }) !== undefined;
-  const needsNewVolume = lacksAwaitingClaim || (isIrrevocable(transition) && !hasNewVolume);
+  const needsNewVolume = lacksAwaitingClaim || (isIrrevocable(book.state) && !hasNewVolume);
   const isReplacing = book.spec.deletionPolicy === 'Retain' && needsNewVolume;
   return !isReplacing || !canContinue || nowMs - Date.parse(deletionTimestamp) >= TRANSITION_MS;
 }
@@ -38,7 +37,7 @@ export function isDeletionDue({ book, statefulSet, claims }: Observed, nowMs: nu
  * `spec.deletionPolicy`. A policy change made just before the deletion must reach the claims before the finalizer is
  * removed, and so must the record of what they hold.
  */
-export function finalize(observed: Observed, { claimRecords }: Model): BookPlan {
+export function finalize(observed: Effective, { claimRecords }: Model): BookPlan {
   const { book, statefulSet, claims, images, platform, backup } = observed;
   const nothing = { before: [], delete: [], status: undefined, events: [], after: [] };
   const waiting = { ...nothing, finalizer: true, requeueAfterMs: WAIT_FOR_OTHERS_MS };

@@ -2,7 +2,7 @@ import { truncateMessage } from '../../sanitize-text.ts';
 import { isRecovering } from '../backup/recovery.ts';
 import { isServing, podFailureOf } from '../members/members.ts';
 import type { Facts } from '../model.ts';
-import type { Observed } from '../observed.ts';
+import type { Effective, Observed } from '../observed.ts';
 import { DEFERRED_MESSAGE } from '../trading/support.ts';
 import type { Explanation } from './explanation.ts';
 
@@ -35,11 +35,11 @@ export function volumeFull(_: Observed, { leader, report }: Facts): Explanation 
 }
 
 /** Returns the reason `LeaderServes` if the order book runs the current spec and version, and has a leader. */
-export function serving(observed: Observed, { complete, leader, report }: Facts): Explanation {
-  const { book, pods, deferredBook } = observed;
+export function serving(observed: Effective, { complete, leader, report }: Facts): Explanation {
+  const { book, pods, hasDeferredSettings } = observed;
   if (pods.filter(isServing).length < book.spec.replicas || !complete) return pendingMembers(observed);
   if (leader === undefined) return { reason: 'NoLeader', message: 'Waiting for a member to become the leader.' };
-  if (deferredBook !== undefined) return { reason: 'Progressing', message: DEFERRED_MESSAGE };
+  if (hasDeferredSettings) return { reason: 'Progressing', message: DEFERRED_MESSAGE };
   const { name } = leader.metadata;
   if (report?.version !== book.spec.version) {
     const message = `Leader ${name} still reports version ${report?.version} instead of ${book.spec.version}.`;

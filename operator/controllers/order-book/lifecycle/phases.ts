@@ -2,7 +2,8 @@ import type { BookPhase } from '@sluice/api';
 import { checkingFence } from '../backup/standby.ts';
 import { hibernated } from '../hibernation.ts';
 import type { Facts, Lifecycle } from '../model.ts';
-import type { Observed } from '../observed.ts';
+import type { Effective } from '../observed.ts';
+import { storedPhase, type Transition } from '../transition/state.ts';
 import { isDeletionDue } from './deletion.ts';
 import type { Explanation } from './explanation.ts';
 import { dataStop, pendingMembers, podProblem, serving, volumeFull } from './members-state.ts';
@@ -13,10 +14,10 @@ export interface PhaseRule {
   /** The phases that usually follow, with the event that leads to each. A fault can lead to any phase. */
   readonly next: Readonly<Partial<Record<BookPhase, string>>>;
   /** Returns undefined unless the order book is in this phase. */
-  readonly explain: (observed: Observed, facts: Facts, nowMs: number) => Explanation | undefined;
+  readonly explain: (observed: Effective, facts: Facts, nowMs: number) => Explanation | undefined;
 }
 
-/** The lifecycle of an order book. Its phase is that of the first rule that applies. */
+/** The values of `status.phase`. An order book is in the phase of the first rule that applies. */
 export const phaseRules: readonly PhaseRule[] = [
   {
     phase: 'Deleting',
@@ -37,14 +38,13 @@ export const phaseRules: readonly PhaseRule[] = [
     phase: 'DeletingVolumes',
     meaning: 'The members stop, and their volumes are deleted.',
     next: { Restoring: 'after a restore request', Standby: 'after a demotion' },
-    explain: (observed, facts) => transitionStep(observed, facts, 'DeletingVolumes'),
+    explain: inStep('DeletingVolumes'),
   },
   {
     phase: 'Closing',
     meaning: 'A restore in place closes the backup history, so that no standby can be promoted from it.',
     next: { DeletingVolumes: 'history closed', Fenced: 'standby promoted first' },
-    explain: (observed, facts) =>
-      observed.book.status?.transition?.closing === true ? transitionStep(observed, facts, 'Pausing') : undefined,
+    explain: inStep('Closing'),
   },
   {
     phase: 'Hibernated',
@@ -71,13 +71,13 @@ export const phaseRules: readonly PhaseRule[] = [
     phase: 'Pausing',
     meaning: 'The members reject commands, and the last ones are archived and published.',
     next: { Closing: 'restore', Demoted: 'demote', CheckingFence: 'request withdrawn' },
-    explain: (observed, facts) => transitionStep(observed, facts, 'Pausing'),
+    explain: inStep('Pausing'),
   },
   {
     phase: 'Demoted',
     meaning: 'The backups hold the last command. The order book waits for the promotion of its standby.',
     next: { DeletingVolumes: 'standby promoted' },
-    explain: (observed, facts) => transitionStep(observed, facts, 'Demoted'),
+    explain: inStep('Demoted'),
   },
   {
     phase: 'Promoting',
@@ -134,7 +134,7 @@ export const phaseRules: readonly PhaseRule[] = [
   },
 ];
 
-export function lifecycleOf(observed: Observed, facts: Facts, nowMs: number): Lifecycle {
+export function lifecycleOf(observed: Effective, facts: Facts, nowMs: number): Lifecycle {
   for (const { phase, explain } of phaseRules) {
     const explanation = explain(observed, facts, nowMs);
     if (explanation !== undefined) return { phase, reason: explanation.reason, message: explanation.message };
@@ -142,12 +142,9 @@ export function lifecycleOf(observed: Observed, facts: Facts, nowMs: number): Li
   throw new Error('the last phase applies to every order book');
 }
 
-/** The stored step decides, because each step is recorded in the status before anything depends on it. */
-function transitionStep(
-  { book }: Observed,
-  { transition }: Facts,
-  step: 'Pausing' | 'Demoted' | 'DeletingVolumes',
-): Explanation | undefined {
-  if (book.status?.transition?.phase !== step) return undefined;
-  return { reason: step, message: transition.state?.message ?? 'The request was withdrawn.' };
+function inStep(step: Transition['step']): PhaseRule['explain'] {
+  return ({ book: { state } }, { transition }) => {
+    if (state.step !== step) return undefined;
+    return { reason: storedPhase(state), message: transition.explanation?.message ?? 'The request was withdrawn.' };
+  };
 }

@@ -1,27 +1,29 @@
-import type { OrderBook } from '@sluice/api';
+import type { OrderBook, OrderBookStatus } from '@sluice/api';
 import { claimRecords, type LifecycleRecord, statefulSetRecords, type ValuesOf } from '@sluice/contract';
 import type { Recovery } from '../backup/recovery.ts';
 import { hasRaftSidecar } from '../members/replication.ts';
 import { historyUid } from '../names.ts';
-import type { Observed } from '../observed.ts';
+import type { EffectiveBook, Observed } from '../observed.ts';
+import { encodeState } from '../transition/state.ts';
 
 // The status can be lost, and is gone when the OrderBook is deleted and applied again. What the lifecycle must not forget
 // is therefore also recorded on the StatefulSet and on the claims.
 
 /** Returns the annotations of the members' StatefulSet. An order book that has never left its first timeline has none. */
-export function lifecycleRecord({ metadata: { uid = '' }, status }: OrderBook): Record<string, string> {
-  const { timeline, transition } = status ?? {};
+export function lifecycleRecord({ metadata: { uid = '' }, status, state }: EffectiveBook): Record<string, string> {
+  const timeline = status?.timeline;
+  const transition = encodeState(state);
   if (timeline === undefined && transition === undefined) return {};
   const { warnings: _, ...step } = transition ?? {};
   const lifecycle = { uid, timeline, ...(transition !== undefined && { transition: step }) } as LifecycleRecord;
   return statefulSetRecords.write({ lifecycle });
 }
 
-/** Returns the OrderBook with the recorded timeline and transition, if its status was lost. */
-export function withRecordedStatus({ book, statefulSet }: Pick<Observed, 'book' | 'statefulSet'>): OrderBook {
+/** Returns the recorded timeline and transition, which replace a lost status. */
+export function recordedStatus({ book, statefulSet }: Observed): OrderBookStatus | undefined {
   const { uid, timeline, transition } = statefulSetRecords.read(statefulSet).lifecycle ?? {};
-  if (book.status !== undefined || uid === undefined || uid !== book.metadata.uid) return book;
-  return { ...book, status: { ...(timeline !== undefined && { timeline }), ...(transition && { transition }) } };
+  if (uid === undefined || uid !== book.metadata.uid) return undefined;
+  return { ...(timeline !== undefined && { timeline }), ...(transition && { transition }) };
 }
 
 export type ClaimRecords = Omit<ValuesOf<typeof claimRecords>, 'isResized'>;

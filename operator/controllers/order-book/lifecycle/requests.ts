@@ -2,15 +2,16 @@ import { bookRequests, currentHistory, type ValuesOf } from '@sluice/contract';
 import type { ConditionInput } from '@sluice/runtime';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { Model } from '../model.ts';
-import type { Observed } from '../observed.ts';
-import { isCommitted, isIrrevocable, readRequests, timelineOf } from '../transition/request.ts';
+import type { Effective } from '../observed.ts';
+import { readRequests, timelineOf } from '../transition/request.ts';
+import { isCommitted, isIrrevocable } from '../transition/state.ts';
 import type { Explanation } from './explanation.ts';
 
 // Every annotation in `bookRequests` is carried out, or the status says why not. This file reports the requests that no
 // other condition explains. A request that was carried out earlier may stay in the manifest, and is not reported.
 
 type RequestName = keyof ValuesOf<typeof bookRequests>;
-type Check = (observed: Observed, model: Model) => Explanation | undefined;
+type Check = (observed: Effective, model: Model) => Explanation | undefined;
 
 /** The type requires a check for each request. */
 const checks: Readonly<Record<RequestName, Check>> = {
@@ -26,7 +27,7 @@ const checks: Readonly<Record<RequestName, Check>> = {
 };
 
 /** Returns the `RequestUnfulfilled` condition, or undefined if there is nothing to report. */
-export function requestUnfulfilled(observed: Observed, model: Model): ConditionInput | undefined {
+export function requestUnfulfilled(observed: Effective, model: Model): ConditionInput | undefined {
   const explanations = (Object.keys(checks) as RequestName[])
     .filter((name) => bookRequests.has(observed.book, name))
     .flatMap((name) => checks[name](observed, model) ?? []);
@@ -45,7 +46,7 @@ function deferred(name: RequestName, event: string): Explanation {
   return { reason: 'RequestDeferred', message };
 }
 
-function hibernate({ book, statefulSet }: Observed, model: Model): Explanation | undefined {
+function hibernate({ book, statefulSet }: Effective, model: Model): Explanation | undefined {
   const { hibernate: isRequested } = bookRequests.read(book);
   if (isRequested === undefined) return ignored('hibernate', 'its value is neither "true" nor "false"');
   if (!isRequested) return undefined;
@@ -55,11 +56,11 @@ function hibernate({ book, statefulSet }: Observed, model: Model): Explanation |
   if (idleness !== undefined) return undefined;
   if (data.stop !== undefined) return deferred('hibernate', `the order book has recovered from ${data.stop.reason}`);
   if (standby !== undefined) return ignored('hibernate', 'a standby cannot hibernate');
-  if (transition.state !== undefined) return deferred('hibernate', 'the restore or demotion has ended');
+  if (transition.explanation !== undefined) return deferred('hibernate', 'the restore or demotion has ended');
   return deferred('hibernate', 'the order book has started');
 }
 
-function wake({ book, statefulSet }: Observed, { rejection }: Model): Explanation | undefined {
+function wake({ book, statefulSet }: Effective, { rejection }: Model): Explanation | undefined {
   const { wakeAtMs, hibernate } = bookRequests.read(book);
   if (wakeAtMs === undefined) return ignored('wakeAtMs', 'it is not an RFC 3339 time');
   const hibernated = book.status?.conditions?.find(({ type, status }) => type === 'Hibernated' && status === 'True');
@@ -69,7 +70,7 @@ function wake({ book, statefulSet }: Observed, { rejection }: Model): Explanatio
   return staysStopped ? deferred('wakeAtMs', 'the spec is accepted') : undefined;
 }
 
-function promote({ book }: Observed, { standby, recovery }: Model): Explanation | undefined {
+function promote({ book }: Effective, { standby, recovery }: Model): Explanation | undefined {
   const history = bookRequests.read(book).promote ?? '';
   if (standby !== undefined) {
     // An earlier timeline is reported too, because it looks the same as a request that lacks the timeline suffix.
@@ -91,26 +92,26 @@ function promote({ book }: Observed, { standby, recovery }: Model): Explanation 
 }
 
 /** The `Transitioning` condition reports one request, and ignores the annotations once that cannot be withdrawn. */
-function transition(name: 'restore' | 'demote', { book }: Observed, model: Model): Explanation | undefined {
+function transition(name: 'restore' | 'demote', { book }: Effective, model: Model): Explanation | undefined {
   const request = readRequests(book)[name];
   if (request === undefined) return undefined;
-  if (!('type' in request)) return request.message === model.transition.state?.message ? undefined : request;
-  if (!isCommitted(book.status?.transition)) return undefined;
+  if (!('type' in request)) return request.message === model.transition.explanation?.message ? undefined : request;
+  if (!isCommitted(book.state)) return undefined;
   return deferred(name, model.standby === undefined ? 'the running restore has ended' : 'this standby is promoted');
 }
 
 /** A restore that has passed its point of no return keeps its target. A time cannot be compared with that target. */
-function changedTarget({ book }: Observed): Explanation | undefined {
-  const running = book.status?.transition;
+function changedTarget({ book }: Effective): Explanation | undefined {
+  const running = book.state;
   const { replaces, toSequence } = bookRequests.read(book).restore ?? {};
-  if (running?.type !== 'Restore' || !isIrrevocable(running) || replaces !== running.replaces) return undefined;
-  if (toSequence === undefined || toSequence === running.source?.toSequence) return undefined;
+  if (!isIrrevocable(running) || running.type !== 'Restore' || replaces !== running.replaces) return undefined;
+  if (toSequence === undefined || toSequence === running.source.toSequence) return undefined;
   return ignored('restore', 'its target was changed after the restore had begun. See the Transitioning condition');
 }
 
 const SEE_READY = 'The Ready condition says how to continue';
 
-function acceptDataLoss({ book }: Observed, { data: { stop, timeline } }: Model): Explanation | undefined {
+function acceptDataLoss({ book }: Effective, { data: { stop, timeline } }: Model): Explanation | undefined {
   if (stop?.reason === 'DataLossAccepted') return undefined;
   if (stop !== undefined)
     return ignored('acceptDataLoss', `it does not name a data loss that can be accepted now. ${SEE_READY}`);
@@ -119,7 +120,7 @@ function acceptDataLoss({ book }: Observed, { data: { stop, timeline } }: Model)
   return Number(incidentTimeline) < timeline ? undefined : ignored('acceptDataLoss', 'no data loss awaits a decision');
 }
 
-function confirmRestore({ book, lease }: Observed, { data: { stop } }: Model): Explanation | undefined {
+function confirmRestore({ book, lease }: Effective, { data: { stop } }: Model): Explanation | undefined {
   if (stop?.reason === 'RestoreUnverified')
     return ignored('confirmRestore', `it does not name the current restore. ${SEE_READY}`);
   // The incident of a restore ends with the start of the restored Lease's UID.

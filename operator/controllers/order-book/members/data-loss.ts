@@ -17,8 +17,8 @@ import type { Lease } from '@sluice/runtime';
 import { truncateMessage } from '../../sanitize-text.ts';
 import { awaitedHistory } from '../lifecycle/records.ts';
 import { claimName, historyUid } from '../names.ts';
-import type { Observed } from '../observed.ts';
-import { isIrrevocable } from '../transition/request.ts';
+import type { Effective, EffectiveBook } from '../observed.ts';
+import { isIrrevocable } from '../transition/state.ts';
 import { isNumber } from './members.ts';
 
 // The members stop by themselves when data is missing. The operator explains the stop and relays a user's decision to continue.
@@ -39,7 +39,7 @@ export interface DataState {
 }
 
 type Directives = ValuesOf<typeof leaderDirectives>;
-type Inputs = Pick<Observed, 'book' | 'lease' | 'members' | 'claims' | 'statefulSet'>;
+type Inputs = Pick<Effective, 'book' | 'lease' | 'members' | 'claims' | 'statefulSet'>;
 
 interface Loss {
   readonly reason: 'DataLost' | 'QuorumLost' | 'RestoreUnverified';
@@ -94,7 +94,7 @@ export function assessData(inputs: Inputs): DataState {
   if (loss.reason === 'RestoreUnverified' && confirmRestore === incident) {
     return { stop: undefined, timeline, annotations: leaderDirectives.write({ ...directives, confirmedRestore: uid }) };
   }
-  const isBeingReplaced = isIrrevocable(book.status?.transition) && !isRestoring;
+  const isBeingReplaced = isIrrevocable(book.state) && !isRestoring;
   if (loss.outcome !== undefined && acceptDataLoss === incident && !isBeingReplaced) {
     return accepted(Math.min(timeline + 1, MAX_TIMELINE), loss.survivor, directives);
   }
@@ -115,8 +115,10 @@ function withoutRemovedMembers(inputs: Inputs): Inputs {
 }
 
 /** A book with `spec.bootstrap` or in a transition gets its data from backups, and has no leader report until then. */
-function isRestoredWithoutLease({ metadata, spec, status }: OrderBook): boolean {
-  return metadata.labels?.[VELERO_RESTORE_LABEL] !== undefined && (spec.bootstrap ?? status?.transition) === undefined;
+function isRestoredWithoutLease({ metadata, spec, state }: EffectiveBook): boolean {
+  return (
+    metadata.labels?.[VELERO_RESTORE_LABEL] !== undefined && spec.bootstrap === undefined && state.step === 'Steady'
+  );
 }
 
 /**

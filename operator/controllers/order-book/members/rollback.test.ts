@@ -1,7 +1,7 @@
 import { controllerReference, type Pod } from '@sluice/runtime';
 import { expect, test } from 'vitest';
 import { assess } from '../assess.ts';
-import { bookWith, createdSet, leaderLease, observedWith, planned } from '../testing/plans.ts';
+import { bookWith, createdSet, effectiveWith, leaderLease, observedWith, planned } from '../testing/plans.ts';
 
 // With OnDelete, `currentRevision` stays at the first template. A rollback or a restore in place returns to it.
 
@@ -23,7 +23,7 @@ function returningToFirst(revisions: readonly string[], updatedReplicas: number)
   );
   const counts = { observedGeneration: 1, replicas: 3, readyReplicas: 3, updatedReplicas };
   const status = { ...counts, currentRevision: 'first', updateRevision: 'first' };
-  return observedWith(book, { statefulSet: { ...set, status }, pods, lease: leaderLease(1) });
+  return effectiveWith(book, { statefulSet: { ...set, status }, pods, lease: leaderLease(1) });
 }
 
 test.each([

@@ -1,6 +1,7 @@
 import type { OrderBook } from '@sluice/api';
 import type { PersistentVolumeClaim, Pod, StatefulSet } from '@sluice/runtime';
 import { expect, it } from 'vitest';
+import { effectiveOf } from '../effective.ts';
 import type { Observed } from '../observed.ts';
 import { specOf } from '../testing/world.ts';
 import { nextReplacement, rollingStep } from './rolling-update.ts';
@@ -56,8 +57,10 @@ const claims = [0, 1, 2].map(
 const old: MemberState = { revision: 'old' };
 const fine: MemberState = {};
 
-const replacement = (observed: Observed, leader: string, nowMs = 0) =>
-  nextReplacement(observed, leader, nowMs, rollingStep(observed, leader, nowMs));
+function replacement(observed: Observed, leader: string, nowMs = 0) {
+  const effective = effectiveOf(observed, nowMs);
+  return nextReplacement(effective, leader, nowMs, rollingStep(effective, leader, nowMs));
+}
 
 it.each<[string, readonly MemberState[], readonly string[]]>([
   ['nothing, when all pods run the current template', [fine, fine, fine], []],
@@ -127,5 +130,5 @@ it.each([
     members: [],
   } as unknown as Observed;
   expect(replacement(observed, 'spot-1', nowMs).map(({ object }) => object.metadata.name)).toEqual(names);
-  expect(rollingStep(observed, 'spot-1', nowMs).delayMs).toBe(delayMs);
+  expect(rollingStep(effectiveOf(observed, nowMs), 'spot-1', nowMs).delayMs).toBe(delayMs);
 });

@@ -4,7 +4,7 @@ import { readySinceMs } from '../../children/pod-ready.ts';
 import { outdatedPods } from '../../children/stateful-set-update.ts';
 import { isRecovering } from '../backup/recovery.ts';
 import { bookLabels, claimName } from '../names.ts';
-import type { Observed } from '../observed.ts';
+import type { Effective } from '../observed.ts';
 import { nextToReplace } from '../volumes/replacement.ts';
 import { isServing, podFailureOf } from './members.ts';
 import { type Withdrawal, withdrawalOf } from './withdrawal.ts';
@@ -25,7 +25,7 @@ const MIN_READY_MS = 6_000;
  * and the leader last, so that leadership moves only once, to a member that already runs the new version.
  */
 export function nextReplacement(
-  observed: Observed,
+  observed: Effective,
   leader: string,
   nowMs: number,
   { next, delayMs }: RollingStep,
@@ -70,7 +70,7 @@ export interface RollingStep {
   readonly withdrawal: Withdrawal | undefined;
 }
 
-export function rollingStep(observed: Observed, leader: string, nowMs: number): RollingStep {
+export function rollingStep(observed: Effective, leader: string, nowMs: number): RollingStep {
   const { statefulSet, pods } = observed;
   const isHealthy =
     statefulSet !== undefined && pods.length >= (statefulSet.spec?.replicas ?? 0) && pods.every(isServing);

@@ -7,8 +7,9 @@ import {
   type PersistentVolumeClaim,
   type StatefulSet,
 } from '@sluice/runtime';
+import { effectiveOf } from '../effective.ts';
 import { bookLabels } from '../names.ts';
-import type { Observed } from '../observed.ts';
+import type { Effective, Observed } from '../observed.ts';
 import { plan } from '../plan.ts';
 import { noBackup } from './no-backup.ts';
 import { images, specOf } from './world.ts';
@@ -44,6 +45,9 @@ export const observedWith = (book: OrderBook, more: Partial<Observed> = {}): Obs
   ...noBackup,
   ...more,
 });
+
+export const effectiveWith = (book: OrderBook, more: Partial<Observed> = {}): Effective =>
+  effectiveOf(observedWith(book, more), 0);
 
 export function planned(observed: Observed, nowMs = 0) {
   const result = plan(observed, nowMs);

@@ -1,11 +1,11 @@
-import type { OrderBook } from '@sluice/api';
+import type { OrderBook, OrderBookSpec } from '@sluice/api';
 import { leaderReport, templateRecords } from '@sluice/contract';
 import { isUpdating } from '../../children/stateful-set-update.ts';
 import { requestedImage } from '../../children/workload-container.ts';
 import type { Rejection } from '../../framework/acceptance.ts';
 import { hasRecoverContainer } from '../backup/recovery.ts';
 import { readReport } from '../members/members.ts';
-import type { Observed } from '../observed.ts';
+import type { Effective, Observed } from '../observed.ts';
 import { firstLedger2Setting } from './ledger-2.ts';
 
 // Balances and API keys add commands to the log that earlier images cannot read. An image's version does not show
@@ -19,12 +19,9 @@ export function usesTradingAccounts({ spec }: OrderBook): boolean {
   return spec.balances !== undefined || spec.apiKeys !== undefined || spec.publicMarketData === true;
 }
 
-/** Removes these settings from the OrderBook while a pod may run an image that predates them. */
-export function withSupportedSettings(observed: Observed): Observed {
-  const { book } = observed;
-  if (!usesTradingAccounts(book) || !mustDefer(observed)) return observed;
-  const { balances: _balances, apiKeys: _apiKeys, publicMarketData: _public, symbols, accounts, ...rest } = book.spec;
-  const spec = {
+export function specWithoutTradingAccounts(spec: OrderBookSpec): OrderBookSpec {
+  const { balances: _balances, apiKeys: _apiKeys, publicMarketData: _public, symbols, accounts, ...rest } = spec;
+  return {
     ...rest,
     symbols: symbols.map(
       ({
@@ -38,18 +35,16 @@ export function withSupportedSettings(observed: Observed): Observed {
     ),
     ...(accounts !== undefined && { accounts: accounts.map(({ fees: _fees, ...account }) => account) }),
   };
-  return { ...observed, book: { ...book, spec }, deferredBook: book };
 }
 
-function mustDefer(observed: Observed): boolean {
+/** Whether these settings must wait, because a pod may run an image that predates them. `version` is the one to run. */
+export function mustDeferSettings(observed: Observed, version: string): boolean {
   const { book, statefulSet, pods, backup, images } = observed;
-  if (statefulSet === undefined || !hasServed(observed)) return false;
+  if (!usesTradingAccounts(book) || statefulSet === undefined || !hasServed(observed)) return false;
   if (!reportsSupport(observed)) return true;
   if (templateRecords.has(statefulSet.spec?.template, 'usesTradingAccounts')) return false;
   return (
-    requestedImage(statefulSet) !== images[book.spec.version] ||
-    isUpdating(statefulSet, pods) ||
-    isUpdating(backup.statefulSet)
+    requestedImage(statefulSet) !== images[version] || isUpdating(statefulSet, pods) || isUpdating(backup.statefulSet)
   );
 }
 
@@ -63,8 +58,8 @@ function reportsSupport({ lease }: Observed): boolean {
 }
 
 /** Rejects the deferred settings once a leader that runs the desired image has shown that it does not support them. */
-export function supportRejection(observed: Observed, hasCurrentLeader: boolean): Rejection | undefined {
-  if (observed.deferredBook === undefined) return ledger2Rejection(observed);
+export function supportRejection(observed: Effective, hasCurrentLeader: boolean): Rejection | undefined {
+  if (!observed.hasDeferredSettings) return ledger2Rejection(observed);
   if (!hasCurrentLeader || reportsSupport(observed)) return undefined;
   const { version } = observed.book.spec;
   const message = `The image of version ${version} does not support ${FIELDS}. Set spec.version to a version with a later image, or remove these fields. The order book keeps running without them.`;

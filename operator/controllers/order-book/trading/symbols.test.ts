@@ -2,7 +2,7 @@ import { MAX_RECORDED_SYMBOLS, type OrderBook } from '@sluice/api';
 import { FAULTS_KEY } from '@sluice/contract';
 import type { Pod } from '@sluice/runtime';
 import { expect, test } from 'vitest';
-import { bookWith, leaseWith, observedWith } from '../testing/plans.ts';
+import { bookWith, effectiveWith, leaseWith } from '../testing/plans.ts';
 import { specOf, World } from '../testing/world.ts';
 import { symbolsInEffect } from './symbols.ts';
 
@@ -42,7 +42,7 @@ test.for([{ tickSize: '0.1' }, { lotSize: '0.1' }])(
 const listed = bookWith({ symbols: [btc, eth] });
 const recorded: OrderBook = {
   ...listed,
-  status: { symbols: symbolsInEffect(observedWith(listed), true) ?? expect.unreachable() },
+  status: { symbols: symbolsInEffect(effectiveWith(listed), true) ?? expect.unreachable() },
 };
 
 test('a symbol that a member refuses with SLUICE_SYMBOL_CHANGED is not in effect', () => {
@@ -51,21 +51,21 @@ test('a symbol that a member refuses with SLUICE_SYMBOL_CHANGED is not in effect
   const pod = { metadata: { name: 'spot-0' }, status: { containerStatuses: [{ lastState: { terminated } }] } } as Pod;
   const member = leaseWith({ [FAULTS_KEY]: `SLUICE_SYMBOL_CHANGED: retrying (${cause})` }, 'spot-0');
   for (const report of [{ pods: [pod] }, { members: [member] }])
-    expect(symbolsInEffect(observedWith(recorded, report), true)?.tickSizes).toEqual({ 'BTC-EUR': '0.01' });
+    expect(symbolsInEffect(effectiveWith(recorded, report), true)?.tickSizes).toEqual({ 'BTC-EUR': '0.01' });
 });
 
 test('no symbol is in effect before the members have run, or while backups replace the data', () => {
-  expect(symbolsInEffect(observedWith(listed), false)).toBeUndefined();
+  expect(symbolsInEffect(effectiveWith(listed), false)).toBeUndefined();
   const transition = { type: 'Demotion', id: 'a', phase: 'Recovering', replaces: 'uid-spot', timeline: 2 } as const;
   const demoted = { ...recorded, status: { ...recorded.status, transition } };
-  expect(symbolsInEffect(observedWith(demoted), false)).toBeUndefined();
+  expect(symbolsInEffect(effectiveWith(demoted), false)).toBeUndefined();
 });
 
 test('the record is bounded, and keeps the symbols that the spec names', () => {
   const sizes = Object.fromEntries(Array.from({ length: MAX_RECORDED_SYMBOLS }, (_, index) => [`S${index}`, '1']));
   const last = `S${MAX_RECORDED_SYMBOLS - 1}`;
   const book = { ...bookWith({ delistedSymbols: [last] }), status: { symbols: { tickSizes: sizes, lotSizes: sizes } } };
-  const names = Object.keys(symbolsInEffect(observedWith(book), true)?.tickSizes ?? {});
+  const names = Object.keys(symbolsInEffect(effectiveWith(book), true)?.tickSizes ?? {});
   expect(names).toHaveLength(MAX_RECORDED_SYMBOLS);
   expect(names).toEqual(expect.arrayContaining([btc.name, last]));
 });

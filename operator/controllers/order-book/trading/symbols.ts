@@ -3,8 +3,8 @@ import { readFaults } from '../../children/degraded.ts';
 import type { Rejection } from '../../framework/acceptance.ts';
 import { units } from '../limits.ts';
 import { podFailureOf } from '../members/members.ts';
-import type { Observed } from '../observed.ts';
-import { isCommitted } from '../transition/request.ts';
+import type { Effective, EffectiveBook } from '../observed.ts';
+import { isCommitted } from '../transition/state.ts';
 
 // The journal keeps the tick and lot size of every symbol that was ever listed, and a member does not start with others.
 // The status mirrors them, so that such a spec is refused before it replaces a running member.
@@ -12,7 +12,7 @@ import { isCommitted } from '../transition/request.ts';
 const DECIMAL = /^\d{1,9}(\.\d{1,9})?$/;
 
 /** Rejects a spec in which a symbol has another tick or lot size than the one in effect. */
-export function symbolsRejection(book: OrderBook): Rejection | undefined {
+export function symbolsRejection(book: EffectiveBook): Rejection | undefined {
   const recorded = recordedSymbols(book);
   for (const [index, symbol] of book.spec.symbols.entries()) {
     for (const field of ['tickSize', 'lotSize'] as const) {
@@ -29,7 +29,7 @@ export function symbolsRejection(book: OrderBook): Rejection | undefined {
  * Returns `status.symbols`. `isRunning` is true if all members run the spec. A symbol that a member refuses is left out,
  * so that the API server accepts the correction.
  */
-export function symbolsInEffect(observed: Observed, isRunning: boolean): SymbolsStatus | undefined {
+export function symbolsInEffect(observed: Effective, isRunning: boolean): SymbolsStatus | undefined {
   const { book } = observed;
   const refused = refusedSymbols(observed);
   const running = isRunning && !isReplacingData(book) ? book.spec.symbols : [];
@@ -55,7 +55,7 @@ export function withFormerSymbols<T extends { readonly name: string }>(
   return [...listed, ...former].slice(0, MAX_RECORDED_SYMBOLS);
 }
 
-function recordedSymbols(book: OrderBook): Record<'name' | 'tickSize' | 'lotSize', string>[] {
+function recordedSymbols(book: EffectiveBook): Record<'name' | 'tickSize' | 'lotSize', string>[] {
   if (isReplacingData(book)) return [];
   const { tickSizes = {}, lotSizes = {} } = book.status?.symbols ?? {};
   return Object.entries(tickSizes)
@@ -64,12 +64,12 @@ function recordedSymbols(book: OrderBook): Record<'name' | 'tickSize' | 'lotSize
 }
 
 /** A restore or a demotion brings another journal, whose symbols are unknown. */
-function isReplacingData({ status }: OrderBook): boolean {
-  return isCommitted(status?.transition);
+function isReplacingData({ state }: EffectiveBook): boolean {
+  return isCommitted(state);
 }
 
 /** A member exits with the error at startup, or keeps logging it if it learns of the symbol later from the replicated log. */
-function refusedSymbols({ pods, lease, members }: Observed): string[] {
+function refusedSymbols({ pods, lease, members }: Effective): string[] {
   const errors = [...pods.map((pod) => podFailureOf(pod)?.message), ...[lease, ...members].map(readFaults)];
   return errors.flatMap((error) => /SLUICE_SYMBOL_CHANGED: .*?Symbol (\S+) has /.exec(error ?? '')?.[1] ?? []);
 }

@@ -2,11 +2,10 @@ import type { Backup, OrderBook } from '@sluice/api';
 import { backupKeys, fenceKeys, transitionKeys } from '@sluice/contract';
 import { expect, test } from 'vitest';
 import type { Observed } from '../observed.ts';
-import { backup, bookWith, claimOf, leaseWith, observedWith } from '../testing/plans.ts';
+import { backup, bookWith, claimOf, effectiveWith, leaseWith } from '../testing/plans.ts';
 import { advance } from './advance.ts';
 import { restoreCheckOf } from './reports.ts';
-import type { Transition } from './request.ts';
-import type { Step } from './step.ts';
+import { encodeState, type Transition } from './state.ts';
 
 const NOW_MS = Date.UTC(2026, 0, 2, 3, 4, 5);
 const ID = '20260102-030405';
@@ -31,12 +30,13 @@ const paused = (...sequences: number[]) =>
 function operate(annotations: Record<string, string>, status: OrderBook['status'] = { sequence: '40' }) {
   const base = bookWith({ backup, replicas: 3 });
   let book: OrderBook = { ...base, metadata: { ...base.metadata, annotations }, status };
-  return (more: Partial<Observed> = {}, report: Record<string, string> = {}, resources: Backup[] = []): Step => {
-    const observed = observedWith(book, more);
+  return (more: Partial<Observed> = {}, report: Record<string, string> = {}, resources: Backup[] = []) => {
+    const observed = effectiveWith(book, more);
     const lease = Object.keys(report).length === 0 ? undefined : leaseWith(report);
     const step = advance({ ...observed, backup: { ...observed.backup, lease, resources } }, healthy, NOW_MS);
-    book = { ...book, status: { ...status, ...(step.next && { transition: step.next }) } };
-    return step;
+    const next = encodeState(step.next);
+    book = { ...book, status: { ...status, ...(next && { transition: next }) } };
+    return { ...step, next };
   };
 }
 
@@ -51,7 +51,7 @@ test('a restore deletes volumes only after the trial, the pause, a Backup of the
   const members = paused(41, 42, 41);
   expect(step().next).toMatchObject({ phase: 'Checking', timeline: 2 });
   expect(step({ members }, {}, safety('42')).next?.phase).toBe('Checking');
-  expect(step({ members: paused(41, 42) }, restored, safety('42')).state?.message).toContain('spot-2 to stop');
+  expect(step({ members: paused(41, 42) }, restored, safety('42')).explanation?.message).toContain('spot-2 to stop');
   expect(step({ members }, restored, safety('41'))).toMatchObject({ next: { phase: 'Pausing' }, needsSnapshot: true });
   expect(step({ members }, restored, safety('42')).next).toMatchObject({ phase: 'Pausing', closing: true });
   expect(step({ members }, fenceCheck({ writer: { isSuperseded: false } })).next?.phase).toBe('Pausing');
@@ -68,7 +68,7 @@ test('a restore whose trial fails never pauses the members', () => {
   step();
   expect(step({}, checked({ problem: { code: 'SLUICE_BACKUP_NONE', message: 'No such command.' } }))).toMatchObject({
     next: { phase: 'Checking' },
-    state: { reason: 'RestoreRefused', message: expect.stringContaining('No such command.') },
+    explanation: { reason: 'RestoreRefused', message: expect.stringContaining('No such command.') },
   });
 });
 
@@ -94,13 +94,13 @@ test.for([
   step();
   expect(step({}, checked({ ...result, canceledOrders: 3, warnings: ['Canceled.'] }))).toMatchObject({
     next: { warnings: ['Canceled.'] },
-    state: { reason },
+    explanation: { reason },
   });
 });
 
 test('a request that is applied again after its restore has no effect', () => {
   const step = operate(restore({ toSequence: '20' }), { sequence: '50', timeline: 2 });
-  expect(step()).toEqual({ next: undefined, state: undefined });
+  expect(step()).toEqual({ next: undefined, explanation: undefined });
 });
 
 test.for<[string, Record<string, string>]>([
@@ -114,7 +114,7 @@ test.for<[string, Record<string, string>]>([
   ['RequestIgnored', restore({ toSequence: '20', replaces: 'copied' })],
   ['RequestIgnored', { [transitionKeys.demote]: 'true' }],
 ])('%s: %j', ([reason, annotations]) => {
-  expect(operate(annotations)()).toMatchObject({ next: undefined, state: { reason } });
+  expect(operate(annotations)()).toMatchObject({ next: undefined, explanation: { reason } });
 });
 
 test.for([
@@ -123,7 +123,7 @@ test.for([
   ['has found a fence', { ...fenceCheck({ writer: { isFollowed: false } }), [fenceKeys.isPresent]: 'true' }, 'Pausing'],
   ['is of an earlier release', fenceCheck({}), 'Pausing'],
 ] as const)('a demotion whose backup pod %s', ([, report, reason]) => {
-  expect(operate({ [transitionKeys.demote]: 'uid-spot' })({}, report).state?.reason).toBe(reason);
+  expect(operate({ [transitionKeys.demote]: 'uid-spot' })({}, report).explanation?.reason).toBe(reason);
 });
 
 test.for([
@@ -143,5 +143,5 @@ test.for([
   const successor = { folder: 'ns/spot/uid-west', sequence };
   const promoted = fenceCheck({ successor });
   expect(step({ members }, promoted).next?.phase).toBe('Demoted');
-  expect(step({ members }, { ...promoted, ...checked(result, successor.folder) }).state?.reason).toBe(reason);
+  expect(step({ members }, { ...promoted, ...checked(result, successor.folder) }).explanation?.reason).toBe(reason);
 });

@@ -1,53 +1,31 @@
-import { Backup, type OrderBook } from '@sluice/api';
+import { Backup } from '@sluice/api';
 import { backupDirectives, leaderDirectives, preRestoreBackupName } from '@sluice/contract';
 import { type ConditionInput, Lease, PersistentVolumeClaim, type PlannedDelete } from '@sluice/runtime';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { SyncBackupRecords } from '../backup/backup-records.ts';
 import { bookChild, bookLabels } from '../names.ts';
-import type { Observed } from '../observed.ts';
+import type { EffectiveBook, Observed } from '../observed.ts';
 import { restoreCheckOf } from './reports.ts';
-import { isCommitted } from './request.ts';
+import { isCommitted, storedPhase } from './state.ts';
 import type { Step } from './step.ts';
 
-// What the stored `status.transition` means for the rest of the plan.
-
-/**
- * Returns the OrderBook as the rest of the plan must see it. Once its volumes are deleted, it has no position, and starts
- * like a new OrderBook whose `spec.bootstrap` names the source of the transition.
- */
-export function withTransition(book: OrderBook): OrderBook {
-  const { transition, sequence: _sequence, epoch: _epoch, recovery: _recovery, ...others } = book.status ?? {};
-  if (transition === undefined || !isCommitted(transition)) return book;
-  const { bootstrap: _bootstrap, ...spec } = book.spec;
-  if (transition.phase === 'DeletingVolumes') return { ...book, spec, status: { ...others, transition } };
-  const { folder = '', ...target } = transition.source ?? {};
-  const [namespace = '', orderBookName = '', uid = ''] = folder.split('/');
-  const recovery = {
-    ...spec.backup,
-    ...target,
-    namespace,
-    orderBookName,
-    uid,
-    standby: transition.type === 'Demotion',
-  };
-  return { ...book, spec: { ...spec, bootstrap: { recovery } } };
-}
+// What the stored state means for the rest of the plan.
 
 /** The operator's annotations for the leader Lease and for the backup Lease. */
-export function transitionAnnotations(book: OrderBook): Record<'leader' | 'backup', Record<string, string>> {
-  const { transition } = book.status ?? {};
-  if (transition === undefined || isCommitted(transition)) return { leader: {}, backup: {} };
-  const { id, phase, closing, replaces } = transition;
-  const directives = closing === true ? { close: replaces } : { restoreCheck: restoreCheckOf({ book }, transition) };
+export function transitionAnnotations(book: EffectiveBook): Record<'leader' | 'backup', Record<string, string>> {
+  const { state } = book;
+  if (state.step === 'Steady' || isCommitted(state)) return { leader: {}, backup: {} };
+  const directives =
+    state.step === 'Closing' ? { close: state.replaces } : { restoreCheck: restoreCheckOf({ book }, state) };
   return {
-    leader: phase === 'Checking' ? {} : leaderDirectives.write({ pause: id }),
+    leader: state.step === 'Checking' ? {} : leaderDirectives.write({ pause: state.id }),
     backup: backupDirectives.write(directives),
   };
 }
 
 /** Requests the Backup of the state before a restore. */
 export function requestSnapshot({ book, backup }: Observed, { next, needsSnapshot }: Step): SyncBackupRecords[] {
-  if (next === undefined || needsSnapshot !== true) return [];
+  if (next.step === 'Steady' || needsSnapshot !== true) return [];
   const name = preRestoreBackupName(book.metadata.name, next.id);
   if (backup.resources.some(({ metadata }) => metadata.name === name)) return [];
   const spec = { orderBookName: book.metadata.name };
@@ -75,7 +53,9 @@ export function obsoleteData({
   ].filter(({ object }) => object.metadata.deletionTimestamp === undefined);
 }
 
-export function transitioning({ next, state }: Step): ConditionInput | undefined {
-  const status = state?.reason === next?.phase ? 'True' : 'False';
-  return state && { type: 'Transitioning', status, reason: state.reason, message: truncateMessage(state.message) };
+export function transitioning({ next, explanation }: Step): ConditionInput | undefined {
+  if (explanation === undefined) return undefined;
+  const { reason, message } = explanation;
+  const status = next.step !== 'Steady' && reason === storedPhase(next) ? 'True' : 'False';
+  return { type: 'Transitioning', status, reason, message: truncateMessage(message) };
 }

@@ -2,14 +2,14 @@ import { isDeepStrictEqual } from 'node:util';
 import { backupReport, bookRequests, type WriterCheck } from '@sluice/contract';
 import type { Observed } from '../observed.ts';
 import { type Awaited, finalSequence, isArchived, trialOf } from './reports.ts';
-import type { Transition } from './request.ts';
+import type { PreparingDemotion, Transition } from './state.ts';
 import { at, type Circumstances, type Step } from './step.ts';
 
 const UNDO = 'If the promoted order book no longer exists, delete the object "fenced" from the backups.';
 const RECREATE = 'delete this order book and its PersistentVolumeClaims, and recreate it as a standby';
 
 /** Takes a demotion from its pause to the deletion of the volumes. Only the user ends the pause. */
-export function advanceDemotion(observed: Observed, current: Transition, facts: Circumstances): Step {
+export function advanceDemotion(observed: Observed, current: PreparingDemotion, facts: Circumstances): Step {
   const { lostAfter } = facts;
   const last: Awaited<bigint> = lostAfter === undefined ? finalSequence(observed, current) : { done: lostAfter };
   const following = (next: Transition, message: string): Step => ({ ...at(next, message), isFollowing: true });
@@ -18,6 +18,8 @@ export function advanceDemotion(observed: Observed, current: Transition, facts: 
   const { successor, writer } = check ?? {};
   if (writer?.isSuperseded === true && successor === undefined)
     return promotedEarly(current, 'A restore in place has closed the backups of this order book.');
+  const { id, replaces, timeline } = current;
+  const unfollowed = { id, replaces, timeline, type: 'Demotion', step: 'Demoted' } as const;
   if (successor === undefined) {
     if (isFenced === true) return following(current, `Waiting for the standby to complete its promotion. ${UNDO}`);
     if (!isArchived(observed, current, last.done) || (lostAfter === undefined && !isStopRecorded(writer, last.done)))
@@ -27,8 +29,7 @@ export function advanceDemotion(observed: Observed, current: Transition, facts: 
         ? `No standby follows the history ${current.replaces}. Create one`
         : 'Promote the standby now';
     const message = `The backups hold the last command, ${last.done}. ${next}, or remove the annotation ${bookRequests.keyOf('demote')} to resume here.`;
-    const { source: _, ...unfollowed } = current;
-    return following({ ...unfollowed, phase: 'Demoted' }, message);
+    return following(unfollowed, message);
   }
   // The sequence numbers of an earlier history can name other commands.
   const isSameHistory = writer?.fencedFolder?.endsWith(`/${current.replaces}`) ?? true;
@@ -37,13 +38,13 @@ export function advanceDemotion(observed: Observed, current: Transition, facts: 
     const message = `The standby was promoted at command ${taken}, but this order book reached command ${last.done}.`;
     return promotedEarly(current, message);
   }
-  const demoted: Transition = { ...current, phase: 'Demoted', source: { folder: successor.folder } };
+  const demoted = { ...unfollowed, source: { folder: successor.folder } };
   const becoming = `Becoming a standby of ${successor.folder}.`;
   if (!isDeepStrictEqual(demoted, current)) return following(demoted, becoming);
   const failed = facts.failedCheck('demote');
   if (failed?.needsUser === true) return following(demoted, `${becoming} ${failed.problem}`);
   const trial = trialOf(observed, current);
-  if ('done' in trial) return following({ ...demoted, phase: 'DeletingVolumes' }, becoming);
+  if ('done' in trial) return following({ ...demoted, step: 'DeletingVolumes' }, becoming);
   return following(
     demoted,
     `${becoming} That needs the first backup of the new primary. ${trial.waiting} If this lasts because the primary backs up elsewhere or the spec cannot be corrected, ${RECREATE}. ${UNDO}`,
@@ -57,5 +58,5 @@ function isStopRecorded(writer: WriterCheck | undefined, last: bigint): boolean 
 
 function promotedEarly(current: Transition, cause: string): Step {
   const message = `${cause} Its volumes are kept. Save the orders that the primary lacks, then ${RECREATE}. ${UNDO}`;
-  return { next: current, state: { reason: 'PromotedEarly', message } };
+  return { next: current, explanation: { reason: 'PromotedEarly', message } };
 }

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { Observed } from '../observed.ts';
 import { publishTo, specOf } from '../testing/world.ts';
 import { finalSequence } from './reports.ts';
-import type { Transition } from './request.ts';
+import type { Transition } from './state.ts';
 
 test.each([
   ['8', { waiting: 'Waiting for the broker to acknowledge the last account events.' }],

@@ -12,7 +12,7 @@ import { podProblem } from '../lifecycle/members-state.ts';
 import { readReport } from '../members/members.ts';
 import type { Observed } from '../observed.ts';
 import { dataShapeOf } from '../trading/data-shape.ts';
-import type { Transition } from './request.ts';
+import type { Transition } from './state.ts';
 
 // What the pods report about a transition.
 
@@ -26,8 +26,9 @@ export interface Trial extends Pick<RestoreCheckResult, 'folder' | 'warnings' | 
 }
 
 /** Returns the trial restore that the transition needs. Its ID changes with the source and the spec, which repeats the trial. */
-export function restoreCheckOf({ book }: Pick<Observed, 'book'>, { id, source }: Transition): RestoreCheck | undefined {
-  if (source === undefined) return undefined;
+export function restoreCheckOf({ book }: Pick<Observed, 'book'>, transition: Transition): RestoreCheck | undefined {
+  if (!('source' in transition)) return undefined;
+  const { id, source } = transition;
   const shape = dataShapeOf(book);
   const digest = hash('sha256', JSON.stringify([source.folder, shape])).slice(0, 8);
   return { id: `${id}-${digest}`, ...source, shape };
@@ -46,7 +47,7 @@ export function trialOf(observed: Observed, transition: Transition): Awaited<Tri
  * Returns the last command of the order book once no member can accept another. A member that has not confirmed could
  * still become the leader, so a majority is not enough.
  */
-export function finalSequence(observed: Observed, { id, phase }: Transition): Awaited<bigint> {
+export function finalSequence(observed: Observed, { id, step }: Transition): Awaited<bigint> {
   const { book, statefulSet, members, lease } = observed;
   const waitFor = (what: string): Awaited<bigint> => ({
     waiting: `Waiting for ${what}. ${podProblem(observed)?.message ?? ''}`.trimEnd(),
@@ -62,7 +63,7 @@ export function finalSequence(observed: Observed, { id, phase }: Transition): Aw
   const last = names.map((name) => sequenceOf(name) ?? 0n).reduce((a, b) => (a > b ? a : b));
   const report = readReport(lease);
   // A stream that both sites share moves on after the promotion, and this order book has nothing left to add to it.
-  if (phase === 'Demoted' || report?.publication?.state === publishErrors.ahead) return { done: last };
+  if (step === 'Demoted' || report?.publication?.state === publishErrors.ahead) return { done: last };
   const isPublished = report?.publication?.state === 'ok' && report.publication.waiting === '0';
   // The outbox is deleted with the volumes.
   if (book.spec.publish !== undefined && (!isPublished || BigInt(report.sequence) < last))

@@ -1,19 +1,10 @@
-import { type OrderBook, type OrderBookStatus, objectStoreUrl } from '@sluice/api';
+import { type OrderBook, objectStoreUrl } from '@sluice/api';
 import { bookRequests, currentHistory, historyOf, isHistoryFolder, type RestoreRequest } from '@sluice/contract';
 import type { Rejection } from '../../framework/acceptance.ts';
+import type { Source } from './state.ts';
 
-export type Transition = NonNullable<OrderBookStatus['transition']>;
-export type Request = Pick<Transition, 'type' | 'source'> & Pick<RestoreRequest, 'dryRun' | 'force'>;
-
-/** Whether the order book has given up its data, and belongs to the new timeline. */
-export function isCommitted(transition: Transition | undefined): boolean {
-  return transition?.phase === 'DeletingVolumes' || transition?.phase === 'Recovering';
-}
-
-/** Whether the request can no longer be withdrawn. */
-export function isIrrevocable(transition: Transition | undefined): boolean {
-  return isCommitted(transition) || transition?.closing === true;
-}
+export type Restore = { readonly type: 'Restore'; readonly source: Source } & Pick<RestoreRequest, 'dryRun' | 'force'>;
+export type Request = Restore | { readonly type: 'Demotion' };
 
 /** Returns the transition that the annotations request, why they are refused, or undefined if they request none. */
 export function readRequest(book: OrderBook): Request | Rejection | undefined {

@@ -2,11 +2,17 @@ import { backupReport, bookRequests, preRestoreBackupName } from '@sluice/contra
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { Observed } from '../observed.ts';
 import { finalSequence, isArchived, type Trial, trialOf } from './reports.ts';
-import type { Request, Transition } from './request.ts';
-import { at, type Circumstances, type Step } from './step.ts';
+import type { Restore } from './request.ts';
+import type { Closing, PreparingRestore } from './state.ts';
+import { at, type Circumstances, ENDED, type Step } from './step.ts';
 
 /** Takes a restore in place from its checks to the point at which it can no longer be withdrawn. */
-export function advanceRestore(observed: Observed, current: Transition, request: Request, facts: Circumstances): Step {
+export function advanceRestore(
+  observed: Observed,
+  current: PreparingRestore,
+  request: Restore,
+  facts: Circumstances,
+): Step {
   const failed = facts.failedCheck('restore');
   if (failed?.needsUser === true) return refuse(current, failed.problem);
   const trial = trialOf(observed, current);
@@ -25,10 +31,10 @@ export function advanceRestore(observed: Observed, current: Transition, request:
   }
   if (request.dryRun === true) {
     const message = `The backups can restore command ${trial.done.sequence}, and the spec fits that state. Nothing was changed.`;
-    return current.phase === 'Checking' ? { next: checked, state: { reason: 'DryRunPassed', message } } : WITHDRAWN;
+    return current.step === 'Checking' ? { next: checked, explanation: { reason: 'DryRunPassed', message } } : ENDED;
   }
-  if (current.phase === 'Checking' && failed !== undefined) return at(checked, `Nothing was paused. ${failed.problem}`);
-  const pausing: Transition = { ...checked, phase: 'Pausing' };
+  if (current.step === 'Checking' && failed !== undefined) return at(checked, `Nothing was paused. ${failed.problem}`);
+  const pausing: PreparingRestore = { ...checked, step: 'Pausing' };
   if (lostAfter !== undefined) return close(pausing, trial.done, 'The volumes hold nothing that the backups lack.');
   const last = finalSequence(observed, current);
   if ('waiting' in last) return at(pausing, last.waiting);
@@ -44,26 +50,22 @@ export function advanceRestore(observed: Observed, current: Transition, request:
  * Waits until the backup pod has closed the history. A promotion closes it with the same conditional write, so exactly
  * one of the two goes ahead.
  */
-export function advanceClosing({ backup }: Observed, current: Transition): Step {
+export function advanceClosing({ backup }: Observed, current: Closing): Step {
   const { fenceCheck, isFenced } = backupReport.read(backup.lease);
   const cannotClose = fenceCheck !== undefined && fenceCheck.writer === undefined;
-  if (isFenced === true && fenceCheck?.writer?.isSuperseded !== true) return WITHDRAWN;
+  if (isFenced === true && fenceCheck?.writer?.isSuperseded !== true) return ENDED;
   if (fenceCheck?.writer?.isSuperseded !== true && !cannotClose)
     return at(current, 'Waiting for the backup pod to close the backup history.');
-  const { closing: _, ...closed } = current;
-  return at({ ...closed, phase: 'DeletingVolumes' }, 'The backup history is closed.');
+  return at({ ...current, step: 'DeletingVolumes' }, 'The backup history is closed.');
 }
 
-/** Ends the attempt, which resumes the members. A request that remains starts another attempt with a new ID. */
-const WITHDRAWN: Step = { next: undefined, state: undefined };
-
-function refuse(current: Transition, problem = ''): Step {
-  if (current.phase !== 'Checking') return WITHDRAWN;
+function refuse(current: PreparingRestore, problem = ''): Step {
+  if (current.step !== 'Checking') return ENDED;
   const message = `Nothing was changed. ${problem}\nTo cancel the restore, remove the annotation ${bookRequests.keyOf('restore')}.`;
-  return { next: current, state: { reason: 'RestoreRefused', message } };
+  return { next: current, explanation: { reason: 'RestoreRefused', message } };
 }
 
 /** Pins the source to what the trial restored. */
-function close(current: Transition, { folder = current.source?.folder ?? '', sequence }: Trial, message: string): Step {
-  return at({ ...current, closing: true, source: { folder, toSequence: sequence } }, message);
+function close(current: PreparingRestore, { folder = current.source.folder, sequence }: Trial, message: string): Step {
+  return at({ ...current, step: 'Closing', source: { folder, toSequence: sequence } }, message);
 }

@@ -1,13 +1,13 @@
 import type { PreflightCheck } from '@sluice/api';
-import type { Rejection } from '../../framework/acceptance.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
-import type { Transition } from './request.ts';
+import type { Explanation } from '../lifecycle/explanation.ts';
+import { type BookState, STEADY, storedPhase, type Transition } from './state.ts';
 
 export interface Step {
-  /** The next value of `status.transition`. */
-  readonly next: Transition | undefined;
+  /** The state to store. */
+  readonly next: BookState;
   /** The reason and message of the `Transitioning` condition. Undefined if there is nothing to report. */
-  readonly state: Rejection | undefined;
+  readonly explanation: Explanation | undefined;
   /** Whether the members have paused, so that the snapshot before a restore may be taken. */
   readonly needsSnapshot?: boolean;
   /** Whether a demotion is on its way to follow the promoted standby, so that the fence is no failure. */
@@ -26,6 +26,9 @@ export interface Circumstances {
   readonly isQuorumLost?: boolean;
 }
 
+/** Ends the attempt, which resumes the members. A request that remains starts another attempt with a new ID. */
+export const ENDED: Step = { next: STEADY, explanation: undefined };
+
 export function at(next: Transition, message: string): Step {
-  return { next, state: { reason: next.phase, message: truncateMessage(message) } };
+  return { next, explanation: { reason: storedPhase(next), message: truncateMessage(message) } };
 }

@@ -1,7 +1,7 @@
 import { claimRecords, podRequests } from '@sluice/contract';
 import type { ConditionInput, PersistentVolumeClaim } from '@sluice/runtime';
 import { truncateMessage } from '../../sanitize-text.ts';
-import type { Observed } from '../observed.ts';
+import type { Effective } from '../observed.ts';
 import { quantityBytes } from '../quantity.ts';
 import {
   canLowerRequest,
@@ -30,7 +30,7 @@ type Check = (claim: PersistentVolumeClaim, size: string) => ConditionInput | un
 /** The problems of a single claim, in the order in which they are reported. */
 const checks: readonly Check[] = [unbound, requestTooLarge, resizePending, expansionFailed, growing];
 
-export function volumeSized(observed: Observed): ConditionInput {
+export function volumeSized(observed: Effective): ConditionInput {
   const { book, isClassMissing } = observed;
   const { size, maxSize } = book.spec.storage;
   if (isClassMissing === true) {
@@ -114,11 +114,11 @@ function growing(claim: PersistentVolumeClaim, size: string): ConditionInput | u
 }
 
 /** A standby has one pod, whatever its `spec.replicas`. */
-function isStandby({ status }: Observed['book']): boolean {
+function isStandby({ status }: Effective['book']): boolean {
   return status?.recovery?.phase === 'Standby';
 }
 
-function irreplaceable({ metadata, spec }: PersistentVolumeClaim, { book }: Observed): ConditionInput {
+function irreplaceable({ metadata, spec }: PersistentVolumeClaim, { book }: Effective): ConditionInput {
   const { size, storageClassName: wanted = spec?.storageClassName } = book.spec.storage;
   const remedy = isStandby(book)
     ? 'Revert the change, or delete this order book and its PersistentVolumeClaim, and recreate it as a standby.'

@@ -1,4 +1,3 @@
-import type { OrderBook } from '@sluice/api';
 import { leaderReport } from '@sluice/contract';
 import type { Observed } from '../observed.ts';
 import { quantityBytes } from '../quantity.ts';
@@ -12,10 +11,10 @@ const GROWTH_FACTOR = 1.5;
 
 type Input = Pick<Observed, 'book' | 'claims' | 'lease' | 'statefulSet'>;
 
-/** Replaces `spec.storage.size` with the size that automatic growth has reached or needs now. */
-export function withGrownSize({ book, claims, lease, statefulSet }: Input): OrderBook {
+/** Returns `spec.storage.size`, or the size that automatic growth has reached or needs now. */
+export function grownSize({ book, claims, lease, statefulSet }: Input): string {
   const { size, maxSize } = book.spec.storage;
-  if (maxSize === undefined) return book;
+  if (maxSize === undefined) return size;
   const least = quantityBytes(size) ?? 0;
   const most = quantityBytes(maxSize) ?? 0;
   // A request that automatic growth cannot have made comes from a `size` that has since been corrected.
@@ -23,9 +22,8 @@ export function withGrownSize({ book, claims, lease, statefulSet }: Input): Orde
   const limit = largest === 0 ? most : nextSize(largest);
   const requests = [claimTemplateOf(statefulSet), ...claims].map(requestedBytes).filter((bytes) => bytes <= limit);
   const wanted = Math.max(least, ...requests, nextSize(nearlyFullBytes({ claims, lease }) ?? 0));
-  if (wanted === least) return book;
-  const grown = wanted >= most ? maxSize : `${Math.ceil(wanted / MEBIBYTE)}Mi`;
-  return { ...book, spec: { ...book.spec, storage: { ...book.spec.storage, size: grown } } };
+  if (wanted === least) return size;
+  return wanted >= most ? maxSize : `${Math.ceil(wanted / MEBIBYTE)}Mi`;
 }
 
 function nextSize(bytes: number): number {

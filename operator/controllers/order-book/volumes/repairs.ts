@@ -5,7 +5,7 @@ import { outdatedPods } from '../../children/stateful-set-update.ts';
 import { isRecovering } from '../backup/recovery.ts';
 import { isServing, podFailureOf } from '../members/members.ts';
 import { bookLabels } from '../names.ts';
-import type { Observed } from '../observed.ts';
+import type { Effective } from '../observed.ts';
 import { quantityBytes } from '../quantity.ts';
 import { isNeverBound, requestedBytes, resizePendingSinceMs } from './claim-state.ts';
 import { claimOfPod, claimsInUse, TEMPLATE_ANNOTATION } from './claims.ts';
@@ -23,7 +23,7 @@ const WAIT_FOR_CLASS_MS = 30_000;
  * Returns the deletions that let the volumes follow the spec without discarding data: outdated claims that never had a
  * volume together with their pods, or else one pod whose filesystem waits for a restart. `leader` is a pod name.
  */
-export function volumeRepairs(observed: Observed, leader: string, nowMs: number): PlannedDelete[] {
+export function volumeRepairs(observed: Effective, leader: string, nowMs: number): PlannedDelete[] {
   const { book, statefulSet } = observed;
   if (statefulSet === undefined) return [];
   const pods = observed.pods.filter((pod) => controllerOf(pod)?.uid === statefulSet.metadata.uid);
@@ -43,7 +43,7 @@ export function volumeRepairs(observed: Observed, leader: string, nowMs: number)
 }
 
 /** Returns when to reconcile again for what triggers no watch event: time, Lease renewals and a new StorageClass. */
-export function volumeRecheckMs(observed: Observed): number | undefined {
+export function volumeRecheckMs(observed: Effective): number | undefined {
   const { book, pods, isClassMissing } = observed;
   const isResizing = pods.length > 0 && claimsInUse(observed).some((one) => resizePendingSinceMs(one) !== undefined);
   const isReplacing = book.spec.replicas > 1 && claimsToReplace(observed).length > 0;
@@ -51,7 +51,7 @@ export function volumeRecheckMs(observed: Observed): number | undefined {
   return isClassMissing === true ? WAIT_FOR_CLASS_MS : undefined;
 }
 
-function outdatedUnboundClaims(observed: Observed, statefulSet: StatefulSet): PersistentVolumeClaim[] {
+function outdatedUnboundClaims(observed: Effective, statefulSet: StatefulSet): PersistentVolumeClaim[] {
   const { book, claims, isClassMissing } = observed;
   if (isClassMissing === true || !hasCurrentClaimTemplate(observed)) return [];
   const wantedClass = classOfNewClaims(observed);
@@ -68,10 +68,9 @@ function outdatedUnboundClaims(observed: Observed, statefulSet: StatefulSet): Pe
 }
 
 /** Returns the pod to restart for a pending filesystem resize: once per resize, and followers first. */
-function nextToRestart(observed: Observed, statefulSet: StatefulSet, leader: string, nowMs: number): Pod | undefined {
+function nextToRestart(observed: Effective, statefulSet: StatefulSet, leader: string, nowMs: number): Pod | undefined {
   const { book, pods, claims } = observed;
-  const phase = book.status?.transition?.phase;
-  if (phase !== undefined && phase !== 'Recovering') return undefined;
+  if (book.state.step !== 'Steady' && book.state.step !== 'Recovering') return undefined;
   if (pods.some(({ metadata }) => metadata.deletionTimestamp !== undefined)) return undefined;
   const waiting = pods.filter((pod) => {
     const claim = claimOfPod(claims, pod.metadata.name);
@@ -89,7 +88,7 @@ function nextToRestart(observed: Observed, statefulSet: StatefulSet, leader: str
 }
 
 /** Whether all members serve, and no update, scaling or volume replacement is about to stop one. */
-function isSettled(observed: Observed, statefulSet: StatefulSet, nowMs: number): boolean {
+function isSettled(observed: Effective, statefulSet: StatefulSet, nowMs: number): boolean {
   const { book, pods } = observed;
   const isAvailable = (pod: Pod): boolean => isServing(pod) && nowMs - (readySinceMs(pod) ?? 0) >= MIN_READY_MS;
   const isReplacing = claimsToReplace(observed).length > 0 || pods.some((pod) => podRequests.read(pod).reclone);

@@ -2,7 +2,7 @@ import { leaderReport, MAX_VOTERS, memberReport, ordinalOf } from '@sluice/contr
 import type { Lease, PersistentVolumeClaim, Pod, StatefulSet } from '@sluice/runtime';
 import { isServing } from '../members/members.ts';
 import { claimName } from '../names.ts';
-import type { Observed } from '../observed.ts';
+import type { Effective } from '../observed.ts';
 import { quantityBytes } from '../quantity.ts';
 import { isNeverBound, provides, requestedBytes } from './claim-state.ts';
 import { claimsInUse, claimTemplateOf, describeStorage, type TemplateStorage } from './claims.ts';
@@ -20,7 +20,7 @@ export interface OrphanStatefulSet {
 const HEARTBEAT_MS = 20_000;
 
 /** Returns the claims with data that only a new volume can bring in line with the spec. */
-export function claimsToReplace({ book, claims, expandableClasses }: Observed): PersistentVolumeClaim[] {
+export function claimsToReplace({ book, claims, expandableClasses }: Effective): PersistentVolumeClaim[] {
   const { size, storageClassName } = book.spec.storage;
   return claimsInUse({ book, claims }).filter((claim) => {
     const { storageClassName: actual = '' } = claim.spec ?? {};
@@ -30,7 +30,7 @@ export function claimsToReplace({ book, claims, expandableClasses }: Observed): 
 }
 
 /** Whether the StatefulSet would create claims with the size and class of the spec. */
-export function hasCurrentClaimTemplate(observed: Observed): boolean {
+export function hasCurrentClaimTemplate(observed: Effective): boolean {
   const { book, statefulSet } = observed;
   if (wasRecreatedFor(book.spec.storage, statefulSet)) return true;
   const template = claimTemplateOf(statefulSet);
@@ -39,7 +39,7 @@ export function hasCurrentClaimTemplate(observed: Observed): boolean {
 }
 
 /** Returns the effect that lets the plan replace the immutable claim template, if more claims may be created from it. */
-export function claimTemplateChange(observed: Observed): OrphanStatefulSet | undefined {
+export function claimTemplateChange(observed: Effective): OrphanStatefulSet | undefined {
   const { statefulSet, isClassMissing = false } = observed;
   if (statefulSet === undefined) return undefined;
   const isOutdated = isClassMissing ? revertsToDefaultClass(observed) : !hasCurrentClaimTemplate(observed);
@@ -47,23 +47,23 @@ export function claimTemplateChange(observed: Observed): OrphanStatefulSet | und
 }
 
 /** A single member keeps its claim, unless that never had a volume or is about to be deleted. */
-function needsClaimTemplate({ book, statefulSet, claims, podRejection }: Observed): boolean {
+function needsClaimTemplate({ book, statefulSet, claims, podRejection }: Effective): boolean {
   if (book.spec.replicas > 1) return true;
   const isStopped = statefulSet?.spec?.replicas === 0;
   if (claims.length === 0) return isStopped || podRejection !== undefined;
-  const isDeletingVolumes = isStopped && book.status?.transition?.phase === 'DeletingVolumes';
+  const isDeletingVolumes = isStopped && book.state.step === 'DeletingVolumes';
   return isDeletingVolumes || claimsInUse({ book, claims }).every(isNeverBound);
 }
 
 /** Whether a class that was removed from the spec does not exist, and no claim has a volume. */
-function revertsToDefaultClass({ book, statefulSet, claims, isClassMissing = false }: Observed): boolean {
+function revertsToDefaultClass({ book, statefulSet, claims, isClassMissing = false }: Effective): boolean {
   const { storage } = book.spec;
   const wasTried = wasRecreatedFor(storage, statefulSet);
   return isClassMissing && storage.storageClassName === undefined && !wasTried && claims.every(isNeverBound);
 }
 
 /** Returns the size and class for the claim template of the StatefulSet that `claimTemplateChange` recreates. */
-export function recreatedStorage(observed: Observed): TemplateStorage {
+export function recreatedStorage(observed: Effective): TemplateStorage {
   const { storage } = observed.book.spec;
   const storageClassName = revertsToDefaultClass(observed) ? undefined : classOfNewClaims(observed);
   return { size: storage.size, storageClassName, requested: describeStorage(storage) };
@@ -73,7 +73,7 @@ export function recreatedStorage(observed: Observed): TemplateStorage {
  * Returns the member whose volume may be replaced now: followers first, and only while all other members are caught up
  * and every other voter is running. A member that is not serving comes first, because its new claim may be what stops it.
  */
-export function nextToReplace(observed: Observed, leader: string, nowMs: number): Pod | undefined {
+export function nextToReplace(observed: Effective, leader: string, nowMs: number): Pod | undefined {
   const { book, pods } = observed;
   if (pods.length < 3 || observed.isClassMissing === true || !hasCurrentClaimTemplate(observed)) return undefined;
   const { name } = book.metadata;
@@ -86,7 +86,7 @@ export function nextToReplace(observed: Observed, leader: string, nowMs: number)
 }
 
 /** Whether all members but `target` are caught up, and every other voter is running. */
-export function isDispensable({ pods, members, lease }: Observed, target: Pod, nowMs: number): boolean {
+export function isDispensable({ pods, members, lease }: Effective, target: Pod, nowMs: number): boolean {
   const leaseOf = (pod: Pod): Lease | undefined => members.find(({ metadata }) => metadata.name === pod.metadata.name);
   const others = pods.filter((pod) => pod !== target);
   const isHealthy = (pod: Pod): boolean => {

@@ -1,10 +1,10 @@
 import type { OrderBook } from '@sluice/api';
 import { bookRequests, podRequests } from '@sluice/contract';
-import type { Observed } from '../observed.ts';
+import type { Effective, EffectiveBook } from '../observed.ts';
 import { capacityBytes, isNeverBound } from './claim-state.ts';
 import { claimsToExpand, claimTemplateOf, describeStorage, TEMPLATE_ANNOTATION } from './claims.ts';
 
-type Input = Pick<Observed, 'book' | 'claims' | 'statefulSet'>;
+type Input = Pick<Effective, 'book' | 'claims' | 'statefulSet'>;
 
 /**
  * Returns the StorageClass that a new claim must get. Undefined stands for the default class of the cluster. A class that
@@ -27,12 +27,12 @@ export function wasRecreatedFor(storage: OrderBook['spec']['storage'], statefulS
   return statefulSet?.metadata.annotations?.[TEMPLATE_ANNOTATION] === describeStorage(storage);
 }
 
-function hasHadData({ status }: OrderBook): boolean {
-  return [status?.sequence, status?.recovery?.sequence, status?.transition].some((fact) => fact !== undefined);
+function hasHadData({ status, state }: EffectiveBook): boolean {
+  return state.step !== 'Steady' || (status?.sequence ?? status?.recovery?.sequence) !== undefined;
 }
 
 /** Returns the StorageClass of new claims if a volume may have to be provisioned, so that it must exist. */
-export function classToVerify(input: Input & Pick<Observed, 'pods'>): string | undefined {
+export function classToVerify(input: Input & Pick<Effective, 'pods'>): string | undefined {
   const { book, claims } = input;
   const name = classOfNewClaims(input);
   if (name === undefined || name === '') return undefined;
@@ -44,7 +44,7 @@ export function classToVerify(input: Input & Pick<Observed, 'pods'>): string | u
   return isProvisioned && !isRecloning && !mayReplaceData(book) ? undefined : name;
 }
 
-function mayReplaceData(book: OrderBook): boolean {
+function mayReplaceData(book: EffectiveBook): boolean {
   const isRequested = (['restore', 'demote'] as const).some((request) => bookRequests.has(book, request));
-  return isRequested || book.status?.transition !== undefined;
+  return isRequested || book.state.step !== 'Steady';
 }
