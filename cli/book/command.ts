@@ -50,6 +50,7 @@ export function addBookCommands({ program, action }: Plugin): void {
     .action(action(demote));
   operation('promote <book>', 'Fence the primary of a standby, and start accepting orders.')
     .option('--dry-run', 'only show the checks that precede it')
+    .option('--force', 'promote a standby that its primary has not acknowledged, which may not stop that primary')
     .action(action(promote));
   operation('hibernate <book>', 'Stop the pods and keep the volumes.').action(action(hibernate));
   operation('wake <book>', 'Start a hibernated order book.').action(action(wake));

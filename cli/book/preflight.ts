@@ -53,11 +53,11 @@ export function showPreflight(
   book: OrderBook,
   operation: BookOperation,
   furtherChecks: readonly PreflightCheck[] = [],
+  acceptsUnconfirmed = false,
 ): boolean {
   const conditions = (book.status?.conditions ?? []).flatMap(({ type }) => currentCondition(book, type) ?? []);
-  const checks = preflight(operation, { book, conditions, readyReplicas: book.status?.readyReplicas ?? 0 }).concat(
-    furtherChecks,
-  );
+  const readyReplicas = book.status?.readyReplicas ?? 0;
+  const checks = preflight(operation, { book, conditions, readyReplicas, acceptsUnconfirmed }).concat(furtherChecks);
   for (const { name, problem, needsUser } of checks)
     session.progress(
       problem === undefined ? `ok      ${name}` : `${needsUser ? 'FAILED ' : 'waiting'} ${name}: ${problem}`,

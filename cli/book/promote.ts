@@ -13,7 +13,7 @@ function isStandby({ spec, status }: OrderBook): boolean {
 }
 
 /** Throws if the promotion would not start now, and could then take effect unexpectedly later. */
-export function checkPromotion(book: OrderBook): void {
+export function checkPromotion(book: OrderBook, force = false): void {
   const { name } = book.metadata;
   if (!isStandby(book)) {
     throw new Error(`OrderBook ${name} is not a standby. Check that the context selects the standby's cluster`);
@@ -23,6 +23,16 @@ export function checkPromotion(book: OrderBook): void {
   rejectStalled(book);
   const ready = currentCondition(book, 'Ready');
   if (ready?.reason === 'StandbyFails') throw new Error(`cannot promote ${name}: ${ready.message}`);
+  if (!force) rejectUnconfirmed(book);
+}
+
+function isUnconfirmed(book: OrderBook): boolean {
+  return currentCondition(book, 'Ready')?.reason === 'StandbyUnconfirmed';
+}
+
+function rejectUnconfirmed(book: OrderBook): void {
+  if (isUnconfirmed(book))
+    throw new Error(`cannot promote ${book.metadata.name}: ${currentCondition(book, 'Ready')?.message}`);
 }
 
 /** Is done when the first member accepts orders, which is before the others have joined. */
@@ -37,25 +47,28 @@ export function promotionProgress(book: OrderBook): Progress<OrderBook> {
 export async function promote(
   session: Session,
   reference: string,
-  { timeout, dryRun }: { readonly timeout: number; readonly dryRun?: boolean },
+  { timeout, dryRun, force = false }: { readonly timeout: number; readonly dryRun?: boolean; readonly force?: boolean },
 ): Promise<void> {
   const book = await getNamed(session, OrderBook, reference);
   const { name, namespace } = book.metadata;
   checkPhase(book, 'promote');
-  if (dryRun && isStandby(book)) showPreflight(session, book, 'promote');
-  checkPromotion(book);
+  if (dryRun && isStandby(book)) showPreflight(session, book, 'promote', [], force);
+  checkPromotion(book, force);
   if (dryRun) {
     const { sequence, time } = book.status?.recovery ?? {};
     return session.print(`OrderBook ${name} was not changed (dry run). It has reached sequence ${sequence} (${time}).`);
   }
-  const request = (history: string | undefined): Promise<void> => annotate(session, book, { promote: history });
+  const request = (history: string | undefined): Promise<void> =>
+    annotate(session, book, { promote: history, ...(force && { promoteUnconfirmed: history }) });
   await request(currentHistory(book));
   const { status } = await waitFor(
     session,
     { what: `ob/${name} to be promoted`, timeoutSeconds: timeout },
     async () => {
       const latest = await getNamed(session, OrderBook, name);
-      if (currentCondition(latest, 'Stalled')?.status === 'True') await request(undefined);
+      const isRefused = !force && isUnconfirmed(latest);
+      if (isRefused || currentCondition(latest, 'Stalled')?.status === 'True') await request(undefined);
+      if (isRefused) rejectUnconfirmed(latest);
       return promotionProgress(latest);
     },
   ).catch((error: unknown) => {

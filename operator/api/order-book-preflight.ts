@@ -19,6 +19,8 @@ export interface PreflightInput {
   readonly readyReplicas: number;
   /** Why a member's pod cannot run, if that is known. */
   readonly podProblem?: string | undefined;
+  /** Whether the user accepts that a promotion may not stop the primary. */
+  readonly acceptsUnconfirmed?: boolean | undefined;
 }
 
 export interface PreflightCheck {
@@ -46,7 +48,9 @@ export function preflight(operation: BookOperation, input: PreflightInput): Pref
   ];
   if (operation === 'promote') {
     const problem = messageIf('Ready', 'StandbyFails', 'AlreadyPromoted');
-    return [...checks, required('The standby follows the backups, and the spec fits them', problem)];
+    checks.push(required('The standby follows the backups, and the spec fits them', problem));
+    const unconfirmed = input.acceptsUnconfirmed === true ? undefined : messageIf('Ready', 'StandbyUnconfirmed');
+    return unconfirmed === undefined ? checks : [...checks, required('The promotion stops the primary', unconfirmed)];
   }
   const state = condition('Ready')?.reason;
   checks.push(required('No data loss awaits a decision', messageIf('Ready', 'QuorumLost', 'RestoreUnverified')));

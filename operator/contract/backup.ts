@@ -157,6 +157,8 @@ export const backupErrors = {
   unconditional: 'SLUICE_BACKUP_NO_CONDITIONAL_WRITES',
   /** The primary has started a later history than the one that a standby follows. */
   superseded: 'SLUICE_BACKUP_SUPERSEDED',
+  /** The order book's name has another history, or the target has lost the one that a standby followed. */
+  ownership: 'SLUICE_BACKUP_OWNERSHIP',
   /** An option or an environment variable of the program is invalid. */
   usage: 'SLUICE_BACKUP_USAGE',
 } as const;

@@ -23,6 +23,8 @@ export interface StandbyReport {
   readonly problem?: { readonly code: string; readonly message: string } | undefined;
   /** Set once the standby has written the fence, after which its promotion cannot be withdrawn. */
   readonly hasFence?: true;
+  /** Set while nothing shows that a promotion would stop the primary. */
+  readonly isUnconfirmed?: true;
 }
 
 /** Annotations with which the fence in the backup target reaches the former primary and its status. */
@@ -78,7 +80,32 @@ export interface WriterCheck {
   readonly isFollowed: boolean;
   /** Whether the current history is closed for a later timeline. */
   readonly isSuperseded: boolean;
+  /** The location of a history that was replaced according to the ownership record, although its fence is missing. */
+  readonly replacedLocation?: string;
+  /** Whether the ownership record lists the current history. */
+  readonly isClaimed?: boolean;
 }
+
+/** Why the backup pod does not clear the members to accept commands. */
+export interface OwnershipConflict {
+  /**
+   * `EarlierHistory`: the order book has accepted no command yet, and does not continue the history of its name.
+   * `HistoryLost`: a standby has followed the order book, and the target has lost every trace of that history.
+   */
+  readonly type: 'EarlierHistory' | 'HistoryLost';
+  readonly folder: string;
+  /** The time of the last backup in `folder`, if it has any. */
+  readonly lastTime?: string | undefined;
+}
+
+/** A user's response to an `OwnershipConflict`. It names the history, so that it cannot apply to a later conflict. */
+export interface HistoryChoice {
+  readonly action: 'restore' | 'standby' | 'new';
+  readonly uid: string;
+}
+
+/** The UID in a choice of `new` that holds for every earlier history, as disposable order books need. */
+export const ANY_HISTORY = 'always';
 
 /** Returns undefined for an absent or malformed annotation. */
 export function parseFenceCheck(text: string | undefined): FenceCheck | undefined {

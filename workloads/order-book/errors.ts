@@ -194,6 +194,11 @@ export const errors = defineErrors({
     status: 409,
     title: 'The primary has started a later history than the one that the standby follows',
   },
+  backupOwnership: {
+    code: backupErrors.ownership,
+    status: 409,
+    title: 'The backup target does not show that the order book may accept commands',
+  },
   backupUsage: { code: backupErrors.usage, status: 400, title: 'An option of the backup program is invalid' },
   publishStream: {
     code: publishErrors.stream,

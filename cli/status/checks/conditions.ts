@@ -34,6 +34,9 @@ const rootReadyReasons = [
   'AlreadyPromoted',
   'StandbyFails',
   'StandbyStale',
+  'StandbyUnconfirmed',
+  'EarlierHistory',
+  'HistoryLost',
 ];
 
 export function conditionOf({ status }: SluiceResource, type: string): Condition | undefined {

@@ -73,6 +73,13 @@ export const adviceByReason: ReadonlyMap<string, Advice> = new Map(
     FenceMissing: advice(
       'Find out whether the promoted order book still exists, and continue as the message describes.',
     ),
+    StandbyUnconfirmed: advice(
+      'Check that the primary runs, and that both sites use the same bucket and not a replica.',
+    ),
+    EarlierHistory: advice(
+      'Find out whether the other history still has a writer, and run one of the commands in the message.',
+    ),
+    HistoryLost: advice('Find out whether a standby was promoted, and continue as the message describes.'),
     Fenced: replaced,
     HistoryFenced: replaced,
     Hibernated: wake,

@@ -6,7 +6,7 @@ import {
   type SnapshotRecord,
 } from '../backup.ts';
 import { PIN_KEY } from '../sequence-counter.ts';
-import { type FenceCheck, fenceKeys, parseFenceCheck } from '../standby.ts';
+import { type FenceCheck, fenceKeys, type OwnershipConflict, parseFenceCheck } from '../standby.ts';
 import { LEDGER_2_ANNOTATION } from '../trading.ts';
 import { isHistoryFolder, type RestoreCheck, type RestoreCheckResult, transitionKeys } from '../transition.ts';
 import { codec, type FieldType, field, volatileField } from './codec.ts';
@@ -55,6 +55,9 @@ export const backupReport = codec({
   fenceCheck: field(fenceKeys.check, fenceCheck),
   /** The members' requests, if the last check of the fences failed. */
   failedRequests: field('sluice.dev/fence-check-failed', type.list),
+  conflict: field('sluice.dev/ownership-conflict', type.json(conflictIn)),
+  /** When the backup pod last found that the target had lost the record of the current history. */
+  recordLostAtMs: field('sluice.dev/ownership-lost-at', type.utcTime),
   restoreChecked: field(transitionKeys.checked, type.json(restoreCheckResultIn)),
 });
 
@@ -64,7 +67,17 @@ export const backupDirectives = codec({
   restoreCheck: field(transitionKeys.check, type.json(restoreCheckIn)),
   /** The UID of the history to close for a restore in place, so that no standby can be promoted from it. */
   close: field('sluice.dev/close-history', type.identifier),
+  /** With `close`: the user has confirmed that the restore may undo a promotion. */
+  mayUndo: field('sluice.dev/may-undo-promotion', type.marker),
+  /** The UID in the user's `HistoryChoice`, if that is `new`. */
+  ignoredHistory: field('sluice.dev/ignored-history', type.identifier),
 });
+
+function conflictIn(value: unknown): OwnershipConflict | undefined {
+  const { type: kind, folder, lastTime } = propertiesOf(value);
+  if ((kind !== 'EarlierHistory' && kind !== 'HistoryLost') || !isHistoryFolder(folder)) return undefined;
+  return { type: kind, folder, ...(isTime(lastTime) && { lastTime }) };
+}
 
 function rangeIn(value: unknown): RestorableRange | undefined {
   const { fromSequence, fromTime, toSequence, toTime, gaps } = propertiesOf(value);

@@ -1,5 +1,5 @@
 import { bookRequestKeys } from '../order-book.ts';
-import { standbyKeys } from '../standby.ts';
+import { type HistoryChoice, standbyKeys } from '../standby.ts';
 import { TRADING_ACCOUNTS_ANNOTATION } from '../trading.ts';
 import { type RestoreRequest, transitionKeys } from '../transition.ts';
 import { codec, type FieldType, field } from './codec.ts';
@@ -7,6 +7,15 @@ import * as type from './field-types.ts';
 import { isIdentifier, isTime, propertiesOf } from './json.ts';
 
 // Annotations on an OrderBook and its pods. The key tables document the meaning of the fields without a comment.
+
+const historyChoice: FieldType<HistoryChoice> = {
+  decode(text) {
+    const [action, uid, ...rest] = text.trim().split('/');
+    const isAction = action === 'restore' || action === 'standby' || action === 'new';
+    return isAction && isIdentifier(uid) && rest.length === 0 ? { action, uid } : undefined;
+  },
+  encode: ({ action, uid }) => `${action}/${uid}`,
+};
 
 /** What a user requests on the OrderBook. */
 export const bookRequests = codec({
@@ -21,6 +30,9 @@ export const bookRequests = codec({
   confirmRestore: field('sluice.dev/confirm-restore', type.anyText),
   /** Lets `spec.backup` leave a target that a standby has followed. The value names the history and that target. */
   abandonStandby: field('sluice.dev/abandon-standby', type.anyText),
+  /** Accepts that a promotion may not stop the primary. The value is that of `promote`. */
+  promoteUnconfirmed: field('sluice.dev/promote-unconfirmed', type.anyText),
+  earlierHistory: field('sluice.dev/earlier-history', historyChoice),
 });
 
 const presence: FieldType<true> = { decode: () => true, encode: () => '' };

@@ -63,6 +63,8 @@ describe('the released format of', () => {
     wanted: ['members', 3, '3'],
     backupLease: ['backup', 'spot-backup', 'spot-backup'],
     isRecovered: ['recovered', true, 'true'],
+    bootstrappedFrom: ['bootstrapped-from', 'u', 'u'],
+    mayPromoteUnconfirmed: ['may-promote-unconfirmed', true, 'true'],
     suspects: ['suspect-members', ['spot-1', 'spot-2'], 'spot-1,spot-2'],
     expectedSequence: ['expected-sequence', 42n, '42'],
     acceptedTimeline: ['accepted-timeline', 2, '2'],
@@ -106,6 +108,8 @@ describe('the released format of', () => {
     version: ['version', '1.0.0', '1.0.0'],
     lineage: ['lineage', ['ns/spot/u', 'ns/spot/v'], 'ns/spot/u,ns/spot/v'],
     fencedLocation: ['fenced', 'ns/spot/a in s3://b', 'ns/spot/a in s3://b'],
+    hasOwnData: ['has-own-data', true, 'true'],
+    knowsStandby: ['knows-standby', false, 'false'],
     checkRequest: ['fence-check-request', 'n', 'n'],
     renewalRequest: ['fence-renewal-request', 'n', 'n'],
     paused: ['paused', { id: 't', sequence: 42n }, 't/42'],
@@ -141,6 +145,12 @@ describe('the released format of', () => {
       '{"folders":["ns/spot/u"],"unfenced":[],"hasStandby":true,"requests":["n"]}',
     ],
     failedRequests: ['fence-check-failed', ['a', 'b'], 'a,b'],
+    conflict: [
+      'ownership-conflict',
+      { type: 'EarlierHistory', folder: 'ns/spot/u', lastTime: TIME },
+      `{"type":"EarlierHistory","folder":"ns/spot/u","lastTime":"${TIME}"}`,
+    ],
+    recordLostAtMs: ['ownership-lost-at', timeMs, TIME],
     restoreChecked: [
       'restore-checked',
       { id: 't', restored: position, isFinal: true },
@@ -149,6 +159,8 @@ describe('the released format of', () => {
   });
   hasFormats('backupDirectives', backupDirectives, {
     requests: ['backup-requests', ['a', 'b'], 'a,b'],
+    mayUndo: ['may-undo-promotion', true, 'true'],
+    ignoredHistory: ['ignored-history', 'u', 'u'],
     close: ['close-history', 'u', 'u'],
     restoreCheck: [
       'restore-check',
@@ -164,6 +176,8 @@ describe('the released format of', () => {
     restore: ['restore', { replaces: 'u', toSequence: '7' }, '{"replaces":"u","toSequence":"7"}'],
     acceptDataLoss: ['accept-data-loss', '1-42', '1-42'],
     confirmRestore: ['confirm-restore', '1-42-u', '1-42-u'],
+    promoteUnconfirmed: ['promote-unconfirmed', 'u', 'u'],
+    earlierHistory: ['earlier-history', { action: 'restore', uid: 'u' }, 'restore/u'],
     abandonStandby: ['abandon-standby', '1a2b3c4d', '1a2b3c4d'],
   });
   hasFormats('podRequests', podRequests, { reclone: ['reclone', true, ''] });
@@ -186,6 +200,8 @@ it('a member writes the empty string for a value that it does not have', () => {
     'sluice.dev/lineage': '',
     'sluice.dev/fence-check-request': '',
     'sluice.dev/paused': '',
+    'sluice.dev/has-own-data': '',
+    'sluice.dev/knows-standby': '',
   });
 });
 

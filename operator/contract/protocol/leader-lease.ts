@@ -55,6 +55,8 @@ export const leaderDirectives = codec({
   backupLease: field(quorumKeys.backup, type.nonEmptyText),
   /** The order book started from the backups of another one, whose sequence numbers it issues again. */
   isRecovered: field('sluice.dev/recovered', type.marker),
+  /** The UID of the history that `spec.bootstrap` has restored, other than as a standby. */
+  bootstrappedFrom: field('sluice.dev/bootstrapped-from', type.identifier),
   suspects: field(quorumKeys.suspects, type.list),
   expectedSequence: field(dataLossKeys.expectedSequence, type.decimal),
   acceptedTimeline: field(dataLossKeys.acceptedTimeline, type.timeline),
@@ -64,6 +66,8 @@ export const leaderDirectives = codec({
   confirmedRestore: field(dataLossKeys.confirmedRestore, type.anyText),
   history: field(dataLossKeys.history, type.identifier),
   promote: field(standbyKeys.promote, type.anyText),
+  /** The user accepts that the promotion may not stop the primary. */
+  mayPromoteUnconfirmed: field('sluice.dev/may-promote-unconfirmed', type.marker),
   pause: field(transitionKeys.pause, type.nonEmptyText),
   /** For a standby: the spec that the data must fit. */
   shape: field('sluice.dev/data-shape', type.json(dataShapeIn)),
@@ -78,12 +82,13 @@ export const leaderRequests = codec({
 });
 
 function standbyReportIn(value: unknown): StandbyReport | undefined {
-  const { recoveryId, position, problem, hasFence } = propertiesOf(value);
+  const { recoveryId, position, problem, hasFence, isUnconfirmed } = propertiesOf(value);
   if (typeof recoveryId !== 'string') return undefined;
   return {
     recoveryId,
     position: recoveryResultIn(position),
     problem: problemIn(problem),
     ...(hasFence === true && { hasFence }),
+    ...(isUnconfirmed === true && { isUnconfirmed }),
   };
 }

@@ -42,6 +42,10 @@ export const memberReport = codec({
   version: field(reportKeys.version, type.version),
   lineage: field(fenceKeys.lineage, type.orEmpty(type.list)),
   fencedLocation: field(fenceKeys.enforced, type.orEmpty(type.nonEmptyText)),
+  /** Whether the member has data that needs no admission as a first start. */
+  hasOwnData: field('sluice.dev/has-own-data', type.orEmpty(type.flag)),
+  /** Whether the member's volume records that a standby has followed its data. */
+  knowsStandby: field('sluice.dev/knows-standby', type.orEmpty(type.flag)),
   // Not validated, because a member without a request counts as cleared to accept commands.
   checkRequest: field(fenceKeys.checkRequest, type.orEmpty(type.nonEmptyText)),
   /** Like `checkRequest`, from a member that still accepts commands; see `leaderDirectives.fenceTimeoutSeconds`. */

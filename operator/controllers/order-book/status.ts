@@ -29,7 +29,17 @@ import { volumeSized } from './volumes/condition.ts';
 const publishingConditions = ['Published', 'PublishingSecure'];
 /** A pod that fails or cannot be scheduled is not stalled, because Kubernetes retries it. */
 const notReadyReasons = {
-  stalled: ['DataLost', 'QuorumLost', 'RestoreUnverified', 'PodRejected', 'Fenced', 'FenceMissing', 'AlreadyPromoted'],
+  stalled: [
+    'DataLost',
+    'QuorumLost',
+    'RestoreUnverified',
+    'PodRejected',
+    'Fenced',
+    'FenceMissing',
+    'AlreadyPromoted',
+    'EarlierHistory',
+    'HistoryLost',
+  ],
   atRest: ['Hibernated', 'Standby', 'Demoted'],
 };
 

@@ -15,6 +15,7 @@ import {
   watermarkName,
 } from './contents.ts';
 import { Fence } from './fencing/fence.ts';
+import { RecordStore } from './ownership/record-store.ts';
 import { damaged, type EncryptionKey, type Keyring, seal, unseal } from './seal.ts';
 import type { Target } from './target.ts';
 
@@ -84,6 +85,8 @@ export class Archive {
   readonly description: string;
   readonly keys: () => Promise<Keyring>;
   readonly fence: Fence;
+  /** The record that all histories of this namespace and name share. */
+  readonly ownership: RecordStore;
   private readonly target: Target;
   private readonly folder: string;
 
@@ -92,6 +95,7 @@ export class Archive {
     this.folder = folder;
     this.keys = keys;
     this.fence = new Fence(target, folder);
+    this.ownership = new RecordStore(target, `${posix.dirname(folder)}/`);
     this.history = posix.basename(folder);
     this.path = folder.slice(0, -1);
     this.description = `${this.path} in ${target.description}`;

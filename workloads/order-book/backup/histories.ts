@@ -160,6 +160,11 @@ export function laterTimeline(history: string, histories: readonly string[]): st
   return timelinesOf(history, histories).findLast((id) => timelineOf(id) > timelineOf(history));
 }
 
+/** Returns the timeline that replaced `history`, if `histories` includes it. */
+export function nextTimeline(history: string, histories: readonly string[]): string | undefined {
+  return timelinesOf(history, histories).find((id) => timelineOf(id) > timelineOf(history));
+}
+
 /** Returns the timeline that `history` replaced, if `histories` includes it. */
 export function previousTimeline(history: string, histories: readonly string[]): string | undefined {
   return timelinesOf(history, histories).findLast((id) => timelineOf(id) < timelineOf(history));

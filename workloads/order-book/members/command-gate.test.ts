@@ -34,7 +34,7 @@ async function volumeAfter(last: Partial<GateView> = {}) {
   const clock = new VirtualClock();
   function start(sequencer = { pending: 0 }) {
     const gate = new CommandGate({ open: textsIn(folder), clock, log: createLogger('test', 'silent') });
-    gate.attach(sequencer);
+    gate.attach(sequencer, 1);
     return gate;
   }
   const first = start();

@@ -15,6 +15,8 @@ export interface GateView extends Omit<ClearanceView, 'needsCheck'> {
   readonly hasBackups: boolean;
   /** False if the Leases show that the order book has never been backed up. */
   readonly mayHaveHistory: boolean;
+  /** Whether the data comes from `spec.bootstrap`, which may name an outdated restore point. */
+  readonly isBootstrapped?: boolean;
   /** The location of a fenced history that the data belongs to. */
   readonly fence: string | undefined;
   readonly fenceTimeoutSeconds: number | undefined;
@@ -25,6 +27,9 @@ export interface GateView extends Omit<ClearanceView, 'needsCheck'> {
 /** The gate's part of the member's Lease. */
 export interface GateReport {
   readonly lineage: readonly string[];
+  /** Undefined until the member has its data and has read the Leases. */
+  readonly hasOwnData: boolean | undefined;
+  readonly knowsStandby: boolean;
   readonly fencedLocation: string | undefined;
   /** Set while this member rejects commands until the fences have been checked. */
   readonly checkRequest: string | undefined;
@@ -55,11 +60,15 @@ export class CommandGate {
   private readonly clearance: Clearance;
   private readonly pause: StoredText;
   private readonly timeout: StoredText;
+  /** Set from a bootstrap until the first clearance, so that removing `spec.bootstrap` does not skip the check. */
+  private readonly bootstrapped: StoredText;
+  private isEmpty = false;
   private storedPause: string | undefined;
   private sequencer: { readonly pending: number } | undefined;
   /** The Leases as they were last read, and whether a later read has failed. */
   private view: GateView | undefined;
   private isCutOff = false;
+  private hasBeenCleared = false;
   private onOpen: PromiseWithResolvers<void> | undefined;
 
   constructor({ open, clock, log, newId = randomUUID }: CommandGateOptions) {
@@ -68,6 +77,7 @@ export class CommandGate {
     this.clearance = new Clearance(clock, newId);
     this.pause = open('paused');
     this.storedPause = this.pause.text;
+    this.bootstrapped = open('bootstrapped');
     this.timeout = open('fence-timeout');
     this.clearance.setTimeout(Number(this.timeout.text) || undefined);
   }
@@ -77,8 +87,12 @@ export class CommandGate {
     return this.storedPause === undefined ? this.clearance.isGranted : this.isPaused;
   }
 
-  /** Call it when the member has its data and is about to serve. Only a check after that grants clearance. */
-  attach(sequencer: { readonly pending: number }): void {
+  /**
+   * Call it when the member has its data, up to command `sequence`, and is about to serve. Only a check after that grants
+   * clearance.
+   */
+  attach(sequencer: { readonly pending: number }, sequence: number): void {
+    this.isEmpty = sequence === 0;
     this.sequencer = sequencer;
     this.seekClearance();
   }
@@ -108,6 +122,8 @@ export class CommandGate {
     const request = isRequesting ? clearance.request() : isPaused ? undefined : NOT_STARTED;
     return {
       lineage: this.lineage.folders,
+      hasOwnData: this.sequencer === undefined || this.view === undefined ? undefined : !this.isFirstStart,
+      knowsStandby: this.lineage.hasStandby,
       fencedLocation: this.fence.location,
       checkRequest: clearance.isGranted ? undefined : request,
       renewalRequest: clearance.isGranted ? request : undefined,
@@ -124,9 +140,12 @@ export class CommandGate {
     this.storedPause = pause;
     await this.timeout.set(fenceTimeoutSeconds?.toString());
     clearance.setTimeout(fenceTimeoutSeconds);
+    if (view.isBootstrapped === true && !this.hasHistory) await this.bootstrapped.set('true');
     this.view = view;
     this.isCutOff = false;
     this.seekClearance();
+    if (clearance.isGranted) this.hasBeenCleared = true;
+    if (this.hasHistory) await this.bootstrapped.set(undefined);
     // A volume can be replaced while the members reject commands, and the new one must not forget the histories.
     const isNewVolume = view.mayHaveHistory && lineage.folders.length === 0;
     if (check !== undefined && (clearance.isGranted || isNewVolume)) await lineage.record(check);
@@ -144,14 +163,23 @@ export class CommandGate {
     if (view?.hasBackups === false) clearance.waive();
     if (this.sequencer === undefined) return;
     const isRecreated = view !== undefined && lineage.hasOtherOwner(view.ownerUid);
-    const needsCheck = lineage.hasStandby || view?.check?.hasStandby === true || isRecreated;
+    const needsCheck = lineage.hasStandby || view?.check?.hasStandby === true || isRecreated || this.isFirstStart;
     // No standby can be promoted from a history that has no backups yet.
-    const isFirstStart = lineage.folders.length === 0 && view?.mayHaveHistory === false;
-    if (!needsCheck && (this.isCutOff || isFirstStart)) clearance.waive();
+    const isNewHistory = lineage.folders.length === 0 && view?.mayHaveHistory === false;
+    if (!needsCheck && (this.isCutOff || isNewHistory)) clearance.waive();
     if (view !== undefined && !this.isCutOff) clearance.observe({ ...view, needsCheck });
     if (this.rejection() !== undefined) return;
     this.onOpen?.resolve();
     this.onOpen = undefined;
+  }
+
+  private get hasHistory(): boolean {
+    return this.hasBeenCleared || this.lineage.folders.length > 0;
+  }
+
+  /** A new order book must not start until the backup pod has looked for an earlier history of its name. */
+  private get isFirstStart(): boolean {
+    return !this.hasHistory && (this.isEmpty || this.bootstrapped.text !== undefined);
   }
 
   private get isPaused(): boolean {

@@ -11,18 +11,19 @@ export interface GateLeases {
 }
 
 export function gateView({ leader, backup, peers, runningPeers }: GateLeases): GateView {
-  const { backupLease, pause, fenceTimeoutSeconds } = leaderDirectives.read(leader);
+  const { backupLease, bootstrappedFrom, pause, fenceTimeoutSeconds } = leaderDirectives.read(leader);
   const { fenceCheck: check, isFenced: isPresent, fenceLocation: location, failedRequests } = backupReport.read(backup);
   const hasBackedUp = backupReport.has(backup, 'range') || (check?.folders.length ?? 0) > 1;
   return {
     ownerUid: leader.metadata.ownerReferences?.find(({ controller }) => controller === true)?.uid,
     hasBackups: backupLease !== undefined,
     mayHaveHistory: backup === undefined || hasBackedUp || peers.some(hasLineage),
+    isBootstrapped: bootstrappedFrom !== undefined,
     check,
     failedRequests: failedRequests ?? [],
     // A peer that a fence has stopped is cleared too, but the same report then stops this member.
     isPeerCleared: backup !== undefined && runningPeers.some(isCleared),
-    fence: isPresent === true ? location : fenceOf(runningPeers),
+    fence: isPresent === true ? location : (check?.writer?.replacedLocation ?? fenceOf(runningPeers)),
     fenceTimeoutSeconds,
     pause,
   };

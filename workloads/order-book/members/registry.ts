@@ -160,7 +160,7 @@ export class MemberRegistry {
     const { pod, clock } = this.options;
     const read = await this.latest(pod);
     const { gate, logPosition, knownVoters, fsyncMs, divergedAt, ...others } = own;
-    const { lineage, fencedLocation, checkRequest, renewalRequest, paused } = gate ?? {};
+    const { lineage, hasOwnData, knowsStandby, fencedLocation, checkRequest, renewalRequest, paused } = gate ?? {};
     // Name every optional field, so that an undefined one clears the value that was reported before.
     const annotations = memberReport.write({
       ...others,
@@ -169,6 +169,8 @@ export class MemberRegistry {
       fsyncMs,
       divergedAt,
       lineage,
+      hasOwnData,
+      knowsStandby,
       fencedLocation,
       checkRequest,
       renewalRequest,

@@ -1,6 +1,6 @@
 import type { OrderBook, OrderBookStatus } from '@sluice/api';
-import { backupErrors, backupName } from '@sluice/contract';
-import type { ConditionInput } from '@sluice/runtime';
+import { backupErrors, backupName, backupReport } from '@sluice/contract';
+import { type ConditionInput, type Lease, rfc3339 } from '@sluice/runtime';
 import { type BackupReport, describeProblem, readBackup } from '../../children/backup-report.ts';
 import { readReport } from '../members/members.ts';
 import type { Observed } from '../observed.ts';
@@ -14,6 +14,8 @@ export interface BackupSummary {
     'backup' | 'lastBackupTime' | 'lastVerifiedRestoreTime' | 'lastRestoreSeconds'
   >;
 }
+
+const DAY_MS = 86_400_000;
 
 const reasons: Readonly<Record<string, string>> = {
   [backupErrors.unavailable]: 'TargetUnavailable',
@@ -82,12 +84,15 @@ function backedUp(observed: Observed, isHibernated: boolean, report: BackupRepor
       message: `Waiting for the first snapshot in ${targetOf(book)}.`,
     };
   }
-  return {
-    type,
-    status: 'True',
-    reason: 'FollowsTheLog',
-    message: `Commands are being archived to ${targetOf(book)}.`,
-  };
+  const message = `Commands are being archived to ${targetOf(book)}.${lossOfHistory(backup.lease, report)}`;
+  return { type, status: 'True', reason: 'FollowsTheLog', message };
+}
+
+/** The sentence stays until the backups have covered a day again. */
+function lossOfHistory(lease: Lease | undefined, { range }: BackupReport): string {
+  const { recordLostAtMs } = backupReport.read(lease);
+  if (recordLostAtMs === undefined || Date.parse(range?.toTime ?? '') - recordLostAtMs > DAY_MS) return '';
+  return ` At ${rfc3339(recordLostAtMs)}, the target had lost the ownership record, and possibly backups. Check its expiration rules, and what status.backup can still restore.`;
 }
 
 /** Returns the state of a hibernated order book whose backups lack its last commands, or undefined if they have all. */

@@ -5,6 +5,7 @@ import type { ContainerResources } from '../../children/container-resources.ts';
 import { fromField, restrictedContainer } from '../../children/pod-security.ts';
 import { leaseName } from '../names.ts';
 import type { EffectiveBook } from '../observed.ts';
+import type { BookState } from '../transition/state.ts';
 import { backupPods } from './backup-pod.ts';
 import { type TargetParts, targetParts } from './backup-target.ts';
 import { RECOVER_CONTAINER, recoveryId } from './recovery.ts';
@@ -46,7 +47,7 @@ export function recoverParts(
     toTime,
     standby = false,
   } = book.spec.bootstrap?.recovery ?? {};
-  const { state } = book;
+  const replaces = replacedHistory(book.state);
   const parts = targetParts(place, { name: orderBookName, namespace: namespace ?? book.metadata.namespace ?? '', uid });
   const settings = {
     [variables.data]: member.dataFolder,
@@ -54,7 +55,7 @@ export function recoverParts(
     [backupVariables.recoveryResult]: '/dev/termination-log',
     ...(toSequence !== undefined && { [backupVariables.toSequence]: toSequence }),
     ...(toTime !== undefined && { [backupVariables.toTime]: toTime }),
-    ...(state.step !== 'Steady' && state.type === 'Restore' && { [backupVariables.replaces]: state.replaces }),
+    ...(replaces !== undefined && { [backupVariables.replaces]: replaces }),
     ...(standby && {
       [bookVariables.lease]: leaseName(book.metadata.name),
       [variables.podNamespace]: book.metadata.namespace ?? '',
@@ -77,6 +78,13 @@ export function recoverParts(
     volumeMounts: [member.mount, ...parts.volumeMounts.map((mount) => ({ ...mount, readOnly: true }))],
   };
   return { container, volumes: parts.volumes, affinity: claimHolder === undefined ? undefined : onNodeOf(claimHolder) };
+}
+
+/** A restore without a recovery target continues an earlier history of the name, and the order book has none of its own. */
+function replacedHistory(state: BookState): string | undefined {
+  if (state.step === 'Steady' || state.type !== 'Restore') return undefined;
+  const { folder, toSequence, toTime } = state.source;
+  return toSequence === undefined && toTime === undefined ? folder.split('/').at(-1) : state.replaces;
 }
 
 function onNodeOf(book: string): PodSpec['affinity'] {

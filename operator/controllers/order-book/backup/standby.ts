@@ -14,6 +14,7 @@ import type { Explanation } from '../lifecycle/explanation.ts';
 import { readReport } from '../members/members.ts';
 import type { Effective, Observed } from '../observed.ts';
 import { dataShapeOf } from '../trading/data-shape.ts';
+import { conflictOf, explainConflict, takesOver } from './ownership.ts';
 import { type Recovery, type Restored, recoveryId, restoredIn } from './recovery.ts';
 
 // A standby is a restore whose init container keeps following the backups until it is promoted. That container writes the
@@ -22,7 +23,7 @@ import { type Recovery, type Restored, recoveryId, restoredIn } from './recovery
 /** A running primary advances its backups at least every 30 seconds, even while it is idle. */
 const STALE_MS = 300_000;
 const RECREATE =
-  'If the primary was recreated and has another UID now, delete this order book and recreate it as a standby.';
+  'If the primary has another target or an unrelated history now, delete this order book and recreate it as a standby.';
 const AFTER_FENCE =
   'The primary is fenced, so the promotion cannot be withdrawn. If the primary has a fence timeout, the standby waits that long before it starts.';
 
@@ -48,12 +49,19 @@ export function assessStandby(
   const uid = currentHistory(book);
   const { standby } = leaderReport.read(lease);
   // Ignore a report about an earlier `spec.bootstrap`.
-  const { position: reached, problem, hasFence = false } = (standby?.recoveryId === recoveryId(book) && standby) || {};
+  const report = standby?.recoveryId === recoveryId(book) ? standby : undefined;
+  const { position: reached, problem, hasFence = false, isUnconfirmed = false } = report ?? {};
   const position = restoredIn(reached);
   const obstacle = hasFence ? undefined : (failedCheck() ?? hibernationObstacle(book));
-  const isRelayed = bookRequests.read(book).promote === uid && obstacle === undefined;
-  const annotations = leaderDirectives.write({ promote: isRelayed ? uid : undefined, shape: dataShapeOf(book) });
-  const isPromoting = hasFence || (isRelayed && problem === undefined);
+  const { promote, promoteUnconfirmed } = bookRequests.read(book);
+  const isRelayed = (promote === uid || takesOver(book)) && obstacle === undefined;
+  const hasConsent = isRelayed && (promoteUnconfirmed === uid || takesOver(book));
+  const annotations = leaderDirectives.write({
+    promote: isRelayed ? uid : undefined,
+    mayPromoteUnconfirmed: hasConsent || undefined,
+    shape: dataShapeOf(book),
+  });
+  const isPromoting = hasFence || (isRelayed && problem === undefined && (hasConsent || !isUnconfirmed));
   const state = (reason: string, message: string): StandbyState => ({
     reason,
     message,
@@ -71,13 +79,21 @@ export function assessStandby(
     return state('StandbyFails', truncateMessage(`The standby cannot be promoted. ${obstacle}`));
   if (hasFence) return state('Promoting', AFTER_FENCE);
   if (isPromoting) return state('Promoting', 'Fencing the primary and restoring its last backups.');
-  if (position?.time === undefined) return state('Progressing', 'Reading the backups of the primary.');
+  if (position?.time === undefined)
+    return state('Progressing', 'Reading the backups of the primary, and waiting for its acknowledgement.');
+  if (isUnconfirmed) return state('StandbyUnconfirmed', unconfirmed(book));
   if (nowMs - Date.parse(position.time) > STALE_MS) {
     const { name, namespace } = book.metadata;
     const message = `The standby has not advanced since ${position.time}. Check that the primary is running and still backs up to this target with UID ${position.uid}. ${RECREATE} If the primary is lost, run: kubectl sluice book promote ${name} -n ${namespace}`;
     return state('StandbyStale', message);
   }
   return state('Standby', 'The standby follows the backups of its primary and accepts no orders.');
+}
+
+function unconfirmed(book: OrderBook): string {
+  const { name, namespace } = book.metadata;
+  const consent = `${bookRequests.keyOf('promoteUnconfirmed')}=${currentHistory(book)}`;
+  return `The primary has not acknowledged this standby, so a promotion cannot be relied on to stop it. Check that the primary is running, and that both sites use the same bucket and not a replica. If the primary is stopped for good, run: kubectl sluice book promote ${name} -n ${namespace} --force (which also sets ${consent})`;
 }
 
 function hibernationObstacle(book: OrderBook): string | undefined {
@@ -92,7 +108,8 @@ function hibernationObstacle(book: OrderBook): string | undefined {
  */
 export function fenced({ book, lease, backup }: Observed, lackData: boolean): Explanation | undefined {
   const { isFenced, fenceLocation, fenceCheck } = backupReport.read(backup.lease);
-  const location = lackData && isFenced === true ? fenceLocation : leaderReport.read(lease).fencedLocation;
+  const checked = isFenced === true ? fenceLocation : fenceCheck?.writer?.replacedLocation;
+  const location = (lackData ? checked : undefined) ?? leaderReport.read(lease).fencedLocation;
   if (location === undefined) return undefined;
   const { name, namespace } = book.metadata;
   if (isFenced === false) {
@@ -115,14 +132,18 @@ function fenceMissing({ metadata: { name, namespace } }: OrderBook, location: st
 }
 
 /** Returns why the order book rejects commands, if its leader waits for a check of the fences. */
-export function checkingFence({ book, members, backup }: Observed, leader: string): Explanation | undefined {
+export function checkingFence(observed: Observed, leader: string): Explanation | undefined {
+  const { book, members, backup } = observed;
   const own = members.find(({ metadata }) => metadata.name === leader);
   // A leader that is still paused for a withdrawn request needs a check next.
-  const { checkRequest, paused } = memberReport.read(own);
+  const { checkRequest, paused, hasOwnData } = memberReport.read(own);
   if (book.spec.backup === undefined || (checkRequest ?? paused) === undefined) return undefined;
-  const waiting = 'The order book rejects commands until its backup pod has checked that no standby was promoted.';
-  const remedy =
-    ' The backup pod cannot reach the backup target; see the BackedUp condition. To accept orders without the check, make sure that no standby was or will be promoted, and remove spec.backup.';
+  const conflict = conflictOf(observed);
+  if (conflict !== undefined) return explainConflict(observed, conflict);
+  const fact = hasOwnData === false ? 'its name has no earlier history' : 'no standby was promoted';
+  const waiting = `The order book rejects commands until its backup pod has checked that ${fact}.`;
+  const condition = hasOwnData === false ? fact : 'no standby was or will be promoted';
+  const remedy = ` The backup pod cannot reach the backup target; see the BackedUp condition. To accept orders without the check, make sure that ${condition}, and remove spec.backup.`;
   const hasFailed = backupReport.read(backup.lease).failedRequests !== undefined;
   return { reason: 'CheckingFence', message: hasFailed ? waiting + remedy : waiting };
 }

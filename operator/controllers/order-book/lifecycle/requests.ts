@@ -1,6 +1,7 @@
-import { bookRequests, currentHistory, type ValuesOf } from '@sluice/contract';
+import { ANY_HISTORY, bookRequests, currentHistory, type ValuesOf } from '@sluice/contract';
 import type { ConditionInput } from '@sluice/runtime';
 import { truncateMessage } from '../../sanitize-text.ts';
+import { conflictOf, currentChoice } from '../backup/ownership.ts';
 import type { Model } from '../model.ts';
 import type { Effective } from '../observed.ts';
 import { readRequests, timelineOf } from '../transition/request.ts';
@@ -24,6 +25,9 @@ const checks: Readonly<Record<RequestName, Check>> = {
   confirmRestore,
   // This is a consent, and the Accepted condition shows the value if one is needed.
   abandonStandby: () => undefined,
+  // This is a consent too, which the Ready condition asks for.
+  promoteUnconfirmed: () => undefined,
+  earlierHistory,
 };
 
 /** Returns the `RequestUnfulfilled` condition, or undefined if there is nothing to report. */
@@ -110,6 +114,15 @@ function changedTarget({ book }: Effective): Explanation | undefined {
 }
 
 const SEE_READY = 'The Ready condition says how to continue';
+
+function earlierHistory(observed: Effective): Explanation | undefined {
+  const choice = bookRequests.read(observed.book).earlierHistory;
+  if (choice === undefined) return ignored('earlierHistory', 'it is not restore/<uid>, standby/<uid> or new/<uid>');
+  const conflict = conflictOf(observed);
+  const isAnyHistory = choice.action === 'new' && choice.uid === ANY_HISTORY && conflict?.type === 'EarlierHistory';
+  if (conflict === undefined || isAnyHistory || currentChoice(observed) !== undefined) return undefined;
+  return ignored('earlierHistory', `it is not one of the current choices. ${SEE_READY}`);
+}
 
 function acceptDataLoss({ book }: Effective, { data: { stop, timeline } }: Model): Explanation | undefined {
   if (stop?.reason === 'DataLossAccepted') return undefined;

@@ -41,9 +41,10 @@ describe('two writers', options, () => {
     await until(() => east.book?.status?.timeline === 2);
     await serves(east);
     await act(west, 'promote');
-    await reaches(west, 'StandbyFails');
-    await wait(60);
-    expect([record.isServing(east), record.isServing(west)]).toEqual([true, false]);
+    await serves(west);
+    await reaches(east, 'Fenced');
+    expect(west.book?.status?.recovery?.uid).toBe(`${east.book?.metadata.uid}-2`);
+    expect(record.isServing(east)).toBe(false);
   });
 
   test('all volumes of a demoted book are replaced, and it is reapplied after the promotion', async () => {
@@ -100,9 +101,11 @@ describe('two writers', options, () => {
   });
 
   test('the primary stops seconds after its standby is created, and wakes after the promotion', async () => {
-    const { east, west, record, act, reaches, serves, createStandby } = await startSites();
+    const { user, east, west, record, act, reaches, serves } = await startSites();
     await act(east, 'hibernate');
-    await createStandby();
+    await user.createStandby(west);
+    await reaches(west, 'StandbyUnconfirmed');
+    await user.request(west, 'sluice.dev/promote-unconfirmed');
     await act(west, 'promote');
     await serves(west);
     const acknowledged = record.trace.filter((line) => line.includes('east acknowledges'));
@@ -355,9 +358,9 @@ describe('remedies', options, () => {
     await switchOver(east);
     await act(west, 'delete and reapply');
     await act(west, 'lose a volume');
-    await reaches(west, 'AlreadyPromoted');
+    await reaches(west, 'StandbyUnconfirmed');
     await until(() => east.condition('Ready')?.reason === 'StandbyStale', 400);
-    expect(await followRemedy(user, east)).toBe(true);
+    await user.request(east, 'sluice.dev/promote');
     await serves(east);
   });
 

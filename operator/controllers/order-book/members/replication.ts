@@ -17,7 +17,7 @@ import {
 import type { ConditionInput, Lease, PersistentVolumeClaim, StatefulSet } from '@sluice/runtime';
 import type { ContainerResources } from '../../children/container-resources.ts';
 import { fromField, restrictedContainer } from '../../children/pod-security.ts';
-import type { Observed } from '../observed.ts';
+import type { EffectiveBook, Observed } from '../observed.ts';
 import { quantityBytes } from '../quantity.ts';
 import { TOPOLOGY_LABELS } from './members.ts';
 
@@ -121,13 +121,21 @@ export function memberLeases(name: string, count: number): string[] {
 /**
  * Returns the annotations that give the members the desired member count and the settings of the backups, if any.
  */
-export function wantedMembers({ metadata, spec, status }: OrderBook, { members }: Size): Record<string, string> {
+export function wantedMembers(
+  { metadata, spec, status, state }: EffectiveBook,
+  { members }: Size,
+): Record<string, string> {
+  const { recovery } = spec.bootstrap ?? {};
+  // A transition replaces the data of the bootstrap, and starts a later timeline.
+  const hasInitialData = (status?.timeline ?? 1) === 1 || (state.step === 'Steady' && status?.sequence === undefined);
+  const isBootstrapped = recovery !== undefined && recovery.standby !== true && hasInitialData;
   const backupLease = spec.backup === undefined ? undefined : backupName(metadata.name);
   return leaderDirectives.write({
     wanted: members,
     backupLease,
     // The user may remove `spec.bootstrap` afterward.
     isRecovered: (spec.bootstrap ?? status?.recovery) === undefined ? undefined : true,
+    bootstrappedFrom: isBootstrapped ? (recovery.uid ?? status?.recovery?.uid ?? 'unknown') : undefined,
     fenceTimeoutSeconds: spec.backup?.fenceTimeoutSeconds,
   });
 }

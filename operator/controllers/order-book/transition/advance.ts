@@ -1,13 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type OrderBook, type PreflightCheck, standbyCheck } from '@sluice/api';
+import { type OrderBook, objectStoreUrl, type PreflightCheck, standbyCheck } from '@sluice/api';
 import { backupReport, bookRequests, currentHistory, MAX_TIMELINE } from '@sluice/contract';
 import { rfc3339 } from '@sluice/runtime';
+import { conflictOf, currentChoice } from '../backup/ownership.ts';
 import { readReport } from '../members/members.ts';
 import type { Effective } from '../observed.ts';
 import { advanceDemotion } from './demotion.ts';
 import { type Request, readRequest } from './request.ts';
 import { advanceClosing, advanceRestore } from './restore.ts';
-import { type Committed, STEADY, type Transition } from './state.ts';
+import { type Attempt, type Committed, STEADY, type Transition } from './state.ts';
 import { at, type Circumstances, ENDED, type Step } from './step.ts';
 
 // The steps of a transition. The plan acts on the stored status, so each step is recorded before anything depends on it.
@@ -19,8 +20,11 @@ export function advance(observed: Effective, circumstances: Circumstances, nowMs
   const request = readRequest(observed.book);
   const valid = request !== undefined && 'type' in request ? request : undefined;
   switch (state.step) {
-    case 'Steady':
+    case 'Steady': {
+      const choice = currentChoice(observed);
+      if (choice !== undefined && choice.action !== 'new') return adoptHistory(observed.book, choice.folder, nowMs);
       break;
+    }
     case 'Checking':
     case 'Pausing':
     case 'Demoted':
@@ -52,20 +56,38 @@ function begin(observed: Effective, request: Request, facts: Circumstances, nowM
       'An order book that has not accepted commands yet, such as a standby, cannot be restored in place or demoted. Remove the annotation.';
     return { next: STEADY, explanation: { reason: 'InvalidRequest', message } };
   }
+  if (conflictOf(observed)?.type === 'EarlierHistory') {
+    const message = 'The order book has no history of its own yet. Remove the annotation, and see the Ready condition.';
+    return { next: STEADY, explanation: { reason: 'InvalidRequest', message } };
+  }
   // A demotion has no step before `Pausing`, because released plugins take any other step for its end.
   const failed = request.type === 'Demotion' ? failedDemotionCheck(observed, facts) : undefined;
   if (failed !== undefined) {
     const reason = failed.needsUser ? 'DemotionRefused' : 'DemotionWaits';
     return { next: STEADY, explanation: { reason, message: `Nothing was paused. ${failed.problem}` } };
   }
-  const id = rfc3339(nowMs).replaceAll(/[-:Z]/g, '').replace('T', '-');
-  const timeline = Math.min((book.status?.timeline ?? 1) + 1, MAX_TIMELINE);
-  const attempt = { id, replaces: currentHistory(book), timeline };
+  const attempt = newAttempt(book, nowMs);
   const transition: Transition =
     request.type === 'Restore'
       ? { ...attempt, type: 'Restore', step: 'Checking', source: request.source }
       : { ...attempt, type: 'Demotion', step: 'Pausing' };
   return at(transition, 'The request was accepted.');
+}
+
+/**
+ * Replaces the data of an order book that has accepted no command. From an object store it continues as a standby, whose
+ * promotion fences the earlier writer. No other cluster can write to a volume, so a restore is enough there.
+ */
+function adoptHistory(book: OrderBook, folder: string, nowMs: number): Step {
+  const type = objectStoreUrl(book.spec.backup?.target) === undefined ? 'Restore' : 'Demotion';
+  const transition = { ...newAttempt(book, nowMs), type, step: 'DeletingVolumes', source: { folder } } as const;
+  return at(transition, `Continuing the history ${folder}.`);
+}
+
+function newAttempt(book: OrderBook, nowMs: number): Attempt {
+  const id = rfc3339(nowMs).replaceAll(/[-:Z]/g, '').replace('T', '-');
+  const timeline = Math.min((book.status?.timeline ?? 1) + 1, MAX_TIMELINE);
+  return { id, replaces: currentHistory(book), timeline };
 }
 
 /** Returns the first check that fails before the pause, preferring one that needs a user. */

@@ -1,5 +1,5 @@
 import { Backup } from '@sluice/api';
-import { backupDirectives, leaderDirectives, preRestoreBackupName } from '@sluice/contract';
+import { backupDirectives, bookRequests, leaderDirectives, preRestoreBackupName } from '@sluice/contract';
 import { type ConditionInput, Lease, PersistentVolumeClaim, type PlannedDelete } from '@sluice/runtime';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { SyncBackupRecords } from '../backup/backup-records.ts';
@@ -14,12 +14,17 @@ import type { Step } from './step.ts';
 /** The operator's annotations for the leader Lease and for the backup Lease. */
 export function transitionAnnotations(book: EffectiveBook): Record<'leader' | 'backup', Record<string, string>> {
   const { state } = book;
-  if (state.step === 'Steady' || isCommitted(state)) return { leader: {}, backup: {} };
+  const { earlierHistory: choice, restore } = bookRequests.read(book);
+  const ignoredHistory = choice?.action === 'new' ? choice.uid : undefined;
+  if (state.step === 'Steady' || isCommitted(state))
+    return { leader: {}, backup: backupDirectives.write({ ignoredHistory }) };
   const directives =
-    state.step === 'Closing' ? { close: state.replaces } : { restoreCheck: restoreCheckOf({ book }, state) };
+    state.step === 'Closing'
+      ? { close: state.replaces, mayUndo: restore?.force }
+      : { restoreCheck: restoreCheckOf({ book }, state) };
   return {
     leader: state.step === 'Checking' ? {} : leaderDirectives.write({ pause: state.id }),
-    backup: backupDirectives.write(directives),
+    backup: backupDirectives.write({ ...directives, ignoredHistory }),
   };
 }
 

@@ -50,10 +50,12 @@ export function advanceRestore(
  * Waits until the backup pod has closed the history. A promotion closes it with the same conditional write, so exactly
  * one of the two goes ahead.
  */
-export function advanceClosing({ backup }: Observed, current: Closing): Step {
+export function advanceClosing({ book, backup }: Observed, current: Closing): Step {
   const { fenceCheck, isFenced } = backupReport.read(backup.lease);
   const cannotClose = fenceCheck !== undefined && fenceCheck.writer === undefined;
   if (isFenced === true && fenceCheck?.writer?.isSuperseded !== true) return ENDED;
+  if (fenceCheck?.writer?.replacedLocation !== undefined && bookRequests.read(book).restore?.force !== true)
+    return ENDED;
   if (fenceCheck?.writer?.isSuperseded !== true && !cannotClose)
     return at(current, 'Waiting for the backup pod to close the backup history.');
   return at({ ...current, step: 'DeletingVolumes' }, 'The backup history is closed.');

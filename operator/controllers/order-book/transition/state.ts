@@ -7,7 +7,7 @@ type Stored = NonNullable<OrderBookStatus['transition']>;
 export type Source = NonNullable<Stored['source']>;
 
 /** What every step of one attempt has in common. */
-type Attempt = Readonly<Pick<Stored, 'id' | 'replaces' | 'timeline'>>;
+export type Attempt = Readonly<Pick<Stored, 'id' | 'replaces' | 'timeline'>>;
 
 interface Sourced extends Attempt, Readonly<Pick<Stored, 'warnings'>> {
   readonly source: Source;

@@ -57,5 +57,8 @@ test.each(['<html>Console</html>', ''])('an endpoint that returns %j for every p
   rig.target.read = async () => Buffer.from(page);
   const watch = new FenceWatch(rig.archive(), rig.clock);
   await expect(watch.check({ checkRequests: ['first'] })).rejects.toMatchObject({ code: 'SLUICE_BACKUP_UNAVAILABLE' });
-  expect(watch.annotations()).toEqual({ 'sluice.dev/fence-check-failed': 'first' });
+  expect(watch.annotations()).toEqual({
+    'sluice.dev/fence-check-failed': 'first',
+    'sluice.dev/ownership-conflict': null,
+  });
 });

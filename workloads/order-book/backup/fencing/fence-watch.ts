@@ -1,23 +1,31 @@
-import { type AnnotationPatch, backupReport, type FenceCheck, isHistoryFolder, MAX_LINEAGE } from '@sluice/contract';
+import { posix } from 'node:path';
+import {
+  type AnnotationPatch,
+  backupReport,
+  type FenceCheck,
+  isHistoryFolder,
+  MAX_LINEAGE,
+  type OwnershipConflict,
+} from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import type { Archive } from '../archive.ts';
-import { laterTimeline, previousTimeline } from '../histories.ts';
-import { type FenceState, LATER_TIMELINE } from './fence.ts';
+import { admitFirstStart, ConflictError, type FirstStart } from '../ownership/first-start.ts';
+import { isClaimed } from '../ownership/record.ts';
+import { RecordWriter } from '../ownership/writer.ts';
+import { LATER_TIMELINE } from './fence.ts';
+import { type Closing, type Inspected, inspectLineage, isPromoted } from './inspect-lineage.ts';
 import type { Writer } from './writer-notes.ts';
 
 /** What the members and the operator need from a check. */
-export interface FenceQuestions extends Omit<Writer, 'isResuming'> {
+export interface FenceQuestions extends Omit<Writer, 'isResuming'>, FirstStart, Closing {
   /** The directories of the histories that the order book's data belongs to, oldest first. */
   readonly lineage?: readonly string[];
   readonly checkRequests?: readonly string[];
-  /** Whether the current history must be closed for a restore in place. */
-  readonly isClosing?: boolean;
-  /** Whether a member has seen a fence, so that a restore in place undoes a promotion. */
-  readonly wasReplaced?: boolean;
-}
-
-interface Inspected extends FenceState {
-  readonly archive: Archive;
+  /** See `memberReport`. Each is true if any member reports it. */
+  readonly hasOwnData?: boolean;
+  readonly knowsStandby?: boolean;
+  /** The last check in the backup Lease, which an earlier process may have made. */
+  readonly lastCheck?: FenceCheck | undefined;
 }
 
 /** The interval of the checks that no member waits for. The archiver reads the current history's fence more often. */
@@ -30,83 +38,116 @@ const CHECK_MS = 15_000;
 export class FenceWatch {
   private readonly archive: Archive;
   private readonly clock: Clock;
+  private readonly writer: RecordWriter;
   private result: { readonly check: FenceCheck; readonly fenced: Archive | undefined } | undefined;
-  /** The requests of the last check, if it failed. */
-  private failedRequests: readonly string[] | undefined;
+  /** The requests of the last check, and the conflict that it found, if it failed. */
+  private failure:
+    | { readonly requests: readonly string[]; readonly conflict: OwnershipConflict | undefined }
+    | undefined;
+  private recordLostAtMs: number | undefined;
   private last = { question: '', atMs: 0 };
+  /** Why the last check could not use the ownership record, although it succeeded. */
+  recordProblem: Error | undefined;
 
   constructor(archive: Archive, clock: Clock) {
     this.archive = archive;
     this.clock = clock;
+    this.writer = new RecordWriter(archive, clock);
   }
 
   /** The annotations of the backup Lease. Until this process has checked a fence, the previous report stays. */
   annotations(): AnnotationPatch {
-    const { archive, failedRequests } = this;
+    const { archive, failure, recordLostAtMs } = this;
     const { check, fenced = archive.fence.isPresent ? archive : undefined } = this.result ?? {};
-    const failure = backupReport.patch({ failedRequests });
-    if (fenced === undefined && check === undefined) return failure;
+    const problems = backupReport.patch({ failedRequests: failure?.requests, conflict: failure?.conflict });
+    if (fenced === undefined && check === undefined) return problems;
     const { description: fenceLocation } = fenced ?? archive;
-    return { ...failure, ...backupReport.write({ isFenced: fenced !== undefined, fenceLocation, fenceCheck: check }) };
+    const isFenced = fenced !== undefined;
+    return { ...problems, ...backupReport.write({ isFenced, fenceLocation, fenceCheck: check, recordLostAtMs }) };
   }
 
   /** Resolves to whether it checked for a new question. The caller must have read the questions before the call. */
   async check(questions: FenceQuestions): Promise<boolean> {
-    const { lineage = [], checkRequests = [], stop, timeoutSeconds, isClosing } = questions;
+    const { lineage = [], checkRequests = [], stop, timeoutSeconds, isClosing, mayUndo, knowsStandby } = questions;
     const earlier = [...new Set(lineage)].filter((folder) => isHistoryFolder(folder) && folder !== this.archive.path);
-    const question = JSON.stringify([earlier, checkRequests, stop, timeoutSeconds, isClosing]);
+    const question = JSON.stringify([earlier, checkRequests, stop, timeoutSeconds, isClosing, mayUndo, knowsStandby]);
     const isNew = question !== this.last.question;
     if (!isNew && this.clock.monotonic() - this.last.atMs < CHECK_MS) return false;
     try {
+      // A published check counts as lineage, so none is published before the admission.
+      if (lineage.length === 0 && questions.hasOwnData !== true) await admitFirstStart(this.archive, questions);
       this.result = await this.answer(earlier.slice(1 - MAX_LINEAGE), questions);
     } catch (error) {
-      this.failedRequests = checkRequests;
+      this.failure = { requests: checkRequests, conflict: error instanceof ConflictError ? error.conflict : undefined };
       throw error;
     }
-    this.failedRequests = undefined;
+    this.failure = undefined;
     this.last = { question, atMs: this.clock.monotonic() };
     return isNew;
   }
 
   private async answer(earlier: readonly string[], questions: FenceQuestions): Promise<FenceWatch['result']> {
-    const { checkRequests: requests = [], timeoutSeconds, isClosing = false } = questions;
-    const running = { isResuming: requests.length > 0, timeoutSeconds };
-    const writer = { ...running, stop: await this.stopToRecord(questions) };
-    const lineage = earlier.map((folder) => this.archive.other(folder));
-    const inspectAll = () => Promise.all(lineage.map((archive) => this.inspectEarlier(archive, running)));
-    let others = await inspectAll();
-    if (isClosing && (await closeFollowed(others.flat()))) others = await inspectAll();
-    await this.archive.fence.notes.record(writer);
-    if (isClosing && !others.flat().some(isPromoted)) await this.close(questions);
-    const own = await inspect(this.archive);
-    const histories = [...others.flat(), own];
+    const { checkRequests: requests = [], timeoutSeconds, isClosing = false, wasReplaced = false } = questions;
+    const writer = { isResuming: requests.length > 0, timeoutSeconds, stop: await this.stopToRecord(questions) };
+    const { others, own } = await inspectLineage(this.archive, earlier, writer, questions);
+    const histories = [...others, own];
     const promoted = histories.findLast(isPromoted);
     const isSuperseded = own.holder === LATER_TIMELINE;
+    const hasStandby = histories.some((one) => one.hasStandby);
     // The members must also reject commands if a later timeline has closed the current history.
-    const fenced = promoted ?? (isSuperseded && !isClosing ? own : undefined);
+    const fenced =
+      histories.findLast((one) => isPromoted(one) && one.holder !== undefined) ??
+      (isSuperseded && !isClosing ? own : undefined);
+    const isWriter = promoted === undefined && !isSuperseded && !wasReplaced;
+    this.recordProblem = histories.find((one) => one.recordProblem !== undefined)?.recordProblem;
+    if (isWriter) await this.keepRecord(histories, own, earlier.at(-1), questions);
     const check: FenceCheck = {
       folders: [...earlier, this.archive.path],
       unfenced: histories.filter((one) => one !== fenced && !isPromoted(one)).map(({ archive }) => archive.description),
-      hasStandby: histories.some(({ hasStandby }) => hasStandby),
+      hasStandby,
       requests,
       ...(promoted?.successor !== undefined && { successor: promoted.successor }),
       writer: {
         ...(promoted !== undefined && { fencedFolder: promoted.archive.path }),
+        ...(promoted !== undefined && fenced === undefined && { replacedLocation: promoted.archive.description }),
         ...(writer.stop !== undefined && { stoppedAt: writer.stop.sequence }),
         ...(timeoutSeconds !== undefined && { timeoutSeconds }),
         isFollowed: own.hasStandby,
         isSuperseded,
+        isClaimed: isWriter && this.recordProblem === undefined,
       },
     };
     return { check, fenced: fenced?.archive };
   }
 
-  private async close({ wasReplaced = false }: FenceQuestions): Promise<void> {
-    const { fence } = this.archive;
-    const isUndoing = wasReplaced && (await fence.holder()) === undefined;
-    // The standby's own note may have expired with the fence, or belong to an earlier history of the data.
-    if (isUndoing && (await fence.notes.promotions()) === 0) await fence.notes.recordPromotion('unknown');
-    await fence.supersede();
+  /** Rejects if a standby may have been promoted unnoticed. Without a standby, the record is not needed to go on. */
+  private async keepRecord(
+    histories: readonly Inspected[],
+    own: Inspected,
+    predecessor: string | undefined,
+    questions: FenceQuestions,
+  ): Promise<void> {
+    const { knowsStandby = false, lastCheck, ignoredHistory } = questions;
+    const { path, description } = this.archive;
+    const hasStandby = histories.some((one) => one.hasStandby);
+    const wasCheckedBefore = lastCheck?.folders.at(-1) === path;
+    // The operator lets the target change only if there is no standby, or the user has abandoned it.
+    const hasMoved = wasCheckedBefore && !lastCheck.unfenced.includes(description);
+    if (this.recordProblem === undefined) {
+      const hasTrace = hasStandby || histories.some(({ entry }) => entry !== undefined);
+      const folder = predecessor ?? path;
+      if (knowsStandby && !hasTrace && !hasMoved && ignoredHistory !== posix.basename(folder)) {
+        const message = `A standby has followed ${this.archive.other(folder).description}, and its ownership record is missing.`;
+        throw new ConflictError({ type: 'HistoryLost', folder }, message);
+      }
+      const wasClaimed = wasCheckedBefore && !hasMoved && lastCheck.writer?.isClaimed === true;
+      if (wasClaimed && !isClaimed(own.entry)) this.recordLostAtMs = this.clock.now();
+      await this.writer.maintain({ predecessor, isFollowed: own.hasStandby, knowsStandby }).catch((error: Error) => {
+        this.recordProblem = error;
+      });
+    } else if (hasStandby || knowsStandby) {
+      throw this.recordProblem;
+    }
   }
 
   /** Members without a standby may resume while the target is unreachable, and could not take the note back. */
@@ -114,34 +155,4 @@ export class FenceWatch {
     if (stop === undefined || isClosing) return stop;
     return (await this.archive.fence.inspect()).hasStandby ? stop : undefined;
   }
-
-  /** Inspects an earlier history of the data, and the timeline that has continued it elsewhere, if any. */
-  private async inspectEarlier(archive: Archive, writer: Writer): Promise<Inspected[]> {
-    const isOwnTimeline = previousTimeline(this.archive.history, [archive.history]) !== undefined;
-    if (!isOwnTimeline) await archive.fence.notes.record(writer);
-    else if ((await archive.fence.holder()) === undefined) await archive.fence.supersede();
-    const inspected = await inspect(archive);
-    if (isOwnTimeline || inspected.holder !== LATER_TIMELINE) return [inspected];
-    const later = laterTimeline(archive.history, await archive.siblings());
-    return later === undefined ? [inspected] : [inspected, await inspect(archive.sibling(later))];
-  }
-}
-
-/**
- * Closes the earlier histories from which a standby could still be promoted, and resolves to whether there were any. A
- * restore in place deletes the volumes, and with them the record that their fences apply to this order book.
- */
-async function closeFollowed(histories: readonly Inspected[]): Promise<boolean> {
-  if (histories.some(isPromoted)) return false;
-  const open = histories.filter(({ holder, hasStandby }) => holder === undefined && hasStandby);
-  for (const { archive } of open) await archive.fence.supersede();
-  return open.length > 0;
-}
-
-async function inspect(archive: Archive): Promise<Inspected> {
-  return { archive, ...(await archive.fence.inspect()) };
-}
-
-function isPromoted({ holder }: FenceState): boolean {
-  return holder !== undefined && holder !== LATER_TIMELINE;
 }

@@ -14,6 +14,11 @@ const ABSENT_NAME = 'fence-absent';
 /** The holder of a fence with which an order book has closed its own history, to continue on a later timeline. */
 export const LATER_TIMELINE = 'later-timeline';
 
+/** Whether the holder of a fence is another order book. */
+export function isPromotion(holder: string | undefined): boolean {
+  return holder !== undefined && holder !== LATER_TIMELINE;
+}
+
 export interface FenceState {
   /** The recovery ID of a promoted standby, or `LATER_TIMELINE`. Undefined while the history is open. */
   readonly holder: string | undefined;
@@ -44,7 +49,7 @@ export class Fence {
       const message = `${this.target.description} returns content for an object that does not exist. Check that the endpoint is the API of the store, and not its web console or a proxy's error page.`;
       throw new CodedError(errors.backupUnavailable, message);
     }
-    this.isPresent = holder !== undefined && holder !== LATER_TIMELINE;
+    this.isPresent = isPromotion(holder);
     return holder;
   }
 

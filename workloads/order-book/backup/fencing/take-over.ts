@@ -1,4 +1,5 @@
 import type { Archive } from '../archive.ts';
+import { entryOf } from '../ownership/record.ts';
 import type { Restored } from '../restore.ts';
 
 /** More commands than a primary can accept in two hours at a million per second. */
@@ -16,12 +17,24 @@ export function skipUnarchived(restored: Restored, undone: number): Restored {
   return { ...restored, sequence: toSequence };
 }
 
+/** Returns the sequence number to which `skipUnarchived` moves an order book at `sequence`. */
+export function skippedSequence(sequence: number, undone: number): number {
+  return sequence + (1 + undone) * UNARCHIVED_COMMANDS;
+}
+
+/** Returns the number of ID ranges after the restored state that undone promotions from `archive` may have used. */
+export async function undoneRanges({ exchange }: Restored, archive: Archive, promotions: number): Promise<number> {
+  const floor = entryOf(await archive.ownership.read(), archive.path)?.floor ?? 0;
+  return Math.max(promotions, Math.ceil((floor - exchange.sequence) / UNARCHIVED_COMMANDS));
+}
+
 /**
  * Returns the result of a restore in place, with the skip if the members of `replaced` were lost instead of paused, or
  * if the restore undoes a promotion.
  */
 export async function afterReplaced(restored: Restored, replaced: Archive): Promise<Restored> {
   const { hasStopped } = await replaced.fence.notes.read((await replaced.contents()).end);
-  const undone = await replaced.fence.notes.promotions();
-  return hasStopped && undone === 0 ? restored : skipUnarchived(restored, undone);
+  const promotions = await replaced.fence.notes.promotions();
+  if (promotions > 0) return skipUnarchived(restored, await undoneRanges(restored, replaced, promotions));
+  return hasStopped ? restored : skipUnarchived(restored, 0);
 }

@@ -2,8 +2,10 @@ import {
   backupDirectives,
   backupErrors,
   backupReport,
+  type FenceCheck,
   type RestoreCheck,
   type RestoreCheckResult,
+  type ValuesOf,
 } from '@sluice/contract';
 import type { ShutdownStep } from '@sluice/kit';
 import { pause } from '@sluice/runtime/clock';
@@ -73,8 +75,9 @@ export class BackupService {
   /** The backup state that the Lease held when this process started. */
   private inherited: Backups | undefined;
   private members = noMembers;
-  /** The histories of the last check in the Lease. They outlive the members' volumes. */
-  private checkedFolders: readonly string[] = [];
+  /** The last check in the Lease. Its histories outlive the members' volumes. */
+  private lastCheck: FenceCheck | undefined;
+  private directives: ValuesOf<typeof backupDirectives> = backupDirectives.decode({});
   private isClosing = false;
   private isFollowing = false;
   /** Whether a result is waiting that the members or the operator have requested. */
@@ -244,9 +247,10 @@ export class BackupService {
     });
     this.members = await leases.members();
     this.reportedMs = clock.monotonic();
-    const { requests = [], restoreCheck, close } = backupDirectives.decode(annotations);
+    this.directives = backupDirectives.decode(annotations);
+    const { requests = [], restoreCheck, close } = this.directives;
     this.isClosing = close === archive.history;
-    this.checkedFolders = backupReport.decode(annotations).fenceCheck?.folders ?? this.checkedFolders;
+    this.lastCheck = backupReport.decode(annotations).fenceCheck ?? this.lastCheck;
     this.leader.observe(this.members, requests);
     if (this.archiver !== undefined) this.compare(this.archiver);
     this.restoreChecked ??= backupReport.decode(annotations).restoreChecked;
@@ -259,9 +263,11 @@ export class BackupService {
   }
 
   private async checkFences(): Promise<void> {
-    const { members, checkedFolders, isClosing } = this;
-    const lineage = [...checkedFolders, ...(members.lineage ?? [])];
-    if (await this.fences.check({ ...members, lineage, isClosing })) this.hasNews = true;
+    const { members, lastCheck, isClosing, fences } = this;
+    const { mayUndo, ignoredHistory } = this.directives;
+    const lineage = [...(lastCheck?.folders ?? []), ...(members.lineage ?? [])];
+    if (await fences.check({ ...members, lineage, lastCheck, isClosing, mayUndo, ignoredHistory })) this.hasNews = true;
+    if (fences.recordProblem !== undefined) throw fences.recordProblem;
   }
 
   private async checkRestore(): Promise<void> {

@@ -3,6 +3,7 @@ import { type KubeClient, Lease } from '@sluice/runtime/kube';
 
 export interface StandbyDirectives {
   readonly isPromotionRequested: boolean;
+  readonly mayPromoteUnconfirmed?: boolean | undefined;
   readonly shape: DataShape | undefined;
 }
 
@@ -27,7 +28,8 @@ export function reportToLease(
       await client.replace(Lease, { ...lease, metadata }, timeout);
     }
     // The recovery ID starts with the OrderBook's UID. A Lease from a cluster backup names an earlier UID.
-    const { promote, shape } = leaderDirectives.read(lease);
-    return { isPromotionRequested: promote !== undefined && report.recoveryId.startsWith(`${promote}-`), shape };
+    const { promote, mayPromoteUnconfirmed, shape } = leaderDirectives.read(lease);
+    const isPromotionRequested = promote !== undefined && report.recoveryId.startsWith(`${promote}-`);
+    return { isPromotionRequested, mayPromoteUnconfirmed, shape };
   };
 }

@@ -122,6 +122,7 @@ describe('a standby', () => {
 
   test('loses to another that is promoted at the same time', async () => {
     const both = [startStandby('a'), startStandby('b')];
+    await settle();
     // Hold both writes until each standby has seen that there is no fence.
     const held = Promise.withResolvers<void>();
     rig.target.before = (operation, name) => operation === 'write' && name === FENCE && held.promise;

@@ -1,22 +1,21 @@
+import { hash } from 'node:crypto';
 import type { DataShape, RecoveryResult } from '@sluice/contract';
-import { CodedError } from '@sluice/kit';
 import { type Clock, pause } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
-import { errors } from '../../errors.ts';
 import type { Archive } from '../archive.ts';
 import { checkShape } from '../check-shape.ts';
-import { LATER_TIMELINE } from '../fencing/fence.ts';
-import { skipUnarchived } from '../fencing/take-over.ts';
-import { laterTimeline } from '../histories.ts';
+import { skippedSequence, skipUnarchived, undoneRanges } from '../fencing/take-over.ts';
+import { enroll, setPredecessor, setSuccessor } from '../ownership/record.ts';
 import { resultOf } from '../recover.ts';
 import { ContinuousRestore, type Restored } from '../restore.ts';
 import { type Problem, problemOf } from '../service/lease-report.ts';
+import { type Enrollment, findPrimary, type Primary } from './primary.ts';
 import type { ReportStandby, StandbyDirectives } from './standby-lease.ts';
 
 export interface StandbyOptions {
   readonly clock: Clock;
   readonly log: Logger;
-  /** The history to start from. The standby moves on to its later timelines. */
+  /** The history to start from. The standby moves on to whichever continues it. */
   readonly archive: Archive;
   /** Identifies this standby in the fence, across restarts. */
   readonly recoveryId: string;
@@ -29,6 +28,8 @@ const LEASE_MS = 1_000;
 /** The interval between reads of the backups. It does not affect the RPO, because a promotion reads them again. */
 const FOLLOW_MS = 15_000;
 const PROMOTION_RETRY_MS = 3_000;
+/** How long a standby that has enrolled looks for the primary's acknowledgement at the shorter interval. */
+const ACKNOWLEDGEMENT_MS = 60_000;
 /** How often the standby checks that it could write the fence, so that a revoked permission shows before a disaster. */
 const VERIFY_TARGET_MS = 3_600_000;
 /** Added to the primary's timeout for the commands that it has in flight, and for clocks that run at different rates. */
@@ -38,16 +39,22 @@ const CLOCK_RATE = 1.1;
 /** Keeps a copy of an order book current from its backups until a promotion is requested. */
 export class Standby {
   private readonly options: StandbyOptions;
+  private readonly self: Enrollment;
   private archive: Archive;
   private copy: ContinuousRestore;
   private position: RecoveryResult | undefined;
   private problem: Problem | undefined;
   private verifiedMs = Number.NEGATIVE_INFINITY;
-  /** When this process learned that it holds the fence. */
+  private enrolledMs = Number.NEGATIVE_INFINITY;
+  private isConfirmed = true;
+  /** When this process learned that it holds the last of the fences. */
   private fencedMs: number | undefined;
 
   constructor(options: StandbyOptions) {
     this.options = options;
+    const { archive, recoveryId, ownFolder } = options;
+    const id = `${recoveryId}-${hash('sha256', archive.description).slice(0, 8)}`;
+    this.self = { id, recoveryId, ownFolder };
     this.archive = options.archive;
     this.copy = new ContinuousRestore(options.archive);
   }
@@ -57,7 +64,7 @@ export class Standby {
     const { clock, log } = this.options;
     for (let attemptedMs = Number.NEGATIVE_INFINITY; ; await pause(clock, LEASE_MS)) {
       const directives = await this.report();
-      const isUrgent = directives.isPromotionRequested || this.fencedMs !== undefined;
+      const isUrgent = directives.isPromotionRequested || this.fencedMs !== undefined || this.awaitsPrimary;
       if (clock.monotonic() - attemptedMs < (isUrgent ? PROMOTION_RETRY_MS : FOLLOW_MS)) continue;
       try {
         const promoted = await this.step(directives);
@@ -73,92 +80,98 @@ export class Standby {
   }
 
   /** Resolves to the final state if the standby is promoted. */
-  private async step({ isPromotionRequested, shape }: StandbyDirectives): Promise<Restored | undefined> {
-    const { log, recoveryId } = this.options;
-    // A promotion that has written the fence must finish, even if the request was withdrawn.
-    if (!(await this.findOpenHistory())) {
+  private async step(directives: StandbyDirectives): Promise<Restored | undefined> {
+    const { isPromotionRequested, mayPromoteUnconfirmed = false, shape } = directives;
+    const { clock, log, recoveryId } = this.options;
+    const primary = await findPrimary(this.options.archive, this.self, isPromotionRequested);
+    this.moveTo(primary.source);
+    // A promotion that has written a fence must finish, even if the request was withdrawn.
+    if (primary.unfenced.length === primary.open.length) {
+      this.fencedMs = undefined;
       // Catch up first, so that a standby that cannot take over does not stop the primary.
-      await this.follow(shape);
-      if (!isPromotionRequested || !(await this.archive.fence.acquire(recoveryId))) return undefined;
-      log.info({ backups: this.archive.description }, 'fenced the primary');
+      await this.follow(primary, shape);
+      if (!isPromotionRequested || !(primary.isConfirmed || mayPromoteUnconfirmed)) return undefined;
     }
-    return this.takeOver();
+    for (const { fence, description } of primary.unfenced) {
+      if (!(await fence.acquire(recoveryId))) return undefined;
+      this.fencedMs = clock.monotonic();
+      log.info({ backups: description }, 'fenced the primary');
+    }
+    return this.takeOver(primary);
   }
 
-  /** Moves to the primary's current timeline, and resolves to whether this standby has already fenced it. */
-  private async findOpenHistory(): Promise<boolean> {
-    for (;;) {
-      const { archive } = this;
-      const holder = await archive.fence.holder();
-      if (holder === this.options.recoveryId) return true;
-      if (holder !== undefined && holder !== LATER_TIMELINE) throw await alreadyPromoted(archive);
-      // One timeline at a time, because this standby may hold the fence of any of them.
-      const next = nextTimeline(archive.history, await archive.siblings());
-      if (next === undefined && holder === undefined) return false;
-      if (next === undefined) {
-        const message = `The primary has closed ${archive.description} to restore in place or after a data loss, and its new timeline has no backups yet. If the primary is lost, restore a new order book from the closed history.`;
-        throw new CodedError(errors.backupSuperseded, message);
-      }
-      this.archive = archive.sibling(next);
-      this.copy = new ContinuousRestore(this.archive);
-      this.position = undefined;
-      this.verifiedMs = Number.NEGATIVE_INFINITY;
-    }
+  private get awaitsPrimary(): boolean {
+    const isRecent = this.options.clock.monotonic() - this.enrolledMs < ACKNOWLEDGEMENT_MS;
+    return !this.isConfirmed && isRecent && this.fencedMs === undefined;
   }
 
-  private async follow(shape: DataShape | undefined): Promise<void> {
+  private moveTo(archive: Archive): void {
+    if (archive.path === this.archive.path) return;
+    this.archive = archive;
+    this.copy = new ContinuousRestore(archive);
+    this.position = undefined;
+    this.verifiedMs = Number.NEGATIVE_INFINITY;
+  }
+
+  private async follow({ isEnrolled, isConfirmed }: Primary, shape: DataShape | undefined): Promise<void> {
     const { clock, log } = this.options;
-    const { archive } = this;
+    const { archive, self } = this;
     const restored = await this.copy.catchUp();
     const position = resultOf(archive, restored);
     if (this.position === undefined)
       log.info({ sequence: position.sequence, backups: archive.description }, 'following the backups');
     this.position = position;
+    this.isConfirmed = isConfirmed;
     if (shape !== undefined) checkShape(restored.exchange, shape);
-    if (clock.monotonic() - this.verifiedMs < VERIFY_TARGET_MS) return;
+    if (isEnrolled && clock.monotonic() - this.verifiedMs < VERIFY_TARGET_MS) return;
     await archive.fence.verifyTarget();
+    await archive.ownership.update((record) => enroll(record, archive.path, self.id));
     this.verifiedMs = clock.monotonic();
+    if (!isEnrolled) this.enrolledMs = this.verifiedMs;
   }
 
   /** Resolves to undefined while a primary with a fence timeout may still accept commands. */
-  private async takeOver(): Promise<Restored | undefined> {
+  private async takeOver({ source, open }: Primary): Promise<Restored | undefined> {
     const { clock, ownFolder, recoveryId } = this.options;
-    const { archive } = this;
     this.fencedMs ??= clock.monotonic();
-    const restored = { ...(await this.copy.catchUp()), history: archive.history };
+    const restored = { ...(await this.copy.catchUp()), history: source.history };
     const { sequence } = restored.exchange;
-    const { hasStopped, timeoutSeconds } = await archive.fence.notes.read(sequence);
+    const notes = await Promise.all(open.map(({ fence }) => fence.notes.read(sequence)));
+    const hasStopped = notes.at(-1)?.hasStopped === true;
+    const timeoutSeconds = Math.max(...notes.map((one) => one.timeoutSeconds));
     const waitMs = hasStopped || timeoutSeconds === 0 ? 0 : CLOCK_RATE * 1_000 * timeoutSeconds + IN_FLIGHT_MS;
     if (clock.monotonic() - this.fencedMs < waitMs) return undefined;
-    await archive.fence.notes.recordPromotion(recoveryId);
-    const undone = Math.max(0, (await archive.fence.notes.promotions()) - 1);
-    await archive.fence.nameSuccessor({ folder: ownFolder, sequence });
-    return hasStopped && undone === 0 ? restored : skipUnarchived(restored, undone);
+    await source.fence.notes.recordPromotion(recoveryId);
+    const undone = await undoneRanges(restored, source, (await source.fence.notes.promotions()) - 1);
+    const isGapless = hasStopped && undone === 0;
+    const successor = { folder: ownFolder, sequence };
+    const floor = isGapless ? sequence : skippedSequence(sequence, undone);
+    for (const { fence, ownership, path } of open) {
+      await ownership.update((record) => setSuccessor(record, path, successor, floor));
+      await fence.nameSuccessor(successor);
+    }
+    await source.other(ownFolder).ownership.update((record) => setPredecessor(record, ownFolder, source.path));
+    // An order book that was restored from the source may have claimed it before the record named this one.
+    const { unfenced } = await findPrimary(this.options.archive, this.self, true);
+    if (unfenced.length > 0) return undefined;
+    return isGapless ? restored : skipUnarchived(restored, undone);
   }
 
   private async report(): Promise<StandbyDirectives> {
     const { log, recoveryId, report } = this.options;
-    const { position, problem } = this;
+    const { problem, awaitsPrimary } = this;
     try {
-      return await report({ recoveryId, position, problem, ...(this.fencedMs !== undefined && { hasFence: true }) });
+      return await report({
+        recoveryId,
+        // The standby counts as starting until the primary has had time to acknowledge it.
+        position: awaitsPrimary ? undefined : this.position,
+        problem,
+        ...(this.fencedMs !== undefined && { hasFence: true }),
+        ...(!this.isConfirmed && !awaitsPrimary && { isUnconfirmed: true }),
+      });
     } catch (error) {
       log.warn({ err: error }, 'cannot update the leader Lease; retrying');
       return { isPromotionRequested: false, shape: undefined };
     }
   }
-}
-
-function nextTimeline(history: string, histories: readonly string[]): string | undefined {
-  const latest = laterTimeline(history, histories);
-  const others = histories.filter((one) => one !== latest);
-  return latest && (nextTimeline(history, others) ?? latest);
-}
-
-async function alreadyPromoted({ fence, description, path }: Archive): Promise<CodedError> {
-  const { successor } = await fence.inspect();
-  const promoted = successor === undefined ? '' : `, and backs up to ${successor.folder}`;
-  const undo = `delete ${path}/fenced from the backup target, after which this standby continues`;
-  const otherwise = successor === undefined ? undo : `restore a new one from its backups. If it has none, ${undo}`;
-  const message = `Another standby was promoted from ${description}${promoted}. Delete this order book, and recreate it as a standby of the current primary. If the promoted order book no longer exists, ${otherwise}.`;
-  return new CodedError(errors.backupFenced, message);
 }

@@ -1,4 +1,4 @@
-import { patchAnnotations } from '@sluice/contract';
+import { backupReport, patchAnnotations } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import { ByteWriter } from '../../exchange/bytes.ts';
 import { type Command, writeCommand } from '../../exchange/command.ts';
@@ -64,7 +64,10 @@ export class SimulatedBook {
   }
 
   readonly leases: BackupServiceOptions['leases'] = {
-    members: async () => ({ pods: ['spot-0'], pins: new Set(), fingerprints: [], ...this.renew() }),
+    members: async () => {
+      const knowsStandby = backupReport.decode(this.annotations).fenceCheck?.hasStandby === true;
+      return { pods: ['spot-0'], pins: new Set(), fingerprints: [], hasOwnData: true, knowsStandby, ...this.renew() };
+    },
     report: async (changes) => {
       const before = this.annotations;
       this.annotations = patchAnnotations(before, changes);

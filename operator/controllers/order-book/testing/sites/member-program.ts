@@ -104,7 +104,7 @@ export class MemberProgram implements Program {
     await guard.admit(store);
     checkSymbols(volume.log.exchange, config.symbols);
     checkBalances(volume.log.exchange, config.balances);
-    gate.attach({ pending: 0 });
+    gate.attach({ pending: 0 }, volume.log.exchange.sequence);
     const beforeReport = (lease: Lease): void => {
       const error = guard.checkLate(lease);
       if (error === undefined) return;

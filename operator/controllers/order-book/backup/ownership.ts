@@ -1,0 +1,61 @@
+import { posix } from 'node:path';
+import { objectStoreUrl } from '@sluice/api';
+import { backupReport, bookRequests, type HistoryChoice, memberReport, type OwnershipConflict } from '@sluice/contract';
+import { truncateMessage } from '../../sanitize-text.ts';
+import type { Explanation } from '../lifecycle/explanation.ts';
+import type { EffectiveBook, Observed } from '../observed.ts';
+
+// The backup pod decides whether an order book may start; see workloads/order-book/backup/ownership. The operator reports
+// a conflict, and carries out or relays the user's choice.
+
+/** Returns the conflict for which the backup pod clears no member. */
+export function conflictOf({ book, members, backup }: Observed): OwnershipConflict | undefined {
+  const { conflict } = backupReport.read(backup.lease);
+  if (book.spec.backup === undefined || conflict?.type !== 'EarlierHistory') return book.spec.backup && conflict;
+  // A choice deletes the volumes, so the members must report that they have never accepted a command.
+  const answers = members.map((lease) => memberReport.read(lease).hasOwnData);
+  return answers.includes(false) && !answers.includes(true) ? conflict : undefined;
+}
+
+/** Returns the user's choice if it responds to the current conflict, and that conflict allows it. */
+export function currentChoice(observed: Observed): (HistoryChoice & { readonly folder: string }) | undefined {
+  const conflict = conflictOf(observed);
+  const choice = bookRequests.read(observed.book).earlierHistory;
+  if (conflict === undefined || choice?.uid !== posix.basename(conflict.folder)) return undefined;
+  return actionsFor(observed, conflict).includes(choice.action) ? { ...choice, folder: conflict.folder } : undefined;
+}
+
+/** Whether the order book is a standby only until it has taken over the history that the user has chosen to restore. */
+export function takesOver(book: EffectiveBook): boolean {
+  const { state } = book;
+  const choice = bookRequests.read(book).earlierHistory;
+  return (
+    state.step === 'Recovering' && choice?.action === 'restore' && choice.uid === posix.basename(state.source.folder)
+  );
+}
+
+export function explainConflict(observed: Observed, conflict: OwnershipConflict): Explanation {
+  const { type, folder, lastTime } = conflict;
+  const { name, namespace } = observed.book.metadata;
+  const key = bookRequests.keyOf('earlierHistory');
+  const command = (action: HistoryChoice['action']): string =>
+    `kubectl -n ${namespace} annotate ob ${name} --overwrite ${key}=${action}/${posix.basename(folder)}`;
+  if (type === 'HistoryLost') {
+    const message = `The order book rejects commands, because a standby has followed ${folder}, and the backup target no longer has that history or its ownership record. Check that spec.backup.target is unchanged. If the standby was promoted, delete this order book and its PersistentVolumeClaims, and recreate it as a standby. If it was not, delete the standby and run: ${command('new')}`;
+    return { reason: type, message: truncateMessage(message) };
+  }
+  const offers = {
+    restore: 'To continue it here, if its writer is gone',
+    standby: 'To follow it as a standby',
+    new: 'To start an unrelated history, which issues the same IDs again',
+  };
+  const state = lastTime === undefined ? 'which has no backups there' : `last backed up at ${lastTime}`;
+  const found = `The order book accepts no orders, because its name has another history in the backup target: ${folder}, ${state}.`;
+  const choices = actionsFor(observed, conflict).map((action) => `${offers[action]}: ${command(action)}`);
+  return { reason: type, message: truncateMessage([found, ...choices].join('\n')) };
+}
+
+function actionsFor({ book }: Observed, { type, lastTime }: OwnershipConflict): HistoryChoice['action'][] {
+  if (type === 'HistoryLost' || lastTime === undefined) return ['new'];
+  return objectStoreUrl(book.spec.backup?.target) === undefined ? ['restore', 'new'] : ['restore', 'standby', 'new'];
+}

@@ -1,0 +1,178 @@
+import type { OrderBookSpec } from '@sluice/api';
+import { currentHistory } from '@sluice/contract';
+import { describe, expect, test } from 'vitest';
+import { backup } from '../testing/plans.ts';
+import { startSites } from '../testing/sites/scenario.ts';
+import type { Site } from '../testing/sites/site.ts';
+
+const options = { timeout: 60_000 };
+const KEY = 'sluice.dev/earlier-history';
+
+/** Returns the annotation of one of the commands in the Ready condition. */
+function offered(site: Site, action: string) {
+  const [, value] = new RegExp(`${KEY}=(${action}/\\S+)`).exec(site.condition('Ready')?.message ?? '') ?? [];
+  expect(value, site.condition('Ready')?.message).toBeDefined();
+  return { [KEY]: value ?? '' };
+}
+
+const sequenceAt = (site: Site) => site.kubelet.members[0]?.volume.log?.exchange.sequence;
+
+describe('the cluster is lost, the standby is promoted, and Git applies the old manifest again', options, () => {
+  async function rebuild(replicas = 1) {
+    const sites = await startSites({ replicas, fenceTimeoutSeconds: 60 });
+    const { user, east, west, act, until, reaches, serves, createStandby } = sites;
+    await createStandby();
+    await user.remove(east, { withVolumes: true });
+    await act(west, 'promote');
+    await serves(west);
+    await until(() => west.book?.status?.backup !== undefined);
+    await user.reapply(east);
+    await reaches(east, 'EarlierHistory');
+    return sites;
+  }
+
+  test('it accepts no order, also after a restart, and can become a standby of the promoted book', async () => {
+    const { user, east, west, reaches, wait } = await rebuild(3);
+    east.startOutage('power', 10_000);
+    await wait(120);
+    expect([sequenceAt(east), east.condition('Stalled')?.reason]).toEqual([0, 'EarlierHistory']);
+    await user.annotate(east, offered(east, 'standby'));
+    await reaches(east, 'Standby');
+    expect(east.book?.status?.recovery?.uid).toBe(west.book?.metadata.uid);
+  });
+
+  test('a restore takes over the newest history, and stops its writer', async () => {
+    const { user, east, west, reaches, serves } = await rebuild();
+    await user.annotate(east, offered(east, 'restore'));
+    await serves(east);
+    await reaches(west, 'Fenced');
+    expect(sequenceAt(east)).toBeGreaterThan(2e10);
+  });
+
+  test('a choice that names another history is reported, and changes nothing', async () => {
+    const { user, east, reaches, wait } = await rebuild();
+    await user.annotate(east, { [KEY]: 'new/another' });
+    await reaches(east, 'RequestIgnored', 'RequestUnfulfilled');
+    await wait(60);
+    expect(sequenceAt(east)).toBe(0);
+  });
+});
+
+describe('an order book is deleted with its volumes on purpose, and applied again', options, () => {
+  test.for(['offered', 'always'])('it starts a new history with the %s annotation', async (kind) => {
+    const { user, east, record, reaches, serves } = await startSites();
+    await user.remove(east, { withVolumes: true });
+    await user.reapply(east);
+    await reaches(east, 'EarlierHistory');
+    record.acceptedLoss(east);
+    await user.annotate(east, kind === 'always' ? { [KEY]: 'new/always' } : offered(east, 'new'));
+    await serves(east);
+    expect(sequenceAt(east)).toBeLessThan(10);
+  });
+
+  test('it waits while the backup target is unreachable', async () => {
+    const { user, east, reaches, wait } = await startSites();
+    await user.remove(east, { withVolumes: true });
+    east.startOutage('target', 150_000);
+    await user.reapply(east);
+    await wait(140);
+    expect(east.condition('Ready')?.message).toContain('its name has no earlier history');
+    await reaches(east, 'EarlierHistory');
+    expect(sequenceAt(east)).toBe(0);
+  });
+
+  test('it finds backups that an earlier release wrote without a record', async () => {
+    const { user, world, east, reaches, serves } = await startSites();
+    await user.remove(east, { withVolumes: true });
+    for (const name of world.target.names('ownership-')) world.target.objects.delete(name);
+    await user.reapply(east);
+    await reaches(east, 'EarlierHistory');
+    await user.annotate(east, offered(east, 'restore'));
+    await serves(east);
+    expect(sequenceAt(east)).toBeGreaterThan(1e10);
+  });
+});
+
+test('spec.bootstrap stays in the manifest, and the restored book is lost and applied again', options, async () => {
+  const { user, east, record, until, reaches, serves, wait } = await startSites();
+  const uid = currentHistory(east.book ?? { metadata: {} });
+  const { target, encryption } = backup;
+  const bootstrap = { recovery: { orderBookName: 'spot', uid, target, encryption } };
+  await user.remove(east, { withVolumes: true });
+  record.acceptedLoss(east);
+  await user.reapply(east, (spec) => ({ ...spec, bootstrap }) as OrderBookSpec);
+  await serves(east);
+  await until(() => east.book?.status?.backup !== undefined);
+  await wait(60);
+  const restoredUid = east.book?.metadata.uid;
+  await user.remove(east, { withVolumes: true });
+  await user.reapply(east);
+  await reaches(east, 'EarlierHistory');
+  await user.edit(east, ({ bootstrap: _, ...spec }) => spec);
+  east.startOutage('power', 10_000);
+  await wait(100);
+  expect(record.isServing(east)).toBe(false);
+  await user.annotate(east, offered(east, 'restore'));
+  await serves(east);
+  expect(east.book?.status?.recovery?.uid).toBe(restoredUid);
+});
+
+describe('the primary is down from before a promotion until a bucket rule has expired', options, () => {
+  async function returnAfter(isExpired: (name: string) => boolean) {
+    const sites = await startSites();
+    const { world, east, west, act, serves, createStandby } = sites;
+    await createStandby();
+    east.startOutage('power', 150_000);
+    await act(west, 'promote');
+    await serves(west);
+    for (const name of world.target.names('east/').filter(isExpired)) world.target.objects.delete(name);
+    return sites;
+  }
+
+  test('its history: the record fences it', async () => {
+    const { east, record, reaches } = await returnAfter((name) => !name.includes('ownership-'));
+    await reaches(east, 'FenceMissing');
+    expect(record.isServing(east)).toBe(false);
+  });
+
+  test('its history and the record: it waits for a decision', async () => {
+    const { east, record, reaches } = await returnAfter(() => true);
+    await reaches(east, 'HistoryLost');
+    expect(record.isServing(east)).toBe(false);
+  });
+});
+
+test('an undo stops the promoted book if that returns', options, async () => {
+  const { user, world, east, west, record, act, reaches, serves, createStandby } = await startSites();
+  await createStandby();
+  await act(west, 'promote');
+  await serves(west);
+  await reaches(east, 'Fenced');
+  west.startOutage('power', 150_000);
+  for (const name of world.target.names('/fenced')) world.target.objects.delete(name);
+  await reaches(east, 'FenceMissing');
+  record.undidPromotion(east);
+  await user.restore(east, sequenceAt(east) ?? 0, { force: true });
+  await serves(east);
+  await reaches(west, 'Fenced');
+  expect(record.isServing(west)).toBe(false);
+});
+
+test('a book without a standby keeps serving when its record is lost or damaged, and says so', options, async () => {
+  const { world, east, until, serves } = await startSites({ fenceTimeoutSeconds: 60 });
+  for (const name of world.target.names('ownership-')) world.target.objects.delete(name);
+  await until(() => east.condition('BackedUp')?.message.includes('had lost the ownership record') === true);
+  await world.target.write('east/spot/ownership-0000000099', Buffer.from('<html>'));
+  east.startOutage('power', 10_000);
+  await until(() => east.condition('BackedUp')?.message.includes('ownership-0000000099') === true);
+  await serves(east);
+});
+
+test('a standby follows a primary that is recreated under another UID', options, async () => {
+  const { east, west, act, until, serves, createStandby } = await startSites();
+  await createStandby();
+  await act(east, 'delete and reapply');
+  await serves(east);
+  await until(() => west.book?.status?.recovery?.uid === east.book?.metadata.uid);
+  expect(west.condition('Ready')?.reason).toBe('Standby');
+});

@@ -1,0 +1,125 @@
+import { isHistoryFolder, isSuccessor, parseJson, propertiesOf, type Successor } from '@sluice/contract';
+
+// The ownership record of one namespace and name in a backup target, and the changes to it as pure functions.
+// See docs/development/decisions/0040-standby-and-fence.md.
+
+export const OWNERSHIP_FORMAT = 1;
+const MAX_HISTORIES = 200;
+const MAX_STANDBYS = 16;
+
+export interface OwnershipRecord {
+  /** Oldest first. Several can be open, because unrelated order books may share a name and a target. */
+  readonly histories: readonly HistoryEntry[];
+}
+
+export interface HistoryEntry {
+  /** The directory of the history: `<namespace>/<name>/<uid>`. */
+  readonly folder: string;
+  /** Increases with each writer of this name. It is 0 until the writer has claimed the history, which earlier releases never do. */
+  readonly epoch: number;
+  /** Order IDs up to this one may have been issued, even if the backups of this history end earlier. */
+  readonly floor: number;
+  /** The history whose data this one continues. */
+  readonly predecessor?: string | undefined;
+  /** The order book that has replaced the writer, which must not accept commands again. */
+  readonly successor?: Successor | undefined;
+  readonly standbys: readonly StandbyEntry[];
+}
+
+export interface StandbyEntry {
+  readonly id: string;
+  /** Set by the writer, which proves that it reads the record in which the standby has enrolled. */
+  readonly isAcknowledged: boolean;
+}
+
+export const EMPTY_RECORD: OwnershipRecord = { histories: [] };
+
+export function encodeRecord({ histories }: OwnershipRecord): string {
+  return JSON.stringify({ formatVersion: OWNERSHIP_FORMAT, histories });
+}
+
+export function decodeRecord(text: string): OwnershipRecord | 'later-version' | 'malformed' {
+  const { formatVersion, histories } = propertiesOf(parseJson(text));
+  if (typeof formatVersion === 'number' && formatVersion > OWNERSHIP_FORMAT) return 'later-version';
+  const isValid = formatVersion === OWNERSHIP_FORMAT && Array.isArray(histories) && histories.every(isEntry);
+  return isValid ? { histories } : 'malformed';
+}
+
+function isEntry(value: unknown): value is HistoryEntry {
+  const { folder, epoch, floor, predecessor, successor, standbys } = propertiesOf(value);
+  return (
+    isHistoryFolder(folder) &&
+    Number.isSafeInteger(epoch) &&
+    Number.isSafeInteger(floor) &&
+    (predecessor === undefined || isHistoryFolder(predecessor)) &&
+    (successor === undefined || isSuccessor(successor)) &&
+    Array.isArray(standbys) &&
+    standbys.every((standby) => typeof propertiesOf(standby).id === 'string')
+  );
+}
+
+export function entryOf({ histories }: OwnershipRecord, folder: string): HistoryEntry | undefined {
+  return histories.find((entry) => entry.folder === folder);
+}
+
+export function isClaimed(entry: HistoryEntry | undefined): boolean {
+  return entry !== undefined && entry.epoch > 0;
+}
+
+/** Returns the history that was claimed last. */
+export function newestEntry({ histories }: OwnershipRecord): HistoryEntry | undefined {
+  return histories.toSorted((a, b) => a.epoch - b.epoch).at(-1);
+}
+
+/** Records the writer of `folder`, unless it is recorded already. */
+export function claim(record: OwnershipRecord, folder: string, predecessor: string | undefined): OwnershipRecord {
+  const epoch = (newestEntry(record)?.epoch ?? 0) + 1;
+  return change(record, folder, (entry) =>
+    isClaimed(entry) ? {} : { epoch, predecessor: entry.predecessor ?? predecessor },
+  );
+}
+
+export function enroll(record: OwnershipRecord, folder: string, id: string): OwnershipRecord {
+  return change(record, folder, ({ standbys }) =>
+    standbys.some((standby) => standby.id === id)
+      ? {}
+      : { standbys: [...standbys, { id, isAcknowledged: false }].slice(-MAX_STANDBYS) },
+  );
+}
+
+export function acknowledgeStandbys(record: OwnershipRecord, folder: string): OwnershipRecord {
+  return change(record, folder, ({ standbys }) => ({
+    standbys: standbys.map(({ id }) => ({ id, isAcknowledged: true })),
+  }));
+}
+
+/** A standby that still exists enrolls again. */
+export function forgetStandbys(record: OwnershipRecord, folder: string): OwnershipRecord {
+  return change(record, folder, () => ({ standbys: [] }));
+}
+
+/** Records who has replaced the writer of `folder`, or that this was undone. The floor never decreases. */
+export function setSuccessor(
+  record: OwnershipRecord,
+  folder: string,
+  successor: Successor | undefined,
+  floor: number,
+): OwnershipRecord {
+  return change(record, folder, (entry) => ({ successor, floor: Math.max(entry.floor, floor) }));
+}
+
+export function setPredecessor(record: OwnershipRecord, folder: string, predecessor: string): OwnershipRecord {
+  return change(record, folder, () => ({ predecessor }));
+}
+
+function change(
+  record: OwnershipRecord,
+  folder: string,
+  changesOf: (entry: HistoryEntry) => Partial<HistoryEntry>,
+): OwnershipRecord {
+  const existing = entryOf(record, folder);
+  const entry = existing ?? { folder, epoch: 0, floor: 0, standbys: [] };
+  const changed = { ...entry, ...changesOf(entry) };
+  if (existing === undefined) return { histories: [...record.histories, changed].slice(-MAX_HISTORIES) };
+  return { histories: record.histories.map((one) => (one === existing ? changed : one)) };
+}

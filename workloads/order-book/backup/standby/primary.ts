@@ -1,0 +1,93 @@
+import { CodedError } from '@sluice/kit';
+import { errors } from '../../errors.ts';
+import type { Archive } from '../archive.ts';
+import { LATER_TIMELINE } from '../fencing/fence.ts';
+import { isClaimed, type StandbyEntry } from '../ownership/record.ts';
+import { type Follower, type Link, restorableRange, successionOf } from '../ownership/succession.ts';
+
+export interface Enrollment extends Follower {
+  /** Identifies the standby and its target in the ownership record. A replica of the target has another ID. */
+  readonly id: string;
+}
+
+/** The current primary of an order book, as its standby finds it in the backup target. */
+export interface Primary {
+  /** The history with the newest backups. */
+  readonly source: Archive;
+  /** The histories whose fences a promotion needs, oldest first, and those that the standby does not hold yet. */
+  readonly open: readonly Archive[];
+  readonly unfenced: readonly Archive[];
+  readonly isEnrolled: boolean;
+  /** False unless the primary would see a fence in this target. */
+  readonly isConfirmed: boolean;
+}
+
+/** Rejects with SLUICE_BACKUP_FENCED or SLUICE_BACKUP_SUPERSEDED if there is no history to follow. */
+export async function findPrimary(start: Archive, self: Enrollment, isPromotionRequested: boolean): Promise<Primary> {
+  const all = await successionOf(start, self);
+  const links = await followPromotions(all, self, isPromotionRequested);
+  const last = links.at(-1) as Link;
+  if (last.fence.holder === LATER_TIMELINE) {
+    const message = `The primary has closed ${last.archive.description} to restore in place or after a data loss, and its new timeline has no backups yet. If the primary is lost, restore a new order book from the closed history.`;
+    throw new CodedError(errors.backupSuperseded, message);
+  }
+  const previous = links.at(-2);
+  const lacksBackups = previous?.endsWith === 'recreation' && (await restorableRange(last.archive)) === undefined;
+  const source = lacksBackups ? previous : last;
+  // A cluster restore can bring back the volumes of a recreated order book, which know only the earlier history.
+  const open = links.filter(
+    (one) => one === last || (one.endsWith === 'recreation' && one.fence.holder !== LATER_TIMELINE),
+  );
+  const isAcknowledged = all.some((link) => enrollmentIn(link, self)?.isAcknowledged === true);
+  return {
+    source: source.archive,
+    open: open.map(({ archive }) => archive),
+    unfenced: open.filter(({ fence }) => fence.holder !== self.recoveryId).map(({ archive }) => archive),
+    isEnrolled: enrollmentIn(source, self) !== undefined,
+    // A primary of an earlier release cannot acknowledge, and must stay as easy to replace as it was.
+    isConfirmed: last.endsWith !== 'promotion' && (isAcknowledged || !isClaimed(last.entry)),
+  };
+}
+
+/** Returns the links after the last promotion of another standby. */
+async function followPromotions(
+  links: readonly Link[],
+  self: Enrollment,
+  isRequested: boolean,
+): Promise<readonly Link[]> {
+  let first = 0;
+  for (const [index, link] of links.entries()) {
+    if (link.endsWith !== 'promotion') continue;
+    const later = links.slice(index + 1);
+    const isKnown = later.some((one) => enrollmentIn(one, self) !== undefined || one.fence.holder === self.recoveryId);
+    if (!isKnown && !(await hasBackups(later))) {
+      // The user has deleted the fence, or it has expired while the promoted order book backs up elsewhere.
+      if (link.fence.holder === undefined) return links.slice(first, index + 1);
+      throw promotedWithoutBackups(link);
+    }
+    // Of two standbys that are promoted at once, the second must not go on to replace the first.
+    if (isRequested && !isKnown) throw promotedMeanwhile(link);
+    first = index + 1;
+  }
+  return links.slice(first);
+}
+
+function enrollmentIn({ entry }: Link, { id }: Enrollment): StandbyEntry | undefined {
+  return entry?.standbys.find((standby) => standby.id === id);
+}
+
+async function hasBackups(links: readonly Link[]): Promise<boolean> {
+  for (const { archive } of links) if ((await restorableRange(archive)) !== undefined) return true;
+  return false;
+}
+
+function promotedWithoutBackups({ archive: { description, path }, successor }: Link): CodedError {
+  const promoted = successor === undefined ? 'has not finished' : `has no backups in ${successor.folder} yet`;
+  const message = `Another standby was promoted from ${description}, and ${promoted}. This standby follows it as soon as it has backups in this target. If it backs up elsewhere, delete this order book, and recreate it as a standby of the current primary. If the promoted order book no longer exists, delete ${path}/fenced from the backup target, after which this standby continues.`;
+  return new CodedError(errors.backupFenced, message);
+}
+
+function promotedMeanwhile({ archive, successor }: Link): CodedError {
+  const message = `Another standby was promoted from ${archive.description}, and backs up to ${successor?.folder}. To follow that order book, remove the annotation that requests the promotion of this one.`;
+  return new CodedError(errors.backupFenced, message);
+}
