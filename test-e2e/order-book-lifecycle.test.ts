@@ -15,10 +15,9 @@ import { applyBook, leaderWith } from './fixtures/book.ts';
 import { withClient } from './fixtures/book-client.ts';
 import { brokerSettings, createBrokerSecret, readMessages, startBroker } from './fixtures/broker.ts';
 import { startBucket } from './fixtures/bucket.ts';
-import { finishClientPod, startClientPod } from './fixtures/client-pod.ts';
-import type { ClientRecord } from './fixtures/clients/recording.ts';
 import { type Cluster, conditionOf, useCluster, waitFor, withNamespace } from './fixtures/cluster.ts';
 import { applyCounter } from './fixtures/counter.ts';
+import { startRecordingClient } from './fixtures/recording-client.ts';
 
 // Each operation runs under load, and is judged by the record of a client that never retries.
 
@@ -36,35 +35,6 @@ const serving = (namespace: string, name: string, members: number) =>
 const reaches = (namespace: string, name: string, state: string) =>
   waitFor(`${name} to be ${state}`, async () => (await get(namespace, name))?.status?.state === state, 300_000);
 
-async function startClient(namespace: string, paths: Record<string, string>, pauseMs = 100) {
-  const names = Object.keys(paths);
-  const pod = await startClientPod<ClientRecord>(cluster.client, cluster.kubectl, {
-    namespace,
-    name: `client-${names[0]}`,
-    image: cluster.images['node-app'],
-    program: 'test-e2e/fixtures/clients/recording.ts',
-    env: { URLS: names.map((name) => `http://${name}:8080${paths[name]}`).join(), PAUSE_MS: String(pauseMs) },
-    labels: Object.fromEntries(names.map((name) => [`client.sluice.dev/${name}`, 'true'])),
-    cpu: '100m',
-  });
-  const count = async () => (await pod.lines()).at(-1)?.acknowledged ?? 0;
-  return {
-    async more(): Promise<void> {
-      const before = await count();
-      await waitFor('more acknowledgements', async () => (await count()) > before + 20);
-    },
-    async finish() {
-      const { failures, results } = await finishClientPod(
-        pod,
-        ({ results, ...rest }) => results && { ...rest, results },
-      );
-      console.log(`${names}: ${results.length} acknowledged, failures ${JSON.stringify(failures)}`);
-      expect(new Set(results.map(([, id]) => id)).size).toBe(results.length);
-      return { failures, results };
-    },
-  };
-}
-
 async function restingPrices(namespace: string, name: string): Promise<Set<number>> {
   const { bids } = (await withClient(namespace, name, ({ depth }) => depth(5_000))) as { bids: string[][] };
   return new Set(bids.map(([price]) => Number(price)));
@@ -80,7 +50,7 @@ test('a restore in place gives exactly the orders up to its target, and reuses n
     await serving(namespace, 'spot', 3);
     const range = () => waitFor('backups', async () => (await get(namespace, 'spot'))?.status?.backup);
     await range();
-    const client = await startClient(namespace, { spot: '/v1/orders' });
+    const client = await startRecordingClient(cluster, namespace, { spot: '/v1/orders' });
     await client.more();
     const target = await waitFor('archived orders', async () => {
       const { lastSequence, firstSequence } = await range();
@@ -139,7 +109,7 @@ test.for(['shared', 'separate'])(
         recovery: { standby: true, orderBookName: 'east', uid: (await backups('east')).uid, ...bucket.place },
       };
       await applyBook(cluster.client, { namespace, name: 'west' }, { ...specOf('west'), bootstrap });
-      const client = await startClient(namespace, { east: '/v1/orders', west: '/v1/orders' });
+      const client = await startRecordingClient(cluster, namespace, { east: '/v1/orders', west: '/v1/orders' });
       async function switchOver(from: string, to: string) {
         await reaches(namespace, to, 'Healthy standby');
         await client.more();
@@ -204,9 +174,10 @@ test('a primary that returns with a new UID after a promotion accepts no order',
     await kubectl('-n', namespace, 'delete', 'ob', 'east', '--cascade=foreground');
     const bootstrap = { recovery: { standby: true, orderBookName: 'east', uid, ...bucket.place } };
     await applyBook(client, { namespace, name: 'west' }, { storage, bootstrap });
-    await reaches(namespace, 'west', 'Healthy standby');
-    await kubectlSluice(namespace, 'book', 'promote', 'west');
-    const orders = await startClient(namespace, { east: '/v1/orders' });
+    await reaches(namespace, 'west', 'StandbyUnconfirmed');
+    await expect(kubectlSluice(namespace, 'book', 'promote', 'west')).rejects.toThrow('--force');
+    await kubectlSluice(namespace, 'book', 'promote', 'west', '--force');
+    const orders = await startRecordingClient(cluster, namespace, { east: '/v1/orders' });
     await applyBook(client, { namespace, name: 'east' }, spec);
     await reaches(namespace, 'east', 'Fenced');
     expect(await withClient(namespace, 'east', ({ place }) => place('1'))).toBe('SLUICE_FENCED');
@@ -223,7 +194,7 @@ test('a change of the StorageClass loses no order and fails no request', options
     onTestFinished(async () => void (await client.raw('DELETE', `${classes}/${namespace}`)));
     await applyBook(client, { namespace, name: 'spot' }, { replicas: 3, storage });
     await serving(namespace, 'spot', 3);
-    const orders = await startClient(namespace, { spot: '/v1/orders' });
+    const orders = await startRecordingClient(cluster, namespace, { spot: '/v1/orders' });
     const changed = { size: '600Mi', storageClassName: namespace };
     await applyBook(client, { namespace, name: 'spot' }, { replicas: 3, storage: changed });
     await waitFor(
@@ -257,8 +228,8 @@ test('replacing all pods of a three-member book and of a counter fails no reques
       );
     };
     await apply('first');
-    const requests = await startClient(namespace, { spot: '/v1/orders' }, 20);
-    const numbers = await startClient(namespace, { ids: '/v1/next' }, 20);
+    const requests = await startRecordingClient(cluster, namespace, { spot: '/v1/orders' }, 20);
+    const numbers = await startRecordingClient(cluster, namespace, { ids: '/v1/next' }, 20);
     await apply('second');
     await requests.more();
     expect([(await requests.finish()).failures, (await numbers.finish()).failures]).toEqual([{}, {}]);

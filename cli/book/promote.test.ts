@@ -19,6 +19,12 @@ test('only a working standby is promoted, even if its primary stopped long ago',
   expect(() => checkPromotion(reporting('Ready', 'False', 'StandbyStale'))).not.toThrow();
 });
 
+test('a standby that its primary has not acknowledged is promoted only with --force', () => {
+  const book = reporting('Ready', 'False', 'StandbyUnconfirmed');
+  expect(() => checkPromotion(book)).toThrow('Details.');
+  expect(() => checkPromotion(book, true)).not.toThrow();
+});
+
 test('a promotion is complete when a member leads', () => {
   expect(promotionProgress(bookWith({ members: [{ role: 'Starting' }] }))).toHaveProperty('waiting');
   expect(promotionProgress(bookWith({ members: [{ role: 'Leader' }, { role: 'Starting' }] }))).toHaveProperty('done');

@@ -10,7 +10,6 @@ import { type Bucket, startBucket } from '../fixtures/bucket.ts';
 import { bidsOf } from '../fixtures/checkers/bids.ts';
 import { QUANTITY } from '../fixtures/checkers/ledger.ts';
 import { type Drill, drill } from '../fixtures/drill.ts';
-import { kubectlSluice as attemptSluice } from '../fixtures/plugin.ts';
 import { createSecondCluster } from '../fixtures/second-cluster.ts';
 import { SiteClient } from './dr-drill/client.ts';
 import { patience, Site } from './dr-drill/site.ts';
@@ -51,7 +50,6 @@ drill(
     await using after = new SiteClient().trade(url, NEW_SITE_PRICE).count(await standby.urlOf('invoices'));
     screen.line(await during(screen, 'promotion', () => kubectlSluice(namespace, 'book', 'promote', 'spot')));
     const rtoSeconds = secondsBetween(lostAtMs, (await after.firstOrder()).atMs);
-    const refusal = await attemptSluice(namespace, ['book', 'promote', 'second']);
     await during(screen, 'three members with backups', () =>
       Promise.all(['LeaderServes', 'Restored'].map((reason) => standby.until('spot', reason))),
     );
@@ -63,7 +61,9 @@ drill(
     const bids = await bidsOf(url);
     const prices = new Set(bids.map(([price]) => Number(price)));
     const numbers = [...before.numbers, ...after.numbers];
-    const promotedAt = (await standby.until('spot', 'LeaderServes')).status?.recovery?.sequence;
+    const promoted = await standby.until('spot', 'LeaderServes');
+    const promotedAt = promoted.status?.recovery?.sequence;
+    const second = await standby.until('second', 'Standby');
     const result = {
       // The age, when the cluster was lost, of the oldest acknowledged order that the promoted book lacks.
       rpoSeconds: secondsBetween(before.orders.find(({ price }) => !prices.has(price))?.atMs ?? lostAtMs, lostAtMs),
@@ -71,14 +71,14 @@ drill(
       duplicateNumbers: numbers.length - new Set(numbers).size,
       oldSiteFenced: before.rejection === 'SLUICE_FENCED' && restore.sequence === promotedAt,
       fenceSeconds,
-      secondPromotionRefused: refusal.code === 1 && refusal.stderr.includes('AlreadyPromoted'),
+      secondStandbyFollows: second.status?.recovery?.uid === promoted.metadata.uid,
       lostAfterPromotion: acknowledged.filter(({ price }) => !prices.has(price)).length,
       duplicateOrders: bids.filter(([, quantity]) => Number(quantity) !== QUANTITY).length,
       // For comparison with the RTO: from applying a restore of the same backups to its first acknowledged order.
       restoreSeconds: restore.seconds,
     };
     context.report(result);
-    expect(result).toMatchObject({ oldSiteFenced: true, secondPromotionRefused: true });
+    expect(result).toMatchObject({ oldSiteFenced: true, secondStandbyFollows: true });
     expect(result).toMatchObject({ duplicateNumbers: 0, duplicateOrders: 0, lostAfterPromotion: 0 });
     expect(result.rpoSeconds).toBeLessThanOrEqual(RPO_SECONDS);
     expect(rtoSeconds).toBeLessThanOrEqual(RTO_SECONDS);

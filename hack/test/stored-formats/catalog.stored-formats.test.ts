@@ -4,6 +4,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { VERSION } from '@sluice/api';
 import { expect, test } from 'vitest';
 import { FORMAT as ARMED_FORMAT } from '../../../workloads/order-book/api/private/armed-file.ts';
+import { OWNERSHIP_FORMAT } from '../../../workloads/order-book/backup/ownership/record.ts';
 import { RECOVERY_FORMAT } from '../../../workloads/order-book/backup/recover.ts';
 import { FORMAT as BACKUP_FORMAT } from '../../../workloads/order-book/backup/seal.ts';
 import { FORMAT as JOURNAL_FORMAT } from '../../../workloads/order-book/log/journal/segment.ts';
@@ -35,6 +36,7 @@ const releasedVersions: Record<Format, readonly (number | string)[]> = {
   backup: upTo(BACKUP_FORMAT),
   recoveryRecord: upTo(RECOVERY_FORMAT),
   handoverRecord: upTo(HANDOVER_FORMAT),
+  ownershipRecord: upTo(OWNERSHIP_FORMAT),
   ledgerRecord: upTo(Math.max(FORMAT_VERSION, CLOSED_FORMAT)),
   counterState: upTo(STATE_FORMAT),
   gaplessTable: upTo(NUMBERS_TABLE_FORMAT),
@@ -57,6 +59,7 @@ const storedVersions: Record<Format, (path: string, bytes: Buffer) => (number | 
   backup: (_, bytes) => [bytes.readUInt8(4)],
   recoveryRecord: (path, bytes) => (path.endsWith('.recovery.json') ? numbersIn(bytes, /"formatVersion":(\d+)/g) : []),
   handoverRecord: (_, bytes) => [JSON.parse(bytes.toString()).formatVersion],
+  ownershipRecord: (_, bytes) => [JSON.parse(bytes.toString()).formatVersion],
   ledgerRecord: async (path, bytes) => {
     if (!path.endsWith('ledger.sqlite')) return numbersIn(bytes, /format-?version\\?": ?"?(\d+)/gi);
     using database = new DatabaseSync(join(await temporaryDirectory(new Map([[path, bytes]])), path));

@@ -12,6 +12,7 @@ export type Format =
   | 'backup'
   | 'recoveryRecord'
   | 'handoverRecord'
+  | 'ownershipRecord'
   | 'ledgerRecord'
   | 'counterState'
   | 'gaplessTable'
@@ -26,6 +27,7 @@ type Recipe =
   | { readonly writer: 'backup'; readonly stage: Stage }
   | { readonly writer: 'recovery-record' }
   | { readonly writer: 'handover-record' }
+  | { readonly writer: 'ownership-record' }
   | { readonly writer: 'restored-in-place' }
   // `snapshot` is the version of the snapshot within the directory, the backup or the volume.
   | { readonly writer: 'funded-book'; readonly snapshot: number }
@@ -80,6 +82,7 @@ export const catalog: readonly Fixture[] = [
   { writer: 'backup', commit: 'ded9ca9', stage: 'lifetimes', versions: { backup: [2] } },
   { writer: 'recovery-record', commit: 'ded9ca9', versions: { recoveryRecord: [1] } },
   { writer: 'handover-record', commit: '85ef266', versions: { handoverRecord: [1] } },
+  { writer: 'ownership-record', commit: '01e4501', versions: { ownershipRecord: [1] } },
   { writer: 'restored-in-place', commit: '46b5199', versions: { snapshot: [6] } },
   {
     writer: 'funded-book',

@@ -21,6 +21,7 @@ import { writeGaplessTable } from './writers/gapless-table.ts';
 import { writeHandoverRecord } from './writers/handover-record.ts';
 import { writeHistoryFees } from './writers/history-fees.ts';
 import { writeLeaseLedger } from './writers/lease-ledger.ts';
+import { writeOwnershipRecord } from './writers/ownership-record.ts';
 import { writeParquetArchive } from './writers/parquet-archive.ts';
 import { writeRaftVolume } from './writers/raft-volume.ts';
 import { writeRecoveryRecord } from './writers/recovery-record.ts';
@@ -41,6 +42,8 @@ async function write(fixture: Fixture, tree: SourceTree, directory: string): Pro
       return writeBackup(tree, directory, fixture.stage);
     case 'recovery-record':
       return writeRecoveryRecord(tree, directory);
+    case 'ownership-record':
+      return writeOwnershipRecord(tree, directory);
     case 'handover-record':
       return writeHandoverRecord(tree, directory);
     case 'restored-in-place':

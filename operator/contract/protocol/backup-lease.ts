@@ -55,6 +55,7 @@ export const backupReport = codec({
   fenceCheck: field(fenceKeys.check, fenceCheck),
   /** The members' requests, if the last check of the fences failed. */
   failedRequests: field('sluice.dev/fence-check-failed', type.list),
+  /** Why the backup pod clears no member until a user has decided, as JSON. */
   conflict: field('sluice.dev/ownership-conflict', type.json(conflictIn)),
   /** When the backup pod last found that the target had lost the record of the current history. */
   recordLostAtMs: field('sluice.dev/ownership-lost-at', type.utcTime),

@@ -32,6 +32,7 @@ export const bookRequests = codec({
   abandonStandby: field('sluice.dev/abandon-standby', type.anyText),
   /** Accepts that a promotion may not stop the primary. The value is that of `promote`. */
   promoteUnconfirmed: field('sluice.dev/promote-unconfirmed', type.anyText),
+  /** `restore/<uid>`, `standby/<uid>` or `new/<uid>`: what to do about the history that the Ready condition names. */
   earlierHistory: field('sluice.dev/earlier-history', historyChoice),
 });
 

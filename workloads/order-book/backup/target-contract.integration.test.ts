@@ -13,6 +13,7 @@ import { until } from '../log/replicated/testing/until.ts';
 import { digest } from '../log/snapshot.ts';
 import { Archiver } from './archiver.ts';
 import { archiveOf, type TargetFlags, targetOf } from './location.ts';
+import { admitFirstStart } from './ownership/first-start.ts';
 import { restore } from './restore.ts';
 import { Standby } from './standby/standby.ts';
 import type { StoredObject, Target } from './target.ts';
@@ -188,6 +189,21 @@ for (const { name, start, tags } of [
       expect(await archiveIn(flags).fence.acquire('second-request')).toBe(false);
       await expect(order()).rejects.toMatchObject(fenced);
       expect((await archiveIn(flags).fence.inspect()).successor).toEqual({ folder: 'dr/spot/first', sequence: 5 });
+      await targetOf(flags).remove('trading/spot/uid/fenced');
+      const rebuilt = admitFirstStart(archiveIn(flags).sibling('rebuilt'), {});
+      await expect(rebuilt).rejects.toMatchObject({ conflict: { type: 'EarlierHistory', folder: 'dr/spot/first' } });
+    });
+
+    test('admits one of several order books that start under one name at once', async () => {
+      const flags = flagsOf('first-start');
+      const archives = ['a', 'b', 'c', 'd'].map((uid) => archiveIn(flags).sibling(uid));
+      const outcomes = await Promise.allSettled(archives.map((archive) => admitFirstStart(archive, {})));
+      const admitted = archives.filter((_, index) => outcomes[index]?.status === 'fulfilled');
+      const { ownership } = archiveIn(flags);
+      for (let renewal = 0; renewal < 4; renewal++) await ownership.renew();
+      expect(admitted).toHaveLength(1);
+      expect((await ownership.read()).histories).toMatchObject([{ folder: admitted[0]?.path, epoch: 1 }]);
+      expect(await namesIn(targetOf(flags), 'trading/spot/')).toHaveLength(3);
     });
 
     test('reports missing or wrong credentials and a missing bucket, and picks up a corrected Secret', async () => {
