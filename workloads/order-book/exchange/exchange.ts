@@ -92,6 +92,12 @@ export interface RestoreMark {
   readonly toSequence: number;
 }
 
+/** The trade numbers after `after`, up to `through`, which a lost primary may have issued. This book has no such trades. */
+export interface SkippedTrades {
+  readonly after: number;
+  readonly through: number;
+}
+
 const PHASES: Readonly<Record<PhaseName, Phase>> = { continuous: CONTINUOUS, halted: HALTED, call: CALL };
 
 /**
@@ -109,6 +115,8 @@ export class Exchange {
   /** The epoch in which the last applied command was journaled. */
   epoch = 0;
   lastRestore: RestoreMark | undefined;
+  /** The result of the last `skipTrades`. Snapshots store it only together with `lastRestore`. */
+  skippedTrades: SkippedTrades | undefined;
   /** Whether the command that is being applied places an OCO pair. */
   isPlacingPair = false;
   readonly markets = new Map<string, Market>();
@@ -241,6 +249,18 @@ export class Exchange {
     this.markets.set(config.name, market);
     this.marketList.push(market);
     return market;
+  }
+
+  /** Skips `count` trade IDs in every market. Trade numbers are the sum of those, so they skip `count` for each market. */
+  skipTrades(count: number): void {
+    let before = 0;
+    for (const market of this.marketList) {
+      before += market.tradeSequence;
+      market.skipTradesThrough(market.tradeSequence + count);
+    }
+    // Two skips without a trade in between are one range, because a stream may still end before the first.
+    const after = this.skippedTrades?.through === before ? this.skippedTrades.after : before;
+    this.skippedTrades = { after, through: before + count * this.marketList.length };
   }
 
   /** Returns the market with this number. Markets are numbered in the order in which their symbols were configured. */

@@ -3,7 +3,7 @@ import type { Asset, Settlement } from './ledger/asset.ts';
 
 /** A trade as published. Maker and taker are order ids. */
 export interface Trade {
-  /** A gapless sequence number per symbol, starting at 1. */
+  /** A sequence number per symbol, starting at 1. It has gaps only at a restore in place or an unplanned promotion. */
   readonly sequence: number;
   /** The price in ticks, which is the maker's price. */
   readonly price: number;

@@ -14,7 +14,8 @@ export const FORMAT = 8;
 /**
  * Format 8 holds version 2 of the ledger, format 7 adds API keys and balances after the orders, and format 6 appends
  * the last restore in place. A state is written in the lowest of these formats that can hold it, so that earlier
- * versions can read it.
+ * versions can read it. The skipped trade numbers may follow the last restore. They affect no command, so earlier
+ * versions can ignore them.
  */
 export const FORMAT_WITH_FIRST_LEDGER = 7;
 export const FORMAT_WITHOUT_ACCOUNTS = 6;

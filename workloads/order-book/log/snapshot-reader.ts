@@ -127,6 +127,7 @@ class SnapshotReader {
     }
     this.each(() => (format > 3 ? this.close(reader.u32()) : this.readOrder(reader.u16())));
     if (format > 5 && !reader.done) exchange.lastRestore = { sequence: reader.u53(), toSequence: reader.u53() };
+    if (format > 5 && !reader.done) exchange.skippedTrades = { after: reader.u53(), through: reader.u53() };
     restoreHolds(exchange, this.slots);
     return exchange;
   }

@@ -116,10 +116,13 @@ function writeRiskLimits(writer: ByteWriter, { risk }: Exchange): void {
   });
 }
 
-function writeLastRestore(writer: ByteWriter, { lastRestore }: Exchange): void {
+function writeLastRestore(writer: ByteWriter, { lastRestore, skippedTrades }: Exchange): void {
   if (lastRestore === undefined) return;
   writer.u53(lastRestore.sequence);
   writer.u53(lastRestore.toSequence);
+  if (skippedTrades === undefined) return;
+  writer.u53(skippedTrades.after);
+  writer.u53(skippedTrades.through);
 }
 
 /** Only the constructor reads the exchange. */

@@ -10,6 +10,7 @@ import { logProgram } from '../../../hack/test/servers/replicated-log.ts';
 import type { BrokerServer } from '../../../hack/test/servers/server.ts';
 import { LONG_TAG } from '../../../hack/test/tier.ts';
 import { Archive } from '../backup/archive.ts';
+import { skipUnarchived } from '../backup/fencing/take-over.ts';
 import { recoverWith } from '../backup/recover.ts';
 import { restore } from '../backup/restore.ts';
 import { restoreInPlace } from '../backup/restore-in-place.ts';
@@ -26,6 +27,7 @@ import { readStream } from './testing/consumer.ts';
 const servers: Record<string, BrokerServer | undefined> = {};
 const log = createLogger('test', 'silent');
 const patiently = { timeout: 60_000 };
+const UNPLANNED = { isPlanned: false };
 let tests = 0;
 let orders = 0;
 beforeAll(async () => {
@@ -75,14 +77,14 @@ function sites(kind: string) {
       await archive(uid).writeSnapshot(point, { progress, content: encodeExchange(exchange) }, undefined);
       await archive(uid).writeWatermark(point, undefined);
     },
-    promote(from: string, to: string): Fill {
+    promote(from: string, to: string, { isPlanned = true } = {}): Fill {
       const source = archive(from);
       const own = archive(to);
       const untilPromoted = async () => {
         await source.fence.acquire(`${own.history}-request`);
         const restored = await restore(source);
         await source.fence.nameSuccessor({ folder: own.path, sequence: restored.exchange.sequence });
-        return restored;
+        return isPlanned ? restored : skipUnarchived(restored, 0);
       };
       return (directory) =>
         recoverWith(() => recordHandover({ log, own, directory }, untilPromoted), source, directory);
@@ -183,6 +185,34 @@ function switchovers(kind: string): void {
     expect(await eventsOf(both, 'shared')).toEqual({ trades, jumps: 1 });
   });
 
+  test.for([0, 1])('a shared subject continues after an unplanned promotion that loses %i trades', async (lost) => {
+    const both = sites(kind);
+    let skipped = 0;
+    await both.withBook('shared', undefined, async (book) => {
+      await serve(both, 'east')(book);
+      await trade(book, lost);
+      await drained(book);
+      skipped = 1e10 * book.store.exchange.markets.size;
+    });
+    const volume = await both.withBook('shared', both.promote('east', 'west', UNPLANNED), drained);
+    await both.withBook('shared', undefined, serve(both, 'west'), volume);
+    const trades = [...[1, 2, 3].slice(0, 2 + lost), skipped + 3, skipped + 4];
+    expect(await both.tradeNumbers('shared')).toEqual(trades);
+    expect(await eventsOf(both, 'shared')).toEqual({ trades, jumps: 1 });
+  });
+
+  test('three members continue their own subject after an unplanned promotion', { tags: LONG_TAG }, async () => {
+    const both = sites(kind);
+    let last = 0;
+    await both.withMembers('east', undefined, serve(both, 'east'));
+    await both.withMembers('west', both.promote('east', 'west'), serve(both, 'west'));
+    await both.withMembers('east', both.promote('west', 'east-2', UNPLANNED), async (book) => {
+      await serve(both, 'east-2')(book);
+      last = 1e10 * book.store.exchange.markets.size + 6;
+    });
+    expect(await both.tradeNumbers('east')).toEqual([1, 2, last - 1, last]);
+  });
+
   test('a site that made no trade between two switchovers continues its streams', async () => {
     const both = sites(kind);
     await both.withBook('east', undefined, serve(both, 'east'));
@@ -215,11 +245,13 @@ function losses(kind: string): void {
     await both.withBook('shared', undefined, serve(both, 'east'));
     const volume = await both.withBook('shared', both.promote('east', 'west'), serve(both, 'west'));
     await both.withBook(undefined, undefined, (book) => trade(book, 1).then(() => both.backUp(book, 'west')), volume);
-    await both.withBook('shared', both.promote('west', 'east-2'), (book) => stoppedWith(book, 'SLUICE_PUBLISH_GAP'));
+    await both.withBook('shared', both.promote('west', 'east-2', UNPLANNED), (book) =>
+      stoppedWith(book, 'SLUICE_PUBLISH_GAP'),
+    );
     expect(await both.tradeNumbers('shared')).toEqual([1, 2, 3, 4]);
   });
 
-  test('an unplanned promotion stops at a stream that is ahead, and continues with a new subject', async () => {
+  test('a promotion that skips no trade numbers stops at a stream that is ahead, and continues with a new subject', async () => {
     const both = sites(kind);
     await both.withBook('shared', undefined, async (book) => {
       await serve(both, 'east')(book);

@@ -39,6 +39,7 @@ export interface ThreadData {
   readonly directory: string;
   readonly symbols: readonly SymbolConfig[];
   readonly lastRestore: Exchange['lastRestore'];
+  readonly skippedTrades: Exchange['skippedTrades'];
   readonly target: FileTarget;
   readonly streams: readonly { name: StreamName; subject: string; memory: SharedArrayBuffer }[];
 }
@@ -290,6 +291,7 @@ export class Publication {
       target,
       symbols: this.symbols,
       lastRestore: this.lastRestore,
+      skippedTrades: this.exchange?.skippedTrades,
       streams: this.streams.map(({ name, subject, outbox }) => ({ name, subject, memory: outbox.progress.memory })),
     };
     const worker = new Worker(new URL(source, import.meta.url), { workerData });

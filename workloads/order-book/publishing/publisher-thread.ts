@@ -10,7 +10,7 @@ import { TradeFeed } from './trade-feed.ts';
 import { createTradeView, restoreView } from './trade-message.ts';
 
 /** The publishers run in their own thread so that broker clients and JSON encoding do not delay order processing. */
-const { directory, symbols, lastRestore, target, streams } = workerData as ThreadData;
+const { directory, symbols, lastRestore, skippedTrades, target, streams } = workerData as ThreadData;
 const port = parentPort;
 if (port === null) throw new Error('the trade publisher must run in a worker thread');
 const post = (message: FromThread): void => port.postMessage(message);
@@ -20,7 +20,7 @@ const publishers = streams.map(({ name: stream, subject, memory }) => {
   const options = { clock, directory, source, description: broker.description };
   const feed =
     stream === 'trades'
-      ? new TradeFeed({ ...options, view: createTradeView(symbols, lastRestore) })
+      ? new TradeFeed({ ...options, skippedTrades, view: createTradeView(symbols, lastRestore) })
       : new EventFeed({ ...options, symbols, lastRestore: restoreView(lastRestore) });
   return new Publisher({
     clock,

@@ -1,4 +1,5 @@
 import { errors } from '../errors.ts';
+import type { SkippedTrades } from '../exchange/exchange.ts';
 import { foreignStream, type StreamEnd, textOf } from './broker.ts';
 import { type Cursor, contradiction, type Feed, type Skip } from './feed.ts';
 import type { Handover } from './handover-record.ts';
@@ -17,6 +18,7 @@ export interface TradeFeedOptions {
   readonly description: string;
   readonly source: SharedProgress;
   readonly view: TradeView;
+  readonly skippedTrades?: SkippedTrades | undefined;
 }
 
 export class TradeFeed implements Feed {
@@ -37,7 +39,7 @@ export class TradeFeed implements Feed {
     const after = this.positionOf(end);
     // An empty stream starts with the first trade of the outbox anyway.
     if (after === 0 || after !== demoted.trades || through <= after) return undefined;
-    return { after, through, text: JSON.stringify({ trades: [], skippedThrough: String(through) }) };
+    return skipMessage(after, through);
   }
 
   async resume(end: StreamEnd): Promise<Cursor> {
@@ -49,7 +51,8 @@ export class TradeFeed implements Feed {
       const problem = `The ${description} ends at trade ${lastNumber}, but the order book has only ${written} trades`;
       throw contradiction(errors.publishAhead, problem);
     }
-    let next = lastNumber === 0 ? origin : lastNumber + 1;
+    let skip = this.skipAfterLoss(lastNumber, first);
+    let next = lastNumber === 0 ? origin : (skip?.through ?? lastNumber) + 1;
     if (next < first) throw missing(directory, next);
     if (lastTrade !== undefined && lastNumber >= first) {
       const [stored] = await this.reader.read(lastNumber, 1, written);
@@ -59,8 +62,13 @@ export class TradeFeed implements Feed {
       }
     }
     return {
-      position: () => next - 1,
+      position: () => skip?.after ?? next - 1,
       next: async (limit) => {
+        if (skip !== undefined) {
+          const message = skip;
+          skip = undefined;
+          return { message, lingerMs: 0 };
+        }
         const trades = await this.read(next, limit);
         next += trades.length;
         return trades.length === 0 ? undefined : { message: trades, lingerMs: 0 };
@@ -70,6 +78,18 @@ export class TradeFeed implements Feed {
 
   close(): Promise<void> {
     return this.reader.close();
+  }
+
+  /**
+   * Returns the message that takes a stream past the numbers that a lost primary may have issued. The stream must have
+   * every trade before them, and the outbox, which starts at `first`, every trade after them.
+   */
+  private skipAfterLoss(lastNumber: number, first: number): Skip | undefined {
+    const { skippedTrades } = this.options;
+    if (skippedTrades === undefined || lastNumber === 0) return undefined;
+    const { after, through } = skippedTrades;
+    const endsInRange = after <= lastNumber && lastNumber < through;
+    return endsInRange && first <= through + 1 ? skipMessage(lastNumber, through) : undefined;
   }
 
   /** Reads the trades of one message. A limit that no trade fits is reported even if there is no trade yet. */
@@ -96,4 +116,8 @@ export class TradeFeed implements Feed {
     }
     throw foreignStream(this.options.description, this.content);
   }
+}
+
+function skipMessage(after: number, through: number): Skip {
+  return { after, through, text: JSON.stringify({ trades: [], skippedThrough: String(through) }) };
 }

@@ -8,12 +8,12 @@ import type { OutboxTrade } from './outbox-reader.ts';
 /** A trade as the broker's consumers receive it. Amounts are decimal strings, and 64-bit numbers are strings. */
 export interface PublishedTrade {
   /**
-   * The trade number, which counts from 1 without gaps across all symbols. A consumer that has seen trade n waits for n
-   * + 1 and skips numbers up to n.
+   * The trade number, which counts from 1 across all symbols. A consumer that has seen trade n skips numbers up to n.
+   * The next is n + 1, unless `lastRestore` changes.
    */
   readonly number: string;
   readonly symbol: string;
-  /** The trade's sequence number within its symbol, which has no gaps. */
+  /** The trade's sequence number within its symbol, which has gaps only where `lastRestore` changes. */
   readonly sequence: string;
   readonly price: string;
   readonly quantity: string;
@@ -22,7 +22,7 @@ export interface PublishedTrade {
   readonly makerOrderId: string;
   readonly takerOrderId: string;
   readonly time: string;
-  /** The last restore in place before the trade. A change tells a consumer that earlier trades may have been undone. */
+  /** The last restore in place or unplanned promotion before the trade. A change tells a consumer that earlier trades may have been undone. */
   readonly lastRestore?: RestoreView;
 }
 

@@ -166,6 +166,25 @@ describe.each(['JetStream', 'Redis', 'backups'])('account events from %s', (kind
     },
   );
 
+  test.each([0, 1])('continue after an unplanned promotion that has lost %i trades', async (lost) => {
+    const rig = await newHistory();
+    const before = attach(rig, rig.book);
+    await before.run({}, ...Array.from({ length: lost }, () => ({ euros: 999 })));
+    await drain(before.newTask());
+    const promoted = attach(rig, await rig.book.promote(4), before.target.subject);
+    await promoted.book.snapshot();
+    await promoted.run({ time: LATER }, { time: LATER });
+    await drain(promoted.newTask());
+    const status = await rig.get('status');
+    expect(status).not.toHaveProperty('stopped');
+    // Each of the two symbols has skipped ten billion.
+    expect(status).toMatchObject({ gaps: [], lastTrade: '20000000003' });
+    expect([await position(rig), await tradedValue(rig)].map(Number)).toEqual([1.5, 150]);
+    await expectOrdersOf(rig, promoted.book);
+    const page = await rig.request('/api/v3/historicalTrades?symbol=BTCEUR&fromId=2');
+    expect(page.json()).toMatchObject([{ id: 10_000_000_002 }, { id: 10_000_000_003 }]);
+  });
+
   test('stop if they belong to another book, which shares no command', onOneSource, async () => {
     const rig = await newHistory();
     const [own, other] = [attach(rig, rig.book), attach(rig, new ArchivedBook())];

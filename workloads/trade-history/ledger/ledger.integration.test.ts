@@ -84,6 +84,19 @@ test('Deposit, trade, withdraw, then explain the balance', async () => {
   expect(await findings(rig)).toEqual([]);
 });
 
+test('after an unplanned promotion, the balances reconcile and the lost trade keeps its number to itself', async () => {
+  const rig = await traded();
+  await rig.book.append(trade({ euros: 999 }));
+  await rig.ingest();
+  const book = await rig.book.promote(13);
+  await book.snapshot();
+  await book.append(trade());
+  await drain(rig.newBackupsTask({ book }));
+  expect(await findings(rig, book)).toEqual([]);
+  const { entries } = await rig.get('statement?asset=BTC&order=asc', 'bob');
+  expect(entries).toMatchObject([{ type: 'deposit' }, { tradeNumber: '1' }, { tradeNumber: '20000000002' }]);
+});
+
 test('only an administrator reads the statement or a transfer of another account', async () => {
   const rig = await traded();
   const paths = ['statement?account=bob', 'statement.csv?account=bob', 'transfers/w1'];

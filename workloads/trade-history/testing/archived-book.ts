@@ -1,4 +1,5 @@
 import { Archive, type Progress } from '../../order-book/backup/archive.ts';
+import { skipUnarchived } from '../../order-book/backup/fencing/take-over.ts';
 import { restore } from '../../order-book/backup/restore.ts';
 import { restoreInPlace } from '../../order-book/backup/restore-in-place.ts';
 import { MemoryTarget } from '../../order-book/backup/testing/memory-target.ts';
@@ -39,6 +40,12 @@ export class ArchivedBook {
   async restoreInPlace(toSequence: number, source: ArchivedBook = this): Promise<ArchivedBook> {
     await this.confirm(0);
     const { exchange } = await restoreInPlace(source.archive, { toSequence }, this.archive);
+    return new ArchivedBook(exchange, this.target, this.timeline + 1);
+  }
+
+  /** Returns the book of an unplanned promotion that has lost the commands after `toSequence`. It has no snapshot yet. */
+  async promote(toSequence: number): Promise<ArchivedBook> {
+    const { exchange } = skipUnarchived(await restore(this.archive, { toSequence }), 0);
     return new ArchivedBook(exchange, this.target, this.timeline + 1);
   }
 

@@ -33,8 +33,10 @@ function startStandby(uid = 'a', keys?: Keyring) {
   void new Standby({ ...options, recoveryId: `${uid}-request`, ownFolder: `ns/spot/${uid}` })
     .untilPromoted()
     .then(({ exchange }) => {
-      // Take back the skip of the sequence numbers, to compare the state with the primary's.
-      exchange.sequence = exchange.lastRestore?.toSequence ?? exchange.sequence;
+      // Take back the skip of the sequence numbers and trade IDs, to compare the state with the primary's.
+      const skipped = exchange.sequence - (exchange.lastRestore?.toSequence ?? exchange.sequence);
+      exchange.sequence -= skipped;
+      for (const market of exchange.markets.values()) market.tradeSequence -= skipped;
       exchange.lastRestore = undefined;
       standby.promoted = digest(exchange);
     });

@@ -1,0 +1,48 @@
+import { expect, test } from 'vitest';
+import { Exchange } from '../../exchange/exchange.ts';
+import { listing, place } from '../../exchange/testing/command-flow.ts';
+import { tradesOf } from '../../exchange/trade-count.ts';
+import { decodeExchange, encodeExchange } from '../../log/snapshot.ts';
+import type { Restored } from '../restore.ts';
+import { skipUnarchived } from './take-over.ts';
+
+/** Makes one trade in each symbol, and returns their IDs and numbers. */
+function tradeEverywhere(exchange: Exchange): string[] {
+  return Array.from(exchange.markets, ([symbol, market]) => {
+    exchange.apply(place({ symbol, account: 'seller', side: 1 }), 1);
+    exchange.apply(place({ symbol, account: 'buyer' }), 1);
+    return [`${symbol}-${market.latestTrades(1)[0]?.sequence}`, `number ${tradesOf(exchange)}`];
+  }).flat();
+}
+
+function listedBook(): Exchange {
+  const exchange = new Exchange();
+  for (const command of listing) exchange.apply(command, 1);
+  return exchange;
+}
+
+/** Returns the book that starts from a backup of `primary`. Its members read the skip from a snapshot. */
+function takeOver(primary: Exchange, undone = 0): Exchange {
+  const restored = { exchange: decodeExchange(encodeExchange(primary)) } as Restored;
+  return decodeExchange(encodeExchange(skipUnarchived(restored, undone).exchange));
+}
+
+test.for([false, true])('no trade ID or number is issued twice (the backups have trades: %s)', (hasTrades) => {
+  const primary = listedBook();
+  const archived = hasTrades ? tradeEverywhere(primary) : [];
+  const promoted = takeOver(primary);
+  const afterUndo = takeOver(primary, 1);
+  const issued = [...archived, ...[primary, promoted, afterUndo].flatMap(tradeEverywhere)];
+  expect([...new Set(issued)]).toEqual(issued);
+});
+
+test('the skipped trade numbers extend over a second promotion, unless a trade lies between the two', () => {
+  const primary = listedBook();
+  tradeEverywhere(primary);
+  const promoted = takeOver(primary);
+  // Each of the two symbols has one trade, and skips ten billion.
+  expect(promoted.skippedTrades).toEqual({ after: 2, through: 2e10 + 2 });
+  expect(takeOver(promoted).skippedTrades).toEqual({ after: 2, through: 4e10 + 2 });
+  tradeEverywhere(promoted);
+  expect(takeOver(promoted).skippedTrades).toEqual({ after: 2e10 + 4, through: 4e10 + 4 });
+});
