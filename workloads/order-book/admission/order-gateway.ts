@@ -3,6 +3,7 @@ import { countWith, observeWith } from '@sluice/runtime/telemetry';
 import { errors } from '../errors.ts';
 import type { Command, PlaceCommand } from '../exchange/command.ts';
 import type { Executed, Outcome } from '../exchange/exchange.ts';
+import type { Market } from '../exchange/market.ts';
 import type { Order } from '../exchange/order.ts';
 import { createPlacement } from '../exchange/placement.ts';
 import type { Trade } from '../exchange/trade.ts';
@@ -56,15 +57,21 @@ export interface OrderGateway {
 
 export function createOrderGateway(admission: Admission): OrderGateway {
   const { work } = admission;
-  const { clock, exchange } = admission.options;
+  const { clock, exchange, listed } = admission.options;
   const submit = submitter(admission);
   const order = createPlacement();
   const limit = createPlacement();
+  /** A leader lists its symbols only once it may accept commands. Until then, they are not unknown, but unavailable. */
+  const marketFor = (symbol: string): Market => {
+    if (exchange.markets.has(symbol) || !listed.has(symbol)) return marketOf(exchange, symbol);
+    const message = `The order was rejected because the order book has not started trading ${symbol} yet. Retry later.`;
+    throw new CodedError(errors.stopping, message);
+  };
   /** Parses the request into a command, and copies its terms into `order`, the reused object that admission checks. */
   const commandOf = (account: string, body: OrderRequest): PlaceCommand => {
     const { symbol } = body;
     const timeMs = clock.now();
-    const terms = parseTerms(body, marketOf(exchange, symbol), timeMs);
+    const terms = parseTerms(body, marketFor(symbol), timeMs);
     const clientOrderId = parseClientOrderId(body.clientOrderId);
     const command = { kind: 'place', timeMs, account, symbol, ...terms, clientOrderId } as const;
     exchange.fill(order, command);
@@ -84,7 +91,7 @@ export function createOrderGateway(admission: Admission): OrderGateway {
     placeOco: async (account, body) => {
       const { symbol } = body;
       const timeMs = clock.now();
-      const legs = parseOco(body, marketOf(exchange, symbol), timeMs);
+      const legs = parseOco(body, marketFor(symbol), timeMs);
       const command = { kind: 'oco', timeMs, account, symbol, ...legs } as const;
       exchange.fillOco(order, limit, command);
       const releases: Releases = [];
