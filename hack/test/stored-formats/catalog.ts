@@ -29,6 +29,7 @@ type Recipe =
   | { readonly writer: 'handover-record' }
   | { readonly writer: 'ownership-record' }
   | { readonly writer: 'restored-in-place' }
+  | { readonly writer: 'promoted-book' }
   // `snapshot` is the version of the snapshot within the directory, the backup or the volume.
   | { readonly writer: 'funded-book'; readonly snapshot: number }
   | { readonly writer: 'funded-backup'; readonly snapshot: number }
@@ -84,6 +85,8 @@ export const catalog: readonly Fixture[] = [
   { writer: 'handover-record', commit: '85ef266', versions: { handoverRecord: [1] } },
   { writer: 'ownership-record', commit: '01e4501', versions: { ownershipRecord: [1] } },
   { writer: 'restored-in-place', commit: '46b5199', versions: { snapshot: [6] } },
+  // From version 6 on, the skipped trade numbers may follow the last restore.
+  { writer: 'promoted-book', commit: 'dbf5408', versions: { snapshot: [6] } },
   {
     writer: 'funded-book',
     commit: 'd65ff7a',

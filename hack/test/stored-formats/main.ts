@@ -23,6 +23,7 @@ import { writeHistoryFees } from './writers/history-fees.ts';
 import { writeLeaseLedger } from './writers/lease-ledger.ts';
 import { writeOwnershipRecord } from './writers/ownership-record.ts';
 import { writeParquetArchive } from './writers/parquet-archive.ts';
+import { writePromotedBook } from './writers/promoted-book.ts';
 import { writeRaftVolume } from './writers/raft-volume.ts';
 import { writeRecoveryRecord } from './writers/recovery-record.ts';
 import { writeRestoredInPlace } from './writers/restored-in-place.ts';
@@ -44,6 +45,8 @@ async function write(fixture: Fixture, tree: SourceTree, directory: string): Pro
       return writeRecoveryRecord(tree, directory);
     case 'ownership-record':
       return writeOwnershipRecord(tree, directory);
+    case 'promoted-book':
+      return writePromotedBook(tree, directory);
     case 'handover-record':
       return writeHandoverRecord(tree, directory);
     case 'restored-in-place':

@@ -23,3 +23,12 @@ test.for(fixturesOf('restored-in-place'))(
     expect(digest(store.exchange)).toBe(digest((await restoreInPlace(archive, { toSequence: 31 }, archive)).exchange));
   },
 );
+
+test.for(fixturesOf('promoted-book'))('$name opens with the trade numbers that it has skipped', async ({ name }) => {
+  const directory = await temporaryDirectory(readFixture(name).files);
+  const store = await Store.start({ directory, clock: systemClock, log: createLogger('test', 'silent') });
+  await store.close();
+  const { sequence, lastRestore, markets, skippedTrades } = store.exchange;
+  expect({ sequence, lastRestore }).toEqual({ sequence: 1e10 + 34, lastRestore: { sequence, toSequence: 34 } });
+  expect((skippedTrades?.through ?? 0) - (skippedTrades?.after ?? 0)).toBe(markets.size * 1e10);
+});
