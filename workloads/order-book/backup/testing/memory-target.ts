@@ -6,10 +6,14 @@ export type Operation = 'list' | 'read' | 'write' | 'remove';
 
 /** A backup target whose objects and requests a test can manipulate. */
 export class MemoryTarget implements Target {
-  readonly description = 'memory';
+  readonly description: string;
   readonly objects = new Map<string, Uint8Array>();
   /** Runs before each request, and can delay or fail it. */
   before: (operation: Operation, name: string) => unknown = () => undefined;
+
+  constructor(description = 'memory') {
+    this.description = description;
+  }
 
   /** Makes the matching requests fail. */
   refuse(matches: (operation: Operation, name: string) => boolean = () => true): void {

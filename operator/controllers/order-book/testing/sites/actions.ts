@@ -1,8 +1,10 @@
-import { backupName, backupReport, bookRequestKeys, leaderReport, standbyKeys, transitionKeys } from '@sluice/contract';
+import { objectStoreUrl } from '@sluice/api';
+import { bookRequestKeys, currentHistory, standbyKeys, transitionKeys } from '@sluice/contract';
 import { type KubeObject, keyOf, Lease, PersistentVolumeClaim, Pod, type Resource } from '@sluice/runtime';
-import { awaitedHistory } from '../../lifecycle/records.ts';
+import { deleteSeenFences, expireOldObjects } from './expiry.ts';
 import type { Outage } from './host.ts';
 import type { Site } from './site.ts';
+import { BUCKET, REPLICA_BUCKET } from './stores.ts';
 import { BALANCES, SYMBOLS, type User } from './user.ts';
 
 /** Something that the user does or that happens to a site. `amount`, from 0 to 1, selects a variant. */
@@ -17,34 +19,8 @@ async function remove(site: Site, resource: Resource, object: KubeObject | undef
   await site.userClient.delete(resource, keyOf(object), { preconditions: { uid: object.metadata.uid ?? '' } });
 }
 
-// Without its resource and its volumes, an order book is gone, and the same manifest creates a new one. The user and the
-// faults therefore never destroy both. The operator gets no such protection.
-
-/** Whether the manifest or one of `claims` shows that the order book has existed before. */
-function hasTrace({ book, kubelet }: Site, claims: readonly PersistentVolumeClaim[]): boolean {
-  const kept = claims.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
-  const hasData = kept.some(({ metadata }) => (kubelet.volumes.get(metadata.uid ?? '')?.length ?? 0) > 0);
-  return (
-    hasData ||
-    awaitedHistory({ claims: kept, statefulSet: undefined }) !== undefined ||
-    book?.spec.bootstrap !== undefined
-  );
-}
-
-/** Whether the resource knows nothing about its volumes yet, as just after it was applied again. */
-function isUninformed({ book, model, key }: Site): boolean {
-  const { sequence, recovery, transition, phase } = book?.status ?? {};
-  const hasReport = leaderReport.has(model.peek(Lease, { ...key, name: `${key.name}-leader` }), 'sequence');
-  return !hasReport && phase !== 'DataLost' && [sequence, recovery, transition].every((fact) => fact === undefined);
-}
-
 async function loseVolume(site: Site, claim: KubeObject | undefined): Promise<void> {
   if (claim === undefined) return;
-  const others = site.model
-    .objects(PersistentVolumeClaim)
-    .filter(({ metadata }) => metadata.uid !== claim.metadata.uid);
-  if (isUninformed(site) && !hasTrace(site, others)) return;
-  site.hasLostVolume = true;
   const pod = claim.metadata.name.replace('data-', '');
   site.kubelet.kill((name) => name === pod);
   site.kubelet.volumes.delete(claim.metadata.uid ?? '');
@@ -62,15 +38,32 @@ const storage =
   (user, site) =>
     user.edit(site, (spec) => ({ ...spec, storage: { ...spec.storage, ...change } }));
 
+/** Returns a sequence number within the backups, from the first at 0 to the last at 1. */
+function archivedSequence({ book }: Site, amount: number): number {
+  const { firstSequence = 1, lastSequence = 1 } = book?.status?.backup ?? {};
+  return Number(firstSequence) + Math.floor(amount * (Number(lastSequence) - Number(firstSequence)));
+}
+
+/** Whether `backups list` shows the current history of the site in the target of its manifest. */
+function isListed({ book, key, world }: Site): boolean {
+  const url = objectStoreUrl(book?.spec.backup?.target);
+  if (book?.status?.backup === undefined || url === undefined) return false;
+  return world.stores.at(url).names(`${key.namespace}/${key.name}/${currentHistory(book)}/snapshot-`).length > 0;
+}
+
+function changePrefix(user: User, site: Site): Promise<boolean> {
+  const target = { s3: { bucket: BUCKET, prefix: 'other', secretName: 'store' } };
+  return user.edit(site, (spec) => ({ ...spec, backup: { ...user.backup, ...spec.backup, target } }));
+}
+
+/** Git holds the last manifest of the site, with or without its `spec.bootstrap`. */
+function applyOldManifest(user: User, site: Site, amount: number): Promise<void> {
+  return amount < 0.75 ? user.reapply(site) : user.reapply(site, ({ bootstrap: _, ...spec }) => spec);
+}
+
 /** The actions by name. One that does not apply to the state of the site does nothing, so any sequence is valid. */
 export const actions = {
-  'restore in place': (user, site, amount) => {
-    const { firstSequence = 1, lastSequence = 1 } = site.book?.status?.backup ?? {};
-    return user.restore(
-      site,
-      Number(firstSequence) + Math.floor(amount * (Number(lastSequence) - Number(firstSequence))),
-    );
-  },
+  'restore in place': (user, site, amount) => user.restore(site, archivedSequence(site, amount)),
   'restore to a mistyped sequence number': (user, site) => user.restore(site, 99_999_999_999_999),
   promote: (user, site) => user.request(site, standbyKeys.promote),
   demote: (user, site) => user.request(site, transitionKeys.demote),
@@ -112,24 +105,51 @@ export const actions = {
     await user.world.until(() => false, 40 * amount);
     await user.edit(site, ({ delistedSymbols: _, ...spec }) => ({ ...spec, symbols: [...kept, ...changed] }));
   },
-  'change the backup prefix': async (user, site) => {
-    // The simulation has one store, so it cannot follow an accepted change.
-    const lease = site.model.peek(Lease, { ...site.key, name: backupName(site.key.name) });
-    const s3 = site.book?.spec.backup?.target.s3;
-    if (s3 === undefined || backupReport.read(lease).fenceCheck?.hasStandby !== true) return;
-    const target = { s3: { ...s3, prefix: 'other' } };
-    await user.edit(site, (spec) => ({ ...spec, ...(spec.backup && { backup: { ...spec.backup, target } }) }));
+  'change the backup prefix': (user, site) => changePrefix(user, site),
+  'remove spec.backup': (user, site) => user.edit(site, ({ backup: _, ...spec }) => spec),
+  'set spec.backup back': (user, site) => user.edit(site, (spec) => ({ ...spec, backup: user.backup })),
+  'retire the standby, and change the backup prefix': async (user, site) => {
+    if (site !== user.world.record.lastWriter) return;
+    await changePrefix(user, site);
+    const offer = () => /(\S+abandon-standby)=(\S+)/.exec(site.condition('Ready')?.message ?? '');
+    await user.world.until(() => offer() !== null, 10);
+    const [, key, value = ''] = offer() ?? [];
+    if (key === undefined || user.world.record.isReplaced(site)) return;
+    if (await user.remove(user.world.other(site), { withVolumes: true })) await user.annotate(site, { [key]: value });
   },
-  'expire a fence that the site has seen': async ({ world }, { kubelet }) => {
-    const locations = kubelet.members.flatMap(({ volume }) => volume.texts.get('fenced') ?? []);
-    for (const location of locations) world.target.objects.delete(`${location.split(' ')[0]}/fenced`);
+  // The manual changes the standby first. The user sometimes forgets it.
+  'rotate the encryption key': async (user, site, amount) => {
+    user.rotations++;
+    if (amount < 0.6) await user.updateKeys(user.world.other(site));
+    await user.updateKeys(site);
+  },
+  'expire a fence that the site has seen': async ({ world }, site) => deleteSeenFences(world, site),
+  'expire old objects': async ({ world }) => expireOldObjects(world),
+  'delete the ownership record': async ({ world }) => {
+    for (const store of world.stores.all) store.erase(store.records);
   },
   'correct the spec': (user, site) => user.correct(site),
   'delete and reapply': async (user, site) => {
-    if (site.hasLostVolume && !hasTrace(site, site.model.objects(PersistentVolumeClaim))) return;
     if (await user.remove(site)) await user.reapply(site);
   },
+  'restore to a new book of the same name': async (user, site, amount) => {
+    const { record } = user.world;
+    if (site !== record.lastWriter || record.isReplaced(site) || !isListed(site)) return;
+    await user.restoreAsNewBook(site, amount < 0.7 ? archivedSequence(site, amount / 0.7) : undefined);
+  },
+  'rebuild the cluster': (user, site, amount) => {
+    site.rebuild();
+    return applyOldManifest(user, site, amount);
+  },
+  'lose the cluster, promote, and rebuild it': async (user, site, amount) => {
+    const { world } = user;
+    site.rebuild();
+    await user.request(world.other(site), standbyKeys.promote);
+    await world.until(() => world.record.isServing(world.other(site)), 100 * amount);
+    await applyOldManifest(user, site, amount);
+  },
   'create the standby': (user, site) => user.createStandby(site),
+  'create the standby on a replica bucket': (user, site) => user.createStandby(site, REPLICA_BUCKET),
   'delete a pod': (_, site, amount) => remove(site, Pod, choose(site.model.objects(Pod), amount)),
   'crash a container': async (_, site, amount) => {
     const pod = choose(site.model.objects(Pod), amount);

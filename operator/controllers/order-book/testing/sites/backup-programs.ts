@@ -20,14 +20,9 @@ import type { Volume } from './raft.ts';
 const HOUR_MS = 3_600_000;
 const metrics = createMetrics(backupMetrics, new Registry());
 
-function archiveOf(process: Process, uid = process.variable(backupVariables.uid)): Archive {
-  const { namespace, book } = backupVariables;
-  return process.archive(`${process.variable(namespace)}/${process.variable(book)}/${uid}`);
-}
-
 export function backupProgram(process: Process): Program {
   const { site, client, pod } = process;
-  const archive = archiveOf(process);
+  const archive = process.archive();
   const service = BackupService.start({
     clock: process,
     log,
@@ -36,7 +31,7 @@ export function backupProgram(process: Process): Program {
     retentionMs: 24 * HOUR_MS,
     verifies: false,
     dueAfter: (timeMs) => timeMs + HOUR_MS,
-    leases: new BookLeases({ client, clock: process, namespace: site.name, book: BOOK, pod, pin: 'backup' }),
+    leases: new BookLeases({ client, clock: process, namespace: site.key.namespace, book: BOOK, pod, pin: 'backup' }),
     async connect(name, entry) {
       const member = site.kubelet.member(name);
       const replicated = member?.volume.log;
@@ -57,18 +52,19 @@ export async function recoverProgram(process: Process, volume: Volume, isStandby
   const recoveryId = process.variable(backupVariables.recoveryId) ?? '';
   if (volume.restored?.recoveryId === recoveryId) return volume.restored.result;
   if (volume.restored !== undefined || volume.log !== undefined) throw volumeInUse('/data/book');
-  const archive = archiveOf(process);
+  const archive = process.archive();
   const restored = await (isStandby ? promote(process, archive, recoveryId) : restoreFrom(process, archive));
   const result = resultOf(archive, restored);
   volume.restored = { recoveryId, result, snapshot: encodeExchange(restored.exchange) };
-  if (isStandby) process.site.world.record.promoted(process.site);
+  const { site, store } = process;
+  site.world.record.restored(site, { store, history: result.uid, exchange: restored.exchange, isPromotion: isStandby });
   return result;
 }
 
 function promote(process: Process, archive: Archive, recoveryId: string): Promise<Restored> {
   const { site, client } = process;
-  const ownFolder = `${site.name}/${BOOK}/${recoveryId.replace(/-[^-]*$/, '')}`;
-  const report = reportToLease(client, site.name, `${BOOK}-leader`);
+  const ownFolder = `${site.key.namespace}/${BOOK}/${recoveryId.replace(/-[^-]*$/, '')}`;
+  const report = reportToLease(client, site.key.namespace, `${BOOK}-leader`);
   return new Standby({ clock: process, log, archive, recoveryId, ownFolder, report }).untilPromoted();
 }
 
@@ -76,6 +72,6 @@ async function restoreFrom(process: Process, archive: Archive): Promise<Restored
   const toSequence = process.variable(backupVariables.toSequence);
   const limit = { toSequence: toSequence === undefined ? undefined : Number(toSequence) };
   const replaces = process.variable(backupVariables.replaces);
-  const replaced = replaces === undefined ? undefined : archiveOf(process, replaces);
+  const replaced = replaces === undefined ? undefined : process.archive(replaces);
   return protectedRestore(archive, { ...limit, replaced });
 }

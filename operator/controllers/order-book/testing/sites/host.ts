@@ -1,8 +1,9 @@
-import type { KubeClient, ObjectKey } from '@sluice/runtime';
+import type { KubeClient, KubeObject, ObjectKey } from '@sluice/runtime';
 import type { Clock, Random } from '@sluice/runtime/clock';
 import type { ApiServerModel, ModelWrite } from '@sluice/runtime/testing';
-import type { MemoryTarget } from '../../../../../workloads/order-book/backup/testing/memory-target.ts';
+import type { Exchange } from '../../../../../workloads/order-book/exchange/exchange.ts';
 import type { Log, Sidecars, Volume } from './raft.ts';
+import type { Store, Stores } from './stores.ts';
 
 export const BOOK = 'spot';
 
@@ -12,11 +13,12 @@ export type Outage = (typeof OUTAGES)[number];
 
 /** A site, as the programs that run there see it. */
 export interface Host {
-  /** The name of the site, and of the OrderBook's namespace there. */
   readonly name: string;
   readonly world: Environment;
   readonly clock: Clock;
+  /** The namespace and name of the OrderBook. */
   readonly key: ObjectKey;
+  readonly book: KubeObject | undefined;
   readonly model: ApiServerModel;
   /** The clients of the built-in controllers and of the pods. */
   readonly client: KubeClient;
@@ -33,11 +35,19 @@ export interface Host {
   wakeIn(ms: number): number;
 }
 
+/** What an init container has restored. */
+export interface Restore {
+  readonly store: Store;
+  readonly history: string;
+  readonly exchange: Exchange;
+  readonly isPromotion: boolean;
+}
+
 /** What both sites share. */
 export interface Environment {
   readonly clock: Clock;
   readonly random: Random;
-  readonly target: MemoryTarget;
+  readonly stores: Stores;
   /** How long each reconcile waits in the queue. A busy operator sees several changes at once. */
   readonly operatorDelayMs: number;
   readonly record: {
@@ -45,7 +55,7 @@ export interface Environment {
     written(site: Host, write: ModelWrite): void;
     startedLog(site: Host, log: Log): void;
     backsUp(log: Log, folder: string): void;
-    promoted(site: Host): void;
+    restored(site: Host, restore: Restore): void;
   };
   nextId(): string;
 }

@@ -49,8 +49,9 @@ export class Kubelet implements Part {
     return this.members.find(({ volume }) => volume.memberId.startsWith(`${pod}.`));
   }
 
-  get isBackupRunning(): boolean {
-    return [...this.sandboxes.values()].some(({ name, program }) => name.includes('backup') && program !== undefined);
+  /** The process of the backup pod, while it runs. */
+  get backup(): Process | undefined {
+    return [...this.sandboxes.values()].find(({ name }) => name.includes('backup'))?.process;
   }
 
   /** Kills the containers of the matching pods. They restart in the same pod. */
@@ -98,8 +99,8 @@ export class Kubelet implements Part {
   }
 
   private boundClaim(pod: string): string | undefined {
-    const { model, name: namespace } = this.site;
-    const claim = model.peek(PersistentVolumeClaim, { namespace, name: `data-${pod}` });
+    const { model, key } = this.site;
+    const claim = model.peek(PersistentVolumeClaim, { ...key, name: `data-${pod}` });
     const isUsable = claim?.status?.phase === 'Bound' && claim.metadata.deletionTimestamp === undefined;
     return isUsable ? claim.metadata.uid : undefined;
   }
@@ -117,7 +118,7 @@ export class Kubelet implements Part {
     const init = sandbox.initialized === undefined ? recoverContainerOf(pod) : undefined;
     const container = init ?? pod.spec?.containers[0];
     if (container === undefined) return;
-    const process = new Process(site, name, container);
+    const process = new Process(site, pod, container);
     sandbox.process = process;
     if (name.includes('backup')) {
       sandbox.program = backupProgram(process);
@@ -144,8 +145,8 @@ export class Kubelet implements Part {
   }
 
   private volumeOf(pod: string): Volume {
-    const { model, name: namespace, world } = this.site;
-    const uid = model.peek(PersistentVolumeClaim, { namespace, name: `data-${pod}` })?.metadata.uid ?? '';
+    const { model, key, world } = this.site;
+    const uid = model.peek(PersistentVolumeClaim, { ...key, name: `data-${pod}` })?.metadata.uid ?? '';
     const volume = this.volumes.get(uid) ?? { memberId: `${pod}.${world.nextId()}`, texts: new Map(), length: 0 };
     this.volumes.set(uid, volume);
     return volume;

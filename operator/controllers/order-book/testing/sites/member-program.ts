@@ -2,6 +2,7 @@ import { bookVariables } from '@sluice/contract';
 import { ConfigMap, type Lease, PersistentVolumeClaim } from '@sluice/runtime';
 import { pause } from '@sluice/runtime/clock';
 import type { Command } from '../../../../../workloads/order-book/exchange/command.ts';
+import type { Outcome } from '../../../../../workloads/order-book/exchange/exchange.ts';
 import type { AdminRequest } from '../../../../../workloads/order-book/log/replicated/protocol.ts';
 import type { ReplicatedStore } from '../../../../../workloads/order-book/log/replicated/replicated-store.ts';
 import { MemberAgent } from '../../../../../workloads/order-book/members/agent.ts';
@@ -18,7 +19,7 @@ import { type BookConfig, parseSymbols } from '../../../../../workloads/order-bo
 import { quantityBytes } from '../../quantity.ts';
 import { BOOK } from './host.ts';
 import { silentLog as log, type Process, type Program } from './process.ts';
-import type { Log, Volume } from './raft.ts';
+import type { Volume } from './raft.ts';
 
 const version = '1.0.0';
 const configs = new Map<string, BookConfig>();
@@ -47,7 +48,7 @@ export class MemberProgram implements Program {
       log,
       newId: () => site.world.nextId(),
     });
-    const where = { client, clock: process, namespace: site.name, pod, lease: `${BOOK}-leader` };
+    const where = { client, clock: process, namespace: site.key.namespace, pod, lease: `${BOOK}-leader` };
     const registry = new MemberRegistry({ ...where, book: BOOK, addressOf: (other) => other });
     const keys = { pin: volume.memberId, diskUsed: async () => 10, use() {}, add() {} } as unknown as MemberKeys;
     this.agent = new MemberAgent({ clock: process, log, registry, keys, gate: this.gate, version, region: '' });
@@ -72,13 +73,16 @@ export class MemberProgram implements Program {
     return this.lease !== undefined && this.agent.readiness() === undefined;
   }
 
-  /** Commits a command, and returns the log that holds it. Returns undefined if this member rejects it. */
-  submit(command: Command): Log | undefined {
+  /** Commits a command, and returns its outcome. Returns undefined if this member rejects it. */
+  submit(command: Command): Outcome | undefined {
     const { log: replicated } = this.volume;
     if (replicated === undefined || !this.accepts) return undefined;
     this.configure();
-    this.process.site.sidecars.commit(replicated, command);
-    return replicated;
+    const { sidecars } = this.process.site;
+    const timeMs = this.process.now();
+    // The sequencer journals an expiry sweep ahead of any command that could trade with an expired order.
+    if (replicated.exchange.orders.nextExpiryMs <= timeMs) sidecars.commit(replicated, { kind: 'expire', timeMs });
+    return sidecars.commit(replicated, command);
   }
 
   async stop(): Promise<void> {
@@ -95,7 +99,7 @@ export class MemberProgram implements Program {
     const { site, pod, client } = process;
     const admitted = this.text('admitted-pod');
     const admission = { hasPassed: admitted.text === podUid, record: () => admitted.set(podUid) };
-    const where = { client, clock: process, log, namespace: site.name, pod, lease: `${BOOK}-leader` };
+    const where = { client, clock: process, log, namespace: site.key.namespace, pod, lease: `${BOOK}-leader` };
     const guard = await DataGuard.start({ ...where, admission });
     const store = this.store();
     this.agent.start(store);
@@ -131,7 +135,7 @@ export class MemberProgram implements Program {
     const { log: replicated } = this.volume;
     if (replicated === undefined || !this.leads || this.configuredTerm === replicated.term || !this.isOpen) return;
     this.configuredTerm = replicated.term;
-    const commit = (command: Command): void => this.process.site.sidecars.commit(replicated, command);
+    const commit = (command: Command): Outcome => this.process.site.sidecars.commit(replicated, command);
     configuration(replicated.exchange, this.config).forEach(commit);
     balanceCommands(replicated.exchange, this.config.balances, this.process.now()).forEach(commit);
   }

@@ -1,10 +1,8 @@
 import { standbyKeys } from '@sluice/contract';
-import { StorageClass } from '../../observe.ts';
 import { actions } from './actions.ts';
 import { followRemedy } from './remedies.ts';
 import type { Script } from './script.ts';
 import type { Site } from './site.ts';
-import { storageClasses } from './storage-classes.ts';
 import { User } from './user.ts';
 import { World } from './world.ts';
 
@@ -15,18 +13,9 @@ const MAX_REMEDIES = 16;
 
 /** Starts a primary in the east, and performs the steps of `script`. */
 export async function perform({ setup, steps }: Script): Promise<User> {
-  const world = new World(setup.operatorDelayMs ?? 0);
+  const world = new World(setup);
   const { east, record } = world;
   const user = new User(world, setup);
-  for (const { client } of world.sites) {
-    for (const [name, driver] of Object.entries(storageClasses))
-      await client.create(StorageClass, {
-        apiVersion: 'storage.k8s.io/v1',
-        kind: 'StorageClass',
-        metadata: { name },
-        ...driver,
-      });
-  }
   await user.createPrimary(east);
   if (!(await world.until(() => isPrimary(world, east) && east.book?.status?.backup !== undefined, 120)))
     record.fail('the primary did not start');
@@ -88,6 +77,16 @@ async function untilSteady(world: World, seconds: number): Promise<void> {
   }, PATIENCE_S);
 }
 
+/** No status can report that the two sites serve unrelated order books. The user deletes one, and resolves to true. */
+async function retireUnrelated(user: User): Promise<boolean> {
+  const { world } = user;
+  const { east, west, record } = world;
+  const areUnrelated = record.lineages.ofSite(east) !== record.lineages.ofSite(west);
+  if (!areUnrelated || !isPrimary(world, east) || !isPrimary(world, west)) return false;
+  record.note('the user deletes the unrelated order book at east');
+  return user.remove(east, { withVolumes: true });
+}
+
 async function recover(user: User): Promise<void> {
   const { world } = user;
   const { record, clock } = world;
@@ -99,7 +98,8 @@ async function recover(user: User): Promise<void> {
       return record.fail(`no way out: ${statusText(world)}`);
     // Start with each site in turn, because the remedy at one site may have to wait for the other.
     const first = remedies % 2 === 0 ? (record.lastWriter ?? world.east) : world.other(record.lastWriter ?? world.east);
-    if ((await followRemedy(user, first)) || (await followRemedy(user, world.other(first)))) {
+    const second = world.other(first);
+    if ((await retireUnrelated(user)) || (await followRemedy(user, first)) || (await followRemedy(user, second))) {
       remedies++;
       actedMs = clock.monotonic();
     }

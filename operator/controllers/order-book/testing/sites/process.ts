@@ -1,11 +1,15 @@
+import { backupSecretFiles, backupVariables, PREVIOUS_KEY_PREFIX } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import type { KubeClient, KubeObject, ObjectKey, Pod, Resource } from '@sluice/runtime';
 import { type Clock, pause } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { Archive } from '../../../../../workloads/order-book/backup/archive.ts';
+import type { EncryptionKey, Keyring } from '../../../../../workloads/order-book/backup/seal.ts';
+import { keyFromPassphrase } from '../../../../../workloads/order-book/backup/secrets.ts';
 import type { Target } from '../../../../../workloads/order-book/backup/target.ts';
 import { errors } from '../../../../../workloads/order-book/errors.ts';
 import type { Host } from './host.ts';
+import type { Store } from './stores.ts';
 
 type Container = NonNullable<Pod['spec']>['containers'][number];
 
@@ -14,7 +18,6 @@ export const silentLog = createLogger('simulation', 'silent');
 /** The programs poll local state every few milliseconds, which would dominate the cost of a run. */
 const MIN_TIMER_MS = 250;
 const TIMEOUT_MS = 3_000;
-const noKeys = { current: undefined, all: [] };
 
 /** A running container. Once it is killed, none of its timers fire, so it stops wherever it was waiting. */
 export class Process implements Clock {
@@ -23,10 +26,15 @@ export class Process implements Clock {
   readonly pod: string;
   readonly client: KubeClient;
   private readonly container: Container;
+  private readonly volumes: NonNullable<Pod['spec']>['volumes'];
+  /** The UID of the OrderBook for which the process was started. */
+  private readonly owner: string | undefined;
 
-  constructor(site: Host, pod: string, container: Container) {
+  constructor(site: Host, pod: Pod, container: Container) {
     this.site = site;
-    this.pod = pod;
+    this.pod = pod.metadata.name;
+    this.volumes = pod.spec?.volumes;
+    this.owner = site.book?.metadata.uid;
     this.container = container;
     const get = async (resource: Resource, key: ObjectKey): Promise<KubeObject | undefined> => {
       if (site.isDown('api')) await this.timeOut(new Error('the API server is unreachable'));
@@ -55,9 +63,19 @@ export class Process implements Clock {
     return this.container.env?.find((one) => one.name === name)?.value;
   }
 
+  /** The store that the container's variables name. */
+  get store(): Store {
+    return this.site.world.stores.at(this.variable(backupVariables.target) ?? '');
+  }
+
+  /** Returns the directory of a history of the order book that the container's variables name. */
+  folder(uid = this.variable(backupVariables.uid)): string {
+    return `${this.variable(backupVariables.namespace)}/${this.variable(backupVariables.book)}/${uid}`;
+  }
+
   /** Opens a history in the backup target. A write takes effect before its response, so a kill can come between them. */
-  archive(folder: string): Archive {
-    const { target: store } = this.site.world;
+  archive(uid?: string): Archive {
+    const { store, owner } = this;
     const reach = async (): Promise<void> => {
       if (!this.site.isDown('target')) return;
       await this.timeOut(new CodedError(errors.backupUnavailable, 'Cannot reach the backup target.'));
@@ -76,11 +94,29 @@ export class Process implements Clock {
       },
       directories: (directory) => reach().then(() => store.directories(directory)),
       read: (name) => reach().then(() => store.read(name)),
-      write: (name, content) => slowly(() => store.write(name, content)),
-      create: (name, content) => slowly(() => store.create(name, content)),
+      write: (name, content) => slowly(() => store.write(name, content).then(() => store.written(name, owner))),
+      create: (name, content) =>
+        slowly(async () => {
+          const isCreated = await store.create(name, content);
+          if (isCreated) store.written(name, owner);
+          return isCreated;
+        }),
       remove: (name) => slowly(() => store.remove(name)),
     };
-    return new Archive({ target, folder: `${folder}/`, keys: async () => noKeys });
+    const keyring = this.keyring();
+    return new Archive({ target, folder: `${this.folder(uid)}/`, keys: async () => keyring });
+  }
+
+  /** Reads the keys that the pod mounts. The name of each Secret serves as its passphrase. */
+  private keyring(): Keyring {
+    const secrets =
+      this.volumes?.flatMap(({ projected }) => projected?.sources ?? []).map(({ secret }) => secret) ?? [];
+    const keysIn = (file: string): EncryptionKey[] =>
+      secrets
+        .filter((secret) => secret?.items?.some(({ path }) => path.startsWith(file)))
+        .map((secret) => keyFromPassphrase(secret?.name ?? ''));
+    const current = keysIn(backupSecretFiles.passphrase);
+    return { current: current[0], all: [...current, ...keysIn(PREVIOUS_KEY_PREFIX)] };
   }
 
   private async timeOut(error: Error): Promise<never> {

@@ -3,7 +3,7 @@ import type { Clock } from '@sluice/runtime/clock';
 import type { LogConnection } from '../../../../../workloads/order-book/backup/service/backup-service.ts';
 import { ByteWriter } from '../../../../../workloads/order-book/exchange/bytes.ts';
 import { type Command, writeCommand } from '../../../../../workloads/order-book/exchange/command.ts';
-import { Exchange } from '../../../../../workloads/order-book/exchange/exchange.ts';
+import { Exchange, type Outcome } from '../../../../../workloads/order-book/exchange/exchange.ts';
 import { encodeHeader } from '../../../../../workloads/order-book/log/journal/frame.ts';
 import {
   type AdminRequest,
@@ -36,6 +36,8 @@ export class Log {
   exchange: Exchange;
   /** The sequence number before the first command. */
   readonly base: number;
+  /** The backup history from which the log was restored. */
+  readonly source: string | undefined;
   readonly members = new Map<string, boolean>();
   leader: string | undefined;
   term = 1;
@@ -43,8 +45,9 @@ export class Log {
   private readonly commands: { readonly command: Command; readonly entry: Buffer }[] = [];
   private readonly readers = new Set<() => void>();
 
-  constructor(snapshot: Uint8Array | undefined) {
-    this.snapshot = snapshot;
+  constructor(restored: Volume['restored']) {
+    this.snapshot = restored?.snapshot;
+    this.source = restored?.result.uid;
     this.exchange = this.initialState();
     this.base = this.exchange.sequence;
   }
@@ -53,14 +56,15 @@ export class Log {
     return this.commands.length;
   }
 
-  append(command: Command): void {
+  append(command: Command): Outcome {
     const writer = new ByteWriter(128);
     writeCommand(writer, command);
-    this.exchange.apply(command, EPOCH);
+    const outcome = this.exchange.apply(command, EPOCH);
     const payload = writer.take();
     const header = encodeHeader({ firstSequence: this.exchange.sequence, epoch: EPOCH, count: 1, payload });
     this.commands.push({ command, entry: frame(ENTRY, u64(this.length + 2), u64(1), header, payload) });
     for (const wake of this.readers) wake();
+    return outcome;
   }
 
   truncate(length: number): void {
@@ -142,9 +146,10 @@ export class Sidecars {
     return log?.leader !== undefined && log.members.has(memberId);
   }
 
-  commit(log: Log, command: Command): void {
-    log.append(command);
+  commit(log: Log, command: Command): Outcome {
+    const outcome = log.append(command);
     this.replicate(log);
+    return outcome;
   }
 
   status(volume: Volume): LogStatus {
@@ -158,7 +163,7 @@ export class Sidecars {
   }
 
   administer(volume: Volume, request: AdminRequest): void {
-    if (request.do === 'bootstrap') volume.log = new Log(volume.restored?.snapshot);
+    if (request.do === 'bootstrap') volume.log = new Log(volume.restored);
     const { log, memberId } = volume;
     if (log === undefined) return;
     if (request.do === 'recover') {

@@ -3,12 +3,13 @@ import { transitionKeys } from '@sluice/contract';
 import { type KubeObject, Lease, PersistentVolumeClaim } from '@sluice/runtime';
 import type { ModelWrite } from '@sluice/runtime/testing';
 import { StorageClass } from '../../observe.ts';
-import { type Environment, OUTAGES } from './host.ts';
+import { type Environment, OUTAGES, type Restore } from './host.ts';
+import { Lineage, Lineages } from './lineages.ts';
 import { OPERATOR } from './operator.ts';
 import type { Log, Volume } from './raft.ts';
 import type { Site } from './site.ts';
 
-type World = Pick<Environment, 'clock' | 'target'> & { other(site: Site): Site };
+type World = Pick<Environment, 'clock' | 'stores'> & { other(site: Site): Site };
 
 /** The documented time in which a primary that can reach the backup target learns of a fence. */
 const FENCE_DELAY_MS = 40_000;
@@ -31,6 +32,7 @@ interface SiteRecord {
   openedBlind?: boolean;
   readySince?: number | undefined;
   acceptedAt?: number;
+  notedAt?: number;
   brokerDownSince?: number | undefined;
 }
 
@@ -43,17 +45,19 @@ export class ClientRecord {
   readonly reached = new Set<string>();
   /** The site that acknowledged the latest order. */
   lastWriter: Site | undefined;
+  readonly lineages: Lineages;
   private readonly world: World;
   private readonly sites = new Map<Site, SiteRecord>();
-  private readonly issued = new Map<number, Site>();
-  /** The last order that each log has acknowledged, and the histories to which it is backed up. */
+  /** The last order that each log has acknowledged. */
   private readonly lastAcknowledged = new Map<Log, number>();
-  private readonly histories = new Map<Log, Set<string>>();
   private readonly acceptedLosses = new Set<Site>();
+  /** The sites at which the user has asked for a restore to a new book, which has not acknowledged an order yet. */
+  private readonly newRestores = new Set<Site>();
   private standbySince: number | undefined;
 
   constructor(world: World) {
     this.world = world;
+    this.lineages = new Lineages(world);
   }
 
   note(text: string): void {
@@ -71,23 +75,38 @@ export class ClientRecord {
   }
 
   backsUp(log: Log, folder: string): void {
-    this.histories.set(log, (this.histories.get(log) ?? new Set<string>()).add(folder));
+    this.lineages.backsUp(log, folder);
   }
 
   acceptedLoss(site: Site): void {
     this.acceptedLosses.add(site);
   }
 
+  /** A restore to a new book continues its order IDs from the recovery target. */
+  requestedNewRestore(site: Site): void {
+    this.newRestores.add(site);
+  }
+
+  /** Whether the other site was promoted from this one. */
+  isReplaced(site: Site): boolean {
+    return this.of(site).replacedAt !== undefined;
+  }
+
   startedLog(site: Site, log: Log): void {
     this.note(`${site.name} starts a log at command ${log.exchange.sequence}`);
     site.unpublished = 0;
+    this.lineages.started(log);
     this.continueAfterLoss(site, log, log.exchange.sequence);
   }
 
   /** A log that continues from less data reuses order IDs, which the user accepts with the loss. */
   private continueAfterLoss(site: Site, log: Log, last: number): void {
     if (!this.acceptedLosses.delete(site)) return;
-    for (const id of this.issued.keys()) if (id > last) this.issued.delete(id);
+    const { lineages, world } = this;
+    const lineage = lineages.ofLog(log) ?? lineages.ofSite(site) ?? new Lineage();
+    lineages.serves(site, log, lineage);
+    lineage.rewind(last);
+    lineage.wallet.forgive(log.exchange, (payout) => !lineages.isArchived(payout, world.stores.all));
     this.lastAcknowledged.delete(log);
   }
 
@@ -97,25 +116,51 @@ export class ClientRecord {
     this.of(this.world.other(site)).replacedAt = undefined;
   }
 
-  promoted(site: Site): void {
+  /** Only a planned switchover promises to keep the commands that the backups lack. */
+  restored(site: Site, { store, history, exchange, isPromotion }: Restore): void {
+    const { lineages } = this;
+    const lineage = lineages.ofHistory(history);
+    const isPlanned = isPromotion && this.world.other(site).condition('Ready')?.reason === 'Demoted';
+    if (!isPlanned) lineage?.wallet.forgive(exchange, (payout) => !lineages.isArchived(payout, [store]));
+    if (isPromotion) this.promoted(site, lineage);
+  }
+
+  private promoted(site: Site, lineage: Lineage | undefined): void {
     this.note(`${site.name} is promoted`);
     site.usedBytes = 0;
     this.of(site).replacedAt = undefined;
     this.of(site).knowsStandby = false;
-    this.of(this.world.other(site)).replacedAt ??= this.now;
+    const other = this.world.other(site);
+    if ((this.lineages.ofSite(other) ?? lineage) === lineage) this.of(other).replacedAt ??= this.now;
+    this.newRestores.delete(site);
     this.standbySince = undefined;
   }
 
-  /** Records an order that the site has acknowledged as the last command of `log`. */
+  /** Records a command that the site has acknowledged as the last one of `log`. */
   acknowledged(site: Site, log: Log): void {
     const id = log.exchange.sequence;
-    if (!this.isServing(site)) this.note(`${site.name} acknowledges orders from ID ${id}`);
+    const isFirst = !this.lastAcknowledged.has(log);
+    if (isFirst || (!this.isServing(site) && this.of(site).notedAt !== this.now))
+      this.note(`${site.name} acknowledges orders from ID ${id}`);
+    this.of(site).notedAt = this.now;
     // The log may have started before the user accepted the loss.
     this.continueAfterLoss(site, log, id - 1);
-    const issuer = this.issued.get(id);
+    const lineage = this.lineages.ofLog(log) ?? this.startedEmpty(site);
+    this.lineages.serves(site, log, lineage);
+    if (isFirst && this.newRestores.delete(site)) lineage.rewind(log.base);
+    const issuer = lineage.issued.get(id);
     if (issuer !== undefined) this.fail(`an order ID was issued twice: ${id}, by ${issuer.name} and ${site.name}`);
-    this.issued.set(id, site);
+    lineage.issued.set(id, site);
     this.lastAcknowledged.set(log, id);
+  }
+
+  /** An order book that may start empty is unrelated to every earlier one. */
+  private startedEmpty(site: Site): Lineage {
+    const evidence = this.lineages.evidenceOfData(site);
+    if (evidence !== undefined) this.fail(`an empty start: ${site.name} issues order IDs from 1, although ${evidence}`);
+    this.of(site).replacedAt = undefined;
+    this.of(site).knowsStandby = false;
+    return new Lineage();
   }
 
   /** Records whether the site accepts orders now. */
@@ -143,7 +188,7 @@ export class ClientRecord {
   private sample(site: Site): SiteRecord {
     const { now } = this;
     const state = this.of(site);
-    const isConnected = site.kubelet.isBackupRunning && !site.isDown('target') && !site.isDown('api');
+    const isConnected = site.kubelet.backup !== undefined && !site.isDown('target') && !site.isDown('api');
     const isOpen = site.kubelet.members.some((member) => member.isOpen);
     const isCalm = OUTAGES.every((outage) => !site.isDown(outage));
     if (this.world.other(site).book?.status?.recovery?.uid !== undefined && state.replacedAt === undefined && isOpen)
@@ -152,7 +197,7 @@ export class ClientRecord {
     if (isOpen && Math.min(connectedMs, now - (this.standbySince ?? now)) > DISCOVERY_MS) state.knowsStandby = true;
     if (isOpen && state.openSince === undefined) {
       const wasCutOff =
-        !site.kubelet.isBackupRunning || Math.min(site.upForMs('target'), site.upForMs('api')) < DISCOVERY_MS;
+        site.kubelet.backup === undefined || Math.min(site.upForMs('target'), site.upForMs('api')) < DISCOVERY_MS;
       const isPowerCycle =
         site.upForMs('target') === site.upForMs('power') && site.upForMs('api') === site.upForMs('power');
       state.openedBlind = state.knowsStandby !== true && wasCutOff && !isPowerCycle;
@@ -169,7 +214,13 @@ export class ClientRecord {
     site: Site,
     { replacedAt, openSince = this.now, connectedSince, openedBlind }: SiteRecord,
   ): void {
-    if (replacedAt === undefined) return;
+    if (replacedAt === undefined) {
+      const other = this.world.other(site);
+      const isRival = !this.isReplaced(other) && this.lineages.ofSite(other) === this.lineages.ofSite(site);
+      if (isRival && this.of(other).acceptedAt === this.now)
+        this.fail('two writers: both sites accept orders, and neither was promoted');
+      return;
+    }
     if (site.book?.spec.backup?.fenceTimeoutSeconds !== undefined)
       this.fail(`two writers: ${site.name} accepts orders after a promotion, despite its fence timeout`);
     const connectedMs = this.now - Math.max(connectedSince ?? this.now, replacedAt);
@@ -201,17 +252,12 @@ export class ClientRecord {
       .map(({ metadata }) => site.kubelet.volumes.get(metadata.uid ?? ''));
     const holds = (other: Volume | undefined): boolean => other?.log === log && log.base + other.length >= last;
     if (others.some(holds)) return;
-    if (this.archived(log) < last) this.fail(`data loss: the operator deleted the last copy of command ${last}`);
+    if (this.lineages.everArchived(log) < last)
+      this.fail(`data loss: the operator deleted the last copy of command ${last}`);
     if (site.unpublished > 0) this.fail('data loss: the operator deleted trades that the broker has not received');
-    const name = site.book?.spec.storage.storageClassName ?? '';
-    if (site.model.peek(StorageClass, { namespace: '', name }) === undefined)
+    const name = site.book?.spec.storage.storageClassName;
+    if (name !== undefined && site.model.peek(StorageClass, { namespace: '', name }) === undefined)
       this.fail(`an unchecked step: the last volume was deleted although StorageClass ${name} does not exist`);
-  }
-
-  /** Returns the last command of `log` in the backup target, judged by the names of the objects. */
-  private archived(log: Log): number {
-    const names = [...(this.histories.get(log) ?? [])].flatMap((folder) => this.world.target.names(`${folder}/`));
-    return Math.max(0, ...names.map((name) => Number(/\/(?:snapshot|log-\d+)-(\d+)/.exec(name)?.[1] ?? 0)));
   }
 
   private noteStatus(site: Site, before: OrderBook | undefined, after: OrderBook | undefined): void {

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { bookRequestKeys, standbyKeys, transitionKeys } from '@sluice/contract';
+import { deleteFence, deleteSeenFences } from './expiry.ts';
 import type { Site } from './site.ts';
 import { SYMBOLS, type User } from './user.ts';
 
@@ -21,6 +22,7 @@ const remedies: readonly Remedy[] = [
     offer: /StorageClass \S+ does not exist|SLUICE_(SYMBOL|BALANCES)_CHANGED|spec\.(balances|symbols)|unbound|9\.9\.9/,
     act: correctSpec,
   },
+  { offer: /Add the key as a previous encryption key/, act: (user, site) => user.updateKeys(site) },
   { offer: /Set spec\.backup\.target back/, act: (user, site) => user.correct(site) },
   { offer: /Promote the standby now|To continue as a standby/, suits: isPromotable, act: promoteOther },
   {
@@ -30,6 +32,12 @@ const remedies: readonly Remedy[] = [
   { offer: /delete the object "fenced"/, suits: hasNoData, act: undoPromotion },
   { offer: /To undo the promotion.* --to-sequence (\d+)/, suits: hasNoData, act: restoreUndone },
   { offer: /recreate it as a standby|To continue as a standby/, suits: hasBackups, act: recreateAsStandby },
+  // A standby needs a primary with backups.
+  {
+    offer: /recreate it as a standby|To continue as a standby/,
+    suits: ({ book }) => book !== undefined && book.spec.backup === undefined,
+    act: (user, site) => user.correct(user.world.other(site)),
+  },
   { offer: /kubectl sluice book demote/, act: (user, site) => user.request(site, transitionKeys.demote) },
   {
     offer: /If the primary is lost, run: kubectl sluice book promote/,
@@ -84,9 +92,8 @@ function tickOf({ tickSize }: { readonly tickSize: string }): string {
 async function undoPromotion(user: User, site: Site): Promise<void> {
   const { world } = user;
   if (!(await user.remove(world.other(site), { withVolumes: true }))) return;
-  const folders = site.kubelet.members.flatMap(({ volume }) => volume.texts.get('fenced')?.split(' ')[0] ?? []);
-  const reported = /its backups, (\S+)/.exec(site.condition('Ready')?.message ?? '')?.[1];
-  for (const folder of [...folders, reported]) world.target.objects.delete(`${folder}/fenced`);
+  deleteSeenFences(world, site);
+  deleteFence(world, /its backups, (.*)/.exec(site.condition('Ready')?.message ?? '')?.[1] ?? '');
   world.record.undidPromotion(site);
 }
 

@@ -28,13 +28,20 @@ const ofPrimary: readonly ActionName[] = [
   'power off',
   'restore in place, and promote meanwhile',
   'demote, and withdraw it',
+  'change the backup prefix',
+  'remove spec.backup',
+  'restore to a new book of the same name',
+  'rebuild the cluster',
+  'lose the cluster, promote, and rebuild it',
 ];
 const ofStandby: readonly ActionName[] = [
   'promote',
   'promote',
   'promote',
   'delete and reapply',
+  'promote',
   'expire a fence that the site has seen',
+  'expire old objects',
 ];
 const names = Object.keys(actions) as ActionName[];
 
@@ -47,7 +54,9 @@ export function scriptOf(seed: number): Script {
     publishes: random() < 0.3,
     usesKafka: seed % 2 === 0,
     operatorDelayMs: random() < 0.1 ? 0 : 2_000,
-    ...(random() < 0.15 && { fenceTimeoutSeconds: 60 }),
+    sharesNamespace: random() < 0.75,
+    hasBalances: random() < 0.6,
+    ...(random() < 0.25 && { fenceTimeoutSeconds: 60 }),
   };
   const step = (action: ActionName, at: Step['at']): Step => ({
     action,
@@ -61,7 +70,7 @@ export function scriptOf(seed: number): Script {
     if (kind < 0.45) return step(pick(random, ofStandby), 'standby');
     return step(pick(random, names), random() < 0.65 ? 'primary' : 'standby');
   };
-  const first = step('create the standby', 'standby');
+  const first = step(random() < 0.08 ? 'create the standby on a replica bucket' : 'create the standby', 'standby');
   return { setup, steps: [first, ...Array.from({ length: 2 + Math.floor(random() * (MAX_STEPS - 1)) }, drawStep)] };
 }
 

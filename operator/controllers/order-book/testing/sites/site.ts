@@ -21,11 +21,19 @@ import { BOOK, type Environment, type Host, type Outage } from './host.ts';
 import { CLAIM_PROTECTION, Kubelet } from './kubelet.ts';
 import { startOperator } from './operator.ts';
 import { Sidecars } from './raft.ts';
+import { storageClasses } from './storage-classes.ts';
 
 const PROBE_MS = 2_000;
 const SYNC_MS = 100;
 const crds = definitions.filter(({ spec }) => ['OrderBook', 'Backup'].includes(spec.names.kind));
 const syncedResources = [Pod.plural, StatefulSet.plural, PersistentVolumeClaim.plural];
+
+export interface SiteOptions {
+  readonly name: string;
+  readonly namespace: string;
+  /** The hex digit with which the UIDs at this site start. */
+  readonly uidDigit: string;
+}
 
 /** One cluster: an API server, the real operator, the built-in controllers and the pods of one OrderBook. */
 export class Site implements Host {
@@ -33,52 +41,41 @@ export class Site implements Host {
   readonly world: Environment;
   readonly clock: Clock;
   readonly key: ObjectKey;
-  readonly model: ApiServerModel;
-  readonly client: KubeClient;
-  readonly podClient: KubeClient;
-  readonly userClient: KubeClient;
-  readonly kubelet: Kubelet = new Kubelet(this);
+  model!: ApiServerModel;
+  client!: KubeClient;
+  podClient!: KubeClient;
+  userClient!: KubeClient;
+  kubelet!: Kubelet;
   readonly sidecars: Sidecars;
   unpublished = 0;
   usedBytes = 0;
-  hasLostVolume = false;
+  private readonly options: SiteOptions;
   private readonly downUntil = new Map<Outage, number>();
-  private readonly controllers: readonly Part[];
+  private controllers: readonly Part[] = [];
   private stopOperator: (() => void) | undefined;
+  private rebuilds = 0;
   private hasChanged = false;
   private isSyncDue = false;
 
-  constructor(world: Environment, name: string, uidPrefix: string) {
-    const { clock, random } = world;
+  constructor(world: Environment, options: SiteOptions) {
     this.world = world;
-    this.name = name;
-    this.clock = clock;
-    this.key = { namespace: name, name: BOOK };
-    const options = { clock, random, crds, resources: [StorageClass], namespaces: [name], uidPrefix, admit };
-    const model = new ApiServerModel(options);
-    this.model = model;
-    this.client = createModelCluster(model, { userAgent: 'cluster' }).client;
-    this.podClient = createModelCluster(model, { userAgent: 'pod' }).client;
-    this.userClient = createModelCluster(model, { userAgent: 'user' }).client;
-    this.sidecars = new Sidecars(clock, (log) => world.record.startedLog(this, log));
-    const stage: Stage = {
-      clock,
-      random,
-      objects: model.objects.bind(model),
-      find: model.peek.bind(model),
-      onWrite() {},
-      client: () => this.client,
-    };
-    const input = { stage, client: this.client, wakeAt: (ms: number) => void this.wakeIn(ms - clock.monotonic()) };
-    this.controllers = [statefulSets(input), volumes(input)];
-    model.onWrite((write) => {
-      if (write.before === write.after) return;
-      world.record.written(this, write);
-      if (!syncedResources.includes(write.resource.plural)) return;
-      this.hasChanged = true;
-      this.wake();
-    });
+    this.options = options;
+    this.name = options.name;
+    this.clock = world.clock;
+    this.key = { namespace: options.namespace, name: BOOK };
+    this.sidecars = new Sidecars(world.clock, (log) => world.record.startedLog(this, log));
+    this.install();
     this.probe();
+  }
+
+  /** Loses the cluster with all of its objects and volumes, and replaces it with an empty one. */
+  rebuild(): void {
+    this.kubelet.kill(() => true);
+    this.stopOperator?.();
+    this.stopOperator = undefined;
+    this.usedBytes = 0;
+    this.rebuilds++;
+    this.install();
   }
 
   get book(): OrderBook | undefined {
@@ -87,7 +84,7 @@ export class Site implements Host {
 
   /** Writes synchronously, so that the operator cannot come between the user's read and the write. */
   replaceBook(body: object, subresource = ''): void {
-    const path = `/apis/sluice.dev/v1alpha1/namespaces/${this.name}/orderbooks/${BOOK}${subresource}`;
+    const path = `/apis/sluice.dev/v1alpha1/namespaces/${this.key.namespace}/orderbooks/${BOOK}${subresource}`;
     this.model.handle({ method: 'PUT', path, body, user: 'user' });
   }
 
@@ -126,6 +123,48 @@ export class Site implements Host {
     if (this.isSyncDue) return;
     this.isSyncDue = true;
     this.clock.setTimer(SYNC_MS, () => void this.sync());
+  }
+
+  private install(): void {
+    const { world, clock } = this;
+    const { random } = world;
+    const { namespace, uidDigit } = this.options;
+    const model = new ApiServerModel({
+      clock,
+      random,
+      crds,
+      resources: [StorageClass],
+      namespaces: [namespace],
+      uidPrefix: String(this.rebuilds || '').padStart(8, uidDigit),
+      admit,
+    });
+    for (const [name, driver] of Object.entries(storageClasses)) {
+      const body = { apiVersion: 'storage.k8s.io/v1', kind: 'StorageClass', metadata: { name }, ...driver };
+      model.handle({ method: 'POST', path: '/apis/storage.k8s.io/v1/storageclasses', body, user: 'cluster' });
+    }
+    const { client } = createModelCluster(model, { userAgent: 'cluster' });
+    this.model = model;
+    this.client = client;
+    this.podClient = createModelCluster(model, { userAgent: 'pod' }).client;
+    this.userClient = createModelCluster(model, { userAgent: 'user' }).client;
+    this.kubelet = new Kubelet(this);
+    const stage: Stage = {
+      clock,
+      random,
+      objects: model.objects.bind(model),
+      find: model.peek.bind(model),
+      onWrite() {},
+      client: () => client,
+    };
+    const input = { stage, client, wakeAt: (ms: number) => void this.wakeIn(ms - clock.monotonic()) };
+    this.controllers = [statefulSets(input), volumes(input)];
+    model.onWrite((write) => {
+      if (write.before === write.after || this.model !== model) return;
+      world.record.written(this, write);
+      if (!syncedResources.includes(write.resource.plural)) return;
+      this.hasChanged = true;
+      this.wake();
+    });
   }
 
   private probe(): void {

@@ -7,19 +7,24 @@ import { backup } from '../plans.ts';
 import { publishTo, publishToKafka } from '../world.ts';
 import { BOOK } from './host.ts';
 import type { Site } from './site.ts';
+import { DEFAULT_CLASS } from './storage-classes.ts';
+import { BUCKET } from './stores.ts';
 import { violatedRules } from './validation.ts';
-import type { World } from './world.ts';
+import type { World, WorldOptions } from './world.ts';
 
 /** The settings that both sites start with. */
-export interface Setup {
+export interface Setup extends WorldOptions {
   readonly replicas: number;
+  /** The manifest does not name the default class. */
   readonly storageClass: string;
   readonly publishes: boolean;
   readonly usesKafka?: boolean;
-  readonly operatorDelayMs?: number;
+  readonly hasBalances?: boolean;
   readonly fenceTimeoutSeconds?: number;
 }
 
+type Backup = NonNullable<OrderBookSpec['backup']>;
+type Recovery = NonNullable<OrderBookSpec['bootstrap']>['recovery'];
 type Edit = (spec: OrderBookSpec) => OrderBookSpec;
 
 export const SYMBOLS = [
@@ -28,7 +33,6 @@ export const SYMBOLS = [
 ];
 export const BALANCES = { assets: ['BTC', 'ETH', 'EUR'].map((name) => ({ name, decimals: 4 })) };
 
-const { target, encryption } = backup;
 /** Applies the defaults of the CRD. */
 const scratch = createModelCluster(
   new ApiServerModel({ clock: new VirtualClock(), random: () => 0, crds: definitions, historyLimit: 1 }),
@@ -40,42 +44,82 @@ export class User {
   readonly world: World;
   readonly setup: Setup;
   /** Whether the user has enabled balances at either site, after which the correct manifest of both has them. */
-  wantsBalances = false;
+  wantsBalances: boolean;
+  /** The number of times that the user has rotated the encryption key. */
+  rotations = 0;
   /** The manifest of each site, as the user last applied it. */
   private readonly manifests = new Map<Site, OrderBookSpec>();
 
   constructor(world: World, setup: Setup) {
     this.world = world;
     this.setup = setup;
+    this.wantsBalances = setup.hasBalances === true;
   }
 
-  private get backup(): NonNullable<OrderBookSpec['backup']> {
+  /** The correct `spec.backup`. */
+  get backup(): Backup {
     const { fenceTimeoutSeconds } = this.setup;
-    return { ...backup, verify: false, ...(fenceTimeoutSeconds !== undefined && { fenceTimeoutSeconds }) };
+    const timeout = fenceTimeoutSeconds !== undefined && { fenceTimeoutSeconds };
+    return { ...backup, ...this.keys, verify: false, ...timeout };
+  }
+
+  /** The newest encryption key, and all earlier ones. */
+  private get keys(): Pick<Backup, 'encryption' | 'previousKeys'> {
+    const key = (index: number) => ({ secretName: `key-${index}` });
+    const previousKeys = Array.from({ length: this.rotations }, (_, index) => key(index));
+    return { encryption: key(this.rotations), ...(previousKeys.length > 0 && { previousKeys }) };
+  }
+
+  private get storageClass(): { readonly storageClassName?: string } {
+    return this.setup.storageClass === DEFAULT_CLASS ? {} : { storageClassName: this.setup.storageClass };
   }
 
   createPrimary(site: Site): Promise<void> {
-    const { replicas, storageClass, publishes, usesKafka } = this.setup;
+    const { replicas, publishes, usesKafka } = this.setup;
     const spec = {
       replicas,
       symbols: SYMBOLS,
       auth: { allowAnonymous: true },
-      storage: { size: '1Gi', storageClassName: storageClass },
+      storage: { size: '1Gi', ...this.storageClass },
       backup: this.backup,
+      ...(this.wantsBalances && { balances: BALANCES }),
       ...(publishes && { publish: (usesKafka ? publishToKafka : publishTo)(site.name) }),
     };
     return this.create(site, spec as OrderBookSpec);
   }
 
-  /** Applies the other site's manifest as a standby of its current history. */
-  async createStandby(site: Site): Promise<void> {
+  /** Applies the other site's manifest as a standby of its current history, which it reads in `bucket`. */
+  async createStandby(site: Site, bucket = BUCKET): Promise<void> {
     const primary = this.world.other(site).book;
-    if (primary === undefined) return;
-    const recovery = { standby: true, orderBookName: BOOK, namespace: this.world.other(site).name, target, encryption };
-    await this.create(site, {
-      ...primary.spec,
-      bootstrap: { recovery: { ...recovery, uid: currentHistory(primary) } },
-    });
+    const source = primary && this.recoveryOf(primary, bucket);
+    if (primary === undefined || source === undefined) return;
+    await this.create(site, { ...primary.spec, bootstrap: { recovery: { ...source, standby: true } } });
+  }
+
+  /** Deletes the OrderBook and its volumes, and restores its backups under the same name. */
+  async restoreAsNewBook(site: Site, toSequence: number | undefined): Promise<void> {
+    const { book } = site;
+    const source = book && this.recoveryOf(book, BUCKET);
+    if (book === undefined || source === undefined || !(await this.remove(site, { withVolumes: true }))) return;
+    const limit = toSequence !== undefined && { toSequence: String(toSequence) };
+    this.world.record.requestedNewRestore(site);
+    await this.create(site, { ...book.spec, bootstrap: { recovery: { ...source, ...limit } } });
+  }
+
+  private recoveryOf(book: OrderBook, bucket: string): Recovery | undefined {
+    const s3 = book.spec.backup?.target.s3;
+    const { namespace = '' } = book.metadata;
+    const source = { orderBookName: BOOK, namespace, uid: currentHistory(book), ...this.keys };
+    return s3 && { ...source, target: { s3: { ...s3, bucket } } };
+  }
+
+  /** Gives the site the newest encryption key and all earlier ones. */
+  async updateKeys(site: Site): Promise<void> {
+    const { keys } = this;
+    await this.edit(site, (spec) => ({ ...spec, ...(spec.backup && { backup: { ...spec.backup, ...keys } }) }));
+    const recovery = site.book?.spec.bootstrap?.recovery;
+    if (recovery === undefined || site.book?.status?.recovery?.phase === 'Completed') return;
+    await this.edit(site, (spec) => ({ ...spec, bootstrap: { recovery: { ...recovery, ...keys } } }));
   }
 
   /** Resolves to whether the API server accepted the edit. */
@@ -95,15 +139,14 @@ export class User {
 
   /** Takes back every mistake in the spec that the API server lets the user take back. */
   async correct(site: Site): Promise<void> {
-    const { storageClass } = this.setup;
-    const mayFix = (storage: OrderBookSpec['storage']): boolean => storage.storageClassName === 'typo';
+    const withoutTypo = ({ storageClassName, ...storage }: OrderBookSpec['storage']): OrderBookSpec['storage'] =>
+      storageClassName === 'typo' || storageClassName === undefined
+        ? { ...storage, ...this.storageClass }
+        : { ...storage, storageClassName };
     await this.edit(site, (spec) => ({ ...spec, version: '1.0.0', backup: this.backup }));
     await this.edit(site, (spec) => (this.wantsBalances ? { ...spec, balances: BALANCES } : spec));
     await this.edit(site, ({ delistedSymbols: _, ...spec }) => ({ ...spec, symbols: SYMBOLS }));
-    await this.edit(site, ({ storage, ...spec }) => ({
-      ...spec,
-      storage: { ...storage, ...(mayFix(storage) && { storageClassName: storageClass }) },
-    }));
+    await this.edit(site, (spec) => ({ ...spec, storage: withoutTypo(spec.storage) }));
     await this.edit(site, ({ storage, ...spec }) => ({
       ...spec,
       storage: { ...storage, ...(storage.size === '50Ti' && { size: '20Gi' }) },
@@ -149,7 +192,7 @@ export class User {
   private async create(site: Site, given: OrderBookSpec): Promise<void> {
     if (site.book !== undefined) return;
     const spec = await withDefaults(given);
-    const book = manifest(site.name, spec);
+    const book = manifest(site.key.namespace, spec);
     const [violation] = violatedRules(book, undefined);
     if (violation !== undefined) return this.world.record.fail(`the API server refuses the manifest: ${violation}`);
     await site.userClient.create(OrderBook, book);

@@ -1,31 +1,47 @@
+import { objectStoreUrl } from '@sluice/api';
 import type { Random } from '@sluice/runtime/clock';
 import { seededRandom, VirtualClock } from '@sluice/runtime/testing';
-import { MemoryTarget } from '../../../../../workloads/order-book/backup/testing/memory-target.ts';
 import type { Command } from '../../../../../workloads/order-book/exchange/command.ts';
+import type { Outcome } from '../../../../../workloads/order-book/exchange/exchange.ts';
 import { BUY } from '../../../../../workloads/order-book/matching/book.ts';
+import { backup } from '../plans.ts';
 import type { Environment } from './host.ts';
+import type { MemberProgram } from './member-program.ts';
 import { ClientRecord } from './record.ts';
 import { Site } from './site.ts';
+import { Stores } from './stores.ts';
 
 /** The client tries both sites this often. While a site keeps accepting, it sends fewer orders, which keeps a run short. */
 const PROBE_MS = 2_000;
 const ORDER_MS = 8_000;
 
-/** Two sites that share a backup target, and a client that sends orders to both. */
+export interface WorldOptions {
+  readonly operatorDelayMs?: number;
+  /** Whether both sites use the same namespace. Otherwise each has one that is named after it. */
+  readonly sharesNamespace?: boolean;
+}
+
+/** Two sites that share their object stores, and a client that sends orders and transfers to both. */
 export class World implements Environment {
   readonly clock = new VirtualClock();
   readonly random: Random = seededRandom(1);
-  readonly target = new MemoryTarget();
+  readonly stores = new Stores(this.clock);
+  /** The store that the first manifest names. */
+  readonly target = this.stores.at(objectStoreUrl(backup.target) ?? '');
   readonly record: ClientRecord = new ClientRecord(this);
-  readonly east: Site = new Site(this, 'east', 'eeeeeeee');
-  readonly west: Site = new Site(this, 'west', 'ffffffff');
-  readonly sites = [this.east, this.west];
+  readonly east: Site;
+  readonly west: Site;
+  readonly sites: readonly Site[];
+  readonly operatorDelayMs: number;
   private ids = 0;
 
-  readonly operatorDelayMs: number;
-
-  constructor(operatorDelayMs: number) {
+  constructor({ operatorDelayMs = 0, sharesNamespace = false }: WorldOptions) {
+    const site = (name: string, uidDigit: string): Site =>
+      new Site(this, { name, namespace: sharesNamespace ? 'trading' : name, uidDigit });
     this.operatorDelayMs = operatorDelayMs;
+    this.east = site('east', 'e');
+    this.west = site('west', 'f');
+    this.sites = [this.east, this.west];
     this.trade();
   }
 
@@ -45,17 +61,30 @@ export class World implements Environment {
   }
 
   private trade(): void {
-    const terms = { symbol: 'BTC-EUR', side: BUY, type: 'limit', timeInForce: 'IOC', postOnly: false } as const;
-    const client = { timeMs: this.clock.now(), account: 'alice', clientOrderId: '' };
-    const order: Command = { kind: 'place', ...client, ...terms, price: 100, quantity: 1 };
     for (const site of this.sites) {
       const leader = site.kubelet.members.find(({ accepts }) => accepts);
       const isDue = !this.record.isServing(site) || this.clock.monotonic() % ORDER_MS === 0;
-      const log = isDue ? leader?.submit(order) : undefined;
-      if (log !== undefined && site.isDown('broker')) site.unpublished++;
-      if (log !== undefined) this.record.acknowledged(site, log);
+      if (leader !== undefined && isDue) this.sendCommands(site, leader);
       this.record.probed(site, leader !== undefined);
     }
     this.clock.setTimer(PROBE_MS, () => this.trade());
+  }
+
+  private sendCommands(site: Site, leader: MemberProgram): void {
+    const { record } = this;
+    const { log } = leader.volume;
+    if (log === undefined) return;
+    const timeMs = this.clock.now();
+    const submit = (command: Command): Outcome | undefined => {
+      const outcome = leader.submit(command);
+      if (site.isDown('broker')) site.unpublished++;
+      record.acknowledged(site, log);
+      return outcome;
+    };
+    const terms = { symbol: 'BTC-EUR', side: BUY, type: 'limit', timeInForce: 'IOC', postOnly: false } as const;
+    submit({ kind: 'place', timeMs, account: 'alice', clientOrderId: '', ...terms, price: 100, quantity: 1 });
+    const fail = (message: string): void => record.fail(message);
+    const session = { site: site.name, log, timeMs, isBinding: !record.isReplaced(site), submit, fail };
+    record.lineages.ofLog(log)?.wallet.visit(session);
   }
 }

@@ -1,0 +1,98 @@
+import { objectStoreUrl } from '@sluice/api';
+import type { Environment } from './host.ts';
+import type { Log } from './raft.ts';
+import type { Site } from './site.ts';
+import { lastCommandIn, type Store } from './stores.ts';
+import { type Payout, Wallet } from './wallet.ts';
+
+/** One order book, as its clients see it: every log that descends from the same empty start. */
+export class Lineage {
+  /** The site that issued each order ID. */
+  readonly issued = new Map<number, Site>();
+  readonly wallet = new Wallet();
+
+  /** Lets the IDs after `last` be issued again. */
+  rewind(last: number): void {
+    for (const id of this.issued.keys()) if (id > last) this.issued.delete(id);
+  }
+}
+
+/** The time between a restore's last read of the backups and its end, in which it writes a few objects. */
+const LAST_READ_MS = 3_000;
+
+/** Knows which order book each log belongs to, and where each log is backed up. */
+export class Lineages {
+  private readonly world: Pick<Environment, 'clock' | 'stores'>;
+  private readonly byLog = new Map<Log, Lineage>();
+  private readonly byHistory = new Map<string, Log>();
+  private readonly folders = new Map<Log, Set<string>>();
+  /** The order book for which each site has last acknowledged an order. */
+  private readonly bySite = new Map<Site, Lineage>();
+  /** The UIDs of the OrderBooks that have acknowledged an order. */
+  private readonly servedUids = new Set<string | undefined>();
+
+  constructor(world: Pick<Environment, 'clock' | 'stores'>) {
+    this.world = world;
+  }
+
+  backsUp(log: Log, folder: string): void {
+    this.folders.set(log, (this.folders.get(log) ?? new Set<string>()).add(folder));
+    this.byHistory.set(folder.slice(folder.lastIndexOf('/') + 1), log);
+  }
+
+  /** Returns undefined for a log that started empty and has not acknowledged an order yet. */
+  ofLog(log: Log): Lineage | undefined {
+    return this.byLog.get(log) ?? (log.source === undefined ? undefined : this.ofHistory(log.source));
+  }
+
+  ofHistory(history: string): Lineage | undefined {
+    const log = this.byHistory.get(history);
+    return log && this.byLog.get(log);
+  }
+
+  ofSite(site: Site): Lineage | undefined {
+    return this.bySite.get(site);
+  }
+
+  started(log: Log): void {
+    const lineage = this.ofLog(log);
+    if (lineage !== undefined) this.byLog.set(log, lineage);
+  }
+
+  serves(site: Site, log: Log, lineage: Lineage): void {
+    this.byLog.set(log, lineage);
+    this.bySite.set(site, lineage);
+    this.servedUids.add(site.book?.metadata.uid);
+  }
+
+  /** Returns what should have kept the site's OrderBook from starting empty, or undefined if nothing could. */
+  evidenceOfData({ book, key }: Site): string | undefined {
+    const uid = book?.metadata.uid;
+    if (this.servedUids.has(uid)) return 'it has acknowledged orders before';
+    const url = objectStoreUrl(book?.spec.backup?.target);
+    if (url === undefined) return undefined;
+    const store = this.world.stores.at(url);
+    const trace = store.names(`${key.namespace}/${key.name}/`).find((name) => store.writes.get(name)?.owner !== uid);
+    return trace && `${url} holds ${trace}`;
+  }
+
+  /** Returns the last command of `log` that has reached any store, judged by the names of the objects. */
+  everArchived(log: Log): number {
+    const names = this.world.stores.all.flatMap(({ writes }) => [...writes.keys()]);
+    return lastCommandIn(this.belongingTo(log, names));
+  }
+
+  /** Whether a restore from one of `stores` that ends now could have seen the payout. */
+  isArchived({ log, sequence }: Payout, stores: readonly Store[]): boolean {
+    const readMs = this.world.clock.monotonic() - LAST_READ_MS;
+    const names = stores.flatMap((store) =>
+      store.names().filter((name) => (store.writes.get(name)?.atMs ?? 0) < readMs),
+    );
+    return lastCommandIn(this.belongingTo(log, names)) >= sequence;
+  }
+
+  private belongingTo(log: Log, names: readonly string[]): string[] {
+    const folders = [...(this.folders.get(log) ?? [])];
+    return names.filter((name) => folders.some((folder) => name.startsWith(`${folder}/`)));
+  }
+}

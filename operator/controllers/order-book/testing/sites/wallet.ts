@@ -1,0 +1,125 @@
+import type { Command } from '../../../../../workloads/order-book/exchange/command.ts';
+import type { Exchange, Outcome } from '../../../../../workloads/order-book/exchange/exchange.ts';
+import { BUY, SELL, type Side } from '../../../../../workloads/order-book/matching/book.ts';
+import type { Log } from './raft.ts';
+
+/** A withdrawal that a site has acknowledged as command `sequence` of `log`. */
+export interface Payout {
+  readonly id: string;
+  readonly site: string;
+  readonly log: Log;
+  readonly sequence: number;
+}
+
+/** The connection to a site that accepts commands. */
+export interface Session {
+  readonly site: string;
+  readonly log: Log;
+  readonly timeMs: number;
+  /** False in the documented window in which a replaced primary still accepts commands, all of which are lost. */
+  readonly isBinding: boolean;
+  submit(command: Command): Outcome | undefined;
+  fail(message: string): void;
+}
+
+interface Customer {
+  readonly account: string;
+  /** The bid that the customer has placed, if it is a buyer. */
+  readonly bid?: { readonly orderId: number; readonly cancels: boolean };
+  payout?: Payout | undefined;
+}
+
+/** In the assets' smallest units: 1,000 EUR and 1 BTC. The bid is for 1 BTC at 800 EUR, in ticks and lots. */
+const DEPOSITS = { EUR: 10_000_000n, BTC: 10_000n };
+const BID = { symbol: 'BTC-EUR', type: 'limit', postOnly: false, price: 80_000, quantity: 100 } as const;
+
+/**
+ * The customers of one order book, and the client's own record of what they were paid. Each customer deposits once,
+ * trades or cancels, and withdraws all of its EUR. It keeps trying to spend whatever a site shows, so any withdrawal or
+ * trade that succeeds after its payout uses the same money twice.
+ */
+export class Wallet {
+  private readonly customers = new Map<string, Customer>();
+  private ids = 0;
+
+  /** Takes every customer one step further, and adds a buyer if no bid rests. */
+  visit(session: Session): void {
+    const { exchange } = session.log;
+    if (exchange.markets.get(BID.symbol)?.settlement === undefined) return;
+    let hasBid = false;
+    for (const customer of [...this.customers.values()]) {
+      const { available, held } = eurosOf(exchange, customer.account);
+      hasBid ||= held > 0n;
+      if (held > 0n) this.closeBid(session, customer);
+      // The manual tells a wallet service to make no payouts to a blocked account.
+      else if (available > 0n && !exchange.blocked.has(customer.account)) this.payOut(session, customer, available);
+    }
+    if (!hasBid) this.addBuyer(session);
+  }
+
+  /** Forgets the payouts that `exchange` lacks and that `isAdmitted` excuses, so that they may be made again. */
+  forgive(exchange: Exchange, isAdmitted: (payout: Payout) => boolean): void {
+    for (const customer of this.customers.values()) {
+      const { account, payout } = customer;
+      if (payout === undefined || exchange.blocked.has(account)) continue;
+      if (exchange.ledger.transfers.find(payout.id) === undefined && isAdmitted(payout)) customer.payout = undefined;
+    }
+  }
+
+  private addBuyer(session: Session): void {
+    const account = this.open(session, 'EUR');
+    const outcome = session.submit(order(session, account, BUY));
+    if (outcome?.kind !== 'order') return;
+    this.customers.set(account, {
+      account,
+      bid: { orderId: outcome.order.id, cancels: this.customers.size % 3 === 0 },
+    });
+  }
+
+  private closeBid(session: Session, { account, bid, payout }: Customer): void {
+    if (bid?.cancels === true && payout === undefined) {
+      session.submit({ kind: 'cancel', timeMs: session.timeMs, account, orderId: bid.orderId });
+      return;
+    }
+    const seller = this.open(session, 'BTC');
+    this.customers.set(seller, { account: seller });
+    const bidders = [...this.customers.values()].filter((one) => eurosOf(session.log.exchange, one.account).held > 0n);
+    const outcome = session.submit(order(session, seller, SELL));
+    for (const trade of outcome?.kind === 'order' ? outcome.trades : []) {
+      const buyer = bidders.find((one) => one.bid?.orderId === trade.makerId);
+      if (buyer !== undefined) checkUnpaid(session, buyer, 'fills its bid');
+    }
+  }
+
+  private payOut(session: Session, customer: Customer, available: bigint): void {
+    const { site, log, timeMs } = session;
+    const { account } = customer;
+    const id = `withdrawal-${++this.ids}`;
+    const amount = available / (log.exchange.ledger.assets.get('EUR')?.unit ?? 1n);
+    const outcome = session.submit({ kind: 'transfer', type: 'withdrawal', id, timeMs, account, asset: 'EUR', amount });
+    if (outcome?.kind !== 'configured') session.fail(`the wallet could not pay ${account} at ${site}`);
+    checkUnpaid(session, customer, 'pays it again');
+    if (session.isBinding) customer.payout = { id, site, log, sequence: log.exchange.sequence };
+  }
+
+  /** Opens an account with a deposit, and returns its name. */
+  private open({ submit, timeMs }: Session, asset: keyof typeof DEPOSITS): string {
+    const account = `customer-${++this.ids}`;
+    submit({ kind: 'transfer', type: 'deposit', id: account, timeMs, account, asset, amount: DEPOSITS[asset] });
+    return account;
+  }
+}
+
+function checkUnpaid({ site, isBinding, fail }: Session, { account, payout }: Customer, deed: string): void {
+  if (payout === undefined || !isBinding) return;
+  fail(`money was paid out twice: ${payout.site} paid ${account} with command ${payout.sequence}, and ${site} ${deed}`);
+}
+
+function order({ timeMs }: Session, account: string, side: Side): Command {
+  return { kind: 'place', timeMs, account, clientOrderId: '', side, timeInForce: side === BUY ? 'GTC' : 'IOC', ...BID };
+}
+
+function eurosOf({ ledger }: Exchange, account: string): { readonly available: bigint; readonly held: bigint } {
+  const asset = ledger.assets.get('EUR');
+  return asset === undefined ? { available: 0n, held: 0n } : ledger.balanceOf(account, asset);
+}
