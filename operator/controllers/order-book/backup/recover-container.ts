@@ -1,9 +1,11 @@
-import type { BackupPlace, OrderBook } from '@sluice/api';
+import type { BackupPlace } from '@sluice/api';
 import { backupVariables, bookVariables, variables } from '@sluice/contract';
 import type { StatefulSet } from '@sluice/runtime';
 import type { ContainerResources } from '../../children/container-resources.ts';
 import { fromField, restrictedContainer } from '../../children/pod-security.ts';
 import { leaseName } from '../names.ts';
+import type { EffectiveBook } from '../observed.ts';
+import type { BookState } from '../transition/state.ts';
 import { backupPods } from './backup-pod.ts';
 import { type TargetParts, targetParts } from './backup-target.ts';
 import { RECOVER_CONTAINER, recoveryId } from './recovery.ts';
@@ -32,7 +34,11 @@ interface Member {
 }
 
 /** The init container that restores the first member's data directory, and what it needs from the pod. */
-export function recoverParts(book: OrderBook, { place, claimHolder }: RecoverySource, member: Member): RecoverParts {
+export function recoverParts(
+  book: EffectiveBook,
+  { place, claimHolder }: RecoverySource,
+  member: Member,
+): RecoverParts {
   const {
     orderBookName = '',
     namespace,
@@ -41,7 +47,7 @@ export function recoverParts(book: OrderBook, { place, claimHolder }: RecoverySo
     toTime,
     standby = false,
   } = book.spec.bootstrap?.recovery ?? {};
-  const { transition } = book.status ?? {};
+  const replaces = replacedHistory(book.state);
   const parts = targetParts(place, { name: orderBookName, namespace: namespace ?? book.metadata.namespace ?? '', uid });
   const settings = {
     [variables.data]: member.dataFolder,
@@ -49,7 +55,7 @@ export function recoverParts(book: OrderBook, { place, claimHolder }: RecoverySo
     [backupVariables.recoveryResult]: '/dev/termination-log',
     ...(toSequence !== undefined && { [backupVariables.toSequence]: toSequence }),
     ...(toTime !== undefined && { [backupVariables.toTime]: toTime }),
-    ...(transition?.type === 'Restore' && { [backupVariables.replaces]: transition.replaces }),
+    ...(replaces !== undefined && { [backupVariables.replaces]: replaces }),
     ...(standby && {
       [bookVariables.lease]: leaseName(book.metadata.name),
       [variables.podNamespace]: book.metadata.namespace ?? '',
@@ -72,6 +78,13 @@ export function recoverParts(book: OrderBook, { place, claimHolder }: RecoverySo
     volumeMounts: [member.mount, ...parts.volumeMounts.map((mount) => ({ ...mount, readOnly: true }))],
   };
   return { container, volumes: parts.volumes, affinity: claimHolder === undefined ? undefined : onNodeOf(claimHolder) };
+}
+
+/** A restore without a recovery target continues an earlier history of the name, and the order book has none of its own. */
+function replacedHistory(state: BookState): string | undefined {
+  if (state.step === 'Steady' || state.type !== 'Restore') return undefined;
+  const { folder, toSequence, toTime } = state.source;
+  return toSequence === undefined && toTime === undefined ? folder.split('/').at(-1) : state.replaces;
 }
 
 function onNodeOf(book: string): PodSpec['affinity'] {
