@@ -148,6 +148,12 @@ export const actions = {
     await world.until(() => world.record.isServing(world.other(site)), 100 * amount);
     await applyOldManifest(user, site, amount);
   },
+  'rebuild the cluster, and choose a history': async (user, site, amount) => {
+    site.rebuild();
+    await user.reapply(site, ({ bootstrap: _, ...spec }) => spec);
+    await user.world.until(() => site.condition('Ready')?.reason === 'EarlierHistory', 30);
+    await user.chooseHistory(site, choose(['restore', 'restore', 'standby', 'new'] as const, amount) ?? 'new');
+  },
   'create the standby': (user, site) => user.createStandby(site),
   'create the standby on a replica bucket': (user, site) => user.createStandby(site, REPLICA_BUCKET),
   'delete a pod': (_, site, amount) => remove(site, Pod, choose(site.model.objects(Pod), amount)),

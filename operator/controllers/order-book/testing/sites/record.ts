@@ -53,6 +53,8 @@ export class ClientRecord {
   private readonly acceptedLosses = new Set<Site>();
   /** The sites at which the user has asked for a restore to a new book, which has not acknowledged an order yet. */
   private readonly newRestores = new Set<Site>();
+  /** The UIDs of the OrderBooks that the user has allowed to start empty. */
+  private readonly newHistories = new Set<string | undefined>();
   private standbySince: number | undefined;
 
   constructor(world: World) {
@@ -85,6 +87,11 @@ export class ClientRecord {
   /** A restore to a new book continues its order IDs from the recovery target. */
   requestedNewRestore(site: Site): void {
     this.newRestores.add(site);
+  }
+
+  /** A new history is unrelated to every earlier one, and issues the same order IDs. */
+  requestedNewHistory(site: Site): void {
+    this.newHistories.add(site.book?.metadata.uid);
   }
 
   /** Whether the other site was promoted from this one. */
@@ -156,7 +163,7 @@ export class ClientRecord {
 
   /** An order book that may start empty is unrelated to every earlier one. */
   private startedEmpty(site: Site): Lineage {
-    const evidence = this.lineages.evidenceOfData(site);
+    const evidence = this.newHistories.delete(site.book?.metadata.uid) ? undefined : this.lineages.evidenceOfData(site);
     if (evidence !== undefined) this.fail(`an empty start: ${site.name} issues order IDs from 1, although ${evidence}`);
     this.of(site).replacedAt = undefined;
     this.of(site).knowsStandby = false;

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { bookRequestKeys, standbyKeys, transitionKeys } from '@sluice/contract';
+import { type BackupPlace, isSameLocation, objectStoreUrl } from '@sluice/api';
+import { bookRequestKeys, bookRequests, standbyKeys, transitionKeys } from '@sluice/contract';
 import { deleteFence, deleteSeenFences } from './expiry.ts';
 import type { Site } from './site.ts';
 import { SYMBOLS, type User } from './user.ts';
@@ -8,7 +9,7 @@ interface Remedy {
   /** The words of a message that offer the remedy. */
   readonly offer: RegExp;
   /** Whether the remedy makes sense, given the other site. Default: always. */
-  readonly suits?: (other: Site) => boolean;
+  readonly suits?: (other: Site, site: Site) => boolean;
   readonly act: (user: User, site: Site, match: RegExpExecArray) => Promise<unknown>;
 }
 
@@ -24,17 +25,30 @@ const remedies: readonly Remedy[] = [
   },
   { offer: /Add the key as a previous encryption key/, act: (user, site) => user.updateKeys(site) },
   { offer: /Set spec\.backup\.target back/, act: (user, site) => user.correct(site) },
+  {
+    offer: /remove the annotation that requests the promotion/,
+    act: (user, site) => user.annotate(site, { [standbyKeys.promote]: null }),
+  },
   { offer: /Promote the standby now|To continue as a standby/, suits: isPromotable, act: promoteOther },
   {
     offer: /[Rr]emove (the|one of the) annotation/,
     act: (user, site) => user.annotate(site, { [transitionKeys.restore]: null, [transitionKeys.demote]: null }),
   },
+  { offer: /To follow it as a standby/, suits: isServing, act: (user, site) => user.chooseHistory(site, 'standby') },
+  { offer: /if its writer is gone/, suits: hasNoData, act: (user, site) => user.chooseHistory(site, 'restore') },
+  { offer: /If it was not, delete the standby/, suits: hasNoData, act: resumeWithoutStandby },
+  { offer: /which has no backups there/, suits: isPromotable, act: promoteOther },
+  { offer: /which has no backups there/, suits: hasBackups, act: recreateAsStandby },
+  { offer: /which has no backups there/, suits: hasNoData, act: (user, site) => user.chooseHistory(site, 'new') },
+  { offer: /both sites use the same bucket/, suits: backsUpElsewhere, act: recreateAsStandby },
+  { offer: /If the primary is stopped for good/, suits: hasNoData, act: promoteUnconfirmed },
+  { offer: /delete (\S+)\/fenced from the backup target/, suits: hasNoData, act: deleteNamedFence },
   { offer: /delete the object "fenced"/, suits: hasNoData, act: undoPromotion },
   { offer: /To undo the promotion.* --to-sequence (\d+)/, suits: hasNoData, act: restoreUndone },
   { offer: /recreate it as a standby|To continue as a standby/, suits: hasBackups, act: recreateAsStandby },
   // A standby needs a primary with backups.
   {
-    offer: /recreate it as a standby|To continue as a standby/,
+    offer: /as a standby|both sites use the same bucket|which has no backups there/,
     suits: ({ book }) => book !== undefined && book.spec.backup === undefined,
     act: (user, site) => user.correct(user.world.other(site)),
   },
@@ -63,6 +77,19 @@ const remedies: readonly Remedy[] = [
 
 function isPromotable(site: Site): boolean {
   return ['Standby', 'StandbyStale'].includes(site.condition('Ready')?.reason ?? '');
+}
+
+function isServing(site: Site): boolean {
+  return site.condition('Ready')?.status === 'True';
+}
+
+function backsUpElsewhere(primary: Site, standby: Site): boolean {
+  const target = primary.book?.spec.backup?.target;
+  return hasBackups(primary) && target !== undefined && !isSameLocation(target, followedTarget(standby));
+}
+
+function followedTarget({ book }: Site): BackupPlace['target'] | undefined {
+  return book?.status?.transition === undefined ? book?.spec.bootstrap?.recovery.target : book.spec.backup?.target;
 }
 
 function offersUndo(site: Site): boolean {
@@ -103,6 +130,24 @@ async function restoreUndone(user: User, site: Site, [, last]: RegExpExecArray):
   await user.restore(site, Number(last), { force: true });
 }
 
+async function resumeWithoutStandby(user: User, site: Site): Promise<void> {
+  if (!(await user.remove(user.world.other(site), { withVolumes: true }))) return;
+  user.world.record.undidPromotion(site);
+  await user.chooseHistory(site, 'new');
+}
+
+/** The user makes sure that the primary is stopped for good, so the consent excuses no second writer. */
+async function promoteUnconfirmed(user: User, site: Site): Promise<void> {
+  if (!(await user.remove(user.world.other(site), { withVolumes: true }))) return;
+  await user.request(site, bookRequests.keyOf('promoteUnconfirmed'));
+  await user.request(site, standbyKeys.promote);
+}
+
+async function deleteNamedFence(user: User, site: Site, [, folder]: RegExpExecArray): Promise<void> {
+  if (await user.remove(user.world.other(site), { withVolumes: true }))
+    deleteFence(user.world, `${folder} in ${objectStoreUrl(followedTarget(site))}`);
+}
+
 function promoteOther(user: User, site: Site): Promise<void> {
   return user.request(user.world.other(site), standbyKeys.promote);
 }
@@ -127,7 +172,7 @@ export async function followRemedy(user: User, site: Site): Promise<boolean> {
     const message = site.condition(type)?.message ?? '';
     for (const { offer, suits = () => true, act } of remedies) {
       const match = offer.exec(message);
-      if (match === null || !suits(world.other(site))) continue;
+      if (match === null || !suits(world.other(site), site)) continue;
       world.record.note(`the user follows "${match[0]}" at ${site.name}`);
       await act(user, site, match);
       return true;

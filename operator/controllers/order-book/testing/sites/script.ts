@@ -32,6 +32,7 @@ const ofPrimary: readonly ActionName[] = [
   'remove spec.backup',
   'restore to a new book of the same name',
   'rebuild the cluster',
+  'rebuild the cluster, and choose a history',
   'lose the cluster, promote, and rebuild it',
 ];
 const ofStandby: readonly ActionName[] = [

@@ -1,5 +1,5 @@
 import { OrderBook, type OrderBookSpec } from '@sluice/api';
-import { currentHistory, transitionKeys } from '@sluice/contract';
+import { currentHistory, type HistoryChoice, transitionKeys } from '@sluice/contract';
 import { keyOf, PersistentVolumeClaim } from '@sluice/runtime';
 import { ApiServerModel, createModelCluster, VirtualClock } from '@sluice/runtime/testing';
 import { definitions } from '../../../testing/scenarios/definitions.ts';
@@ -160,6 +160,16 @@ export class User {
   /** Sets a request that names the current history, as the plugin does. */
   async request(site: Site, key: string): Promise<void> {
     if (site.book !== undefined) await this.annotate(site, { [key]: currentHistory(site.book) });
+  }
+
+  /** Runs the command that the Ready condition offers for `choice`, and resolves to whether there is one. */
+  async chooseHistory(site: Site, choice: HistoryChoice['action']): Promise<boolean> {
+    const offer = new RegExp(`(\\S+earlier-history)=(${choice}/\\S+)`);
+    const [, key, value = ''] = offer.exec(site.condition('Ready')?.message ?? '') ?? [];
+    if (key === undefined) return false;
+    if (choice === 'new') this.world.record.requestedNewHistory(site);
+    await this.annotate(site, { [key]: value });
+    return true;
   }
 
   async restore(site: Site, toSequence: number, options: { force?: true } = {}): Promise<void> {
