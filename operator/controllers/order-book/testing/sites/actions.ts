@@ -135,7 +135,7 @@ export const actions = {
   'restore to a new book of the same name': async (user, site, amount) => {
     const { record } = user.world;
     if (site !== record.lastWriter || record.isReplaced(site) || !isListed(site)) return;
-    await user.restoreAsNewBook(site, amount < 0.7 ? archivedSequence(site, amount / 0.7) : undefined);
+    await user.restoreAsNewBook(site, amount < 0.7 ? { toSequence: String(archivedSequence(site, amount / 0.7)) } : {});
   },
   'rebuild the cluster': (user, site, amount) => {
     site.rebuild();

@@ -72,14 +72,17 @@ export class Lineages {
     const url = objectStoreUrl(book?.spec.backup?.target);
     if (url === undefined) return undefined;
     const store = this.world.stores.at(url);
-    const trace = store.names(`${key.namespace}/${key.name}/`).find((name) => store.writes.get(name)?.owner !== uid);
+    // An OrderBook that has never served, such as one that was refused its first start, leaves objects but no data.
+    const trace = store
+      .names(`${key.namespace}/${key.name}/`)
+      .find((name) => this.servedUids.has(store.writes.get(name)?.owner));
     return trace && `${url} holds ${trace}`;
   }
 
   /** Returns the last command of `log` that has reached any store, judged by the names of the objects. */
   everArchived(log: Log): number {
     const names = this.world.stores.all.flatMap(({ writes }) => [...writes.keys()]);
-    return lastCommandIn(this.belongingTo(log, names));
+    return lastCommandIn([...(this.folders.get(log) ?? [])].flatMap((folder) => namesIn(folder, names)));
   }
 
   /** Whether a restore from one of `stores` that ends now could have seen the payout. */
@@ -88,11 +91,11 @@ export class Lineages {
     const names = stores.flatMap((store) =>
       store.names().filter((name) => (store.writes.get(name)?.atMs ?? 0) < readMs),
     );
-    return lastCommandIn(this.belongingTo(log, names)) >= sequence;
+    const inHistories = [...(this.folders.get(log) ?? [])].map((folder) => namesIn(folder, names));
+    return inHistories.some((own) => own.some((name) => name.includes('/snapshot-')) && lastCommandIn(own) >= sequence);
   }
+}
 
-  private belongingTo(log: Log, names: readonly string[]): string[] {
-    const folders = [...(this.folders.get(log) ?? [])];
-    return names.filter((name) => folders.some((folder) => name.startsWith(`${folder}/`)));
-  }
+function namesIn(folder: string, names: readonly string[]): string[] {
+  return names.filter((name) => name.startsWith(`${folder}/`));
 }

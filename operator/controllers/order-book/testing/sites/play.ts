@@ -71,7 +71,8 @@ function statusText({ sites }: World): string {
 async function untilSteady(world: World, seconds: number): Promise<void> {
   let last = { text: '', sinceMs: 0 };
   await world.until(() => {
-    const text = statusText(world);
+    // A message that gives the time of the last backup changes with each one.
+    const text = statusText(world).replaceAll(/last backed up at \S+/g, '');
     if (text !== last.text) last = { text, sinceMs: world.clock.monotonic() };
     return world.clock.monotonic() - last.sinceMs >= 1_000 * seconds;
   }, PATIENCE_S);

@@ -53,8 +53,8 @@ export class ClientRecord {
   private readonly acceptedLosses = new Set<Site>();
   /** The sites at which the user has asked for a restore to a new book, which has not acknowledged an order yet. */
   private readonly newRestores = new Set<Site>();
-  /** The UIDs of the OrderBooks that the user has allowed to start empty. */
-  private readonly newHistories = new Set<string | undefined>();
+  /** The logs, and the UIDs of the OrderBooks, with which the user has chosen to start a new history. */
+  private readonly newHistories = new Set<Log | string | undefined>();
   private standbySince: number | undefined;
 
   constructor(world: World) {
@@ -92,6 +92,7 @@ export class ClientRecord {
   /** A new history is unrelated to every earlier one, and issues the same order IDs. */
   requestedNewHistory(site: Site): void {
     this.newHistories.add(site.book?.metadata.uid);
+    for (const { volume } of site.kubelet.members) if (volume.log !== undefined) this.newHistories.add(volume.log);
   }
 
   /** Whether the other site was promoted from this one. */
@@ -152,7 +153,8 @@ export class ClientRecord {
     this.of(site).notedAt = this.now;
     // The log may have started before the user accepted the loss.
     this.continueAfterLoss(site, log, id - 1);
-    const lineage = this.lineages.ofLog(log) ?? this.startedEmpty(site);
+    const isChosen = isFirst && (this.newHistories.delete(site.book?.metadata.uid) || this.newHistories.has(log));
+    const lineage = isChosen ? this.startedUnrelated(site) : (this.lineages.ofLog(log) ?? this.startedEmpty(site));
     this.lineages.serves(site, log, lineage);
     if (isFirst && this.newRestores.delete(site)) lineage.rewind(log.base);
     const issuer = lineage.issued.get(id);
@@ -161,10 +163,13 @@ export class ClientRecord {
     this.lastAcknowledged.set(log, id);
   }
 
-  /** An order book that may start empty is unrelated to every earlier one. */
   private startedEmpty(site: Site): Lineage {
-    const evidence = this.newHistories.delete(site.book?.metadata.uid) ? undefined : this.lineages.evidenceOfData(site);
+    const evidence = this.lineages.evidenceOfData(site);
     if (evidence !== undefined) this.fail(`an empty start: ${site.name} issues order IDs from 1, although ${evidence}`);
+    return this.startedUnrelated(site);
+  }
+
+  private startedUnrelated(site: Site): Lineage {
     this.of(site).replacedAt = undefined;
     this.of(site).knowsStandby = false;
     return new Lineage();

@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type BackupPlace, isSameLocation, objectStoreUrl } from '@sluice/api';
 import { bookRequestKeys, bookRequests, standbyKeys, transitionKeys } from '@sluice/contract';
+import { backup } from '../plans.ts';
 import { deleteFence, deleteSeenFences } from './expiry.ts';
 import type { Site } from './site.ts';
-import { SYMBOLS, type User } from './user.ts';
+import type { User } from './user.ts';
 
 interface Remedy {
   /** The words of a message that offer the remedy. */
@@ -27,7 +28,8 @@ const remedies: readonly Remedy[] = [
   { offer: /Set spec\.backup\.target back/, act: (user, site) => user.correct(site) },
   {
     offer: /remove the annotation that requests the promotion/,
-    act: (user, site) => user.annotate(site, { [standbyKeys.promote]: null }),
+    act: (user, site) =>
+      user.annotate(site, { [standbyKeys.promote]: null, [bookRequests.keyOf('earlierHistory')]: null }),
   },
   { offer: /Promote the standby now|To continue as a standby/, suits: isPromotable, act: promoteOther },
   {
@@ -40,22 +42,30 @@ const remedies: readonly Remedy[] = [
   { offer: /which has no backups there/, suits: isPromotable, act: promoteOther },
   { offer: /which has no backups there/, suits: hasBackups, act: recreateAsStandby },
   { offer: /which has no backups there/, suits: hasNoData, act: (user, site) => user.chooseHistory(site, 'new') },
-  { offer: /both sites use the same bucket/, suits: backsUpElsewhere, act: recreateAsStandby },
+  {
+    offer: /If the backup target was changed, set it back/,
+    suits: (_, site) => hasMoved(site),
+    act: (user, site) => user.correct(site),
+  },
   { offer: /If the primary is stopped for good/, suits: hasNoData, act: promoteUnconfirmed },
   { offer: /delete (\S+)\/fenced from the backup target/, suits: hasNoData, act: deleteNamedFence },
-  { offer: /delete the object "fenced"/, suits: hasNoData, act: undoPromotion },
+  {
+    offer: /delete the object "fenced"/,
+    suits: (other, site) => hasNoData(other) && !offersRestore(site),
+    act: undoPromotion,
+  },
   { offer: /To undo the promotion.* --to-sequence (\d+)/, suits: hasNoData, act: restoreUndone },
-  { offer: /recreate it as a standby|To continue as a standby/, suits: hasBackups, act: recreateAsStandby },
+  { offer: /recreate it as a standby|To continue as a standby/, suits: needsRecreation, act: recreateAsStandby },
   // A standby needs a primary with backups.
   {
-    offer: /as a standby|both sites use the same bucket|which has no backups there/,
+    offer: /as a standby|which has no backups there/,
     suits: ({ book }) => book !== undefined && book.spec.backup === undefined,
     act: (user, site) => user.correct(user.world.other(site)),
   },
   { offer: /kubectl sluice book demote/, act: (user, site) => user.request(site, transitionKeys.demote) },
   {
     offer: /If the primary is lost, run: kubectl sluice book promote/,
-    suits: (other) => other.condition('Ready')?.reason === 'AlreadyPromoted',
+    suits: isGone,
     act: (user, site) => user.request(site, standbyKeys.promote),
   },
   { offer: /apply it without spec\.bootstrap/, act: reapplyWithoutBootstrap },
@@ -72,6 +82,13 @@ const remedies: readonly Remedy[] = [
     suits: offersUndo,
     act: (user, site) => undoPromotion(user, user.world.other(site)),
   },
+  {
+    offer: /has closed ([^/]+)\/[^/]+\/(\S+) in .* restore a new order book from the closed history/,
+    suits: isGone,
+    act: (user, site, [, namespace = '', uid = '']) => user.restoreAsNewBook(site, { namespace, uid }),
+  },
+  { offer: /only an empty order book can start/, suits: hasNoData, act: startEmpty },
+  { offer: /only an empty order book can start/, suits: isServing, act: recreateAsStandby },
   { offer: /(\S+accept-data-loss)=(\S+)/, act: acceptLoss },
 ];
 
@@ -83,13 +100,34 @@ function isServing(site: Site): boolean {
   return site.condition('Ready')?.status === 'True';
 }
 
-function backsUpElsewhere(primary: Site, standby: Site): boolean {
+/** Whether the site has no data, and is not about to restore any. */
+function isGone(site: Site): boolean {
+  return (
+    hasNoData(site) &&
+    (site.book?.spec.bootstrap === undefined || site.book.spec.bootstrap.recovery.standby === true) &&
+    site.book?.status?.transition?.type !== 'Restore'
+  );
+}
+
+function hasMoved({ book }: Site): boolean {
+  return book?.spec.backup === undefined || !isSameLocation(backup.target, book.spec.backup.target);
+}
+
+/** An unconfirmed standby that follows the right history in the right target must become healthy by itself. */
+function needsRecreation(primary: Site, site: Site): boolean {
   const target = primary.book?.spec.backup?.target;
-  return hasBackups(primary) && target !== undefined && !isSameLocation(target, followedTarget(standby));
+  if (!hasBackups(primary) || target === undefined) return false;
+  if (site.condition('Ready')?.reason !== 'StandbyUnconfirmed') return true;
+  const isSameHistory = site.book?.status?.recovery?.uid === primary.book?.status?.backup?.uid;
+  return !isSameHistory || !isSameLocation(target, followedTarget(site));
 }
 
 function followedTarget({ book }: Site): BackupPlace['target'] | undefined {
   return book?.status?.transition === undefined ? book?.spec.bootstrap?.recovery.target : book.spec.backup?.target;
+}
+
+function offersRestore(site: Site): boolean {
+  return site.condition('Ready')?.reason === 'FenceMissing';
 }
 
 function offersUndo(site: Site): boolean {
@@ -107,8 +145,10 @@ function hasNoData(site: Site): boolean {
 }
 
 async function correctSpec(user: User, site: Site, { input: message }: RegExpExecArray): Promise<void> {
+  const [, name, tickSize = ''] = /Symbol (\S+) has tickSize (\S+) and/.exec(message) ?? [];
+  user.symbols = user.symbols.map((symbol) => (symbol.name === name ? { ...symbol, tickSize } : symbol));
   await user.correct(site);
-  const wasRefused = !isDeepStrictEqual(site.book?.spec.symbols.map(tickOf), SYMBOLS.map(tickOf));
+  const wasRefused = !isDeepStrictEqual(site.book?.spec.symbols.map(tickOf), user.symbols.map(tickOf));
   if (wasRefused && message.includes('the spec cannot be corrected')) await recreateAsStandby(user, site);
 }
 
@@ -146,6 +186,10 @@ async function promoteUnconfirmed(user: User, site: Site): Promise<void> {
 async function deleteNamedFence(user: User, site: Site, [, folder]: RegExpExecArray): Promise<void> {
   if (await user.remove(user.world.other(site), { withVolumes: true }))
     deleteFence(user.world, `${folder} in ${objectStoreUrl(followedTarget(site))}`);
+}
+
+async function startEmpty(user: User, site: Site): Promise<void> {
+  if (await user.remove(site, { withVolumes: true })) await user.reapply(site, ({ bootstrap: _, ...spec }) => spec);
 }
 
 function promoteOther(user: User, site: Site): Promise<void> {

@@ -45,6 +45,8 @@ export class User {
   readonly setup: Setup;
   /** Whether the user has enabled balances at either site, after which the correct manifest of both has them. */
   wantsBalances: boolean;
+  /** The correct symbols, which are those of the data. */
+  symbols = SYMBOLS;
   /** The number of times that the user has rotated the encryption key. */
   rotations = 0;
   /** The manifest of each site, as the user last applied it. */
@@ -65,7 +67,7 @@ export class User {
 
   /** The newest encryption key, and all earlier ones. */
   private get keys(): Pick<Backup, 'encryption' | 'previousKeys'> {
-    const key = (index: number) => ({ secretName: `key-${index}` });
+    const key = (index: number) => (index === 0 ? backup.encryption : { secretName: `key-${index}` });
     const previousKeys = Array.from({ length: this.rotations }, (_, index) => key(index));
     return { encryption: key(this.rotations), ...(previousKeys.length > 0 && { previousKeys }) };
   }
@@ -78,6 +80,8 @@ export class User {
     const { replicas, publishes, usesKafka } = this.setup;
     const spec = {
       replicas,
+      // Without `spec.backup`, a single member would default to the file journal, which is not simulated.
+      journal: { type: 'Replicated' },
       symbols: SYMBOLS,
       auth: { allowAnonymous: true },
       storage: { size: '1Gi', ...this.storageClass },
@@ -96,14 +100,13 @@ export class User {
     await this.create(site, { ...primary.spec, bootstrap: { recovery: { ...source, standby: true } } });
   }
 
-  /** Deletes the OrderBook and its volumes, and restores its backups under the same name. */
-  async restoreAsNewBook(site: Site, toSequence: number | undefined): Promise<void> {
+  /** Deletes the OrderBook and its volumes, and restores its backups, or the history in `point`, under the same name. */
+  async restoreAsNewBook(site: Site, point: Partial<Recovery>): Promise<void> {
     const { book } = site;
     const source = book && this.recoveryOf(book, BUCKET);
     if (book === undefined || source === undefined || !(await this.remove(site, { withVolumes: true }))) return;
-    const limit = toSequence !== undefined && { toSequence: String(toSequence) };
     this.world.record.requestedNewRestore(site);
-    await this.create(site, { ...book.spec, bootstrap: { recovery: { ...source, ...limit } } });
+    await this.create(site, { ...book.spec, bootstrap: { recovery: { ...source, ...point } } });
   }
 
   private recoveryOf(book: OrderBook, bucket: string): Recovery | undefined {
@@ -145,7 +148,7 @@ export class User {
         : { ...storage, storageClassName };
     await this.edit(site, (spec) => ({ ...spec, version: '1.0.0', backup: this.backup }));
     await this.edit(site, (spec) => (this.wantsBalances ? { ...spec, balances: BALANCES } : spec));
-    await this.edit(site, ({ delistedSymbols: _, ...spec }) => ({ ...spec, symbols: SYMBOLS }));
+    await this.edit(site, ({ delistedSymbols: _, ...spec }) => ({ ...spec, symbols: this.symbols }));
     await this.edit(site, (spec) => ({ ...spec, storage: withoutTypo(spec.storage) }));
     await this.edit(site, ({ storage, ...spec }) => ({
       ...spec,
