@@ -1,8 +1,10 @@
+import type { Exchange } from '../exchange/exchange.ts';
 import type { Archive } from './archive.ts';
 import { afterReplaced } from './fencing/take-over.ts';
 import { selectTimeline } from './histories.ts';
 import type { Limit } from './limit.ts';
 import { newestReadable } from './newest-readable.ts';
+import { entryOf } from './ownership/record.ts';
 import { isoOf, rangeOf } from './range.ts';
 import { type Restored, restore } from './restore.ts';
 import { previewRestoreInPlace } from './restore-in-place.ts';
@@ -26,10 +28,27 @@ export async function protectedRestore(source: Archive, request: RestoreRequest)
   const { history } = archive;
   if (replaced !== undefined) {
     const { restored, warnings, details } = await previewRestoreInPlace(archive, limit, replaced);
-    return { ...(await afterReplaced(restored, replaced)), history, report: [...warnings, ...details] };
+    const report = [...warnings, ...details, ...(await keepStopsOfUndone(restored.exchange, replaced))];
+    return { ...(await afterReplaced(restored, replaced)), history, report };
   }
   if (limit.toSequence === undefined && limit.toTimeMs === undefined) return restore(archive);
   return { ...(await restoreAsNewBook(source, archive, limit, remedies)), history };
+}
+
+/** Applies the safety stops of the promoted order books that a restore in place undoes, and returns their report. */
+async function keepStopsOfUndone(exchange: Exchange, replaced: Archive): Promise<string[]> {
+  const { undone = [] } = entryOf(await replaced.ownership.read(), replaced.path) ?? {};
+  const report: string[] = [];
+  for (const folder of undone) {
+    const { state, problem } = await newestReadable(replaced.other(folder));
+    const checked = state === undefined ? 'could not be checked' : `was checked up to command ${state.sequence}`;
+    const cause = problem === undefined ? '' : ` ${problem.message}`;
+    report.push(`The history ${folder} of the undone promotion ${checked}.${cause}`);
+    if (state === undefined) continue;
+    keepSafetyStops(exchange, state);
+    report.push(...restoreWarnings(exchange, state), ...restoreDetails(exchange, state));
+  }
+  return report;
 }
 
 /**

@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
 import type { BackupPlace, OrderBook, OrderBookStatus } from '@sluice/api';
-import { claimRecords, currentHistory, memberName, parseJson, recoveryResultIn } from '@sluice/contract';
+import { backupErrors, claimRecords, currentHistory, memberName, parseJson, recoveryResultIn } from '@sluice/contract';
 import type { PersistentVolumeClaim, Pod, StatefulSet } from '@sluice/runtime';
 import type { Rejection } from '../../framework/acceptance.ts';
+import { truncateMessage } from '../../sanitize-text.ts';
 import type { Report } from '../members/members.ts';
 import type { Effective, EffectiveBook } from '../observed.ts';
 
@@ -130,6 +131,14 @@ function volumeInUse({ metadata, spec }: OrderBook, claims: readonly PersistentV
       : 'remove spec.bootstrap';
   const message = `Cannot restore: an earlier OrderBook ${metadata.name} left the PersistentVolumeClaims ${names}. To restore, delete them or choose another name. To continue from their data, ${remedy}.`;
   return { reason: 'VolumeInUse', message };
+}
+
+/** Adds the remedy to a message that reports a history without snapshots. Returns any other message unchanged. */
+export function withMissingBackupsRemedy(message: string): string {
+  if (!message.includes(`${backupErrors.none}: There is no snapshot`)) return message;
+  const remedy =
+    'If the backup target was changed, set it back. If the backups are lost, only an empty order book can start: delete this one and its PersistentVolumeClaims, and create it without spec.bootstrap.';
+  return truncateMessage(`${message} ${remedy}`);
 }
 
 function noTarget({ book, source }: Effective): Rejection | undefined {

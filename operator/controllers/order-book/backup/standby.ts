@@ -15,7 +15,7 @@ import { readReport } from '../members/members.ts';
 import type { Effective, Observed } from '../observed.ts';
 import { dataShapeOf } from '../trading/data-shape.ts';
 import { conflictOf, explainConflict, takesOver } from './ownership.ts';
-import { type Recovery, type Restored, recoveryId, restoredIn } from './recovery.ts';
+import { type Recovery, type Restored, recoveryId, restoredIn, withMissingBackupsRemedy } from './recovery.ts';
 
 // A standby is a restore whose init container keeps following the backups until it is promoted. That container writes the
 // fence, and the members of the former primary enforce it. The operator only relays the request and reports.
@@ -73,7 +73,7 @@ export function assessStandby(
   if (problem !== undefined) {
     const lacksBackups = problem.code === backupErrors.superseded || problem.code === backupErrors.none;
     const message = lacksBackups ? `${problem.message} ${RECREATE}` : problem.message;
-    return state('StandbyFails', describeProblem({ ...problem, message }));
+    return state('StandbyFails', withMissingBackupsRemedy(describeProblem({ ...problem, message })));
   }
   if (obstacle !== undefined)
     return state('StandbyFails', truncateMessage(`The standby cannot be promoted. ${obstacle}`));
@@ -93,7 +93,7 @@ export function assessStandby(
 function unconfirmed(book: OrderBook): string {
   const { name, namespace } = book.metadata;
   const consent = `${bookRequests.keyOf('promoteUnconfirmed')}=${currentHistory(book)}`;
-  return `The primary has not acknowledged this standby, so a promotion cannot be relied on to stop it. Check that the primary is running, and that both sites use the same bucket and not a replica. If the primary is stopped for good, run: kubectl sluice book promote ${name} -n ${namespace} --force (which also sets ${consent})`;
+  return `The primary has not acknowledged this standby, so a promotion cannot be relied on to stop it. Check that the primary is running, and that both sites use the same bucket and not a replica. ${RECREATE} If the primary is stopped for good, run: kubectl sluice book promote ${name} -n ${namespace} --force (which also sets ${consent})`;
 }
 
 function hibernationObstacle(book: OrderBook): string | undefined {

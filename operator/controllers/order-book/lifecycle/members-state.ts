@@ -1,5 +1,5 @@
 import { truncateMessage } from '../../sanitize-text.ts';
-import { isRecovering } from '../backup/recovery.ts';
+import { isRecovering, withMissingBackupsRemedy } from '../backup/recovery.ts';
 import { isServing, podFailureOf } from '../members/members.ts';
 import type { Facts } from '../model.ts';
 import type { Effective, Observed } from '../observed.ts';
@@ -12,7 +12,8 @@ import type { Explanation } from './explanation.ts';
 export function podProblem({ pods, podRejection }: Observed, isStandby = false): Explanation | undefined {
   if (podRejection !== undefined) return { reason: 'PodRejected', message: podRejection };
   const starting = isStandby ? pods.filter((pod) => !isRecovering(pod)) : pods;
-  return starting.map(podFailureOf).find((failure) => failure !== undefined);
+  const failure = starting.map(podFailureOf).find((one) => one !== undefined);
+  return failure && { ...failure, message: withMissingBackupsRemedy(failure.message) };
 }
 
 /** Explains a data loss. Once it is accepted, the members should start, so the message also says why one does not. */

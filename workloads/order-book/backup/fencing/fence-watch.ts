@@ -74,8 +74,7 @@ export class FenceWatch {
     const isNew = question !== this.last.question;
     if (!isNew && this.clock.monotonic() - this.last.atMs < CHECK_MS) return false;
     try {
-      // A published check counts as lineage, so none is published before the admission.
-      if (lineage.length === 0 && questions.hasOwnData !== true) await admitFirstStart(this.archive, questions);
+      if (this.needsAdmission(earlier, questions)) await admitFirstStart(this.archive, questions);
       this.result = await this.answer(earlier.slice(1 - MAX_LINEAGE), questions);
     } catch (error) {
       this.failure = { requests: checkRequests, conflict: error instanceof ConflictError ? error.conflict : undefined };
@@ -84,6 +83,14 @@ export class FenceWatch {
     this.failure = undefined;
     this.last = { question, atMs: this.clock.monotonic() };
     return isNew;
+  }
+
+  /** A published check counts as lineage, so none is published before the admission. That holds for one target only. */
+  private needsAdmission(earlier: readonly string[], { lineage = [], hasOwnData, lastCheck }: FenceQuestions): boolean {
+    if (hasOwnData === true || earlier.length > 0) return false;
+    const wasAdmittedElsewhere =
+      lastCheck?.writer?.isClaimed === true && !lastCheck.unfenced.includes(this.archive.description);
+    return lineage.length === 0 || wasAdmittedElsewhere;
   }
 
   private async answer(earlier: readonly string[], questions: FenceQuestions): Promise<FenceWatch['result']> {

@@ -3,6 +3,7 @@ import type { Target } from '../target.ts';
 const DIRECTORY = 'writer/';
 const STOP = /^stopped-(\d+)-[\w-]+$/;
 const PROMOTION = 'promoted-';
+const CLAIM = 'claimed';
 const TIMEOUT = /^timeout-(\d{1,5})$/;
 
 /** The state of a primary, as far as its successor needs to know it. */
@@ -62,6 +63,15 @@ export class WriterNotes {
   /** Counts the standbys that have taken over from this history. All but the holder of the fence were undone. */
   async promotions(): Promise<number> {
     return (await this.list()).filter((name) => name.startsWith(PROMOTION)).length;
+  }
+
+  /** Records that the writer keeps an ownership record. This note stays if that record is lost. */
+  async recordClaim(): Promise<void> {
+    if (!(await this.hasClaim())) await this.target.write(this.directory + CLAIM, new Uint8Array(0));
+  }
+
+  async hasClaim(): Promise<boolean> {
+    return (await this.list()).includes(CLAIM);
   }
 
   private async list(): Promise<string[]> {

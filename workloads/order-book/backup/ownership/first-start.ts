@@ -3,6 +3,7 @@ import { ANY_HISTORY, type OwnershipConflict } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { errors } from '../../errors.ts';
 import type { Archive } from '../archive.ts';
+import { rangeOf } from '../range.ts';
 import { claim, entryOf, isClaimed, newestEntry, type OwnershipRecord } from './record.ts';
 import { lastOf, restorableRange, successionOf } from './succession.ts';
 
@@ -58,8 +59,10 @@ async function newestHistory(own: Archive, record: OwnershipRecord): Promise<Arc
   let newest: { readonly archive: Archive; readonly time: string } | undefined;
   for (const uid of await own.siblings()) {
     const archive = own.sibling(uid);
-    const isFenced = (await archive.fence.holder()) !== undefined;
-    const time = (await restorableRange(archive))?.toTime ?? (isFenced ? '' : undefined);
+    const contents = await archive.contents();
+    // A history whose snapshots have expired still shows that commands were accepted under this name.
+    const wasUsed = contents.end > 0 || (await archive.fence.holder()) !== undefined;
+    const time = rangeOf(contents)?.toTime ?? (wasUsed ? '' : undefined);
     if (time !== undefined && (newest === undefined || time > newest.time)) newest = { archive, time };
   }
   return newest?.archive;

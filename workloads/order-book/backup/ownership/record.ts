@@ -23,6 +23,8 @@ export interface HistoryEntry {
   readonly predecessor?: string | undefined;
   /** The order book that has replaced the writer, which must not accept commands again. */
   readonly successor?: Successor | undefined;
+  /** The histories of the promotions that this history's writer has undone. Their withdrawals were still paid out. */
+  readonly undone?: readonly string[];
   readonly standbys: readonly StandbyEntry[];
 }
 
@@ -46,13 +48,15 @@ export function decodeRecord(text: string): OwnershipRecord | 'later-version' | 
 }
 
 function isEntry(value: unknown): value is HistoryEntry {
-  const { folder, epoch, floor, predecessor, successor, standbys } = propertiesOf(value);
+  const { folder, epoch, floor, predecessor, successor, undone = [], standbys } = propertiesOf(value);
   return (
     isHistoryFolder(folder) &&
     Number.isSafeInteger(epoch) &&
     Number.isSafeInteger(floor) &&
     (predecessor === undefined || isHistoryFolder(predecessor)) &&
     (successor === undefined || isSuccessor(successor)) &&
+    Array.isArray(undone) &&
+    undone.every(isHistoryFolder) &&
     Array.isArray(standbys) &&
     standbys.every((standby) => typeof propertiesOf(standby).id === 'string')
   );
@@ -106,6 +110,10 @@ export function setSuccessor(
   floor: number,
 ): OwnershipRecord {
   return change(record, folder, (entry) => ({ successor, floor: Math.max(entry.floor, floor) }));
+}
+
+export function addUndone(record: OwnershipRecord, folder: string, histories: readonly string[]): OwnershipRecord {
+  return change(record, folder, ({ undone = [] }) => ({ undone: [...new Set([...undone, ...histories])] }));
 }
 
 export function setPredecessor(record: OwnershipRecord, folder: string, predecessor: string): OwnershipRecord {

@@ -1,5 +1,5 @@
 import type { Archive } from '../archive.ts';
-import { setSuccessor } from './record.ts';
+import { addUndone, setSuccessor } from './record.ts';
 import { successionOf } from './succession.ts';
 
 /**
@@ -10,6 +10,8 @@ export async function undoPromotions(own: Archive, replaced: readonly Archive[])
   for (const archive of replaced) {
     const [first, ...later] = await successionOf(archive);
     const successor = { folder: own.path, sequence: first?.successor?.sequence ?? 0 };
+    const undone = later.map((link) => link.archive.path).filter((path) => path !== own.path);
+    if (undone.length > 0) await own.ownership.update((record) => addUndone(record, own.path, undone));
     let floor = first?.entry?.floor ?? 0;
     for (const { archive: history, entry, fence, endsWith } of later) {
       floor = Math.max(floor, entry?.floor ?? 0, (await history.contents()).end);

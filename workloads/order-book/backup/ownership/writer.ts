@@ -34,6 +34,7 @@ export class RecordWriter {
       return knowsStandby ? acknowledgeStandbys(claimed, path) : claimed;
     });
     if (clock.monotonic() - this.renewedMs < RENEW_MS) return;
+    await archive.fence.notes.recordClaim();
     // After a promotion from another namespace or name, that name's record is what stops the former primary.
     const { histories } = await ownership.read();
     const stores = [path, ...histories.flatMap((entry) => entry.predecessor ?? [])].map(

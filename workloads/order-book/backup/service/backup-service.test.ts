@@ -49,19 +49,19 @@ describe('health', () => {
     expect(await rig.restored()).toBe(rig.newest);
   });
 
-  test('a missing key at startup is reported in the Lease, and nothing is written', async () => {
+  test('a missing key at startup is reported in the Lease, and no backup is written', async () => {
     const keys = () => Promise.reject(new CodedError(errors.backupSecret, 'The key is missing.'));
     await rig.start(new Archive({ target: rig.target, folder: FOLDER, keys }));
     expect([rig.lease('state'), rig.lease('sentence')]).toEqual(['SLUICE_BACKUP_SECRET', 'The key is missing.']);
-    expect(rig.target.names(FOLDER)).toEqual([]);
+    expect(rig.target.names(FOLDER)).toEqual([`${FOLDER}writer/claimed`]);
   });
 
-  test('nothing is written before a member has been reached', async () => {
+  test('no backup is written before a member has been reached', async () => {
     rig.book.isReachable = false;
     await rig.start();
     await rig.clock.advance(45_000);
     expect(rig.lease('state')).toBe('SLUICE_BACKUP_NO_MEMBER');
-    expect(rig.target.names(FOLDER)).toEqual([]);
+    expect(rig.target.names(FOLDER)).toEqual([`${FOLDER}writer/claimed`]);
   });
 
   test('the range stops growing while the members are unreachable, and a compacted log leaves a reported gap', async () => {

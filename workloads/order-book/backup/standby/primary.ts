@@ -24,8 +24,7 @@ export interface Primary {
 
 /** Rejects with SLUICE_BACKUP_FENCED or SLUICE_BACKUP_SUPERSEDED if there is no history to follow. */
 export async function findPrimary(start: Archive, self: Enrollment, isPromotionRequested: boolean): Promise<Primary> {
-  const all = await successionOf(start, self);
-  const links = await followPromotions(all, self, isPromotionRequested);
+  const links = await followPromotions(await successionOf(start, self), self, isPromotionRequested);
   const last = links.at(-1) as Link;
   if (last.fence.holder === LATER_TIMELINE) {
     const message = `The primary has closed ${last.archive.description} to restore in place or after a data loss, and its new timeline has no backups yet. If the primary is lost, restore a new order book from the closed history.`;
@@ -38,15 +37,20 @@ export async function findPrimary(start: Archive, self: Enrollment, isPromotionR
   const open = links.filter(
     (one) => one === last || (one.endsWith === 'recreation' && one.fence.holder !== LATER_TIMELINE),
   );
-  const isAcknowledged = all.some((link) => enrollmentIn(link, self)?.isAcknowledged === true);
+  // The writer of a later history may have new volumes, and then does not know of the standby until it acknowledges it.
+  const isAcknowledged = enrollmentIn(last, self)?.isAcknowledged === true;
   return {
     source: source.archive,
     open: open.map(({ archive }) => archive),
     unfenced: open.filter(({ fence }) => fence.holder !== self.recoveryId).map(({ archive }) => archive),
     isEnrolled: enrollmentIn(source, self) !== undefined,
-    // A primary of an earlier release cannot acknowledge, and must stay as easy to replace as it was.
-    isConfirmed: last.endsWith !== 'promotion' && (isAcknowledged || !isClaimed(last.entry)),
+    isConfirmed: last.endsWith !== 'promotion' && (isAcknowledged || (await predatesRecord(last))),
   };
+}
+
+/** A primary of an earlier release cannot acknowledge, and must stay as easy to replace as it was. */
+async function predatesRecord({ archive, entry }: Link): Promise<boolean> {
+  return !isClaimed(entry) && !(await archive.fence.notes.hasClaim());
 }
 
 /** Returns the links after the last promotion of another standby. */

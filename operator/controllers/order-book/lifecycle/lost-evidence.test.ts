@@ -1,0 +1,85 @@
+import { describe, expect, test } from 'vitest';
+import { followRemedy } from '../testing/sites/remedies.ts';
+import { startSites } from '../testing/sites/scenario.ts';
+
+// Failures that the simulation found, in which a book acted on evidence that was lost or belonged to something else.
+
+const options = { timeout: 60_000 };
+
+describe('a first start', options, () => {
+  test('is checked again if the backup target changes before the first order', async () => {
+    const { user, east, act, until, reaches, wait } = await startSites();
+    east.rebuild();
+    await user.reapply(east, (spec) => ({ ...spec, storage: { size: '1Gi', storageClassName: 'typo' } }));
+    await act(east, 'change the backup prefix');
+    await until(() => user.world.stores.at('s3://books/other').records.length > 0);
+    await wait(20);
+    await user.correct(east);
+    await reaches(east, 'EarlierHistory');
+  });
+
+  test('stops beside a history whose snapshots and record have expired', async () => {
+    const { user, world, east, reaches, wait } = await startSites();
+    await wait(30);
+    east.rebuild();
+    world.target.erase([...world.target.records, ...world.target.names('/snapshot-')]);
+    await user.reapply(east);
+    await reaches(east, 'EarlierHistory');
+  });
+});
+
+describe('a standby is not confirmed', options, () => {
+  test('by a history that has lost its entry in the record, and its message offers to recreate it', async () => {
+    const { user, world, east, west, act, reaches, serves } = await startSites();
+    east.startOutage('target', 200_000);
+    world.target.erase(world.target.records);
+    await user.createStandby(west);
+    await reaches(west, 'StandbyUnconfirmed');
+    east.endOutages();
+    await act(east, 'rebuild the cluster, and choose a history', 1);
+    await serves(east);
+    await world.until(() => east.book?.status?.backup !== undefined, 30);
+    expect(await followRemedy(user, west)).toBe(true);
+    await reaches(west, 'Standby');
+  });
+
+  test('by the acknowledgement from before a restore in place', async () => {
+    const { world, east, west, act, until, reaches, createStandby } = await startSites();
+    await createStandby();
+    west.startOutage('target', 600_000);
+    await act(east, 'restore in place');
+    await until(() => world.target.names('-2/snapshot-').length > 0);
+    await act(east, 'change the backup prefix');
+    await until(() => world.stores.at('s3://books/other').names('/snapshot-').length > 0);
+    west.endOutages();
+    await act(west, 'promote');
+    await reaches(west, 'StandbyUnconfirmed');
+  });
+});
+
+test('an undo blocks the accounts that the promoted book has paid out', options, async () => {
+  const { user, east, west, act, reaches, serves, wait, createStandby } = await startSites({ hasBalances: true });
+  await createStandby();
+  await act(west, 'promote');
+  await serves(west);
+  await wait(60);
+  west.rebuild();
+  for (const reason of ['Fenced', 'FenceMissing']) {
+    await reaches(east, reason);
+    await wait(20);
+    await followRemedy(user, east);
+  }
+  await serves(east);
+  await wait(30);
+  expect(east.kubelet.members[0]?.volume.log?.exchange.blocked.size).toBeGreaterThan(0);
+});
+
+test('a restore in place that fails on a changed backup target says to set it back', options, async () => {
+  const { user, east, act, until, reaches, serves } = await startSites({ operatorDelayMs: 2_000 });
+  await act(east, 'restore in place');
+  await until(() => east.book?.status?.phase === 'DeletingVolumes');
+  await act(east, 'change the backup prefix');
+  await reaches(east, 'MemberFails');
+  expect(await followRemedy(user, east)).toBe(true);
+  await serves(east);
+});
