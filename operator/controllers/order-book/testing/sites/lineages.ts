@@ -9,11 +9,14 @@ import { type Payout, Wallet } from './wallet.ts';
 export class Lineage {
   /** The site that issued each order ID. */
   readonly issued = new Map<number, Site>();
+  /** The order that caused each trade, by trade ID. All trades are in one symbol. */
+  readonly trades = new Map<number, number>();
   readonly wallet = new Wallet();
 
-  /** Lets the IDs after `last` be issued again. */
+  /** Lets the IDs of the commands after `last`, and of their trades, be issued again. */
   rewind(last: number): void {
     for (const id of this.issued.keys()) if (id > last) this.issued.delete(id);
+    for (const [id, takerId] of this.trades) if (takerId > last) this.trades.delete(id);
   }
 }
 

@@ -10,6 +10,7 @@ import { World } from './world.ts';
 const READ_AFTER_S = 12;
 const PATIENCE_S = 400;
 const MAX_REMEDIES = 16;
+const HASTY_REMEDIES = 8;
 
 /** Starts a primary in the east, and performs the steps of `script`. */
 export async function perform({ setup, steps }: Script): Promise<User> {
@@ -102,6 +103,8 @@ async function recover(user: User): Promise<void> {
     const second = world.other(first);
     if ((await retireUnrelated(user)) || (await followRemedy(user, first)) || (await followRemedy(user, second))) {
       remedies++;
+      // A user whose remedies keep failing tries again less often.
+      if (remedies > HASTY_REMEDIES) await world.until(() => isSettled(world), 60);
       actedMs = clock.monotonic();
     }
   }
@@ -121,9 +124,10 @@ async function promoteStandby(user: User, mayRefuse = true): Promise<void> {
   const hasRefused = (): boolean => standby.condition('Ready')?.reason === 'StandbyFails';
   await world.until(() => record.isServing(standby) || hasRefused(), 150);
   if (record.isServing(standby)) return;
+  const isExcused = mayRefuse && hasRefused();
   await user.annotate(standby, { [standbyKeys.promote]: null });
   await world.until(() => false, 30);
-  if (!mayRefuse || !hasRefused() || !isPrimary(world, world.other(standby)))
+  if (!isExcused || !isPrimary(world, world.other(standby)))
     return record.fail(`a healthy standby could not be promoted: ${statusText(world)}`);
   await recover(user);
   await promoteStandby(user, false);

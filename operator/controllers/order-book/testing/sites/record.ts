@@ -1,7 +1,8 @@
-import { OrderBook } from '@sluice/api';
+import { OrderBook, objectStoreUrl } from '@sluice/api';
 import { transitionKeys } from '@sluice/contract';
 import { type KubeObject, Lease, PersistentVolumeClaim } from '@sluice/runtime';
 import type { ModelWrite } from '@sluice/runtime/testing';
+import type { Trade } from '../../../../../workloads/order-book/exchange/trade.ts';
 import { StorageClass } from '../../observe.ts';
 import { type Environment, OUTAGES, type Restore } from './host.ts';
 import { Lineage, Lineages } from './lineages.ts';
@@ -33,6 +34,8 @@ interface SiteRecord {
   readySince?: number | undefined;
   acceptedAt?: number;
   notedAt?: number;
+  /** The store from which the site last restored, unless that was a promotion. */
+  restoredFrom?: string | undefined;
   brokerDownSince?: number | undefined;
 }
 
@@ -130,6 +133,7 @@ export class ClientRecord {
     const lineage = lineages.ofHistory(history);
     const isPlanned = isPromotion && this.world.other(site).condition('Ready')?.reason === 'Demoted';
     if (!isPlanned) lineage?.wallet.forgive(exchange, (payout) => !lineages.isArchived(payout, [store]));
+    this.of(site).restoredFrom = isPromotion ? undefined : store.description;
     if (isPromotion) this.promoted(site, lineage);
   }
 
@@ -145,7 +149,7 @@ export class ClientRecord {
   }
 
   /** Records a command that the site has acknowledged as the last one of `log`. */
-  acknowledged(site: Site, log: Log): void {
+  acknowledged(site: Site, log: Log, trades: readonly Trade[]): void {
     const id = log.exchange.sequence;
     const isFirst = !this.lastAcknowledged.has(log);
     if (isFirst || (!this.isServing(site) && this.of(site).notedAt !== this.now))
@@ -154,13 +158,27 @@ export class ClientRecord {
     // The log may have started before the user accepted the loss.
     this.continueAfterLoss(site, log, id - 1);
     const isChosen = isFirst && (this.newHistories.delete(site.book?.metadata.uid) || this.newHistories.has(log));
-    const lineage = isChosen ? this.startedUnrelated(site) : (this.lineages.ofLog(log) ?? this.startedEmpty(site));
+    const isUnrelated = isChosen || (isFirst && this.isDetachedCopy(site, log));
+    const lineage = isUnrelated ? this.startedUnrelated(site) : (this.lineages.ofLog(log) ?? this.startedEmpty(site));
     this.lineages.serves(site, log, lineage);
     if (isFirst && this.newRestores.delete(site)) lineage.rewind(log.base);
     const issuer = lineage.issued.get(id);
     if (issuer !== undefined) this.fail(`an order ID was issued twice: ${id}, by ${issuer.name} and ${site.name}`);
     lineage.issued.set(id, site);
+    for (const { sequence, takerId } of trades) {
+      const earlier = lineage.trades.get(sequence);
+      if (earlier !== undefined) this.fail(`a trade ID was issued twice: ${sequence}, for orders ${earlier} and ${id}`);
+      lineage.trades.set(sequence, takerId);
+    }
     this.lastAcknowledged.set(log, id);
+  }
+
+  /** A book that is restored with another backup target, or with none, is a copy that no fence and no record reaches. */
+  private isDetachedCopy(site: Site, log: Log): boolean {
+    const { restoredFrom } = this.of(site);
+    if (log.source === undefined || restoredFrom === undefined) return false;
+    const hasOtherTarget = objectStoreUrl(site.book?.spec.backup?.target) !== restoredFrom;
+    return hasOtherTarget && this.lineages.evidenceOfData(site) === undefined;
   }
 
   private startedEmpty(site: Site): Lineage {

@@ -78,7 +78,7 @@ export class World implements Environment {
     const submit = (command: Command): Outcome | undefined => {
       const outcome = leader.submit(command);
       if (site.isDown('broker')) site.unpublished++;
-      record.acknowledged(site, log);
+      record.acknowledged(site, log, outcome?.kind === 'order' ? outcome.trades : []);
       return outcome;
     };
     const terms = { symbol: 'BTC-EUR', side: BUY, type: 'limit', timeInForce: 'IOC', postOnly: false } as const;
