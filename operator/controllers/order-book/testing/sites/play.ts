@@ -1,10 +1,8 @@
 import { standbyKeys } from '@sluice/contract';
-import { StorageClass } from '../../observe.ts';
 import { actions } from './actions.ts';
 import { followRemedy } from './remedies.ts';
 import type { Script } from './script.ts';
 import type { Site } from './site.ts';
-import { storageClasses } from './storage-classes.ts';
 import { User } from './user.ts';
 import { World } from './world.ts';
 
@@ -12,21 +10,13 @@ import { World } from './world.ts';
 const READ_AFTER_S = 12;
 const PATIENCE_S = 400;
 const MAX_REMEDIES = 16;
+const HASTY_REMEDIES = 8;
 
 /** Starts a primary in the east, and performs the steps of `script`. */
 export async function perform({ setup, steps }: Script): Promise<User> {
-  const world = new World(setup.operatorDelayMs ?? 0);
+  const world = new World(setup);
   const { east, record } = world;
   const user = new User(world, setup);
-  for (const { client } of world.sites) {
-    for (const [name, driver] of Object.entries(storageClasses))
-      await client.create(StorageClass, {
-        apiVersion: 'storage.k8s.io/v1',
-        kind: 'StorageClass',
-        metadata: { name },
-        ...driver,
-      });
-  }
   await user.createPrimary(east);
   if (!(await world.until(() => isPrimary(world, east) && east.book?.status?.backup !== undefined, 120)))
     record.fail('the primary did not start');
@@ -82,10 +72,21 @@ function statusText({ sites }: World): string {
 async function untilSteady(world: World, seconds: number): Promise<void> {
   let last = { text: '', sinceMs: 0 };
   await world.until(() => {
-    const text = statusText(world);
+    // A message that gives the time of the last backup changes with each one.
+    const text = statusText(world).replaceAll(/last backed up at \S+/g, '');
     if (text !== last.text) last = { text, sinceMs: world.clock.monotonic() };
     return world.clock.monotonic() - last.sinceMs >= 1_000 * seconds;
   }, PATIENCE_S);
+}
+
+/** No status can report that the two sites serve unrelated order books. The user deletes one, and resolves to true. */
+async function retireUnrelated(user: User): Promise<boolean> {
+  const { world } = user;
+  const { east, west, record } = world;
+  const areUnrelated = record.lineages.ofSite(east) !== record.lineages.ofSite(west);
+  if (!areUnrelated || !isPrimary(world, east) || !isPrimary(world, west)) return false;
+  record.note('the user deletes the unrelated order book at east');
+  return user.remove(east, { withVolumes: true });
 }
 
 async function recover(user: User): Promise<void> {
@@ -99,8 +100,11 @@ async function recover(user: User): Promise<void> {
       return record.fail(`no way out: ${statusText(world)}`);
     // Start with each site in turn, because the remedy at one site may have to wait for the other.
     const first = remedies % 2 === 0 ? (record.lastWriter ?? world.east) : world.other(record.lastWriter ?? world.east);
-    if ((await followRemedy(user, first)) || (await followRemedy(user, world.other(first)))) {
+    const second = world.other(first);
+    if ((await retireUnrelated(user)) || (await followRemedy(user, first)) || (await followRemedy(user, second))) {
       remedies++;
+      // A user whose remedies keep failing tries again less often.
+      if (remedies > HASTY_REMEDIES) await world.until(() => isSettled(world), 60);
       actedMs = clock.monotonic();
     }
   }
@@ -120,9 +124,10 @@ async function promoteStandby(user: User, mayRefuse = true): Promise<void> {
   const hasRefused = (): boolean => standby.condition('Ready')?.reason === 'StandbyFails';
   await world.until(() => record.isServing(standby) || hasRefused(), 150);
   if (record.isServing(standby)) return;
+  const isExcused = mayRefuse && hasRefused();
   await user.annotate(standby, { [standbyKeys.promote]: null });
   await world.until(() => false, 30);
-  if (!mayRefuse || !hasRefused() || !isPrimary(world, world.other(standby)))
+  if (!isExcused || !isPrimary(world, world.other(standby)))
     return record.fail(`a healthy standby could not be promoted: ${statusText(world)}`);
   await recover(user);
   await promoteStandby(user, false);
