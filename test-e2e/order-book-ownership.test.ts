@@ -98,6 +98,7 @@ test('a changed prefix and a rebuilt primary leave one writer, no ID twice and o
     await site.apply('east');
     await site.reaches('east', 'EarlierHistory');
     await site.withdraw('east');
+    expect(await withClient(namespace, 'east', ({ depth }) => depth())).toEqual({ bids: undefined, asks: undefined });
     await orders.more();
     await site.choose('east', 'standby');
     await site.reaches('east', 'Standby');

@@ -50,7 +50,9 @@ export function preflight(operation: BookOperation, input: PreflightInput): Pref
     const problem = messageIf('Ready', 'StandbyFails', 'AlreadyPromoted');
     checks.push(required('The standby follows the backups, and the spec fits them', problem));
     const unconfirmed = input.acceptsUnconfirmed === true ? undefined : messageIf('Ready', 'StandbyUnconfirmed');
-    return unconfirmed === undefined ? checks : [...checks, required('The promotion stops the primary', unconfirmed)];
+    return unconfirmed === undefined
+      ? checks
+      : [...checks, required('The primary has acknowledged the standby', unconfirmed)];
   }
   const state = condition('Ready')?.reason;
   checks.push(required('No data loss awaits a decision', messageIf('Ready', 'QuorumLost', 'RestoreUnverified')));

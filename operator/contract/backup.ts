@@ -35,6 +35,11 @@ export const backupVariables = {
   recoveryId: 'SLUICE_RECOVER_ID',
   /** For a restore in place: the history that the order book leaves, whose order and trade IDs it must not reuse. */
   replaces: 'SLUICE_RECOVER_REPLACES',
+  /**
+   * Set if the order book restores its own name, but backs up elsewhere. The restore then fails if another history has
+   * continued the requested one, unless this is that history's UID or `always`.
+   */
+  ignoredHistory: 'SLUICE_RECOVER_IGNORED_HISTORY',
   /** File that receives the `RecoveryResult` as JSON. In a pod, this is the container's termination log. */
   recoveryResult: 'SLUICE_RECOVER_RESULT',
 } as const;

@@ -87,12 +87,17 @@ export interface WriterCheck {
 }
 
 /** Why the backup pod does not clear the members to accept commands. */
-export interface OwnershipConflict {
+export interface OwnershipConflict extends NamedHistory {
   /**
    * `EarlierHistory`: the order book has accepted no command yet, and does not continue the history of its name.
    * `HistoryLost`: a standby has followed the order book, and the target has lost every trace of that history.
    */
   readonly type: 'EarlierHistory' | 'HistoryLost';
+  /** The current histories of unrelated order books that have used the name before. */
+  readonly others?: readonly NamedHistory[];
+}
+
+export interface NamedHistory {
   readonly folder: string;
   /** The time of the last backup in `folder`, if it has any. */
   readonly lastTime?: string | undefined;

@@ -6,7 +6,7 @@ import {
   type SnapshotRecord,
 } from '../backup.ts';
 import { PIN_KEY } from '../sequence-counter.ts';
-import { type FenceCheck, fenceKeys, type OwnershipConflict, parseFenceCheck } from '../standby.ts';
+import { type FenceCheck, fenceKeys, type NamedHistory, type OwnershipConflict, parseFenceCheck } from '../standby.ts';
 import { LEDGER_2_ANNOTATION } from '../trading.ts';
 import { isHistoryFolder, type RestoreCheck, type RestoreCheckResult, transitionKeys } from '../transition.ts';
 import { codec, type FieldType, field, volatileField } from './codec.ts';
@@ -57,8 +57,8 @@ export const backupReport = codec({
   failedRequests: field('sluice.dev/fence-check-failed', type.list),
   /** Why the backup pod clears no member until a user has decided, as JSON. */
   conflict: field('sluice.dev/ownership-conflict', type.json(conflictIn)),
-  /** When the backup pod last found that the target had lost the record of the current history. */
-  recordLostAtMs: field('sluice.dev/ownership-lost-at', type.utcTime),
+  /** When the backup pod last found that the target had lost backups or the ownership record. */
+  lostAtMs: field('sluice.dev/backup-lost-at', type.utcTime),
   restoreChecked: field(transitionKeys.checked, type.json(restoreCheckResultIn)),
 });
 
@@ -75,9 +75,15 @@ export const backupDirectives = codec({
 });
 
 function conflictIn(value: unknown): OwnershipConflict | undefined {
-  const { type: kind, folder, lastTime } = propertiesOf(value);
-  if ((kind !== 'EarlierHistory' && kind !== 'HistoryLost') || !isHistoryFolder(folder)) return undefined;
-  return { type: kind, folder, ...(isTime(lastTime) && { lastTime }) };
+  const { type: kind, others } = propertiesOf(value);
+  const [history] = namedHistoryIn(value);
+  if ((kind !== 'EarlierHistory' && kind !== 'HistoryLost') || history === undefined) return undefined;
+  return { type: kind, ...history, ...(Array.isArray(others) && { others: others.flatMap(namedHistoryIn) }) };
+}
+
+function namedHistoryIn(value: unknown): NamedHistory[] {
+  const { folder, lastTime } = propertiesOf(value);
+  return isHistoryFolder(folder) ? [{ folder, ...(isTime(lastTime) && { lastTime }) }] : [];
 }
 
 function rangeIn(value: unknown): RestorableRange | undefined {

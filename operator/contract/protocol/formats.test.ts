@@ -150,7 +150,7 @@ describe('the released format of', () => {
       { type: 'EarlierHistory', folder: 'ns/spot/u', lastTime: TIME },
       `{"type":"EarlierHistory","folder":"ns/spot/u","lastTime":"${TIME}"}`,
     ],
-    recordLostAtMs: ['ownership-lost-at', timeMs, TIME],
+    lostAtMs: ['backup-lost-at', timeMs, TIME],
     restoreChecked: [
       'restore-checked',
       { id: 't', restored: position, isFinal: true },

@@ -43,6 +43,8 @@ export class Archiver {
    * current encryption key.
    */
   needsSnapshot: boolean;
+  /** When this process last found that objects of the newest state were missing or damaged. */
+  lostAtMs: number | undefined;
   /** The number of backup objects in the latest listing of the history. */
   objects = 0;
   private readonly options: ArchiverOptions;
@@ -237,10 +239,13 @@ export class Archiver {
   private async audit(): Promise<Contents> {
     const { snapshotsTaken } = this;
     const { watermark } = this.shipper;
+    const wasComplete = !this.needsSnapshot && this.backups.range !== undefined;
     const contents = await this.refresh();
     const hasLostWatermark = watermark !== undefined && contents.watermarks.length === 0;
-    if (snapshotsTaken === this.snapshotsTaken && (!isComplete(contents) || hasLostWatermark))
+    if (snapshotsTaken === this.snapshotsTaken && (!isComplete(contents) || hasLostWatermark)) {
       this.needsSnapshot = true;
+      if (wasComplete) this.lostAtMs = this.options.clock.now();
+    }
     return contents;
   }
 

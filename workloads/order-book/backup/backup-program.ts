@@ -133,6 +133,13 @@ async function main(): Promise<void> {
     .addOption(
       option('--replaces <uid>', 'history whose order and trade IDs must not be reused', backupVariables.replaces),
     )
+    .addOption(
+      option(
+        '--ignored-history <uid>',
+        'fail if any but this history has continued the restored one',
+        backupVariables.ignoredHistory,
+      ),
+    )
     .addOption(recoveryIdOption())
     .addOption(resultOption())
     .action(async (flags: RecoverFlags) => console.log(await runRecover(flags)));

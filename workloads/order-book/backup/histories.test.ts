@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Archive } from './archive.ts';
-import { selectTimeline } from './histories.ts';
+import { selectHistory, selectTimeline } from './histories.ts';
 import type { Limit } from './limit.ts';
 import { keyring } from './testing/backup-rig.ts';
 import { MemoryTarget } from './testing/memory-target.ts';
@@ -48,4 +48,11 @@ describe('The first restore did not go back far enough', () => {
     const select = await histories();
     await expect(select('west', { toSequence: 31 })).rejects.toMatchObject({ code: 'SLUICE_BACKUP_NONE' });
   });
+});
+
+test('a history without a snapshot does not make a restore ambiguous', async () => {
+  const target = new MemoryTarget();
+  await target.write('ns/spot/never-started/fenced', Buffer.from('later-timeline'));
+  await target.write('ns/spot/used/snapshot-0000000000000007-00000000001000', new Uint8Array(0));
+  expect(await selectHistory(target, { namespace: 'ns', book: 'spot' })).toBe('used');
 });

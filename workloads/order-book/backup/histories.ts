@@ -68,9 +68,11 @@ export async function requireHistories(target: Target, filter: BookFilter): Prom
  * SLUICE_BACKUP_AMBIGUOUS.
  */
 export async function selectHistory(target: Target, filter: BookFilter): Promise<string> {
-  const histories = await requireHistories(target, filter);
-  if (histories.length === 1) return histories[0].uid;
-  const message = `The backup target holds ${histories.length} histories of ${filter.namespace}/${filter.book}. Set spec.bootstrap.recovery.uid to one of: ${describe(histories)}.`;
+  const all = await requireHistories(target, filter);
+  // An order book that never started leaves a history without a snapshot.
+  const histories = all.filter(({ range }) => range !== undefined);
+  if (histories.length <= 1) return (histories[0] ?? all[0]).uid;
+  const message = `The backup target holds ${histories.length} histories of ${filter.namespace}/${filter.book}, listed from the newest. Set spec.bootstrap.recovery.uid to one of: ${describe(histories)}.`;
   throw new CodedError(errors.backupAmbiguous, message);
 }
 

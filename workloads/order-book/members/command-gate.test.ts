@@ -116,3 +116,23 @@ test('with a fence timeout, clearance lasts from the request until the timeout, 
   await clock.advance(1_000);
   expect(gate.rejection()?.code).toBe('SLUICE_STOPPING');
 });
+
+test('an empty book serves nothing until it is admitted, even if the check fails or the API server is down', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'sluice-gate-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const gate = new CommandGate({
+    open: textsIn(folder),
+    clock: new VirtualClock(),
+    log: createLogger('test', 'silent'),
+  });
+  gate.attach({ pending: 0 }, 0);
+  const first = { ...view, check: undefined, mayHaveHistory: false };
+  await gate.observe({ ...first, failedRequests: checked(gate).check.requests });
+  gate.observeOutage();
+  expect([gate.rejection()?.message, gate.readRejection()?.code]).toEqual([
+    expect.stringContaining('earlier backups of its name'),
+    'SLUICE_STOPPING',
+  ]);
+  await gate.observe({ ...first, ...checked(gate) });
+  expect([gate.rejection(), gate.readRejection()]).toEqual([undefined, undefined]);
+});

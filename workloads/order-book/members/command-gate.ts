@@ -100,11 +100,17 @@ export class CommandGate {
   rejection(): CodedError | undefined {
     const fenced = this.fence.rejection();
     if (fenced !== undefined || (this.pause.text === undefined && this.clearance.isGranted)) return fenced;
+    if (this.pause.text === undefined && this.isFirstStart) return firstStartError();
     const message =
       this.pause.text === undefined
         ? 'The command was rejected because the order book is checking that no standby has replaced it. Retry in a few seconds.'
         : 'The command was rejected because the order book is stopping for a restore or a switchover. Retry later.';
     return new CodedError(errors.stopping, message);
+  }
+
+  /** Returns the error for reads while the data may still be replaced by an earlier history. */
+  readRejection(): CodedError | undefined {
+    return this.isFirstStart && !this.clearance.isGranted ? firstStartError() : undefined;
   }
 
   /** Resolves as soon as the gate accepts commands, before any client can send one. */
@@ -185,4 +191,10 @@ export class CommandGate {
   private get isPaused(): boolean {
     return this.storedPause !== undefined && this.storedPause === this.pause.text && this.sequencer?.pending === 0;
   }
+}
+
+function firstStartError(): CodedError {
+  const message =
+    'The request was rejected because the order book has not started yet. It is looking for earlier backups of its name, or waits for a decision about them. Retry later.';
+  return new CodedError(errors.stopping, message);
 }

@@ -116,7 +116,7 @@ export interface MemberOptions {
   /** Whether all members and the backup pod can read version 2 of the ledger. If absent, they can. */
   readonly allReadLedger2?: () => boolean;
   /** Stops the order book from accepting commands, for example after a standby has been promoted. */
-  readonly gate?: Pick<CommandGate, 'attach' | 'rejection' | 'opened'>;
+  readonly gate?: Pick<CommandGate, 'attach' | 'rejection' | 'readRejection' | 'opened'>;
 }
 
 interface MemberPeers extends Pick<LeaderRoute, 'keys' | 'hostOf'> {
@@ -205,7 +205,18 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
   const { directory } = options.store;
   const route = leaderRoute(store, options.member?.peers, clock);
   const { app, forwarding } = createHttpApis(
-    { ...shared, history, apiKeySecret, publicMarketData, page, isLoopbackOnly, leaseTimeline, route, directory },
+    {
+      ...shared,
+      history,
+      apiKeySecret,
+      publicMarketData,
+      page,
+      isLoopbackOnly,
+      leaseTimeline,
+      route,
+      directory,
+      gate: options.member?.gate,
+    },
     admission,
   );
   stopsWith('service', async () => {

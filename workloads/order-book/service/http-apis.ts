@@ -17,6 +17,7 @@ import { addRoutes } from '../api/rest/routes.ts';
 import { addMarketData } from '../api/streams/market-data.ts';
 import type { TimelineOptions } from '../api/timeline.ts';
 import type { BookStore } from '../log/book-store.ts';
+import type { CommandGate } from '../members/command-gate.ts';
 import { Forwarding } from '../members/forwarding/forwarding.ts';
 import { addressOf, type LeaderRoute } from '../members/forwarding/leader-route.ts';
 import { LeaderSequence } from '../members/forwarding/leader-sequence.ts';
@@ -41,6 +42,7 @@ interface HttpApisOptions extends Omit<ServiceOptions, 'name'>, Pick<TimelineOpt
   readonly publicMarketData: boolean | undefined;
   readonly page: PageMode | undefined;
   readonly isLoopbackOnly: boolean | undefined;
+  readonly gate?: Pick<CommandGate, 'readRejection'> | undefined;
 }
 
 /** Anonymous clients have their own WebSocket connections and waiting requests, which must fit beside the others. */
@@ -63,6 +65,7 @@ export function createHttpApis(options: HttpApisOptions, admission: Admission): 
     admitsWithoutToken: authentication.admits,
   });
   if (options.isLoopbackOnly === true) rejectForeignHosts(app);
+  if (options.gate !== undefined) withholdUnstarted(app, options.gate, store);
   const forwarding =
     route &&
     new Forwarding(app, {
@@ -99,6 +102,15 @@ export function createHttpApis(options: HttpApisOptions, admission: Admission): 
   const armedFile = new VolumeFile(join(directory, 'cancel-on-disconnect.json'));
   addMarketData(app, { ...shared, registry, auth, accessLog, armedFile, peers, firstSequence });
   return { app, forwarding };
+}
+
+/** An empty or outdated book would tell clients that their orders are gone. A follower may learn of the start late. */
+function withholdUnstarted(app: FastifyInstance, gate: NonNullable<HttpApisOptions['gate']>, store: BookStore): void {
+  app.addHook('onRequest', (request, _reply, done) => {
+    const mayBeUnstarted = store.member?.leads === true || store.exchange.sequence === 0;
+    const rejection = mayBeUnstarted ? gate.readRejection() : undefined;
+    done(rejection === undefined || request.routeOptions.url === '/v1/status' ? undefined : rejection);
+  });
 }
 
 function createKeys({ auth, apiKeySecret, route }: HttpApisOptions, reads: FreshReadsOptions) {

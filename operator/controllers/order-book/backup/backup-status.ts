@@ -5,6 +5,7 @@ import { type BackupReport, describeProblem, readBackup } from '../../children/b
 import { readReport } from '../members/members.ts';
 import type { Observed } from '../observed.ts';
 import { describeTarget } from './backup-target.ts';
+import { targetChangeRejection } from './target-change.ts';
 
 /** The part of an OrderBook's status that describes its backups. */
 export interface BackupSummary {
@@ -84,15 +85,16 @@ function backedUp(observed: Observed, isHibernated: boolean, report: BackupRepor
       message: `Waiting for the first snapshot in ${targetOf(book)}.`,
     };
   }
-  const message = `Commands are being archived to ${targetOf(book)}.${lossOfHistory(backup.lease, report)}`;
+  const target = targetChangeRejection(observed) === undefined ? targetOf(book) : 'the previous target';
+  const message = `Commands are being archived to ${target}.${lossOfHistory(backup.lease, report)}`;
   return { type, status: 'True', reason: 'FollowsTheLog', message };
 }
 
 /** The sentence stays until the backups have covered a day again. */
 function lossOfHistory(lease: Lease | undefined, { range }: BackupReport): string {
-  const { recordLostAtMs } = backupReport.read(lease);
-  if (recordLostAtMs === undefined || Date.parse(range?.toTime ?? '') - recordLostAtMs > DAY_MS) return '';
-  return ` At ${rfc3339(recordLostAtMs)}, the target had lost the ownership record, and possibly backups. Check its expiration rules, and what status.backup can still restore.`;
+  const { lostAtMs } = backupReport.read(lease);
+  if (lostAtMs === undefined || Date.parse(range?.toTime ?? '') - lostAtMs > DAY_MS) return '';
+  return ` At ${rfc3339(lostAtMs)}, the target had lost the ownership record or backups. Check its expiration rules, and what status.backup can still restore.`;
 }
 
 /** Returns the state of a hibernated order book whose backups lack its last commands, or undefined if they have all. */

@@ -21,8 +21,11 @@ export function conflictOf({ book, members, backup }: Observed): OwnershipConfli
 export function currentChoice(observed: Observed): (HistoryChoice & { readonly folder: string }) | undefined {
   const conflict = conflictOf(observed);
   const choice = bookRequests.read(observed.book).earlierHistory;
-  if (conflict === undefined || choice?.uid !== posix.basename(conflict.folder)) return undefined;
-  return actionsFor(observed, conflict).includes(choice.action) ? { ...choice, folder: conflict.folder } : undefined;
+  if (conflict === undefined || choice === undefined) return undefined;
+  const chosen = [conflict, ...(conflict.others ?? [])].find(({ folder }) => posix.basename(folder) === choice.uid);
+  const isAllowed =
+    chosen !== undefined && actionsFor(observed, { ...chosen, type: conflict.type }).includes(choice.action);
+  return isAllowed ? { ...choice, folder: chosen.folder } : undefined;
 }
 
 /** Whether the order book is a standby only until it has taken over the history that the user has chosen to restore. */
@@ -45,13 +48,17 @@ export function explainConflict(observed: Observed, conflict: OwnershipConflict)
     return { reason: type, message: truncateMessage(message) };
   }
   const offers = {
-    restore: 'To continue it here, if its writer is gone',
+    restore: 'To continue it here, which stops its writer if that still runs',
     standby: 'To follow it as a standby',
-    new: 'To start an unrelated history, which issues the same IDs again',
+    new: `To start ${observed.book.spec.bootstrap === undefined ? 'empty' : 'from spec.bootstrap'} anyway, which issues the same IDs again`,
   };
   const state = lastTime === undefined ? 'which has no backups there' : `last backed up at ${lastTime}`;
   const found = `The order book accepts no orders, because its name has another history in the backup target: ${folder}, ${state}.`;
   const choices = actionsFor(observed, conflict).map((action) => `${offers[action]}: ${command(action)}`);
+  const others = (conflict.others ?? []).map(
+    (one) => `${posix.basename(one.folder)} (${one.lastTime ?? 'no backups'})`,
+  );
+  if (others.length > 0) choices.push(`You can also name an unrelated history: ${others.join(', ')}`);
   return { reason: type, message: truncateMessage([found, ...choices].join('\n')) };
 }
 

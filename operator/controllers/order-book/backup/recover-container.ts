@@ -1,5 +1,6 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { BackupPlace } from '@sluice/api';
-import { backupVariables, bookVariables, variables } from '@sluice/contract';
+import { backupVariables, bookRequests, bookVariables, variables } from '@sluice/contract';
 import type { StatefulSet } from '@sluice/runtime';
 import type { ContainerResources } from '../../children/container-resources.ts';
 import { fromField, restrictedContainer } from '../../children/pod-security.ts';
@@ -48,6 +49,7 @@ export function recoverParts(
     standby = false,
   } = book.spec.bootstrap?.recovery ?? {};
   const replaces = replacedHistory(book.state);
+  const ignoredHistory = ignoredHistoryOf(book, place);
   const parts = targetParts(place, { name: orderBookName, namespace: namespace ?? book.metadata.namespace ?? '', uid });
   const settings = {
     [variables.data]: member.dataFolder,
@@ -56,6 +58,7 @@ export function recoverParts(
     ...(toSequence !== undefined && { [backupVariables.toSequence]: toSequence }),
     ...(toTime !== undefined && { [backupVariables.toTime]: toTime }),
     ...(replaces !== undefined && { [backupVariables.replaces]: replaces }),
+    ...(ignoredHistory !== undefined && { [backupVariables.ignoredHistory]: ignoredHistory }),
     ...(standby && {
       [bookVariables.lease]: leaseName(book.metadata.name),
       [variables.podNamespace]: book.metadata.namespace ?? '',
@@ -85,6 +88,16 @@ function replacedHistory(state: BookState): string | undefined {
   if (state.step === 'Steady' || state.type !== 'Restore') return undefined;
   const { folder, toSequence, toTime } = state.source;
   return toSequence === undefined && toTime === undefined ? folder.split('/').at(-1) : state.replaces;
+}
+
+/** The backup pod looks for a later history only in its own target. In any other, the restore has to. */
+function ignoredHistoryOf(book: EffectiveBook, { target }: BackupPlace): string | undefined {
+  const { metadata, spec } = book;
+  const { orderBookName, namespace = metadata.namespace, standby } = spec.bootstrap?.recovery ?? {};
+  const isOwnName = orderBookName === metadata.name && namespace === metadata.namespace;
+  if (!isOwnName || standby === true || isDeepStrictEqual(target, spec.backup?.target)) return undefined;
+  const choice = bookRequests.read(book).earlierHistory;
+  return choice?.action === 'new' ? choice.uid : 'none';
 }
 
 function onNodeOf(book: string): PodSpec['affinity'] {

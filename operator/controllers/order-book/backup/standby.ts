@@ -120,8 +120,9 @@ export function fenced({ book, lease, backup }: Observed, lackData: boolean): Ex
     fenceCheck?.writer?.isSuperseded === true ? 'a restore in place has closed' : 'a standby was promoted from';
   const taken = BigInt(fenceCheck?.successor?.sequence ?? Number.MAX_SAFE_INTEGER);
   const isAhead = BigInt(readReport(lease)?.sequence ?? 0) > taken;
+  const demotion = isAhead ? 'For the steps to make it a standby' : 'To make it a standby';
   const missing = isAhead ? ` Its volumes hold the only copy of the commands after ${taken}.` : '';
-  const message = `The order book rejects all commands, because ${cause} its backups, ${location}.${missing} If its successor no longer exists, delete the object "fenced" there, and this message then shows how to resume. To make it a standby, run: kubectl sluice book demote ${name} -n ${namespace}`;
+  const message = `The order book rejects all commands, because ${cause} its backups, ${location}.${missing} If its successor no longer exists, delete the object "fenced" there, and this message then shows how to resume. ${demotion}, run: kubectl sluice book demote ${name} -n ${namespace}`;
   return { reason: 'Fenced', message: truncateMessage(message) };
 }
 

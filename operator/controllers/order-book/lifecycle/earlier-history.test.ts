@@ -176,3 +176,46 @@ test('a standby follows a primary that is recreated under another UID', options,
   await until(() => west.book?.status?.recovery?.uid === east.book?.metadata.uid);
   expect(west.condition('Ready')?.reason).toBe('Standby');
 });
+
+test('spec.bootstrap names a history that was continued, and the backup prefix is a new one', options, async () => {
+  const { user, east, record, until, reaches, serves } = await startSites();
+  const { target, encryption } = backup;
+  const bootstrap = { recovery: { orderBookName: 'spot', uid: east.book?.metadata.uid, target, encryption } };
+  await user.remove(east, { withVolumes: true });
+  await user.reapply(east);
+  await reaches(east, 'EarlierHistory');
+  await user.annotate(east, offered(east, 'restore'));
+  await until(() => east.book?.status?.backup !== undefined);
+  await user.remove(east, { withVolumes: true });
+  const moved = { ...backup, target: { s3: { ...target.s3, prefix: 'other' } } };
+  await user.reapply(east, (spec) => ({ ...spec, bootstrap, backup: moved }) as OrderBookSpec);
+  await until(() => east.condition('Ready')?.message.includes('SLUICE_BACKUP_OWNERSHIP') === true);
+  expect(east.kubelet.members).toEqual([]);
+  record.acceptedLoss(east);
+  await user.annotate(east, offered(east, 'new'));
+  await serves(east);
+});
+
+test('a rebuild can continue either of two unrelated histories of its name', options, async () => {
+  const { user, east, record, until, reaches } = await startSites();
+  const first = east.book?.metadata.uid ?? '';
+  await user.remove(east, { withVolumes: true });
+  await user.reapply(east);
+  await reaches(east, 'EarlierHistory');
+  record.acceptedLoss(east);
+  await user.annotate(east, offered(east, 'new'));
+  await until(() => east.book?.status?.backup !== undefined);
+  await user.remove(east, { withVolumes: true });
+  await user.reapply(east);
+  await reaches(east, 'EarlierHistory');
+  expect(east.condition('Ready')?.message).toContain(`unrelated history: ${first}`);
+  await user.annotate(east, { [KEY]: `standby/${first}` });
+  await until(() => east.book?.status?.recovery?.uid === first);
+});
+
+test('the loss of the only snapshot is repaired and reported', options, async () => {
+  const { world, east, until } = await startSites();
+  for (const name of world.target.names('/snapshot-')) world.target.objects.delete(name);
+  await until(() => east.condition('BackedUp')?.message.includes('the target had lost') === true, 400);
+  await until(() => world.target.names('/snapshot-').length > 0);
+});

@@ -22,6 +22,7 @@ describe('the primary leaves its backup target, and the standby is then promoted
     await wait(20);
     await user.edit(east, edit);
     await reaches(east, 'BackupTargetInUse', 'Accepted');
+    expect(east.condition('BackedUp')?.message ?? '').not.toContain('/other');
     await act(west, 'promote');
     await serves(west);
     expect(record.isServing(east)).toBe(false);

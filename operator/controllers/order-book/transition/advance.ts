@@ -108,7 +108,7 @@ function advanceDeletion(observed: Effective, current: Committed): Step {
 }
 
 function recovering(current: Committed): Step {
-  const action = current.type === 'Restore' ? 'Restoring from' : 'Following';
+  const action = current.type === 'Restore' ? 'Restoring from' : 'Following the order book that was backed up to';
   return at({ ...current, step: 'Recovering' }, `${action} ${current.source.folder}.`);
 }
 

@@ -57,6 +57,6 @@ function isStopRecorded(writer: WriterCheck | undefined, last: bigint): boolean 
 }
 
 function promotedEarly(current: Transition, cause: string): Step {
-  const message = `${cause} Its volumes are kept. Save the orders that the primary lacks, then ${RECREATE}. ${UNDO}`;
+  const message = `${cause} Its volumes are kept. Save the orders that the promoted order book lacks, then ${RECREATE}. ${UNDO}`;
   return { next: current, explanation: { reason: 'PromotedEarly', message } };
 }

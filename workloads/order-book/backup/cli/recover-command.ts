@@ -5,6 +5,7 @@ import { ordinalOf } from '@sluice/contract';
 import { UsageError } from '@sluice/kit';
 import { selectHistory } from '../histories.ts';
 import { archiveOf, type LocationFlags, targetOf } from '../location.ts';
+import { requireNewest } from '../ownership/first-start.ts';
 import { dataPaths, earlierRecovery, readReport, recover } from '../recover.ts';
 
 export interface RecoverFlags extends LocationFlags {
@@ -13,6 +14,7 @@ export interface RecoverFlags extends LocationFlags {
   toSequence?: number;
   toTime?: string;
   replaces?: string;
+  ignoredHistory?: string;
   recoveryId?: string;
   result?: string;
 }
@@ -36,6 +38,7 @@ export async function runRecover(flags: RecoverFlags): Promise<string> {
   if (result === undefined) {
     const limit = { toSequence, toTimeMs: toTime === undefined ? undefined : parseTime(toTime) };
     const archive = archiveOf(target, flags, await selectHistory(target, flags));
+    if (flags.ignoredHistory) await requireNewest(archive, flags.ignoredHistory);
     const replaced = flags.replaces ? archiveOf(target, flags, flags.replaces) : undefined;
     result = await recover(archive, data, { ...limit, replaced }, recoveryId);
   }

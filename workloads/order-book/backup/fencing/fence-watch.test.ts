@@ -62,3 +62,19 @@ test.each(['<html>Console</html>', ''])('an endpoint that returns %j for every p
     'sluice.dev/ownership-conflict': null,
   });
 });
+
+test('two running books that share a name adopt the record, and a promotion stops only one of them', async () => {
+  const rig = new BackupRig();
+  const archives = ['staging', 'production'].map((uid) => rig.archive().sibling(uid));
+  const books = archives.map((archive) => ({ lineage: [archive.path], watch: new FenceWatch(archive, rig.clock) }));
+  const checkAll = async (request: string) => {
+    await Promise.all(books.map(({ watch, lineage }) => watch.check({ lineage, checkRequests: [request] })));
+    return books.map(({ watch }) => watch.annotations()[fenceKeys.isPresent]);
+  };
+  expect(await checkAll('first')).toEqual(['false', 'false']);
+  const { histories } = await rig.archive().ownership.read();
+  expect(histories.map(({ epoch }) => epoch).toSorted()).toEqual([1, 2]);
+  // A standby of an earlier release writes only the fence.
+  await archives[1]?.fence.acquire('standby-request');
+  expect(await checkAll('second')).toEqual(['false', 'true']);
+});

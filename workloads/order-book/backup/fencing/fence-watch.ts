@@ -44,7 +44,8 @@ export class FenceWatch {
   private failure:
     | { readonly requests: readonly string[]; readonly conflict: OwnershipConflict | undefined }
     | undefined;
-  private recordLostAtMs: number | undefined;
+  /** When a check last found that the record had lost the current history. */
+  lostAtMs: number | undefined;
   private last = { question: '', atMs: 0 };
   /** Why the last check could not use the ownership record, although it succeeded. */
   recordProblem: Error | undefined;
@@ -57,13 +58,13 @@ export class FenceWatch {
 
   /** The annotations of the backup Lease. Until this process has checked a fence, the previous report stays. */
   annotations(): AnnotationPatch {
-    const { archive, failure, recordLostAtMs } = this;
+    const { archive, failure } = this;
     const { check, fenced = archive.fence.isPresent ? archive : undefined } = this.result ?? {};
     const problems = backupReport.patch({ failedRequests: failure?.requests, conflict: failure?.conflict });
     if (fenced === undefined && check === undefined) return problems;
     const { description: fenceLocation } = fenced ?? archive;
     const isFenced = fenced !== undefined;
-    return { ...problems, ...backupReport.write({ isFenced, fenceLocation, fenceCheck: check, recordLostAtMs }) };
+    return { ...problems, ...backupReport.write({ isFenced, fenceLocation, fenceCheck: check }) };
   }
 
   /** Resolves to whether it checked for a new question. The caller must have read the questions before the call. */
@@ -148,7 +149,7 @@ export class FenceWatch {
         throw new ConflictError({ type: 'HistoryLost', folder }, message);
       }
       const wasClaimed = wasCheckedBefore && !hasMoved && lastCheck.writer?.isClaimed === true;
-      if (wasClaimed && !isClaimed(own.entry)) this.recordLostAtMs = this.clock.now();
+      if (wasClaimed && !isClaimed(own.entry)) this.lostAtMs = this.clock.now();
       await this.writer.maintain({ predecessor, isFollowed: own.hasStandby, knowsStandby }).catch((error: Error) => {
         this.recordProblem = error;
       });

@@ -1,11 +1,14 @@
 import { posix } from 'node:path';
-import { ANY_HISTORY, type OwnershipConflict } from '@sluice/contract';
+import { ANY_HISTORY, type NamedHistory, type OwnershipConflict } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { errors } from '../../errors.ts';
 import type { Archive } from '../archive.ts';
 import { rangeOf } from '../range.ts';
 import { claim, entryOf, isClaimed, newestEntry, type OwnershipRecord } from './record.ts';
-import { lastOf, restorableRange, successionOf } from './succession.ts';
+import { type Link, lastOf, restorableRange, successionOf } from './succession.ts';
+
+/** How many unrelated order books of one name a conflict lists. Its message has to fit into a condition. */
+const MAX_BOOKS = 3;
 
 export interface FirstStart {
   /** The UID of the history that `spec.bootstrap` has restored. */
@@ -34,15 +37,22 @@ export async function admitFirstStart(own: Archive, { bootstrappedFrom, ignoredH
   for (;;) {
     const record = await own.ownership.read();
     if (isClaimed(entryOf(record, own.path))) return;
-    const newest = await newestHistory(own, record);
-    const current = newest && lastOf(await successionOf(newest));
+    const [current, ...unrelated] = await currentHistories(own, record);
     const isContinued = current?.archive.history === bootstrappedFrom && current?.endsWith === undefined;
-    const isIgnored = ignoredHistory === ANY_HISTORY || ignoredHistory === current?.archive.history;
+    const isIgnored = [ANY_HISTORY, ...[current, ...unrelated].map((link) => link?.archive.history)].includes(
+      ignoredHistory ?? '',
+    );
     if (current !== undefined && current.archive.path !== own.path && !isContinued && !isIgnored) {
-      const { archive } = current;
-      const lastTime = (await restorableRange(archive))?.toTime;
-      const conflict: OwnershipConflict = { type: 'EarlierHistory', folder: archive.path, lastTime };
-      throw new ConflictError(conflict, `The name of this order book has another history, ${archive.description}.`);
+      const others = await Promise.all(unrelated.map(describeHistory));
+      const conflict: OwnershipConflict = {
+        type: 'EarlierHistory',
+        ...(await describeHistory(current)),
+        ...(others.length > 0 && { others }),
+      };
+      throw new ConflictError(
+        conflict,
+        `The name of this order book has another history, ${current.archive.description}.`,
+      );
     }
     const predecessor = isContinued ? current?.archive.path : undefined;
     // Decide again if another order book has changed the record meanwhile.
@@ -50,6 +60,37 @@ export async function admitFirstStart(own: Archive, { bootstrappedFrom, ignoredH
       JSON.stringify(latest) === JSON.stringify(record) ? claim(latest, own.path, predecessor) : latest,
     );
   }
+}
+
+/** Rejects if another history than `ignoredHistory` has continued `source`, which a restore would silently leave out. */
+export async function requireNewest(source: Archive, ignoredHistory: string): Promise<void> {
+  const { archive: current } = lastOf(await successionOf(source));
+  if (current.path === source.path || ignoredHistory === ANY_HISTORY || ignoredHistory === current.history) return;
+  const message = `${source.description} was continued by ${current.path}, whose commands the restore would lack. Set spec.bootstrap.recovery to that history. To restore the earlier one anyway, set the annotation sluice.dev/earlier-history=new/${current.history}`;
+  throw new CodedError(errors.backupOwnership, message);
+}
+
+/** Returns the current history of each order book that has used this name, starting with the one that came last. */
+async function currentHistories(own: Archive, record: OwnershipRecord): Promise<Link[]> {
+  const newest = await newestHistory(own, record);
+  if (newest === undefined) return [];
+  const beginnings = record.histories.filter((entry) => isClaimed(entry) && entry.predecessor === undefined);
+  const links = new Map<string, Link>();
+  for (const start of [
+    newest,
+    ...beginnings
+      .slice(-MAX_BOOKS)
+      .reverse()
+      .map(({ folder }) => own.other(folder)),
+  ]) {
+    const link = lastOf(await successionOf(start));
+    links.set(link.archive.path, link);
+  }
+  return [...links.values()].slice(0, MAX_BOOKS);
+}
+
+async function describeHistory({ archive }: Link): Promise<NamedHistory> {
+  return { folder: archive.path, lastTime: (await restorableRange(archive))?.toTime };
 }
 
 /** Earlier releases write no record, so without one the time of the last backup decides. */

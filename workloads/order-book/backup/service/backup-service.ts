@@ -239,9 +239,10 @@ export class BackupService {
     const { clock, leases, archive } = this.options;
     this.hasNews = false;
     const health = this.health();
+    const lostAtMs = Math.max(this.fences.lostAtMs ?? 0, this.archiver?.lostAtMs ?? 0);
     const annotations = await leases.report({
       ...this.fences.annotations(),
-      ...backupReport.write({ restoreChecked: this.restoreChecked }),
+      ...backupReport.write({ restoreChecked: this.restoreChecked, lostAtMs: lostAtMs || undefined }),
       ...(health !== undefined && healthAnnotations(health)),
       ...(this.archiver !== undefined && backupAnnotations(archive.history, this.archiver.backups)),
     });

@@ -3,6 +3,7 @@ import { createMetrics } from '@sluice/runtime/telemetry';
 import { Registry } from 'prom-client';
 import type { Archive } from '../../../../../workloads/order-book/backup/archive.ts';
 import { backupMetrics } from '../../../../../workloads/order-book/backup/metrics.ts';
+import { requireNewest } from '../../../../../workloads/order-book/backup/ownership/first-start.ts';
 import { protectedRestore } from '../../../../../workloads/order-book/backup/protected-restore.ts';
 import { resultOf, volumeInUse } from '../../../../../workloads/order-book/backup/recover.ts';
 import type { Restored } from '../../../../../workloads/order-book/backup/restore.ts';
@@ -71,6 +72,8 @@ function promote(process: Process, archive: Archive, recoveryId: string): Promis
 async function restoreFrom(process: Process, archive: Archive): Promise<Restored> {
   const toSequence = process.variable(backupVariables.toSequence);
   const limit = { toSequence: toSequence === undefined ? undefined : Number(toSequence) };
+  const ignoredHistory = process.variable(backupVariables.ignoredHistory);
+  if (ignoredHistory !== undefined) await requireNewest(archive, ignoredHistory);
   const replaces = process.variable(backupVariables.replaces);
   const replaced = replaces === undefined ? undefined : process.archive(replaces);
   return protectedRestore(archive, { ...limit, replaced });
