@@ -16,7 +16,6 @@ beforeAll(async () => {
 
 const server = `require('node:http').createServer((_, answer) => answer.end('ok')).listen(8080);`;
 const ends = `process.on('SIGTERM', () => process.exit(0));`;
-const ignores = `process.on('SIGTERM', () => {});`;
 /**
  * A script that ignores SIGTERM only until its container has restarted, so that the test's cleanup does not wait for
  * the grace period.
@@ -116,10 +115,12 @@ describe.concurrent('pods of an app', () => {
     });
   });
 
-  test('an app that ignores SIGTERM is named in an event', { tags: LONG_TAG }, async () => {
+  test('an app that ignores SIGTERM costs only its own grace period, and is named in an event', {
+    tags: LONG_TAG,
+  }, async () => {
     await withApp(async ({ kubectl, apply, complete, onlyPod, gone }) => {
-      const drain = { deadlineSeconds: 10 };
-      await apply(spec([container('app', server + ignores)], { drain }));
+      // As PID 1, Node.js ignores SIGTERM unless the program has a handler.
+      await apply(spec([container('app', server)]));
       await complete();
       const { name } = (await onlyPod()).metadata;
       await kubectl('delete', 'pod', name, '--wait=false');

@@ -79,7 +79,7 @@ function drainFindings({ pod, app }: PodFacts): Finding[] {
       isSupported
         ? note(
             'PreStop',
-            `The preStop hook of container ${name} is run by the drain agent (spec.drain.preStop). A hook that only sleeps is no longer needed.`,
+            `The preStop hook of container ${name} is run by the drain agent (spec.drain.preStop). Keep a hook that sleeps if a load balancer sends to the pods directly, because a pause in its requests ends the drain.`,
           )
         : error('PreStop', `The preStop hook of container ${name} must have exactly one of exec, httpGet and sleep.`),
     );

@@ -86,5 +86,7 @@ function runningLine({ spec, status }: AppDeployment, nowMs: number): string {
     parts.push(`${status?.openConnections ?? 0} open${idle === 0 ? '' : ` (${idle} idle)`}`);
     parts.push(`deadline in ${Math.max(0, Math.round((first - nowMs) / 1000))} s`);
   }
+  const stopping = revisions.flatMap((one) => one.draining ?? []).filter((pod) => pod.shutdownTime !== undefined);
+  if (stopping.length > 0) parts.push(`${stopping.length} drained, not yet exited on SIGTERM`);
   return parts.join(' · ');
 }

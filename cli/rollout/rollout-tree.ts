@@ -59,7 +59,10 @@ function revisionText(
   return `${version.padEnd(10)} ${hash}  ${role.padEnd(6)}  ${readyReplicas} of ${replicas} pods ready, ${weight}% of the traffic`;
 }
 
-function drainText({ pod, openConnections, idleConnections = 0, deadlineTime }: Draining, nowMs: number): string {
+function drainText(draining: Draining, nowMs: number): string {
+  const { pod, openConnections, idleConnections = 0, deadlineTime, shutdownTime } = draining;
+  if (shutdownTime !== undefined)
+    return `${pod}  shutting down: SIGTERM ${duration(nowMs - Date.parse(shutdownTime))} ago, ${openConnections ?? 0} open connections`;
   const open = openConnections === undefined ? 'connections not counted yet' : `${openConnections} open connections`;
   const idle = idleConnections === 0 ? '' : ` (${idleConnections} idle)`;
   const left = deadlineTime === undefined ? '' : `, deadline in ${duration(Date.parse(deadlineTime) - nowMs)}`;

@@ -664,6 +664,9 @@ const status = object('Most recently observed state of the AppDeployment.', {
               deadlineTime: optional(
                 time('Time at which the drain deadline expires and the remaining connections are cut.'),
               ),
+              shutdownTime: optional(
+                time('Time at which the drain ended. From then on, the pod waits for its application to exit.'),
+              ),
               connections: optional(outcomes),
             }),
             'Pods of the revision that are draining connections. At most 100 are listed.',

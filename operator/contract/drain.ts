@@ -38,6 +38,9 @@ export const drainAgent = {
    */
   portModesVariable: 'SLUICE_PORT_MODES',
   preStopVariable: 'SLUICE_PRE_STOP',
+  /** The variables that give `install` the node's address, from which probes come, and the app's own grace period. */
+  nodeIpVariable: 'SLUICE_NODE_IP',
+  appGraceVariable: 'SLUICE_APP_GRACE_SECONDS',
   portModes: ['Connection', 'Request', 'Immediate', 'Ignore'],
   /**
    * The value of the `sluiceDrain` field, which distinguishes the drain agent's report from an app's own termination

@@ -41,10 +41,18 @@ export const installerFields = {
   name: DRAIN_NAME,
   imagePullPolicy: 'IfNotPresent',
   args: [drainAgent.install, DRAIN_FOLDER],
-  env: [{ name: drainAgent.podUidVariable, valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.uid' } } }],
+  env: [
+    fromField(drainAgent.podUidVariable, 'metadata.uid'),
+    fromField(drainAgent.nodeIpVariable, 'status.hostIP'),
+    fromField(drainAgent.appGraceVariable, `metadata.annotations['${APP_GRACE_ANNOTATION}']`),
+  ],
   volumeMounts: [{ name: DRAIN_NAME, mountPath: DRAIN_FOLDER }],
   securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] }, readOnlyRootFilesystem: true },
 };
+
+function fromField(name: string, fieldPath: string): NonNullable<Container['env']>[number] {
+  return { name, valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath } } };
+}
 
 /** Adds the drain agent's init container, volume and preStop hooks, and extends the grace period by the deadline. */
 export function withDrainAgent<T extends Template>(template: T, settings: DrainSettings): T {

@@ -19,6 +19,7 @@ export {
   drainStartMs,
   isInjected,
   type PodSpec,
+  shortDeadlineSeconds,
   type Template,
   unhookedText,
 } from './pods.ts';

@@ -1,6 +1,6 @@
 import { drainAgent } from '@sluice/contract';
 import type { Pod } from '@sluice/runtime';
-import { AGENT_LABEL, DEADLINE_ANNOTATION, DRAIN_PROGRAM } from './names.ts';
+import { AGENT_LABEL, APP_GRACE_ANNOTATION, DEADLINE_ANNOTATION, DRAIN_PROGRAM } from './names.ts';
 
 export type PodSpec = NonNullable<Pod['spec']>;
 export type Container = PodSpec['containers'][number];
@@ -49,6 +49,20 @@ export function drainStartMs(pod: Pod): number | undefined {
   const { deletionTimestamp, deletionGracePeriodSeconds = 0 } = pod.metadata;
   if (deletionTimestamp === undefined) return undefined;
   return Date.parse(deletionTimestamp) - deletionGracePeriodSeconds * 1000;
+}
+
+/** The time that an endpoint change needs to reach every node. */
+const SETTLE_SECONDS = 5;
+
+/**
+ * Returns the drain deadline that leaves the app its time to shut down, if the pod was deleted with a shorter grace
+ * period than its own. The agent cannot see that period.
+ */
+export function shortDeadlineSeconds({ metadata, spec }: Pod): number | undefined {
+  const { deletionGracePeriodSeconds: granted = 0, annotations } = metadata;
+  const appSeconds = Number(annotations?.[APP_GRACE_ANNOTATION]);
+  if (granted === 0 || granted >= (spec?.terminationGracePeriodSeconds ?? 0) || !(appSeconds >= 0)) return undefined;
+  return Math.max(granted - appSeconds, Math.min(SETTLE_SECONDS, Math.ceil(granted / 2)));
 }
 
 /**

@@ -184,8 +184,7 @@ function wasWaiting(pod: Pod): boolean {
 
 /**
  * Returns how many seconds the app of a terminated pod kept running after its drain until it was killed, or undefined
- * if it exited in another way. The drain and the app share one grace period, which cannot be shortened once the pod is
- * terminating, so an app that ignores SIGTERM runs for all the remaining time.
+ * if it exited in another way.
  */
 export function ignoredSigtermSeconds(pod: Pod): number | undefined {
   const ended = appStatus(pod)?.state?.terminated;

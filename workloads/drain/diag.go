@@ -225,18 +225,24 @@ func parseDiag(data []byte) (conn, bool) {
 	if len(data) < messageLength {
 		return conn{}, false
 	}
-	family, state := data[0], data[1]
 	queued := native.Uint32(data[60:]) // idiag_wqueue
-	if !counted(state, queued) {
+	if !counted(data[1], queued) {
 		return conn{}, false
 	}
-	c := conn{
-		state:  state,
+	c := diagConn(data)
+	acked, received, measured := tcpBytes(data[messageLength:])
+	c.bytes, c.measured = acked+received, measured
+	return c, true
+}
+
+// diagConn reads the state and the addresses from a struct inet_diag_msg.
+func diagConn(data []byte) conn {
+	family := data[0]
+	return conn{
+		state:  data[1],
 		local:  plain(diagAddress(family, data[8:24]), binary.BigEndian.Uint16(data[4:])),
 		remote: plain(diagAddress(family, data[24:40]), binary.BigEndian.Uint16(data[6:])),
 	}
-	c.bytes, c.measured = tcpBytes(data[messageLength:])
-	return c, true
 }
 
 func diagAddress(family uint8, raw []byte) netip.Addr {
@@ -246,20 +252,20 @@ func diagAddress(family uint8, raw []byte) netip.Addr {
 	return netip.AddrFrom16([16]byte(raw[:16]))
 }
 
-// tcpBytes returns the bytes acknowledged plus received, from the tcp_info attribute. Sockets that have not completed
+// tcpBytes returns the bytes acknowledged and received, from the tcp_info attribute. Sockets that have not completed
 // the handshake have no such attribute.
-func tcpBytes(attributes []byte) (uint64, bool) {
+func tcpBytes(attributes []byte) (acked, received uint64, ok bool) {
 	const header = int(unsafe.Sizeof(syscall.RtAttr{}))
 	for len(attributes) >= header {
 		length := int(native.Uint16(attributes))
 		if length < header || length > len(attributes) {
-			return 0, false
+			return 0, 0, false
 		}
 		info := attributes[header:length]
 		if native.Uint16(attributes[2:]) == inetDiagInfo && len(info) >= tcpInfoBytesReceived+8 {
-			return native.Uint64(info[tcpInfoBytesAcked:]) + native.Uint64(info[tcpInfoBytesReceived:]), true
+			return native.Uint64(info[tcpInfoBytesAcked:]), native.Uint64(info[tcpInfoBytesReceived:]), true
 		}
 		attributes = attributes[min((length+3)&^3, len(attributes)):]
 	}
-	return 0, false
+	return 0, 0, false
 }

@@ -105,7 +105,7 @@ func (l *live) shorten(request string) {
 	if _, err := fmt.Sscanf(request, "POST /deadline/%d/%s ", &seconds, &uid); err != nil || seconds < 1 {
 		return
 	}
-	if subtle.ConstantTimeCompare([]byte(uid), []byte(l.podUID)) != 1 {
+	if l.podUID == "" || subtle.ConstantTimeCompare([]byte(uid), []byte(l.podUID)) != 1 {
 		return
 	}
 	l.mutex.Lock()

@@ -109,10 +109,11 @@ func parseWait(arguments []string) (waitOptions, error) {
 	installed := readSettings(filepath.Dir(os.Args[0]))
 	limits.portModes = installed.portModes()
 	ports = slices.DeleteFunc(ports, func(port uint16) bool { return limits.modeOf(port) == portIgnore })
+	observer := append(ports.arguments(), "--message", message, "--live", live, "--grace", installed.appGrace().String())
 	return waitOptions{
 		ports: ports, rules: limits, messagePath: message, liveAddress: live, hook: hook, preStop: own, log: os.Stdout,
 		podUID: installed[podUIDVariable], preStopFirst: installed.runsPreStopFirst(),
-		observe: func() error { return startObserver(append(ports.arguments(), "--message", message)...) },
+		nodeIP: installed[nodeIPVariable], observe: func() error { return startObserver(observer...) },
 	}, nil
 }
 
@@ -123,12 +124,14 @@ func runObserve(arguments []string) error {
 	flags := newFlags("observe")
 	flags.Var(&ports, "port", "app port whose connections are observed")
 	flags.StringVar(&o.messagePath, "message", "/dev/termination-log", "the container's termination message file")
+	flags.StringVar(&o.liveAddress, "live", "", "address on which to serve the connection counts")
+	flags.DurationVar(&o.grace, "grace", 0, "time after which the app is killed; 0 leaves that to the kubelet")
 	flags.IntVar(&o.app.id, "process", mainProcess.id, "PID of the app's main process")
 	if err := parse(flags, arguments); err != nil {
 		return err
 	}
 	o.ports = ports
-	return observeShutdown(o)
+	return observe(o)
 }
 
 func newFlags(name string) *flag.FlagSet {

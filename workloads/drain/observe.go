@@ -33,8 +33,44 @@ type observeOptions struct {
 	ports       []uint16
 	messagePath string
 	app         process
-	// ready is called once, after the observer has counted the open connections for the first time.
+	liveAddress string
+	// grace is the app's own grace period, or zero if it is unknown.
+	grace time.Duration
+	// ready is called after the observer has counted the open connections for the first time.
 	ready func()
+}
+
+// observe follows the app from the end of the drain until it exits.
+func observe(o observeOptions) error {
+	end := time.Now().Add(o.grace)
+	log := reportFile{path: o.messagePath}
+	state, _, _ := log.read()
+	if o.liveAddress != "" {
+		go keepServing(o.liveAddress, log)
+	}
+	if o.grace == 0 || !o.app.isOwnContainer() {
+		return observeShutdown(o)
+	}
+	go func() {
+		_ = observeShutdown(o)
+		o.ready()
+	}()
+	return enforceGrace(o, end, state.Phase != phaseExpired)
+}
+
+// keepServing takes over the live port when the preStop hook has exited, so that the operator sees the drain's end.
+func keepServing(address string, log reportFile) {
+	var page *live
+	for ; ; time.Sleep(pollInterval) {
+		if page == nil {
+			page, _ = serveLive(address, "")
+		}
+		if state, found, _ := log.read(); found && page != nil {
+			if data, err := state.encode(); err == nil {
+				page.publish(data)
+			}
+		}
+	}
 }
 
 // observeShutdown tracks the connections that the drain left open for the app's graceful shutdown, until they are all

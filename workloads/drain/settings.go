@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // The init container receives these variables and stores them beside the executable, so that the app's environment
@@ -14,6 +15,8 @@ const (
 	podUIDVariable    = "SLUICE_POD_UID"
 	portModesVariable = "SLUICE_PORT_MODES"
 	preStopVariable   = "SLUICE_PRE_STOP"
+	nodeIPVariable    = "SLUICE_NODE_IP"
+	appGraceVariable  = "SLUICE_APP_GRACE_SECONDS"
 	settingsFile      = "settings.json"
 )
 
@@ -22,7 +25,7 @@ type settings map[string]string
 
 func storeSettings(folder string) error {
 	values := settings{}
-	for _, name := range []string{podUIDVariable, portModesVariable, preStopVariable} {
+	for _, name := range []string{podUIDVariable, portModesVariable, preStopVariable, nodeIPVariable, appGraceVariable} {
 		values[name] = os.Getenv(name)
 	}
 	data, err := json.Marshal(values)
@@ -59,3 +62,12 @@ func (s settings) portModes() map[uint16]portMode {
 
 // runsPreStopFirst reports whether the container's own hook starts with the drain instead of after it.
 func (s settings) runsPreStopFirst() bool { return s[preStopVariable] == "Before" }
+
+// appGrace returns the app's own grace period, or zero if it is unknown. Like the kubelet, it grants at least 2 seconds.
+func (s settings) appGrace() time.Duration {
+	seconds, err := strconv.ParseUint(s[appGraceVariable], 10, 31)
+	if err != nil {
+		return 0
+	}
+	return time.Duration(max(2, seconds)) * time.Second
+}

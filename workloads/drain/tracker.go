@@ -105,8 +105,8 @@ func (c *tracked) isCounted() bool { return c.confirmed || (!c.isNew && !c.isPro
 // openingBytes is the highest byte count of a connection that has transferred no data. The kernel counts a FIN as a byte.
 const openingBytes = 1
 
-// tracker computes the connection counts and the phase of the drain from periodic samples of the open sockets. It has
-// no clock and does no I/O.
+// tracker computes the connection counts and the phase of the drain from periodic samples of the open sockets, and from
+// the closures between them. It has no clock and does no I/O.
 type tracker struct {
 	rules  rules
 	open   map[connKey]*tracked
@@ -117,11 +117,14 @@ type tracker struct {
 	isShuttingDown bool
 	lastNew        time.Duration
 	samples        uint64
+	// initial has the connections of the first sample, whose closure does not show that proxies still route here.
+	initial map[connKey]bool
+	probes  probeDetector
 }
 
 // newTracker returns a tracker. When an interrupted drain resumes, `closed` is the count from the earlier run.
 func newTracker(r rules, closed int) *tracker {
-	return &tracker{rules: r, open: map[connKey]*tracked{}, closed: closed}
+	return &tracker{rules: r, open: map[connKey]*tracked{}, closed: closed, initial: map[connKey]bool{}}
 }
 
 // listens records whether the app is listening. Call it after taking a sample and before passing that sample to
@@ -133,6 +136,25 @@ func (t *tracker) listens(now bool) {
 	t.listened = t.listened || now
 }
 
+// closures restarts the quiet period for each connection that came and went, however short it was. `overflowed` means
+// that there were too many to list. They are not counted as drained, because the first probes look like clients.
+func (t *tracker) closures(now time.Duration, closures []closure, overflowed bool) {
+	if overflowed {
+		t.lastNew = now
+	}
+	for _, c := range closures {
+		known, wasSampled := t.open[c.key]
+		isAccounted := t.initial[c.key] || (wasSampled && known.confirmed)
+		delete(t.initial, c.key)
+		if c.received <= openingBytes || t.rules.modeOf(c.key.local.Port()) == portImmediate {
+			continue
+		}
+		if isProbe := t.probes.isProbe(c); !isProbe && !isAccounted {
+			t.lastNew = max(t.lastNew, c.at)
+		}
+	}
+}
+
 // observe records the connections that are open at time `now` and returns the phase. A connection counts as new
 // unless it was in the first sample.
 func (t *tracker) observe(now time.Duration, conns []conn) phase {
@@ -142,6 +164,9 @@ func (t *tracker) observe(now time.Duration, conns []conn) phase {
 		if !ok {
 			known = &tracked{firstSeen: now, lastActive: now, bytes: c.bytes, measured: c.measured, isNew: t.samples > 1}
 			t.open[c.key()] = known
+			if !known.isNew {
+				t.initial[c.key()] = true
+			}
 		} else if c.measured && c.bytes != known.bytes {
 			known.lastActive, known.bytes = now, c.bytes
 		}

@@ -20,7 +20,9 @@ type waitOptions struct {
 	// preStop is the container's own preStop hook. It runs after the drain, unless preStopFirst is set.
 	preStop      preStop
 	preStopFirst bool
-	// observe starts the observer of the app's graceful shutdown. If it is nil, no observer is started.
+	// nodeIP is the address of the pod's node, or "" if it is unknown.
+	nodeIP string
+	// observe starts the observer of the app's shutdown. If it is nil, no observer is started.
 	observe func() error
 	log     io.Writer
 }
@@ -71,6 +73,14 @@ func wait(o waitOptions) error {
 	// Measure the drain with the monotonic clock from here on. Only the time that elapsed before this run of the
 	// preStop hook depends on the wall clock.
 	began, offset := time.Now(), max(0, time.Since(started))
+	track.probes.node = nodeAddresses(o.nodeIP)
+	feed, err := watchClosures(
+		func(c conn) bool { return hasPort(o.ports, c.local.Port()) && isClient(c, own) },
+		func() time.Duration { return offset + time.Since(began) },
+	)
+	if err != nil {
+		logf(o.log, "warn", "connections that are shorter than %v will not extend the drain: %v", pollInterval, err)
+	}
 	listening, _ := sockets.listening()
 	known := withPorts(o.ports, listening, page.port())
 	state := report{SluiceDrain: reportFormat, Mode: o.rules.mode, StartedAt: started, Source: sockets.name()}
@@ -102,6 +112,8 @@ func wait(o waitOptions) error {
 		if page != nil {
 			track.rules.deadline = page.deadline(o.rules.deadline)
 		}
+		closures, overflowed := feed.take()
+		track.closures(now, closures, overflowed)
 		state.Phase = track.observe(now, conns)
 		state.DeadlineSeconds = track.rules.deadline.Seconds()
 		state.Seconds, state.Drained = now.Seconds(), track.closed
@@ -150,13 +162,12 @@ func publish(o waitOptions, page *live, log *reportFile, state report) {
 	}
 }
 
-// leave ends the drain. If connections are left open for the app's graceful shutdown, it starts the observer process
-// that tracks them.
+// leave ends the drain, and starts the process that observes the app's shutdown.
 func leave(o waitOptions, state report) error {
 	logLine{Level: "info", Msg: "drain ended", report: &state}.write(o.log)
-	if state.Phase.leavesConnections() && o.observe != nil {
+	if o.observe != nil {
 		if err := o.observe(); err != nil {
-			logf(o.log, "warn", "cannot track connections during the app's graceful shutdown: %v", err)
+			logf(o.log, "warn", "cannot observe the app's shutdown: %v", err)
 		}
 	}
 	return nil

@@ -16,7 +16,8 @@ import (
 
 // TestMain lets the test binary also run as the drain agent, for tests that need separate processes.
 func TestMain(m *testing.M) {
-	if os.Getenv("DRAIN_TEST_AS_AGENT") != "" {
+	// Every drain ends by starting its own executable as the observer, which must not run the tests again.
+	if os.Getenv("DRAIN_TEST_AS_AGENT") != "" || slices.Contains(os.Args, "observe") {
 		main()
 		os.Exit(0)
 	}

@@ -1349,6 +1349,10 @@ spec:
                               type: string
                               description: Time at which the drain deadline expires and the remaining connections are cut.
                               format: date-time
+                            shutdownTime:
+                              type: string
+                              description: Time at which the drain ended. From then on, the pod waits for its application to exit.
+                              format: date-time
                             connections:
                               type: object
                               description: Connections of terminated pods, counted by how they ended. For a single pod, this is set once the pod has

@@ -30,7 +30,7 @@ import { planSettings } from '../framework/failure-reporting.ts';
 import { isOrphaning } from '../framework/orphaning.ts';
 import { type Kind, reconcileKind } from '../framework/reconcile-kind.ts';
 import { releaseOversized } from '../framework/release-oversized.ts';
-import type { ShortenDrains } from './drain/aborted-drains.ts';
+import type { ShortenDrains } from './drain/shortened-drains.ts';
 import type { UpdateGatePods } from './gates/gate-pods.ts';
 import { appOfPod, POD_FINALIZER, podSelector, SERVING_CONDITION } from './names.ts';
 import { cachedPods, listRevisions, type Observed, observe } from './observe.ts';

@@ -199,7 +199,10 @@ function progressing(input: StatusInput): Omit<ConditionInput, 'type'> {
       return {
         status: 'True',
         reason: 'Draining',
-        message: drainingText(retirement.pending, app.metadata.deletionTimestamp !== undefined) + busyText(retirement),
+        message:
+          drainingText(retirement.pending, app.metadata.deletionTimestamp !== undefined) +
+          busyText(retirement) +
+          shutdownText(retirement, input.nowMs),
       };
     case 'rolling': {
       const text = readyText(progress, progress.wanted, `pods of version ${version}`);
@@ -268,6 +271,18 @@ function busyText({ entries }: Retirement): string {
   const busy = sum(old, ({ openConnections = 0, idleConnections = 0 }) => openConnections - idleConnections);
   if (busy <= 0) return '';
   return ` ${busy} ${busy === 1 ? 'connection is' : 'connections are'} still busy. A gRPC, HTTP/2 or keep-alive client uses its connection until the server closes it. If the application does that on SIGTERM, set spec.drain.mode to Request.`;
+}
+
+/** An application that handles SIGTERM usually exits within this time. */
+const SHUTDOWN_MS = 3_000;
+
+/** Returns the sentences that explain a pod which has drained and keeps running, or '' if there is none. */
+function shutdownText({ entries }: Retirement, nowMs: number): string {
+  const slow = [...entries.values()]
+    .flat()
+    .find(({ shutdownTime = '' }) => nowMs - Date.parse(shutdownTime) >= SHUTDOWN_MS);
+  if (slow === undefined) return '';
+  return ` Pod ${slow.pod} has drained, and its application has not exited on SIGTERM yet. It is killed after terminationGracePeriodSeconds. A process with PID 1 ignores SIGTERM unless it has a handler.`;
 }
 
 /** Adds a period to `text` and appends the first known problem that keeps a pod from serving, if any. */

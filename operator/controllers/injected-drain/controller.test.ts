@@ -1,4 +1,4 @@
-import { AGENT_LABEL, type DrainReport, inject, SKIPPED_ANNOTATION } from '@sluice/drain';
+import { AGENT_LABEL, type DrainReport, inject, SKIPPED_ANNOTATION, type Template } from '@sluice/drain';
 import { controllerReference, Event, Pod, ReplicaSet } from '@sluice/runtime';
 import { ApiServerModel, createModelCluster, seededRandom, VirtualClock } from '@sluice/runtime/testing';
 import { Registry } from 'prom-client';
@@ -12,7 +12,7 @@ import { registerInjectedDrainMetrics } from './metrics.ts';
 const namespace = 'shop';
 const key = { namespace, name: 'web-abc-1' };
 const holding: DrainReport = { phase: 'holding', drained: 0, closedByApp: 0, open: 7, idle: 0, oldestSeconds: 1 };
-const injection = inject(
+const injection = inject<Template>(
   { spec: { nodeName: 'one', containers: [{ name: 'nginx', ports: [{ containerPort: 80 }] }] } },
   'drain:1',
 );
@@ -24,7 +24,13 @@ async function start() {
   const { client } = createModelCluster(model, { userAgent: 'user' });
   const [drains, registry] = [new DrainLog(clock), new Registry()];
   registerInjectedDrainMetrics(registry, () => drains.summarize(model.objects(Pod)));
-  const controller = injectedDrainController({ drains, clock, poll: async () => holding });
+  const shortened: number[] = [];
+  const controller = injectedDrainController({
+    drains,
+    clock,
+    poll: async () => ({ ...holding, deadlineSeconds: shortened.at(-1) ?? 300 }),
+    shorten: async (_, seconds) => void shortened.push(seconds),
+  });
   onTestFinished(startInMemory(createModelCluster(model, { userAgent: 'operator' }), [controller], { clock, random }));
   const deployment = { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { namespace, name: 'web' } };
   const owner = await client.raw('POST', `/apis/apps/v1/namespaces/${namespace}/deployments`, deployment);
@@ -44,6 +50,7 @@ async function start() {
     client.delete(Pod, key, { preconditions: { uid: model.peek(Pod, key)?.metadata.uid ?? '' }, gracePeriodSeconds });
   return {
     clock,
+    shortened,
     setState,
     remove,
     async create(labels: object = { [AGENT_LABEL]: 'injected' }, annotations = {}) {
@@ -137,4 +144,15 @@ test('the event names the ports that were not drained, and the clients that held
   expect(events().join()).toContain(
     '1 severed, 0 unknown, and 20 to ports that are not drained (8443). The drain was held by 10.0.0.7 on port 80.',
   );
+});
+
+test.for([
+  { granted: 330, expected: [] },
+  { granted: 25, expected: [5] },
+])('a deletion with a grace period of $granted s shortens the drain to $expected', async ({ granted, expected }) => {
+  const { clock, create, remove, shortened } = await start();
+  await create(undefined, template?.metadata?.annotations);
+  await remove(granted);
+  await clock.advance(6_000);
+  expect(shortened).toEqual(expected);
 });

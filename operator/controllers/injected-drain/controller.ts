@@ -1,4 +1,4 @@
-import { AGENT_LABEL, outcomesOf, type PollDrain, pollDrain } from '@sluice/drain';
+import { AGENT_LABEL, outcomesOf, type PollDrain, pollDrain, shortDeadlineSeconds, shortenDrain } from '@sluice/drain';
 import {
   type Clock,
   type Controller,
@@ -25,6 +25,7 @@ export interface InjectedDrainOptions {
   /** Receives the drains, for the metrics. */
   readonly drains?: DrainLog;
   readonly poll?: PollDrain;
+  readonly shorten?: typeof shortenDrain;
   readonly clock?: Clock;
 }
 
@@ -35,6 +36,7 @@ export interface InjectedDrainOptions {
  */
 export function injectedDrainController({
   poll = pollDrain,
+  shorten = shortenDrain,
   clock = systemClock,
   drains = new DrainLog(clock),
 }: InjectedDrainOptions): Controller {
@@ -51,7 +53,10 @@ export function injectedDrainController({
     for (const drain of drains.named(key)) {
       const { pod } = drain;
       if (pod.metadata.uid === cached?.metadata.uid) {
-        drain.open = (await poll(pod))?.open ?? drain.open;
+        const report = await poll(pod);
+        drain.open = report?.open ?? drain.open;
+        const seconds = shortDeadlineSeconds(pod);
+        if (seconds !== undefined && (report?.deadlineSeconds ?? 0) > seconds) await shorten(pod, seconds);
         result = requeueAfter(POLL_MS);
         continue;
       }

@@ -50,3 +50,30 @@ test('the deadline of a pod that was deleted with a short grace period is the en
   cluster.reconcile();
   expect(deadlines(cluster)).toEqual([deletionTimestamp]);
 });
+
+test.for([
+  { granted: 25, seconds: 5 },
+  { granted: 100, seconds: 70 },
+])('a deletion with a grace period of $granted s leaves the app its time to shut down', ({ granted, seconds }) => {
+  const cluster = running({ replicas: 1 });
+  const pod = cluster.live()[0] ?? expect.unreachable();
+  const deletionTimestamp = rfc3339(cluster.nowMs + 1_000 * granted);
+  Object.assign(pod.metadata, { deletionTimestamp, deletionGracePeriodSeconds: granted });
+  cluster.drainReports.set(pod.metadata.name, holding(1, 0));
+  expect(cluster.reconcile().after).toEqual([{ kind: 'ShortenDrains', pods: [pod], seconds }]);
+});
+
+test('after the drain, the status drops its counts and says that the app has not exited on SIGTERM', () => {
+  const cluster = running({ replicas: 1 });
+  release(cluster, 'v2');
+  holdDrains(cluster);
+  const { name } = cluster.draining()[0]?.metadata ?? expect.unreachable();
+  const shutdownTime = rfc3339(cluster.nowMs);
+  cluster.drainReports.set(name, { ...holding(0, 0), phase: 'finished' });
+  cluster.reconcile();
+  cluster.nowMs += 4_000;
+  cluster.reconcile();
+  const entries = cluster.app.status?.revisions?.flatMap(({ draining = [] }) => draining);
+  expect(entries).toEqual([{ pod: name, openConnections: 0, shutdownTime }]);
+  expect(condition(cluster, 'Progressing')?.message).toContain('has not exited on SIGTERM');
+});

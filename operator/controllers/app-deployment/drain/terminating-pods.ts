@@ -135,8 +135,15 @@ function endedEntry(pod: Pod, known: DrainEntry | undefined): DrainEntry {
   return { pod: pod.metadata.name, connections };
 }
 
-function drainingEntry(pod: Pod, known: DrainEntry | undefined, { live }: RetireInput): DrainEntry {
+function drainingEntry(pod: Pod, known: DrainEntry | undefined, { live, nowMs }: RetireInput): DrainEntry {
   const report = live.get(pod.metadata.name);
+  const hasEnded = report !== undefined && report.phase !== 'holding' && report.phase !== 'blinded';
+  const shutdownTime = known?.shutdownTime ?? (hasEnded ? rfc3339(nowMs) : undefined);
+  if (shutdownTime !== undefined) {
+    // After the drain, the agent counts only the connections that it has left to the app.
+    const openConnections = report?.open ?? known?.openConnections ?? 0;
+    return { pod: pod.metadata.name, openConnections, shutdownTime };
+  }
   const deadlineMs = drainEndMs(pod, report);
   const openConnections = report?.open ?? known?.openConnections;
   const idleConnections = report?.idle ?? known?.idleConnections;

@@ -38,6 +38,13 @@ test('a bare image becomes a drained, restricted pod', () => {
           args: ['install', '/sluice-drain'],
           env: [
             { name: 'SLUICE_POD_UID', valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.uid' } } },
+            { name: 'SLUICE_NODE_IP', valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'status.hostIP' } } },
+            {
+              name: 'SLUICE_APP_GRACE_SECONDS',
+              valueFrom: {
+                fieldRef: { apiVersion: 'v1', fieldPath: "metadata.annotations['drain.sluice.dev/app-grace-seconds']" },
+              },
+            },
             { name: 'SLUICE_PORT_MODES', value: '8080=Connection' },
             { name: 'SLUICE_PRE_STOP', value: 'After' },
           ],

@@ -1,3 +1,4 @@
+import { shortDeadlineSeconds } from '@sluice/drain';
 import type { Pod } from '@sluice/runtime';
 import type { Model } from '../assess.ts';
 import type { Observed } from '../observe.ts';
@@ -12,10 +13,11 @@ export interface ShortenDrains {
 }
 
 const ABORT_DEADLINE_SECONDS = 30;
+const NO_LIMIT = Number.POSITIVE_INFINITY;
 
 /**
- * Returns the effect that moves clients off an aborted revision. Kubernetes cannot shorten a running preStop hook, so
- * the agents are told directly.
+ * Returns the effects that end drains early: to move clients off an aborted revision, and to leave an app its part of a
+ * short grace period. Kubernetes cannot shorten a running preStop hook, so the agents are told directly.
  */
 export function shortenedDrains({ app, pods, live }: Observed, { all, last, stepState }: Model): ShortenDrains[] {
   const { rollbackTarget, statusFields } = stepState;
@@ -24,11 +26,18 @@ export function shortenedDrains({ app, pods, live }: Observed, { all, last, step
     const isAbortedNow = isAborting && one !== rollbackTarget && (one === last || one.hasSpecCode);
     return isAbortedNow || recordedAbort(one.replicaSet) !== undefined;
   });
-  const { abortDeadlineSeconds: seconds = ABORT_DEADLINE_SECONDS } = app.spec.drain;
-  const late = pods.filter(
-    (pod) =>
-      aborted.some(({ revision }) => revision === revisionOfPod(pod)) &&
-      (live.get(pod.metadata.name)?.deadlineSeconds ?? 0) > seconds,
-  );
-  return late.length === 0 ? [] : [{ kind: 'ShortenDrains', pods: late, seconds }];
+  const { abortDeadlineSeconds = ABORT_DEADLINE_SECONDS } = app.spec.drain;
+  const deadlineOf = (pod: Pod): number => {
+    const isAborted = aborted.some(({ revision }) => revision === revisionOfPod(pod));
+    return Math.min(shortDeadlineSeconds(pod) ?? NO_LIMIT, isAborted ? abortDeadlineSeconds : NO_LIMIT);
+  };
+  const late = pods.filter((pod) => {
+    const report = live.get(pod.metadata.name);
+    return report?.phase === 'holding' && (report.deadlineSeconds ?? 0) > deadlineOf(pod);
+  });
+  return [...Map.groupBy(late, deadlineOf)].map(([seconds, group]) => ({
+    kind: 'ShortenDrains',
+    pods: group,
+    seconds,
+  }));
 }
