@@ -143,6 +143,11 @@ export function withMissingBackupsRemedy(message: string): string {
 
 function noTarget({ book, source }: Effective): Rejection | undefined {
   if (recoveryTarget(book, source) !== undefined) return undefined;
+  if (book.status?.transition !== undefined) {
+    const message =
+      'The order book reads its data from its backups, but spec.backup was removed. Set spec.backup.target back.';
+    return { reason: 'NoBackupPlace', message };
+  }
   const { orderBookName: name = '' } = book.spec.bootstrap?.recovery ?? {};
   const why =
     source === undefined

@@ -74,6 +74,31 @@ test('an undo blocks the accounts that the promoted book has paid out', options,
   expect(east.kubelet.members[0]?.volume.log?.exchange.blocked.size).toBeGreaterThan(0);
 });
 
+test('a demoted book has a way out after the fence of its lost successor is deleted', options, async () => {
+  const { user, east, west, act, reaches, serves, wait, createStandby } = await startSites();
+  await createStandby();
+  await act(east, 'switch over');
+  await serves(west);
+  west.rebuild();
+  for (const _ of ['delete the fence', 'withdraw the demotion']) {
+    await wait(20);
+    await followRemedy(user, east);
+  }
+  await reaches(east, 'FenceMissing');
+  await followRemedy(user, east);
+  await serves(east);
+});
+
+test('a former primary that loses spec.backup as a standby says to set it back', options, async () => {
+  const { user, east, act, reaches, createStandby, switchOver } = await startSites();
+  await createStandby();
+  await switchOver(east);
+  await act(east, 'remove spec.backup');
+  await reaches(east, 'NoBackupPlace');
+  expect(await followRemedy(user, east)).toBe(true);
+  await reaches(east, 'Standby');
+});
+
 test('a restore in place that fails on a changed backup target says to set it back', options, async () => {
   const { user, east, act, until, reaches, serves } = await startSites({ operatorDelayMs: 2_000 });
   await act(east, 'restore in place');

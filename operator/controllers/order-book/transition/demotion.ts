@@ -5,7 +5,6 @@ import { type Awaited, finalSequence, isArchived, trialOf } from './reports.ts';
 import type { PreparingDemotion, Transition } from './state.ts';
 import { at, type Circumstances, type Step } from './step.ts';
 
-const UNDO = 'If the promoted order book no longer exists, delete the object "fenced" from the backups.';
 const RECREATE = 'delete this order book and its PersistentVolumeClaims, and recreate it as a standby';
 
 /** Takes a demotion from its pause to the deletion of the volumes. Only the user ends the pause. */
@@ -16,12 +15,13 @@ export function advanceDemotion(observed: Observed, current: PreparingDemotion, 
   if ('waiting' in last) return following(current, last.waiting);
   const { fenceCheck: check, isFenced } = backupReport.read(observed.backup.lease);
   const { successor, writer } = check ?? {};
+  const undo = howToUndo(isFenced);
   if (writer?.isSuperseded === true && successor === undefined)
-    return promotedEarly(current, 'A restore in place has closed the backups of this order book.');
+    return promotedEarly(current, 'A restore in place has closed the backups of this order book.', undo);
   const { id, replaces, timeline } = current;
   const unfollowed = { id, replaces, timeline, type: 'Demotion', step: 'Demoted' } as const;
   if (successor === undefined) {
-    if (isFenced === true) return following(current, `Waiting for the standby to complete its promotion. ${UNDO}`);
+    if (isFenced === true) return following(current, `Waiting for the standby to complete its promotion. ${undo}`);
     if (!isArchived(observed, current, last.done) || (lostAfter === undefined && !isStopRecorded(writer, last.done)))
       return following(current, `Waiting for the backups to reach command ${last.done}.`);
     const next =
@@ -36,7 +36,7 @@ export function advanceDemotion(observed: Observed, current: PreparingDemotion, 
   const taken = BigInt(successor.sequence);
   if (taken < last.done || (!isSameHistory && taken > last.done && last.done > 0n)) {
     const message = `The standby was promoted at command ${taken}, but this order book reached command ${last.done}.`;
-    return promotedEarly(current, message);
+    return promotedEarly(current, message, undo);
   }
   const demoted = { ...unfollowed, source: { folder: successor.folder } };
   const becoming = `Becoming a standby of ${successor.folder}.`;
@@ -47,7 +47,7 @@ export function advanceDemotion(observed: Observed, current: PreparingDemotion, 
   if ('done' in trial) return following({ ...demoted, step: 'DeletingVolumes' }, becoming);
   return following(
     demoted,
-    `${becoming} That needs the first backup of the new primary. ${trial.waiting} If this lasts because the primary backs up elsewhere or the spec cannot be corrected, ${RECREATE}. ${UNDO}`,
+    `${becoming} That needs the first backup of the new primary. ${trial.waiting} If this lasts because the primary backs up elsewhere or the spec cannot be corrected, ${RECREATE}. ${undo}`,
   );
 }
 
@@ -56,7 +56,16 @@ function isStopRecorded(writer: WriterCheck | undefined, last: bigint): boolean 
   return writer?.isFollowed !== true || writer.stoppedAt === Number(last);
 }
 
-function promotedEarly(current: Transition, cause: string): Step {
-  const message = `${cause} Its volumes are kept. Save the orders that the promoted order book lacks, then ${RECREATE}. ${UNDO}`;
+/** Once the fence is deleted, the ownership record still names the successor, and only a restore in place undoes that. */
+function howToUndo(isFenced: boolean | undefined): string {
+  const step =
+    isFenced === false
+      ? `remove the annotation ${bookRequests.keyOf('demote')}, and the Ready condition then shows how to resume`
+      : 'delete the object "fenced" from the backups';
+  return `If the promoted order book no longer exists, ${step}.`;
+}
+
+function promotedEarly(current: Transition, cause: string, undo: string): Step {
+  const message = `${cause} Its volumes are kept. Save the orders that the promoted order book lacks, then ${RECREATE}. ${undo}`;
   return { next: current, explanation: { reason: 'PromotedEarly', message } };
 }

@@ -51,7 +51,7 @@ const remedies: readonly Remedy[] = [
   { offer: /delete (\S+)\/fenced from the backup target/, suits: hasNoData, act: deleteNamedFence },
   {
     offer: /delete the object "fenced"/,
-    suits: (other, site) => hasNoData(other) && !offersRestore(site),
+    suits: hasNoData,
     act: undoPromotion,
   },
   { offer: /To undo the promotion.* --to-sequence (\d+)/, suits: hasNoData, act: restoreUndone },
@@ -124,10 +124,6 @@ function needsRecreation(primary: Site, site: Site): boolean {
 
 function followedTarget({ book }: Site): BackupPlace['target'] | undefined {
   return book?.status?.transition === undefined ? book?.spec.bootstrap?.recovery.target : book.spec.backup?.target;
-}
-
-function offersRestore(site: Site): boolean {
-  return site.condition('Ready')?.reason === 'FenceMissing';
 }
 
 function offersUndo(site: Site): boolean {
