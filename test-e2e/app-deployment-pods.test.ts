@@ -2,6 +2,7 @@ import { AppDeployment } from '@sluice/api';
 import { Pod } from '@sluice/runtime';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { LONG_TAG } from '../hack/test/tier.ts';
+import { restrictedContainer, restrictedPod } from '../operator/controllers/children/pod-security.ts';
 import { type Cluster, conditionOf, useCluster, waitFor, waitForKubectl, withNamespace } from './fixtures/cluster.ts';
 
 // Tests pod creation and termination on real kubelets: quotas, probes, SIGTERM and sidecars.
@@ -29,6 +30,18 @@ const failsOnce = `
   const fs = require('node:fs');
   process.exitCode = fs.existsSync('/dev/shm/probed') ? 0 : 1;
   fs.writeFileSync('/dev/shm/probed', '');`;
+
+/** Sends ten requests a second for `seconds`, each on a new connection, and prints how many failed. */
+const sendFor = (url: string, seconds: number): string => `
+  const counts = { sent: 0, failed: 0 };
+  const fail = () => counts.failed++;
+  const timer = setInterval(() => {
+    counts.sent++;
+    require('node:http').get('${url}', { agent: false }, (response) => response.resume()).on('error', fail);
+  }, 100);
+  require('node:fs').writeFileSync('/dev/shm/sending', '');
+  setTimeout(() => clearInterval(timer), ${1_000 * seconds});
+  process.on('exit', () => console.log(JSON.stringify(counts)));`;
 
 function container(name: string, code: string, more: object = {}): object {
   return { name, image, command: ['node', '-e', code], ...more };
@@ -131,6 +144,43 @@ describe.concurrent('pods of an app', () => {
       expect(note).toContain(`The app in pod ${name} did not exit on SIGTERM`);
     });
   });
+
+  test.for([
+    ['a load balancer that keeps sending to a deleted pod', 'pod', 0, 25],
+    ['the Service, while the only replica is replaced by one that needs 25 s', 'service', 25, 50],
+  ] as const)(
+    'no fast request fails through %s, and a probe holds no drain',
+    { tags: LONG_TAG },
+    async ([, way, startSeconds, seconds]) => {
+      await withApp(async ({ kubectl, apply, complete, onlyPod, gone }) => {
+        const readinessProbe = { httpGet: { path: '/', port: 8080 }, periodSeconds: 1, timeoutSeconds: 5 };
+        const code = `setTimeout(() => { ${server} }, ${1_000 * startSeconds}); ${ends}`;
+        await apply(spec([container('app', code, { readinessProbe })]));
+        await complete();
+        const { metadata, status } = await onlyPod();
+        const idle = container('client', `setInterval(() => {}, 1000); ${ends}`, {
+          securityContext: restrictedContainer,
+        });
+        await kubectl(
+          'run',
+          'client',
+          '--image',
+          image,
+          '--overrides',
+          JSON.stringify({ spec: { securityContext: restrictedPod, containers: [idle] } }),
+        );
+        await kubectl('wait', '--for=condition=Ready', '--timeout=120s', 'pod/client');
+        const url = `http://${way === 'pod' ? status?.podIP : 'shop'}:8080/`;
+        const sending = kubectl('exec', 'client', '--', 'node', '-e', sendFor(url, seconds));
+        const isSending = ['exec', 'client', '--', 'node', '-e', `require('node:fs').statSync('/dev/shm/sending')`];
+        await waitForKubectl('the first request', () => kubectl(...isSending).then(() => true));
+        await kubectl('delete', 'pod', metadata.name, '--wait=false');
+        const counts = JSON.parse(await sending);
+        console.log(`${way}: ${JSON.stringify(counts)}, pod gone ${(await gone(metadata.name)).toFixed(1)} s later`);
+        expect(counts.failed).toBe(0);
+      });
+    },
+  );
 
   test('the drain does not wait for pooled connections from a sidecar proxy', async () => {
     await withApp(async ({ kubectl, apply, complete, onlyPod, gone }) => {
