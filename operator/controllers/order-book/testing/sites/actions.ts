@@ -152,6 +152,13 @@ export const actions = {
     site.rebuild();
     await user.reapply(site, ({ bootstrap: _, ...spec }) => spec);
     await user.world.until(() => site.condition('Ready')?.reason === 'EarlierHistory', 30);
+    // A restore cannot stop a writer that has left the backup target.
+    const other = user.world.other(site).book;
+    if (
+      other !== undefined &&
+      objectStoreUrl(other.spec.backup?.target) !== objectStoreUrl(site.book?.spec.backup?.target)
+    )
+      return;
     await user.chooseHistory(site, choose(['restore', 'restore', 'standby', 'new'] as const, amount) ?? 'new');
   },
   'create the standby': (user, site) => user.createStandby(site),

@@ -15,7 +15,9 @@ export function expireOldObjects({ stores, sites, record }: World): void {
       const isWritten = writers.some(({ kubelet }) => kubelet.backup?.folder() === history);
       if (!isOpen || !isWritten) store.erase(store.names(`${history}/`));
     }
-    if (writers.every((site) => record.isReplaced(site))) store.erase(store.records);
+    // A replaced primary that can reach the store reads the record within seconds, so that state cannot last.
+    const isAboutToRead = (site: Site): boolean => record.isServing(site) && !site.isDown('target');
+    if (writers.every((site) => record.isReplaced(site) && !isAboutToRead(site))) store.erase(store.records);
   }
 }
 

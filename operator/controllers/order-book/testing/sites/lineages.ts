@@ -1,4 +1,3 @@
-import { objectStoreUrl } from '@sluice/api';
 import type { Environment } from './host.ts';
 import type { Log } from './raft.ts';
 import type { Site } from './site.ts';
@@ -68,11 +67,10 @@ export class Lineages {
     this.servedUids.add(site.book?.metadata.uid);
   }
 
-  /** Returns what should have kept the site's OrderBook from starting empty, or undefined if nothing could. */
-  evidenceOfData({ book, key }: Site): string | undefined {
+  /** Returns what should have kept the site's OrderBook from starting empty with its backups at `url`, or undefined if nothing could. */
+  evidenceOfData({ book, key }: Site, url: string | undefined): string | undefined {
     const uid = book?.metadata.uid;
     if (this.servedUids.has(uid)) return 'it has acknowledged orders before';
-    const url = objectStoreUrl(book?.spec.backup?.target);
     if (url === undefined) return undefined;
     const store = this.world.stores.at(url);
     // An OrderBook that has never served, such as one that was refused its first start, leaves objects but no data.

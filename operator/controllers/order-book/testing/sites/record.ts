@@ -34,8 +34,10 @@ interface SiteRecord {
   readySince?: number | undefined;
   acceptedAt?: number;
   notedAt?: number;
-  /** The store from which the site last restored, unless that was a promotion. */
-  restoredFrom?: string | undefined;
+  /** Whether the last restore at the site was a promotion. */
+  wasPromoted?: boolean;
+  /** The URL of the store that the backup pod used at the previous probe. */
+  lastStore?: string | undefined;
   brokerDownSince?: number | undefined;
 }
 
@@ -133,7 +135,7 @@ export class ClientRecord {
     const lineage = lineages.ofHistory(history);
     const isPlanned = isPromotion && this.world.other(site).condition('Ready')?.reason === 'Demoted';
     if (!isPlanned) lineage?.wallet.forgive(exchange, (payout) => !lineages.isArchived(payout, [store]));
-    this.of(site).restoredFrom = isPromotion ? undefined : store.description;
+    this.of(site).wasPromoted = isPromotion;
     if (isPromotion) this.promoted(site, lineage);
   }
 
@@ -173,16 +175,21 @@ export class ClientRecord {
     this.lastAcknowledged.set(log, id);
   }
 
-  /** A book that is restored with another backup target, or with none, is a copy that no fence and no record reaches. */
+  /** A restored book whose own backup target holds nothing of its name is a copy that no fence and no record reaches. */
   private isDetachedCopy(site: Site, log: Log): boolean {
-    const { restoredFrom } = this.of(site);
-    if (log.source === undefined || restoredFrom === undefined) return false;
-    const hasOtherTarget = objectStoreUrl(site.book?.spec.backup?.target) !== restoredFrom;
-    return hasOtherTarget && this.lineages.evidenceOfData(site) === undefined;
+    return log.source !== undefined && this.of(site).wasPromoted === false && this.evidenceOfData(site) === undefined;
+  }
+
+  /** The backup pod may have admitted the book just before an edit of the target replaced that pod. */
+  private evidenceOfData(site: Site): string | undefined {
+    const { lineages } = this;
+    const { lastStore } = this.of(site);
+    const evidence = lineages.evidenceOfData(site, objectStoreUrl(site.book?.spec.backup?.target));
+    return lastStore === undefined || lineages.evidenceOfData(site, lastStore) !== undefined ? evidence : undefined;
   }
 
   private startedEmpty(site: Site): Lineage {
-    const evidence = this.lineages.evidenceOfData(site);
+    const evidence = this.evidenceOfData(site);
     if (evidence !== undefined) this.fail(`an empty start: ${site.name} issues order IDs from 1, although ${evidence}`);
     return this.startedUnrelated(site);
   }
@@ -232,6 +239,7 @@ export class ClientRecord {
         site.upForMs('target') === site.upForMs('power') && site.upForMs('api') === site.upForMs('power');
       state.openedBlind = state.knowsStandby !== true && wasCutOff && !isPowerCycle;
     }
+    state.lastStore = site.kubelet.backup?.store.description;
     state.connectedSince = isConnected ? (state.connectedSince ?? now) : undefined;
     state.openSince = isOpen ? (state.openSince ?? now) : undefined;
     state.readySince = isCalm && site.condition('Ready')?.status === 'True' ? (state.readySince ?? now) : undefined;
@@ -251,7 +259,10 @@ export class ClientRecord {
         this.fail('two writers: both sites accept orders, and neither was promoted');
       return;
     }
-    if (site.book?.spec.backup?.fenceTimeoutSeconds !== undefined)
+    if (
+      site.kubelet.members.some(({ volume }) => volume.texts.has('fence-timeout')) ||
+      site.book?.spec.backup?.fenceTimeoutSeconds !== undefined
+    )
       this.fail(`two writers: ${site.name} accepts orders after a promotion, despite its fence timeout`);
     const connectedMs = this.now - Math.max(connectedSince ?? this.now, replacedAt);
     if (connectedMs > FENCE_DELAY_MS) this.fail(`two writers: ${site.name} ignores a fence that it can read`);

@@ -25,11 +25,19 @@ const remedies: readonly Remedy[] = [
     act: correctSpec,
   },
   { offer: /Add the key as a previous encryption key/, act: (user, site) => user.updateKeys(site) },
-  { offer: /Set spec\.backup\.target back/, act: (user, site) => user.correct(site) },
+  {
+    offer: /Set spec\.backup\.target back|A restore in place needs spec\.backup/,
+    act: (user, site) => user.correct(site),
+  },
   {
     offer: /remove the annotation that requests the promotion/,
     act: (user, site) =>
       user.annotate(site, { [standbyKeys.promote]: null, [bookRequests.keyOf('earlierHistory')]: null }),
+  },
+  {
+    offer: /Choose a target in the restorable range: commands \d+ to (\d+)/,
+    suits: (_, site) => site.book?.status?.recovery?.phase === 'Failed' && site.book.status.transition !== undefined,
+    act: retarget,
   },
   { offer: /Promote the standby now|To continue as a standby/, suits: isPromotable, act: promoteOther },
   {
@@ -37,7 +45,7 @@ const remedies: readonly Remedy[] = [
     act: (user, site) => user.annotate(site, { [transitionKeys.restore]: null, [transitionKeys.demote]: null }),
   },
   { offer: /To follow it as a standby/, suits: isServing, act: (user, site) => user.chooseHistory(site, 'standby') },
-  { offer: /if its writer is gone/, suits: hasNoData, act: (user, site) => user.chooseHistory(site, 'restore') },
+  { offer: /To continue it here/, suits: hasNoData, act: (user, site) => user.chooseHistory(site, 'restore') },
   { offer: /If it was not, delete the standby/, suits: hasNoData, act: resumeWithoutStandby },
   { offer: /which has no backups there/, suits: isPromotable, act: promoteOther },
   { offer: /which has no backups there/, suits: hasBackups, act: recreateAsStandby },
@@ -186,6 +194,11 @@ async function deleteNamedFence(user: User, site: Site, [, folder]: RegExpExecAr
 
 async function startEmpty(user: User, site: Site): Promise<void> {
   if (await user.remove(site, { withVolumes: true })) await user.reapply(site, ({ bootstrap: _, ...spec }) => spec);
+}
+
+function retarget(user: User, site: Site, [, toSequence]: RegExpExecArray): Promise<void> {
+  const [offered = '{}'] = /\{.*\}/.exec(site.condition('Transitioning')?.message ?? '') ?? [];
+  return user.annotate(site, { [transitionKeys.restore]: JSON.stringify({ ...JSON.parse(offered), toSequence }) });
 }
 
 function promoteOther(user: User, site: Site): Promise<void> {
