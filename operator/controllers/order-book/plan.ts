@@ -8,7 +8,7 @@ import { assess } from './assess.ts';
 import { effectiveOf } from './effective.ts';
 import type { BookPlan } from './effects.ts';
 import { eventsOf } from './events.ts';
-import { type Changes, converge, deleteVolumes, NO_CHANGES } from './lifecycle/changes.ts';
+import { type Changes, converge, deleteVolumes, whileRejected } from './lifecycle/changes.ts';
 import { finalize, isDeletionDue } from './lifecycle/deletion.ts';
 import type { Model } from './model.ts';
 import type { Effective, Observed } from './observed.ts';
@@ -35,7 +35,7 @@ export function plan(observed: Observed, nowMs: number, rejection?: Rejection): 
 
 /** The members enforce a pause, a fence or a data loss themselves, from the directives in their Leases. */
 function changesOf(observed: Effective, model: Model, nowMs: number): Changes {
-  if (model.rejection !== undefined) return NO_CHANGES;
+  if (model.rejection !== undefined) return whileRejected(observed);
   if (observed.book.state.step === 'DeletingVolumes') return deleteVolumes(observed, model);
   return converge(observed, model, nowMs, model.idleness?.shouldHibernate === true ? 'stopped' : 'running');
 }

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { objectStoreUrl } from '@sluice/api';
-import { backupReport, backupVariables, bookRequests, currentHistory } from '@sluice/contract';
+import { backupReport, backupVariables, bookRequests, currentHistory, memberReport } from '@sluice/contract';
 import type { Rejection } from '../../framework/acceptance.ts';
 import type { Observed } from '../observed.ts';
 import { storeOf } from './backup-target.ts';
@@ -9,8 +9,10 @@ import { storeOf } from './backup-target.ts';
  * Rejects a spec that leaves a backup target which a standby has followed. The standby would write its fence where the
  * primary no longer looks, and both would accept orders.
  */
-export function targetChangeRejection({ book, backup }: Observed): Rejection | undefined {
-  if (backupReport.read(backup.lease).fenceCheck?.hasStandby !== true) return undefined;
+export function targetChangeRejection({ book, backup, members }: Observed): Rejection | undefined {
+  // The members report it from their volumes, which outlive the backup Lease.
+  const isKnownToMember = members.some((lease) => memberReport.read(lease).knowsStandby === true);
+  if (backupReport.read(backup.lease).fenceCheck?.hasStandby !== true && !isKnownToMember) return undefined;
   const env = backup.statefulSet?.spec?.template.spec?.containers.flatMap((container) => container.env ?? []) ?? [];
   const url = env.find(({ name }) => name === backupVariables.target)?.value;
   const endpoint = env.find(({ name }) => name === backupVariables.endpoint)?.value;

@@ -1,5 +1,6 @@
-import { memberName } from '@sluice/contract';
+import { backupName, memberName } from '@sluice/contract';
 import { controllerOf, type PlannedApply, type PlannedDelete, StatefulSet } from '@sluice/runtime';
+import { emptyLease } from '../../children/identity.ts';
 import { obsoletePolicy } from '../../children/network-policy.ts';
 import { stuckBackupPod } from '../backup/backup-pod.ts';
 import { pendingRequests, syncBackupRecords } from '../backup/backup-records.ts';
@@ -9,6 +10,7 @@ import { sizeOf } from '../members/replication.ts';
 import { mainServiceSelector, roleLabels } from '../members/roles.ts';
 import { nextReplacement, type RollingStep, rollingStep } from '../members/rolling-update.ts';
 import type { Model } from '../model.ts';
+import { bookChild } from '../names.ts';
 import { adminSocketWanted, type ChildrenInput, childrenOf } from '../objects.ts';
 import type { Effective } from '../observed.ts';
 import { obsoleteData, requestSnapshot, transitionAnnotations } from '../transition/apply.ts';
@@ -28,6 +30,13 @@ export const NO_CHANGES: Changes = { before: [], apply: [], delete: [], after: [
 
 /** The member and pod counts during a restore. The other members copy the first member's data afterward. */
 const singleMember = { members: 1, pods: 1 } as const;
+
+/** The last accepted state keeps running. Its backup pod can report a fence only through a Lease, so that is recreated. */
+export function whileRejected({ book, backup }: Effective): Changes {
+  const isLeaseLost = backup.lease === undefined && backup.statefulSet?.spec?.replicas === 1;
+  if (!isLeaseLost || book.state.step === 'DeletingVolumes') return NO_CHANGES;
+  return { ...NO_CHANGES, apply: [emptyLease(bookChild(book, backupName(book.metadata.name)))] };
+}
 
 /** Brings all children in line with the spec, and replaces outdated pods one at a time. */
 export function converge(observed: Effective, model: Model, nowMs: number, pods: Pods): Changes {

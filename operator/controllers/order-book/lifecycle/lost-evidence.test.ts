@@ -1,3 +1,4 @@
+import { Lease } from '@sluice/runtime';
 import { describe, expect, test } from 'vitest';
 import { followRemedy } from '../testing/sites/remedies.ts';
 import { startSites } from '../testing/sites/scenario.ts';
@@ -54,6 +55,26 @@ describe('a standby is not confirmed', options, () => {
     west.endOutages();
     await act(west, 'promote');
     await reaches(west, 'StandbyUnconfirmed');
+  });
+});
+
+describe('a Lease is lost while the removal of spec.backup is rejected, and the standby is promoted', options, () => {
+  test.for([
+    ['backup', {}],
+    ['leader', { fenceTimeoutSeconds: 60 }],
+  ] as const)('the primary stops without its %s Lease', async ([lease, setup]) => {
+    const { east, west, record, act, until, reaches, serves, wait, createStandby } = await startSites(setup);
+    await createStandby();
+    await act(east, 'remove spec.backup');
+    await reaches(east, 'BackupTargetInUse', 'Accepted');
+    const key = { ...east.key, name: `${east.key.name}-${lease}` };
+    const uid = east.model.peek(Lease, key)?.metadata.uid ?? '';
+    await east.userClient.delete(Lease, key, { preconditions: { uid } });
+    await wait(20);
+    await act(west, 'promote');
+    await serves(west);
+    if (lease === 'leader') expect(record.isServing(east)).toBe(false);
+    await until(() => !record.isServing(east), 60);
   });
 });
 

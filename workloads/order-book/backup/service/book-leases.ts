@@ -53,12 +53,14 @@ export class BookLeases {
   async members(): Promise<BookMembers> {
     const { book } = this.options;
     const leader = await this.read(`${book}-leader`);
+    // Without the operator's directives, the backup pod would withdraw the fence timeout that the members still rely on.
+    if (leader === undefined) throw new Error(`The operator has not created the Lease ${book}-leader yet.`);
     const { members, sequence } = leaderReport.read(leader);
     // Before the leader has listed the members, as in a recreated Lease, any of the desired ones may hold data.
     const directives = leaderDirectives.read(leader);
     const wanted = Math.min(9, directives.wanted || 1);
     const known = members ?? Array.from({ length: wanted }, (_, ordinal) => memberName(book, ordinal));
-    const { holderIdentity: holder, renewTime } = leader?.spec ?? {};
+    const { holderIdentity: holder, renewTime } = leader.spec ?? {};
     const pods = [...known.filter((pod) => pod !== holder), ...known.filter((pod) => pod === holder)];
     const leases = await Promise.all(pods.map((pod) => this.read(pod)));
     const reports = leases.map((lease) => memberReport.read(lease));
