@@ -136,3 +136,13 @@ test('an empty book serves nothing until it is admitted, even if the check fails
   await gate.observe({ ...first, ...checked(gate) });
   expect([gate.rejection(), gate.readRejection()]).toEqual([undefined, undefined]);
 });
+
+test('a running member stops while the target has lost the history that a standby followed', async () => {
+  const gate = (await volumeAfter({ check: { ...check, hasStandby: true } })).start();
+  await gate.observe({ ...view, isPeerCleared: true });
+  expect(gate.rejection()).toBeUndefined();
+  await gate.observe({ ...view, isPeerCleared: true, isHistoryLost: true });
+  expect(gate.rejection()?.code).toBe('SLUICE_STOPPING');
+  await gate.observe({ ...view, ...checked(gate) });
+  expect(gate.rejection()).toBeUndefined();
+});

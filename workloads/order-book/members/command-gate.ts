@@ -17,6 +17,8 @@ export interface GateView extends Omit<ClearanceView, 'needsCheck'> {
   readonly mayHaveHistory: boolean;
   /** Whether the data comes from `spec.bootstrap`, which may name an outdated restore point. */
   readonly isBootstrapped?: boolean;
+  /** Whether the backup target has lost what would show that the standby was promoted. */
+  readonly isHistoryLost?: boolean;
   /** The location of a fenced history that the data belongs to. */
   readonly fence: string | undefined;
   readonly fenceTimeoutSeconds: number | undefined;
@@ -141,7 +143,7 @@ export class CommandGate {
     const { lineage, clearance } = this;
     const { check, pause, fenceTimeoutSeconds } = view;
     await this.fence.observe(view.fence);
-    if (pause !== undefined) clearance.revoke();
+    if (pause !== undefined || (view.isHistoryLost === true && clearance.isGranted)) clearance.revoke();
     await this.pause.set(pause);
     this.storedPause = pause;
     await this.timeout.set(fenceTimeoutSeconds?.toString());
@@ -165,7 +167,7 @@ export class CommandGate {
 
   private seekClearance(): void {
     const { lineage, clearance, view } = this;
-    if (this.pause.text !== undefined) return;
+    if (this.pause.text !== undefined || view?.isHistoryLost === true) return;
     if (view?.hasBackups === false) clearance.waive();
     if (this.sequencer === undefined) return;
     const isRecreated = view !== undefined && lineage.hasOtherOwner(view.ownerUid);

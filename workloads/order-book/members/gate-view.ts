@@ -19,6 +19,7 @@ export function gateView({ leader, backup, peers, runningPeers }: GateLeases): G
     hasBackups: backupLease !== undefined,
     mayHaveHistory: backup === undefined || hasBackedUp || peers.some(hasLineage),
     isBootstrapped: bootstrappedFrom !== undefined,
+    isHistoryLost: backupReport.read(backup).conflict?.type === 'HistoryLost',
     check,
     failedRequests: failedRequests ?? [],
     // A peer that a fence has stopped is cleared too, but the same report then stops this member.
