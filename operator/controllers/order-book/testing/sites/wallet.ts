@@ -19,6 +19,7 @@ export interface Session {
   /** False in the documented window in which a replaced primary still accepts commands, all of which are lost. */
   readonly isBinding: boolean;
   submit(command: Command): Outcome | undefined;
+  nextId(): string;
   fail(message: string): void;
 }
 
@@ -40,7 +41,6 @@ const BID = { symbol: 'BTC-EUR', type: 'limit', postOnly: false, price: 80_000, 
  */
 export class Wallet {
   private readonly customers = new Map<string, Customer>();
-  private ids = 0;
 
   /** Takes every customer one step further, and adds a buyer if no bid rests. */
   visit(session: Session): void {
@@ -94,7 +94,7 @@ export class Wallet {
   private payOut(session: Session, customer: Customer, available: bigint): void {
     const { site, log, timeMs } = session;
     const { account } = customer;
-    const id = `withdrawal-${++this.ids}`;
+    const id = `withdrawal-${session.nextId()}`;
     const amount = available / (log.exchange.ledger.assets.get('EUR')?.unit ?? 1n);
     const outcome = session.submit({ kind: 'transfer', type: 'withdrawal', id, timeMs, account, asset: 'EUR', amount });
     if (outcome?.kind !== 'configured') session.fail(`the wallet could not pay ${account} at ${site}`);
@@ -103,8 +103,8 @@ export class Wallet {
   }
 
   /** Opens an account with a deposit, and returns its name. */
-  private open({ submit, timeMs }: Session, asset: keyof typeof DEPOSITS): string {
-    const account = `customer-${++this.ids}`;
+  private open({ submit, timeMs, nextId }: Session, asset: keyof typeof DEPOSITS): string {
+    const account = `customer-${nextId()}`;
     submit({ kind: 'transfer', type: 'deposit', id: account, timeMs, account, asset, amount: DEPOSITS[asset] });
     return account;
   }

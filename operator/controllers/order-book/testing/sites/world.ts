@@ -84,7 +84,8 @@ export class World implements Environment {
     const terms = { symbol: 'BTC-EUR', side: BUY, type: 'limit', timeInForce: 'IOC', postOnly: false } as const;
     submit({ kind: 'place', timeMs, account: 'alice', clientOrderId: '', ...terms, price: 100, quantity: 1 });
     const fail = (message: string): void => record.fail(message);
-    const session = { site: site.name, log, timeMs, isBinding: !record.isReplaced(site), submit, fail };
+    const nextId = (): string => this.nextId();
+    const session = { site: site.name, log, timeMs, isBinding: !record.isReplaced(site), submit, nextId, fail };
     record.lineages.ofLog(log)?.wallet.visit(session);
   }
 }
