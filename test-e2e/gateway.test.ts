@@ -1,7 +1,7 @@
 import { get } from 'node:http';
 import { connect } from 'node:http2';
 import { SequenceCounter } from '@sluice/api';
-import { systemClock } from '@sluice/runtime';
+import { pause, systemClock } from '@sluice/runtime';
 import { beforeAll, describe, test } from 'vitest';
 import { createScreen, during } from '../cli/screen/screen.ts';
 import { gateway, installGateway, throughGateway } from '../hack/local/gateway/install.ts';
@@ -46,14 +46,17 @@ async function tally(count: number, host: string, headers?: Readonly<Record<stri
   return seen;
 }
 
-/** Sends requests continuously and holds streams open until it is stopped. */
-function clients(host: string) {
+/** Sends requests, with a pause of `pauseMs` after each, and holds streams open until it is stopped. */
+function clients(host: string, pauseMs = 0) {
   const seen: Record<string, number> = {};
   let isOver = false;
   let broken = 0;
   const asking = (async () => {
-    while (!isOver)
-      for (const [answer, count] of Object.entries(await tally(10, host))) seen[answer] = (seen[answer] ?? 0) + count;
+    while (!isOver) {
+      const answer = await versionAt(host);
+      seen[answer] = (seen[answer] ?? 0) + 1;
+      if (pauseMs > 0) await pause(systemClock, pauseMs);
+    }
   })();
   const streams = Array.from({ length: 5 }, () =>
     get({ port: gateway.port, path: '/hold', agent: false, headers: { host } }, (response) => {
@@ -124,6 +127,44 @@ describe.concurrent('through a Gateway', () => {
       expect(Object.keys((await again.stop()).seen).sort()).toEqual(['2', '3']);
     });
   });
+
+  // Each position has its own app, so that the slow starts overlap.
+  test.for<[string, number]>([
+    ['at its first step', 0],
+    ['at its second step', 1],
+    ['at its step of 100%', 2],
+    ['after its last step, while an old pod drains a stream', 3],
+  ])(
+    'aborting a canary whose pods need 15 s to start fails no request: %s',
+    { tags: LONG_TAG },
+    async ([, promotions], { expect }) => {
+      await scene(async ({ namespace, apply, reaches, order }) => {
+        const host = `${namespace}.example.com`;
+        const steps = [10, 50, 100].map((weight) => ({ weight, autoPromote: false }));
+        const more = { ...exposed(host), ...patient, replicas: 1, strategy: { type: 'Canary', canary: { steps } } };
+        await apply(spec('1', { START_AFTER: '15' }, more));
+        await reaches('version 1', complete('1'));
+        await expect.poll(() => versionAt(host), patience).toBe('1');
+        const { seen, stop } = clients(host, 50);
+        await apply(spec('2', { START_AFTER: '15' }, more));
+        await reaches('the first step', reasonIs('Progressing', 'StepInProgress'));
+        for (let done = 1; done <= promotions; done++) {
+          await order('promote');
+          const reason = done < steps.length ? 'StepInProgress' : 'Draining';
+          await reaches(`${done} steps done`, (app) => {
+            const isRouted = conditionOf(app, 'Exposed')?.status === 'True';
+            return app.status?.lastRollout?.stepsDone === done && isRouted && reasonIs('Progressing', reason)(app);
+          });
+        }
+        await expect.poll(() => seen['2'], patience).toBeDefined();
+        await order('abort');
+        await reaches('the stable revision alone', (app) => readyOf(app, '1') === 1 && readyOf(app, '2') === 0);
+        expect(await tally(20, host)).toEqual({ 1: 20 });
+        const { broken } = await stop();
+        expect({ responses: Object.keys(seen).sort(), broken }).toEqual({ responses: ['1', '2'], broken: 0 });
+      });
+    },
+  );
 
   test('with sticky sessions clients stay with their version, and each step moves its share of them', {
     tags: LONG_TAG,

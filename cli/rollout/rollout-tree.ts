@@ -52,11 +52,12 @@ function gateLines({ name, job, phase, log }: GateStatus): string[] {
 }
 
 function revisionText(
-  { hash, version, replicas, readyReplicas, weight }: Revision,
+  { hash, version, replicas, readyReplicas, weight, serviceWeight }: Revision,
   status: AppDeployment['status'],
 ): string {
   const role = hash === status?.stableRevision ? 'stable' : hash === status?.currentRevision ? 'new' : 'old';
-  return `${version.padEnd(10)} ${hash}  ${role.padEnd(6)}  ${readyReplicas} of ${replicas} pods ready, ${weight}% of the traffic`;
+  const service = serviceWeight === undefined ? '' : ` (${serviceWeight}% through the Service)`;
+  return `${version.padEnd(10)} ${hash}  ${role.padEnd(6)}  ${readyReplicas} of ${replicas} pods ready, ${weight}% of the traffic${service}`;
 }
 
 function drainText(draining: Draining, nowMs: number): string {

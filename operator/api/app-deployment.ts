@@ -633,7 +633,16 @@ const status = object('Most recently observed state of the AppDeployment.', {
         hash: text('Hash of the pod template that identifies the revision.', { max: 63 }),
         version: text('Application version of the revision.', { max: 63 }),
         image: text('Container image of the revision.', { max: 512 }),
-        weight: integer('Percentage of traffic that the revision receives.', { min: 0, max: 100 }),
+        weight: integer(
+          'Percentage of traffic that the revision receives: through the Gateway if there is one, and otherwise through the Service.',
+          { min: 0, max: 100 },
+        ),
+        serviceWeight: optional(
+          integer(
+            "Percentage of new connections to the application's Service that the revision receives. Set only if it differs from weight, as it does while a Gateway splits requests.",
+            { min: 0, max: 100 },
+          ),
+        ),
         replicas: integer('Number of non-terminating pods of the revision.', { min: 0, max: 10_000 }),
         readyReplicas: integer('Number of ready pods of the revision.', { min: 0, max: 10_000 }),
         draining: optional(

@@ -1,6 +1,5 @@
 import type { AppDeployment } from '@sluice/api';
 import { type Exposure, exposureBefore, exposureOf } from '../children/exposure.ts';
-import type { BackendRef } from '../children/http-route.ts';
 import { isReady } from '../children/pod-ready.ts';
 import type { Rejection } from '../framework/acceptance.ts';
 import { configRejection } from './config/pin-config.ts';
@@ -22,12 +21,12 @@ import { rolloutFailure } from './rollout/progress.ts';
 import { type RolloutLimits, resolveLimits } from './rollout/replica-counts.ts';
 import { restoringUntilMs, rollbackDespite } from './rollout/rollback.ts';
 import { currentRollout, suspendedRollout } from './rollout/rollout-status.ts';
-import { isSplit, SPREAD_SECONDS, type Step, smokeTestSteps, stepsOf } from './rollout/steps.ts';
+import { isSplit, type Step, smokeTestSteps, stepsOf } from './rollout/steps.ts';
 import { analysisRejection, gateRejection, previewRejection, weightRejection } from './rollout/validate-strategy.ts';
 import { templateRejection } from './template/pod-template.ts';
 import { type Selection, selectionOf } from './traffic/selectors.ts';
 import type { AppPort } from './traffic/service-ports.ts';
-import { backendsOf, isRouted } from './traffic/traffic-split.ts';
+import { isRouted, routedUntilMs } from './traffic/traffic.ts';
 
 /** The derived state of an AppDeployment, computed once per plan. `plan` bases its decisions on it. */
 export interface Model {
@@ -43,6 +42,8 @@ export interface Model {
   readonly others: readonly Revision[];
   /** All revisions, starting with the current one. */
   readonly all: readonly Revision[];
+  /** The revision that an abort returns to. Undefined if there is none, or if it is the one being rolled out. */
+  readonly stable: Revision | undefined;
   /** The revision of the most recently accepted spec. */
   readonly last: Revision | undefined;
   readonly inForce: SpecInForce;
@@ -54,9 +55,9 @@ export interface Model {
   readonly selection: Selection;
   /** Whether a Service that is annotated for adoption keeps its own selector, because too few pods are available. */
   readonly awaitsAdoption: boolean;
-  /** The Services that a Gateway should route requests to. Undefined unless it splits traffic between revisions. */
-  readonly backends: readonly BackendRef[] | undefined;
-  /** The time until which a Gateway may still route to an aborted revision, in milliseconds since the epoch. */
+  /** The aborted and superseded revisions that still request pods. */
+  readonly dropped: readonly Revision[];
+  /** The time until which a Gateway may still route to `dropped`, in milliseconds since the epoch. */
   readonly routedUntilMs: number | undefined;
   /** The rollout from the status, or the one that starts now. Undefined before the first rollout. */
   readonly rollout: Rollout | undefined;
@@ -107,8 +108,11 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
   const isHeld = isAborted ? rejected !== undefined || stepState.rollbackTarget === undefined : isPaused;
   const inForce = specInForce(app, hash, last, rejected === undefined);
   const available = all.find(({ revision }) => revision === inForce.revision)?.available ?? 0;
-  const limits = limitsOf(size, stepState, stable?.revision);
+  const limits = limitsOf(size, stepState, stable?.revision, isSplit(app.spec));
   const restoredMs = stepState.rollbackTarget === undefined ? restoringUntilMs(others, stable, nowMs) : undefined;
+  const target = stepState.rollbackTarget ?? current;
+  const dropped = all.filter((one) => one !== target && one !== stable && one.requested > 0);
+  const droppedTime = stepState.statusFields.aborted?.time ?? rollout?.startTime;
   return {
     rejection: rejected,
     isHeld,
@@ -117,6 +121,7 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
     current,
     others,
     all,
+    stable,
     last,
     inForce,
     awaitsAdoption: observed.serviceToAdopt !== undefined && available < Math.max(1, size.desired),
@@ -128,24 +133,12 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
     restoringUntilMs: restoredMs,
     exposure: isHeld ? exposureBefore(app) : exposureOf({ ...observed, primary: app, nowMs }),
     selection: selectionOf(observed, nowMs),
-    backends: isSplit(app.spec)
-      ? backendsOf({ app, current, others, stable, stepState, rollout, desired: size.desired })
-      : undefined,
-    routedUntilMs: routedUntilMs(observed, stepState),
+    dropped,
+    routedUntilMs: droppedTime === undefined ? undefined : routedUntilMs(observed, dropped, droppedTime),
     rollout,
     beforePods,
     stepState,
   };
-}
-
-/** The maximum time to wait for a Gateway to confirm that it no longer routes to an aborted revision. */
-const MAX_ROUTED_MS = 30_000;
-
-function routedUntilMs({ app, route }: Observed, { statusFields, rollbackTarget }: StepState): number | undefined {
-  if (statusFields.aborted === undefined || rollbackTarget === undefined || !isSplit(app.spec) || route === undefined)
-    return undefined;
-  const isRouteReverted = isRouted(route, revisionName(app.metadata.name, rollbackTarget.revision), 100);
-  return Date.parse(statusFields.aborted.time) + (isRouteReverted ? SPREAD_SECONDS * 1_000 : MAX_ROUTED_MS);
 }
 
 function currentStepState(
@@ -171,7 +164,11 @@ function currentStepState(
       const planned = step?.pods ?? size.desired;
       return rolloutFailure(observed, current, { planned, isHidden: step?.isHidden === true, nowMs });
     },
-    isRouted: (weight) => isRouted(route, revisionName(app.metadata.name, current.revision), weight),
+    isRouted: (weight) => {
+      // A stable revision without a ready pod cannot take its share, which must not keep it from being replaced.
+      const isUnattainable = weight < 100 && now.stable?.ready === 0;
+      return isUnattainable || isRouted(route, revisionName(app.metadata.name, current.revision), weight);
+    },
     analysisResultOf: ({ analysis }) => {
       return evaluateAnalysis(spec.analysis?.filter(({ name }) => analysis.includes(name)) ?? [], measured);
     },
@@ -251,7 +248,18 @@ function sizeOf(
 }
 
 /** Adjusts the rollout limits for the current step, whose pod counts may exceed `maxSurge`. */
-function limitsOf(size: RolloutLimits, { step, rollbackTarget }: StepState, stable: string | undefined): RolloutLimits {
+function limitsOf(
+  size: RolloutLimits,
+  { step, rollbackTarget }: StepState,
+  stable: string | undefined,
+  isSplitByGateway: boolean,
+): RolloutLimits {
+  if (rollbackTarget !== undefined && isSplitByGateway) {
+    // The steps have run both revisions at full size, so there is room to start all stable pods at once. The aborted
+    // revision keeps a pod until one of them is available.
+    const maxUnavailable = Math.min(size.maxUnavailable, Math.max(0, size.desired - 1));
+    return { ...size, maxSurge: Math.max(size.maxSurge, size.desired), maxUnavailable, stable };
+  }
   if (rollbackTarget !== undefined || step === undefined) return { ...size, stable };
   const { pods, kept } = step;
   return { ...size, maxSurge: Math.max(size.maxSurge, pods + kept - size.desired), pods, kept, stable };

@@ -5,7 +5,10 @@ import { cases } from '../../../hack/test/tier.ts';
 import { plan } from './plan.ts';
 import { revisionOf } from './revisions/revision-hash.ts';
 import { resolveLimits } from './rollout/replica-counts.ts';
+import { gate } from './testing/gated.ts';
 import { SimulatedCluster } from './testing/simulated-cluster.ts';
+import { blueGreen, manual, type Strategy, step as timed } from './testing/strategies.ts';
+import { crash, expectReadyBackends, expectTrueShares, runFor } from './testing/traffic-model.ts';
 
 // Simulates a cluster whose components act in random order. The operator has a stale cache and may crash between
 // writes. Versions that begin with "bad" never become ready.
@@ -192,5 +195,88 @@ test('a deleted app drains, is counted and leaves nothing', () => {
       expect([cluster.pods.size, cluster.replicaSets.size]).toEqual([0, 0]);
     }),
     { numRuns: cases(100) },
+  );
+});
+
+type Incident =
+  | Step
+  | { readonly kind: 'run'; readonly seconds: number }
+  | { readonly kind: 'action'; readonly action: string }
+  | { readonly kind: 'crashPod'; readonly pod: number }
+  /** All pods of the version crash until the same incident recurs. */
+  | { readonly kind: 'outage'; readonly version: string }
+  | { readonly kind: 'rejected'; readonly isRejected: boolean };
+
+const incident = fc.oneof(
+  { arbitrary: fc.integer({ min: 1, max: 30 }).map((seconds): Incident => ({ kind: 'run', seconds })), weight: 10 },
+  {
+    arbitrary: fc
+      .constantFrom('promote', 'promote', 'promote', 'abort', 'abort', 'promote-all', 'retry')
+      .map((action): Incident => ({ kind: 'action', action })),
+    weight: 5,
+  },
+  { arbitrary: anyStep, weight: 4 },
+  fc.constantFrom('v1', 'v22', 'v333').map((version): Incident => ({ kind: 'version', version })),
+  fc.boolean().map((paused): Incident => ({ kind: 'paused', paused })),
+  fc.boolean().map((isRejected): Incident => ({ kind: 'rejected', isRejected })),
+  fc.nat(20).map((pod): Incident => ({ kind: 'crashPod', pod })),
+  fc.constantFrom('v1', 'v22').map((version): Incident => ({ kind: 'outage', version })),
+);
+
+const match = [{ header: 'X-Preview', value: 'yes' }];
+const canarySteps = [[manual(0), manual(50)], [timed(10), manual(60)], [timed(20)], [manual(100)]];
+const canary = fc
+  .tuple(rolling, fc.constantFrom(...canarySteps), fc.boolean())
+  .map(
+    ([limits, steps, stickySessions]): Strategy => ({
+      type: 'Canary',
+      rolling: limits,
+      canary: { steps, stickySessions, match },
+    }),
+  );
+const anyStrategy = fc.oneof(
+  { arbitrary: canary, weight: 4 },
+  rolling.map((limits): Strategy => ({ type: 'Rolling', rolling: limits })),
+  fc.constantFrom(blueGreen(true), blueGreen(false, 20)),
+);
+const host = { host: 'shop.example.com', path: '/' };
+const anyApp = fc.record({
+  replicas: fc.integer({ min: 1, max: 4 }),
+  strategy: anyStrategy,
+  expose: fc.oneof(
+    { arbitrary: fc.constant({ ...host, gatewayName: 'public' }), weight: 5 },
+    fc.constant({ ...host, ingressClassName: 'nginx' }),
+  ),
+  gates: fc.nat(2).map((choice) => (choice === 2 ? [gate('smoke', 'Traffic')] : [])),
+  rollback: fc.record({ automatic: fc.boolean(), onFailedAnalysis: fc.constant('Rollback' as const) }),
+});
+
+test('no backend lacks a ready pod while another has one, and the status reports the real shares', () => {
+  const expectInvariants = (cluster: SimulatedCluster): void => {
+    expectReadyBackends(cluster);
+    expectTrueShares(cluster);
+  };
+  const incidents = fc.array(incident, { minLength: 10, maxLength: 30 });
+  fc.assert(
+    fc.property(anyApp, fc.constantFrom(0, 15), incidents, (spec, startSeconds, steps) => {
+      const down = new Set(['bad']);
+      const cluster = new SimulatedCluster(() => ({ broken: false, connections: 1 }), { ...spec, image: 'shop:v1' });
+      runFor(cluster, 15);
+      cluster.behavior = (version) => ({ broken: down.has(version), connections: 1, startSeconds, drainSeconds: 40 });
+      move(cluster, { kind: 'version', version: 'v22' });
+      for (const [index, step] of steps.entries()) {
+        const pods = cluster.live();
+        if (step.kind === 'run') runFor(cluster, step.seconds, () => expectInvariants(cluster));
+        else if (step.kind === 'action') cluster.requestAction(`${step.action} ${index}`);
+        else if (step.kind === 'crashPod') pods.filter((_, at) => at === step.pod % pods.length).forEach(crash);
+        else if (step.kind === 'rejected') cluster.edit({ configMaps: step.isRejected ? [{ name: 'missing' }] : [] });
+        else if (step.kind !== 'outage') move(cluster, step);
+        else if (!down.delete(step.version)) {
+          down.add(step.version);
+          pods.filter(({ spec }) => spec?.containers[0]?.image === `shop:${step.version}`).forEach(crash);
+        }
+      }
+    }),
+    { numRuns: cases(150) },
   );
 });

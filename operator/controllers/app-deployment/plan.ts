@@ -34,8 +34,8 @@ import { nextSizes, sizesWhileSuspended } from './rollout/replica-counts.ts';
 import { withRecoveredAbort } from './rollout/rollback.ts';
 import { updatedRollout } from './rollout/rollout-status.ts';
 import { statusOf } from './status.ts';
-import { exclusiveRevision } from './traffic/cutover.ts';
 import { isSwapping } from './traffic/service-ports.ts';
+import { trafficOf } from './traffic/traffic.ts';
 
 /**
  * Removes the finalizer from terminated pods, after a status that includes their connection counts has been written.
@@ -90,6 +90,7 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
   if (app.metadata.deletionTimestamp !== undefined) return finalize(observed, model, nowMs);
   const { hash, retirement } = model;
   const sizes = sizesOf(observed, model, nowMs);
+  const traffic = trafficOf(observed, model, sizes);
   const planned = sizes.get(hash) ?? 0;
   const isAccepted = model.rejection === undefined;
   const { desired } = model.limits;
@@ -114,12 +115,12 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
     currentRevision,
     accepted: accepted(model.rejection),
     progress,
-    exclusiveRevision: exclusiveRevision(observed, model, sizes),
+    traffic,
     drainLimited: drainLimited(observed.pods),
     idle,
     configFields: configStatusFields(observed, nowMs),
   });
-  const writes = wantedChildren(observed, model, sizes, nowMs);
+  const writes = wantedChildren(observed, model, sizes, traffic, nowMs);
   return {
     before: [],
     // After a rejection, update only existing objects, so that the same error does not block the status update.
@@ -175,7 +176,7 @@ function sizesOf(observed: Observed, model: Model, nowMs: number): Map<string, n
 
 function allowedSizes(
   { app }: Observed,
-  { isHeld, all, last, current, limits, stepState, routedUntilMs, selection, rollout }: Model,
+  { isHeld, all, last, current, limits, stepState, dropped, routedUntilMs, selection, rollout }: Model,
   barred: readonly Revision[],
   nowMs: number,
 ): Map<string, number> {
@@ -185,7 +186,7 @@ function allowedSizes(
     const others = all.filter((one) => one !== target);
     const sizes = nextSizes(target, others, limits);
     if (routedUntilMs !== undefined && nowMs < routedUntilMs)
-      for (const { revision, requested } of others) sizes.set(revision, requested);
+      for (const { revision, requested } of dropped) sizes.set(revision, requested);
     return sizes;
   }
   const existing = all.filter((one) => one.replicaSet !== undefined && !barred.includes(one));
@@ -243,7 +244,18 @@ function finalize(observed: Observed, model: Model, nowMs: number): AppPlan {
   const { retirement } = model;
   const progress: Progress = { kind: 'draining' };
   const { currentRevision, lastRollout: rollout } = app.status ?? {};
-  const status = statusOf({ ...model, app, nowMs, rollout, currentRevision, accepted: accepted(undefined), progress });
+  // The route is no longer written, as with a suspended rollout.
+  const traffic = trafficOf(observed, { ...model, isHeld: true }, new Map());
+  const status = statusOf({
+    ...model,
+    app,
+    nowMs,
+    rollout,
+    currentRevision,
+    accepted: accepted(undefined),
+    progress,
+    traffic,
+  });
   return {
     before: [],
     apply: [],

@@ -2,7 +2,6 @@ import type { AppDeployment, AppDeploymentStatus } from '@sluice/api';
 import { addCounts, addOutcomes, noConnections } from '@sluice/drain';
 import { type ConditionInput, setConditions } from '@sluice/runtime';
 import { blocksReady, type Exposure, keptConditions } from '../children/exposure.ts';
-import type { BackendRef } from '../children/http-route.ts';
 import { selectorText } from '../children/labels.ts';
 import type { IdleState } from '../framework/idle.ts';
 import { truncateMessage } from '../sanitize-text.ts';
@@ -16,7 +15,7 @@ import type { Progress } from './rollout/progress.ts';
 import type { RolloutLimits } from './rollout/replica-counts.ts';
 import { narrowed } from './traffic/cutover.ts';
 import type { Selection } from './traffic/selectors.ts';
-import { shareOf } from './traffic/traffic-split.ts';
+import type { Traffic } from './traffic/traffic.ts';
 
 type RevisionStatus = NonNullable<AppDeploymentStatus['revisions']>[number];
 
@@ -39,9 +38,7 @@ export interface StatusInput {
   readonly exposure: Exposure;
   readonly selection: Pick<Selection, 'selector'>;
   readonly awaitsAdoption: boolean;
-  readonly backends: readonly BackendRef[] | undefined;
-  /** The only revision that the app's Service selects, if it does not select all. */
-  readonly exclusiveRevision?: string | undefined;
+  readonly traffic: Traffic;
   readonly drainLimited?: ConditionInput | undefined;
   readonly configFields?: Pick<AppDeploymentStatus, 'configMaps' | 'lastReload'>;
   /** Absent while the app is being deleted. */
@@ -52,11 +49,9 @@ export function statusOf(input: StatusInput): AppDeploymentStatus {
   const { app, current, others, retirement, rollout, currentRevision, exposure, nowMs } = input;
   const generation = app.metadata.generation ?? 0;
   const all = [current, ...others];
-  const selected = all.filter(({ revision }) => revision === (input.exclusiveRevision ?? revision));
+  const selected = all.filter(({ revision }) => revision === (input.traffic.exclusive ?? revision));
   const readyReplicas = sum(all, ({ ready }) => ready);
-  const revisions = all
-    .map((revision) => revisionStatus(input, revision, readyReplicas))
-    .filter((revision) => revision !== undefined);
+  const revisions = all.map((revision) => revisionStatus(input, revision)).filter((revision) => revision !== undefined);
   const known = revisions.flatMap(({ draining = [] }) => draining.map(({ openConnections = 0 }) => openConnections));
   const isComplete = rollout?.completionTime !== undefined && rollout.aborted === undefined && !rollout.withoutPods;
   const stable =
@@ -76,7 +71,7 @@ export function statusOf(input: StatusInput): AppDeploymentStatus {
     readyReplicas,
     updatedReplicas: current.live,
     availableReplicas: sum(all, ({ available }) => available),
-    selector: selectorText(narrowed(input.selection.selector, input.exclusiveRevision)),
+    selector: selectorText(narrowed(input.selection.selector, input.traffic.exclusive)),
     ...(version === undefined ? {} : { version }),
     ...(currentRevision === undefined ? {} : { currentRevision }),
     ...(stable === undefined ? {} : { stableRevision: stable }),
@@ -116,7 +111,7 @@ function sum<T>(items: readonly T[], count: (item: T) => number): number {
 }
 
 /** Returns a revision's status entry. Undefined for an old revision with no pods and nothing left to count. */
-function revisionStatus(input: StatusInput, revision: Revision, readyReplicas: number): RevisionStatus | undefined {
+function revisionStatus(input: StatusInput, revision: Revision): RevisionStatus | undefined {
   const { app, retirement, currentRevision } = input;
   const draining = retirement.entries.get(revision.revision) ?? [];
   const before = app.status?.revisions?.find(({ hash }) => hash === revision.revision)?.connections;
@@ -130,24 +125,18 @@ function revisionStatus(input: StatusInput, revision: Revision, readyReplicas: n
     return undefined;
   }
   const connections = addOutcomes(before ?? noConnections, counted ?? noConnections);
+  const { route = 0, service = 0 } = input.traffic.shares.get(revision.revision) ?? {};
   return {
     hash: revision.revision,
     version: revision.version,
     image: revision.image,
-    weight: weightOf(input, revision, readyReplicas),
+    weight: route,
+    ...(service === route ? {} : { serviceWeight: service }),
     replicas: revision.live,
     readyReplicas: revision.ready,
     ...(draining.length === 0 ? {} : { draining: [...draining] }),
     ...(before === undefined && counted === undefined ? {} : { connections }),
   };
-}
-
-/** Returns a revision's traffic percentage: its Gateway weight, or else its share of the selected ready pods. */
-function weightOf(input: StatusInput, { revision, ready }: Revision, readyReplicas: number): number {
-  const { app, backends = [], exclusiveRevision } = input;
-  if (exclusiveRevision !== undefined) return revision === exclusiveRevision ? 100 : 0;
-  const share = backends.length === 0 ? undefined : shareOf(app.metadata.name, revision, backends);
-  return share ?? (readyReplicas === 0 ? 0 : Math.round((100 * ready) / readyReplicas));
 }
 
 function conditions(input: StatusInput): ConditionInput[] {

@@ -1,7 +1,7 @@
 import type { AppDeployment } from '@sluice/api';
 import { drainImageOf } from '@sluice/drain';
 import type { PlannedApply, Service } from '@sluice/runtime';
-import { HTTPRoute } from '../../children/http-route.ts';
+import { type BackendRef, HTTPRoute } from '../../children/http-route.ts';
 import { desiredRoutes } from '../../children/routes.ts';
 import { planSettings } from '../../framework/failure-reporting.ts';
 import type { Model } from '../assess.ts';
@@ -10,14 +10,15 @@ import { wantedSnapshots } from '../config/snapshots.ts';
 import { hasMigrations, migratedCode } from '../gates/before-pods.ts';
 import { blockingRun } from '../gates/gate-runs.ts';
 import { dueJobs } from '../gates/plan-gates.ts';
-import { ABORTED_ANNOTATION, AWAITS_GATES_ANNOTATION, MIGRATED_ANNOTATION, revisionName } from '../names.ts';
+import { ABORTED_ANNOTATION, AWAITS_GATES_ANNOTATION, MIGRATED_ANNOTATION } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { hasPodsWithPorts, isOrphan, isServed, type Revision } from '../revisions/revisions.ts';
 import { abortRecord } from '../rollout/rollback.ts';
 import { podTemplate } from '../template/pod-template.ts';
-import { exclusiveRevision, narrowed } from '../traffic/cutover.ts';
+import { narrowed } from '../traffic/cutover.ts';
 import { selectorOfRevision } from '../traffic/selectors.ts';
 import { adoptedPorts, servicePorts } from '../traffic/service-ports.ts';
+import type { Traffic } from '../traffic/traffic.ts';
 import { mainPort, routeRules, type Sessions } from '../traffic/traffic-split.ts';
 import {
   autoscaler,
@@ -36,6 +37,7 @@ export function wantedChildren(
   observed: Observed,
   model: Model,
   sizes: ReadonlyMap<string, number>,
+  traffic: Traffic,
   nowMs: number,
 ): PlannedApply[] {
   const { app } = observed;
@@ -51,10 +53,10 @@ export function wantedChildren(
     ...(inForce.hash === undefined ? [] : wantedSnapshots(observed)),
     // Apply a new spec to its ReplicaSet first, so that nothing else has changed if the API server rejects it.
     ...(isWritten ? [] : write(current.requested)),
-    ...sharedObjects(observed, model, exclusiveRevision(observed, model, sizes), nowMs),
+    ...sharedObjects(observed, model, traffic.exclusive, nowMs),
     ...revisionServices(observed, model),
     ...previewServices(observed, model),
-    ...routeObjects(observed, model),
+    ...routeObjects(observed, model, traffic),
     ...(inForce.hash === undefined ? [] : wantedReloadTarget(observed)),
     ...dueJobs(observed, model),
     // Scale the ReplicaSets last. For a new spec, wait until the next reconcile, so that no rollout starts if the API
@@ -206,34 +208,32 @@ function resized(
   });
 }
 
-/** Builds the app's Ingress or HTTPRoute. While the rollout is suspended, only a rollback changes it. */
-function routeObjects(observed: Observed, model: Model): PlannedApply[] {
+/** Builds the app's Ingress or HTTPRoute. */
+function routeObjects(observed: Observed, { exposure, isHeld, current }: Model, traffic: Traffic): PlannedApply[] {
   const { app } = observed;
-  const { exposure, isHeld, current, stepState } = model;
   const { expose } = exposure;
-  if (isHeld) return revertedRoute(observed, stepState.rollbackTarget);
+  if (isHeld) return traffic.isRouteKept ? [] : redirectedRoute(observed, traffic.backends);
   if (expose === undefined) return [];
-  const { name } = app.metadata;
-  const port = mainPort(app);
-  const match = stepState.step !== undefined && current.available > 0 ? app.spec.strategy.canary?.match : undefined;
-  const preview = match && { match, to: { name: revisionName(name, current.revision), port } };
-  const rules = routeRules(expose, model.backends ?? [{ name, port }], preview, sessionsOf(app, current.revision));
-  return desiredRoutes({ metadata: metadata(app, name, {}), port, rules }, expose, observed);
+  const match = app.spec.strategy.canary?.match;
+  const preview = match && traffic.preview && { match, to: traffic.preview };
+  const rules = routeRules(expose, traffic.backends, preview, sessionsOf(app, current.revision));
+  return desiredRoutes(
+    { metadata: metadata(app, app.metadata.name, {}), port: mainPort(app), rules },
+    expose,
+    observed,
+  );
 }
 
-/** Sends all requests of the existing route to `target`. The route is not built again, because the spec is rejected. */
-function revertedRoute({ app, route, services }: Observed, target: Revision | undefined): PlannedApply[] {
-  const port = target?.ports[0]?.servicePort;
-  if (route?.spec?.rules === undefined || target === undefined || port === undefined) return [];
-  const own = revisionName(app.metadata.name, target.revision);
-  const name = services.some((one) => one.metadata.name === own) ? own : app.metadata.name;
-  const backends = route.spec.rules.flatMap(({ backendRefs }) => backendRefs);
-  if (backends.every((one) => one.name === name || one.name === app.metadata.name)) return [];
+/** Replaces the backends of the existing route. The route is not built again, because the spec is not in effect. */
+function redirectedRoute({ app, route }: Observed, backendRefs: readonly BackendRef[]): PlannedApply[] {
+  if (route?.spec?.rules === undefined) return [];
+  const routed = route.spec.rules.flatMap((rule) => rule.backendRefs);
+  if (routed.every(({ name }) => name === backendRefs[0]?.name)) return [];
   const object: HTTPRoute = {
     apiVersion: route.apiVersion,
     kind: route.kind,
     metadata: { ...metadata(app, route.metadata.name, {}), annotations: route.metadata.annotations ?? {} },
-    spec: { ...route.spec, rules: route.spec.rules.map((rule) => ({ ...rule, backendRefs: [{ name, port }] })) },
+    spec: { ...route.spec, rules: route.spec.rules.map((rule) => ({ ...rule, backendRefs })) },
   };
   return [{ resource: HTTPRoute, object, observed: route }];
 }

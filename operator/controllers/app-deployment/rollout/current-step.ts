@@ -41,7 +41,7 @@ export interface StepInput {
 export interface StepState {
   /** The current step. Undefined if no step limits the number of new pods. */
   readonly step: Step | undefined;
-  /** The percentage of Gateway requests that the new revision should receive now. */
+  /** The percentage of Gateway requests that the new revision should receive now, if it has a ready pod. */
   readonly weight?: number;
   /** The revision to roll back to. Undefined if there is no rollback, or if that revision no longer exists. */
   readonly rollbackTarget: Revision | undefined;
@@ -181,7 +181,7 @@ function atStep(input: StepInput, stepsDone: number, since: string | undefined):
   const podsUp = step.isHidden ? current.prepared : current.available;
   const old = others.reduce((sum, { requested, live }) => sum + Math.max(requested, live), 0);
   const arePodsUp = podsUp >= step.pods && old <= step.kept;
-  const weight = weightAt(input, arePodsUp || since !== undefined ? stepsDone : stepsDone - 1);
+  const weight = steps[arePodsUp || since !== undefined ? stepsDone : stepsDone - 1]?.weight ?? 0;
   const starting = {
     ...noStep,
     step,
@@ -207,9 +207,4 @@ function atStep(input: StepInput, stepsDone: number, since: string | undefined):
         : remainingWait(step, input.analysisResultOf(step)),
     wakeAtMs: moments.length === 0 ? undefined : Math.min(...moments),
   };
-}
-
-/** Returns a step's traffic weight in percent, or 0 while no new pod is ready. */
-function weightAt({ steps, current }: StepInput, step: number): number {
-  return current.ready === 0 ? 0 : (steps[step]?.weight ?? 0);
 }

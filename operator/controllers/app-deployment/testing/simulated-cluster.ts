@@ -42,6 +42,10 @@ export interface Behavior {
   readonly broken: boolean;
   /** The number of open connections when the pod is deleted. */
   readonly connections: number;
+  /** How long after its creation the pod becomes ready. Default: 0. */
+  readonly startSeconds?: number;
+  /** How long after its deletion the pod exits. Default: 0. */
+  readonly drainSeconds?: number;
 }
 
 /**
@@ -374,13 +378,16 @@ export class SimulatedCluster {
   kubelet(name: string): void {
     const pod = this.pods.get(name);
     if (pod === undefined || podState(pod, this.nowMs, this.lostNodes) === 'ended') return;
-    const { broken, connections } = this.behavior(pod.metadata.labels?.['app.kubernetes.io/version'] ?? '');
+    const version = pod.metadata.labels?.['app.kubernetes.io/version'] ?? '';
+    const { broken, connections, startSeconds = 0, drainSeconds = 0 } = this.behavior(version);
     if (pod.metadata.deletionTimestamp === undefined) {
-      if (!broken && !isPrepared(pod)) {
+      const isStarting = this.nowMs < Date.parse(pod.metadata.creationTimestamp ?? '') + startSeconds * 1000;
+      if (!broken && !isStarting && !isPrepared(pod)) {
         pod.status = runningStatus(pod, this.nowMs, isHidden(pod));
       }
       return;
     }
+    if (this.nowMs < (this.deadlines.get(name) ?? 0) + drainSeconds * 1000) return;
     const wasRunning = pod.status?.phase === 'Running';
     pod.status = endedStatus(pod, this.nowMs, wasRunning ? JSON.stringify(finishedReport(connections)) : undefined);
     this.ended.set(name, {

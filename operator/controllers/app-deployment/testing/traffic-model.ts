@@ -1,0 +1,68 @@
+/** Follows requests from a route or a Service to the pods, as a data plane does, without the operator's traffic code. */
+import { type Pod, selectsLabels } from '@sluice/runtime';
+import { expect } from 'vitest';
+import type { BackendRef, HTTPRoute } from '../../children/http-route.ts';
+import { isReady } from '../../children/pod-ready.ts';
+import { revisionOfPod } from '../pods.ts';
+import type { SimulatedCluster } from './simulated-cluster.ts';
+
+type Backend = Pick<BackendRef, 'name' | 'weight'>;
+
+function endpointsOf(cluster: SimulatedCluster, service: string): Pod[] {
+  const selector = cluster.services.get(service)?.spec?.selector;
+  if (selector === undefined) return [];
+  return cluster.live().filter((pod) => isReady(pod) && selectsLabels(selector, pod.metadata.labels));
+}
+
+/** Returns the percentage of the requests to `backends` that the pods of `revision` receive. */
+function percentageOf(cluster: SimulatedCluster, backends: readonly Backend[], revision: string): number {
+  const total = backends.reduce((sum, { weight = 1 }) => sum + weight, 0);
+  let percentage = 0;
+  for (const { name, weight = 1 } of backends) {
+    const pods = endpointsOf(cluster, name);
+    const own = pods.filter((pod) => revisionOfPod(pod) === revision);
+    if (own.length > 0) percentage += (100 * weight * own.length) / (total * pods.length);
+  }
+  return percentage;
+}
+
+/** Asserts that, while any pod is ready, the app's Service and every backend of every rule of `route` have one. */
+export function expectReadyBackends(cluster: SimulatedCluster, route: HTTPRoute | undefined = cluster.route): void {
+  if (cluster.ready() === 0) return;
+  const routed = route?.spec?.rules?.flatMap(({ backendRefs }) => backendRefs.map(({ name }) => name)) ?? [];
+  const empty = [cluster.app.metadata.name, ...routed].filter((name) => endpointsOf(cluster, name).length === 0);
+  expect(empty, 'backends without a ready pod').toEqual([]);
+}
+
+/** Asserts that the status reports each revision's share of new clients, through the route and through the Service. */
+export function expectTrueShares(cluster: SimulatedCluster): void {
+  const service = [{ name: cluster.app.metadata.name }];
+  const routed = cluster.route?.spec?.rules?.at(-1)?.backendRefs ?? service;
+  for (const { hash, weight, serviceWeight = weight } of cluster.app.status?.revisions ?? []) {
+    // The status has whole numbers.
+    expect(Math.abs(weight - percentageOf(cluster, routed, hash)), 'error of weight').toBeLessThan(0.51);
+    expect(Math.abs(serviceWeight - percentageOf(cluster, service, hash)), 'error of serviceWeight').toBeLessThan(0.51);
+  }
+}
+
+/** Runs all components once a second. `check` is called after each reconcile, before the Gateway has seen its route. */
+export function runFor(cluster: SimulatedCluster, seconds: number, check: () => void = () => {}): void {
+  for (let second = 0; second < seconds; second++) {
+    cluster.snapshot();
+    // Admitting pods makes them ready, which triggers another reconcile.
+    if (cluster.reconcile().after.some(({ kind }) => kind === 'AdmitClients')) cluster.reconcile();
+    check();
+    cluster.replicaSetController();
+    for (const name of [...cluster.pods.keys()]) cluster.kubelet(name);
+    cluster.gateway();
+    cluster.gates.run();
+    cluster.tick(1);
+  }
+}
+
+/** Puts a pod into CrashLoopBackOff. The kubelet starts it again unless its version is broken. */
+export function crash(pod: Pod): void {
+  const state = { waiting: { reason: 'CrashLoopBackOff' } };
+  const container = { name: 'app', image: '', imageID: '', ready: false, restartCount: 1, state };
+  pod.status = { phase: 'Running', containerStatuses: [container] };
+}
