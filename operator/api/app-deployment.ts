@@ -321,6 +321,18 @@ const analysis = listBy(
           default: 100,
         },
       ),
+      failureLimit: optional(
+        integer(
+          'Number of results out of bounds that each step tolerates before the metric fails, 0 to 1000. The metric is evaluated every 5 seconds, and the step waits while it is out of bounds. Defaults to 0.',
+          { min: 0, max: 1000 },
+        ),
+      ),
+      timeoutSeconds: optional(
+        integer(
+          'How long the metric may stay inconclusive, for example without data, before it fails, 1 to 86400 seconds. By default, the step waits indefinitely.',
+          { min: 1, max: 86_400 },
+        ),
+      ),
     },
     {
       rules: [
@@ -719,6 +731,19 @@ const status = object('Most recently observed state of the AppDeployment.', {
         ),
       ),
       gates: optional(gateStatuses),
+      analysis: optional(
+        listBy(
+          'name',
+          object('What counts toward the failureLimit and timeoutSeconds of an analysis metric.', {
+            name: text('Name of the analysis metric.', { max: 63 }),
+            failures: optional(count('Number of results that were out of bounds during the current step.')),
+            lastFailureTime: optional(time('Time of the last result that was counted in failures.')),
+            inconclusiveTime: optional(time('Time since which the metric has been inconclusive.')),
+          }),
+          'Analysis metrics of the current step that are approaching their failureLimit or timeoutSeconds.',
+          { max: 10 },
+        ),
+      ),
       deadlineStartTime: optional(
         time(
           'Time since which the rollout has been waiting for new pods. progressDeadlineSeconds counts from this time or from the last progress, whichever is later. Unset while the rollout waits for anything else, such as a promotion.',

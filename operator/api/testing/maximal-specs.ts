@@ -45,7 +45,17 @@ export const maximalAppDeployment = {
     hook: { path: '/drain', portName: 'port-0' },
   },
   activityQuery: '$window'.padEnd(2048, 'q'),
-  analysis: [{ name: 'errors', query: 'q'.repeat(2048), min: '-1', max: '0.1', minimumSamples: 0 }],
+  analysis: [
+    {
+      name: 'errors',
+      query: 'q'.repeat(2048),
+      min: '-1',
+      max: '0.1',
+      minimumSamples: 0,
+      failureLimit: 1000,
+      timeoutSeconds: 86_400,
+    },
+  ],
   gates: [
     {
       name: 'migrate',

@@ -169,8 +169,12 @@ function currentStepState(
       const isUnattainable = weight < 100 && now.stable?.ready === 0;
       return isUnattainable || isRouted(route, revisionName(app.metadata.name, current.revision), weight);
     },
-    analysisResultOf: ({ analysis }) => {
-      return evaluateAnalysis(spec.analysis?.filter(({ name }) => analysis.includes(name)) ?? [], measured);
+    analysisOf: (step) => {
+      const { stepHashes, stepsDone = 0, stepTime, analysis = [] } = now.rollout ?? {};
+      const isStoredStep = stepHashes?.[stepsDone] === step.hash;
+      const entries = spec.analysis?.filter(({ name }) => step.analysis.includes(name)) ?? [];
+      const hasBegun = isStoredStep && stepTime !== undefined;
+      return evaluateAnalysis(entries, measured, { records: isStoredStep ? analysis : [], hasBegun, nowMs });
     },
     rollback: spec.rollback ?? { automatic: inSteps, onFailedAnalysis: 'Rollback' },
   });

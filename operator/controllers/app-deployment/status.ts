@@ -1,4 +1,5 @@
 import type { AppDeployment, AppDeploymentStatus } from '@sluice/api';
+import { GATE_OF_LABEL } from '@sluice/contract';
 import { addCounts, addOutcomes, noConnections } from '@sluice/drain';
 import { type ConditionInput, setConditions } from '@sluice/runtime';
 import { blocksReady, type Exposure, keptConditions } from '../children/exposure.ts';
@@ -71,7 +72,7 @@ export function statusOf(input: StatusInput): AppDeploymentStatus {
     readyReplicas,
     updatedReplicas: current.live,
     availableReplicas: sum(all, ({ available }) => available),
-    selector: selectorText(narrowed(input.selection.selector, input.traffic.exclusive)),
+    selector: scaleSelector(input),
     ...(version === undefined ? {} : { version }),
     ...(currentRevision === undefined ? {} : { currentRevision }),
     ...(stable === undefined ? {} : { stableRevision: stable }),
@@ -85,6 +86,12 @@ export function statusOf(input: StatusInput): AppDeploymentStatus {
     revisions,
     ...(rollout === undefined ? {} : { lastRollout: rollout }),
   };
+}
+
+/** Returns the selector that autoscalers read. It excludes the pods of gates, which have the application's labels. */
+function scaleSelector({ app, selection, traffic }: StatusInput): string {
+  const selector = selectorText(narrowed(selection.selector, traffic.exclusive));
+  return app.spec.gates?.length ? `${selector},!${GATE_OF_LABEL}` : selector;
 }
 
 /**
@@ -195,7 +202,9 @@ function progressing(input: StatusInput): Omit<ConditionInput, 'type'> {
       };
     case 'rolling': {
       const text = readyText(progress, progress.wanted, `pods of version ${version}`);
-      return { status: 'True', reason: 'RollingOut', message: withPodProblem(text, [current]) };
+      const isBlocked = progress.blocker !== undefined && current.podProblem === undefined;
+      const message = isBlocked ? truncateMessage(`${text}. ${progress.blocker}`) : withPodProblem(text, [current]);
+      return { status: 'True', reason: 'RollingOut', message };
     }
     case 'step':
       return { status: 'True', reason: 'StepInProgress', message: `${progress.text}.` };

@@ -8,3 +8,9 @@ test('neither the Cluster Autoscaler nor Karpenter evicts the pod of a gate', ()
     'karpenter.sh/do-not-disrupt': 'true',
   });
 });
+
+test("the template's own safe-to-evict annotation stays, as Spot pods on Autopilot need", () => {
+  const annotations = { 'cluster-autoscaler.kubernetes.io/safe-to-evict': 'true' };
+  const [job] = gatedCluster({ gates: migrateAndSmoke, template: { metadata: { annotations } } }).gates.jobs.values();
+  expect(job?.spec?.template.metadata?.annotations).toMatchObject(annotations);
+});

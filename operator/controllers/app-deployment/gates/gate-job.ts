@@ -30,6 +30,11 @@ const JOB_DEADLINE_MARGIN_SECONDS = 30;
 /** A gate that has timed out gets this long to exit after SIGTERM. */
 const GRACE_SECONDS = 10;
 
+/** Gives the Job a failure reason of its own if its pod is evicted or preempted. That reason outlasts the pod. */
+const failOnDisruption = {
+  rules: [{ action: 'FailJob', onPodConditions: [{ type: 'DisruptionTarget', status: 'True' }] }],
+};
+
 export interface GateRequest {
   readonly gate: Gate;
   readonly job: string;
@@ -62,6 +67,8 @@ export function gateJob(observed: Observed, { gate, job, revision, rolloutStart 
     },
     spec: {
       backoffLimit: 0,
+      // An interrupted migration may be half done, so only a user repeats it.
+      ...(gate.before !== 'Pods' && { podFailurePolicy: failOnDisruption }),
       activeDeadlineSeconds: limitSeconds + JOB_DEADLINE_MARGIN_SECONDS,
       template: gateTemplate(observed, gate, revision, limitSeconds),
     },
@@ -90,9 +97,9 @@ function gateTemplate(
     metadata: {
       labels: { ...source.labels, [GATE_OF_LABEL]: app.metadata.name, [GATE_LABEL]: gate.name },
       annotations: {
-        ...source.annotations,
         'cluster-autoscaler.kubernetes.io/safe-to-evict': 'false',
         'karpenter.sh/do-not-disrupt': 'true',
+        ...source.annotations,
       },
     },
     spec: gate.webhook === undefined ? pod : withPullSecrets(withInstaller(pod, drainImage, container), platform),

@@ -146,3 +146,49 @@ test('a gate leaves out what it omits, and what belongs to a replica or to a rem
   );
   expect(text).toMatch(/apparmor[^"]*\/app".*"proxy"/);
 });
+
+test("a migration that the application's required anti-affinity repels names omit.labels, which lets it run", () => {
+  const term = { topologyKey: 'kubernetes.io/hostname', labelSelector: { matchLabels: { app: 'shop' } } };
+  const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
+  const cluster = gatedCluster({ template: { ...template, spec: { affinity } }, gates: [gate('migrate', 'Pods')] });
+  cluster.gates.resultOf = () =>
+    cluster.gates.running()[0]?.spec?.template.metadata?.labels?.app ? 'repelled' : 'pass';
+  rollOut(cluster, 'v2');
+  expect(progressing(cluster)).toContain("Add app to the gate's omit.labels.");
+  cluster.edit({ gates: [{ ...gate('migrate', 'Pods'), omit: { labels: ['app'] } }] });
+  settle(cluster);
+  expect(serving(cluster)).toEqual({ v2: 3 });
+});
+
+test('a smoke test whose pod is evicted runs again, after whichever write the operator crashes', () => {
+  for (let writes = 0; writes < 12; writes++) {
+    const cluster = gatedCluster({ gates: [gate('smoke', 'Traffic')] });
+    cluster.gates.isHeld = true;
+    rollOut(cluster, 'v2');
+    cluster.gates.evict();
+    cluster.reconcile(writes);
+    settle(cluster);
+    expect([condition(cluster, 'Progressing')?.reason, cluster.gates.running().length]).toEqual(['GateRunning', 1]);
+    cluster.gates.isHeld = false;
+    settle(cluster);
+    expect(serving(cluster)).toEqual({ v2: 3 });
+  }
+});
+
+test('a migration whose pod is evicted is not repeated, because it may be half done', () => {
+  const cluster = releaseWith('hang');
+  cluster.gates.evict();
+  settle(cluster);
+  expect([cluster.app.status?.lastRollout?.aborted?.reason, cluster.gates.running()]).toEqual(['GateFailed', []]);
+});
+
+test("a memory autoscaler does not count a gate's pod", () => {
+  const cluster = releaseWith('hang');
+  const isSelected = (labels: Readonly<Record<string, string>> = {}) =>
+    cluster.app.status?.selector?.split(',').every((term) => {
+      const [key = '', value] = term.split('=');
+      return key.startsWith('!') ? !(key.slice(1) in labels) : labels[key] === value;
+    });
+  expect(isSelected(lastPod(cluster)?.metadata.labels)).toBe(false);
+  expect(isSelected(cluster.live()[0]?.metadata.labels)).toBe(true);
+});

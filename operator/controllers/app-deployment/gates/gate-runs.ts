@@ -26,7 +26,7 @@ interface PendingRun extends Pick<GateStatus, 'name' | 'job' | 'message'> {
 
 export type GateRun = GateStatus | PendingRun;
 
-type Jobs = ObservedGates & { readonly app: AppDeployment };
+type Jobs = ObservedGates & { readonly app: AppDeployment; readonly pods: readonly Pod[] };
 type Rollout = NonNullable<AppDeploymentStatus['lastRollout']>;
 
 const LOG_LINES = 20;
@@ -62,6 +62,8 @@ function runOf(observed: Jobs, rollout: Rollout | undefined, gate: Gate, name: s
   const pending = { name: gate.name, job: name, phase: 'Pending', gate } as const;
   if (job !== undefined && recorded?.phase !== 'Failed' && wasCorrected(observed, job, gate))
     return { ...pending, blocker: job };
+  if (job !== undefined && recorded?.phase !== 'Failed' && wasDisrupted(job))
+    return { ...pending, blocker: job, message: 'Its pod was evicted, so it runs again.' };
   if (recorded !== undefined) return refreshed(observed, recorded);
   if (job !== undefined) {
     // A retry repeats a smoke test, which has new pods to test. It repeats a migration only if that has failed.
@@ -87,6 +89,11 @@ function runOf(observed: Jobs, rollout: Rollout | undefined, gate: Gate, name: s
 function wasCorrected(observed: Jobs, job: Job, gate: Gate): boolean {
   const digest = job.metadata.annotations?.[DIGEST_ANNOTATION];
   return digest !== undefined && digest !== gateDigest(gate) && phaseOf(job) === 'Running' && !hasBegun(observed, job);
+}
+
+/** Whether the Job ended without a result because its pod was evicted or preempted. A new Job replaces it. */
+export function wasDisrupted(job: Job): boolean {
+  return conditionOf(job, 'Failed')?.reason === 'PodFailurePolicy';
 }
 
 export function isMigrationJob({ metadata }: Job): boolean {
@@ -131,7 +138,7 @@ function statusOf(observed: Jobs, name: string, job: Job): GateStatus {
   // The Job's status follows that of its pod, which may have been deleted in between.
   const hasFinished = (job.status?.succeeded ?? 0) + (job.status?.failed ?? 0) > 0;
   if (run.phase === 'Passed' || hasFinished || gateStartMs(pod) !== undefined) return run;
-  const why = pod === undefined ? observed.gateRejections.get(run.job) : whyNotStarted(pod);
+  const why = pod === undefined ? observed.gateRejections.get(run.job) : whyNotStarted(pod, observed.pods);
   const { progressDeadlineSeconds } = observed.app.spec;
   const isLate =
     observed.gatesReadMs - Date.parse(job.metadata.creationTimestamp ?? '') >= progressDeadlineSeconds * 1000;
@@ -140,11 +147,27 @@ function statusOf(observed: Jobs, name: string, job: Job): GateStatus {
   return { ...run, phase: 'Failed', message: truncateMessage(message) };
 }
 
-function whyNotStarted(pod: Pod): string | undefined {
+function whyNotStarted(pod: Pod, appPods: readonly Pod[]): string | undefined {
   const problem = podProblemOf(pod);
+  // This is the scheduler's wording for a pod that the anti-affinity of other pods repels.
+  const repelled = problem?.includes('existing pods anti-affinity') ? antiAffinityLabels(pod, appPods) : [];
+  if (repelled.length > 0)
+    return `The application's required anti-affinity repels the gate's pod. Add ${repelled.join(', ')} to the gate's omit.labels. ${problem}`;
   const initializing = runningInitContainer(pod);
   if (problem !== undefined || initializing === undefined) return problem;
   return `Init container ${initializing} is still running. If it waits for this gate, add it to the gate's omit.initContainers.`;
+}
+
+/** Returns the keys of the pod's labels that the required anti-affinity of `appPods` selects by. */
+function antiAffinityLabels({ metadata: { labels = {} } }: Pod, appPods: readonly Pod[]): string[] {
+  const terms = appPods.flatMap(
+    ({ spec }) => spec?.affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [],
+  );
+  const keys = terms.flatMap(({ labelSelector }) => [
+    ...Object.keys(labelSelector?.matchLabels ?? {}),
+    ...(labelSelector?.matchExpressions ?? []).map(({ key }) => key),
+  ]);
+  return [...new Set(keys)].filter((key) => key in labels);
 }
 
 function failureOf(job: Job, pod: Pod | undefined): Pick<GateStatus, 'message' | 'log'> {

@@ -10,7 +10,7 @@ import type { Revision } from '../revisions/revisions.ts';
 import type { Rollout } from '../rollout/current-step.ts';
 import { awaitsGates } from './before-pods.ts';
 import { gateJob } from './gate-job.ts';
-import { blockingRun, hasBegun, isMigrationJob, phaseOf, refreshed, runsOf } from './gate-runs.ts';
+import { blockingRun, hasBegun, isMigrationJob, phaseOf, refreshed, runsOf, wasDisrupted } from './gate-runs.ts';
 
 /** Whether a revision must have no pods, because it awaits a gate, or has failed one and serves no client. */
 export function isBarred(
@@ -49,10 +49,9 @@ export function obsoleteJobs(observed: Observed, model: Model): PlannedDelete[] 
   // A gate that the status shows as running would fail if its Job were missing, so the status must drop it first.
   const { gates = [], completionTime } = observed.app.status?.lastRollout ?? {};
   const recorded = completionTime === undefined ? gates.filter(({ phase }) => phase === 'Running') : [];
-  const abandoned = abandonedJobs(observed, model).filter(
-    ({ metadata }) => !recorded.some(({ job }) => job === metadata.name),
-  );
-  return [...abandoned, ...obsolete].map((job) => deletion(Job, job));
+  return [...abandonedJobs(observed, model), ...obsolete]
+    .filter(({ metadata }) => !recorded.some(({ job }) => job === metadata.name))
+    .map((job) => deletion(Job, job));
 }
 
 /** A migration that has begun is never abandoned, because interrupting it could leave it half done. */
@@ -69,11 +68,14 @@ function abandonedJobs(observed: Observed, { hash, rollout, stepState, beforePod
   });
 }
 
-/** Returns the next `lastRollout.gates`. It omits the gates that the rollout has stopped waiting for. */
+/** Returns the next `lastRollout.gates`. It omits disrupted runs, and those that the rollout has stopped waiting for. */
 export function gateStatusFields(observed: Observed, model: Model, isOver: boolean): Pick<Rollout, 'gates'> {
   const { rollout, beforePods, stepState } = model;
   const abandoned = abandonedJobs(observed, model).map(({ metadata }) => metadata.name);
-  const recorded = rollout?.gates?.map((one) => refreshed(observed, one)) ?? [];
+  const disrupted = observed.jobs.filter(wasDisrupted).map(({ metadata }) => metadata.name);
+  const recorded = (rollout?.gates ?? [])
+    .filter(({ job, phase }) => phase !== 'Running' || !disrupted.includes(job))
+    .map((one) => refreshed(observed, one));
   const runs = [...recorded, ...beforePods, ...stepState.gateRuns].filter(
     (run): run is GateStatus => run.phase !== 'Pending',
   );

@@ -4,7 +4,7 @@ import { rfc3339 } from '@sluice/runtime';
 import { blockingRun, failureText, type GateRun } from '../gates/gate-runs.ts';
 import type { Revision } from '../revisions/revisions.ts';
 import type { RolloutAction } from './actions.ts';
-import type { AnalysisResult } from './analysis.ts';
+import { type Analysis, type AnalysisResult, MEASURE_MS } from './analysis.ts';
 import { stepPosition } from './step-position.ts';
 import type { Step } from './steps.ts';
 
@@ -26,8 +26,8 @@ export interface StepInput {
   readonly failureIn: (step: Step | undefined) => Abort | undefined;
   /** Whether the Gateway already routes this percentage of requests to the new revision. */
   readonly isRouted: (weight: number) => boolean;
-  /** Returns the result of the analysis metrics that a step names. */
-  readonly analysisResultOf: (step: Step) => AnalysisResult;
+  /** Evaluates the analysis metrics that a step names. */
+  readonly analysisOf: (step: Step) => Analysis;
   /** The runs of the gates that precede the revision's pods, and the number of pods that serve meanwhile. */
   readonly beforePods: readonly GateRun[];
   readonly desired: number;
@@ -46,7 +46,7 @@ export interface StepState {
   /** The revision to roll back to. Undefined if there is no rollback, or if that revision no longer exists. */
   readonly rollbackTarget: Revision | undefined;
   /** The fields to report in `status.lastRollout`. */
-  readonly statusFields: Pick<Rollout, 'steps' | 'stepsDone' | 'stepHashes' | 'stepTime' | 'aborted'>;
+  readonly statusFields: Pick<Rollout, 'steps' | 'stepsDone' | 'stepHashes' | 'stepTime' | 'analysis' | 'aborted'>;
   /** The end of the step's status message, such as `is paused until …`. Undefined until the step's pods are up. */
   readonly waitsFor: string | undefined;
   /** The runs of the gates that are due now. */
@@ -63,8 +63,6 @@ export const noStep: StepState = {
   gateRuns: [],
   wakeAtMs: undefined,
 };
-/** The interval at which analysis metrics are evaluated. */
-const MEASURE_MS = 5_000;
 
 /**
  * Computes the rollout's current step, without side effects. It advances automatically by at most one step, so that each
@@ -141,13 +139,10 @@ function abortOf(input: StepInput, step: Step | undefined, gateRuns: readonly Ga
   return stable === undefined ? undefined : automaticAbort(input, step);
 }
 
-function automaticAbort(
-  { failureIn, rollback, analysisResultOf }: StepInput,
-  step: Step | undefined,
-): Abort | undefined {
+function automaticAbort({ failureIn, rollback, analysisOf }: StepInput, step: Step | undefined): Abort | undefined {
   const failure = rollback.automatic ? failureIn(step) : undefined;
   if (failure !== undefined) return failure;
-  const analysis = step === undefined ? undefined : analysisResultOf(step);
+  const analysis = step === undefined ? undefined : analysisOf(step).result;
   if (analysis?.kind !== 'failed' || rollback.onFailedAnalysis !== 'Rollback') return undefined;
   return { reason: 'AnalysisFailed', message: analysis.detail };
 }
@@ -172,12 +167,14 @@ function remainingWait({ autoPromote }: Step, analysis: AnalysisResult): string 
 function atStep(input: StepInput, stepsDone: number, since: string | undefined): StepState {
   const { steps, current, others, nowMs } = input;
   const step = steps[stepsDone];
-  const statusFields = {
+  const position = {
     steps: steps.length,
     stepsDone: Math.min(stepsDone, steps.length),
     stepHashes: steps.map(({ hash }) => hash),
   };
-  if (step === undefined) return { ...noStep, statusFields };
+  if (step === undefined) return { ...noStep, statusFields: position };
+  const analysis = input.analysisOf(step);
+  const statusFields = { ...position, ...(analysis.records.length > 0 && { analysis: analysis.records }) };
   const podsUp = step.isHidden ? current.prepared : current.available;
   const old = others.reduce((sum, { requested, live }) => sum + Math.max(requested, live), 0);
   const arePodsUp = podsUp >= step.pods && old <= step.kept;
@@ -202,9 +199,7 @@ function atStep(input: StepInput, stepsDone: number, since: string | undefined):
     gateRuns: input.gateRunsOf(step),
     statusFields: { ...statusFields, stepTime },
     waitsFor:
-      nowMs < endsAtMs
-        ? `is paused until ${rfc3339(endsAtMs)}${promotion}`
-        : remainingWait(step, input.analysisResultOf(step)),
+      nowMs < endsAtMs ? `is paused until ${rfc3339(endsAtMs)}${promotion}` : remainingWait(step, analysis.result),
     wakeAtMs: moments.length === 0 ? undefined : Math.min(...moments),
   };
 }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { condition, running, settle } from '../testing/settled.ts';
-import { blueGreen, canary, manual, request, rollOut, type Step, serving, step } from '../testing/strategies.ts';
+import { blueGreen, canary, manual, request, rollOut, type Step, serving, step, wait } from '../testing/strategies.ts';
 import { evaluateAnalysis, type Measurement } from './analysis.ts';
 
 const errors = { name: 'errors', query: 'x', max: '0.01', minimumSamples: 0 };
@@ -100,7 +100,8 @@ test('an infinite result fails a bound that it exceeds, and never passes', () =>
   const infinite = { number: Number.POSITIVE_INFINITY };
   const kindOf = (bounds: object, measurement: Measurement) => {
     const entry = { name: 'errors', query: 'x', minimumSamples: 0, ...bounds };
-    return evaluateAnalysis([entry], new Map([['errors', measurement]])).kind;
+    return evaluateAnalysis([entry], new Map([['errors', measurement]]), { records: [], hasBegun: true, nowMs: 0 })
+      .result.kind;
   };
   expect(kindOf({ max: '1' }, { value: infinite })).toBe('failed');
   expect(kindOf({ min: '1' }, { value: infinite })).toBe('unknown');
@@ -135,3 +136,24 @@ describe('a canary with maxSurge 0', () => {
     expect([condition(cluster, 'Accepted')?.reason, serving(cluster)]).toEqual(['InvalidStrategy', { v1: 1 }]);
   });
 });
+
+test.each(['deleting it', 'raising maxUnavailable'])(
+  'a new release in mid-canary names the stable pod that stays unready, and proceeds after %s',
+  (remedy) => {
+    const cluster = running({ replicas: 4, strategy: canary(manual(25)) });
+    rollOut(cluster, 'v2');
+    const stuck = cluster.live().find(({ spec }) => spec?.containers[0]?.image?.endsWith('v1'));
+    const name = stuck?.metadata.name ?? '';
+    // The containers stay ready, so the simulated kubelet leaves the pod as it is.
+    Object.assign(stuck ?? {}, {
+      status: { phase: 'Running', conditions: [{ type: 'ContainersReady', status: 'True' }] },
+    });
+    rollOut(cluster, 'v3');
+    wait(cluster, 900);
+    expect(condition(cluster, 'Progressing')?.message).toContain(`Waiting for pod ${name} of the stable version v1`);
+    if (remedy === 'deleting it') cluster.pods.delete(name);
+    else cluster.edit({ strategy: { ...cluster.app.spec.strategy, rolling: { maxSurge: 1, maxUnavailable: 1 } } });
+    settle(cluster);
+    expect(condition(cluster, 'Progressing')?.message).toContain('waiting for manual promotion');
+  },
+);

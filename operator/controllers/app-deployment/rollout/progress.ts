@@ -15,7 +15,14 @@ export type Progress =
   | { readonly kind: 'complete' }
   | { readonly kind: 'draining' }
   /** New pods are starting. Of the `wanted` pods, `ready` are ready and `available` have been ready for long enough. */
-  | { readonly kind: 'rolling'; readonly ready: number; readonly available: number; readonly wanted: number }
+  | {
+      readonly kind: 'rolling';
+      readonly ready: number;
+      readonly available: number;
+      readonly wanted: number;
+      /** Describes the old pod that the step waits for, if there is one. */
+      readonly blocker: string | undefined;
+    }
   /** All pods of the current step are up, and the step has not ended yet. */
   | { readonly kind: 'step'; readonly text: string }
   | { readonly kind: 'gate'; readonly run: GateRun }
@@ -34,6 +41,7 @@ export interface ProgressInput {
   readonly observed: Observed;
   readonly current: Revision;
   readonly others: readonly Revision[];
+  readonly stable: Revision | undefined;
   readonly retirement: Retirement;
   readonly isAccepted: boolean;
   readonly desired: number;
@@ -66,7 +74,23 @@ export function progressOf(input: ProgressInput): Progress {
   if (why !== undefined) return { kind: 'stalled', why };
   const { prepared, ready, available } = current;
   const there = isHidden ? { ready: prepared, available: prepared } : { ready, available };
-  return { kind: 'rolling', ...there, wanted: step?.pods ?? desired };
+  return { kind: 'rolling', ...there, wanted: step?.pods ?? desired, blocker: blockerOf(input) };
+}
+
+/**
+ * A step waits until the pods of a superseded revision are gone, and those remain while they stand in for unready pods
+ * of the stable revision. Returns the sentences that name such a pod.
+ */
+function blockerOf({ observed, others, stable, stepState, nowMs }: ProgressInput): string | undefined {
+  const superseded = others.find((one) => one !== stable && one.ready > 0 && one.requested > 0);
+  if (stepState.step === undefined || stable === undefined || superseded === undefined) return undefined;
+  const pod = observed.pods.find((one) => {
+    const isLive = podState(one, nowMs, observed.lostNodes) === 'live';
+    return isLive && revisionOfPod(one) === stable.revision && !isReady(one);
+  });
+  if (pod === undefined) return undefined;
+  const text = `Waiting for pod ${pod.metadata.name} of the stable version ${stable.version} to become ready and replace a pod of version ${superseded.version}. If it stays unready, delete it or raise spec.strategy.rolling.maxUnavailable.`;
+  return `${text} ${podProblemOf(pod) ?? ''}`.trimEnd();
 }
 
 /** Describes the current step, for example `Step 1 of 3 (10% of the pods) is waiting for manual promotion`. */

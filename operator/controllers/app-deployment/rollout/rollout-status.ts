@@ -53,7 +53,7 @@ export function updatedRollout(
   nowMs: number,
 ): Rollout | undefined {
   if (rollout === undefined || rollout.completionTime !== undefined) return rollout;
-  const { steps, stepsDone, stepHashes, stepTime, deadlineStartTime, gates, aborted, ...rest } = rollout;
+  const { steps, stepsDone, stepHashes, stepTime, deadlineStartTime, gates, analysis, aborted, ...rest } = rollout;
   const connections = [...retirement.counted.values()].reduce(addOutcomes, rollout.connections);
   if (!isOver) return { ...rest, ...statusFields, connections };
   return {

@@ -1,8 +1,8 @@
 import { controllerReference, type Job, type Pod, rfc3339 } from '@sluice/runtime';
 import type { ObservedGates, PodPatch } from '../gates/gate-pods.ts';
 
-/** How a gate's Job behaves. The last three never start: their image is missing, an init container hangs, or a quota refuses them. */
-export type GateResult = 'pass' | 'fail' | 'hang' | 'noImage' | 'initializing' | 'noQuota';
+/** How a gate's Job behaves. The last four never start: their image is missing, an init container hangs, a quota refuses them, or the anti-affinity of other pods repels them. */
+export type GateResult = 'pass' | 'fail' | 'hang' | 'noImage' | 'initializing' | 'noQuota' | 'repelled';
 
 type ContainerState = NonNullable<NonNullable<NonNullable<Pod['status']>['containerStatuses']>[number]['state']>;
 
@@ -65,7 +65,11 @@ export class SimulatedJobs {
         pod.status = { phase, startTime, containerStatuses: [containerStatus('app', state)], ...more };
       };
       if (result === 'noImage') report('Pending', { waiting: { reason: 'ImagePullBackOff' } });
-      else if (result === 'initializing') {
+      else if (result === 'repelled') {
+        const message = "0/3 nodes are available: 3 node(s) didn't satisfy existing pods anti-affinity rules.";
+        const conditions = [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }];
+        pod.status = { phase: 'Pending', conditions };
+      } else if (result === 'initializing') {
         const initContainerStatuses = [containerStatus('wait', { running: {} })];
         report('Pending', { waiting: { reason: 'PodInitializing' } }, { initContainerStatuses });
       } else if (this.isHeld || result === 'hang') report('Running', { running: { startedAt } });
@@ -75,6 +79,18 @@ export class SimulatedJobs {
         if (result === 'pass') report('Succeeded', { terminated: { startedAt, exitCode: 0 } });
         else report('Failed', { terminated: { startedAt, ...failure } });
       }
+    }
+  }
+
+  /** Evicts the pods of the running Jobs, which then fail for the reason that the Job controller would give. */
+  evict(): void {
+    for (const job of this.running()) {
+      const isMatched = job.spec?.podFailurePolicy?.rules.some(({ action, onPodConditions }) => {
+        return action === 'FailJob' && onPodConditions?.some(({ type }) => type === 'DisruptionTarget');
+      });
+      const reason = isMatched ? 'PodFailurePolicy' : 'BackoffLimitExceeded';
+      job.status = { failed: 1, conditions: [{ type: 'Failed', status: 'True', reason }] };
+      this.pods.delete(job.metadata.name);
     }
   }
 
