@@ -1,13 +1,14 @@
 import { existsSync } from 'node:fs';
-import { readdir, readFile, realpath, stat } from 'node:fs/promises';
+import { realpath, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type AppDeployment, MAX_CONFIG_MAPS } from '@sluice/api';
 import { referencedNames } from '@sluice/contract';
-import { convertAll } from '../convert/convert-all.ts';
 import { findingLines } from '../convert/findings.ts';
 import { DeployError } from '../errors.ts';
 import { isObject, type Manifest, parseManifests } from '../manifests/manifest-files.ts';
+import { type InputFile, manifestFilesIn } from '../manifests/read-inputs.ts';
 import { shellWord } from '../shell-word.ts';
+import { convertSource } from './convert-source.ts';
 
 /** An app to deploy: a directory with a Dockerfile and the manifest of an AppDeployment or a Deployment. */
 export interface AppManifest {
@@ -116,13 +117,13 @@ function findConfigMap(name: string, found: readonly Found[]): Found[] {
   return found.filter((one) => one.manifest.kind === 'ConfigMap' && nameOf(one) === name);
 }
 
-/** YAML files other than app.yaml, such as templates, may not be parseable. That matters only if no app is found. */
+/** Manifests other than app.yaml, such as templates, may not be parseable. That matters only if no app is found. */
 async function readObjects(directory: string): Promise<{ found: Found[]; unreadable: string[] }> {
   const found: Found[] = [];
   const unreadable: string[] = [];
-  for (const file of await yamlFiles(directory)) {
+  for (const { path: file, bytes } of await manifestFiles(directory)) {
     try {
-      found.push(...parseManifests(await readFile(file), file).map((manifest) => ({ file, manifest })));
+      found.push(...parseManifests(bytes, file).map((manifest) => ({ file, manifest })));
     } catch (error) {
       if (file === join(directory, 'app.yaml')) throw error;
       unreadable.push((error as Error).message);
@@ -131,7 +132,7 @@ async function readObjects(directory: string): Promise<{ found: Found[]; unreada
   return { found, unreadable };
 }
 
-/** Returns the AppDeployment in app.yaml, or else the only one in the app's YAML files. */
+/** Returns the AppDeployment in app.yaml, or else the only one in the app's manifests. */
 function findApp(directory: string, found: readonly Found[]): FoundApp | undefined {
   const preferred = join(directory, 'app.yaml');
   const all = found.filter(({ manifest }) => manifest.kind === 'AppDeployment');
@@ -152,13 +153,15 @@ function convertApp(directory: string, found: readonly Found[], unreadable: read
     const cause = more.length > 0 ? 'has several Deployments' : 'has files that cannot be read';
     throw new DeployError(
       [
-        `${directory} ${cause}. Convert the one to deploy: ${convertCommand(directory, found, more.length > 0)}`,
+        `${directory} ${cause}. Convert the one to deploy: ${convertCommand(directory, found, more.length > 0 ? ['NAME'] : [])}`,
         ...unreadable,
       ].join('\n'),
     );
   }
-  const [conversion] = convertAll(found.map(({ manifest }) => manifest)).conversions;
-  const findings = conversion?.findings.filter(({ severity }) => severity !== 'note') ?? [];
+  const conversion = convertSource(found.map(({ manifest }) => manifest));
+  // A Service with another name is reported with the other objects that the user must apply.
+  const findings =
+    conversion?.findings.filter(({ severity, code }) => severity !== 'note' && code !== 'ServiceNotAdopted') ?? [];
   if (conversion === undefined || findings.some(({ severity }) => severity === 'error'))
     throw new DeployError(
       [`the Deployment in ${deployment.file} cannot be converted:`, ...findingLines(findings)].join('\n'),
@@ -167,7 +170,8 @@ function convertApp(directory: string, found: readonly Found[], unreadable: read
   // Nothing is adopted, because the Deployment is not running.
   const unadopted = `The operator creates a plain ClusterIP Service. For the type and other settings of yours, run afterward: kubectl apply -f ${shellWord(serviceFile)}`;
   const warnings = findings.map((one) => (one.code === 'ServiceSettings' ? { ...one, message: unadopted } : one));
-  const heading = `${deployment.file}: deploying Deployment ${conversion.deployment} as an AppDeployment. To keep that manifest, run: ${convertCommand(directory, found, false)}`;
+  const command = convertCommand(directory, found, ['--name', conversion.object.metadata.name]);
+  const heading = `${deployment.file}: deploying Deployment ${conversion.deployment} as an AppDeployment. To keep that manifest, run: ${command}`;
   return {
     file: deployment.file,
     manifest: { ...conversion.object },
@@ -178,20 +182,20 @@ function convertApp(directory: string, found: readonly Found[], unreadable: read
 
 const convertedKinds = ['Deployment', 'Service', 'HorizontalPodAutoscaler', 'PodDisruptionBudget'];
 
-function convertCommand(directory: string, found: readonly Found[], needsName: boolean): string {
+function convertCommand(directory: string, found: readonly Found[], args: readonly string[]): string {
   const related = found.filter(({ manifest }) => convertedKinds.includes(manifest.kind));
   const inputs = [...new Set(related.map(({ file }) => `-f ${shellWord(file)}`))].join(' ');
   // The shell truncates the output file before the command reads it, so never suggest an existing file.
   const output = existsSync(join(directory, 'app.yaml')) ? 'appdeployment.yaml' : 'app.yaml';
-  return `kubectl sluice convert ${needsName ? 'NAME ' : ''}${inputs} > ${shellWord(join(directory, output))}`;
+  return `kubectl sluice convert ${[...args, inputs].join(' ')} > ${shellWord(join(directory, output))}`;
 }
 
-async function yamlFiles(directory: string): Promise<string[]> {
+async function manifestFiles(directory: string): Promise<InputFile[]> {
   const lists = manifestDirectories.map(async (name) => {
-    const entries = await readdir(join(directory, name)).catch(() => []);
-    return entries.filter((entry) => /\.ya?ml$/.test(entry)).map((entry) => join(directory, name, entry));
+    const entry = await stat(join(directory, name)).catch(() => undefined);
+    return entry?.isDirectory() === true ? manifestFilesIn(join(directory, name)) : [];
   });
-  return (await Promise.all(lists)).flat().sort();
+  return (await Promise.all(lists)).flat().sort((a, b) => (a.path < b.path ? -1 : 1));
 }
 
 /** Checks the fields that become part of the image reference. The API server validates the rest. */

@@ -6,6 +6,8 @@ import { deployTarget, type Request, requestedVersion, type Target } from './dep
 
 /** The version of an app whose manifest has none. */
 const DEFAULT_VERSION = 'dev';
+/** The version of a converted Deployment whose image has no meaningful tag. */
+const LATEST = 'latest';
 
 /** Preset rollout strategies that need no parameters from the user. */
 export const strategies = {
@@ -40,6 +42,8 @@ export function planRelease(
 ): Release {
   const { version: inManifest, replicas = 1, autoscaling } = app.object.spec;
   const version = app.isSample ? request.version : requestedVersion(inManifest, running?.spec.version, request);
+  // The image ID that `releaseObject` appends is not known yet, so it is no change of version to announce.
+  const before = running && { ...running.spec, version: running.spec.version.replace(/^latest-[0-9a-f]{12}$/, LATEST) };
   const size = {
     version: inManifest ?? DEFAULT_VERSION,
     replicas: autoscaling === undefined ? replicas : (running?.spec.replicas ?? replicas),
@@ -49,7 +53,10 @@ export function planRelease(
     namespace,
     running,
     request,
-    target: deployTarget(app.name, size, running?.spec, { ...request, version }),
+    target: deployTarget(app.name, size, app.convertedFrom === undefined ? running?.spec : before, {
+      ...request,
+      version,
+    }),
   };
 }
 
@@ -62,12 +69,14 @@ export function releaseObject(release: Release, image: string, isLoaded: boolean
   // The autoscaler may change the count during the build, so writing the earlier count would revert its decision.
   const isAutoscaled = spec.autoscaling !== undefined && running?.spec.autoscaling !== undefined;
   const leavesReplicas = isAutoscaled && request.replicas === undefined && target.replicas > 0;
+  // The tag of the built image ends with its ID, which tells one build of "latest" from the next.
+  const isUnversioned = app.convertedFrom !== undefined && request.version === undefined && target.version === LATEST;
   return {
     ...app.object,
     metadata: { ...app.object.metadata, namespace },
     spec: {
       ...spec,
-      version: target.version,
+      version: isUnversioned ? image.slice(image.lastIndexOf(':') + 1) : target.version,
       image,
       ...(!leavesReplicas && { replicas: target.replicas }),
       ...(template && { template: withImage(template, spec.image, image, isLoaded) }),

@@ -4,12 +4,12 @@ import { dirname, join } from 'node:path';
 import { onTestFinished } from 'vitest';
 
 /** Creates a directory with the given files, which is deleted after the test. Its name needs quoting in a shell. */
-export async function directoryWith(files: Readonly<Record<string, string>>): Promise<string> {
+export async function directoryWith(files: Readonly<Record<string, string | Buffer>>): Promise<string> {
   const directory = await realpath(await mkdtemp(join(tmpdir(), 'my app-')));
   onTestFinished(() => rm(directory, { recursive: true }));
   for (const [name, text] of Object.entries(files)) {
     await mkdir(dirname(join(directory, name)), { recursive: true });
-    await writeFile(join(directory, name), text, { mode: text.startsWith('#!') ? 0o755 : 0o644 });
+    await writeFile(join(directory, name), text, { mode: String(text).startsWith('#!') ? 0o755 : 0o644 });
   }
   return directory;
 }
