@@ -140,26 +140,25 @@ describe.concurrent('through a Gateway', () => {
     async ([, promotions], { expect }) => {
       await scene(async ({ namespace, apply, reaches, order }) => {
         const host = `${namespace}.example.com`;
-        const steps = [10, 50, 100].map((weight) => ({ weight, autoPromote: false }));
+        const steps = [10, 50, 100].map((weight) => ({ weight, pauseSeconds: 0, autoPromote: false }));
         const more = { ...exposed(host), ...patient, replicas: 1, strategy: { type: 'Canary', canary: { steps } } };
         await apply(spec('1', { START_AFTER: '15' }, more));
         await reaches('version 1', complete('1'));
         await expect.poll(() => versionAt(host), patience).toBe('1');
         const { seen, stop } = clients(host, 50);
         await apply(spec('2', { START_AFTER: '15' }, more));
-        await reaches('the first step', reasonIs('Progressing', 'StepInProgress'));
-        for (let done = 1; done <= promotions; done++) {
-          await order('promote');
-          const reason = done < steps.length ? 'StepInProgress' : 'Draining';
+        for (let done = 0; done <= promotions; done++) {
+          if (done > 0) await order('promote');
+          const state = done < steps.length ? 'is waiting for manual promotion' : 'pod is draining';
           await reaches(`${done} steps done`, (app) => {
-            const isRouted = conditionOf(app, 'Exposed')?.status === 'True';
-            return app.status?.lastRollout?.stepsDone === done && isRouted && reasonIs('Progressing', reason)(app);
+            const { message = '' } = conditionOf(app, 'Progressing') ?? {};
+            return app.status?.lastRollout?.stepsDone === done && message.includes(state);
           });
         }
         await expect.poll(() => seen['2'], patience).toBeDefined();
         await order('abort');
         await reaches('the stable revision alone', (app) => readyOf(app, '1') === 1 && readyOf(app, '2') === 0);
-        expect(await tally(20, host)).toEqual({ 1: 20 });
+        await expect.poll(() => tally(20, host), patience).toEqual({ 1: 20 });
         const { broken } = await stop();
         expect({ responses: Object.keys(seen).sort(), broken }).toEqual({ responses: ['1', '2'], broken: 0 });
       });

@@ -24,9 +24,9 @@ import { currentRollout, suspendedRollout } from './rollout/rollout-status.ts';
 import { isSplit, type Step, smokeTestSteps, stepsOf } from './rollout/steps.ts';
 import { analysisRejection, gateRejection, previewRejection, weightRejection } from './rollout/validate-strategy.ts';
 import { templateRejection } from './template/pod-template.ts';
+import { isRouted, routedUntilMs } from './traffic/observed-route.ts';
 import { type Selection, selectionOf } from './traffic/selectors.ts';
 import type { AppPort } from './traffic/service-ports.ts';
-import { isRouted, routedUntilMs } from './traffic/traffic.ts';
 
 /** The derived state of an AppDeployment, computed once per plan. `plan` bases its decisions on it. */
 export interface Model {

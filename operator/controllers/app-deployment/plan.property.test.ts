@@ -225,15 +225,13 @@ const incident = fc.oneof(
 
 const match = [{ header: 'X-Preview', value: 'yes' }];
 const canarySteps = [[manual(0), manual(50)], [timed(10), manual(60)], [timed(20)], [manual(100)]];
-const canary = fc
-  .tuple(rolling, fc.constantFrom(...canarySteps), fc.boolean())
-  .map(
-    ([limits, steps, stickySessions]): Strategy => ({
-      type: 'Canary',
-      rolling: limits,
-      canary: { steps, stickySessions, match },
-    }),
-  );
+const canary = fc.tuple(rolling, fc.constantFrom(...canarySteps), fc.boolean()).map(
+  ([limits, steps, stickySessions]): Strategy => ({
+    type: 'Canary',
+    rolling: limits,
+    canary: { steps, stickySessions, match },
+  }),
+);
 const anyStrategy = fc.oneof(
   { arbitrary: canary, weight: 4 },
   rolling.map((limits): Strategy => ({ type: 'Rolling', rolling: limits })),

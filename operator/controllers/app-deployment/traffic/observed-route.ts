@@ -1,0 +1,42 @@
+/** Reads where the existing HTTPRoute sends requests, and whether the Gateway has caught up with it. */
+import { type BackendRef, type HTTPRoute, stateOfRoute } from '../../children/http-route.ts';
+import { revisionName } from '../names.ts';
+import type { Observed } from '../observe.ts';
+import type { Revision } from '../revisions/revisions.ts';
+import { isSplit, SPREAD_SECONDS } from '../rollout/steps.ts';
+
+export function serviceOf({ app }: Observed, { revision }: Revision): string {
+  return revisionName(app.metadata.name, revision);
+}
+
+export function routedServices(route: HTTPRoute | undefined): string[] {
+  return route?.spec?.rules?.flatMap(({ backendRefs }) => backendRefs.map(({ name }) => name)) ?? [];
+}
+
+export function percentageOf({ weight = 1 }: BackendRef, backends: readonly BackendRef[]): number {
+  const total = backends.reduce((sum, one) => sum + (one.weight ?? 1), 0);
+  return total === 0 ? 0 : Math.round((100 * weight) / total);
+}
+
+/** Whether the Gateway has accepted a route that sends `weight` percent of the requests to `service`. */
+export function isRouted(route: HTTPRoute | undefined, service: string, weight: number): boolean {
+  if (route === undefined || stateOfRoute(route).kind !== 'accepted') return false;
+  const backends = route.spec?.rules?.at(-1)?.backendRefs ?? [];
+  const own = backends.find(({ name }) => name === service);
+  return weight === (own === undefined ? 0 : percentageOf(own, backends));
+}
+
+/** The maximum time to wait for a Gateway to confirm that it no longer routes to a revision. */
+const MAX_ROUTED_MS = 30_000;
+
+/**
+ * Returns the time until which a Gateway may still route to the revisions in `dropped`, which an abort or a newer
+ * rollout took off the route at `since`, in milliseconds since the epoch. They keep their pods until then.
+ */
+export function routedUntilMs(observed: Observed, dropped: readonly Revision[], since: string): number | undefined {
+  const { app, route } = observed;
+  if (!isSplit(app.spec) || route === undefined || dropped.length === 0) return undefined;
+  const isStillNamed = dropped.some((one) => routedServices(route).includes(serviceOf(observed, one)));
+  const isConfirmed = !isStillNamed && stateOfRoute(route).kind === 'accepted';
+  return Date.parse(since) + (isConfirmed ? SPREAD_SECONDS * 1_000 : MAX_ROUTED_MS);
+}
