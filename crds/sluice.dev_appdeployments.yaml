@@ -528,6 +528,20 @@ spec:
                         maximum: 1000000
                         format: int32
                         default: 100
+                      failureLimit:
+                        type: integer
+                        description: Number of results out of bounds that each step tolerates before the metric fails, 0 to 1000. The metric is
+                          evaluated 12 times a minute, and the step waits while it is out of bounds. Defaults to 0.
+                        minimum: 0
+                        maximum: 1000
+                        format: int32
+                      timeoutSeconds:
+                        type: integer
+                        description: How long the metric may stay inconclusive, for example without data, before it fails, 1 to 86400 seconds.
+                          By default, the step waits indefinitely.
+                        minimum: 1
+                        maximum: 86400
+                        format: int32
                     x-kubernetes-validations:
                       - rule: has(self.min) || has(self.max) || has(self.maxOfStable)
                         message: "must have min, max or maxOfStable: an analysis metric needs at least one threshold"
@@ -1261,7 +1275,15 @@ spec:
                         maxLength: 512
                       weight:
                         type: integer
-                        description: Percentage of traffic that the revision receives.
+                        description: "Percentage of traffic that the revision receives: through the Gateway if there is one, and otherwise
+                          through the Service."
+                        minimum: 0
+                        maximum: 100
+                        format: int32
+                      serviceWeight:
+                        type: integer
+                        description: Percentage of new connections to the application's Service that the revision receives. Set only if it
+                          differs from weight, as it does while a Gateway splits requests.
                         minimum: 0
                         maximum: 100
                         format: int32
@@ -1575,6 +1597,39 @@ spec:
                             description: Last lines of the log of a failed gate.
                             minLength: 1
                             maxLength: 2048
+                    analysis:
+                      type: array
+                      description: Analysis metrics of the current step that are approaching their failureLimit or timeoutSeconds.
+                      minItems: 0
+                      maxItems: 10
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      items:
+                        type: object
+                        description: What counts toward the failureLimit and timeoutSeconds of an analysis metric.
+                        required:
+                          - name
+                        properties:
+                          name:
+                            type: string
+                            description: Name of the analysis metric.
+                            minLength: 1
+                            maxLength: 63
+                          failures:
+                            type: integer
+                            description: Number of results that were out of bounds during the current step.
+                            minimum: 0
+                            maximum: 9007199254740991
+                            format: int64
+                          lastFailureTime:
+                            type: string
+                            description: Time of the last result that was counted in failures.
+                            format: date-time
+                          inconclusiveTime:
+                            type: string
+                            description: Time since which the metric has been inconclusive.
+                            format: date-time
                     deadlineStartTime:
                       type: string
                       description: Time since which the rollout has been waiting for new pods. progressDeadlineSeconds counts from this time

@@ -323,7 +323,7 @@ const analysis = listBy(
       ),
       failureLimit: optional(
         integer(
-          'Number of results out of bounds that each step tolerates before the metric fails, 0 to 1000. The metric is evaluated every 5 seconds, and the step waits while it is out of bounds. Defaults to 0.',
+          'Number of results out of bounds that each step tolerates before the metric fails, 0 to 1000. The metric is evaluated 12 times a minute, and the step waits while it is out of bounds. Defaults to 0.',
           { min: 0, max: 1000 },
         ),
       ),
