@@ -80,7 +80,7 @@ test('a real API server accepts what injection, revisions and gates make of any 
     return cluster.client.raw('POST', path, { apiVersion, kind, metadata: { name: 'shop' }, spec });
   };
   const deploy = (template: unknown) => create('apps/v1', 'Deployment', { selector: labelSelector, template });
-  const { job: _, ...hook } = gate('hook', 'Pods');
+  const { job: _, ...hook } = gate('hook', 'Traffic');
   const gates = [
     gate('migrate', 'Pods'),
     { ...hook, webhook: { url: 'https://tests.example' }, omit: { labels: ['app'] } },
