@@ -2,7 +2,6 @@ import { AppDeployment } from '@sluice/api';
 import { Pod } from '@sluice/runtime';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { LONG_TAG } from '../hack/test/tier.ts';
-import { restrictedContainer, restrictedPod } from '../operator/controllers/children/pod-security.ts';
 import { type Cluster, conditionOf, useCluster, waitFor, waitForKubectl, withNamespace } from './fixtures/cluster.ts';
 
 // Tests pod creation and termination on real kubelets: quotas, probes, SIGTERM and sidecars.
@@ -42,6 +41,9 @@ const sendFor = (url: string, seconds: number): string => `
   require('node:fs').writeFileSync('/dev/shm/sending', '');
   setTimeout(() => clearInterval(timer), ${1_000 * seconds});
   process.on('exit', () => console.log(JSON.stringify(counts)));`;
+
+const restrictedPod = { runAsNonRoot: true, runAsUser: 65_532, seccompProfile: { type: 'RuntimeDefault' } };
+const restrictedContainer = { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } };
 
 function container(name: string, code: string, more: object = {}): object {
   return { name, image, command: ['node', '-e', code], ...more };

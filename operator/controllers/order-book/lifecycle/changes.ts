@@ -26,7 +26,7 @@ export interface Changes extends Pick<BookPlan, 'before' | 'apply' | 'delete' | 
 
 type Pods = 'running' | 'stopped';
 
-export const NO_CHANGES: Changes = { before: [], apply: [], delete: [], after: [] };
+const NO_CHANGES: Changes = { before: [], apply: [], delete: [], after: [] };
 
 /** The member and pod counts during a restore. The other members copy the first member's data afterward. */
 const singleMember = { members: 1, pods: 1 } as const;
