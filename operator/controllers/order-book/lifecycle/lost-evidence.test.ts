@@ -78,13 +78,14 @@ describe('a Lease is lost while the removal of spec.backup is rejected, and the 
   });
 });
 
-test('an undo blocks the accounts that the promoted book has paid out', options, async () => {
+test.for([false, true])('an undo blocks the accounts that were paid out (record lost: %s)', options, async (isLost) => {
   const { user, east, west, act, reaches, serves, wait, createStandby } = await startSites({ hasBalances: true });
   await createStandby();
   await act(west, 'promote');
   await serves(west);
   await wait(60);
   west.rebuild();
+  if (isLost) await act(east, 'delete the ownership record');
   for (const reason of ['Fenced', 'FenceMissing']) {
     await reaches(east, reason);
     await wait(20);

@@ -126,7 +126,8 @@ export class Fence {
     return holder.replace(/-[^-]*$/, '') === posix.basename(successor?.folder ?? '') ? successor : undefined;
   }
 
-  private async readSuccessor(): Promise<Successor | undefined> {
+  /** Resolves to the successor that was named last, even if its fence no longer exists. */
+  async readSuccessor(): Promise<Successor | undefined> {
     const successor = parseJson(await this.read(SUCCESSOR_NAME));
     return isSuccessor(successor) ? successor : undefined;
   }

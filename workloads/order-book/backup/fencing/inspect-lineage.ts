@@ -42,16 +42,20 @@ export async function inspectLineage(
   await own.fence.notes.record(writer);
   if (!isClosing) return { others, own: await inspect(own) };
 
-  const promoted = [...others, await inspect(own)].filter(isPromoted);
+  const histories = [...others, await inspect(own)];
+  const promoted = histories.filter(isPromoted);
   // The user confirms an undo by deleting the fence, and again in the request, because the fence may have expired.
   const isConfirmed = mayUndo && promoted.every(({ holder }) => holder === undefined);
   if (promoted.length > 0 && !isConfirmed) return { others, own: await inspect(own) };
   const isUndoing = (wasReplaced || promoted.length > 0) && (await own.fence.holder()) === undefined;
   // The standby's own note may have expired with the fence, or belong to an earlier history of the data.
   if (isUndoing && (await own.fence.notes.promotions()) === 0) await own.fence.notes.recordPromotion('unknown');
+  // If only the members remember the promotion, it may have been from any history that is open.
+  const isUnrecorded = isUndoing && mayUndo && promoted.length === 0;
+  const replaced = isUnrecorded ? histories.filter(({ holder }) => holder === undefined) : promoted;
   await undoPromotions(
     own,
-    promoted.map(({ archive }) => archive),
+    replaced.map(({ archive }) => archive),
   );
   // A restore in place deletes the volumes, and with them the record that the earlier fences apply to this order book.
   for (const { archive, holder, hasStandby } of others)

@@ -73,10 +73,14 @@ export class Lineages {
     if (this.servedUids.has(uid)) return 'it has acknowledged orders before';
     if (url === undefined) return undefined;
     const store = this.world.stores.at(url);
+    // A book that found nothing claims its name at once, and what another one writes after that came too late.
+    const claims = [...store.writes].filter(([name, { owner }]) => owner === uid && name.includes('/ownership-'));
+    const claimedMs = Math.min(...claims.map(([, { atMs }]) => atMs));
     // An OrderBook that has never served, such as one that was refused its first start, leaves objects but no data.
-    const trace = store
-      .names(`${key.namespace}/${key.name}/`)
-      .find((name) => this.servedUids.has(store.writes.get(name)?.owner));
+    const trace = store.names(`${key.namespace}/${key.name}/`).find((name) => {
+      const write = store.writes.get(name);
+      return write !== undefined && write.atMs < claimedMs && this.servedUids.has(write.owner);
+    });
     return trace && `${url} holds ${trace}`;
   }
 
