@@ -19,6 +19,22 @@ describe('a first start', options, () => {
     await reaches(east, 'EarlierHistory');
   });
 
+  test('names the newest history, although a standby of an earlier one has rewritten the lost record', async () => {
+    const { user, world, east, west, act, until, reaches, createStandby } = await startSites();
+    await createStandby();
+    west.startOutage('power', 600_000);
+    await act(east, 'delete and reapply');
+    await until(() => east.book?.status?.backup !== undefined);
+    const newest = east.book?.metadata.uid;
+    east.rebuild();
+    world.target.erase(world.target.records);
+    west.endOutages();
+    await until(() => world.target.records.length > 0);
+    await user.reapply(east);
+    await reaches(east, 'EarlierHistory');
+    expect(east.condition('Ready')?.message).toContain(`restore/${newest}`);
+  });
+
   test('stops beside a history whose snapshots and record have expired', async () => {
     const { user, world, east, reaches, wait } = await startSites();
     await wait(30);

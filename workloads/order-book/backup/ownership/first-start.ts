@@ -96,7 +96,9 @@ async function describeHistory({ archive }: Link): Promise<NamedHistory> {
 /** Earlier releases write no record, so without one the time of the last backup decides. */
 async function newestHistory(own: Archive, record: OwnershipRecord): Promise<Archive | undefined> {
   const entry = newestEntry(record);
-  if (entry !== undefined) return own.sibling(posix.basename(entry.folder));
+  const recorded = entry && own.sibling(posix.basename(entry.folder));
+  // An entry that only a standby has written, as after a loss of the record, says nothing about later histories.
+  if (isClaimed(entry)) return recorded;
   let newest: { readonly archive: Archive; readonly time: string } | undefined;
   for (const uid of await own.siblings()) {
     const archive = own.sibling(uid);
@@ -106,5 +108,5 @@ async function newestHistory(own: Archive, record: OwnershipRecord): Promise<Arc
     const time = rangeOf(contents)?.toTime ?? (wasUsed ? '' : undefined);
     if (time !== undefined && (newest === undefined || time > newest.time)) newest = { archive, time };
   }
-  return newest?.archive;
+  return newest?.archive ?? recorded;
 }
