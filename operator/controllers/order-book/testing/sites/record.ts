@@ -277,8 +277,8 @@ export class ClientRecord {
 
   private checkPause(site: Site): void {
     const downForMs = this.now - (this.of(site).brokerDownSince ?? this.now);
-    const isOpen = site.kubelet.members.some((member) => member.isOpen);
-    if (isOpen && site.isDown('broker') && downForMs > STATUS_DELAY_MS / 2)
+    const isFenced = site.condition('Ready')?.reason === 'Fenced';
+    if (!isFenced && site.isDown('broker') && downForMs > STATUS_DELAY_MS / 2)
       this.fail(`an unchecked step: ${site.name} was paused while its broker was down`);
   }
 

@@ -45,7 +45,11 @@ const remedies: readonly Remedy[] = [
     act: (user, site) => user.annotate(site, { [transitionKeys.restore]: null, [transitionKeys.demote]: null }),
   },
   { offer: /To follow it as a standby/, suits: isServing, act: (user, site) => user.chooseHistory(site, 'standby') },
-  { offer: /To continue it here/, suits: hasNoData, act: (user, site) => user.chooseHistory(site, 'restore') },
+  {
+    offer: /To continue it here/,
+    suits: (other, site) => hasNoData(other) || (offersUndo(other) && !hasNoData(site)),
+    act: (user, site) => user.chooseHistory(site, 'restore'),
+  },
   { offer: /If it was not, delete the standby/, suits: hasNoData, act: resumeWithoutStandby },
   { offer: /which has no backups there/, suits: isPromotable, act: promoteOther },
   { offer: /which has no backups there/, suits: hasBackups, act: recreateAsStandby },
