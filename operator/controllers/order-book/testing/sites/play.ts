@@ -123,7 +123,11 @@ async function promoteStandby(user: User, mayRefuse = true): Promise<void> {
   await user.request(standby, standbyKeys.promote);
   const hasRefused = (): boolean => standby.condition('Ready')?.reason === 'StandbyFails';
   await world.until(() => record.isServing(standby) || hasRefused(), 150);
-  if (record.isServing(standby)) return;
+  if (record.isServing(standby)) {
+    // The record fails the run if the former primary does not stop in time.
+    await world.until(() => !record.isServing(world.other(standby)), 60);
+    return;
+  }
   const isExcused = mayRefuse && hasRefused();
   await user.annotate(standby, { [standbyKeys.promote]: null });
   await world.until(() => false, 30);

@@ -264,6 +264,8 @@ export class ClientRecord {
       site.book?.spec.backup?.fenceTimeoutSeconds !== undefined
     )
       this.fail(`two writers: ${site.name} accepts orders after a promotion, despite its fence timeout`);
+    if (site.book !== undefined && site.book.spec.backup === undefined && this.now - replacedAt > FENCE_DELAY_MS)
+      this.fail(`two writers: ${site.name} has no backup target in which it could see its fence`);
     const connectedMs = this.now - Math.max(connectedSince ?? this.now, replacedAt);
     if (connectedMs > FENCE_DELAY_MS) this.fail(`two writers: ${site.name} ignores a fence that it can read`);
     if (openSince > replacedAt + FENCE_DELAY_MS && openedBlind !== true)

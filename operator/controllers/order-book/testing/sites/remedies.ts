@@ -26,7 +26,7 @@ const remedies: readonly Remedy[] = [
   },
   { offer: /Add the key as a previous encryption key/, act: (user, site) => user.updateKeys(site) },
   {
-    offer: /Set spec\.backup\.target back|A restore in place needs spec\.backup/,
+    offer: /Set spec\.backup\.target back|(restore in place|demotion) needs spec\.backup/,
     act: (user, site) => user.correct(site),
   },
   {
