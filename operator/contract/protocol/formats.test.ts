@@ -64,6 +64,7 @@ describe('the released format of', () => {
     backupLease: ['backup', 'spot-backup', 'spot-backup'],
     isRecovered: ['recovered', true, 'true'],
     bootstrappedFrom: ['bootstrapped-from', 'u', 'u'],
+    isBackupRemoved: ['backup-removed', true, 'true'],
     mayPromoteUnconfirmed: ['may-promote-unconfirmed', true, 'true'],
     suspects: ['suspect-members', ['spot-1', 'spot-2'], 'spot-1,spot-2'],
     expectedSequence: ['expected-sequence', 42n, '42'],

@@ -57,6 +57,8 @@ export const leaderDirectives = codec({
   isRecovered: field('sluice.dev/recovered', type.marker),
   /** The UID of the history that `spec.bootstrap` has restored, other than as a standby. */
   bootstrappedFrom: field('sluice.dev/bootstrapped-from', type.identifier),
+  /** Set once the operator has accepted the removal of `spec.backup` from this OrderBook. */
+  isBackupRemoved: field('sluice.dev/backup-removed', type.marker),
   suspects: field(quorumKeys.suspects, type.list),
   expectedSequence: field(dataLossKeys.expectedSequence, type.decimal),
   acceptedTimeline: field(dataLossKeys.acceptedTimeline, type.timeline),

@@ -13,6 +13,8 @@ export interface GateView extends Omit<ClearanceView, 'needsCheck'> {
   /** The UID of the OrderBook. It is undefined while a restored Lease has no owner yet. */
   readonly ownerUid: string | undefined;
   readonly hasBackups: boolean;
+  /** Whether the operator has accepted the removal of the backups, which needs consent if there is a standby. */
+  readonly isBackupRemoved?: boolean;
   /** False if the Leases show that the order book has never been backed up. */
   readonly mayHaveHistory: boolean;
   /** Whether the data comes from `spec.bootstrap`, which may name an outdated restore point. */
@@ -154,6 +156,7 @@ export class CommandGate {
     this.seekClearance();
     if (clearance.isGranted) this.hasBeenCleared = true;
     if (this.hasHistory) await this.bootstrapped.set(undefined);
+    if (this.mayRunWithoutBackups) await lineage.forgetStandby();
     // A volume can be replaced while the members reject commands, and the new one must not forget the histories.
     const isNewVolume = view.mayHaveHistory && lineage.folders.length === 0;
     if (check !== undefined && (clearance.isGranted || isNewVolume)) await lineage.record(check);
@@ -168,7 +171,7 @@ export class CommandGate {
   private seekClearance(): void {
     const { lineage, clearance, view } = this;
     if (this.pause.text !== undefined || view?.isHistoryLost === true) return;
-    if (view?.hasBackups === false) clearance.waive();
+    if (this.mayRunWithoutBackups) clearance.waive();
     if (this.sequencer === undefined) return;
     const isRecreated = view !== undefined && lineage.hasOtherOwner(view.ownerUid);
     const needsCheck = lineage.hasStandby || view?.check?.hasStandby === true || isRecreated || this.isFirstStart;
@@ -179,6 +182,13 @@ export class CommandGate {
     if (this.rejection() !== undefined) return;
     this.onOpen?.resolve();
     this.onOpen = undefined;
+  }
+
+  /** A recreated OrderBook without backups would escape the standby of its volumes, and the operator cannot know that. */
+  private get mayRunWithoutBackups(): boolean {
+    const { lineage, view } = this;
+    if (view === undefined || view.hasBackups) return false;
+    return view.isBackupRemoved === true || !lineage.hasStandby || !lineage.hasOtherOwner(view.ownerUid);
   }
 
   private get hasHistory(): boolean {

@@ -11,12 +11,13 @@ export interface GateLeases {
 }
 
 export function gateView({ leader, backup, peers, runningPeers }: GateLeases): GateView {
-  const { backupLease, bootstrappedFrom, pause, fenceTimeoutSeconds } = leaderDirectives.read(leader);
+  const { backupLease, bootstrappedFrom, isBackupRemoved, pause, fenceTimeoutSeconds } = leaderDirectives.read(leader);
   const { fenceCheck: check, isFenced: isPresent, fenceLocation: location, failedRequests } = backupReport.read(backup);
   const hasBackedUp = backupReport.has(backup, 'range') || (check?.folders.length ?? 0) > 1;
   return {
     ownerUid: leader.metadata.ownerReferences?.find(({ controller }) => controller === true)?.uid,
     hasBackups: backupLease !== undefined,
+    isBackupRemoved: isBackupRemoved === true,
     mayHaveHistory: backup === undefined || hasBackedUp || peers.some(hasLineage),
     isBootstrapped: bootstrappedFrom !== undefined,
     isHistoryLost: backupReport.read(backup).conflict?.type === 'HistoryLost',

@@ -33,6 +33,10 @@ export class Lineage {
     await this.file.set([...folders, ...(hasStandby ? [STANDBY_LINE] : [])].join('\n'));
   }
 
+  async forgetStandby(): Promise<void> {
+    if (this.hasStandby) await this.file.set(this.folders.join('\n'));
+  }
+
   private get lines(): string[] {
     return this.file.text?.split('\n') ?? [];
   }

@@ -137,7 +137,12 @@ export function checkingFence(observed: Observed, leader: string): Explanation |
   const { book, members, backup } = observed;
   const own = members.find(({ metadata }) => metadata.name === leader);
   // A leader that is still paused for a withdrawn request needs a check next.
-  const { checkRequest, paused, hasOwnData } = memberReport.read(own);
+  const { checkRequest, paused, hasOwnData, knowsStandby } = memberReport.read(own);
+  if (book.spec.backup === undefined && checkRequest !== undefined && knowsStandby === true) {
+    const message =
+      'The order book rejects commands, because a standby has followed the data on its volumes, and it has no spec.backup in which to see a promotion. Set spec.backup.target back. You can remove it afterward.';
+    return { reason: 'CheckingFence', message };
+  }
   if (book.spec.backup === undefined || (checkRequest ?? paused) === undefined) return undefined;
   const conflict = conflictOf(observed);
   if (conflict !== undefined) return explainConflict(observed, conflict);

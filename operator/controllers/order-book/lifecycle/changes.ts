@@ -1,4 +1,4 @@
-import { backupName, memberName } from '@sluice/contract';
+import { backupName, leaderDirectives, memberName } from '@sluice/contract';
 import { controllerOf, type PlannedApply, type PlannedDelete, StatefulSet } from '@sluice/runtime';
 import { emptyLease } from '../../children/identity.ts';
 import { obsoletePolicy } from '../../children/network-policy.ts';
@@ -101,6 +101,7 @@ function childrenInput(observed: Effective, model: Model, pods: Pods, rolling: R
   const annotations = transitionAnnotations(book);
   const size = recovery.isRunning ? singleMember : sizeOf(observed);
   const place = recovery.isRunning ? recoveryTarget(book, source) : undefined;
+  const isBackupRemoved = book.spec.backup === undefined && backup.statefulSet !== undefined;
   return {
     image,
     platform,
@@ -121,6 +122,12 @@ function childrenInput(observed: Effective, model: Model, pods: Pods, rolling: R
     },
     recovery: place && { place, claimHolder },
     awaitedHistory: model.claimRecords.awaitedHistory,
-    leaseAnnotations: { ...data.annotations, ...standby?.annotations, ...nodes.annotations, ...annotations.leader },
+    leaseAnnotations: {
+      ...leaderDirectives.write({ isBackupRemoved: isBackupRemoved || undefined }),
+      ...data.annotations,
+      ...standby?.annotations,
+      ...nodes.annotations,
+      ...annotations.leader,
+    },
   };
 }

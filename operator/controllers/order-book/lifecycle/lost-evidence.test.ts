@@ -74,6 +74,41 @@ describe('a standby is not confirmed', options, () => {
   });
 });
 
+describe('a primary with a standby is deleted, and applied again without spec.backup', options, () => {
+  async function reapply() {
+    const sites = await startSites();
+    const { user, east, record, wait, createStandby } = sites;
+    await createStandby();
+    await user.remove(east);
+    await user.reapply(east, ({ backup: _, ...spec }) => spec);
+    await wait(100);
+    expect(record.isServing(east)).toBe(false);
+    return sites;
+  }
+
+  test('it waits until spec.backup is set back', async () => {
+    const { user, east, serves } = await reapply();
+    expect(await followRemedy(user, east)).toBe(true);
+    await serves(east);
+  });
+
+  test('it can abandon the standby although the backup target is gone', async () => {
+    const { user, east, west, act, reaches, serves, wait } = await reapply();
+    east.startOutage('target', 900_000);
+    await user.remove(west, { withVolumes: true });
+    await act(east, 'set spec.backup back');
+    await wait(20);
+    await act(east, 'remove spec.backup');
+    await reaches(east, 'BackupTargetInUse', 'Accepted');
+    const [, key = '', value = ''] = /(\S+abandon-standby)=(\S+)/.exec(east.condition('Ready')?.message ?? '') ?? [];
+    await user.annotate(east, { [key]: value });
+    await serves(east);
+    await act(east, 'delete and reapply');
+    await wait(10);
+    await serves(east);
+  });
+});
+
 describe('a Lease is lost while the removal of spec.backup is rejected, and the standby is promoted', options, () => {
   test.for([
     ['backup', {}],
