@@ -117,7 +117,7 @@ export class ClientRecord {
     if (!this.acceptedLosses.delete(site)) return;
     const { lineages, world } = this;
     const lineage = lineages.ofLog(log) ?? lineages.ofSite(site) ?? new Lineage();
-    lineages.serves(site, log, lineage);
+    if (log.source === undefined) lineages.serves(site, log, lineage);
     lineage.rewind(last);
     lineage.wallet.forgive(log.exchange, (payout) => !lineages.isArchived(payout, world.stores.all));
     this.lastAcknowledged.delete(log);
