@@ -35,11 +35,14 @@ describe('a first start', options, () => {
     expect(east.condition('Ready')?.message).toContain(`restore/${newest}`);
   });
 
-  test('stops beside a history whose snapshots and record have expired', async () => {
+  test.for([
+    ['its snapshots', /snapshot-/],
+    ['all backups', /(snapshot|log|head)-/],
+  ] as const)('stops beside a history that has lost its record and %s', async ([, lost]) => {
     const { user, world, east, reaches, wait } = await startSites();
     await wait(30);
     east.rebuild();
-    world.target.erase([...world.target.records, ...world.target.names('/snapshot-')]);
+    world.target.erase([...world.target.records, ...world.target.names().filter((name) => lost.test(name))]);
     await user.reapply(east);
     await reaches(east, 'EarlierHistory');
   });

@@ -103,8 +103,9 @@ async function newestHistory(own: Archive, record: OwnershipRecord): Promise<Arc
   for (const uid of await own.siblings()) {
     const archive = own.sibling(uid);
     const contents = await archive.contents();
-    // A history whose snapshots have expired still shows that commands were accepted under this name.
-    const wasUsed = contents.end > 0 || (await archive.fence.holder()) !== undefined;
+    // A history without snapshots can still show that commands may have been accepted under this name.
+    const { fence } = archive;
+    const wasUsed = contents.end > 0 || (await fence.holder()) !== undefined || (await fence.notes.hasClaim());
     const time = rangeOf(contents)?.toTime ?? (wasUsed ? '' : undefined);
     if (time !== undefined && (newest === undefined || time > newest.time)) newest = { archive, time };
   }
