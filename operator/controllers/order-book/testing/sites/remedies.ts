@@ -99,6 +99,11 @@ const remedies: readonly Remedy[] = [
     suits: isGone,
     act: (user, site, [, namespace = '', uid = '']) => user.restoreAsNewBook(site, { namespace, uid }),
   },
+  {
+    offer: /complete its promotion\. If the promoted order book no longer exists/,
+    suits: (other) => isServing(other) && other.book?.status?.recovery === undefined,
+    act: undoPromotion,
+  },
   { offer: /only an empty order book can start/, suits: hasNoData, act: startEmpty },
   { offer: /only an empty order book can start/, suits: isServing, act: recreateAsStandby },
   { offer: /(\S+accept-data-loss)=(\S+)/, act: acceptLoss },
