@@ -48,7 +48,7 @@ export function explainConflict(observed: Observed, conflict: OwnershipConflict)
     return { reason: type, message: truncateMessage(message) };
   }
   const offers = {
-    restore: 'To continue it here, which stops its writer if that still runs',
+    restore: 'To continue it here, which stops its writer if that still backs up there',
     standby: 'To follow it as a standby',
     new: `To start ${observed.book.spec.bootstrap === undefined ? 'empty' : 'from spec.bootstrap'} anyway, which issues the same IDs again`,
   };

@@ -1,5 +1,5 @@
 import { objectStoreUrl } from '@sluice/api';
-import { bookRequestKeys, currentHistory, standbyKeys, transitionKeys } from '@sluice/contract';
+import { bookRequestKeys, bookRequests, currentHistory, standbyKeys, transitionKeys } from '@sluice/contract';
 import { type KubeObject, keyOf, Lease, PersistentVolumeClaim, Pod, type Resource } from '@sluice/runtime';
 import { deleteSeenFences, expireOldObjects } from './expiry.ts';
 import type { Outage } from './host.ts';
@@ -51,7 +51,15 @@ function isListed({ book, key, world }: Site): boolean {
   return world.stores.at(url).names(`${key.namespace}/${key.name}/${currentHistory(book)}/snapshot-`).length > 0;
 }
 
-function changePrefix(user: User, site: Site): Promise<boolean> {
+/** Taking over an earlier history needs no acknowledgement, so the user must not let its writer leave meanwhile. */
+function isBeingTakenOver({ world }: User, site: Site): boolean {
+  const other = world.other(site);
+  const isChosen = other.book !== undefined && bookRequests.read(other.book).earlierHistory?.action === 'restore';
+  return isChosen && other.book?.status?.backup === undefined;
+}
+
+async function changePrefix(user: User, site: Site): Promise<boolean> {
+  if (isBeingTakenOver(user, site)) return false;
   const target = { s3: { bucket: BUCKET, prefix: 'other', secretName: 'store' } };
   return user.edit(site, (spec) => ({ ...spec, backup: { ...user.backup, ...spec.backup, target } }));
 }
@@ -106,7 +114,8 @@ export const actions = {
     await user.edit(site, ({ delistedSymbols: _, ...spec }) => ({ ...spec, symbols: [...kept, ...changed] }));
   },
   'change the backup prefix': (user, site) => changePrefix(user, site),
-  'remove spec.backup': (user, site) => user.edit(site, ({ backup: _, ...spec }) => spec),
+  'remove spec.backup': async (user, site) =>
+    isBeingTakenOver(user, site) || user.edit(site, ({ backup: _, ...spec }) => spec),
   'set spec.backup back': (user, site) => user.edit(site, (spec) => ({ ...spec, backup: user.backup })),
   'retire the standby, and change the backup prefix': async (user, site) => {
     if (site !== user.world.record.lastWriter) return;
