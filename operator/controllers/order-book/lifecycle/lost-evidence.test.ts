@@ -175,6 +175,24 @@ test('a former primary that loses spec.backup as a standby says to set it back',
   await reaches(east, 'Standby');
 });
 
+test('a restore in place does not close a history that was promoted and has expired', options, async () => {
+  const { world, east, west, act, until, reaches, serves, createStandby } = await startSites({
+    operatorDelayMs: 2_000,
+  });
+  await createStandby();
+  const unsubscribe = east.model.onWrite(() => {
+    if (east.book?.status?.phase === 'Closing') east.startOutage('target', 60_000);
+  });
+  await act(east, 'restore in place');
+  await until(() => east.isDown('target'));
+  unsubscribe();
+  await act(west, 'promote');
+  await serves(west);
+  world.target.erase(world.target.names('east/'));
+  await reaches(east, 'HistoryLost');
+  expect(east.kubelet.members[0]?.volume.length).toBeGreaterThan(0);
+});
+
 test('a restore in place that fails on a changed backup target says to set it back', options, async () => {
   const { user, east, act, until, reaches, serves } = await startSites({ operatorDelayMs: 2_000 });
   await act(east, 'restore in place');

@@ -51,7 +51,8 @@ export function advanceRestore(
  * one of the two goes ahead.
  */
 export function advanceClosing({ book, backup }: Observed, current: Closing): Step {
-  const { fenceCheck, isFenced } = backupReport.read(backup.lease);
+  const { fenceCheck, isFenced, conflict } = backupReport.read(backup.lease);
+  if (conflict?.type === 'HistoryLost' && fenceCheck?.writer?.isSuperseded !== true) return ENDED;
   const cannotClose = fenceCheck !== undefined && fenceCheck.writer === undefined;
   if (isFenced === true && fenceCheck?.writer?.isSuperseded !== true) return ENDED;
   if (fenceCheck?.writer?.replacedLocation !== undefined && bookRequests.read(book).restore?.force !== true)

@@ -97,6 +97,13 @@ export class FenceWatch {
   private async answer(earlier: readonly string[], questions: FenceQuestions): Promise<FenceWatch['result']> {
     const { checkRequests: requests = [], timeoutSeconds, isClosing = false, wasReplaced = false } = questions;
     const writer = { isResuming: requests.length > 0, timeoutSeconds, stop: await this.stopToRecord(questions) };
+    // Closing the history would hide that it was lost, and the restored order book would start without any check.
+    if (isClosing && !wasReplaced) {
+      const before = await inspectLineage(this.archive, earlier, writer, {});
+      const found = [...before.others, before.own];
+      const isOpen = found.every(({ recordProblem }) => recordProblem === undefined) && before.own.holder === undefined;
+      if (isOpen && !found.some(isPromoted)) this.requireTrace(found, earlier.at(-1), questions);
+    }
     const { others, own } = await inspectLineage(this.archive, earlier, writer, questions);
     const histories = [...others, own];
     const promoted = histories.findLast(isPromoted);
@@ -135,20 +142,12 @@ export class FenceWatch {
     predecessor: string | undefined,
     questions: FenceQuestions,
   ): Promise<void> {
-    const { knowsStandby = false, lastCheck, ignoredHistory } = questions;
-    const { path, description } = this.archive;
+    const { knowsStandby = false, lastCheck } = questions;
     const hasStandby = histories.some((one) => one.hasStandby);
-    const wasCheckedBefore = lastCheck?.folders.at(-1) === path;
-    // The operator lets the target change only if there is no standby, or the user has abandoned it.
-    const hasMoved = wasCheckedBefore && !lastCheck.unfenced.includes(description);
     if (this.recordProblem === undefined) {
-      const hasTrace = hasStandby || histories.some(({ entry }) => entry !== undefined);
-      const folder = predecessor ?? path;
-      if (knowsStandby && !hasTrace && !hasMoved && ignoredHistory !== posix.basename(folder)) {
-        const message = `A standby has followed ${this.archive.other(folder).description}, and its ownership record is missing.`;
-        throw new ConflictError({ type: 'HistoryLost', folder }, message);
-      }
-      const wasClaimed = wasCheckedBefore && !hasMoved && lastCheck.writer?.isClaimed === true;
+      this.requireTrace(histories, predecessor, questions);
+      const wasCheckedHere = lastCheck?.folders.at(-1) === this.archive.path && !this.hasMoved(lastCheck);
+      const wasClaimed = wasCheckedHere && lastCheck.writer?.isClaimed === true;
       if (wasClaimed && !isClaimed(own.entry)) this.lostAtMs = this.clock.now();
       await this.writer.maintain({ predecessor, isFollowed: own.hasStandby, knowsStandby }).catch((error: Error) => {
         this.recordProblem = error;
@@ -156,6 +155,26 @@ export class FenceWatch {
     } else if (hasStandby || knowsStandby) {
       throw this.recordProblem;
     }
+  }
+
+  /** Throws if the members know of a standby, and the target has lost everything that could show its promotion. */
+  private requireTrace(
+    histories: readonly Inspected[],
+    predecessor: string | undefined,
+    questions: FenceQuestions,
+  ): void {
+    const { knowsStandby = false, lastCheck, ignoredHistory } = questions;
+    const hasTrace = histories.some(({ hasStandby, entry }) => hasStandby || entry !== undefined);
+    const folder = predecessor ?? this.archive.path;
+    if (!knowsStandby || hasTrace || this.hasMoved(lastCheck) || ignoredHistory === posix.basename(folder)) return;
+    const message = `A standby has followed ${this.archive.other(folder).description}, and its ownership record is missing.`;
+    throw new ConflictError({ type: 'HistoryLost', folder }, message);
+  }
+
+  /** The operator lets the target change only if there is no standby, or the user has abandoned it. */
+  private hasMoved(lastCheck: FenceCheck | undefined): boolean {
+    const { path, description } = this.archive;
+    return lastCheck?.folders.at(-1) === path && !lastCheck.unfenced.includes(description);
   }
 
   /** Members without a standby may resume while the target is unreachable, and could not take the note back. */
