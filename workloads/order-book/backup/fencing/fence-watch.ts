@@ -164,7 +164,10 @@ export class FenceWatch {
     questions: FenceQuestions,
   ): void {
     const { knowsStandby = false, lastCheck, ignoredHistory } = questions;
-    const hasTrace = histories.some(({ hasStandby, entry }) => hasStandby || entry !== undefined);
+    // This process may have claimed its history as a first start, before the members reported the earlier one.
+    const isPremature = ({ archive, entry }: Inspected): boolean =>
+      archive.path === this.archive.path && predecessor !== undefined && entry?.predecessor === undefined;
+    const hasTrace = histories.some((one) => one.hasStandby || (one.entry !== undefined && !isPremature(one)));
     const folder = predecessor ?? this.archive.path;
     if (!knowsStandby || hasTrace || this.hasMoved(lastCheck) || ignoredHistory === posix.basename(folder)) return;
     const message = `A standby has followed ${this.archive.other(folder).description}, and its ownership record is missing.`;

@@ -90,9 +90,9 @@ export class Lineages {
     return lastCommandIn([...(this.folders.get(log) ?? [])].flatMap((folder) => namesIn(folder, names)));
   }
 
-  /** Whether a restore from one of `stores` that ends now could have seen the payout. */
-  isArchived({ log, sequence }: Payout, stores: readonly Store[]): boolean {
-    const readMs = this.world.clock.monotonic() - LAST_READ_MS;
+  /** Whether one of `stores` held the payout by `fencedMs`, and in time for a restore that ends now. */
+  isArchived({ log, sequence }: Payout, stores: readonly Store[], fencedMs = Number.POSITIVE_INFINITY): boolean {
+    const readMs = Math.min(fencedMs, this.world.clock.monotonic() - LAST_READ_MS);
     const names = stores.flatMap((store) =>
       store.names().filter((name) => (store.writes.get(name)?.atMs ?? 0) < readMs),
     );

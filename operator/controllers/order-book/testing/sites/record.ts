@@ -134,7 +134,9 @@ export class ClientRecord {
     const { lineages } = this;
     const lineage = lineages.ofHistory(history);
     const isPlanned = isPromotion && this.world.other(site).condition('Ready')?.reason === 'Demoted';
-    if (!isPlanned) lineage?.wallet.forgive(exchange, (payout) => !lineages.isArchived(payout, [store]));
+    const [fence = ''] = isPromotion ? store.names(`/${history}/fenced`) : [];
+    const fencedMs = store.writes.get(fence)?.atMs;
+    if (!isPlanned) lineage?.wallet.forgive(exchange, (payout) => !lineages.isArchived(payout, [store], fencedMs));
     this.of(site).wasPromoted = isPromotion;
     if (isPromotion) this.promoted(site, lineage);
   }
