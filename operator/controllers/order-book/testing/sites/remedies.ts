@@ -104,6 +104,12 @@ const remedies: readonly Remedy[] = [
     suits: (other) => isServing(other) && other.book?.status?.recovery === undefined,
     act: undoPromotion,
   },
+  { offer: /Set spec\.bootstrap\.recovery to that history/, suits: hasBackups, act: recreateAsStandby },
+  {
+    offer: /continued by ([^/]+)\/[^/]+\/(\S+), .* Set spec\.bootstrap\.recovery to/,
+    suits: hasNoData,
+    act: restoreLater,
+  },
   { offer: /only an empty order book can start/, suits: hasNoData, act: startEmpty },
   { offer: /only an empty order book can start/, suits: isServing, act: recreateAsStandby },
   { offer: /(\S+accept-data-loss)=(\S+)/, act: acceptLoss },
@@ -208,6 +214,13 @@ async function startEmpty(user: User, site: Site): Promise<void> {
 function retarget(user: User, site: Site, [, toSequence]: RegExpExecArray): Promise<void> {
   const [offered = '{}'] = /\{.*\}/.exec(site.condition('Transitioning')?.message ?? '') ?? [];
   return user.annotate(site, { [transitionKeys.restore]: JSON.stringify({ ...JSON.parse(offered), toSequence }) });
+}
+
+async function restoreLater(user: User, site: Site, [, namespace = '', uid = '']: RegExpExecArray): Promise<void> {
+  if (site.book?.spec.bootstrap === undefined) return;
+  const { toSequence: _, ...recovery } = site.book.spec.bootstrap.recovery;
+  user.world.record.requestedNewRestore(site);
+  await user.edit(site, (spec) => ({ ...spec, bootstrap: { recovery: { ...recovery, namespace, uid } } }));
 }
 
 function promoteOther(user: User, site: Site): Promise<void> {
