@@ -123,7 +123,9 @@ export const actions = {
     const offer = () => /(\S+abandon-standby)=(\S+)/.exec(site.condition('Ready')?.message ?? '');
     await user.world.until(() => offer() !== null, 10);
     const [, key, value = ''] = offer() ?? [];
-    if (key === undefined || user.world.record.isReplaced(site)) return;
+    const standby = user.world.other(site).book;
+    const isPromoting = standby !== undefined && bookRequests.read(standby).promote === currentHistory(standby);
+    if (key === undefined || isPromoting || user.world.record.isReplaced(site)) return;
     if (await user.remove(user.world.other(site), { withVolumes: true })) await user.annotate(site, { [key]: value });
   },
   // The manual changes the standby first. The user sometimes forgets it.
