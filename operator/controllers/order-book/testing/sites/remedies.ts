@@ -39,6 +39,12 @@ const remedies: readonly Remedy[] = [
     suits: (_, site) => site.book?.status?.recovery?.phase === 'Failed' && site.book.status.transition !== undefined,
     act: retarget,
   },
+  // An undo is refused until the members have a quorum again.
+  {
+    offer: /Nothing was changed\..* (\S+accept-data-loss)=(\S+)/,
+    suits: (other, site) => hasNoData(other) && offersUndo(site),
+    act: acceptLoss,
+  },
   { offer: /Promote the standby now|To continue as a standby/, suits: isPromotable, act: promoteOther },
   {
     offer: /[Rr]emove (the|one of the) annotation/,
