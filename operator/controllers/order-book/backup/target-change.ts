@@ -12,7 +12,10 @@ import { storeOf } from './backup-target.ts';
 export function targetChangeRejection({ book, backup, members }: Observed): Rejection | undefined {
   // The members report it from their volumes, which outlive the backup Lease.
   const isKnownToMember = members.some((lease) => memberReport.read(lease).knowsStandby === true);
-  if (backupReport.read(backup.lease).fenceCheck?.hasStandby !== true && !isKnownToMember) return undefined;
+  const { fenceCheck, conflict } = backupReport.read(backup.lease);
+  // A book that was applied again with a wrong target must be able to correct it. The next target is checked too.
+  const isCorrection = conflict?.type === 'HistoryLost' && book.spec.backup !== undefined;
+  if (fenceCheck?.hasStandby !== true && (!isKnownToMember || isCorrection)) return undefined;
   const env = backup.statefulSet?.spec?.template.spec?.containers.flatMap((container) => container.env ?? []) ?? [];
   const url = env.find(({ name }) => name === backupVariables.target)?.value;
   const endpoint = env.find(({ name }) => name === backupVariables.endpoint)?.value;

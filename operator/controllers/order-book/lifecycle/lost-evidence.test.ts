@@ -112,13 +112,19 @@ describe('a primary with a standby is deleted, and applied again without spec.ba
   });
 });
 
-test('a primary with a standby does not resume when it is applied again with another prefix', options, async () => {
-  const { east, act, reaches, createStandby } = await startSites({ fenceTimeoutSeconds: 60 });
-  await createStandby();
-  await act(east, 'change the backup prefix');
-  await act(east, 'delete and reapply');
-  await reaches(east, 'HistoryLost');
-});
+test(
+  'a primary with a standby that is applied again with another prefix waits for the correction',
+  options,
+  async () => {
+    const { east, act, reaches, serves, createStandby } = await startSites({ fenceTimeoutSeconds: 60 });
+    await createStandby();
+    await act(east, 'change the backup prefix');
+    await act(east, 'delete and reapply');
+    await reaches(east, 'HistoryLost');
+    await act(east, 'set spec.backup back');
+    await serves(east);
+  },
+);
 
 describe('a Lease is lost while the removal of spec.backup is rejected, and the standby is promoted', options, () => {
   test.for([

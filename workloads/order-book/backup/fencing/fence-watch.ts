@@ -169,7 +169,8 @@ export class FenceWatch {
       archive.path === this.archive.path && predecessor !== undefined && entry?.predecessor === undefined;
     const hasTrace = histories.some((one) => one.hasStandby || (one.entry !== undefined && !isPremature(one)));
     const folder = predecessor ?? this.archive.path;
-    if (!knowsStandby || hasTrace || this.hasMoved(lastCheck) || ignoredHistory === posix.basename(folder)) return;
+    const isAbandoned = lastCheck?.hasStandby === true && this.hasMoved(lastCheck);
+    if (!knowsStandby || hasTrace || isAbandoned || ignoredHistory === posix.basename(folder)) return;
     const message = `A standby has followed ${this.archive.other(folder).description}, and its ownership record is missing.`;
     throw new ConflictError({ type: 'HistoryLost', folder }, message);
   }
