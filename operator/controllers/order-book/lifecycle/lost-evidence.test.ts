@@ -35,11 +35,14 @@ describe('a first start', options, () => {
     expect(east.condition('Ready')?.message).toContain(`restore/${newest}`);
   });
 
-  test('stops beside a history whose snapshots and record have expired', async () => {
+  test.for([
+    ['its snapshots', /snapshot-/],
+    ['all backups', /(snapshot|log|head)-/],
+  ] as const)('stops beside a history that has lost its record and %s', async ([, lost]) => {
     const { user, world, east, reaches, wait } = await startSites();
     await wait(30);
     east.rebuild();
-    world.target.erase([...world.target.records, ...world.target.names('/snapshot-')]);
+    world.target.erase([...world.target.records, ...world.target.names().filter((name) => lost.test(name))]);
     await user.reapply(east);
     await reaches(east, 'EarlierHistory');
   });
@@ -109,6 +112,20 @@ describe('a primary with a standby is deleted, and applied again without spec.ba
   });
 });
 
+test(
+  'a primary with a standby that is applied again with another prefix waits for the correction',
+  options,
+  async () => {
+    const { east, act, reaches, serves, createStandby } = await startSites({ fenceTimeoutSeconds: 60 });
+    await createStandby();
+    await act(east, 'change the backup prefix');
+    await act(east, 'delete and reapply');
+    await reaches(east, 'HistoryLost');
+    await act(east, 'set spec.backup back');
+    await serves(east);
+  },
+);
+
 describe('a Lease is lost while the removal of spec.backup is rejected, and the standby is promoted', options, () => {
   test.for([
     ['backup', {}],
@@ -170,6 +187,24 @@ test('a former primary that loses spec.backup as a standby says to set it back',
   await reaches(east, 'NoBackupPlace');
   expect(await followRemedy(user, east)).toBe(true);
   await reaches(east, 'Standby');
+});
+
+test('a restore in place does not close a history that was promoted and has expired', options, async () => {
+  const { world, east, west, act, until, reaches, serves, createStandby } = await startSites({
+    operatorDelayMs: 2_000,
+  });
+  await createStandby();
+  const unsubscribe = east.model.onWrite(() => {
+    if (east.book?.status?.phase === 'Closing') east.startOutage('target', 60_000);
+  });
+  await act(east, 'restore in place');
+  await until(() => east.isDown('target'));
+  unsubscribe();
+  await act(west, 'promote');
+  await serves(west);
+  world.target.erase(world.target.names('east/'));
+  await reaches(east, 'HistoryLost');
+  expect(east.kubelet.members[0]?.volume.length).toBeGreaterThan(0);
 });
 
 test('a restore in place that fails on a changed backup target says to set it back', options, async () => {

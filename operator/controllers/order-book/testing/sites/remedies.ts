@@ -39,6 +39,12 @@ const remedies: readonly Remedy[] = [
     suits: (_, site) => site.book?.status?.recovery?.phase === 'Failed' && site.book.status.transition !== undefined,
     act: retarget,
   },
+  // An undo is refused until the members have a quorum again.
+  {
+    offer: /Nothing was changed\..* (\S+accept-data-loss)=(\S+)/,
+    suits: (other, site) => hasNoData(other) && offersUndo(site),
+    act: acceptLoss,
+  },
   { offer: /Promote the standby now|To continue as a standby/, suits: isPromotable, act: promoteOther },
   {
     offer: /[Rr]emove (the|one of the) annotation/,
@@ -98,6 +104,17 @@ const remedies: readonly Remedy[] = [
     offer: /has closed ([^/]+)\/[^/]+\/(\S+) in .* restore a new order book from the closed history/,
     suits: isGone,
     act: (user, site, [, namespace = '', uid = '']) => user.restoreAsNewBook(site, { namespace, uid }),
+  },
+  {
+    offer: /complete its promotion\. If the promoted order book no longer exists/,
+    suits: (other) => isServing(other) && other.book?.status?.recovery === undefined,
+    act: undoPromotion,
+  },
+  { offer: /Set spec\.bootstrap\.recovery to that history/, suits: hasBackups, act: recreateAsStandby },
+  {
+    offer: /continued by ([^/]+)\/[^/]+\/(\S+), .* Set spec\.bootstrap\.recovery to/,
+    suits: hasNoData,
+    act: restoreLater,
   },
   { offer: /only an empty order book can start/, suits: hasNoData, act: startEmpty },
   { offer: /only an empty order book can start/, suits: isServing, act: recreateAsStandby },
@@ -203,6 +220,13 @@ async function startEmpty(user: User, site: Site): Promise<void> {
 function retarget(user: User, site: Site, [, toSequence]: RegExpExecArray): Promise<void> {
   const [offered = '{}'] = /\{.*\}/.exec(site.condition('Transitioning')?.message ?? '') ?? [];
   return user.annotate(site, { [transitionKeys.restore]: JSON.stringify({ ...JSON.parse(offered), toSequence }) });
+}
+
+async function restoreLater(user: User, site: Site, [, namespace = '', uid = '']: RegExpExecArray): Promise<void> {
+  if (site.book?.spec.bootstrap === undefined) return;
+  const { toSequence: _, ...recovery } = site.book.spec.bootstrap.recovery;
+  user.world.record.requestedNewRestore(site);
+  await user.edit(site, (spec) => ({ ...spec, bootstrap: { recovery: { ...recovery, namespace, uid } } }));
 }
 
 function promoteOther(user: User, site: Site): Promise<void> {
