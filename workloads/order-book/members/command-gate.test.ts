@@ -146,3 +146,18 @@ test('a running member stops while the target has lost the history that a standb
   await gate.observe({ ...view, ...checked(gate) });
   expect(gate.rejection()).toBeUndefined();
 });
+
+test('a time without backups before the member has its data does not admit it', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'sluice-gate-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const gate = new CommandGate({
+    open: textsIn(folder),
+    clock: new VirtualClock(),
+    log: createLogger('test', 'silent'),
+  });
+  const first = { ...view, check: undefined, mayHaveHistory: false };
+  await gate.observe({ ...first, hasBackups: false });
+  await gate.observe(first);
+  gate.attach({ pending: 0 }, 0);
+  expect([gate.rejection()?.code, gate.report(0).hasOwnData]).toEqual(['SLUICE_STOPPING', false]);
+});

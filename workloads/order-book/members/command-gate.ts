@@ -96,6 +96,8 @@ export class CommandGate {
    * clearance.
    */
   attach(sequencer: { readonly pending: number }, sequence: number): void {
+    // Backups may have been enabled again while the member waited for its data.
+    this.clearance.revoke();
     this.isEmpty = sequence === 0;
     this.sequencer = sequencer;
     this.seekClearance();
@@ -154,7 +156,7 @@ export class CommandGate {
     this.view = view;
     this.isCutOff = false;
     this.seekClearance();
-    if (clearance.isGranted) this.hasBeenCleared = true;
+    if (clearance.isGranted && this.sequencer !== undefined) this.hasBeenCleared = true;
     if (this.hasHistory) await this.bootstrapped.set(undefined);
     if (this.mayRunWithoutBackups) await lineage.forgetStandby();
     // A volume can be replaced while the members reject commands, and the new one must not forget the histories.
