@@ -44,14 +44,22 @@ async function watchWithCcxt(key: TestKey, url: string, urlAfterError = url) {
   await ccxt.loadHttpProxyAgent();
   await ccxt.loadMarkets();
   await ccxt.authenticate();
-  const seen = { orders: new Map<string, Json>(), trades: [] as Json[], balance: {} as Json, errors: 0 };
+  const seen = {
+    orders: new Map<string, Json>(),
+    trades: [] as Json[],
+    balance: {} as Json,
+    errors: 0,
+    pausedLoops: 0,
+  };
   let isWatching = true;
   const watch = async (once: () => Promise<unknown>): Promise<void> => {
     while (isWatching) {
-      await once().catch(() => {
+      await once().catch(async () => {
         seen.errors++;
         moveTo(urlAfterError);
-        return ccxt.sleep(50);
+        seen.pausedLoops++;
+        await ccxt.sleep(50);
+        seen.pausedLoops--;
       });
     }
   };
@@ -102,7 +110,7 @@ async function fillsThroughFailover(count: number): Promise<void> {
   // ccxt returns an update that arrives between two calls only with the next one, so the run ends with a lone fill.
   await until('ccxt has read all fills', () => ccxt.myTrades?.length >= count);
   // Binance's protocol cannot resume, so the client of the killed member must be told that it lost its stream.
-  await until('the other client has noticed', () => displaced.seen.errors > 0);
+  await until('the other client watches again', () => displaced.seen.errors > 0 && displaced.seen.pausedLoops === 0);
   await displaced.ccxt.authenticate();
   await round(rounds, 1);
   const balance = balanceState(await ccxt.fetchBalance());
