@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 	"syscall"
 	"time"
 	"unsafe"
@@ -89,8 +88,7 @@ func (p process) descendants() []int {
 			continue
 		}
 		stat, _ := os.ReadFile(filepath.Join(p.root, entry.Name(), "stat"))
-		// The fields after the command name are: state ppid …
-		if fields := strings.Fields(string(stat[strings.LastIndexByte(string(stat), ')')+1:])); len(fields) > 1 {
+		if fields := statFields(string(stat)); len(fields) > 1 {
 			parent, _ := strconv.Atoi(fields[1])
 			children[parent] = append(children[parent], id)
 		}

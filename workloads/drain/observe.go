@@ -164,11 +164,15 @@ func (p process) isExiting() (bool, error) {
 	return flags&processExiting != 0, err
 }
 
-// processFlags parses the kernel flags field from the contents of /proc/<pid>/stat. The command name, which is in
-// parentheses, may itself contain spaces and parentheses.
+// statFields returns the fields of /proc/<pid>/stat after the command name: state ppid pgrp session tty tpgid flags …
+// The command name, which is in parentheses, may itself contain spaces and parentheses.
+func statFields(stat string) []string {
+	return strings.Fields(stat[strings.LastIndexByte(stat, ')')+1:])
+}
+
+// processFlags parses the kernel flags field from the contents of /proc/<pid>/stat.
 func processFlags(stat string) (uint64, error) {
-	// In /proc/<pid>/stat, the fields after the command name are: state ppid pgrp session tty tpgid flags …
-	fields := strings.Fields(stat[strings.LastIndexByte(stat, ')')+1:])
+	fields := statFields(stat)
 	if len(fields) < 7 {
 		return 0, fmt.Errorf("cannot parse the process stat line %q", stat)
 	}

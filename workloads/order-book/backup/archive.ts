@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import type { RestorableRange } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { errors, hasCode } from '../errors.ts';
 import { type Frame, plainSource, readFrame } from '../log/journal/frame.ts';
@@ -16,6 +17,7 @@ import {
 } from './contents.ts';
 import { Fence } from './fencing/fence.ts';
 import { RecordStore } from './ownership/record-store.ts';
+import { rangeOf } from './range.ts';
 import { damaged, type EncryptionKey, type Keyring, seal, unseal } from './seal.ts';
 import type { Target } from './target.ts';
 
@@ -114,6 +116,11 @@ export class Archive {
   /** Lists the objects of this backup history. Objects in `damagedNames` are treated as unusable. */
   contents(damagedNames?: ReadonlySet<string>): Promise<Contents> {
     return contentsOf(this.target.list(this.folder), damagedNames);
+  }
+
+  /** Resolves to the restorable range, or to undefined if this history has no snapshot. */
+  async range(): Promise<RestorableRange | undefined> {
+    return rangeOf(await this.contents());
   }
 
   /** Lists the IDs of all histories under the same namespace and name, including this one. */

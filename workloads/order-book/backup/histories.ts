@@ -112,7 +112,7 @@ export async function selectTimeline(archive: Archive, limit: Limit): Promise<Ar
   if (limit.toSequence === undefined && limit.toTimeMs === undefined) return archive;
   const startsInTime = (range: RestorableRange | undefined): boolean =>
     range !== undefined && range.fromSequence <= toSequence && Date.parse(range.fromTime) <= toTimeMs;
-  const range = rangeOf(await archive.contents());
+  const range = await archive.range();
   if (startsInTime(range)) return archive;
   const predecessors = await predecessorsOf(archive);
   if (predecessors.length === 0) return archive;
@@ -150,7 +150,7 @@ async function predecessorsOf(archive: Archive): Promise<Predecessor[]> {
       if (successor?.folder !== later.path && previousTimeline(later.history, [uid]) === undefined) continue;
       unvisited.delete(sibling);
       lineage.push(sibling);
-      const range = rangeOf(await sibling.contents());
+      const range = await sibling.range();
       predecessors.push({ archive: sibling, uid, range, promotedAt: successor?.sequence });
     }
   }

@@ -5,7 +5,7 @@ import { selectTimeline } from './histories.ts';
 import type { Limit } from './limit.ts';
 import { newestReadable } from './newest-readable.ts';
 import { entryOf } from './ownership/record.ts';
-import { isoOf, rangeOf } from './range.ts';
+import { isoOf } from './range.ts';
 import { type Restored, restore } from './restore.ts';
 import { previewRestoreInPlace } from './restore-in-place.ts';
 import { type Remedies, restoreDetails, restoreWarnings } from './restore-warnings.ts';
@@ -95,7 +95,7 @@ const UNCHECKED_ADVICE =
 
 /** Returns the other histories under the same name whose backups end later, such as that of a book restored earlier. */
 async function laterHistories(source: Archive): Promise<string[]> {
-  const endOf = async (archive: Archive): Promise<string> => rangeOf(await archive.contents())?.toTime ?? isoOf(0);
+  const endOf = async (archive: Archive): Promise<string> => (await archive.range())?.toTime ?? isoOf(0);
   const sourceEnd = await endOf(source);
   const later: string[] = [];
   for (const uid of await source.siblings())

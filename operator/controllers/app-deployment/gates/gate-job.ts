@@ -30,7 +30,7 @@ const JOB_DEADLINE_MARGIN_SECONDS = 30;
 /** A gate that has timed out gets this long to exit after SIGTERM. */
 const GRACE_SECONDS = 10;
 
-/** Gives the Job a failure reason of its own if its pod is evicted or preempted. That reason outlasts the pod. */
+/** Gives the Job a distinct failure reason if its pod is evicted or preempted. That reason outlasts the pod. */
 const failOnDisruption = {
   rules: [{ action: 'FailJob', onPodConditions: [{ type: 'DisruptionTarget', status: 'True' }] }],
 };

@@ -28,6 +28,12 @@ export function currentChoice(observed: Observed): (HistoryChoice & { readonly f
   return isAllowed ? { ...choice, folder: chosen.folder } : undefined;
 }
 
+/** Returns the UID of the history that the user has chosen not to continue, or `ANY_HISTORY`. */
+export function ignoredHistoryOf(book: EffectiveBook): string | undefined {
+  const choice = bookRequests.read(book).earlierHistory;
+  return choice?.action === 'new' ? choice.uid : undefined;
+}
+
 /** Whether the order book is a standby only until it has taken over the history that the user has chosen to restore. */
 export function takesOver(book: EffectiveBook): boolean {
   const { state } = book;

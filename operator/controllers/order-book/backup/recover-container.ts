@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { BackupPlace } from '@sluice/api';
-import { backupVariables, bookRequests, bookVariables, variables } from '@sluice/contract';
+import { backupVariables, bookVariables, variables } from '@sluice/contract';
 import type { StatefulSet } from '@sluice/runtime';
 import type { ContainerResources } from '../../children/container-resources.ts';
 import { fromField, restrictedContainer } from '../../children/pod-security.ts';
@@ -9,6 +9,7 @@ import type { EffectiveBook } from '../observed.ts';
 import type { BookState } from '../transition/state.ts';
 import { backupPods } from './backup-pod.ts';
 import { type TargetParts, targetParts } from './backup-target.ts';
+import { ignoredHistoryOf } from './ownership.ts';
 import { RECOVER_CONTAINER, recoveryId } from './recovery.ts';
 
 type PodSpec = NonNullable<NonNullable<StatefulSet['spec']>['template']['spec']>;
@@ -49,7 +50,7 @@ export function recoverParts(
     standby = false,
   } = book.spec.bootstrap?.recovery ?? {};
   const replaces = replacedHistory(book.state);
-  const ignoredHistory = ignoredHistoryOf(book, place);
+  const ignoredHistory = ignoredHistoryIn(book, place);
   const parts = targetParts(place, { name: orderBookName, namespace: namespace ?? book.metadata.namespace ?? '', uid });
   const settings = {
     [variables.data]: member.dataFolder,
@@ -83,7 +84,7 @@ export function recoverParts(
   return { container, volumes: parts.volumes, affinity: claimHolder === undefined ? undefined : onNodeOf(claimHolder) };
 }
 
-/** A restore without a recovery target continues an earlier history of the name, and the order book has none of its own. */
+/** A restore without a recovery target replaces its source, because the order book has never written a history. */
 function replacedHistory(state: BookState): string | undefined {
   if (state.step === 'Steady' || state.type !== 'Restore') return undefined;
   const { folder, toSequence, toTime } = state.source;
@@ -91,13 +92,12 @@ function replacedHistory(state: BookState): string | undefined {
 }
 
 /** The backup pod looks for a later history only in its own target. In any other, the restore has to. */
-function ignoredHistoryOf(book: EffectiveBook, { target }: BackupPlace): string | undefined {
+function ignoredHistoryIn(book: EffectiveBook, { target }: BackupPlace): string | undefined {
   const { metadata, spec } = book;
   const { orderBookName, namespace = metadata.namespace, standby } = spec.bootstrap?.recovery ?? {};
   const isOwnName = orderBookName === metadata.name && namespace === metadata.namespace;
   if (!isOwnName || standby === true || isDeepStrictEqual(target, spec.backup?.target)) return undefined;
-  const choice = bookRequests.read(book).earlierHistory;
-  return choice?.action === 'new' ? choice.uid : 'none';
+  return ignoredHistoryOf(book) ?? 'none';
 }
 
 function onNodeOf(book: string): PodSpec['affinity'] {

@@ -143,7 +143,7 @@ export function withMissingBackupsRemedy(message: string): string {
 
 function noTarget({ book, source }: Effective): Rejection | undefined {
   if (recoveryTarget(book, source) !== undefined) return undefined;
-  if (book.status?.transition !== undefined) {
+  if (book.state.step !== 'Steady') {
     const message =
       'The order book reads its data from its backups, but spec.backup was removed. Set spec.backup.target back.';
     return { reason: 'NoBackupPlace', message };

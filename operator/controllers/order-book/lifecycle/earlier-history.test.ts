@@ -158,7 +158,7 @@ test('an undo stops the promoted book if that returns', options, async () => {
   expect(record.isServing(west)).toBe(false);
 });
 
-test('a book without a standby keeps serving when its record is lost or damaged, and says so', options, async () => {
+test('a book without a standby keeps serving when its record is lost or damaged, and reports it', options, async () => {
   const { world, east, until, serves } = await startSites({ fenceTimeoutSeconds: 60 });
   for (const name of world.target.names('ownership-')) world.target.objects.delete(name);
   await until(() => east.condition('BackedUp')?.message.includes('had lost the ownership record') === true);

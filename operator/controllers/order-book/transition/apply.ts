@@ -3,6 +3,7 @@ import { backupDirectives, bookRequests, leaderDirectives, preRestoreBackupName 
 import { type ConditionInput, Lease, PersistentVolumeClaim, type PlannedDelete } from '@sluice/runtime';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { SyncBackupRecords } from '../backup/backup-records.ts';
+import { ignoredHistoryOf } from '../backup/ownership.ts';
 import { bookChild, bookLabels } from '../names.ts';
 import type { EffectiveBook, Observed } from '../observed.ts';
 import { restoreCheckOf } from './reports.ts';
@@ -14,8 +15,8 @@ import type { Step } from './step.ts';
 /** The operator's annotations for the leader Lease and for the backup Lease. */
 export function transitionAnnotations(book: EffectiveBook): Record<'leader' | 'backup', Record<string, string>> {
   const { state } = book;
-  const { earlierHistory: choice, restore } = bookRequests.read(book);
-  const ignoredHistory = choice?.action === 'new' ? choice.uid : undefined;
+  const { restore } = bookRequests.read(book);
+  const ignoredHistory = ignoredHistoryOf(book);
   if (state.step === 'Steady' || isCommitted(state))
     return { leader: {}, backup: backupDirectives.write({ ignoredHistory }) };
   const directives =

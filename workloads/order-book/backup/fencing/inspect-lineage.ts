@@ -1,6 +1,7 @@
 import type { Archive } from '../archive.ts';
 import { laterTimeline, previousTimeline } from '../histories.ts';
 import { entryOf, type HistoryEntry } from '../ownership/record.ts';
+import { successorOf } from '../ownership/succession.ts';
 import { undoPromotions } from '../ownership/undo.ts';
 import { type FenceState, isPromotion, LATER_TIMELINE } from './fence.ts';
 import type { Writer } from './writer-notes.ts';
@@ -40,13 +41,14 @@ export async function inspectLineage(
     (await Promise.all(earlier.map((folder) => inspectEarlier(own, own.other(folder), running)))).flat();
   let others = await inspectOthers();
   await own.fence.notes.record(writer);
-  if (!isClosing) return { others, own: await inspect(own) };
+  const beforeClosing = await inspect(own);
+  if (!isClosing) return { others, own: beforeClosing };
 
-  const histories = [...others, await inspect(own)];
+  const histories = [...others, beforeClosing];
   const promoted = histories.filter(isPromoted);
   // The user confirms an undo by deleting the fence, and again in the request, because the fence may have expired.
   const isConfirmed = mayUndo && promoted.every(({ holder }) => holder === undefined);
-  if (promoted.length > 0 && !isConfirmed) return { others, own: await inspect(own) };
+  if (promoted.length > 0 && !isConfirmed) return { others, own: beforeClosing };
   const isUndoing = (wasReplaced || promoted.length > 0) && (await own.fence.holder()) === undefined;
   // The standby's own note may have expired with the fence, or belong to an earlier history of the data.
   if (isUndoing && (await own.fence.notes.promotions()) === 0) await own.fence.notes.recordPromotion('unknown');
@@ -84,7 +86,7 @@ async function inspect(archive: Archive): Promise<Inspected> {
   const fence = await archive.fence.inspect();
   try {
     const entry = entryOf(await archive.ownership.read(), archive.path);
-    const successor = fence.holder === undefined ? entry?.successor : fence.successor;
+    const successor = successorOf(fence, entry);
     const hasStandby = fence.hasStandby || successor !== undefined;
     return { archive, holder: fence.holder, hasStandby, successor, entry, recordProblem: undefined };
   } catch (error) {

@@ -13,7 +13,7 @@ const UNARCHIVED_COMMANDS = 10_000_000_000;
 export function skipUnarchived(restored: Restored, undone: number): Restored {
   const { exchange, sequence: toSequence = exchange.sequence } = restored;
   const before = exchange.sequence;
-  exchange.sequence += (1 + undone) * UNARCHIVED_COMMANDS;
+  exchange.sequence = skippedSequence(before, undone);
   exchange.skipTrades(exchange.sequence - before);
   exchange.lastRestore = { sequence: exchange.sequence, toSequence };
   return { ...restored, sequence: toSequence };

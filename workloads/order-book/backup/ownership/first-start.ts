@@ -5,7 +5,7 @@ import { errors } from '../../errors.ts';
 import type { Archive } from '../archive.ts';
 import { rangeOf } from '../range.ts';
 import { claim, entryOf, isClaimed, newestEntry, type OwnershipRecord } from './record.ts';
-import { type Link, lastOf, restorableRange, successionOf } from './succession.ts';
+import { type Link, lastOf, successionOf } from './succession.ts';
 
 /** How many unrelated order books of one name a conflict lists. Its message has to fit into a condition. */
 const MAX_BOOKS = 3;
@@ -37,11 +37,11 @@ export async function admitFirstStart(own: Archive, { bootstrappedFrom, ignoredH
   for (;;) {
     const record = await own.ownership.read();
     if (isClaimed(entryOf(record, own.path))) return;
-    const [current, ...unrelated] = await currentHistories(own, record);
+    const histories = await currentHistories(own, record);
+    const [current, ...unrelated] = histories;
     const isContinued = current?.archive.history === bootstrappedFrom && current?.endsWith === undefined;
-    const isIgnored = [ANY_HISTORY, ...[current, ...unrelated].map((link) => link?.archive.history)].includes(
-      ignoredHistory ?? '',
-    );
+    const isIgnored =
+      ignoredHistory === ANY_HISTORY || histories.some(({ archive }) => archive.history === ignoredHistory);
     if (current !== undefined && current.archive.path !== own.path && !isContinued && !isIgnored) {
       const others = await Promise.all(unrelated.map(describeHistory));
       const conflict: OwnershipConflict = {
@@ -75,14 +75,9 @@ async function currentHistories(own: Archive, record: OwnershipRecord): Promise<
   const newest = await newestHistory(own, record);
   if (newest === undefined) return [];
   const beginnings = record.histories.filter((entry) => isClaimed(entry) && entry.predecessor === undefined);
+  const recent = beginnings.slice(-MAX_BOOKS).map(({ folder }) => own.other(folder));
   const links = new Map<string, Link>();
-  for (const start of [
-    newest,
-    ...beginnings
-      .slice(-MAX_BOOKS)
-      .reverse()
-      .map(({ folder }) => own.other(folder)),
-  ]) {
+  for (const start of [newest, ...recent.toReversed()]) {
     const link = lastOf(await successionOf(start));
     links.set(link.archive.path, link);
   }
@@ -90,7 +85,7 @@ async function currentHistories(own: Archive, record: OwnershipRecord): Promise<
 }
 
 async function describeHistory({ archive }: Link): Promise<NamedHistory> {
-  return { folder: archive.path, lastTime: (await restorableRange(archive))?.toTime };
+  return { folder: archive.path, lastTime: (await archive.range())?.toTime };
 }
 
 /** Earlier releases write no record, so without one the time of the last backup decides. */

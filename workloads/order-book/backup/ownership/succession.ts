@@ -1,8 +1,7 @@
-import type { RestorableRange, Successor } from '@sluice/contract';
+import type { Successor } from '@sluice/contract';
 import type { Archive } from '../archive.ts';
 import { type FenceState, isPromotion } from '../fencing/fence.ts';
 import { nextTimeline } from '../histories.ts';
-import { rangeOf } from '../range.ts';
 import { entryOf, type HistoryEntry, isClaimed, type OwnershipRecord } from './record.ts';
 
 /** One history of an order book, and how the next one follows from it. */
@@ -44,8 +43,9 @@ export function lastOf(links: readonly [...Link[], Link]): Link {
   return links[links.length - 1] as Link;
 }
 
-export async function restorableRange(archive: Archive): Promise<RestorableRange | undefined> {
-  return rangeOf(await archive.contents());
+/** The fence names the successor for as long as it exists. The record does after it was deleted or has expired. */
+export function successorOf(fence: FenceState, entry: HistoryEntry | undefined): Successor | undefined {
+  return fence.holder === undefined ? entry?.successor : fence.successor;
 }
 
 async function inspect(
@@ -57,7 +57,7 @@ async function inspect(
   const entry = entryOf(record, archive.path);
   const link = { archive, fence, entry, endsWith: undefined, successor: undefined };
   const isHeld = follower !== undefined && fence.holder === follower.recoveryId;
-  const successor = fence.holder === undefined ? entry?.successor : fence.successor;
+  const successor = successorOf(fence, entry);
   const isReplaced = isPromotion(fence.holder) || (successor !== undefined && successor.folder !== follower?.ownFolder);
   if (isReplaced && !isHeld)
     return { link: { ...link, endsWith: 'promotion', successor }, next: successor && archive.other(successor.folder) };
@@ -82,10 +82,10 @@ async function recreationOf(
       nextTimeline(archive.history, [archive.other(entry.folder).history]) === undefined,
   );
   if (candidates.length === 0) return undefined;
-  const stoppedMs = Date.parse((await restorableRange(archive))?.toTime ?? '');
+  const stoppedMs = Date.parse((await archive.range())?.toTime ?? '');
   for (const { folder } of candidates.toReversed()) {
     const candidate = archive.other(folder);
-    const startedMs = Date.parse((await restorableRange(candidate))?.fromTime ?? '');
+    const startedMs = Date.parse((await candidate.range())?.fromTime ?? '');
     const isCopy = stoppedMs > startedMs + OVERLAP_MS;
     if (!isCopy) return candidate;
   }

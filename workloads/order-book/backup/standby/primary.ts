@@ -3,7 +3,7 @@ import { errors } from '../../errors.ts';
 import type { Archive } from '../archive.ts';
 import { LATER_TIMELINE } from '../fencing/fence.ts';
 import { isClaimed, type StandbyEntry } from '../ownership/record.ts';
-import { type Follower, type Link, restorableRange, successionOf } from '../ownership/succession.ts';
+import { type Follower, type Link, successionOf } from '../ownership/succession.ts';
 
 export interface Enrollment extends Follower {
   /** Identifies the standby and its target in the ownership record. A replica of the target has another ID. */
@@ -31,7 +31,7 @@ export async function findPrimary(start: Archive, self: Enrollment, isPromotionR
     throw new CodedError(errors.backupSuperseded, message);
   }
   const previous = links.at(-2);
-  const lacksBackups = previous?.endsWith === 'recreation' && (await restorableRange(last.archive)) === undefined;
+  const lacksBackups = previous?.endsWith === 'recreation' && (await last.archive.range()) === undefined;
   const source = lacksBackups ? previous : last;
   // A cluster restore can bring back the volumes of a recreated order book, which know only the earlier history.
   const open = links.filter(
@@ -81,7 +81,7 @@ function enrollmentIn({ entry }: Link, { id }: Enrollment): StandbyEntry | undef
 }
 
 async function hasBackups(links: readonly Link[]): Promise<boolean> {
-  for (const { archive } of links) if ((await restorableRange(archive)) !== undefined) return true;
+  for (const { archive } of links) if ((await archive.range()) !== undefined) return true;
   return false;
 }
 
