@@ -1,3 +1,4 @@
+import { rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import {
   AccessLog,
@@ -17,6 +18,7 @@ import { systemClock } from '@sluice/runtime/clock';
 import { connectInCluster, type Lease } from '@sluice/runtime/kube';
 import { createLogger, type Logger } from '@sluice/runtime/telemetry';
 import { runAdmin } from './admin-call.ts';
+import { bootstrapMarkerFile } from './backup/bootstrap-marker.ts';
 import { backupFromOptions } from './backup/standalone/flags.ts';
 import { startBackupThread } from './backup/standalone/thread.ts';
 import { errors } from './errors.ts';
@@ -61,6 +63,8 @@ async function main(): Promise<void> {
   const { leaseTimeline, onLeaderLease } = followLeaseTimeline(new VolumeFile(timelineFile(directory)), log);
   const pod = inPod(flags, onLeaderLease, log);
   const members = pod === undefined || flags.logSocket === undefined ? undefined : joinMembers(pod);
+  // An order book with a file journal has no backups to check, and its data is its own from its first command.
+  if (pod !== undefined && members === undefined) await rm(bootstrapMarkerFile(directory), { force: true });
   const guard = pod && (await DataGuard.start({ ...pod, admission: podAdmission(directory) }));
   const page = pageMode(flags.webPage, {
     host: flags.host,

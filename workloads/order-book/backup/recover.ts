@@ -9,6 +9,7 @@ import { segmentName } from '../log/journal/segment.ts';
 import { SnapshotStore } from '../log/journal/snapshot-store.ts';
 import { encodeExchange } from '../log/snapshot.ts';
 import type { Archive } from './archive.ts';
+import { bootstrapMarkerFile } from './bootstrap-marker.ts';
 import { protectedRestore, type RestoreRequest } from './protected-restore.ts';
 import { isoOf } from './range.ts';
 import type { Restored } from './restore.ts';
@@ -39,7 +40,8 @@ export function recover(
   request: RestoreRequest,
   recoveryId?: string,
 ): Promise<RecoveryResult> {
-  return recoverWith(() => protectedRestore(archive, request), archive, directory, recoveryId);
+  const isBootstrap = recoveryId !== undefined && request.replaced === undefined;
+  return recoverWith(() => protectedRestore(archive, request), archive, directory, recoveryId, isBootstrap);
 }
 
 /** Like `recover`, with the state that `restoreState` resolves to. */
@@ -48,10 +50,12 @@ export async function recoverWith(
   archive: Archive,
   directory: string,
   recoveryId?: string,
+  isBootstrap = false,
 ): Promise<RecoveryResult> {
   const temporary = `${directory}.part`;
+  const marker = bootstrapMarkerFile(directory);
   const cleanUp = async (): Promise<void> => {
-    for (const path of [temporary, recordPath(directory), reportPath(directory)])
+    for (const path of [temporary, recordPath(directory), reportPath(directory), marker])
       await rm(path, { recursive: true, force: true });
   };
   await cleanUp().catch((error) => Promise.reject(unusable(directory, error)));
@@ -70,6 +74,10 @@ export async function recoverWith(
     if (recoveryId !== undefined) {
       const record: RecoveryRecord = { formatVersion: RECOVERY_FORMAT, recoveryId, result };
       await writeDurably(recordPath(directory), JSON.stringify(record));
+    }
+    if (isBootstrap) {
+      await mkdir(dirname(marker), { recursive: true, mode: 0o700 });
+      await writeDurably(marker, 'true');
     }
     await rename(temporary, directory);
   } catch (error) {

@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { CodedError } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
+import { BOOTSTRAP_MARKER } from '../backup/bootstrap-marker.ts';
 import { errors } from '../errors.ts';
 import { Clearance, type ClearanceView } from './clearance.ts';
 import { FenceLatch } from './fence-latch.ts';
@@ -31,7 +32,7 @@ export interface GateView extends Omit<ClearanceView, 'needsCheck'> {
 /** The gate's part of the member's Lease. */
 export interface GateReport {
   readonly lineage: readonly string[];
-  /** Undefined until the member has its data and has read the Leases. */
+  /** Undefined until the member knows where its data comes from. */
   readonly hasOwnData: boolean | undefined;
   readonly knowsStandby: boolean;
   readonly fencedLocation: string | undefined;
@@ -64,7 +65,6 @@ export class CommandGate {
   private readonly clearance: Clearance;
   private readonly pause: StoredText;
   private readonly timeout: StoredText;
-  /** Set from a bootstrap until the first clearance, so that removing `spec.bootstrap` does not skip the check. */
   private readonly bootstrapped: StoredText;
   private isEmpty = false;
   private storedPause: string | undefined;
@@ -81,7 +81,7 @@ export class CommandGate {
     this.clearance = new Clearance(clock, newId);
     this.pause = open('paused');
     this.storedPause = this.pause.text;
-    this.bootstrapped = open('bootstrapped');
+    this.bootstrapped = open(BOOTSTRAP_MARKER);
     this.timeout = open('fence-timeout');
     this.clearance.setTimeout(Number(this.timeout.text) || undefined);
   }
@@ -134,7 +134,7 @@ export class CommandGate {
     const request = isRequesting ? clearance.request() : isPaused ? undefined : NOT_STARTED;
     return {
       lineage: this.lineage.folders,
-      hasOwnData: this.sequencer === undefined || this.view === undefined ? undefined : !this.isFirstStart,
+      hasOwnData: this.hasOwnData,
       knowsStandby: this.lineage.hasStandby,
       fencedLocation: this.fence.location,
       checkRequest: clearance.isGranted ? undefined : request,
@@ -200,6 +200,11 @@ export class CommandGate {
   /** A new order book must not start until the backup pod has looked for an earlier history of its name. */
   private get isFirstStart(): boolean {
     return !this.hasHistory && (this.isEmpty || this.bootstrapped.text !== undefined);
+  }
+
+  private get hasOwnData(): boolean | undefined {
+    if (this.isFirstStart) return false;
+    return this.sequencer === undefined || this.view === undefined ? undefined : true;
   }
 
   private get isPaused(): boolean {

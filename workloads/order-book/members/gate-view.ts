@@ -19,7 +19,8 @@ export function gateView({ leader, backup, peers, runningPeers }: GateLeases): G
     hasBackups: backupLease !== undefined,
     isBackupRemoved: isBackupRemoved === true,
     mayHaveHistory: backup === undefined || hasBackedUp || peers.some(hasLineage),
-    isBootstrapped: bootstrappedFrom !== undefined,
+    // A member that copies its data from a peer takes over what that peer knows about its origin.
+    isBootstrapped: bootstrappedFrom !== undefined || isFirstStartOf(peers),
     isHistoryLost: backupReport.read(backup).conflict?.type === 'HistoryLost',
     check,
     failedRequests: failedRequests ?? [],
@@ -34,6 +35,12 @@ export function gateView({ leader, backup, peers, runningPeers }: GateLeases): G
 /** A member with a new volume takes over its peers' record of a fence, which may be missing from the target by now. */
 function fenceOf(peers: readonly Lease[]): string | undefined {
   return peers.map((peer) => memberReport.read(peer).fencedLocation).find((location) => location !== undefined);
+}
+
+/** The Lease of a member that is down can be outdated, so a single report of own data decides. */
+function isFirstStartOf(members: readonly Lease[]): boolean {
+  const reports = members.map((member) => memberReport.read(member).hasOwnData);
+  return reports.includes(false) && !reports.includes(true);
 }
 
 function hasLineage(peer: Lease): boolean {

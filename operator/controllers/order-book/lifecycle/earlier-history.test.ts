@@ -117,6 +117,22 @@ test('spec.bootstrap stays in the manifest, and the restored book is lost and ap
   expect(east.book?.status?.recovery?.uid).toBe(restoredUid);
 });
 
+test.for([1, 3])(
+  'spec.bootstrap is removed after the restore, before any of %i members has started',
+  options,
+  async (replicas) => {
+    const { user, east, record, until, reaches, wait, createStandby } = await startSites({ replicas });
+    await createStandby();
+    await user.restoreAsNewBook(east, {});
+    await until(() => [...east.kubelet.volumes.values()].some(({ restored }) => restored !== undefined));
+    await user.remove(east);
+    await user.reapply(east, ({ bootstrap: _, ...spec }) => spec);
+    await reaches(east, 'EarlierHistory');
+    await wait(60);
+    expect(record.isServing(east)).toBe(false);
+  },
+);
+
 describe('the primary is down from before a promotion until a bucket rule has expired', options, () => {
   async function returnAfter(isExpired: (name: string) => boolean) {
     const sites = await startSites();

@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { CodedError, UsageError } from '@sluice/kit';
@@ -51,6 +51,14 @@ beforeEach(async () => {
   flags = { ...location, pod: 'new-0', data: path('volume', 'data'), recoveryId: 'id-1', result: path('result') };
 });
 afterEach(() => rmSync(root, { recursive: true, force: true }));
+
+test.for([
+  { name: 'a bootstrap marks', more: {}, isMarked: true },
+  { name: 'a restore in place does not mark', more: { replaces: 'uid-1' }, isMarked: false },
+])('$name the data as not yet admitted', async ({ more, isMarked }) => {
+  await runRecover({ ...flags, ...more });
+  expect(existsSync(path('volume', 'keys', 'bootstrapped'))).toBe(isMarked);
+});
 
 test('a restore reports its result, and reports it again after the book has run and the backups are gone', async () => {
   await runRecover({ ...flags, toSequence: 4 });

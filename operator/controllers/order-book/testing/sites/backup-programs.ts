@@ -2,6 +2,7 @@ import { backupVariables, type RecoveryResult } from '@sluice/contract';
 import { createMetrics } from '@sluice/runtime/telemetry';
 import { Registry } from 'prom-client';
 import type { Archive } from '../../../../../workloads/order-book/backup/archive.ts';
+import { BOOTSTRAP_MARKER } from '../../../../../workloads/order-book/backup/bootstrap-marker.ts';
 import { backupMetrics } from '../../../../../workloads/order-book/backup/metrics.ts';
 import { requireNewest } from '../../../../../workloads/order-book/backup/ownership/first-start.ts';
 import { protectedRestore } from '../../../../../workloads/order-book/backup/protected-restore.ts';
@@ -57,6 +58,8 @@ export async function recoverProgram(process: Process, volume: Volume, isStandby
   const restored = await (isStandby ? promote(process, archive, recoveryId) : restoreFrom(process, archive));
   const result = resultOf(archive, restored);
   volume.restored = { recoveryId, result, snapshot: encodeExchange(restored.exchange) };
+  if (!isStandby && process.variable(backupVariables.replaces) === undefined)
+    volume.texts.set(BOOTSTRAP_MARKER, 'true');
   const { site, store } = process;
   site.world.record.restored(site, { store, history: result.uid, exchange: restored.exchange, isPromotion: isStandby });
   return result;
