@@ -154,10 +154,11 @@ func (m *member) config(leading chan<- bool) *raft.Config {
 // openSnapshots opens the snapshot store and verifies the newest snapshot. The order book depends on that snapshot
 // until a later one from the leader replaces it.
 func openSnapshots(folder string, logger hclog.Logger) (raft.SnapshotStore, error) {
-	store, err := raft.NewFileSnapshotStoreWithLogger(folder, keptSnapshots, logger)
+	files, err := raft.NewFileSnapshotStoreWithLogger(folder, keptSnapshots, logger)
 	if err != nil {
 		return nil, err
 	}
+	store := pacedSnapshots{files, folder}
 	found, err := store.List()
 	if err != nil || len(found) == 0 {
 		return store, err

@@ -1,7 +1,8 @@
 import type { Exchange } from '../exchange/exchange.ts';
 import type { Asset } from '../exchange/ledger/asset.ts';
 import { accountOfKey, assetOfKey, type BalancesImage } from '../exchange/ledger/balances.ts';
-import { type Steps, sortInSteps, visitInSteps } from './steps.ts';
+import { sortByText } from './sort-steps.ts';
+import { type Steps, visitInSteps } from './steps.ts';
 
 interface FundedAccount {
   readonly name: string;
@@ -27,7 +28,7 @@ export function captureBalances({ ledger, orders }: Exchange): CapturedBalances 
   });
   function* sortAccounts(): Steps<Iterable<FundedAccount>> {
     const owned = yield* rowsByAccount(balances);
-    return list(yield* sortInSteps(Int32Array.from(funded.keys()), names), owned);
+    return list(yield* sortByText(Int32Array.from(funded.keys()), names), owned);
   }
   function* list(order: Int32Array, owned: ReadonlyMap<number, number[]>): Iterable<FundedAccount> {
     for (const at of order) {

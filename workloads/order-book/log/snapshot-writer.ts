@@ -11,7 +11,7 @@ import {
   prepareCopies,
   processMemory,
 } from './snapshot-memory.ts';
-import { runInSlices } from './steps.ts';
+import { BACKGROUND, FOREGROUND, runInSlices, type Steps } from './steps.ts';
 
 /**
  * The minimum interval between snapshots, in milliseconds. Each snapshot writes the whole state, so a busy book should
@@ -23,6 +23,8 @@ export const SNAPSHOT_PAUSE_MS = 30_000;
  * the snapshot threshold, to bound startup time.
  */
 export const SNAPSHOTS_BEHIND = 10;
+/** An order book without a command for this long is idle, and not merely waiting for its disk. */
+const IDLE_AFTER_MS = 100;
 
 /** Writes the snapshots of a running order book, one at a time. The book pauses only while its arrays are copied. */
 export class SnapshotWriter {
@@ -38,7 +40,7 @@ export class SnapshotWriter {
   /** Prepares memory for a copy of the state, and then calls `take`, which should lead to a call of `write`. */
   async prepare<Result>(exchange: Exchange, take: () => Promise<Result>): Promise<Result> {
     if (hasRoomForImage(exchange, this.memory()))
-      this.prepared = await runInSlices(this.clock, prepareCopies(imageBytes(exchange)));
+      this.prepared = await this.runBeside(exchange, prepareCopies(imageBytes(exchange)));
     try {
       return await take();
     } finally {
@@ -54,6 +56,18 @@ export class SnapshotWriter {
     const copy = this.prepared ?? (hasRoomForImage(exchange, this.memory()) ? copyToNewMemory : undefined);
     this.prepared = undefined;
     if (copy === undefined) return save(encodeExchange(exchange));
-    return runInSlices(this.clock, captureExchange(exchange, copy)).then(save);
+    return this.runBeside(exchange, captureExchange(exchange, copy)).then(save);
+  }
+
+  /** Runs the steps in the background while commands arrive. An idle or stopping order book completes them sooner. */
+  private runBeside<Result>(exchange: Exchange, steps: Steps<Result>): Promise<Result> {
+    let { sequence } = exchange;
+    let commandMs = this.clock.monotonic();
+    return runInSlices(this.clock, steps, () => {
+      const nowMs = this.clock.monotonic();
+      if (exchange.sequence !== sequence) commandMs = nowMs;
+      sequence = exchange.sequence;
+      return nowMs - commandMs < IDLE_AFTER_MS ? BACKGROUND : FOREGROUND;
+    });
   }
 }

@@ -35,7 +35,8 @@ import {
 } from './snapshot-format.ts';
 import { ledgerBytes } from './snapshot-ledger.ts';
 import { encodeNow, writeList, writeLongList } from './snapshot-lists.ts';
-import { runAtOnce, type Steps, sortInSteps, visitInSteps } from './steps.ts';
+import { sortByNumber } from './sort-steps.ts';
+import { runAtOnce, type Steps, visitInSteps, visitRanges } from './steps.ts';
 
 export { decodeExchange } from './snapshot-reader.ts';
 
@@ -170,10 +171,8 @@ class SnapshotEncoder {
     for (const market of markets) yield* this.writeTrades(market);
     writer.bytes(settings.risk);
     const slots = yield* this.slotsById();
-    yield* writeLongList(writer, slots, (slot, place) => {
-      this.places[Math.floor(slot / ORDER_WORDS)] = place;
-      this.writeOrder(slot);
-    });
+    writer.u32(slots.length);
+    yield* visitRanges(slots.length, (from, to) => this.writeOrders(slots, from, to));
     if (this.writeAccountSection !== undefined) yield* this.writeAccountSection(writer, slots);
     for (const market of markets) yield* this.writeBook(market);
     writer.u32(orders.closed[0].length + orders.closed[1].length);
@@ -206,17 +205,30 @@ class SnapshotEncoder {
     const ids = new Float64Array(table.footprint);
     const records = new Int32Array(table.count);
     let count = 0;
-    yield* visitInSteps(ids.keys(), (record) => {
-      const slot = slotOfRecord(record);
-      if (table.words[slot + ACCOUNT] === 0) return;
-      ids[record] = table.idOf(slot);
-      records[count++] = record;
+    let maxId = 0;
+    yield* visitRanges(ids.length, (from, to) => {
+      for (let record = from; record < to; record++) {
+        const slot = slotOfRecord(record);
+        if (table.words[slot + ACCOUNT] === 0) continue;
+        const id = table.idOf(slot);
+        ids[record] = id;
+        if (id > maxId) maxId = id;
+        records[count++] = record;
+      }
     });
-    const slots = yield* sortInSteps(records, ids);
-    yield* visitInSteps(slots, (record, index) => {
-      slots[index] = slotOfRecord(record);
+    const slots = yield* sortByNumber(records, ids, maxId);
+    yield* visitRanges(slots.length, (from, to) => {
+      for (let at = from; at < to; at++) slots[at] = slotOfRecord(slots[at] as number);
     });
     return slots;
+  }
+
+  private writeOrders(slots: Int32Array, from: number, to: number): void {
+    for (let place = from; place < to; place++) {
+      const slot = slots[place] as number;
+      this.places[Math.floor(slot / ORDER_WORDS)] = place;
+      this.writeOrder(slot);
+    }
   }
 
   private *writeBook({ bookHead, book }: MarketImage): Steps {

@@ -4,10 +4,19 @@ import { type Clock, pause } from '@sluice/runtime/clock';
 export type Steps<Result = void> = Generator<void, Result, void>;
 
 const ITEMS_PER_STEP = 512;
-const COMPARISONS_PER_STEP = 16_384;
-const MIN_SLICE_MS = 1;
-/** A slice lasts at least this fraction of the preceding wait, so that a saturated event loop cannot starve the steps. */
-const MIN_SHARE = 0.25;
+
+/** How a computation shares the event loop with clients. */
+export interface Pace {
+  readonly waitMs: number;
+  readonly sliceMs: number;
+  /** A slice lasts at least this fraction of the preceding wait, so that a saturated event loop cannot starve the steps. */
+  readonly share: number;
+}
+
+/** For a computation that a client waits for. It takes up to half of the time. */
+export const FOREGROUND: Pace = { waitMs: 1, sliceMs: 1, share: 0.25 };
+/** For a computation beside clients, whose requests would queue if it took more than about a tenth of the time. */
+export const BACKGROUND: Pace = { waitMs: 4, sliceMs: 0.4, share: 0.1 };
 
 /** Runs all steps at once, and calls `onStep` after each. */
 export function runAtOnce<Result>(steps: Steps<Result>, onStep: () => void): Result {
@@ -17,16 +26,32 @@ export function runAtOnce<Result>(steps: Steps<Result>, onStep: () => void): Res
   }
 }
 
-/** Runs the steps in slices, between which the event loop serves clients. The first slice runs before this returns. */
-export async function runInSlices<Result>(clock: Clock, steps: Steps<Result>): Promise<Result> {
-  let untilMs = clock.monotonic() + MIN_SLICE_MS;
+/**
+ * Runs the steps in slices, between which the event loop serves clients. The first slice runs before this returns.
+ * `nextPace` is called after each slice.
+ */
+export async function runInSlices<Result>(
+  clock: Clock,
+  steps: Steps<Result>,
+  nextPace: () => Pace = () => FOREGROUND,
+): Promise<Result> {
+  let untilMs = clock.monotonic() + BACKGROUND.sliceMs;
   for (let step = steps.next(); ; step = steps.next()) {
     if (step.done === true) return step.value;
     const pausedMs = clock.monotonic();
     if (pausedMs < untilMs) continue;
-    await pause(clock, 1);
+    const { waitMs, sliceMs, share } = nextPace();
+    await pause(clock, waitMs);
     const resumedMs = clock.monotonic();
-    untilMs = resumedMs + Math.max(MIN_SLICE_MS, MIN_SHARE * (resumedMs - pausedMs));
+    untilMs = resumedMs + Math.max(sliceMs, share * (resumedMs - pausedMs));
+  }
+}
+
+/** Calls `visit` with consecutive ranges of the indexes below `length`. It is faster per item than `visitInSteps`. */
+export function* visitRanges(length: number, visit: (from: number, to: number) => void, size = ITEMS_PER_STEP): Steps {
+  for (let from = 0; from < length; from += size) {
+    visit(from, Math.min(length, from + size));
+    yield;
   }
 }
 
@@ -38,56 +63,4 @@ export function* visitInSteps<Item>(items: Iterable<Item>, visit: (item: Item, i
     if (count++ % ITEMS_PER_STEP === 0) yield;
   }
   return count;
-}
-
-/** Returns `indexes` in ascending order of `keys[index]`, and overwrites the argument. It is a bottom-up merge sort. */
-export function* sortInSteps<Key extends number | string>(
-  indexes: Int32Array,
-  keys: ArrayLike<Key>,
-): Steps<Int32Array> {
-  const { length } = indexes;
-  let [from, to]: [Int32Array, Int32Array] = [indexes, new Int32Array(length)];
-  for (let width = 1; width < length; width *= 2) {
-    const merge = { from, to, keys, width, left: 0, right: 0 };
-    for (let start = 0; start < length; start += COMPARISONS_PER_STEP) {
-      continueMerge(merge, start, Math.min(length, start + COMPARISONS_PER_STEP));
-      yield;
-    }
-    [from, to] = [to, from];
-  }
-  return from;
-}
-
-/** One pass of the merge sort, which merges each pair of runs of `width` items in `from` into `to`. */
-interface Merge<Key> {
-  readonly from: Int32Array;
-  readonly to: Int32Array;
-  readonly keys: ArrayLike<Key>;
-  readonly width: number;
-  /** The next items of the current pair of runs. */
-  left: number;
-  right: number;
-}
-
-/** Fills `merge.to` from `start` to `end`. */
-function continueMerge<Key>(merge: Merge<Key>, start: number, end: number): void {
-  const { from, to, keys, width } = merge;
-  let { left, right } = merge;
-  for (let at = start; at < end; ) {
-    const first = at - (at % (2 * width));
-    const middle = Math.min(first + width, from.length);
-    const last = Math.min(middle + width, from.length);
-    if (at === first) {
-      left = first;
-      right = middle;
-    }
-    for (const stop = Math.min(last, end); at < stop; at++) {
-      const isLeft =
-        right === last ||
-        (left < middle && (keys[from[left] as number] as Key) <= (keys[from[right] as number] as Key));
-      to[at] = from[isLeft ? left++ : right++] as number;
-    }
-  }
-  merge.left = left;
-  merge.right = right;
 }

@@ -1,4 +1,4 @@
-import { LOG_PORT, ordinalOf, PEER_PORT } from '@sluice/contract';
+import { LOG_PORT, PEER_PORT } from '@sluice/contract';
 import { type ShutdownStep, UsageError } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
 import type { KubeClient } from '@sluice/runtime/kube';
@@ -41,8 +41,6 @@ export function joinMembers({ client, clock, log, version, keysFolder, domain, r
   const agent = new MemberAgent({ clock, log, registry, keys, gate, version, region });
   const stopStep: ShutdownStep = { name: 'members', run: () => agent.stop() };
   return {
-    // Stagger snapshots over five evenly spaced offsets, because there are at most five voters.
-    snapshotOffset: ((ordinalOf(book, where.pod) ?? 0) * 0.4) % 1,
     onStart: (store: ReplicatedStore): void => agent.start(store),
     readiness: (): string | undefined => agent.readiness(),
     allReadLedger2: (): boolean => agent.allReadLedger2,

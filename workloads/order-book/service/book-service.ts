@@ -104,8 +104,6 @@ export interface MemberOptions {
   readonly logSocket: string;
   /** Called with the member's store at startup, before the member has caught up with the replicated log. */
   readonly onStart?: (store: ReplicatedStore) => void;
-  /** An offset from 0 to 1 that staggers snapshots, so that members do not write them at the same time. */
-  readonly snapshotOffset?: number;
   /** Returns the reason why this member is not ready for clients, or undefined if it is ready. */
   readonly readiness?: () => string | undefined;
   /**
@@ -322,14 +320,13 @@ async function startStore(
   const { directory, snapshotEvery = SNAPSHOT_EVERY, disk = realDisk } = store;
   const former = await readFormerJournal({ ...store, log }, publish && { clock, directory, ...publish });
   const taken = await takeDirectory(directory, disk);
-  const { logSocket: socket, onStart = () => undefined, snapshotOffset } = member;
+  const { logSocket: socket, onStart = () => undefined } = member;
   const started = await ReplicatedStore.start({
     clock,
     log,
     socket,
     directory: taken,
     snapshotEvery,
-    snapshotOffset,
     memory: store.memory,
     former,
     listeners,

@@ -22,11 +22,6 @@ export interface ReplicatedStoreOptions {
   readonly directory: DataDirectory;
   /** The number of commands after which a snapshot is due. */
   readonly snapshotEvery: number;
-  /**
-   * This member's offset in the snapshot interval, from 0 to 1. Members should use different offsets, so that they do
-   * not write snapshots at the same time. Defaults to 0.
-   */
-  readonly snapshotOffset?: number | undefined;
   /** Creates the listeners, which receive every command after the snapshot that the state was loaded from. */
   readonly listeners: CreateListeners;
   /**
@@ -71,7 +66,7 @@ export class ReplicatedStore implements BookStore, Replica {
 
   private constructor(options: ReplicatedStoreOptions) {
     this.options = options;
-    this.pace = new SnapshotPace(options.snapshotEvery, options.snapshotOffset);
+    this.pace = new SnapshotPace(options.snapshotEvery);
     this.writer = new SnapshotWriter(options.clock, options.memory);
     this.savedAtMs = options.clock.monotonic();
     this.attachListeners();
@@ -118,7 +113,9 @@ export class ReplicatedStore implements BookStore, Replica {
   snapshotIfDue(): void {
     const { sequence, tally } = this.exchange;
     const { clock, log } = this.options;
-    if (this.isSaving || !this.pace.isDue(sequence, clock.monotonic() - this.savedAtMs, tally.trades)) return;
+    const { member = '', others } = this.log;
+    const turn = { nowMs: clock.now(), sinceSnapshotMs: clock.monotonic() - this.savedAtMs, member, others };
+    if (this.isSaving || !this.pace.isDue(sequence, tally.trades, turn)) return;
     this.pace.requested(sequence, tally.trades);
     this.isSaving = true;
     this.writer

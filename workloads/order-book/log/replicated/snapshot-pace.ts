@@ -6,56 +6,65 @@ import { SNAPSHOT_PAUSE_MS, SNAPSHOTS_BEHIND } from '../snapshot-writer.ts';
  */
 export const SNAPSHOT_ENTRIES = 50_000;
 
+/** The time and this member's place among the members, which decide whose turn it is to write a snapshot. */
+export interface Turn {
+  /** The wall clock. If those of the members differ, their turns overlap, which only costs latency. */
+  readonly nowMs: number;
+  readonly sinceSnapshotMs: number;
+  readonly member: string;
+  readonly others: readonly string[];
+}
+
 /**
- * Decides when enough has been applied since the last snapshot for another one to be due. All members count from the
- * start of the log, so members with different `offset` values take their snapshots at different points. If they all
- * wrote one at the same time, none would have CPU and disk capacity left for orders.
+ * Decides when enough has been applied since the last snapshot for another one to be due. Members take turns. If they
+ * all wrote one at the same time, no majority would have CPU and disk capacity left for orders.
  */
 export class SnapshotPace {
   private readonly commands: number;
-  private readonly offset: number;
   private sequence = 0;
   private entry: number | undefined;
   private latest = 0;
   private trades = 0;
+  private isFirst = true;
 
-  /**
-   * A snapshot is due after `commands` commands, however few entries hold them. `offset` is the fraction of the snapshot
-   * interval, from 0 to 1, by which this member's schedule is advanced.
-   */
-  constructor(commands: number, offset = 0) {
+  /** A snapshot is due after `commands` commands, however few entries hold them. */
+  constructor(commands: number) {
     this.commands = commands;
-    this.offset = offset;
   }
 
   /** Records that the log entry with index `entry` was applied. */
   applied(entry: number): void {
-    this.entry ??= entry;
+    this.entry ??= entry - 1;
     this.latest = entry;
   }
 
   /**
-   * Returns whether a snapshot is due. `sequence` is the sequence number of the last command, and `sinceSnapshotMs` is the time
-   * since the last snapshot was written. `trades` is the number of trades since the last restore. Trades matter
-   * because, with icebergs, a few commands can take as long to replay as millions of ordinary ones.
+   * Returns whether a snapshot is due. `sequence` is the sequence number of the last command, and `trades` the number of
+   * trades since the last restore. Trades matter because, with icebergs, a few commands can take as long to replay as
+   * millions of ordinary ones.
    */
-  isDue(sequence: number, sinceSnapshotMs: number, trades = 0): boolean {
-    const rounds = this.round(sequence, this.latest) - this.round(this.sequence, this.entry ?? this.latest);
-    // Count only the trades in excess of the number of commands. Ordinary orders produce fewer trades than commands, so
-    // they never shift a member's staggered snapshot schedule.
-    const excessTrades = trades - this.trades - (sequence - this.sequence);
-    const behind = Math.max(rounds, excessTrades / this.commands);
-    return behind >= (sinceSnapshotMs < SNAPSHOT_PAUSE_MS ? SNAPSHOTS_BEHIND : 1);
+  isDue(sequence: number, trades: number, { nowMs, sinceSnapshotMs, member, others }: Turn): boolean {
+    const work = Math.max(sequence - this.sequence, trades - this.trades);
+    const intervals = work / this.commands + (this.latest - (this.entry ?? this.latest)) / SNAPSHOT_ENTRIES;
+    if (intervals < 1) return false;
+    const members = others.length + 1;
+    const rank = others.filter((other) => other < member).length;
+    // A very busy member cannot wait for its turn. Shortening the first backlog keeps the members apart from then on.
+    const maxIntervals = this.isFirst ? (SNAPSHOTS_BEHIND * (members - rank)) / members : SNAPSHOTS_BEHIND;
+    if (intervals >= maxIntervals) return true;
+    const isOwnTurn = Math.floor((nowMs * members) / SNAPSHOT_PAUSE_MS) % members === rank;
+    return isOwnTurn && sinceSnapshotMs >= SNAPSHOT_PAUSE_MS;
   }
 
   /**
    * Records that a snapshot was requested, regardless of its outcome, so that a failure is not retried after every
    * group.
    */
-  requested(sequence: number, trades = 0): void {
+  requested(sequence: number, trades: number): void {
     this.trades = trades;
     this.sequence = sequence;
     this.entry = this.latest;
+    this.isFirst = false;
   }
 
   /** Records that the state was restored from a snapshot. The next applied entry is the first after that snapshot. */
@@ -63,10 +72,6 @@ export class SnapshotPace {
     this.sequence = sequence;
     this.entry = undefined;
     this.trades = 0;
-  }
-
-  /** Returns the number of snapshots that are due between the start of the log and this position. */
-  private round(sequence: number, entry: number): number {
-    return Math.floor(sequence / this.commands + entry / SNAPSHOT_ENTRIES + this.offset);
+    this.isFirst = true;
   }
 }
