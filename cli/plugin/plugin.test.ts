@@ -60,8 +60,13 @@ describe('command lines', () => {
     expect(await runPlugin([fail], [])).toEqual({ code, stdout: '', stderr: 'kubectl sluice: no\n' });
   });
 
-  test('version --client needs no kubeconfig', async () => {
-    const result = await runPlugin(commandGroups, ['version', '--client', '--kubeconfig', 'missing']);
+  test('--version after a command belongs to that command', async () => {
+    const { stderr } = await runPlugin(commandGroups, ['set', 'image', 'shop', 'shop:2', '--version']);
+    expect(stderr).toContain("option '--version <version>' argument missing");
+  });
+
+  test.for(['version --client', '--version'])('%s needs no kubeconfig', async (line) => {
+    const result = await runPlugin(commandGroups, [...line.split(' '), '--kubeconfig', 'missing']);
     expect(result).toMatchObject({
       code: 0,
       stdout: expect.stringMatching(/^Plugin: \d\S+\nPlugin build: \S+, commit \S+\n$/),

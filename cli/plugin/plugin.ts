@@ -47,7 +47,7 @@ export function createPlugin(groups: readonly CommandGroup[], overrides: Partial
     },
     async run(args) {
       try {
-        await program.parseAsync(args, { from: 'user' });
+        await program.parseAsync(expandVersionFlag(args), { from: 'user' });
         return exitCode;
       } catch (error) {
         if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : EXIT_USAGE;
@@ -60,9 +60,15 @@ export function createPlugin(groups: readonly CommandGroup[], overrides: Partial
   return plugin;
 }
 
+/** `--version` cannot be an option of the root command, which would take it away from `set image --version`. */
+function expandVersionFlag(args: readonly string[]): readonly string[] {
+  return args[0] === '--version' ? ['version', '--client', ...args.slice(1)] : args;
+}
+
 function createProgram({ stdout, stderr }: Host): Command {
   const program = new Command('kubectl sluice')
     .description('Inspect, troubleshoot and operate Sluice resources.')
+    .addHelpText('after', '\nRun "kubectl sluice --version" to print the version of the plugin.')
     .configureHelp({ showGlobalOptions: true })
     .configureOutput({ writeOut: (text) => stdout.write(text), writeErr: (text) => stderr.write(text) })
     .exitOverride();
