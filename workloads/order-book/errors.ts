@@ -67,6 +67,7 @@ export const errors = defineErrors({
   journalRegressed: { code: 'SLUICE_JOURNAL_REGRESSED', status: 500, title: 'The journal ends before its snapshot' },
   dataLost: { code: DATA_LOST, status: 500, title: 'The volume lacks commands that the order book acknowledged' },
   snapshotCorrupt: { code: 'SLUICE_SNAPSHOT_CORRUPT', status: 500, title: 'A snapshot is damaged' },
+  timelineDamaged: { code: 'SLUICE_TIMELINE_DAMAGED', status: 500, title: 'The timeline file is damaged' },
   laterVersion: {
     code: 'SLUICE_LATER_VERSION',
     status: 500,

@@ -9,6 +9,7 @@ import { RECOVERY_FORMAT } from '../../../workloads/order-book/backup/recover.ts
 import { FORMAT as BACKUP_FORMAT } from '../../../workloads/order-book/backup/seal.ts';
 import { FORMAT as JOURNAL_FORMAT } from '../../../workloads/order-book/log/journal/segment.ts';
 import { FORMAT as SNAPSHOT_FORMAT } from '../../../workloads/order-book/log/snapshot-format.ts';
+import { TIMELINE_FORMAT } from '../../../workloads/order-book/log/timeline-file.ts';
 import { FORMAT as EVENT_FORMAT } from '../../../workloads/order-book/publishing/events/event-file.ts';
 import { HANDOVER_FORMAT } from '../../../workloads/order-book/publishing/handover-record.ts';
 import { FORMAT as OUTBOX_FORMAT } from '../../../workloads/order-book/publishing/outbox-segment.ts';
@@ -32,6 +33,7 @@ const releasedVersions: Record<Format, readonly (number | string)[]> = {
   outbox: upTo(OUTBOX_FORMAT),
   eventOutbox: upTo(EVENT_FORMAT),
   armedAccounts: upTo(ARMED_FORMAT),
+  timeline: upTo(TIMELINE_FORMAT),
   raftVolume: upTo(Number(/volumeFormat\s*=\s*(\d+)/.exec(identitySource)?.[1])),
   backup: upTo(BACKUP_FORMAT),
   recoveryRecord: upTo(RECOVERY_FORMAT),
@@ -55,6 +57,7 @@ const storedVersions: Record<Format, (path: string, bytes: Buffer) => (number | 
   outbox: (path, bytes) => (path.startsWith('trades-') ? [bytes.readUInt32LE(4)] : []),
   eventOutbox: (path, bytes) => (path.startsWith('events-') ? [bytes.readUInt32LE(4)] : []),
   armedAccounts: (_, bytes) => [JSON.parse(bytes.toString()).formatVersion ?? 1],
+  timeline: (_, bytes) => [JSON.parse(bytes.toString()).formatVersion ?? 1],
   raftVolume: (path, bytes) => (path === 'member.json' ? [JSON.parse(bytes.toString()).format] : []),
   backup: (_, bytes) => [bytes.readUInt8(4)],
   recoveryRecord: (path, bytes) => (path.endsWith('.recovery.json') ? numbersIn(bytes, /"formatVersion":(\d+)/g) : []),

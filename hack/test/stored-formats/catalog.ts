@@ -8,6 +8,7 @@ export type Format =
   | 'outbox'
   | 'eventOutbox'
   | 'armedAccounts'
+  | 'timeline'
   | 'raftVolume'
   | 'backup'
   | 'recoveryRecord'
@@ -35,6 +36,7 @@ type Recipe =
   | { readonly writer: 'funded-backup'; readonly snapshot: number }
   | { readonly writer: 'funded-raft-volume'; readonly snapshot: number }
   | { readonly writer: 'armed-accounts' }
+  | { readonly writer: 'timeline' }
   | { readonly writer: 'parquet-archive' }
   | { readonly writer: 'sqlite-ledger' }
   | { readonly writer: 'stopped-ledger' }
@@ -106,6 +108,7 @@ export const catalog: readonly Fixture[] = [
   { writer: 'funded-raft-volume', commit: 'f41ea49', snapshot: 8, versions: { raftVolume: [1] } },
   { writer: 'armed-accounts', commit: 'a20634b', versions: { armedAccounts: [1] } },
   { writer: 'armed-accounts', commit: 'fcbe5f2', versions: { armedAccounts: [2] } },
+  { writer: 'timeline', commit: '7d3b1b0', versions: { timeline: [1] } },
   { writer: 'sqlite-ledger', commit: '3461371', versions: { ledgerRecord: [1] } },
   { writer: 'sqlite-ledger', commit: '1c1d614', versions: { ledgerRecord: [1] } },
   // A SQLite ledger cannot migrate to another store, so it gets a closed record (format version 2) only when its

@@ -13,6 +13,7 @@ import { inputsThrough } from './writers/book-commands.ts';
 import { writeDataDirectory } from './writers/data-directory.ts';
 import { fundedInputsFor, writeFundedBook } from './writers/funded-book.ts';
 import { writeLeaseLedger } from './writers/lease-ledger.ts';
+import { writeTimeline } from './writers/timeline.ts';
 
 // Given the same inputs, the working tree must write the same bytes as the newest fixture. A round trip cannot show that:
 // it still passes when the reader and the writer change together.
@@ -101,4 +102,9 @@ test('the layout of a ledger in a Lease is unchanged', async () => {
 test('the layout of cancel-on-disconnect.json is unchanged', async () => {
   const written = await writeArmedAccounts(workingTree, await temporaryDirectory());
   expect(written, ADVICE).toEqual(readFixture(newest(fixturesOf('armed-accounts')).name).files);
+});
+
+test('the layout of the timeline file is unchanged', async () => {
+  const written = await writeTimeline(workingTree, await temporaryDirectory());
+  expect(written, ADVICE).toEqual(readFixture(newest(fixturesOf('timeline')).name).files);
 });

@@ -29,6 +29,7 @@ import { writeRecoveryRecord } from './writers/recovery-record.ts';
 import { writeRestoredInPlace } from './writers/restored-in-place.ts';
 import { writeSqliteLedger } from './writers/sqlite-ledger.ts';
 import { writeStoppedLedger } from './writers/stopped-ledger.ts';
+import { writeTimeline } from './writers/timeline.ts';
 import { writeTradeHistory } from './writers/trade-history.ts';
 
 // Writes every fixture of the catalog that has no file yet, using the code of its commit.
@@ -59,6 +60,8 @@ async function write(fixture: Fixture, tree: SourceTree, directory: string): Pro
       return writeFundedRaftVolume(tree, directory, fixture.snapshot);
     case 'armed-accounts':
       return writeArmedAccounts(tree, directory);
+    case 'timeline':
+      return writeTimeline(tree, directory);
     case 'parquet-archive':
       return writeParquetArchive(tree, directory);
     case 'sqlite-ledger':

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { createCommand, integer, UsageError } from '@sluice/kit';
-import { recoveryOffset, timelineFile } from '../../log/timeline-file.ts';
+import { encodeTimeline, recoveryOffset, timelineFile } from '../../log/timeline-file.ts';
 import { type HistoryFilter, listHistories, requireHistories, selectHistory } from '../histories.ts';
 import { archiveOf, type LocationFlags, type TargetFlags, targetOf } from '../location.ts';
 import { readReport, recover } from '../recover.ts';
@@ -49,7 +49,7 @@ async function restore(flags: LocationFlags & { data: string; toSequence?: numbe
   const archive = archiveOf(target, flags, await selectHistory(target, flags));
   console.error(`Restoring ${archive.description}…`);
   const { sequence } = await recover(archive, data, { ...limit, remedies: STANDALONE_REMEDIES });
-  await writeFile(timelineFile(data), `${1 + recoveryOffset(randomUUID())}`, { flush: true });
+  await writeFile(timelineFile(data), encodeTimeline(1 + recoveryOffset(randomUUID())), { flush: true });
   console.log(`${await readReport(data)}Restored the commands up to ${sequence} to ${data}.`);
 }
 
