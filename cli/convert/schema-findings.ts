@@ -49,10 +49,8 @@ function ownProblems(value: unknown, schema: SchemaNode): string[] {
   return typeof value === 'string' ? brokenPatterns(value, schema[RULES] ?? []) : [];
 }
 
-/** Returns the messages of the `matches` rules that a string breaks. */
+/** Returns the messages of the rules whose pattern a string does not match. */
 function brokenPatterns(text: string, rules: readonly Rule[]): string[] {
-  return rules.flatMap(({ rule, message }) => {
-    const [, literal] = /^(?:type\(self\) == string \? )?self[\w.]*\.matches\('([^']*)'\)(?:$| : )/.exec(rule) ?? [];
-    return literal === undefined || new RegExp(literal.replaceAll('\\\\', '\\')).test(text) ? [] : [message];
-  });
+  const broken = rules.filter(({ pattern }) => pattern !== undefined && !new RegExp(pattern).test(text));
+  return broken.map(({ message }) => message);
 }

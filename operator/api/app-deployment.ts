@@ -23,6 +23,7 @@ import {
   listOf,
   object,
   optional,
+  patternRule,
   type Static,
   stringMap,
   text,
@@ -41,7 +42,7 @@ const port = object('A TCP port of the application.', {
     expression: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$',
     message: 'must be at most 15 lower-case letters, digits and "-", such as "http"',
     rules: [
-      { rule: "self.matches('[a-z]')", message: 'must contain a letter' },
+      patternRule('[a-z]', 'must contain a letter'),
       {
         rule: "!self.startsWith('sluice-')",
         message: 'may not start with "sluice-": this prefix is reserved for the operator',

@@ -1,5 +1,5 @@
 import type { KubeObject, Resource } from '@sluice/runtime';
-import type { Rule } from './schema.ts';
+import { patternRule, type Rule } from './schema.ts';
 import type { SchemaNode } from './schema-node.ts';
 
 export const GROUP = 'sluice.dev';
@@ -68,11 +68,11 @@ export const nameRules: readonly Rule[] = [
     rule: `self.metadata.name.size() <= ${MAX_NAME_LENGTH}`,
     message: `metadata.name must be at most ${MAX_NAME_LENGTH} characters, because pod and Service names are derived from it`,
   },
-  {
-    rule: "self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')",
-    message:
-      'metadata.name must be lower-case letters, digits and "-", starting with a letter and ending with a letter or digit, because it is used as a Service name',
-  },
+  patternRule(
+    '^[a-z]([-a-z0-9]*[a-z0-9])?$',
+    'metadata.name must be lower-case letters, digits and "-", starting with a letter and ending with a letter or digit, because it is used as a Service name',
+    'self.metadata.name',
+  ),
 ];
 
 export function conditionColumn(name: string, type: string, field: 'status' | 'reason', wide?: true): PrinterColumn {

@@ -1,5 +1,16 @@
 import { MAX_RECORDED_SYMBOLS } from './order-book-symbols.ts';
-import { flag, integer, listBy, object, optional, type Rule, type Static, text, textLike } from './schema.ts';
+import {
+  flag,
+  integer,
+  listBy,
+  object,
+  optional,
+  patternRule,
+  type Rule,
+  type Static,
+  text,
+  textLike,
+} from './schema.ts';
 import { objectName } from './shared-fields.ts';
 
 // Balances, fees and API keys. Field names match the order book's configuration file (docs/order-book/balances.md).
@@ -27,7 +38,7 @@ export function amount(description: string) {
     max: 37,
     expression: '^(0|[1-9][0-9]{0,17})(\\.[0-9]{1,18})?$',
     message: 'must be a decimal number in quotes with at most 18 digits on each side of the point, such as "10.5"',
-    rules: [{ rule: "self.matches('[1-9]')", message: 'must be greater than zero; omit the field for no limit' }],
+    rules: [patternRule('[1-9]', 'must be greater than zero; omit the field for no limit')],
   });
 }
 

@@ -1,5 +1,5 @@
 import { accountName, amount, feeFields } from './order-book-balances.ts';
-import { integer, listBy, listOf, object, optional, type Static, textLike } from './schema.ts';
+import { integer, listBy, listOf, object, optional, patternRule, type Static, textLike } from './schema.ts';
 
 // Pre-trade risk limits. Field names match the order book's configuration file (docs/order-book/risk-limits.md).
 
@@ -29,7 +29,7 @@ const limitFields = {
         max: 8,
         expression: '^[0-9]{1,4}(\\.[0-9]{1,2})?%$',
         message: 'must be a percentage in quotes with at most two digits after the point, such as "5%" or "2.5%"',
-        rules: [{ rule: "self.matches('[1-9]')", message: 'must be greater than zero; omit the field for no limit' }],
+        rules: [patternRule('[1-9]', 'must be greater than zero; omit the field for no limit')],
       },
     ),
   ),

@@ -39,6 +39,7 @@ import {
   listOf,
   object,
   optional,
+  patternRule,
   quantity,
   type Rule,
   type Static,
@@ -71,7 +72,7 @@ function increment(description: string) {
     expression: POSITIVE_DECIMAL,
     message:
       'must be a positive decimal number in quotes with at most 9 digits on each side of the point, such as "0.01"',
-    rules: [{ rule: "self.matches('[1-9]')", message: 'must be greater than zero, such as "0.01"' }],
+    rules: [patternRule('[1-9]', 'must be greater than zero, such as "0.01"')],
   });
 }
 

@@ -14,9 +14,16 @@ export interface Rule {
   readonly optionalOldSelf?: true;
   /** The path of the missing field, such as `.auth`, if the rule requires a field. */
   readonly fieldPath?: string;
+  /** The regular expression that the rule requires of a string, for validation without CEL. It is not part of the CRD. */
+  readonly pattern?: string;
 }
 
 export const RULES = 'x-kubernetes-validations';
+
+/** A rule that the string at `subject` matches an RE2 expression. */
+export function patternRule(pattern: string, message: string, subject = 'self'): Rule {
+  return { rule: `${subject}.matches(${celString(pattern)})`, message, pattern };
+}
 
 interface Common<T> {
   readonly default?: T;
@@ -40,7 +47,7 @@ export function textLike(
   options: Common<string> & { max: number; min?: number; expression: string; message: string },
 ): TString {
   const { expression, message, rules = [], ...rest } = options;
-  return text(description, { ...rest, rules: [{ rule: `self.matches(${celString(expression)})`, message }, ...rules] });
+  return text(description, { ...rest, rules: [patternRule(expression, message), ...rules] });
 }
 
 /** A Kubernetes quantity. `example` is shown in the error message for an invalid value. */
@@ -86,6 +93,8 @@ export function choice<const V extends readonly string[]>(
   return Type.Unsafe<V[number]>({ type: 'string', description, enum: [...values], ...keywords(options) });
 }
 
+const PERCENTAGE = '^(100|[1-9]?[0-9])%$';
+
 /** A count of 0 to 1,000 or a percentage `0%` to `100%`, as in a Deployment. */
 export function countOrPercent(description: string, options: Common<number | string> = {}): TUnsafe<number | string> {
   return Type.Unsafe<number | string>({
@@ -96,8 +105,9 @@ export function countOrPercent(description: string, options: Common<number | str
       ...options,
       rules: [
         {
-          rule: "type(self) == string ? self.matches('^(100|[1-9]?[0-9])%$') : type(self) == int && self >= 0 && self <= 1000",
+          rule: `type(self) == string ? self.matches(${celString(PERCENTAGE)}) : type(self) == int && self >= 0 && self <= 1000`,
           message: 'must be a count from 0 to 1000 or a percentage from "0%" to "100%"',
+          pattern: PERCENTAGE,
         },
         ...(options.rules ?? []),
       ],

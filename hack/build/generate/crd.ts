@@ -136,7 +136,7 @@ function filledDefault(node: SchemaNode, value: unknown): unknown {
  * Sets the reason of a validation rule: `FieldValueRequired` if it has a `fieldPath`, and `FieldValueForbidden` for a
  * transition rule, which forbids a change. Other rules get the API server's default, `FieldValueInvalid`.
  */
-function validation(rule: Rule) {
+function validation({ pattern: _pattern, ...rule }: Rule) {
   if (rule.fieldPath !== undefined) return { ...rule, reason: 'FieldValueRequired' };
   return rule.rule.includes('oldSelf') ? { ...rule, reason: 'FieldValueForbidden' } : { ...rule };
 }
