@@ -27,6 +27,13 @@ export interface CommandReply {
   type(contentType: string): CommandReply;
 }
 
+/** The reply of an error handler, which sends its payload itself. */
+export interface ErrorReply {
+  code(status: number): ErrorReply;
+  header(name: string, value: string): ErrorReply;
+  send(payload: unknown): unknown;
+}
+
 /** Resolves to the payload of the response. */
 export type CommandHandler<Route extends RouteGenericInterface = RouteGenericInterface> = (
   request: CommandRequest<Route>,

@@ -1,8 +1,8 @@
 import { CodedError, serviceErrors } from '@sluice/kit';
-import type { FastifyReply, FastifyRequest } from 'fastify';
 import * as Type from 'typebox';
 import { errors } from '../../errors.ts';
 import { type CommandRejection, rejections } from '../../rejections.ts';
+import type { CommandRequest, ErrorReply } from '../commands.ts';
 
 /** A rejection with the numeric error code that Binance clients switch on. */
 export class BinanceError extends Error {
@@ -161,11 +161,7 @@ export function binanceRejectionOf(error: BinanceError | CodedError): BinanceRej
   return { status: FIXED_STATUSES.get(code) ?? status, body: { code, msg } };
 }
 
-export function sendBinanceError(
-  error: BinanceError | CodedError,
-  _request: FastifyRequest,
-  reply: FastifyReply,
-): void {
+export function sendBinanceError(error: BinanceError | CodedError, _request: CommandRequest, reply: ErrorReply): void {
   const { status, body } = binanceRejectionOf(error);
   if (error instanceof CodedError && error.retryAfterSeconds !== undefined) {
     reply.header('retry-after', String(error.retryAfterSeconds));

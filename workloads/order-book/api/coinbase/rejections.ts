@@ -1,7 +1,7 @@
 import type { CodedError } from '@sluice/kit';
-import type { FastifyReply, FastifyRequest } from 'fastify';
 import * as Type from 'typebox';
 import { type CommandRejection, rejections } from '../../rejections.ts';
+import type { CommandRequest, ErrorReply } from '../commands.ts';
 
 /** The schema of the error body that `sendCoinbaseError` sends. */
 export const coinbaseRejection = Type.Object({
@@ -28,7 +28,7 @@ const byCode = new Map(
  * Sends `error` in Coinbase Exchange's format, plus the Sluice error code: `{"message":"order not
  * found","code":"SLUICE_ORDER_NOT_FOUND"}`.
  */
-export function sendCoinbaseError(error: CodedError, _request: FastifyRequest, reply: FastifyReply): void {
+export function sendCoinbaseError(error: CodedError, _request: CommandRequest, reply: ErrorReply): void {
   if (error.retryAfterSeconds !== undefined) reply.header('retry-after', String(error.retryAfterSeconds));
   // Coinbase returns 400 for every rejected order, and clients inspect the message only for some status codes.
   const isRejection = error.code === rejections.accountBlocked.code || error.status === 409 || error.status === 422;

@@ -112,7 +112,8 @@ export class CommandHandlers {
       const line = accessLog?.current;
       if (line !== undefined && error instanceof CodedError) line.code = error.code;
       if (error instanceof CodedError) tracing?.current?.set({ 'sluice.error.code': error.code });
-      // Only fastify knows the error handler of a scope. Those of the three APIs stay within the narrow types.
+      // Only fastify knows the error handler of a scope. The Binance and Coinbase handlers declare the narrow types.
+      // The kit's `sendProblem` does not, and must use only what `CommandRequest` and `RecordedReply` have.
       scope.errorHandler(error as FastifyError, request as FastifyRequest, reply as unknown as FastifyReply);
       const delivery = deliveryAfter(error);
       if (delivery !== 'final') return delivery;

@@ -1,8 +1,8 @@
-import type { CommandReply } from '../../api/commands.ts';
+import type { CommandReply, ErrorReply } from '../../api/commands.ts';
 import type { LeaderResponse } from './delivery.ts';
 
 /** The part of a fastify reply that the handlers of commands and of errors use. It sends nothing. */
-export class RecordedReply implements CommandReply {
+export class RecordedReply implements CommandReply, ErrorReply {
   private status = 200;
   private readonly headers: Record<string, string> = {};
   private serialize: (payload: unknown) => string = JSON.stringify;
