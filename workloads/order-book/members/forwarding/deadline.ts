@@ -21,7 +21,7 @@ export class OwnClock {
     return this.prefix + Math.floor(this.clock.monotonic());
   }
 
-  /** A deadline on another clock counts as expired. Members of release 7d3b1b02 or earlier send none. */
+  /** A deadline on another clock counts as expired. Members of 1.0.0-alpha.4 or earlier send none. */
   hasExpired(deadline: unknown): boolean {
     if (deadline === undefined) return false;
     const isOwn = typeof deadline === 'string' && deadline.startsWith(this.prefix);

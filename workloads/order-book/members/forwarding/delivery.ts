@@ -42,7 +42,7 @@ export function deliveryOf({ status, headers, body }: LeaderResponse): Delivery 
   return reported === 'not taken' || reported === 'unknown' ? reported : undefined;
 }
 
-/** A member of release a20634b1 or earlier sends no `DELIVERY_HEADER`, and stays the leader during a rolling update. */
+/** A member of 1.0.0-alpha.4 or earlier sends no `DELIVERY_HEADER`, and stays the leader during a rolling update. */
 function deliveryOfOlderLeader(body: string): Delivery | undefined {
   if (/SLUICE_OUTCOME_UNKNOWN\b|"code":-1007\b/.test(body)) return 'unknown';
   return /SLUICE_(NOT_LEADER|STOPPING)\b|"code":-10(01|16)\b/.test(body) ? 'not taken' : undefined;
