@@ -1,8 +1,8 @@
 import { Node, type Resource } from '@sluice/runtime';
 import { expect, test } from 'vitest';
+import { catalog } from './controllers/testing/scenarios/catalog.ts';
 import { controllers } from './controllers.ts';
 
-const catalog = { drain: 'drain:1', orderBook: { '1.0.0': 'book:1' }, sequenceCounter: { '1.0.0': 'counter:1' } };
 /** Returns the watches of all controllers, except those on the controllers' primary kinds. */
 const sourcesOf = (options: { nodes?: boolean }) => {
   const all = controllers({ catalog, ...options });

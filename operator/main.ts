@@ -3,7 +3,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
-import { AppDeployment, type ImageCatalog, OrderBook, parseImageCatalog, SequenceCounter } from '@sluice/api';
+import { type ImageCatalog, parseImageCatalog, type Workload, workloadResources } from '@sluice/api';
 import { build, buildMetrics } from '@sluice/contract';
 import {
   type CacheReader,
@@ -28,7 +28,7 @@ import { exitOf } from './exit.ts';
 import { type OperatorFlags, readFlags, UsageError } from './flags.ts';
 import { registerNodeMetrics } from './node-metrics.ts';
 import operator from './package.json' with { type: 'json' };
-import { registerResourceMetrics, type SluiceResource } from './resource-metrics.ts';
+import { registerResourceMetrics } from './resource-metrics.ts';
 
 const LEASE_NAME = 'sluice-operator';
 
@@ -98,8 +98,8 @@ function election({ leaderElect, namespace }: OperatorFlags) {
   return leaderElect && namespace !== undefined ? { leaderElection: { namespace, name: LEASE_NAME } } : {};
 }
 
-function allResources(cache: CacheReader): SluiceResource[] {
-  const all = [...cache.list(AppDeployment, ''), ...cache.list(SequenceCounter, ''), ...cache.list(OrderBook, '')];
+function allResources(cache: CacheReader): Workload[] {
+  const all = workloadResources.flatMap((resource) => cache.list(resource, ''));
   // Resources that exceed the object limits are cached without a spec, so they are left out of the metrics.
   return all.filter((resource) => !isQuarantined(resource));
 }

@@ -17,6 +17,7 @@ import {
 import { expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { HTTPRoute } from './controllers/children/http-route.ts';
+import { catalog } from './controllers/testing/scenarios/catalog.ts';
 import { controllers } from './controllers.ts';
 
 interface Rule {
@@ -56,9 +57,7 @@ const inNamespaces = permissionsOf(documentsOf('rules/role.yaml'));
 const clusterWide = permissionsOf(documentsOf('cluster-reader.yaml'));
 const granted = new Set([...inNamespaces, ...clusterWide]);
 
-const all = controllers({
-  catalog: { drain: 'drain:1', orderBook: { '1.0.0': 'book:1' }, sequenceCounter: { '1.0.0': 'counter:1' } },
-});
+const all = controllers({ catalog });
 const nameOf = ({ group, plural }: Resource): string => `${group}/${plural}`;
 const primaries = new Set(all.filter(({ primary }) => primary !== Pod).map(({ primary }) => nameOf(primary)));
 const sources = new Set(all.flatMap((one) => one.sources.map(({ resource }) => nameOf(resource))));

@@ -1,4 +1,4 @@
-import type { AppDeployment, OrderBook, SequenceCounter } from '@sluice/api';
+import type { OrderBook, SequenceCounter, Workload } from '@sluice/api';
 import { MAX_VALUE, MAX_VOTERS, memberName } from '@sluice/contract';
 import { Cron } from 'croner';
 
@@ -6,7 +6,7 @@ import { Cron } from 'croner';
 // the scrape for all others.
 
 /** Whether the resource is expected to serve: it is not hibernated, a healthy standby, scaled to zero or being deleted. */
-export function isActive({ metadata, spec, status }: AppDeployment | SequenceCounter | OrderBook): boolean {
+export function isActive({ metadata, spec, status }: Workload): boolean {
   const isHibernated = status?.conditions?.some((one) => one.type === 'Hibernated' && one.status === 'True') ?? false;
   const isStandby = status?.conditions?.some((one) => one.type === 'Ready' && one.reason === 'Standby') ?? false;
   return metadata.deletionTimestamp === undefined && spec.replicas !== 0 && !isHibernated && !isStandby;

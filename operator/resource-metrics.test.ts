@@ -1,7 +1,7 @@
-import type { AppDeployment, OrderBook } from '@sluice/api';
+import type { AppDeployment, OrderBook, Workload } from '@sluice/api';
 import { Registry } from 'prom-client';
 import { expect, test } from 'vitest';
-import { registerResourceMetrics, resourceMetrics, type SluiceResource } from './resource-metrics.ts';
+import { registerResourceMetrics, resourceMetrics } from './resource-metrics.ts';
 
 const noneSevered = { severedByDeadline: 0, severedByNode: 0, unknown: 0, podsWithoutReport: 0 };
 const app = {
@@ -73,7 +73,7 @@ test('exports the ordering and the used fraction of a counter', async () => {
     metadata: { namespace: 'demo', name: 'ids' },
     spec: { ordering: 'Strict', counters: [{ name: 'default', start: 1, step: 1, max: 100 }] },
     status: { counters: [{ name: 'default', remaining: '25' }] },
-  } as unknown as SluiceResource;
+  } as unknown as Workload;
   const registry = new Registry();
   registerResourceMetrics(registry, () => [counter]);
   expect((await scrape(registry)).filter((line) => line.startsWith('sluice_counter'))).toEqual([
@@ -84,7 +84,7 @@ test('exports the ordering and the used fraction of a counter', async () => {
 
 test('a deleted resource leaves no series behind', async () => {
   const registry = new Registry();
-  let resources: SluiceResource[] = [app, book];
+  let resources: Workload[] = [app, book];
   registerResourceMetrics(registry, () => resources);
   await scrape(registry);
   resources = [book];

@@ -1,4 +1,4 @@
-import { type AppDeployment, type KindName, type OrderBook, releaseOf, type SequenceCounter } from '@sluice/api';
+import { type AppDeployment, type KindName, type OrderBook, releaseOf, type Workload } from '@sluice/api';
 import { defineMetrics } from '@sluice/runtime/telemetry';
 import { Gauge, type Registry } from 'prom-client';
 import {
@@ -12,8 +12,6 @@ import {
 
 // Exports the state of Sluice resources as gauges, read from their status at each scrape. Controllers keep no gauges of
 // their own, so the series of a deleted resource cannot be left behind.
-
-export type SluiceResource = AppDeployment | SequenceCounter | OrderBook;
 
 const identity = ['kind', 'namespace', 'name'] as const;
 
@@ -136,50 +134,42 @@ export const resourceMetrics = defineMetrics({
 
 type Key = keyof typeof resourceMetrics;
 type Sample = readonly [labels: Readonly<Record<string, string>>, value: number];
-type Sampler = (resource: SluiceResource) => readonly Sample[];
+type Sampler = (resource: Workload) => readonly Sample[];
 
 const conditionValues = { True: 1, False: 0, Unknown: -1 } as const;
 
-function identityOf({ kind, metadata }: SluiceResource) {
+function identityOf({ kind, metadata }: Workload) {
   return { kind, namespace: metadata.namespace ?? '', name: metadata.name };
 }
 
 /** Returns a sampler that reads one value from each resource. A value of undefined produces no series. */
-function each(read: (resource: SluiceResource) => number | undefined): Sampler {
+function each(read: (resource: Workload) => number | undefined): Sampler {
   return (resource) => samples(identityOf(resource), read(resource));
 }
 
 /** Like `each`, but samples only AppDeployments. */
 function eachApp(read: (app: AppDeployment) => number | undefined): Sampler {
-  return (resource) => (isApp(resource) ? samples(nameOf(resource), read(resource)) : []);
+  return (resource) => (is('AppDeployment', resource) ? samples(nameOf(resource), read(resource)) : []);
 }
 
 /** Like `each`, but samples only OrderBooks. */
 function eachBook(read: (book: OrderBook) => number | undefined): Sampler {
-  return (resource) => (isBook(resource) ? samples(nameOf(resource), read(resource)) : []);
+  return (resource) => (is('OrderBook', resource) ? samples(nameOf(resource), read(resource)) : []);
 }
 
 function samples(labels: Sample[0], value: number | undefined): Sample[] {
   return value === undefined ? [] : [[labels, value]];
 }
 
-function isApp(resource: SluiceResource): resource is AppDeployment {
-  return resource.kind === ('AppDeployment' satisfies KindName);
+function is<K extends KindName>(kind: K, resource: Workload): resource is Workload<K> {
+  return resource.kind === kind;
 }
 
-function isBook(resource: SluiceResource): resource is OrderBook {
-  return resource.kind === ('OrderBook' satisfies KindName);
+function versionOf(resource: Workload): string {
+  return is('AppDeployment', resource) ? releaseOf(resource).version : resource.spec.version;
 }
 
-function isCounter(resource: SluiceResource): resource is SequenceCounter {
-  return resource.kind === ('SequenceCounter' satisfies KindName);
-}
-
-function versionOf(resource: SluiceResource): string {
-  return isApp(resource) ? releaseOf(resource).version : resource.spec.version;
-}
-
-function nameOf({ metadata }: SluiceResource) {
+function nameOf({ metadata }: Workload) {
   return { namespace: metadata.namespace ?? '', name: metadata.name };
 }
 
@@ -198,7 +188,7 @@ const samplers: Readonly<Record<Key, Sampler>> = {
   ),
   updatedReplicas: eachApp(({ status }) => status?.updatedReplicas),
   versionReplicas: (resource) => {
-    if (!isApp(resource)) return [];
+    if (!is('AppDeployment', resource)) return [];
     // A change of configuration creates a second revision with the same version.
     const byVersion = Map.groupBy(resource.status?.revisions ?? [], ({ version }) => version);
     return [...byVersion].map(([version, revisions]) => [
@@ -209,12 +199,12 @@ const samplers: Readonly<Record<Key, Sampler>> = {
   drainingPods: eachApp(({ status }) => status?.drainingPods),
   drainingConnections: eachApp(({ status }) => status?.openConnections),
   rolloutStart: (resource) => {
-    const rollout = isApp(resource) ? resource.status?.lastRollout : undefined;
+    const rollout = is('AppDeployment', resource) ? resource.status?.lastRollout : undefined;
     return rollout ? [[{ ...nameOf(resource), version: rollout.to }, Date.parse(rollout.startTime) / 1000]] : [];
   },
   rolloutSeconds: eachApp(({ status }) => status?.lastRollout?.durationSeconds),
   rolloutConnections: (resource) => {
-    if (!isApp(resource)) return [];
+    if (!is('AppDeployment', resource)) return [];
     const {
       podsWithoutReport: _pods,
       notDrained: _others,
@@ -223,25 +213,25 @@ const samplers: Readonly<Record<Key, Sampler>> = {
     return Object.entries(outcomes).map(([outcome, count]) => [{ ...nameOf(resource), outcome }, count]);
   },
   memberReady: (resource) =>
-    isBook(resource)
+    is('OrderBook', resource)
       ? memberReadiness(resource).map(([member, ready]) => [{ ...nameOf(resource), member }, Number(ready)])
       : [],
   nodeSuspect: (resource) =>
-    isBook(resource)
+    is('OrderBook', resource)
       ? nodeSuspicion(resource).map(([node, isSuspect]) => [{ ...nameOf(resource), node }, Number(isSuspect)])
       : [],
   failureTolerance: eachBook(failureTolerance),
   backupDue: eachBook(backupDueSeconds),
   counterInfo: (resource) =>
-    isCounter(resource) ? [[{ ...nameOf(resource), ordering: resource.spec.ordering }, 1]] : [],
+    is('SequenceCounter', resource) ? [[{ ...nameOf(resource), ordering: resource.spec.ordering }, 1]] : [],
   counterUsed: (resource) =>
-    isCounter(resource)
+    is('SequenceCounter', resource)
       ? usedRatios(resource).map(([counter, ratio]) => [{ ...nameOf(resource), counter }, ratio])
       : [],
 };
 
 /** Registers the gauges. At each scrape, `read` must return the current resources of all namespaces. */
-export function registerResourceMetrics(registry: Registry, read: () => Iterable<SluiceResource>): void {
+export function registerResourceMetrics(registry: Registry, read: () => Iterable<Workload>): void {
   for (const key of Object.keys(resourceMetrics) as Key[]) {
     const { name, help, labels } = resourceMetrics[key];
     new Gauge({

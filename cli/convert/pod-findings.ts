@@ -3,13 +3,14 @@
  * rejection and is not part of the CLI, so convert.test.ts checks that both reject the same templates.
  */
 
+import { kindNames, slugOf } from '@sluice/api';
 import { drainAgent } from '@sluice/contract';
 import { DRAIN_NAME } from '@sluice/drain';
 import { error, type Finding, note, warning } from './findings.ts';
 import type { Container, Labels, PodSpec } from './inputs.ts';
 
 export const RESERVED_PREFIX = 'sluice.dev/';
-const reservedAppNames = ['app-deployment', 'sequence-counter', 'order-book', 'order-book-backup'];
+const reservedAppNames = [...kindNames.map(slugOf), 'order-book-backup'];
 
 export interface PodFacts {
   readonly metadata: { readonly labels?: Labels; readonly annotations?: Labels };

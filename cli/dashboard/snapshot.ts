@@ -1,4 +1,4 @@
-import type { KindName } from '@sluice/api';
+import { type KindName, kindNames } from '@sluice/api';
 import { type Clock, KubeApiError, type KubeClient } from '@sluice/runtime';
 import { isForbidden } from '../inventory/optional-reads.ts';
 import { listResources, type SluiceResource } from '../inventory/resources.ts';
@@ -7,7 +7,6 @@ import type { Assessment } from '../status/assess.ts';
 import type { Reader } from '../status/observe.ts';
 import { readAssessments } from '../status/read-assessments.ts';
 
-const KINDS: readonly KindName[] = ['AppDeployment', 'OrderBook', 'SequenceCounter'];
 /** Shorter than the client's default, so that the page soon reports an API server that hangs. */
 const TIMEOUT_MS = 5_000;
 const MIN_REUSE_MS = 1_000;
@@ -44,7 +43,7 @@ export interface Reading {
 export async function readSnapshot(reader: Reader, namespace: string): Promise<Snapshot> {
   const { clock } = reader;
   const client = withShortTimeout(reader.client);
-  const lists = await Promise.all(KINDS.map((kind) => listIfPermitted(client, namespace, kind)));
+  const lists = await Promise.all(kindNames.toSorted().map((kind) => listIfPermitted(client, namespace, kind)));
   const all = lists.flatMap(({ resources }) => resources);
   const { items, notChecked } = await readAssessments({ client, clock }, { namespace }, all);
   const entries = all.flatMap((resource, index) => (items[index] ? { resource, assessment: items[index] } : []));

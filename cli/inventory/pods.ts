@@ -1,4 +1,5 @@
 /** Relates pods and other children to the Sluice resources that they belong to. */
+import { kindNames, slugOf } from '@sluice/api';
 import { APP_LABEL, GATE_OF_LABEL } from '@sluice/contract';
 import { type KubeClient, type KubeObject, Pod } from '@sluice/runtime';
 
@@ -7,12 +8,7 @@ const INSTANCE_LABEL = 'app.kubernetes.io/instance';
 const BACKUP_APP = 'order-book-backup';
 
 /** The owner's kind, by the value of `NAME_LABEL`. */
-const ownerKinds: ReadonlyMap<string, string> = new Map([
-  ['app-deployment', 'AppDeployment'],
-  ['sequence-counter', 'SequenceCounter'],
-  ['order-book', 'OrderBook'],
-  [BACKUP_APP, 'OrderBook'],
-]);
+const ownerKinds = new Map<string, string>(kindNames.map((kind) => [slugOf(kind), kind])).set(BACKUP_APP, 'OrderBook');
 
 /** Selects the children of all resources, except for the pods of apps that set their own `NAME_LABEL`. */
 export const CHILD_SELECTOR = `${NAME_LABEL} in (${[...ownerKinds.keys()].join(',')})`;

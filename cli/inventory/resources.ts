@@ -1,23 +1,13 @@
 /** Finds the Sluice resources that a command line selects. */
-import {
-  type AppDeployment,
-  type Backup,
-  kinds,
-  namespacedKinds,
-  type OrderBook,
-  type SequenceCounter,
-} from '@sluice/api';
+import { kindNames, namespacedKinds, type ObjectOf } from '@sluice/api';
 import { KubeApiError, type KubeClient, type KubeObject, Pod } from '@sluice/runtime';
 import { UsageError } from '../plugin/errors.ts';
 import { formatReference, getNamed, parseReference, requireKind } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
 import { ownerOf } from './pods.ts';
 
-export type SluiceResource =
-  | (AppDeployment & { readonly kind: 'AppDeployment' })
-  | (SequenceCounter & { readonly kind: 'SequenceCounter' })
-  | (OrderBook & { readonly kind: 'OrderBook' })
-  | (Backup & { readonly kind: 'Backup' });
+type Kinds = typeof namespacedKinds;
+export type SluiceResource = { [K in keyof Kinds]: ObjectOf<Kinds[K]> & { readonly kind: K } }[keyof Kinds];
 
 export function referenceTo({ kind, metadata }: KubeObject): string {
   return formatReference(kind, metadata.name);
@@ -27,9 +17,9 @@ export function referenceTo({ kind, metadata }: KubeObject): string {
 export async function listResources(
   client: KubeClient,
   namespace: string,
-  kindNames: readonly string[] = Object.keys(kinds),
+  wanted: readonly string[] = kindNames,
 ): Promise<SluiceResource[]> {
-  const lists = kindNames.map(async (kind) => {
+  const lists = wanted.map(async (kind) => {
     try {
       return (await client.list(requireKind(kind).resource, { namespace })).items as SluiceResource[];
     } catch (error) {

@@ -1,5 +1,5 @@
-import type { KindName } from './kinds.ts';
 import type { TSchema as TypeBoxSchema } from './schema.ts';
+import type { KindName } from './workload-kinds.ts';
 
 /**
  * A schema whose keywords can be read by name.

@@ -17,6 +17,7 @@ import {
 import { schemaNode } from './schema-node.ts';
 import { commonStatus, label, labelSelector } from './shared-fields.ts';
 import { maintenance } from './upgrade-policy.ts';
+import { catalogKindNames } from './workload-kinds.ts';
 
 /** A FleetUpgrade that has halted continues when the value of this annotation changes. */
 export const RESUME_ANNOTATION = 'sluice.dev/resume';
@@ -25,8 +26,7 @@ export const MAX_SKIPPED_NAMES = 20;
 
 const MAX_CONCURRENT = 100;
 const MAX_WAVES = 10;
-const catalogKinds = ['OrderBook', 'SequenceCounter'] as const;
-const upgradableKinds = [...catalogKinds, 'AppDeployment'] as const;
+const upgradableKinds = [...catalogKindNames, 'AppDeployment'] as const;
 const skipReasons = [
   'Excluded',
   'Pinned',
@@ -67,7 +67,7 @@ const spec = object(
     kinds: listOf(
       choice('A kind of resource.', upgradableKinds),
       'Kinds of resources to upgrade. AppDeployment cannot be combined with the others.',
-      { min: 1, max: upgradableKinds.length, default: [...catalogKinds] },
+      { min: 1, max: upgradableKinds.length, default: ['OrderBook', 'SequenceCounter'] },
       { 'x-kubernetes-list-type': 'set' },
     ),
     namespaces: optional(

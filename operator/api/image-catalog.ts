@@ -2,6 +2,13 @@ import * as Type from 'typebox';
 import type { TValidationError } from 'typebox/error';
 import { Value } from 'typebox/value';
 import { parse } from 'yaml';
+import { type CatalogKindName, catalogKindNames } from './workload-kinds.ts';
+
+export type CatalogKey = Uncapitalize<CatalogKindName>;
+
+export function catalogKeyOf(kind: CatalogKindName): CatalogKey {
+  return (kind.charAt(0).toLowerCase() + kind.slice(1)) as CatalogKey;
+}
 
 const imageRef = Type.String({ minLength: 1, maxLength: 512, pattern: '^[A-Za-z0-9][A-Za-z0-9._:/@-]*$' });
 const byVersion = Type.Record(Type.String({ pattern: '^[0-9]+\\.[0-9]+\\.[0-9]+' }), imageRef, {
@@ -10,8 +17,10 @@ const byVersion = Type.Record(Type.String({ pattern: '^[0-9]+\\.[0-9]+\\.[0-9]+'
 });
 const secretName = Type.String({ maxLength: 253, pattern: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$' });
 const pullSecrets = Type.Array(Type.Object({ name: secretName }, { additionalProperties: false }), { maxItems: 16 });
+const keys = catalogKindNames.map(catalogKeyOf);
+const images = Object.fromEntries(keys.map((key) => [key, byVersion])) as Record<CatalogKey, typeof byVersion>;
 const schema = Type.Object(
-  { drain: imageRef, orderBook: byVersion, sequenceCounter: byVersion, imagePullSecrets: Type.Optional(pullSecrets) },
+  { drain: imageRef, ...images, imagePullSecrets: Type.Optional(pullSecrets) },
   { additionalProperties: false },
 );
 
@@ -28,7 +37,7 @@ export function parseImageCatalog(yaml: string): ImageCatalog {
   // An unknown field is reported twice. Skip the first error, which only says that the schema `false` forbids it.
   const fault = Value.Errors(schema, catalog).find(({ keyword }) => keyword !== 'boolean');
   throw new Error(
-    `image catalog: ${pathOf(fault) || 'the document'} is invalid (${fault?.message ?? 'unreadable'}); expected drain: <image>, orderBook and sequenceCounter as maps from a version such as 1.0.0 to an image, and optionally imagePullSecrets: [{name: <Secret>}]`,
+    `image catalog: ${pathOf(fault) || 'the document'} is invalid (${fault?.message ?? 'unreadable'}); expected drain: <image>, ${keys.join(' and ')} as maps from a version such as 1.0.0 to an image, and optionally imagePullSecrets: [{name: <Secret>}]`,
   );
 }
 

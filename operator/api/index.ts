@@ -17,8 +17,17 @@ export { conditionSeverity } from './condition-severity.ts';
 export { type TSchema, UNBUILT, type Unbuilt, unbuiltFields } from './deprecated.ts';
 export * from './fleet-upgrade.ts';
 export * from './image-catalog.ts';
-export { GROUP, type KindDefinition, MAX_NAME_LENGTH, type PrinterColumn, VERSION } from './kind.ts';
-export { allKinds, type KindName, kinds, namespacedKinds } from './kinds.ts';
+export {
+  GROUP,
+  type KindDefinition,
+  MAX_NAME_LENGTH,
+  type ObjectOf,
+  type PrinterColumn,
+  type Slug,
+  slugOf,
+  VERSION,
+} from './kind.ts';
+export { allKinds, namespacedKinds } from './kinds.ts';
 export * from './order-book.ts';
 export { type BackupPlace, backupSecretKeys } from './order-book-backup.ts';
 export { API_KEY_SECRET_KEY, type BalancesStatus } from './order-book-balances.ts';
@@ -36,3 +45,4 @@ export * from './sequence-counter.ts';
 export { AUTH_WAYS, type Auth, type Expose, type Exposed, type NetworkPolicySpec, type Tls } from './shared-fields.ts';
 export type { MaintenanceWindow } from './upgrade-policy.ts';
 export { MAX_HALTED_VERSIONS } from './upgrade-policy.ts';
+export * from './workload-kinds.ts';

@@ -30,6 +30,18 @@ export interface KindDefinition<T extends KubeObject = KubeObject> {
   readonly conditions: Readonly<Record<string, string>>;
 }
 
+export type ObjectOf<Definition> = Definition extends KindDefinition<infer T> ? T : never;
+
+type Hyphenated<Text> = Text extends `${infer First}${infer Rest}`
+  ? `${First extends Lowercase<First> ? First : `-${Lowercase<First>}`}${Hyphenated<Rest>}`
+  : '';
+export type Slug<Kind extends string> = Hyphenated<Uncapitalize<Kind>>;
+
+/** Returns `order-book` for OrderBook: the name of a kind's folders, image, container and `app.kubernetes.io/name`. */
+export function slugOf<Kind extends string>(kind: Kind): Slug<Kind> {
+  return kind.replaceAll(/\B[A-Z]/g, '-$&').toLowerCase() as Slug<Kind>;
+}
+
 /** Descriptions of the conditions that all kinds share. */
 export const commonConditions = {
   Accepted:

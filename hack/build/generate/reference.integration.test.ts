@@ -1,15 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type KindName, kinds } from '@sluice/api';
+import { kindNames, kinds, slugOf } from '@sluice/api';
 import { describe, expect, test } from 'vitest';
 import { referenceGenerator } from './reference.ts';
 
 const root = join(import.meta.dirname, '../../..');
-const folders: Record<KindName, string> = {
-  AppDeployment: 'app-deployment',
-  SequenceCounter: 'sequence-counter',
-  OrderBook: 'order-book',
-};
 
 /** The shared functions in operator/controllers that build conditions, and the types that each builds. */
 const shared = {
@@ -38,12 +33,12 @@ function conditionsSetBy(controller: string): string[] {
   return [...new Set([...own, ...called])].sort();
 }
 
-describe.each(Object.keys(folders) as KindName[])('%s', (kind) => {
+describe.each(kindNames)('%s', (kind) => {
   const page =
-    referenceGenerator.files().find(({ path }) => path === `docs/reference/${folders[kind]}.md`)?.content ?? '';
+    referenceGenerator.files().find(({ path }) => path === `docs/reference/${slugOf(kind)}.md`)?.content ?? '';
 
   test('lists the conditions that its controller sets', () => {
-    expect(Object.keys(kinds[kind].conditions).sort()).toEqual(conditionsSetBy(folders[kind]));
+    expect(Object.keys(kinds[kind].conditions).sort()).toEqual(conditionsSetBy(slugOf(kind)));
     for (const type of Object.keys(kinds[kind].conditions)) expect(page).toContain(`| \`${type}\` |`);
   });
 

@@ -1,4 +1,4 @@
-import { allKinds, type KindDefinition, RULES, type Rule, type SchemaNode } from '@sluice/api';
+import { allKinds, type KindDefinition, RULES, type Rule, type SchemaNode, slugOf } from '@sluice/api';
 import { apiVersionOf } from '../../../operator/runtime/kube/object.ts';
 import { isScalable } from './crd.ts';
 import type { GeneratedFile, Generator } from './generator.ts';
@@ -7,14 +7,6 @@ import { orderBookApiPage } from './order-book-api.ts';
 import { runtimePages } from './runtime-pages.ts';
 import { samples } from './samples.ts';
 import { mandatoryFields } from './schema-descriptions.ts';
-
-const pages: Record<keyof typeof allKinds, string> = {
-  AppDeployment: 'app-deployment',
-  SequenceCounter: 'sequence-counter',
-  OrderBook: 'order-book',
-  Backup: 'backup',
-  FleetUpgrade: 'fleet-upgrade',
-};
 
 export const referenceGenerator: Generator = {
   name: 'reference',
@@ -73,7 +65,7 @@ function referencePage(kind: KindDefinition): GeneratedFile {
     ),
     '',
   ];
-  return { path: `docs/reference/${pages[resource.kind as keyof typeof allKinds]}.md`, content: lines.join('\n') };
+  return { path: `docs/reference/${slugOf(resource.kind)}.md`, content: lines.join('\n') };
 }
 
 function sampleLinks(kind: string): string {

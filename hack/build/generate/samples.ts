@@ -1,11 +1,4 @@
-import {
-  type AppDeploymentSpec,
-  allKinds,
-  type BackupSpec,
-  type FleetUpgradeSpec,
-  type OrderBookSpec,
-  type SequenceCounterSpec,
-} from '@sluice/api';
+import { allKinds, type ObjectOf } from '@sluice/api';
 import { Document, isMap, isScalar, stringify } from 'yaml';
 import { apiVersionOf } from '../../../operator/runtime/kube/object.ts';
 import type { GeneratedFile, Generator } from './generator.ts';
@@ -17,15 +10,8 @@ type Written<T> = T extends readonly (infer U)[]
     ? { readonly [K in keyof T]?: Written<T[K]> }
     : T;
 
-interface Specs {
-  AppDeployment: AppDeploymentSpec;
-  SequenceCounter: SequenceCounterSpec;
-  OrderBook: OrderBookSpec;
-  Backup: BackupSpec;
-  FleetUpgrade: FleetUpgradeSpec;
-}
-
-type KindName = keyof Specs;
+type KindName = keyof typeof allKinds;
+type Specs = { [K in KindName]: ObjectOf<(typeof allKinds)[K]>['spec'] };
 
 interface Sample<K extends KindName = KindName> {
   readonly file: string;
@@ -51,7 +37,7 @@ const spotSymbols = [
 const journal = { type: 'Replicated' } as const;
 
 /** Returns the same spec as workloads/<name>/app.yaml, which `./deploy-apps` rolls out. */
-const sampleApp = (name: 'go-app' | 'node-app', request: string, limit: string): Written<AppDeploymentSpec> => ({
+const sampleApp = (name: 'go-app' | 'node-app', request: string, limit: string): Written<Specs['AppDeployment']> => ({
   version: '1.0.0',
   image: `sluice/${name}:1.0.0`,
   replicas: 3,

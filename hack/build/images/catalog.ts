@@ -1,9 +1,9 @@
-import type { ImageCatalog } from '@sluice/api';
+import { catalogKindNames, type ImageCatalog, slugOf } from '@sluice/api';
 import { stringify } from 'yaml';
 import { defaultVersion } from './build.ts';
 
 /** The images that the operator runs in users' namespaces. */
-export const catalogImages = ['drain', 'order-book', 'sequence-counter'] as const;
+export const catalogImages = ['drain', ...catalogKindNames.map(slugOf)] as const;
 
 /** Images of additional versions, by version. */
 export interface LaterVersions {

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
+import { catalogKindNames, slugOf } from '@sluice/api';
 import { attempt, run } from '../../local/cluster/command.ts';
 import { goEnvironment, goModules } from '../../local/cluster/from-source/go-programs.ts';
 import { bundles, type ContextFile, goBinary, writeContents } from './contents.ts';
@@ -22,7 +23,7 @@ import { writeThirdParty } from './third-party.ts';
 const root = resolve(import.meta.dirname, '../../..');
 
 /** The images that an installation of Sluice runs. */
-export const releaseImages = ['operator', 'order-book', 'sequence-counter', 'drain', 'trade-history'] as const;
+export const releaseImages = ['operator', ...catalogKindNames.map(slugOf), 'drain', 'trade-history'] as const;
 
 export interface MultiPlatformOptions {
   /** The tag, and the value of the VERSION build argument. */

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
+import { catalogKeyOf, catalogKindNames } from '@sluice/api';
 import { parse, parseDocument, stringify } from 'yaml';
 import { attempt, outputTail, run } from '../../local/cluster/command.ts';
 import { exchangeChartDirectory } from '../chart/exchange.ts';
@@ -31,8 +32,9 @@ const transport = ({ plainHttp }: Registry): string[] => (plainHttp ? ['--plain-
 
 /** Returns the versions in the chart's image catalog other than `version`. */
 export async function earlierVersions(version: string): Promise<string[]> {
-  const { orderBook, sequenceCounter } = parse(await readFile(join(chartDirectory, 'files/catalog.yaml'), 'utf8'));
-  return Object.keys({ ...orderBook, ...sequenceCounter }).filter((other) => other !== version);
+  const catalog = parse(await readFile(join(chartDirectory, 'files/catalog.yaml'), 'utf8'));
+  const versions = catalogKindNames.flatMap((kind) => Object.keys(catalog[catalogKeyOf(kind)] ?? {}));
+  return [...new Set(versions)].filter((other) => other !== version);
 }
 
 /**

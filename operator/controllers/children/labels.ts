@@ -1,3 +1,4 @@
+import { type KindName, kindNames, type Slug, slugOf } from '@sluice/api';
 import {
   controllerOf,
   controllerReference,
@@ -11,7 +12,7 @@ import {
 } from '@sluice/runtime';
 
 /** The value of `app.kubernetes.io/name` on all objects that belong to resources of one kind. */
-export type AppName = 'app-deployment' | 'sequence-counter' | 'order-book' | 'order-book-backup';
+export type AppName = Slug<KindName> | 'order-book-backup';
 
 const NAME_LABEL = 'app.kubernetes.io/name';
 const INSTANCE_LABEL = 'app.kubernetes.io/instance';
@@ -20,11 +21,7 @@ export const OUR_PREFIX = 'sluice.dev/';
 /** The label on every object that the operator creates. It is never part of a pod selector. */
 export const managedByLabel = { 'app.kubernetes.io/managed-by': 'sluice' } as const;
 
-const kindOfApp: ReadonlyMap<string, string> = new Map<AppName, string>([
-  ['app-deployment', 'AppDeployment'],
-  ['sequence-counter', 'SequenceCounter'],
-  ['order-book', 'OrderBook'],
-]);
+const kindOfApp = new Map<string, string>(kindNames.map((kind) => [slugOf(kind), kind]));
 
 /**
  * Returns the Sluice resource that an object's labels identify as its owner, if the object has no controller reference.

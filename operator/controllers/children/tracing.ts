@@ -1,7 +1,7 @@
-import type { OrderBook, SequenceCounter } from '@sluice/api';
+import type { CatalogKindName, Workload } from '@sluice/api';
 
 /** Translates `spec.tracing` into OpenTelemetry's standard environment variables. */
-export function tracingEnvironment({ metadata, spec }: OrderBook | SequenceCounter): { name: string; value: string }[] {
+export function tracingEnvironment({ metadata, spec }: Workload<CatalogKindName>): { name: string; value: string }[] {
   if (spec.tracing === undefined) return [];
   const { endpoint, samplingRatio = '0.01', parentBased = true } = spec.tracing;
   return [

@@ -1,3 +1,4 @@
+import { catalogKindNames, slugOf } from '@sluice/api';
 import type { StatefulSet } from '@sluice/runtime';
 import type { PodTemplate } from './pod-settings.ts';
 
@@ -7,9 +8,9 @@ import type { PodTemplate } from './pod-settings.ts';
 type Container = NonNullable<PodTemplate['spec']>['containers'][number];
 
 const IMAGE_ANNOTATION = 'sluice.dev/image';
-const WORKLOAD_CONTAINERS = ['order-book', 'sequence-counter'];
+const WORKLOAD_CONTAINERS: readonly string[] = catalogKindNames.map(slugOf);
 
-/** Returns the container that runs the order book or the counter. */
+/** Returns the container that runs the image from the catalog. */
 export function workloadContainer(statefulSet: StatefulSet | undefined): Container | undefined {
   const containers = statefulSet?.spec?.template.spec?.containers;
   return containers?.find(({ name }) => WORKLOAD_CONTAINERS.includes(name)) ?? containers?.[0];

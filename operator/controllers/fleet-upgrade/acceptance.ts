@@ -1,4 +1,4 @@
-import { type FleetUpgrade, repositoryOf } from '@sluice/api';
+import { catalogKeyOf, type FleetUpgrade, repositoryOf } from '@sluice/api';
 import type { Rejection } from '../framework/acceptance.ts';
 import { timeZoneRejection } from '../framework/maintenance-windows.ts';
 import type { Catalog, Observed } from './observe.ts';
@@ -17,10 +17,11 @@ export function rejectionOf(observed: Observed, targets: Targets): Rejection | u
 }
 
 function unknownVersion({ spec: { kinds, version } }: FleetUpgrade, catalog: Catalog): Rejection | undefined {
-  const images = { OrderBook: catalog.orderBook, SequenceCounter: catalog.sequenceCounter };
-  const kind = kinds.filter((one) => one !== 'AppDeployment').find((one) => !Object.hasOwn(images[one], version));
+  const kind = kinds
+    .filter((one) => one !== 'AppDeployment')
+    .find((one) => !Object.hasOwn(catalog[catalogKeyOf(one)], version));
   if (kind === undefined) return undefined;
-  const known = Object.keys(images[kind]).toSorted().join(', ');
+  const known = Object.keys(catalog[catalogKeyOf(kind)]).toSorted().join(', ');
   return {
     reason: 'UnknownVersion',
     message: `The operator's image catalog has no ${kind} version ${version}, only ${known}. Add the version, or remove ${kind} from spec.kinds.`,

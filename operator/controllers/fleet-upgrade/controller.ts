@@ -1,4 +1,4 @@
-import { AppDeployment, FleetUpgrade, type FleetUpgradeStatus, OrderBook, SequenceCounter } from '@sluice/api';
+import { FleetUpgrade, type FleetUpgradeStatus, workloadResources } from '@sluice/api';
 import { type Controller, controller } from '@sluice/runtime';
 import { type Kind, reconcileKind } from '../framework/reconcile-kind.ts';
 import { type Catalog, type Observed, observe } from './observe.ts';
@@ -12,10 +12,8 @@ export function fleetUpgradeController({ catalog }: { readonly catalog: Catalog 
     plan,
     perform: async () => {},
   };
-  return controller(FleetUpgrade)
-    .watches(AppDeployment, () => [])
-    .watches(OrderBook, () => [])
-    .watches(SequenceCounter, () => [])
+  return workloadResources
+    .reduce((builder, resource) => builder.watches(resource, () => []), controller(FleetUpgrade))
     .concurrency(1)
     .reconcile(reconcileKind(kind, new Set()));
 }

@@ -1,15 +1,22 @@
-import { AppDeployment, type FleetUpgrade, type ImageCatalog, OrderBook, SequenceCounter } from '@sluice/api';
+import {
+  AppDeployment,
+  type CatalogKey,
+  catalogKindNames,
+  type FleetUpgrade,
+  type ImageCatalog,
+  kinds,
+} from '@sluice/api';
 import { isQuarantined, type ReconcileContext } from '@sluice/runtime';
 import { type FleetMember, unfinishedUpgrades } from '../framework/fleet-permit.ts';
 
-export type Catalog = Pick<ImageCatalog, 'orderBook' | 'sequenceCounter'>;
+export type Catalog = Pick<ImageCatalog, CatalogKey>;
 
 /** All inputs of the plan for a FleetUpgrade. */
 export interface Observed {
   readonly upgrade: FleetUpgrade;
   /** The other FleetUpgrades that have not completed. */
   readonly others: readonly FleetUpgrade[];
-  /** The applications of all namespaces if the upgrade has an image, and otherwise their order books and counters. */
+  /** The applications of all namespaces if the upgrade has an image, and otherwise the resources of the catalog's kinds. */
   readonly resources: readonly FleetMember[];
   readonly catalog: Catalog;
 }
@@ -17,7 +24,7 @@ export interface Observed {
 export function observe(ctx: ReconcileContext, upgrade: FleetUpgrade, catalog: Catalog): Observed {
   const all: readonly FleetMember[] =
     upgrade.spec.image === undefined
-      ? [...ctx.cache.list(OrderBook, ''), ...ctx.cache.list(SequenceCounter, '')]
+      ? catalogKindNames.flatMap((kind) => ctx.cache.list<FleetMember>(kinds[kind].resource, ''))
       : ctx.cache.list(AppDeployment, '');
   return {
     upgrade,

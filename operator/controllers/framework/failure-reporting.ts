@@ -1,4 +1,4 @@
-import { AppDeployment, OrderBook, SequenceCounter } from '@sluice/api';
+import { workloadResources } from '@sluice/api';
 import {
   type Conditioned,
   defaultPlanSettings,
@@ -25,13 +25,10 @@ import { isRestoredChild } from './restored-children.ts';
 // Handles failed reconciles for all kinds. A failure is reported in a condition, unless it is transient and the status
 // could not be written anyway, as during an API server outage.
 
-/**
- * The settings for executing any plan. The three kinds in `rivals` can conflict, because their children have the same
- * names.
- */
+/** The settings for executing any plan. The `rivals` can conflict, because their children have the same names. */
 export const planSettings = {
   ...defaultPlanSettings,
-  rivals: [AppDeployment, SequenceCounter, OrderBook],
+  rivals: workloadResources,
   willAdopt: isRestoredChild,
 } satisfies PlanSettings;
 

@@ -1,4 +1,4 @@
-import { type AppDeployment, FleetUpgrade, type OrderBook, type SequenceCounter } from '@sluice/api';
+import { type AppDeployment, type CatalogKindName, FleetUpgrade, type Workload } from '@sluice/api';
 import {
   type ControllerBuilder,
   isQuarantined,
@@ -14,7 +14,7 @@ import type { Maintenance } from './maintenance-windows.ts';
 // A FleetUpgrade writes only its own status. The controller of a resource finds it in `status.active`, and changes the version.
 
 /** A resource that can follow a release channel. */
-export type Upgradable = OrderBook | SequenceCounter;
+export type Upgradable = Workload<CatalogKindName>;
 
 /** A resource that a FleetUpgrade can select. */
 export type FleetMember = Upgradable | AppDeployment;

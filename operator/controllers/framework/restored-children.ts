@@ -1,3 +1,4 @@
+import type { KindName } from '@sluice/api';
 import {
   ConfigMap,
   Deployment,
@@ -64,7 +65,7 @@ const childNames: Readonly<Record<string, readonly ChildNames[]>> = {
     [Service, /^(-leader|-members|-read)?$/],
     [Lease, /^-(\d|leader|backup)$/],
   ],
-};
+} satisfies Record<KindName, readonly ChildNames[]>;
 
 /**
  * Whether `object` was written by the operator for a resource with the kind and name of `primary`, and has no owner. The labels,

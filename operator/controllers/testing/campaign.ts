@@ -1,15 +1,14 @@
-import { type KindName, kinds } from '@sluice/api';
+import { type KindName, kindNames } from '@sluice/api';
 import { baselineOf, converges, type Played, type Verdict } from '@sluice/runtime/testing';
 import { hostileScenarioOf, scenarioOf } from './scenarios/kinds-under-test.ts';
 
-const names = Object.keys(kinds) as KindName[];
 /** Number of consecutive seeds that run the same scenario and share its fault-free baseline run. */
 const RUNS_PER_SCENARIO = 10;
 
 /** Returns the scenario that a seed runs. */
 export function scenarioOfSeed(seed: number): { readonly kind: KindName; readonly number: number } {
   const block = Math.floor(seed / RUNS_PER_SCENARIO);
-  return { kind: names[block % names.length] ?? 'AppDeployment', number: Math.floor(block / names.length) };
+  return { kind: kindNames[block % kindNames.length] ?? 'AppDeployment', number: Math.floor(block / kindNames.length) };
 }
 
 /**
@@ -21,7 +20,7 @@ function isHostile(seed: number): boolean {
 }
 
 /** Returns the first `count` seeds, starting at `first`, whose scenario tests one of the `wanted` kinds. */
-export function seedsFrom(first: number, count: number, wanted: readonly KindName[] = names): number[] {
+export function seedsFrom(first: number, count: number, wanted: readonly KindName[] = kindNames): number[] {
   const seeds: number[] = [];
   for (let seed = first; seeds.length < count; seed++) {
     if (wanted.includes(scenarioOfSeed(seed).kind)) seeds.push(seed);

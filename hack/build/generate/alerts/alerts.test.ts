@@ -6,7 +6,7 @@ import { dashboards } from '../dashboards/index.ts';
 import { probeMetrics } from '../dashboards/probe-metrics.ts';
 import { registeredMetrics } from '../metrics-page.ts';
 import { alertGroups, alerts, runbookCommand } from './index.ts';
-import { dashboardUids, ruleGroups } from './rules.ts';
+import { ruleGroups, subjectDashboards } from './rules.ts';
 import { ruleSelectors } from './selectors.ts';
 import { clusters } from './testing/scenarios.ts';
 import { containerMetrics } from './usage.ts';
@@ -44,7 +44,7 @@ test('every alert has a unique name, and a scenario in which it fires', () => {
 });
 
 test('alerts link to dashboards that exist', () => {
-  expect(dashboards.map(({ uid }) => uid)).toEqual(expect.arrayContaining(Object.values(dashboardUids)));
+  expect(dashboards).toEqual(expect.arrayContaining(Object.values(subjectDashboards)));
 });
 
 test.for(alerts)('every variable in the runbook of $name is a label or is explained', ({ name, subject, runbook }) => {

@@ -1,11 +1,12 @@
+import { catalogKindNames } from '@sluice/api';
 import { certificateMetrics } from '../../../../workloads/kit/metrics.ts';
 import type { Alert, RecordingRule, Runbook } from './alert.ts';
-import { acrossPods, ofPodsOf, statefulKinds } from './expressions.ts';
+import { acrossPods, ofPodsOf } from './expressions.ts';
 import { logs, status } from './steps.ts';
 
 const EXPIRY = 'sluice:certificate_expiry_timestamp_seconds:min';
 
-export const certificateRecords: readonly RecordingRule[] = statefulKinds.map((kind) => ({
+export const certificateRecords: readonly RecordingRule[] = catalogKindNames.map((kind) => ({
   record: EXPIRY,
   labels: { kind },
   expr: acrossPods('min', ofPodsOf(kind, certificateMetrics.expires.name)),

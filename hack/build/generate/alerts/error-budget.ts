@@ -1,7 +1,8 @@
+import { catalogKindNames } from '@sluice/api';
 import { resourceMetrics } from '../../../../operator/resource-metrics.ts';
 import { serviceMetrics } from '../../../../workloads/kit/metrics.ts';
 import type { Alert, RecordingRule, Runbook } from './alert.ts';
-import { acrossPods, copyLabel, ofPodsOf, RESOURCE, select, state, statefulKinds } from './expressions.ts';
+import { acrossPods, copyLabel, ofPodsOf, RESOURCE, select, state } from './expressions.ts';
 import { logs, status, undoRollout } from './steps.ts';
 
 /** The fraction of HTTP requests that must not fail. The Helm chart replaces the expression of this record. */
@@ -27,7 +28,7 @@ function rateRecords(record: string, where: { readonly code?: string }): Recordi
   const apps = state(resourceMetrics.active, { kind: '="AppDeployment"' });
   return [
     { record, labels: { kind: 'AppDeployment' }, expr: `${preferred}\nor (${fallback} and ${apps})` },
-    ...statefulKinds.map((kind) => ({ record, labels: { kind }, expr: acrossPods('sum', ofPodsOf(kind, rate())) })),
+    ...catalogKindNames.map((kind) => ({ record, labels: { kind }, expr: acrossPods('sum', ofPodsOf(kind, rate())) })),
   ];
 }
 

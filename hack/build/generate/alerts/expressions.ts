@@ -1,4 +1,4 @@
-import type { KindName } from '@sluice/api';
+import type { CatalogKindName, KindName } from '@sluice/api';
 import type { MetricDefinition } from '@sluice/runtime/telemetry';
 import { resourceMetrics } from '../../../../operator/resource-metrics.ts';
 import { orderBookMetrics } from '../../../../workloads/order-book/metrics.ts';
@@ -55,10 +55,8 @@ export function ofBackupPod(series: string): string {
   return `max by (${RESOURCE}) (${copyLabel(series, 'pod', 'name', '(.+)-backup-0')})`;
 }
 
-export const statefulKinds = ['OrderBook', 'SequenceCounter'] as const;
-
 /** Restricts series with a generic name to the pods of one kind, which are recognized by a metric of their own. */
-export function ofPodsOf(kind: (typeof statefulKinds)[number], series: string): string {
-  const { name } = kind === 'OrderBook' ? orderBookMetrics.leads : counterMetrics.holds;
+export function ofPodsOf(kind: CatalogKindName, series: string): string {
+  const { name } = { OrderBook: orderBookMetrics.leads, SequenceCounter: counterMetrics.holds }[kind];
   return `${series} and on (cluster, namespace, pod) ${name}`;
 }

@@ -1,8 +1,7 @@
-import { appDeploymentDashboard } from '../dashboards/app-deployment.ts';
+import { kindNames } from '@sluice/api';
 import { fleetDashboard } from '../dashboards/fleet.ts';
+import { kindDashboards } from '../dashboards/kind-dashboards.ts';
 import { operatorDashboard } from '../dashboards/operator.ts';
-import { orderBookDashboard } from '../dashboards/order-book.ts';
-import { sequenceCounterDashboard } from '../dashboards/sequence-counter.ts';
 import { type Alert, type RecordingRule, severities } from './alert.ts';
 import { alertGroups } from './index.ts';
 
@@ -22,15 +21,8 @@ export interface RuleGroup {
   readonly rules: readonly (RecordingRule | AlertingRule)[];
 }
 
-export const dashboardUids = {
-  AppDeployment: appDeploymentDashboard.uid,
-  OrderBook: orderBookDashboard.uid,
-  SequenceCounter: sequenceCounterDashboard.uid,
-  Node: fleetDashboard.uid,
-  Operator: operatorDashboard.uid,
-} as const;
-
-const kinds = ['AppDeployment', 'OrderBook', 'SequenceCounter'] as const;
+export const subjectDashboards = { ...kindDashboards, Node: fleetDashboard, Operator: operatorDashboard };
+const kinds = kindNames.toSorted();
 
 /** Returns the groups of a Prometheus rule file. Links are relative to Grafana and to the repository. */
 export function ruleGroups(): RuleGroup[] {
@@ -77,10 +69,10 @@ function description({ subject, part, runbook }: Alert): string {
 function dashboardUrl({ subject }: Alert): string {
   const cluster = (separator: string): string =>
     `{{ with $labels.cluster }}${separator}var-cluster={{ urlquery . }}{{ end }}`;
-  if (subject === 'Node' || subject === 'Operator') return `/d/${dashboardUids[subject]}${cluster('?')}`;
+  if (subject === 'Node' || subject === 'Operator') return `/d/${subjectDashboards[subject].uid}${cluster('?')}`;
   const uid =
     subject === 'Resource'
-      ? kinds.map((kind) => `{{ if eq $labels.kind "${kind}" }}${dashboardUids[kind]}{{ end }}`).join('')
-      : dashboardUids[subject];
+      ? kinds.map((kind) => `{{ if eq $labels.kind "${kind}" }}${subjectDashboards[kind].uid}{{ end }}`).join('')
+      : subjectDashboards[subject].uid;
   return `/d/${uid}?var-namespace=${label('namespace')}&var-name=${label('name')}${cluster('&')}`;
 }

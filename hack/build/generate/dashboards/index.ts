@@ -1,11 +1,9 @@
-import { appDeploymentDashboard } from './app-deployment.ts';
 import type { DashboardDefinition, Need } from './dashboard.ts';
 import { fleetDashboard } from './fleet.ts';
+import { kindDashboards } from './kind-dashboards.ts';
 import { namespaceDashboard } from './namespace.ts';
 import { operatorDashboard } from './operator.ts';
-import { orderBookDashboard } from './order-book.ts';
 import type { Scope } from './promql.ts';
-import { sequenceCounterDashboard } from './sequence-counter.ts';
 
 export const overviewDashboards: readonly DashboardDefinition[] = [
   fleetDashboard,
@@ -13,11 +11,7 @@ export const overviewDashboards: readonly DashboardDefinition[] = [
   operatorDashboard,
 ];
 
-export const detailDashboards: readonly DashboardDefinition[] = [
-  appDeploymentDashboard,
-  sequenceCounterDashboard,
-  orderBookDashboard,
-];
+export const detailDashboards: readonly DashboardDefinition[] = Object.values(kindDashboards);
 
 export const dashboards: readonly DashboardDefinition[] = [...overviewDashboards, ...detailDashboards];
 

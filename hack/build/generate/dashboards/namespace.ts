@@ -1,21 +1,19 @@
-import type { KindName } from '@sluice/api';
+import { type KindName, kindNames } from '@sluice/api';
 import { allAnnotations } from './annotations.ts';
-import { appDeploymentDashboard } from './app-deployment.ts';
 import type { DashboardDefinition, Panel } from './dashboard.ts';
-import { orderBookDashboard } from './order-book.ts';
+import { kindDashboards } from './kind-dashboards.ts';
 import { dataRow, NAMESPACE_UID, problemsRow, summaryPanels, usageRow } from './overview-rows.ts';
 import { readiness, resourceValues } from './parts.ts';
 import { aggregate } from './promql.ts';
-import { sequenceCounterDashboard } from './sequence-counter.ts';
 
-function resourceTable(kind: KindName, { uid }: DashboardDefinition): Panel {
+function resourceTable(kind: KindName): Panel {
   const query = aggregate('min', ['cluster', 'namespace', 'name'], readiness(kind));
   return {
     kind: 'table',
     title: `${kind} status`,
     description: `Readiness of each ${kind}. Select a name to open its dashboard.`,
     labels: { name: 'Name', namespace: 'Namespace' },
-    link: { label: 'name', uid },
+    link: { label: 'name', uid: kindDashboards[kind].uid },
     series: [{ query, legend: 'State', format: 'readiness' }],
   };
 }
@@ -30,14 +28,7 @@ export const namespaceDashboard: DashboardDefinition = {
   rows: [
     { title: 'Overview', panels: summaryPanels },
     problemsRow,
-    {
-      title: 'Resources',
-      panels: [
-        resourceTable('AppDeployment', appDeploymentDashboard),
-        resourceTable('SequenceCounter', sequenceCounterDashboard),
-        resourceTable('OrderBook', orderBookDashboard),
-      ],
-    },
+    { title: 'Resources', panels: kindNames.map(resourceTable) },
     usageRow(['namespace', 'name']),
     dataRow(),
   ],

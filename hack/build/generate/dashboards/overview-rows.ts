@@ -1,5 +1,5 @@
 // The rows and panels that the fleet and namespace dashboards share.
-import { type KindName, kinds } from '@sluice/api';
+import { kindNames } from '@sluice/api';
 import { resourceMetrics } from '../../../../operator/resource-metrics.ts';
 import { serviceMetrics } from '../../../../workloads/kit/metrics.ts';
 import { backupMetrics } from '../../../../workloads/order-book/backup/metrics.ts';
@@ -48,7 +48,7 @@ export function notReady(by: readonly TargetLabel[]): Query {
 }
 
 export const summaryPanels: readonly Panel[] = [
-  ...(Object.keys(kinds) as KindName[]).map(resourceCount),
+  ...kindNames.map(resourceCount),
   number(
     'Stopped',
     'Resources that are hibernated, on standby, scaled to zero or being deleted.',

@@ -1,4 +1,4 @@
-import type { AppDeployment } from '@sluice/api';
+import { type AppDeployment, kindNames, slugOf } from '@sluice/api';
 import { REVISION_LABEL } from '@sluice/contract';
 import { managedByLabel, OUR_PREFIX } from '../../children/labels.ts';
 import { appLabels, podSelector } from '../names.ts';
@@ -10,7 +10,7 @@ const NAME_LABEL = 'app.kubernetes.io/name';
 const INSTANCE_LABEL = 'app.kubernetes.io/instance';
 const TEMPLATE_HASH_LABEL = 'pod-template-hash';
 /** The values of `app.kubernetes.io/name` by which Services and NetworkPolicies select Sluice's own pods. */
-const reservedNames = ['app-deployment', 'sequence-counter', 'order-book', 'order-book-backup'];
+const reservedNames = [...kindNames.map(slugOf), 'order-book-backup'];
 
 /** Returns the labels of a revision's pods. The template's labels replace the operator's `app.kubernetes.io` labels. */
 export function podLabelsOf(name: string, { template, version }: Spec, selector: Labels): Record<string, string> {

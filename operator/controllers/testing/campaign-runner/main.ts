@@ -6,7 +6,7 @@
  */
 import { fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
-import { type KindName, kinds } from '@sluice/api';
+import { type KindName, kindNames } from '@sluice/api';
 import { systemClock } from '@sluice/runtime';
 import type { Verdict } from '@sluice/runtime/testing';
 import { createScreen } from '../../../../cli/screen/screen.ts';
@@ -68,7 +68,7 @@ function work(seeds: number[], isLifecycle: boolean, onResult: (verdict: Verdict
 }
 
 try {
-  const { runs, first, seed, wanted } = readRequest(process.env, Object.keys(kinds) as KindName[]);
+  const { runs, first, seed, wanted } = readRequest(process.env, kindNames);
   process.exitCode = seed === undefined ? await campaign(first, runs, wanted) : await replay(seed, wanted.length === 0);
 } catch (error) {
   if (!(error instanceof UsageError)) throw error;

@@ -1,4 +1,4 @@
-import { type KindName, kinds } from '@sluice/api';
+import { kindNames } from '@sluice/api';
 import { expect, test } from 'vitest';
 import { fieldChanges } from './field-changes.ts';
 import { maximalSpecs } from './kinds-under-test.ts';
@@ -15,7 +15,7 @@ test('every mutable field is found, and immutable fields are skipped', () => {
 });
 
 test('every field of every kind gets a different value', () => {
-  for (const kind of Object.keys(kinds) as KindName[]) {
+  for (const kind of kindNames) {
     const changes = fieldChanges(kind, maximalSpecs[kind]);
     expect(changes.length).toBeGreaterThan(40);
     for (const { path, set } of changes) expect(set({}), `${kind} ${path}`).not.toEqual({});

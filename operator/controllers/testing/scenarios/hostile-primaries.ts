@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type KindName, kinds } from '@sluice/api';
+import { type KindName, kindNames, kinds } from '@sluice/api';
 import { controllerOf, type KubeObject, Pod, Service } from '@sluice/runtime';
 import { pick, type Scenario, type Simulator, type Stage, type UserAction, type Write } from '@sluice/runtime/testing';
 import { goodSpecs, type Poison, poisons } from './poisons.ts';
@@ -11,7 +11,6 @@ type Action = UserAction<Simulator>;
 type Act = Omit<Action, 'until'>;
 
 const foreignName = 'hostile';
-const kindNames = Object.keys(kinds) as KindName[];
 const { namespace, name: subjectName } = subjectKey;
 /** The Service names that the resource under test may use, depending on its kind. */
 const takenNames = ['', '-leader', '-members', '-peers'].map((end) => `${subjectName}${end}`);
