@@ -13,11 +13,11 @@ test('make test with only Node.js runs the unit tests and the real order book an
 
 test('the summary names the stages that did not run, and each remedy once', () => {
   expect(describeBlocked(selectStages(stages('node', 'short'), onlyNode)).join('\n')).toBe(`
-These stages did not run: go-drain, go-log, go-app, github, integration, seeded-bugs, e2e. To enable them:
+These stages did not run: go-drain, go-log, go-app, github, integration, e2e. To enable them:
   - install Go
-    Needed by: go-drain, go-log, go-app, github, integration, seeded-bugs, e2e
+    Needed by: go-drain, go-log, go-app, github, integration, e2e
   - install Python
-    Needed by: integration, seeded-bugs
+    Needed by: integration
   - install Docker
     Needed by: e2e`);
 });
@@ -29,9 +29,9 @@ test('a host with every prerequisite runs every stage', () => {
   expect(describeBlocked(selection)).toEqual([]);
 });
 
-test('macOS leaves out the Go programs that compile only on Linux', () => {
+test('macOS leaves out the stages that run only on Linux', () => {
   expect(selectStages(stages('node', 'short'), {}, 'darwin').remedies).toEqual([
-    '  - Linux is required, but this is darwin: use a virtual machine\n    Needed by: go-drain, go-log',
+    '  - Linux is required, but this is darwin: use a virtual machine\n    Needed by: go-drain, go-log, seeded-bugs',
   ]);
 });
 

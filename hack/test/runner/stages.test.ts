@@ -7,41 +7,8 @@ import { STANDALONE_TESTS } from '../standalone-tests.ts';
 import { parseTier } from '../tier.ts';
 import { sources, stages, withApiServer } from './stages.ts';
 
-const short = stages('node', 'short');
 const long = stages('node', 'long');
 const projects = ((config.test?.projects ?? []) as { test: TestUserConfig }[]).map((project) => project.test);
-
-test('the long tier has every stage of the short tier, and the campaigns', () => {
-  const added = long.filter(({ name }) => !short.some((stage) => stage.name === name));
-  expect(added.map(({ name }) => name)).toEqual([
-    'model',
-    'campaign',
-    'fleet',
-    'book-logsim',
-    'fuzz',
-    'history',
-    'k8s-1.30',
-    'k8s-1.37',
-    'alert-drill',
-    'drain-injection',
-    'release-gates',
-    'velero',
-    'cert-manager',
-    'prometheus-operator',
-    'fleet-kind',
-    'node-drill',
-    'dr-drill',
-    'upgrade',
-    'foreign',
-  ]);
-  expect(long).toHaveLength(short.length + added.length);
-});
-
-test('only the short tier samples the seeded bugs', () => {
-  const [ofShort, ofLong] = [short, long].map((all) => all.find(({ name }) => name === 'seeded-bugs')?.command);
-  expect(ofShort).toContain('--sample');
-  expect(ofLong).not.toContain('--sample');
-});
 
 const nightly = parse(readFileSync(new URL('../../../.github/workflows/nightly.yml', import.meta.url), 'utf8')).jobs[
   'test-long'

@@ -216,12 +216,11 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     }),
     onKubernetes('1.30', { needs: [...SERVERS, 'micromamba'], excludedTags: [NEWER_KUBERNETES_TAG] }),
     onKubernetes('1.37'),
-    suite(
-      'seeded-bugs',
-      `${tier === 'long' ? 'every seeded bug' : 'one seeded bug per guarantee'} makes its test fail`,
-      [node, 'hack/test/seeded-bugs/main.ts', ...(tier === 'long' ? [] : ['--sample'])],
-      { needs: SERVERS, whenGreen: ['--tests-pass'], counts: 'one' },
-    ),
+    suite('seeded-bugs', 'every seeded bug makes its test fail', [node, 'hack/test/seeded-bugs/main.ts'], {
+      system: 'linux',
+      whenGreen: ['--tests-pass'],
+      counts: 'one',
+    }),
     suite('e2e', 'end-to-end tests on a kind cluster (created on first use)', vitest('e2e', 'e2e-faults'), {
       needs: tier === 'long' ? [...CLUSTER, 'traefik'] : CLUSTER,
       ...largeSuite,

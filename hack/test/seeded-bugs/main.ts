@@ -1,11 +1,10 @@
 /**
  * Injects each seeded bug and requires its designated test to fail, which proves that the test can detect it. An
- * optional argument selects bugs by guarantee or by a substring of their name. `--sample` keeps one bug per guarantee.
+ * optional argument selects bugs by guarantee or by a substring of their name.
  */
 import { parseArgs } from 'node:util';
 import { seededBugs } from './bugs.ts';
 import { checkBugs } from './run.ts';
-import { onePerGuarantee } from './sample.ts';
 
 const LIMIT_MS = 58 * 60_000;
 const PROGRESS_MS = 30_000;
@@ -15,12 +14,12 @@ const { values, positionals } = parseArgs({
   options: {
     // Skips the baseline run without bugs, because the unmodified tests have just passed.
     'tests-pass': { type: 'boolean', default: false },
+    // Deprecated and ignored: the list has only one or two bugs per guarantee.
     sample: { type: 'boolean', default: false },
   },
 });
 const [wanted = ''] = positionals;
-const matching = seededBugs.filter(({ name, guarantee }) => name.includes(wanted) || String(guarantee) === wanted);
-const chosen = values.sample ? onePerGuarantee(matching) : matching;
+const chosen = seededBugs.filter(({ name, guarantee }) => name.includes(wanted) || String(guarantee) === wanted);
 const runningTests = new Set<string>();
 const started = performance.now();
 function exitWithRunningTests(): never {

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { Vite } from 'vitest/node';
-import { type Edit, edited } from './edit.ts';
+import { applyEdits, type Edit } from './seeded-bug.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 
@@ -22,7 +22,7 @@ export function plant(file: string, edits: readonly Edit[]): { readonly plugin: 
     transform(source, id) {
       if (id !== path) return undefined;
       loaded = true;
-      return edited(source, edits, file);
+      return applyEdits(source, edits, file);
     },
   };
   return { plugin, isLoaded: () => loaded };

@@ -3,18 +3,12 @@ import { relative, resolve } from 'node:path';
 import { createVitest, type TestCase, type TestModule, type TestSpecification } from 'vitest/node';
 import { TAGS, TIER_VARIABLE } from '../tier.ts';
 import { plant } from './plant.ts';
-import { needsProcesses, type SeededBug } from './seeded-bug.ts';
+import type { SeededBug } from './seeded-bug.ts';
 
 const root = resolve(import.meta.dirname, '../../..');
 const BASELINE = 'without a bug';
-
-interface Limits {
-  /** Timeout of test hooks. A failed test may leave open a resource that its hook waits for. */
-  readonly hookTimeout: number;
-  readonly maxWorkers?: number;
-}
-const sequential: Limits = { hookTimeout: 120_000, maxWorkers: 1 };
-const parallel: Limits = { hookTimeout: 10_000, maxWorkers: availableParallelism() };
+/** A failed test may leave open a resource that its hook waits for. */
+const HOOK_TIMEOUT_MS = 10_000;
 
 export interface BugResult {
   readonly bug: SeededBug;
@@ -23,31 +17,14 @@ export interface BugResult {
 }
 
 /**
- * Runs each bug's test without any bug and then with that bug. Integration tests, which start servers, run one at a
- * time after the others. `runningTests` is kept up to date with the names of the running tests, because a bug may make its
- * test hang. `skipBaseline` skips the run without bugs when the tests are known to pass.
+ * Runs each bug's test without any bug and then with that bug. `runningTests` is kept up to date with the names of the
+ * running tests, because a bug may make its test hang. `skipBaseline` skips the run without bugs when the tests are known
+ * to pass.
  */
 export async function checkBugs(
   bugs: readonly SeededBug[],
   runningTests: Set<string>,
   skipBaseline: boolean,
-): Promise<BugResult[]> {
-  const unitResults = await checkBugGroup(
-    bugs.filter((bug) => !needsProcesses(bug)),
-    runningTests,
-    skipBaseline,
-  );
-  return [
-    ...unitResults,
-    ...(await checkBugGroup(bugs.filter(needsProcesses), runningTests, skipBaseline, sequential)),
-  ];
-}
-
-async function checkBugGroup(
-  bugs: readonly SeededBug[],
-  runningTests: Set<string>,
-  skipBaseline: boolean,
-  { hookTimeout, ...workers }: Limits = parallel,
 ): Promise<BugResult[]> {
   if (bugs.length === 0) return [];
   const planted = bugs.map((bug) => ({ bug, ...plant(bug.file, bug.edits) }));
@@ -55,7 +32,7 @@ async function checkBugGroup(
     const setupFiles = [resolve(import.meta.dirname, 'same-examples.ts')];
     // Use the long tier, because a bug may be caught only by the full version of its test.
     const env = { [TIER_VARIABLE]: 'long' };
-    return { name, root, include: [], testTimeout: 120_000, hookTimeout, setupFiles, env, tags: TAGS };
+    return { name, root, include: [], testTimeout: 120_000, hookTimeout: HOOK_TIMEOUT_MS, setupFiles, env, tags: TAGS };
   };
   const vitest = await createVitest({
     root,
@@ -63,7 +40,7 @@ async function checkBugGroup(
     watch: false,
     // A bug may cause an infinite loop. Threads exit with this process, whereas child processes would keep running.
     pool: 'threads',
-    ...workers,
+    maxWorkers: availableParallelism(),
     reporters: [
       {
         onTestCaseReady: (test) => void runningTests.add(nameOf(test)),

@@ -1,4 +1,5 @@
-import type { Edit } from './edit.ts';
+/** Replaces `from`, which must occur exactly once in the file, with `to`. */
+export type Edit = readonly [from: string, to: string];
 
 /** A mistake known from other projects, and the test that detects it in this one. */
 export interface SeededBug {
@@ -28,11 +29,22 @@ export interface SeededBug {
   /** The file to edit. All paths in this interface are relative to the repository root. */
   readonly file: string;
   readonly edits: readonly Edit[];
-  /** The test that must fail, identified by its file and title. */
+  /** The unit test that must fail, identified by its file and title. */
   readonly caughtBy: { readonly file: string; readonly test: string };
 }
 
-/** Whether the test that catches the bug is an integration test. */
-export function needsProcesses({ caughtBy }: SeededBug): boolean {
-  return caughtBy.file.endsWith('.integration.test.ts');
+/**
+ * Returns `source` with the edits applied. Throws unless each edit has exactly one match, because a failing test would
+ * prove nothing about a bug in the wrong place.
+ */
+export function applyEdits(source: string, edits: readonly Edit[], file: string): string {
+  let text = source;
+  for (const [from, to] of edits) {
+    const parts = text.split(from);
+    if (parts.length !== 2) {
+      throw new Error(`${file} has ${parts.length - 1} matches for "${from}". Update hack/test/seeded-bugs/bugs.ts.`);
+    }
+    text = parts.join(to);
+  }
+  return text;
 }
