@@ -14,6 +14,7 @@ leadership: $(READY) ## Measure operator leader handovers and failovers on the k
 	@REPEATS=$(or $(REPEATS),50) $(VITEST) --project e2e-faults test-e2e/leadership.test.ts
 
 hostile: $(READY) ## Test the operator with malformed objects and every port with misbehaving clients [FOREIGN=1000 CONNECTIONS=10000 SECONDS=5]
+	@SLUICE_TEST_TIER=long $(VITEST) --project integration operator/security operator/controllers/testing/foreign-objects >&2
 	@$(NODE) hack/test/hostile/main.ts --foreign $(or $(FOREIGN),1000) --connections $(or $(CONNECTIONS),10000) --seconds $(or $(SECONDS),5)
 
 port-abuse: $(READY) ## Test every port of every program with misbehaving clients [CONNECTIONS=10000 SECONDS=5 ONLY=order-book,go-app]

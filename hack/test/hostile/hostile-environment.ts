@@ -1,14 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import {
-  apiVersionOf,
-  type Cluster,
-  connectKubeconfig,
-  type KubeObject,
-  keyOf,
-  type ObjectKey,
-  type Resource,
-} from '@sluice/runtime';
+import { apiVersionOf, type Cluster, connectKubeconfig, type KubeObject, keyOf, type Resource } from '@sluice/runtime';
 import { eventually } from '@sluice/runtime/clock';
 import { type Account, asAccount, grantEverywhere } from '../../../operator/controllers/testing/access/as-account.ts';
 import { operatorAccount } from '../../../operator/controllers/testing/access/operator-account.ts';
@@ -27,9 +19,6 @@ const START_MS = 60_000;
 export interface HostileEnvironment {
   /** A connection with admin permissions. */
   readonly cluster: Cluster;
-  readonly kubeconfig: string;
-  /** A user with the built-in `edit` role in every namespace. */
-  readonly user: Account;
   /** The service account that the operator runs as. */
   readonly account: Account;
   /** The namespace of the foreign objects and the Sluice resources. */
@@ -39,12 +28,13 @@ export interface HostileEnvironment {
   readonly operatorRestarts: () => number;
   /** Restarts the operator, so that the objects that it received as watch events arrive again in its initial list. */
   restartOperator(): Promise<void>;
-  /** Creates an object as `user` from JSON text, which may be nested more deeply than this process could serialize. */
+  /**
+   * Creates an object as a user with the built-in `edit` role. It takes JSON text, which may be nested more deeply than
+   * this process could serialize.
+   */
   createText(resource: Resource, namespace: string, text: string): Promise<void>;
   /** Creates an object that the operator must never modify. */
   createForeign<T extends KubeObject>(resource: Resource<T>, object: T): Promise<T>;
-  /** Adds an existing object to those that the operator must never modify. */
-  guard(resource: Resource, key: ObjectKey): Promise<void>;
   /** Returns the names of the foreign objects that were modified or deleted. */
   changed(): Promise<string[]>;
   stop(): Promise<void>;
@@ -89,8 +79,6 @@ async function environmentOn(plane: ControlPlane, namespace: string): Promise<Ho
   const foreign: { readonly resource: Resource; readonly object: KubeObject }[] = [];
   return {
     cluster,
-    kubeconfig: plane.kubeconfigPath,
-    user,
     account,
     namespace,
     operator: () => operator,
@@ -110,11 +98,6 @@ async function environmentOn(plane: ControlPlane, namespace: string): Promise<Ho
       const created = await client.create(resource, object);
       foreign.push({ resource, object: created });
       return created;
-    },
-    async guard(resource, key) {
-      const object = await client.get(resource, key);
-      if (object === undefined) throw new Error(`${resource.kind} ${key.namespace}/${key.name} does not exist.`);
-      foreign.push({ resource, object });
     },
     async changed() {
       const names: string[] = [];

@@ -11,6 +11,6 @@ test('the operator keeps reconciling and modifies no foreign object, whatever an
 }, async () => {
   const { operatorPeakMB, cases, ...result } = await runServerCases(serverCases({ foreign: 60 }), () => {});
   expect(result).toEqual({ operatorRestarts: 0, foreignObjectsChanged: 0, failures: [] });
-  expect(cases).toBeGreaterThanOrEqual(18);
+  expect(cases).toBeGreaterThanOrEqual(11);
   expect(operatorPeakMB).toBeLessThan(512);
 });

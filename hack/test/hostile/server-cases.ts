@@ -4,7 +4,6 @@ import {
   ConfigMap,
   type KubeObject,
   Namespace,
-  PersistentVolumeClaim,
   ReplicaSet,
   type Resource,
   Role,
@@ -100,10 +99,6 @@ export function serverCases({ foreign }: ServerCaseOptions): ServerCase[] {
       name: 'an OrderBook named like a ConfigMap, a ServiceAccount, a Role and a RoleBinding that it does not own',
       run: conflictWithSeveralObjects,
     },
-    { name: 'an OrderBook whose volume name matches an existing PersistentVolumeClaim', run: conflictWithVolume },
-    { name: 'an AppDeployment named like a Service that it does not own', run: conflictWithService },
-    { name: 'an AppDeployment named like the Service of the API server', run: conflictWithApiService },
-    { name: 'an AppDeployment in kube-system', run: inKubeSystem },
     { name: 'an AppDeployment when the Service IP range is exhausted', run: serviceRangeExhausted },
     ...accessCases,
     {
@@ -131,50 +126,6 @@ async function conflictWithSeveralObjects(environment: HostileEnvironment): Prom
   });
   await environment.createText(OrderBook, namespace, bookText('taken'));
   await expectRejected(environment, OrderBook as Resource<Conditioned>, { namespace, name: 'taken' }, 'NameTaken');
-}
-
-async function conflictWithVolume(environment: HostileEnvironment): Promise<void> {
-  const { namespace, cluster } = environment;
-  await environment.createForeign(PersistentVolumeClaim, {
-    apiVersion: 'v1',
-    kind: 'PersistentVolumeClaim',
-    metadata: { namespace, name: 'data-pg-postgresql-0', finalizers: ['example.org/keep'] },
-    spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } }, storageClassName: '' },
-  });
-  await environment.createText(OrderBook, namespace, bookText('pg-postgresql'));
-  const key = { namespace, name: 'pg-postgresql' };
-  await expectRejected(environment, OrderBook as Resource<Conditioned>, key, 'NameTaken');
-  const uid = (await cluster.client.get(OrderBook, key))?.metadata.uid ?? '';
-  await cluster.client.delete(OrderBook, key, { preconditions: { uid } });
-  await until(
-    'the OrderBook is deleted',
-    async () => (await cluster.client.get(OrderBook, key)) === undefined || 'it still exists',
-  );
-}
-
-async function conflictWithService(environment: HostileEnvironment): Promise<void> {
-  const { namespace } = environment;
-  await environment.createForeign(Service, {
-    apiVersion: 'v1',
-    kind: 'Service',
-    metadata: { namespace, name: 'served' },
-    spec: { selector: { app: 'theirs' }, ports: [{ port: 80 }] },
-  });
-  await environment.createText(AppDeployment, namespace, appText('served'));
-  await expectRejected(environment, AppDeployment as Resource<Conditioned>, { namespace, name: 'served' }, 'NameTaken');
-}
-
-async function conflictWithApiService(environment: HostileEnvironment): Promise<void> {
-  const key = { namespace: 'default', name: 'kubernetes' };
-  await environment.guard(Service, key);
-  await environment.createText(AppDeployment, key.namespace, appText(key.name));
-  await expectRejected(environment, AppDeployment as Resource<Conditioned>, key, 'NameTaken');
-}
-
-async function inKubeSystem(environment: HostileEnvironment): Promise<void> {
-  const key = { namespace: 'kube-system', name: 'kube-dns' };
-  await environment.createText(AppDeployment, key.namespace, appText(key.name));
-  await expectRejected(environment, AppDeployment as Resource<Conditioned>, key, 'NamespaceExcluded');
 }
 
 async function serviceRangeExhausted(environment: HostileEnvironment): Promise<void> {
