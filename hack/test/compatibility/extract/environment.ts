@@ -13,7 +13,7 @@ export function extractEnvironment(sources: readonly Source[], commands: Command
 }
 
 /** Finds `env.NAME` and `{ NAME } = env` in TypeScript, and calls such as `os.Getenv("NAME")` in Go. */
-export function parseEnvironmentReads(text: string): string[] {
+function parseEnvironmentReads(text: string): string[] {
   const destructured = captures(text, /\{([^{}]*)\} = (?:process\.)?env\b/g);
   return [
     ...captures(text, /\benv\.([A-Z][A-Z0-9_]+)\b/g),

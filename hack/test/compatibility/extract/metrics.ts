@@ -13,7 +13,7 @@ export async function extractMetrics(root: string, sources: readonly Source[]): 
 }
 
 /** Finds the metrics that a file registers directly with a Prometheus client library, as the sample apps do. */
-export function parseClientMetrics(source: Source): [string, Metric][] {
+function parseClientMetrics(source: Source): [string, Metric][] {
   const pattern = source.path.endsWith('.go')
     ? /prometheus\.(Counter|Gauge|Histogram|Summary)Opts\{\s*Name:\s*"(\w+)".*?\}(?:,\s*\[\]string\{([^}]*)\})?\)/gs
     : /new (Counter|Gauge|Histogram|Summary)\(\{\s*name: '(\w+)'(?:[^}]*?labelNames: \[([^\]]*)\])?/g;
