@@ -43,10 +43,10 @@ export interface Observed {
  * The next action. `start` starts the stopped containers. `wait` means that all containers are running but not yet
  * ready.
  */
-export type Action = 'none' | 'create' | 'replace' | 'start' | 'wait';
+type Action = 'none' | 'create' | 'replace' | 'start' | 'wait';
 
 /** Returns the action that moves the observed state toward a cluster with the `wanted` nodes. */
-export function nextAction({ nodes, finished, outdated, ready }: Observed, wanted: readonly string[]): Action {
+function nextAction({ nodes, finished, outdated, ready }: Observed, wanted: readonly string[]): Action {
   if (nodes.length === 0) return 'create';
   if (outdated) return 'replace';
   const names = new Set(nodes.map(({ name }) => name));
@@ -57,7 +57,7 @@ export function nextAction({ nodes, finished, outdated, ready }: Observed, wante
 }
 
 /** Returns the shape of the existing nodes if it is among the `acceptable` ones, and otherwise the first of those. */
-export function chooseShape({ nodes }: Pick<Observed, 'nodes'>, acceptable: Shapes): Shape {
+function chooseShape({ nodes }: Pick<Observed, 'nodes'>, acceptable: Shapes): Shape {
   return acceptable.find((shape) => nodeNames(CLUSTER_NAME, shape).length === nodes.length) ?? acceptable[0];
 }
 

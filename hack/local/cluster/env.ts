@@ -69,7 +69,7 @@ async function imagesOn(node: string, env: NodeJS.ProcessEnv): Promise<Set<strin
 }
 
 /** Returns containerd's name for an image: `a/b:1` is `docker.io/a/b:1`, and `a:1` is `docker.io/library/a:1`. */
-export function fullName(ref: string): string {
+function fullName(ref: string): string {
   const [first = '', ...rest] = ref.split('/');
   if (rest.length === 0) return `docker.io/library/${ref}`;
   const isHost = first.includes('.') || first.includes(':') || first === 'localhost';

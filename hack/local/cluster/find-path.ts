@@ -1,5 +1,4 @@
 import { systemClock } from '../../../operator/runtime/clock.ts';
-import { choosePath } from './choose-path.ts';
 import { type ClusterEnv, environmentFor } from './environment.ts';
 import { isEngineResponding } from './from-source/engine.ts';
 import { clusterRelease } from './kubernetes-release.ts';
@@ -8,8 +7,8 @@ import { isImageAvailable, publishedImages } from './published-images.ts';
 import type { Path, State } from './state.ts';
 
 /**
- * Returns the engine and image source of the existing cluster, or chooses new ones. A stopped private engine is not
- * restarted if the user's Docker daemon is running, because starting it would flush that daemon's network rules.
+ * Returns the engine and image source of the existing cluster, or chooses new ones. A private engine is never
+ * started while the user's Docker daemon is running, because it would flush that daemon's network rules.
  */
 export async function findPath(known: State | undefined, paths: Layout, report: (line: string) => void): Promise<Path> {
   const mine = known?.path.engine === 'private';
@@ -18,11 +17,11 @@ export async function findPath(known: State | undefined, paths: Layout, report: 
   const docker = await isEngineResponding(env);
   const stays = mine ? !docker : docker;
   if (known !== undefined && stays) return known.path;
-  if (docker) report('Docker is running; checking whether the published images can be pulled');
+  if (!docker) return { engine: 'private', images: 'built' };
+  report('Docker is running; checking whether the published images can be pulled');
   const [node, base] = [clusterRelease(process.env, 'pulled').nodeImage, publishedImages.base];
-  const images =
-    docker && (await isImageAvailable(systemClock, node, env)) && (await isImageAvailable(systemClock, base, env));
-  return choosePath({ docker, images });
+  const canPull = (await isImageAvailable(systemClock, node, env)) && (await isImageAvailable(systemClock, base, env));
+  return { engine: 'running', images: canPull ? 'pulled' : 'built' };
 }
 
 /**

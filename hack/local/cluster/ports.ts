@@ -13,7 +13,7 @@ const LISTENING = '0A';
 const loopbackHolders = new Set(['0100007F', '00000000', '0'.repeat(32), '0000000000000000FFFF00000100007F']);
 
 /** Parses /proc/net/tcp or tcp6 and returns the listening sockets that occupy a port on 127.0.0.1. */
-export function listenersIn(text: string): Listener[] {
+function listenersIn(text: string): Listener[] {
   const found: Listener[] = [];
   for (const line of text.split('\n').slice(1)) {
     const [, local = '', , state, , , , , , inode = ''] = line.trim().split(/\s+/);

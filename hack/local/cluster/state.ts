@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { writeWhole } from './files.ts';
 import type { Layout } from './layout.ts';
 
-/** The source of the container engine and the images. It is chosen when the cluster is created (choose-path.ts). */
+/** The source of the container engine and the images. It is chosen when the cluster is created (find-path.ts). */
 export interface Path {
   /** `running` is the user's Docker daemon. `private` is a dedicated daemon in the cache folder. */
   readonly engine: 'running' | 'private';

@@ -43,7 +43,7 @@ interface Stamp {
  * Computes each step's digest from its inputs and the digests of its dependencies, so that a change invalidates all
  * dependent steps.
  */
-export function stepDigests(steps: readonly Step[]): ReadonlyMap<string, string> {
+function stepDigests(steps: readonly Step[]): ReadonlyMap<string, string> {
   const digests = new Map<string, string>();
   for (const { name, version, inputs, after } of steps) {
     const before = after.map((earlier) => {

@@ -22,7 +22,7 @@ const entriesBelow = (path: string): string[] => paths.filter((other) => other.s
  * Resolves the folders that `path` may import according to the `folders` table. Throws if one of them has no entry or
  * is listed after `path`.
  */
-export function importable(path: string, imports: readonly string[]): string[] {
+function importable(path: string, imports: readonly string[]): string[] {
   return imports.map((name) => {
     const target = name.startsWith('./') ? posix.join(path, '..', name) : name;
     const entries = paths.filter((other) => other === target || other.startsWith(`${target}/`));
