@@ -55,7 +55,7 @@ bench-apps: $(READY) ## Measure the operator with many AppDeployments on an API 
 tenants: $(READY) ## Measure the operator with many releases of the tenant chart on an API server without nodes [COUNT=120]
 	@$(NODE) bench/soak/tenants.ts --count $(or $(COUNT),120)
 
-soak: $(READY) ## Measure the growth of the operator's memory, sockets and timers under churn [MINUTES=60]
+soak: $(READY) ## Check the operator for memory leaks under churn and API server restarts [MINUTES=60]
 	@$(NODE) bench/soak/main.ts --minutes $(or $(MINUTES),60)
 
 oracle: $(READY) ## Replay a workload of the public matching engine benchmark: make -s oracle FILE=x.cols.zst

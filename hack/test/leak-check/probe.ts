@@ -59,7 +59,8 @@ if (threads.isMainThread) {
     // The second collection frees what the finalizers of the first one released.
     collectGarbage();
     collectGarbage();
-    return [memoryOf('main', 0, getHeapStatistics()), ...others.flat()];
+    const handles = process.getActiveResourcesInfo().length;
+    return [{ ...memoryOf('main', 0, getHeapStatistics()), handles }, ...others.flat()];
   });
   process.once('disconnect', () => process.exit(0));
 }
