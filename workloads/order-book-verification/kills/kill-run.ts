@@ -15,8 +15,6 @@ export interface KillOptions {
   readonly kills: number;
   readonly seed: number;
   readonly broker: BrokerKind;
-  /** The program to run and kill. Defaults to the order book in this checkout. */
-  readonly program?: string;
   /** Called after each kill. */
   readonly onKill?: (line: string) => void;
 }
@@ -65,7 +63,7 @@ interface Rig {
  */
 export async function runKills(options: KillOptions): Promise<KillReport> {
   const started = performance.now();
-  const { seed, program } = options;
+  const { seed } = options;
   const broker = await startBrokerOf[options.broker]();
   const flags = ['--publish', broker.url, '--publish-subject', SUBJECT, '--outbox-keep', '1'];
   const isKafka = options.broker === 'kafka';
@@ -74,7 +72,6 @@ export async function runKills(options: KillOptions): Promise<KillReport> {
   const book = new BookProcess({
     binary: true,
     flags: [...flags, '--snapshot-every', SNAPSHOT_EVERY],
-    ...(program !== undefined && { program }),
   });
   const consumer = new LiveConsumer(broker.url, SUBJECT);
   const rig: Rig = { book, broker, consumer, rest: [], binary: [] };

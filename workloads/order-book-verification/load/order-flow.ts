@@ -13,16 +13,10 @@ interface FlowOrder {
   readonly quantity: string;
 }
 
-export interface FlowOptions {
-  /** Symbol to trade. Default BTC-EUR with tick 0.01 and lot 0.0001. */
-  readonly symbol?: string;
-  /** Number of decimal places in prices and quantities. */
-  readonly priceDigits?: number;
-  readonly quantityDigits?: number;
-  /** Initial mid price in ticks. Default 5,000,000. */
-  readonly startTicks?: number;
-}
-
+// The flow trades BTC-EUR, with a tick of 0.01 and a lot of 0.0001.
+const PRICE_DIGITS = 2;
+const QUANTITY_DIGITS = 4;
+const START_TICKS = 5_000_000;
 /** Number of open orders that a flow tracks for cancels and replaces. Older orders are left in the book. */
 const REMEMBERED = 400;
 
@@ -31,18 +25,17 @@ const REMEMBERED = 400;
  * new orders (one in seven IOC), four are cancels and one is a replace. Prices cluster around a mid price that follows
  * a random walk. The proportions match the public benchmark that the engine is measured against.
  */
-export function* orderFlow(seed: number, options: FlowOptions = {}): Generator<FlowStep, never> {
-  const { symbol = 'BTC-EUR', priceDigits = 2, quantityDigits = 4, startTicks = 5_000_000 } = options;
+export function* orderFlow(seed: number): Generator<FlowStep, never> {
   const random = xorshift(seed);
   const open: { readonly ref: number; readonly side: 'buy' | 'sell' }[] = [];
-  let middle = startTicks;
+  let middle = START_TICKS;
   let issued = 0;
   const priceOf = (side: 'buy' | 'sell'): string => {
     // The price is usually a few ticks from the mid price, sometimes far from it, and sometimes on its other side.
     const away = Math.floor(random() ** 3 * 200) - 2;
-    return decimal(side === 'buy' ? middle - away : middle + away, priceDigits);
+    return decimal(side === 'buy' ? middle - away : middle + away, PRICE_DIGITS);
   };
-  const quantity = (): string => decimal(1 + Math.floor(random() ** 2 * 10_000), quantityDigits);
+  const quantity = (): string => decimal(1 + Math.floor(random() ** 2 * 10_000), QUANTITY_DIGITS);
   for (;;) {
     if (random() < 0.1) middle = Math.max(1_000, middle + (random() < 0.5 ? -1 : 1));
     const kind = random();
@@ -53,7 +46,8 @@ export function* orderFlow(seed: number, options: FlowOptions = {}): Generator<F
       const ref = issued++;
       if (timeInForce === 'GTC') open.push({ ref, side });
       if (open.length > REMEMBERED) open.shift();
-      yield { action: 'place', ref, order: { symbol, side, timeInForce, price: priceOf(side), quantity: quantity() } };
+      const order = { symbol: 'BTC-EUR', side, timeInForce, price: priceOf(side), quantity: quantity() } as const;
+      yield { action: 'place', ref, order };
     } else if (kind < 0.91) {
       open.splice(open.indexOf(chosen), 1);
       yield { action: 'cancel', ref: chosen.ref };
@@ -66,7 +60,7 @@ export function* orderFlow(seed: number, options: FlowOptions = {}): Generator<F
 /** Formats the integer `units` as a decimal with `digits` decimal places. */
 function decimal(units: number, digits: number): string {
   const text = String(units).padStart(digits + 1, '0');
-  return digits === 0 ? text : `${text.slice(0, -digits)}.${text.slice(-digits)}`;
+  return `${text.slice(0, -digits)}.${text.slice(-digits)}`;
 }
 
 /** Marsaglia's xorshift32: small, and the same on every machine. */

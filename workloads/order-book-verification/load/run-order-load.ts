@@ -1,6 +1,6 @@
 import { Agent as PlainAgent, request as requestPlain } from 'node:http';
 import { request as requestTls, Agent as TlsAgent } from 'node:https';
-import { type FlowOptions, type FlowStep, orderFlow } from './order-flow.ts';
+import { type FlowStep, orderFlow } from './order-flow.ts';
 
 export interface OrderLoadOptions {
   /** Base URL of the order book, such as `http://127.0.0.1:30083`. */
@@ -17,14 +17,9 @@ export interface OrderLoadOptions {
   readonly seed?: number;
   /** Distinguishes the client order ids of this run from those of earlier ones. Default: from the clock. */
   readonly run?: string;
-  readonly flow?: FlowOptions;
-  /** Returns a bearer token. Called at the start and after a 401. If absent, no token is sent. */
-  readonly token?: (connection: number) => Promise<string>;
   /** How long one command is retried during an outage, in ms. Default 120,000. */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
-  /** Receives the statistics of the run so far, at most four times a second. */
-  readonly onProgress?: (figures: OrderLoadFigures) => void;
   /** Called for every final response, with the time in ms since its command was first sent. */
   readonly onResponse?: (latencyMs: number) => void;
   /** Called for every acknowledged order, with the fills from its response. */
@@ -52,7 +47,7 @@ export interface OrderLoadFigures {
   readonly trades: number;
   /** Number of commands that the order book rejected, such as a cancel of an order that was already filled. */
   readonly rejected: number;
-  /** Number of retries, after a connection failure, a missing response, 429, 5xx, or 401 if `token` is set. */
+  /** Number of retries, after a connection failure, a missing response, 429 or 5xx. */
   readonly retried: number;
   /** Number of commands abandoned after `timeoutMs`. */
   readonly failed: number;
@@ -72,27 +67,22 @@ interface LoadResponse {
  * rejects because of a network error.
  */
 export async function runOrderLoad(options: OrderLoadOptions): Promise<OrderLoadFigures> {
-  const { connections = 8, seed = 1, pauseMs = 0, commands, signal, onProgress } = options;
+  const { connections = 8, seed = 1, pauseMs = 0, commands, signal } = options;
   const run = options.run ?? Date.now().toString(36);
   const counts = { acknowledged: 0, orders: 0, trades: 0, rejected: 0, retried: 0, failed: 0 };
   const started = performance.now();
-  const figures = (): OrderLoadFigures => {
-    const seconds = (performance.now() - started) / 1_000;
-    return { ...counts, seconds, perSecond: Math.round((counts.acknowledged + counts.rejected) / seconds) };
-  };
   const ends = { keepAlive: true, maxSockets: connections };
   const isTls = options.url.startsWith('https:');
   const agent = isTls
     ? new TlsAgent({ ...ends, ...(options.ca !== undefined && { ca: options.ca }) })
     : new PlainAgent(ends);
   let left = commands;
-  let reported = started;
 
   async function connection(index: number): Promise<void> {
     const ids = new Map<number, string>();
     const account = `load-${index}`;
-    const client = createClient(options, agent, index, account, () => counts.retried++);
-    for (const step of orderFlow(seed * 1_000 + index, options.flow)) {
+    const client = createClient(options, agent, account, () => counts.retried++);
+    for (const step of orderFlow(seed * 1_000 + index)) {
       if (left <= 0 || signal?.aborted === true) return;
       const id = ids.get(step.ref);
       if (step.action !== 'place' && id === undefined) continue;
@@ -114,17 +104,14 @@ export async function runOrderLoad(options: OrderLoadOptions): Promise<OrderLoad
         }
       }
       if (step.action === 'cancel') ids.delete(step.ref);
-      if (onProgress !== undefined && performance.now() - reported > 250) {
-        reported = performance.now();
-        onProgress(figures());
-      }
       if (pauseMs > 0) await new Promise((resolve) => setTimeout(resolve, pauseMs));
     }
   }
 
   await Promise.all(Array.from({ length: connections }, (_, index) => connection(index)));
   agent.destroy();
-  return figures();
+  const seconds = (performance.now() - started) / 1_000;
+  return { ...counts, seconds, perSecond: Math.round((counts.acknowledged + counts.rejected) / seconds) };
 }
 
 interface Call {
@@ -146,26 +133,18 @@ function requestOf(step: FlowStep, id: string | undefined, clientOrderId: string
 
 /** Returns a function that retries a call until it gets a final response, or resolves to undefined if it gives up. */
 function createClient(
-  { url, token, timeoutMs = 120_000, signal }: OrderLoadOptions,
+  { url, timeoutMs = 120_000, signal }: OrderLoadOptions,
   agent: PlainAgent,
-  connection: number,
   account: string,
   onRetry: () => void,
 ): (call: Call) => Promise<LoadResponse | undefined> {
-  let bearer: string | undefined;
   return async (call) => {
     const deadline = performance.now() + timeoutMs;
     for (;;) {
       let waitMs = 200;
       try {
-        bearer ??= await token?.(connection);
-        const headers = {
-          'sluice-account': account,
-          ...(bearer !== undefined && { authorization: `Bearer ${bearer}` }),
-        };
-        const reply = await send(url, agent, call, headers);
-        if (reply.status === 401 && token !== undefined) bearer = undefined;
-        else if (reply.status !== 429 && reply.status < 500) return reply;
+        const reply = await send(url, agent, call, { 'sluice-account': account });
+        if (reply.status !== 429 && reply.status < 500) return reply;
         waitMs = Math.max(50, reply.retryAfterMs);
       } catch {
         // The connection failed or the response was incomplete. The outcome is unknown, so resend the command
