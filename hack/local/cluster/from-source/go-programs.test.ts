@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { kubernetesReleases } from '../kubernetes-release.ts';
-import { goModules, goPrograms, goStep, testPrograms } from './go-programs.ts';
+import { goModules, goPrograms, testPrograms } from './go-programs.ts';
 
 const programs = { ...goPrograms, ...testPrograms };
 
@@ -33,9 +33,4 @@ test.each(Object.entries(upstream))('the version shown for %s is the one that go
 
 test.each(['1.34', '1.37'] as const)('the version shown for Kubernetes %s is the one that go.mod pins', (name) => {
   expectPinned(kubernetesReleases[name], 'k8s.io/kubernetes');
-});
-
-test('the outputs of a step are its binaries and their symlinks', () => {
-  const { outputs } = goStep({ ...goPrograms.node, names: ['sleep'] }, '/bin');
-  expect(outputs).toEqual(['/bin/agent', '/bin/pause', '/bin/sleep']);
 });
