@@ -201,8 +201,9 @@ export const pageSetups: Readonly<Record<string, PageSetup>> = {
     files: { 'apiVersion:': 'counter.yaml' },
     replace: { 'postgres://counter:secret@db.example/numbers': '$POSTGRES_URL' },
   },
-  'sequence-counter/store-migration.md': { notRun: { 'kubectl sluice counter move': NEEDS_PODS } },
-  'sequence-counter/stores.md': { notRun: { etcdctl: 'The repository does not build etcdctl.' } },
+  'sequence-counter/stores.md': {
+    notRun: { etcdctl: 'The repository does not build etcdctl.', 'kubectl sluice counter move': NEEDS_PODS },
+  },
 
   'order-book/README.md': {
     files: { 'symbols:': 'symbols.yaml' },
