@@ -1,4 +1,4 @@
-# Azure Kubernetes Service with Azure CNI powered by Cilium. Pass this file after platform.yaml. See docs/operations/aks.md.
+# Azure Kubernetes Service with Azure CNI powered by Cilium. Pass this file after platform.yaml. See docs/operations/platforms.md.
 network:
   apiServer:
     # The address of the EndpointSlice kubernetes, or the API server's subnet.

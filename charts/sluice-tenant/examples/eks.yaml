@@ -1,4 +1,4 @@
-# Amazon EKS with the VPC CNI's network policies. Pass this file after platform.yaml. See docs/operations/eks.md.
+# Amazon EKS with the VPC CNI's network policies. Pass this file after platform.yaml. See docs/operations/platforms.md.
 network:
   apiServer:
     # The ClusterIP of the Service kubernetes, which is the address that the VPC CNI checks.

@@ -1,4 +1,4 @@
-# Google Kubernetes Engine with Dataplane V2. Pass this file after platform.yaml. See docs/operations/gke.md.
+# Google Kubernetes Engine with Dataplane V2. Pass this file after platform.yaml. See docs/operations/platforms.md.
 network:
   apiServer:
     # The address of the EndpointSlice kubernetes.

@@ -1,4 +1,4 @@
-# OpenShift with user workload monitoring. Pass this file after platform.yaml. See docs/operations/openshift.md.
+# OpenShift with user workload monitoring. Pass this file after platform.yaml. See docs/operations/platforms.md.
 expose:
   ingressClassName: openshift-default
 network:

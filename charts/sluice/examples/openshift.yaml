@@ -1,4 +1,4 @@
-# OpenShift with user workload monitoring. See docs/operations/openshift.md.
+# OpenShift with user workload monitoring. See docs/operations/platforms.md.
 podSecurityIds: platform
 networkPolicy:
   scraperPeers:
