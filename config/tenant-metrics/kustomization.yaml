@@ -1,4 +1,4 @@
-# A Prometheus API on which each customer sees only the series of one namespace. See docs/operations/tenant-metrics.md.
+# A Prometheus API on which each customer sees only the series of one namespace. See docs/operations/tenants.md#metrics-for-customers.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: sluice-monitoring

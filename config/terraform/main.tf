@@ -1,4 +1,4 @@
-# Installs the operator and one tenant for each entry of a map. See docs/operations/tenant-lifecycle.md.
+# Installs the operator and one tenant for each entry of a map. See docs/operations/tenants.md.
 terraform {
   required_version = ">= 1.6"
   required_providers {

@@ -1,4 +1,4 @@
-# The module of the blackbox exporter that the uptime probes use. See docs/operations/uptime.md.
+# The module of the blackbox exporter that the uptime probes use. See docs/operations/monitoring.md#uptime-probes.
 modules:
   http_2xx:
     prober: http

@@ -28,7 +28,7 @@ const steps: Omit<Runbook, 'symptom'> = {
     status,
     {
       id: 'probe',
-      text: 'If the pods are ready, [read the log of the probe](uptime.md#troubleshooting). It shows whether DNS, the connection, TLS or the response failed',
+      text: 'If the pods are ready, [read the log of the probe](monitoring.md#uptime-probes). It shows whether DNS, the connection, TLS or the response failed',
     },
   ],
   remedy: [
@@ -80,7 +80,7 @@ export const uptimeAlerts: readonly Alert[] = [
       remedy: [
         {
           id: 'exporter',
-          text: 'Start the exporter, or correct its address in the [probe](uptime.md#setup). The status 400 means that the exporter lacks the module',
+          text: 'Start the exporter, or correct its address in the [probe](monitoring.md#uptime-probes). The status 400 means that the exporter lacks the module',
         },
       ],
     },
