@@ -19,7 +19,7 @@ const PRIMARY_NODE = `${PRIMARY}-control-plane`;
 const RANGE = 1_000_000_000_000;
 const NEW_SITE_PRICE = 100_000;
 const ORDERS_BEFORE_LOSS = 200;
-/** The objectives that docs/operations/disaster-recovery.md states. */
+/** The objectives of the drill. docs/performance/failover.md has the measured times. */
 const RPO_SECONDS = 10;
 const RTO_SECONDS = 60;
 

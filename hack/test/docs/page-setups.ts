@@ -30,6 +30,7 @@ export interface PageSetup {
 const NEEDS_PODS = 'Needs running pods, and the test control plane has no nodes.';
 const NEEDS_ROLLOUT = 'Needs a completed revision, and therefore running pods.';
 const NEEDS_KIND = 'Needs the kind cluster.';
+const NEEDS_PROMETHEUS = 'Needs a Prometheus. hack/test/tenant-metrics runs this configuration.';
 const NEEDS_RELEASE = 'Needs a release in a registry. hack/build/chart/lifecycle.integration.test.ts runs these steps.';
 const needsKubernetes34 = (snippet: string): Record<string, string> =>
   kubernetesMinor < 34 ? { [snippet]: 'Needs Kubernetes 1.34, as the page says.' } : {};
@@ -57,7 +58,8 @@ export const pageSetups: Readonly<Record<string, PageSetup>> = {
   'operations/dashboards.md': {
     notRun: { 'kubectl sluice dashboard': 'Runs until it is interrupted. cli/dashboard tests it in a browser.' },
   },
-  'operations/disaster-recovery.md': {
+  'operations/disaster-recovery.md': { notRun: { 'kubectl sluice book promote': NEEDS_PODS } },
+  'operations/standby.md': {
     notRun: { 'kubectl sluice book promote': NEEDS_PODS, 'kubectl sluice book demote': NEEDS_PODS },
   },
   'operations/failing-nodes.md': {
@@ -83,13 +85,14 @@ export const pageSetups: Readonly<Record<string, PageSetup>> = {
   'operations/exchange-chart.md': {
     notRun: { '': 'Needs pods and servers. test-e2e/exchange-chart.test.ts runs these steps.' },
   },
-  'operations/tenant-metrics.md': {
-    notRun: { '': 'Needs a Prometheus. hack/test/tenant-metrics runs this configuration.' },
-  },
-  'operations/tenant-lifecycle.md': {
+  'operations/tenants.md': {
     notRun: {
       'helm ': 'Needs its own control plane. hack/build/chart/tenant.integration.test.ts runs these steps.',
       'kubectl delete namespace': 'Needs a tenant.',
+      'openssl rand': NEEDS_PROMETHEUS,
+      'echo ': NEEDS_PROMETHEUS,
+      'kubectl create secret generic tenant-metrics-users': NEEDS_PROMETHEUS,
+      'kubectl apply -k config/tenant-metrics': NEEDS_PROMETHEUS,
     },
   },
   'operations/runbooks.md': {
