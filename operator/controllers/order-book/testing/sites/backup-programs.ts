@@ -2,7 +2,6 @@ import { backupVariables, type RecoveryResult } from '@sluice/contract';
 import { createMetrics } from '@sluice/runtime/telemetry';
 import { Registry } from 'prom-client';
 import type { Archive } from '../../../../../workloads/order-book/backup/archive.ts';
-import { BOOTSTRAP_MARKER } from '../../../../../workloads/order-book/backup/bootstrap-marker.ts';
 import { backupMetrics } from '../../../../../workloads/order-book/backup/metrics.ts';
 import { requireNewest } from '../../../../../workloads/order-book/backup/ownership/first-start.ts';
 import { protectedRestore } from '../../../../../workloads/order-book/backup/protected-restore.ts';
@@ -12,6 +11,7 @@ import { BackupService } from '../../../../../workloads/order-book/backup/servic
 import { BookLeases } from '../../../../../workloads/order-book/backup/service/book-leases.ts';
 import { Standby } from '../../../../../workloads/order-book/backup/standby/standby.ts';
 import { reportToLease } from '../../../../../workloads/order-book/backup/standby/standby-lease.ts';
+import { BOOTSTRAP_MARKER } from '../../../../../workloads/order-book/log/bootstrap-marker.ts';
 import { encodeExchange } from '../../../../../workloads/order-book/log/snapshot.ts';
 import { BOOK } from './host.ts';
 import { silentLog as log, type Process, type Program } from './process.ts';
