@@ -7,7 +7,7 @@ headlines: export WRITE ?= 1
 
 bench: bench-runtime bench-engine bench-members bench-rest bench-binary bench-readers bench-counter ## Run the runtime, order book and counter benchmarks in turn; takes about 40 minutes
 
-headlines: $(READY) ## Measure sustained rates and interruptions, and compare with etcd [DURATION=60 ROUNDS=3 ONLY=sustained|standalone|etcd|drills]
+headlines: $(READY) ## Measure sustained rates and interruptions, and compare with etcd [DURATION=300 ROUNDS=5 ONLY=sustained|standalone|etcd|failover|drills]
 	@$(NODE) bench/headlines/main.ts
 
 baseline: $(READY) ## Compare API throughput and latency with the stored baseline; RECORD=1 replaces it [ROUNDS=5]

@@ -37,6 +37,15 @@ export const catalog = {
     idle: { title: 'Idle CPU, millicores', peer: 'etcd', atMost: 0.7 },
     counter: { title: 'Numbers/s, three `Strict` replicas on kind', peer: 'etcd over JSON', atLeast: 3 },
   },
+  'headlines ONLY=failover': {
+    latency: { title: 'p99 at 200/s in the 10 s from a failover, on kind, ms', peer: 'before', atMost: 2 },
+  },
+  'headlines ONLY=sustained': {
+    rest: { title: 'REST, one member' },
+    restOfThree: { title: 'REST, three members' },
+    binary: { title: 'Binary protocol, one member' },
+    binaryOfThree: { title: 'Binary protocol, three members' },
+  },
   'headlines ONLY=standalone': {
     transfer: { title: 'Interruption by a leadership transfer, ms' },
     kill: { title: "Interruption if the leader's Raft sidecar is killed, ms" },
@@ -129,6 +138,8 @@ export type Command = keyof typeof catalog;
 export interface Samples {
   readonly ours: readonly number[];
   readonly peer?: readonly number[];
+  /** For a sustained rate, how long it held and its latency in milliseconds. */
+  readonly latency?: { readonly seconds: number; readonly p50: number; readonly p99: number };
 }
 
 export type SamplesOf<Name extends Command> = Readonly<Record<keyof (typeof catalog)[Name], Samples>>;

@@ -4,12 +4,13 @@ import { writeWhole } from '../../hack/local/cluster/files.ts';
 import { places } from '../runtime/layout.ts';
 import { conditions } from '../runtime/results.ts';
 import type { Command, Results, Samples, SamplesOf } from './catalog.ts';
-import { headlinesTable, resultsTable, targetsTable } from './tables.ts';
+import { headlinesTable, resultsTable, sizingTable, targetsTable } from './tables.ts';
 
 const RESULTS = join(import.meta.dirname, 'results.json');
 const PAGES = {
   'README.md': headlinesTable,
   'docs/performance/results.md': resultsTable,
+  'docs/performance/sizing.md': sizingTable,
   'bench/targets.md': targetsTable,
 };
 const SECTION = /(?<=<!-- figures -->\n).*(?=<!-- \/figures -->)/s;

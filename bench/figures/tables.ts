@@ -4,7 +4,9 @@ import { type Command, catalog, type Measurement, type Results, type Samples } f
 
 type Row = Measurement & { readonly samples: Samples | undefined };
 
-const commands = Object.keys(catalog) as Command[];
+/** This command has a table of its own. */
+const SIZING = 'headlines ONLY=sustained';
+const commands = (Object.keys(catalog) as Command[]).filter((command) => command !== SIZING);
 
 function rowsOf(command: Command, results: Results): Row[] {
   const measurements = Object.entries<Measurement>(catalog[command]);
@@ -52,7 +54,7 @@ function origins(results: Results): string {
   return lines.join('\n');
 }
 
-export function resultsTable(results: Results): string {
+export function resultsTable({ [SIZING]: _, ...results }: Results): string {
   const rows = commands.flatMap((command) => {
     const own = rowsOf(command, results);
     const rounds = own[0]?.samples?.ours.length ?? 0;
@@ -62,6 +64,17 @@ export function resultsTable(results: Results): string {
     return [[heading, '', '', ''], ...own.map((row, index) => [titleOf(row, index), ...resultCells(row)])];
   });
   return [origins(results), '', ...table(['Measurement', 'Sluice', 'Peer', 'Ratio'], rows)].join('\n');
+}
+
+export function sizingTable(results: Results): string {
+  const run = results[SIZING];
+  if (run === undefined) return 'Not measured.';
+  const rows = rowsOf(SIZING, results).map(({ title, samples }) => {
+    const { seconds, p50, p99 } = samples?.latency ?? {};
+    return [title, ...[samples?.ours[0], p50, p99, seconds].map((value) => figure(value ?? Number.NaN))];
+  });
+  const header = ['Setup', 'Commands per second', 'p50, ms', 'p99, ms', 'Held for, s'];
+  return [origins({ [SIZING]: run }), '', ...table(header, rows)].join('\n');
 }
 
 export function targetsTable(results: Results): string {

@@ -10,27 +10,25 @@ import { conditionsLine } from '../order-book/report.ts';
 import { deploySystems } from '../replicated/deploy.ts';
 import { measureRounds } from '../replicated/measure.ts';
 import { etcdSamples, etcdSection } from '../replicated/page.ts';
-import { type Members, snapshotCost, startBinary, startCounter, startRest } from './standalone.ts';
-import { sustain } from './sustain.ts';
+import { failoverLatency } from './failover.ts';
+import { sustainedRates } from './sizing.ts';
+import { type Members, snapshotCost } from './snapshot-cost.ts';
 
-const seconds = countVariable('DURATION', 60, 600);
-const rounds = countVariable('ROUNDS', 3, 100);
-const only = choiceVariable('ONLY', ['all', 'sustained', 'standalone', 'etcd', 'drills']);
+const seconds = countVariable('DURATION', 300, 600);
+const rounds = countVariable('ROUNDS', 5, 100);
+const only = choiceVariable('ONLY', ['all', 'sustained', 'standalone', 'etcd', 'failover', 'drills']);
 const screen = createScreen(systemClock, process.stderr);
 
-/** These rates are only printed, because on a shared machine its pauses decide them. */
 async function sustained(): Promise<void> {
-  const servers = {
-    numbers: startCounter,
-    REST: startRest,
-    binary: () => startBinary(1),
-    'binary, three members': () => startBinary(3),
-  };
-  for (const [load, start] of Object.entries(servers)) {
-    const target = await start();
-    const result = await during(screen, load, () => sustain(target.run, seconds, screen.line).finally(target.stop));
-    console.log(JSON.stringify({ load, ...result }));
-  }
+  const samples = await sustainedRates(screen, seconds);
+  console.log(JSON.stringify(samples));
+  await recordFigures('headlines ONLY=sustained', samples);
+}
+
+async function failover(): Promise<void> {
+  const samples = await failoverLatency(screen, rounds);
+  console.log(JSON.stringify(samples));
+  await recordFigures('headlines ONLY=failover', samples);
 }
 
 function snapshotCosts(members: Members): Promise<Samples> {
@@ -85,7 +83,7 @@ async function drills(): Promise<void> {
 }
 
 // The local processes are measured first, because even an idle cluster takes CPU time from them.
-for (const [name, measure] of Object.entries({ sustained, standalone, etcd, drills })) {
+for (const [name, measure] of Object.entries({ standalone, sustained, etcd, failover, drills })) {
   if (only === 'all' || only === name) await measure();
 }
 process.exit(0);

@@ -4,7 +4,7 @@ import { startMembers } from '../../workloads/order-book/log/replicated/testing/
 import { until } from '../../workloads/order-book/log/replicated/testing/until.ts';
 import { BookProcess, type BookProcessOptions } from '../../workloads/order-book/testing/book-process.ts';
 import type { Figures } from '../load/recorder.ts';
-import type { BinaryLoad } from './binary/binary-load.ts';
+import type { BinaryLoad } from './binary/binary-orders.ts';
 import { bundled } from './bundled.ts';
 import { firstLine, pinned } from './one-core.ts';
 
@@ -62,8 +62,8 @@ export async function startThree(more: readonly string[], { program = real } = {
 
 let loads = 0;
 
-export async function runLoad({ port }: Server, rate: number, seconds: number, isSteady = false): Promise<Figures> {
-  const load: BinaryLoad = { port, connections: 4, seconds, rate, depth: 3_000, seed: ++loads, isSteady };
+export async function runLoad({ port }: Server, rate: number, seconds: number): Promise<Figures> {
+  const load: BinaryLoad = { port, connections: 4, seconds, rate, depth: 3_000, seed: ++loads };
   // The client is bundled because it has no dedicated CPU here: the CPU time it uses is taken from the members.
   const client = await bundled(join(import.meta.dirname, 'binary/binary-load.ts'), [JSON.stringify(load)]);
   return JSON.parse(await firstLine(pinned(1, client))) as Figures;

@@ -3,6 +3,7 @@ import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { runHttpLoad } from '../load/http.ts';
 import type { Figures } from '../load/recorder.ts';
+import { runBinaryLoad } from '../order-book/binary/binary-orders.ts';
 import { type RestLoad, runRestLoad } from '../order-book/rest/rest-orders.ts';
 import { runEtcdGrpcLoad, runEtcdJsonLoad } from './etcd-load.ts';
 
@@ -15,15 +16,28 @@ function runCounterLoad(load: RestLoad): Promise<Figures> {
   return runHttpLoad(load, () => ({ next: () => request }));
 }
 
-const protocols = { book: runRestLoad, counter: runCounterLoad, etcdJson: runEtcdJsonLoad, etcdGrpc: runEtcdGrpcLoad };
+function runSteadyBinaryLoad(load: RestLoad): Promise<Figures> {
+  return runBinaryLoad({ ...load, depth: 3_000, isSteady: true });
+}
+
+const protocols = {
+  book: runRestLoad,
+  binary: runSteadyBinaryLoad,
+  counter: runCounterLoad,
+  etcdJson: runEtcdJsonLoad,
+  etcdGrpc: runEtcdGrpcLoad,
+};
 
 const server = createServer((request, response) => {
+  // JSON may start with spaces, which keep the caller from timing out during a long load.
+  const keepAlive = setInterval(() => response.write(' '), 60_000);
   void (json(request) as Promise<PodLoad>)
     .then((load) => protocols[load.protocol](load))
-    .then(
-      (figures) => response.end(JSON.stringify(figures)),
-      (error: unknown) => response.writeHead(500).end(String(error)),
-    );
+    .catch((error: unknown) => ({ error: String(error) }))
+    .then((result) => {
+      clearInterval(keepAlive);
+      response.end(JSON.stringify(result));
+    });
 });
 // Only a port forward reaches the loopback address of a pod.
 server.listen(Number(process.env.PORT), '127.0.0.1', () => console.log(JSON.stringify(server.address())));

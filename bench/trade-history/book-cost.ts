@@ -1,5 +1,5 @@
 import type { Samples } from '../figures/catalog.ts';
-import type { BinaryLoad } from '../order-book/binary/binary-load.ts';
+import type { BinaryLoad } from '../order-book/binary/binary-orders.ts';
 import { runBeside, startPinnedBook } from '../order-book/pinned-book.ts';
 import type { RestLoad } from '../order-book/rest/rest-orders.ts';
 import { compare, keep, natsServer } from './compare.ts';

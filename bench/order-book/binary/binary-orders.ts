@@ -3,9 +3,11 @@ import { type BinaryClient, connectBinary } from '../../../workloads/order-book/
 import { FRAME_BYTES, writeFrame } from '../../../workloads/order-book/api/binary/command-frame.ts';
 import { REPEATED, RESPONSE_BYTES } from '../../../workloads/order-book/api/binary/response-frame.ts';
 import { sendWhenDue, waitUntil } from '../../load/pacer.ts';
-import { Recorder } from '../../load/recorder.ts';
+import { type Figures, Recorder } from '../../load/recorder.ts';
 
 export interface BinaryLoad {
+  /** Default: 127.0.0.1. */
+  readonly host?: string;
   readonly port: number;
   readonly connections: number;
   readonly seconds: number;
@@ -37,6 +39,8 @@ const STEADY_ORDERS = 25_000;
  * orders.
  */
 class Sender {
+  private readonly load: BinaryLoad;
+  private readonly recorder: Recorder;
   private readonly random: () => number;
   private readonly due = new Float64Array(RING);
   private client: BinaryClient | undefined;
@@ -45,20 +49,26 @@ class Sender {
   private orders = 0;
   private canceled = 0;
 
-  constructor(seed: number) {
+  constructor(load: BinaryLoad, recorder: Recorder, seed: number) {
+    this.load = load;
+    this.recorder = recorder;
     this.random = seededRandom(seed);
   }
 
-  async connect(port: number, account: string, onAnswered: (sender: Sender, count: number) => void): Promise<void> {
+  /** In a closed loop, each result is followed by a new command. */
+  async connect(account: string): Promise<BinaryClient> {
+    const { host = '127.0.0.1', port, rate } = this.load;
     const onResults = (view: DataView, count: number): void => {
       this.count(view, count);
-      onAnswered(this, count);
+      if (rate === 0) this.sendNow(count);
     };
-    this.client = await connectBinary({ port, credentials: { kind: 'account', text: account }, onResults });
-    this.client.ended.then((why) => {
-      console.error(`${account}: ${why.code} ${why.message}`);
-      process.exit(1);
-    });
+    this.client = await connectBinary({ host, port, credentials: { kind: 'account', text: account }, onResults });
+    return this.client;
+  }
+
+  sendNow(count: number): void {
+    const nowMs = performance.now();
+    this.send(count, () => nowMs);
   }
 
   /** Sends `count` commands. `dueMs` returns the scheduled time of each. */
@@ -73,7 +83,7 @@ class Sender {
   }
 
   private write(view: DataView, at: number): void {
-    const { random } = this;
+    const { load, random } = this;
     const request = this.sent & 0xffff_ffff;
     const kind = random();
     const isOrder = load.isSteady === true ? kind < 0.91 && this.orders - this.canceled < STEADY_ORDERS : kind < 0.5;
@@ -115,28 +125,28 @@ class Sender {
       if (view.getUint8(index * RESPONSE_BYTES + REPEATED) === 1)
         throw new Error('An earlier load has placed this order.');
       const isDone = view.getUint16(index * RESPONSE_BYTES + 2, true) === 0;
-      recorder.record(due, isDone ? 'done' : 'rejected', now);
+      this.recorder.record(due, isDone ? 'done' : 'rejected', now);
     }
   }
 }
 
-const load = JSON.parse(process.argv[2] ?? '') as BinaryLoad;
-const senders = Array.from({ length: load.connections }, (_, index) => new Sender(load.seed * 1_000 + index));
-const again = (sender: Sender, count: number): void => {
-  const now = performance.now();
-  sender.send(count, () => now);
-};
-for (const [index, sender] of senders.entries()) {
-  await sender.connect(load.port, `load-${load.seed}-${index}`, load.rate === 0 ? again : () => undefined);
+/** Rejects if the order book closes a connection. */
+export async function runBinaryLoad(load: BinaryLoad): Promise<Figures> {
+  const recorder = new Recorder({ ...load, warmUpSeconds: WARM_UP_SECONDS });
+  const senders = Array.from(
+    { length: load.connections },
+    (_, index) => new Sender(load, recorder, load.seed * 1_000 + index),
+  );
+  const clients = await Promise.all(senders.map((sender, index) => sender.connect(`load-${load.seed}-${index}`)));
+  const send = (): Promise<void> => {
+    let turn = 0;
+    if (load.rate > 0)
+      return sendWhenDue(recorder, (count, dueMs) => senders[turn++ % senders.length]?.send(count, dueMs));
+    for (const sender of senders) sender.sendNow(load.depth);
+    return waitUntil(recorder.endMs);
+  };
+  const failure = await Promise.race([send(), ...clients.map(({ ended }) => ended)]);
+  for (const client of clients) client.destroy();
+  if (failure !== undefined) throw failure;
+  return recorder.figures();
 }
-
-const recorder = new Recorder({ ...load, warmUpSeconds: WARM_UP_SECONDS });
-if (load.rate === 0) {
-  for (const sender of senders) again(sender, load.depth);
-  await waitUntil(recorder.endMs);
-} else {
-  let turn = 0;
-  await sendWhenDue(recorder, (count, dueMs) => senders[turn++ % senders.length]?.send(count, dueMs));
-}
-console.log(JSON.stringify(recorder.figures()));
-process.exit(0);

@@ -3,7 +3,7 @@ import { recordFigures } from '../../figures/record.ts';
 import type { Figures } from '../../load/recorder.ts';
 import { type PinnedServer, runBeside, startPinned, startPinnedBook } from '../pinned-book.ts';
 import { conditionsLine } from '../report.ts';
-import type { BinaryLoad } from './binary-load.ts';
+import type { BinaryLoad } from './binary-orders.ts';
 import { type BinaryTrial, binarySection } from './binary-page.ts';
 
 const rounds = Number(process.env.ROUNDS || 3);
