@@ -25,5 +25,5 @@ coverage:
   timeout: 90m
 
 vulnerabilities:
-  script: hack/test/vulnerabilities.sh
+  script: test-harness/vulnerabilities.sh
   timeout: 15m

@@ -3,8 +3,8 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 NODE := node_modules/.bin/node
 VITEST := $(NODE) node_modules/vitest/vitest.mjs run
-SHORT_TESTS := SLUICE_TEST_TIER=short $(NODE) hack/test/runner/main.ts
-LONG_TESTS := SLUICE_TEST_TIER=long $(NODE) hack/test/runner/main.ts
+SHORT_TESTS := SLUICE_TEST_TIER=short $(NODE) test-harness/runner/main.ts
+LONG_TESTS := SLUICE_TEST_TIER=long $(NODE) test-harness/runner/main.ts
 # Make passes the variables of its command line to a drill in the environment.
 DRILL := $(NODE) test-e2e/run-drill.ts
 READY := node_modules/.package-lock.json

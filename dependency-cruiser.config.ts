@@ -1,5 +1,5 @@
 import type { IConfiguration } from 'dependency-cruiser';
-import { rules } from './hack/test/imports/rules.ts';
+import { rules } from './test-harness/imports/rules.ts';
 
 const configuration: IConfiguration = {
   forbidden: [...rules],

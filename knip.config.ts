@@ -8,13 +8,15 @@ const config: KnipConfig = {
     '.': startedByPath(
       'bench/**/*.{ts,cjs}',
       'charts/sluice-exchange/files/request-token.mjs',
-      'hack/build/generate/dashboards/testing/grafana-schema.ts',
-      'hack/test/{leak-check/*-program,leak-check/probe,misbehaving-clients/operator-port,runner/check,runner/file-time-reporter,seeded-bugs/same-examples}.ts',
+      'config/grafana/source/testing/grafana-schema.ts',
+      'test-harness/{leak-check/*-program,leak-check/probe,misbehaving-clients/operator-port,runner/check,runner/file-time-reporter,seeded-bugs/same-examples}.ts',
       'test-e2e/{run-drill,fixtures/clients/*,drills/alert-drill/traffic,drills/drain-injection/programs/*}.ts',
     ),
     cli: startedByPath('kubectl-sluice.ts'),
     operator: startedByPath(),
     'operator/runtime': { entry: ['**/*.test.ts', 'dot-i/testing/run-sample.ts', 'faults/testing/busy-operator.ts'] },
+    'libraries/*': startedByPath(),
+    'test-harness/*': startedByPath(),
     'workloads/*': startedByPath(),
     'workloads/trade-history': startedByPath('testing/bots/**/*-program.ts'),
     'workloads/order-book': startedByPath(

@@ -1,9 +1,9 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
-import { SlowFilesFirst } from './hack/test/slow-files-first.ts';
-import { STANDALONE_TESTS } from './hack/test/standalone-tests.ts';
-import { byTier, LONG_TAG, TAGS, tier } from './hack/test/tier.ts';
+import { SlowFilesFirst } from './test-harness/slow-files-first.ts';
+import { STANDALONE_TESTS } from './test-harness/standalone-tests.ts';
+import { byTier, LONG_TAG, TAGS, tier } from './test-harness/tier.ts';
 
 // Disable V8's memory protection keys. V8 can lose track of the code pages that it guards with them, and then aborts:
 // nodejs/node#64500.
@@ -29,7 +29,7 @@ const shared = {
 };
 // A worker loads each module once for all its files, so a test must restore any global state that it changes.
 const isolate = false;
-const seedProperties = 'hack/test/seed-properties.ts';
+const seedProperties = 'test-harness/seed-properties.ts';
 
 const withProcesses = {
   ...shared,
@@ -53,7 +53,7 @@ const onCluster = {
 };
 
 // There is one project per environment: unit tests, real processes, a real API server, a real cluster, and disruptive
-// tests on that cluster. `npm test` (hack/test/runner) runs them all, after checking lint, types and generated files.
+// tests on that cluster. `npm test` (test-harness/runner) runs them all, after checking lint, types and generated files.
 export default defineConfig({
   test: {
     ...(tier === 'short' && { tagsFilter: [`!${LONG_TAG}`] }),
@@ -62,8 +62,8 @@ export default defineConfig({
     // Used by `make coverage`. Coverage must not fall below the thresholds. RAISE=1 updates them in this file.
     coverage: {
       provider: 'v8',
-      include: ['{operator,workloads,cli}/**/*.ts'],
-      exclude: ['**/*.test.ts', '**/testing/**', 'workloads/order-book-verification/**', '**/*.d.ts'],
+      include: ['{operator,libraries,workloads,cli}/**/*.ts'],
+      exclude: ['**/*.test.ts', '**/testing/**', '**/*.d.ts'],
       reporter: ['text-summary', 'html'],
       reportsDirectory: '.cache/coverage',
       thresholds: {
@@ -74,7 +74,7 @@ export default defineConfig({
         'operator/controllers/**': { lines: 97, branches: 93 },
         'workloads/order-book/**': { lines: 90, branches: 85 },
         'workloads/sequence-counter/**': { lines: 82, branches: 72 },
-        'workloads/kit/**': { lines: 95, branches: 88 },
+        'libraries/kit/**': { lines: 95, branches: 88 },
         'cli/**': { lines: 38, branches: 49 },
       },
     },
@@ -84,10 +84,13 @@ export default defineConfig({
           ...shared,
           name: 'unit',
           isolate,
-          setupFiles: ['hack/test/forbid-processes.ts', seedProperties],
+          setupFiles: ['test-harness/forbid-processes.ts', seedProperties],
           // The extra workers use the time in which the others wait for a socket or a disk.
           maxWorkers: availableParallelism() + 2,
-          include: ['{operator,workloads,cli,hack,bench}/**/*.test.ts', `${clusterTestCode}/**/*.test.ts`],
+          include: [
+            '{operator,libraries,workloads,cli,config,hack,test-harness,bench}/**/*.test.ts',
+            `${clusterTestCode}/**/*.test.ts`,
+          ],
           exclude: ['**/node_modules/**', '**/*.integration.test.ts'],
           testTimeout: byTier({ short: 60_000, long: 300_000 }),
           hookTimeout: 60_000,
@@ -98,18 +101,18 @@ export default defineConfig({
           ...withProcesses,
           name: 'standalone',
           include: [...STANDALONE_TESTS],
-          globalSetup: ['hack/test/bundle-programs.ts'],
+          globalSetup: ['test-harness/bundle-programs.ts'],
         },
       },
       {
         test: {
           ...withProcesses,
           name: 'integration',
-          include: ['{operator,workloads,cli,hack,test-e2e}/**/*.integration.test.ts'],
+          include: ['{operator,libraries,workloads,cli,config,hack,test-harness,test-e2e}/**/*.integration.test.ts'],
           exclude: ['**/node_modules/**', ...STANDALONE_TESTS],
           globalSetup: [
-            'hack/test/control-plane/vitest-global-setup.ts',
-            'hack/test/bundle-programs.ts',
+            'test-harness/control-plane/vitest-global-setup.ts',
+            'test-harness/bundle-programs.ts',
             'hack/build/chart/vitest-global-setup.ts',
           ],
         },

@@ -4,10 +4,10 @@ import { AppDeployment } from '@sluice/api';
 import { eventually, Namespace } from '@sluice/runtime';
 import { expect, inject, onTestFinished, test } from 'vitest';
 import { attempt } from '../hack/local/cluster/command.ts';
-import { LONG_TAG } from '../hack/test/tier.ts';
 import { appDeploymentController } from '../operator/controllers/app-deployment/controller.ts';
 import { simulateKubelet } from '../operator/controllers/app-deployment/testing/kubelet.ts';
 import { startController } from '../operator/controllers/testing/start-controller.ts';
+import { LONG_TAG } from '../test-harness/tier.ts';
 import { commandGroups } from './command-groups.ts';
 import { runPlugin } from './testing/run-plugin.ts';
 

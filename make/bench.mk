@@ -59,7 +59,7 @@ soak: $(READY) ## Check the operator for memory leaks under churn and API server
 	@$(NODE) bench/soak/main.ts --minutes $(or $(MINUTES),60)
 
 oracle: $(READY) ## Replay a workload of the public matching engine benchmark: make -s oracle FILE=x.cols.zst
-	@$(NODE) workloads/order-book-verification/oracle/main.ts "$(FILE)"
+	@$(NODE) test-harness/order-book-verification/oracle/main.ts "$(FILE)"
 
 bench-micro: REPLACEMENT = bench-runtime
 bench-journal: REPLACEMENT = bench-accounts

@@ -19,4 +19,4 @@ kind-load: $(READY) ## Load images into the kind cluster [IMAGES="a:1 b:2"]
 	@$(NODE) hack/local/cluster/main.ts load $(IMAGES)
 
 control-plane: $(READY) ## Run etcd, kube-apiserver and kube-controller-manager on loopback until interrupted
-	@$(NODE) hack/test/control-plane/main.ts up
+	@$(NODE) test-harness/control-plane/main.ts up

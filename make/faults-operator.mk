@@ -15,13 +15,13 @@ leadership: $(READY) ## Measure operator leader handovers and failovers on the k
 
 hostile: $(READY) ## Test the operator with malformed objects and every port with misbehaving clients [FOREIGN=1000 CONNECTIONS=10000 SECONDS=5]
 	@SLUICE_TEST_TIER=long $(VITEST) --project integration operator/security operator/controllers/testing/foreign-objects >&2
-	@$(NODE) hack/test/hostile/main.ts --foreign $(or $(FOREIGN),1000) --connections $(or $(CONNECTIONS),10000) --seconds $(or $(SECONDS),5)
+	@$(NODE) test-harness/hostile/main.ts --foreign $(or $(FOREIGN),1000) --connections $(or $(CONNECTIONS),10000) --seconds $(or $(SECONDS),5)
 
 port-abuse: $(READY) ## Test every port of every program with misbehaving clients [CONNECTIONS=10000 SECONDS=5 ONLY=order-book,go-app]
-	@$(NODE) hack/test/port-abuse/main.ts --connections $(or $(CONNECTIONS),10000) --seconds $(or $(SECONDS),5) $(if $(ONLY),--only $(ONLY))
+	@$(NODE) test-harness/port-abuse/main.ts --connections $(or $(CONNECTIONS),10000) --seconds $(or $(SECONDS),5) $(if $(ONLY),--only $(ONLY))
 
 leak-check: $(READY) ## Check the order book, counter and operator for memory leaks [ONLY="book-nats counter"]
-	@$(NODE) hack/test/leak-check/main.ts $(if $(ONLY),--only $(ONLY))
+	@$(NODE) test-harness/leak-check/main.ts $(if $(ONLY),--only $(ONLY))
 
 rollouts: $(READY) ## Roll out two apps with every strategy under full load [ROLLOUTS=20 REQUESTS=1000000]
 	@$(DRILL) $@

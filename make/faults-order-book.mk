@@ -2,22 +2,22 @@
 .PHONY: differential fuzz bounded-work worst-inputs kills book-logsim book-failover book-upgrade book-scale book-regions backup-drill backup-aging node-drill dr-drill history-drill
 
 differential: $(READY) ## Compare the matching engine with the reference matcher [MESSAGES=1e6 SEEDS=10]
-	@$(NODE) workloads/order-book-verification/differential/main.ts --messages $(or $(MESSAGES),1e6) --seeds $(or $(SEEDS),10)
+	@$(NODE) test-harness/order-book-verification/differential/main.ts --messages $(or $(MESSAGES),1e6) --seeds $(or $(SEEDS),10)
 
 fuzz: $(READY) ## Fuzz the REST and binary parsers [MINUTES=10]
-	@$(NODE) workloads/order-book-verification/fuzz/main.ts --minutes $(or $(MINUTES),10)
+	@$(NODE) test-harness/order-book-verification/fuzz/main.ts --minutes $(or $(MINUTES),10)
 
 bounded-work: $(READY) ## Drive an order book to its limits under a 256 MB heap, then replay its journal [SEED=1]
-	@$(NODE) workloads/order-book-verification/bounded-work/main.ts --seed $(or $(SEED),1)
+	@$(NODE) test-harness/order-book-verification/bounded-work/main.ts --seed $(or $(SEED),1)
 
 worst-inputs: $(READY) ## Search for the orders that cost a default order book the most CPU time and memory [SEED=1 TRIALS=40]
-	@$(NODE) workloads/order-book-verification/worst-inputs/main.ts --seed $(or $(SEED),1) --trials $(or $(TRIALS),40)
+	@$(NODE) test-harness/order-book-verification/worst-inputs/main.ts --seed $(or $(SEED),1) --trials $(or $(TRIALS),40)
 
 kills: $(READY) ## Kill the order book and its broker under load, and count lost or duplicated orders and trades [KILLS=300 BROKER=nats|redis|kafka]
-	@$(NODE) workloads/order-book-verification/kills/main.ts --kills $(or $(KILLS),300) --broker $(or $(BROKER),nats)
+	@$(NODE) test-harness/order-book-verification/kills/main.ts --kills $(or $(KILLS),300) --broker $(or $(BROKER),nats)
 
 book-logsim: $(READY) ## Run three members on a simulated replicated log with faults [RUNS=200 SEED=1]
-	@$(NODE) workloads/order-book-verification/members/main.ts --runs $(or $(RUNS),200) --seed $(or $(SEED),1)
+	@$(NODE) test-harness/order-book-verification/members/main.ts --runs $(or $(RUNS),200) --seed $(or $(SEED),1)
 
 book-failover: $(READY) ## Kill the leader of three members repeatedly on the kind cluster; Ctrl-C stops early and prints the result [FAILURES=20 RATE=160]
 	@$(DRILL) $@

@@ -2,7 +2,7 @@
 .PHONY: check watch lint unit integration kind-e2e test test-long coverage seeded-bugs api-check api-snapshot
 
 check: $(READY) ## Run the static checks and the unit tests nearest to your changes
-	@$(NODE) hack/test/runner/check.ts
+	@$(NODE) test-harness/runner/check.ts
 
 watch: $(READY) ## Rerun the affected unit tests whenever a file changes
 	@$(NODE) node_modules/vitest/vitest.mjs watch --project unit --changed main
@@ -32,7 +32,7 @@ seeded-bugs: $(READY) ## Check that the tests detect every seeded bug
 	@$(LONG_TESTS) --only seeded-bugs
 
 api-check: $(READY) ## Fail if the public API removes or narrows anything in the committed snapshot
-	@$(NODE) hack/test/compatibility/main.ts
+	@$(NODE) test-harness/compatibility/main.ts
 
 api-snapshot: $(READY) ## Record additions to the public API in the snapshot
-	@$(NODE) hack/test/compatibility/main.ts --update
+	@$(NODE) test-harness/compatibility/main.ts --update

@@ -1,10 +1,10 @@
 import { join, resolve } from 'node:path';
 import { connectKubeconfig, eventually, Node } from '@sluice/runtime';
 import { expect, onTestFinished, test } from 'vitest';
-import { startControlPlane } from '../hack/test/control-plane/control-plane.ts';
-import { freePorts } from '../hack/test/control-plane/free-ports.ts';
-import { startServer } from '../hack/test/control-plane/server-process.ts';
-import { LONG_TAG } from '../hack/test/tier.ts';
+import { startControlPlane } from '../test-harness/control-plane/control-plane.ts';
+import { freePorts } from '../test-harness/control-plane/free-ports.ts';
+import { startServer } from '../test-harness/control-plane/server-process.ts';
+import { LONG_TAG } from '../test-harness/tier.ts';
 
 const root = resolve(import.meta.dirname, '..');
 

@@ -1,7 +1,7 @@
 import { AppDeployment, type AppDeploymentSpec } from '@sluice/api';
 import { Deployment, type KubeObject, Pod, PodDisruptionBudget, ReplicaSet, Service } from '@sluice/runtime';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { LONG_TAG } from '../hack/test/tier.ts';
+import { LONG_TAG } from '../test-harness/tier.ts';
 import { type Cluster, conditionOf, waitFor } from './fixtures/cluster.ts';
 import { complete, patient, podsOf, readinessProbe, readyOf, reasonIs, scene, spec, useShop } from './fixtures/shop.ts';
 

@@ -1,7 +1,7 @@
 import { AppDeployment } from '@sluice/api';
 import { Pod } from '@sluice/runtime';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { LONG_TAG } from '../hack/test/tier.ts';
+import { LONG_TAG } from '../test-harness/tier.ts';
 import { type Cluster, conditionOf, useCluster, waitFor, waitForKubectl, withNamespace } from './fixtures/cluster.ts';
 
 // Tests pod creation and termination on real kubelets: quotas, probes, SIGTERM and sidecars.

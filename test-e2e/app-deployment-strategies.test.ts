@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { PodDisruptionBudget } from '@sluice/runtime';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { clusterEnv } from '../hack/local/cluster/env.ts';
-import { LONG_TAG } from '../hack/test/tier.ts';
+import { LONG_TAG } from '../test-harness/tier.ts';
 import { type Cluster, conditionOf, waitFor, waitForKubectl } from './fixtures/cluster.ts';
 import { complete, patient, podsOf, readyOf, reasonIs, scene, spec, useShop } from './fixtures/shop.ts';
 

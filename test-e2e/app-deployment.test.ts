@@ -5,7 +5,7 @@ import { beforeAll, expect, test } from 'vitest';
 import { deployApps } from '../cli/deploy/deploy-apps.ts';
 import { rolloutState } from '../cli/rollout/rollout-line.ts';
 import { exposeAt, exposedLabel, openPort, podsOf } from '../hack/local/deploy/expose.ts';
-import { LONG_TAG } from '../hack/test/tier.ts';
+import { LONG_TAG } from '../test-harness/tier.ts';
 import { startGrpcCalls } from '../workloads/node-app/testing/load/grpc-calls.ts';
 import {
   type HeldConnections,

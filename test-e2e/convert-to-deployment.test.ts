@@ -2,7 +2,7 @@ import { ReplicaSet } from '@sluice/runtime';
 import { expect, test } from 'vitest';
 import { run } from '../hack/local/cluster/command.ts';
 import { clusterEnv } from '../hack/local/cluster/env.ts';
-import { LONG_TAG } from '../hack/test/tier.ts';
+import { LONG_TAG } from '../test-harness/tier.ts';
 import { waitFor } from './fixtures/cluster.ts';
 import { kubectlSluice } from './fixtures/plugin.ts';
 import { complete, patient, scene, spec, useShop } from './fixtures/shop.ts';

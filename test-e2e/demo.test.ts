@@ -2,7 +2,7 @@ import { join, resolve } from 'node:path';
 import { OrderBook } from '@sluice/api';
 import { Lease, Pod } from '@sluice/runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { dashboardQueries } from '../hack/build/generate/dashboards/index.ts';
+import { dashboardQueries } from '../config/grafana/source/index.ts';
 import { attempt, type CommandResult } from '../hack/local/cluster/command.ts';
 import { DEMO_NAMESPACE } from '../hack/local/demo/endpoints.ts';
 import { kubectlFor } from '../hack/local/deploy/kubectl.ts';

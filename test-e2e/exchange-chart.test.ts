@@ -5,9 +5,9 @@ import { exampleExchangeValues, exchangeChartDirectory } from '../hack/build/cha
 import { helmPath } from '../hack/build/chart/helm.ts';
 import { run } from '../hack/local/cluster/command.ts';
 import { CONTEXT, clusterEnv, hostAddress } from '../hack/local/cluster/env.ts';
-import { startPostgres } from '../hack/test/servers/postgres.ts';
-import { S3_BUCKET, s3Keys, startS3 } from '../hack/test/servers/s3.ts';
-import { LONG_TAG } from '../hack/test/tier.ts';
+import { startPostgres } from '../test-harness/servers/postgres.ts';
+import { S3_BUCKET, s3Keys, startS3 } from '../test-harness/servers/s3.ts';
+import { LONG_TAG } from '../test-harness/tier.ts';
 import { createBrokerSecret, login, startBroker } from './fixtures/broker.ts';
 import { portForward, useCluster, waitForKubectl, withNamespace } from './fixtures/cluster.ts';
 import { oauthClient, startTokenIssuer } from './fixtures/token-issuer.ts';

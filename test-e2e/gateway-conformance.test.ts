@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { createScreen, during } from '../cli/screen/screen.ts';
 import { endConformance, runConformanceTests } from '../hack/local/gateway/conformance.ts';
 import { installGateway, throughGateway } from '../hack/local/gateway/install.ts';
-import { LONG_TAG } from '../hack/test/tier.ts';
+import { LONG_TAG } from '../test-harness/tier.ts';
 import type { Cluster } from './fixtures/cluster.ts';
 import { complete, reasonIs, scene, spec, useShop } from './fixtures/shop.ts';
 

@@ -6,7 +6,7 @@ import { beforeAll, describe, test } from 'vitest';
 import { createScreen, during } from '../cli/screen/screen.ts';
 import { gateway, installGateway, throughGateway } from '../hack/local/gateway/install.ts';
 import { ask } from '../hack/local/gateway/request.ts';
-import { LONG_TAG } from '../hack/test/tier.ts';
+import { LONG_TAG } from '../test-harness/tier.ts';
 import { type Cluster, conditionOf, waitFor } from './fixtures/cluster.ts';
 import { complete, patient, readyOf, reasonIs, scene, spec, useShop } from './fixtures/shop.ts';
 

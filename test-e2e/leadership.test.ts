@@ -1,8 +1,8 @@
 import { SequenceCounter } from '@sluice/api';
 import { Lease, Pod } from '@sluice/runtime';
 import { beforeAll, expect, test } from 'vitest';
-import { quantiles } from '../hack/test/statistics/statistics.ts';
-import { byTier, LONG_TAG } from '../hack/test/tier.ts';
+import { quantiles } from '../test-harness/statistics/statistics.ts';
+import { byTier, LONG_TAG } from '../test-harness/tier.ts';
 import { type Cluster, killContainer, useCluster, waitFor, withNamespace } from './fixtures/cluster.ts';
 import { applyCounter, isReady } from './fixtures/counter.ts';
 

@@ -5,8 +5,8 @@ import { AppDeployment } from '@sluice/api';
 import { type KubeObject, Pod } from '@sluice/runtime';
 import { expect, onTestFinished, test } from 'vitest';
 import { writeOverlay } from '../hack/local/deploy/overlay.ts';
-import { loadSyslogNgImage } from '../hack/test/servers/syslog-ng.ts';
-import { LONG_TAG } from '../hack/test/tier.ts';
+import { loadSyslogNgImage } from '../test-harness/servers/syslog-ng.ts';
+import { LONG_TAG } from '../test-harness/tier.ts';
 import { portForward, useCluster, withNamespace } from './fixtures/cluster.ts';
 
 const LOGGING = 'sluice-logging';

@@ -1,6 +1,6 @@
 import { Backup, OrderBook, type OrderBookSpec } from '@sluice/api';
 import { beforeAll, expect, test } from 'vitest';
-import { LONG_TAG } from '../hack/test/tier.ts';
+import { LONG_TAG } from '../test-harness/tier.ts';
 import { applyBook, leaderWith } from './fixtures/book.ts';
 import { withClient } from './fixtures/book-client.ts';
 import { startBucket } from './fixtures/bucket.ts';

@@ -1,7 +1,7 @@
 import { OrderBook, type OrderBookSpec } from '@sluice/api';
 import { PersistentVolumeClaim, Pod } from '@sluice/runtime';
 import { beforeAll, expect, test } from 'vitest';
-import { LONG_TAG } from '../hack/test/tier.ts';
+import { LONG_TAG } from '../test-harness/tier.ts';
 import { applyBook, leaderWith } from './fixtures/book.ts';
 import { withClient } from './fixtures/book-client.ts';
 import { type Cluster, conditionOf, useCluster, waitFor, withNamespace } from './fixtures/cluster.ts';

@@ -1,7 +1,7 @@
 import { OrderBook, type OrderBookSpec } from '@sluice/api';
 import { PersistentVolumeClaim } from '@sluice/runtime';
 import { expect, onTestFinished, test } from 'vitest';
-import { LONG_TAG } from '../hack/test/tier.ts';
+import { LONG_TAG } from '../test-harness/tier.ts';
 import { applyBook, leaderWith } from './fixtures/book.ts';
 import { withClient } from './fixtures/book-client.ts';
 import { startBucket } from './fixtures/bucket.ts';

@@ -1,7 +1,7 @@
 import { OrderBook } from '@sluice/api';
 import { expect, onTestFinished, test } from 'vitest';
 import { kubectlSluice } from '../hack/local/deploy/plugin.ts';
-import { LONG_TAG } from '../hack/test/tier.ts';
+import { LONG_TAG } from '../test-harness/tier.ts';
 import { applyBook, leaderWith } from './fixtures/book.ts';
 import { withClient } from './fixtures/book-client.ts';
 import { startBucket } from './fixtures/bucket.ts';

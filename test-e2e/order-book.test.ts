@@ -1,13 +1,13 @@
 import { OrderBook } from '@sluice/api';
 import { type KubeObject, Lease, PersistentVolumeClaim, Pod, type Resource, StatefulSet } from '@sluice/runtime';
 import { beforeAll, expect, test } from 'vitest';
-import { LONG_TAG } from '../hack/test/tier.ts';
+import { OrderBookClient } from '../libraries/order-book-client/client.ts';
+import { type AcknowledgedOrder, runOrderLoad } from '../test-harness/order-book-verification/load/run-order-load.ts';
+import { LONG_TAG } from '../test-harness/tier.ts';
 import { connectBinary } from '../workloads/order-book/api/binary/client.ts';
 import { auth, bearer } from '../workloads/order-book/api/rest/testing/tokens.ts';
 import { checkDense } from '../workloads/order-book/publishing/testing/consumer.ts';
 import type { PublishedTrade } from '../workloads/order-book/publishing/trade-message.ts';
-import { OrderBookClient } from '../workloads/order-book-client/client.ts';
-import { type AcknowledgedOrder, runOrderLoad } from '../workloads/order-book-verification/load/run-order-load.ts';
 import { brokerSettings, createBrokerSecret, readMessages, startBroker } from './fixtures/broker.ts';
 import {
   type Cluster,

@@ -8,7 +8,7 @@ import { appYaml, directoryWith } from '../cli/testing/app-directory.ts';
 import { chartNames, chartPath } from '../cli/testing/charts.ts';
 import { attempt } from '../hack/local/cluster/command.ts';
 import { baseImage } from '../hack/local/cluster/env.ts';
-import { LONG_TAG } from '../hack/test/tier.ts';
+import { LONG_TAG } from '../test-harness/tier.ts';
 import { type Cluster, conditionOf, useCluster, waitFor, withNamespace } from './fixtures/cluster.ts';
 
 // Tests the commands with which a team brings its own app: `deploy-apps PATH` and `kubectl sluice convert`.

@@ -1,4 +1,4 @@
-// Runs the cluster commands of docs/quickstart.md. hack/test/docs/readme.integration.test.ts runs those that need no cluster.
+// Runs the cluster commands of docs/quickstart.md. test-harness/docs/readme.integration.test.ts runs those that need no cluster.
 import { spawn } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -8,8 +8,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { run } from '../hack/local/cluster/command.ts';
 import { clusterEnv } from '../hack/local/cluster/env.ts';
 import { CONTEXT } from '../hack/local/cluster/environment.ts';
-import { freePorts } from '../hack/test/control-plane/free-ports.ts';
-import { readSnippets, root } from '../hack/test/docs/blocks.ts';
+import { freePorts } from '../test-harness/control-plane/free-ports.ts';
+import { readSnippets, root } from '../test-harness/docs/blocks.ts';
 import { useCluster, waitFor, withNamespace } from './fixtures/cluster.ts';
 
 /** Other tests use the page's NodePort at the same time. This one is Grafana's, which only the demo starts. */

@@ -15,8 +15,8 @@ import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { beforeAll, expect, test } from 'vitest';
 import { hostAddress } from '../hack/local/cluster/env.ts';
 import { openPort, openPortName } from '../hack/local/deploy/expose.ts';
-import { startPostgres } from '../hack/test/servers/postgres.ts';
-import { LONG_TAG } from '../hack/test/tier.ts';
+import { startPostgres } from '../test-harness/servers/postgres.ts';
+import { LONG_TAG } from '../test-harness/tier.ts';
 import { runLoadWithFaults } from '../workloads/sequence-counter/testing/disturbed-load.ts';
 import {
   type CounterLoadFigures,

@@ -11,7 +11,7 @@ import { run } from '../hack/local/cluster/command.ts';
 import { CONTEXT, clusterEnv, loadImages } from '../hack/local/cluster/env.ts';
 import { gateway, installGateway } from '../hack/local/gateway/install.ts';
 import { ask } from '../hack/local/gateway/request.ts';
-import { LONG_TAG } from '../hack/test/tier.ts';
+import { LONG_TAG } from '../test-harness/tier.ts';
 import { holdConnections } from '../workloads/node-app/testing/load/hold-connections.ts';
 import { describeNamespace, useCluster, waitFor } from './fixtures/cluster.ts';
 

@@ -6,7 +6,7 @@ import { helmPath } from '../hack/build/chart/helm.ts';
 import { installTenantArguments } from '../hack/build/chart/tenant.ts';
 import { run } from '../hack/local/cluster/command.ts';
 import { CONTEXT, clusterEnv } from '../hack/local/cluster/env.ts';
-import { LONG_TAG } from '../hack/test/tier.ts';
+import { LONG_TAG } from '../test-harness/tier.ts';
 import {
   type Cluster,
   conditionOf,

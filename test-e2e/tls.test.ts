@@ -5,9 +5,9 @@ import { connect } from 'node:tls';
 import { OrderBook, SequenceCounter } from '@sluice/api';
 import { type KubeObject, Pod, type Resource } from '@sluice/runtime';
 import { beforeAll, expect, test } from 'vitest';
-import { certificateFolder } from '../workloads/kit/testing/certificates.ts';
+import { certificateFolder } from '../libraries/kit/testing/certificates.ts';
+import { runOrderLoad } from '../test-harness/order-book-verification/load/run-order-load.ts';
 import { connectOrders } from '../workloads/order-book/api/binary/client.ts';
-import { runOrderLoad } from '../workloads/order-book-verification/load/run-order-load.ts';
 import { runCounterLoad } from '../workloads/sequence-counter/testing/load/run-counter-load.ts';
 import { type Cluster, conditionOf, portForward, useCluster, waitFor, withNamespace } from './fixtures/cluster.ts';
 

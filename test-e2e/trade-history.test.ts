@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { root } from '../hack/test/docs/blocks.ts';
+import { root } from '../test-harness/docs/blocks.ts';
 import { portForward, useCluster, withNamespace } from './fixtures/cluster.ts';
 import { readCommands, startTutorialShell } from './fixtures/tutorial.ts';
 

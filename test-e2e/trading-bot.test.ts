@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { CONTEXT } from '../hack/local/cluster/environment.ts';
-import { freePorts } from '../hack/test/control-plane/free-ports.ts';
-import { LONG_TAG } from '../hack/test/tier.ts';
+import { freePorts } from '../test-harness/control-plane/free-ports.ts';
+import { LONG_TAG } from '../test-harness/tier.ts';
 import { useCluster, withNamespace } from './fixtures/cluster.ts';
 import { readCommands, startTutorialShell } from './fixtures/tutorial.ts';
 

@@ -6,7 +6,7 @@ import { installAddon } from '../hack/local/cluster/addons/install.ts';
 import { loadImages } from '../hack/local/cluster/env.ts';
 import type { OperatorRefs } from '../hack/local/deploy/operator.ts';
 import { prometheusImage } from '../hack/local/deploy/prometheus.ts';
-import { tier } from '../hack/test/tier.ts';
+import { tier } from '../test-harness/tier.ts';
 import { deployOperator, startCluster } from './fixtures/prepare-cluster.ts';
 
 const SAMPLES = ['go-app', 'node-app', 'nats', 'trade-history'] as const;

@@ -15,7 +15,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # Together these are the slow stages of `make test-long`; hack/test/runner/stages.test.ts checks that none is missing.
+        # Together these are the slow stages of `make test-long`; test-harness/runner/stages.test.ts checks that none is missing.
         stages:
           - unit,standalone,model
           - campaign,fleet,book-logsim,fuzz,history

@@ -80,4 +80,4 @@ jobs:
           go-version: 1.26.x
           check-latest: true
           cache-dependency-path: workloads/*/go.sum
-      - run: hack/test/vulnerabilities.sh
+      - run: test-harness/vulnerabilities.sh

@@ -1,4 +1,4 @@
-import { median } from '../../hack/test/statistics/statistics.ts';
+import { median } from '../../test-harness/statistics/statistics.ts';
 
 export const APIS = ['order-book', 'sequence-counter'] as const;
 export type Api = (typeof APIS)[number];

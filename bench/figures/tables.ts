@@ -1,5 +1,5 @@
 import { table } from '../../hack/build/generate/markdown.ts';
-import { median, spread } from '../../hack/test/statistics/statistics.ts';
+import { median, spread } from '../../test-harness/statistics/statistics.ts';
 import { type Command, catalog, type Measurement, type Results, type Samples } from './catalog.ts';
 
 type Row = Measurement & { readonly samples: Samples | undefined };

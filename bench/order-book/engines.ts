@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
-import { ownWorkload } from '../../workloads/order-book-verification/oracle/testing/own-workload.ts';
+import { ownWorkload } from '../../test-harness/order-book-verification/oracle/testing/own-workload.ts';
 import { places } from '../runtime/layout.ts';
 import { bundled } from './bundled.ts';
 import { names } from './engine-section.ts';

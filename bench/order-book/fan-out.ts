@@ -1,4 +1,4 @@
-import { median } from '../../hack/test/statistics/statistics.ts';
+import { median } from '../../test-harness/statistics/statistics.ts';
 import { type Figures, WARM_UP_SECONDS } from '../load/recorder.ts';
 import type { FanOutFigures, FanOutReaders } from './fan-out-readers.ts';
 import { runBeside, startPinnedBook } from './pinned-book.ts';

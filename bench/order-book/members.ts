@@ -1,6 +1,6 @@
 /** `make bench-members`: compares the binary port of three members with that of one, and with replicated logs alone. */
 import { join } from 'node:path';
-import { median } from '../../hack/test/statistics/statistics.ts';
+import { median } from '../../test-harness/statistics/statistics.ts';
 import { RECORD_BYTES } from '../../workloads/order-book/exchange/record.ts';
 import { recordFigures } from '../figures/record.ts';
 import type { Figures } from '../load/recorder.ts';

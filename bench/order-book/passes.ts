@@ -1,4 +1,4 @@
-import type { MessageColumns } from '../../workloads/order-book-verification/oracle/columns.ts';
+import type { MessageColumns } from '../../test-harness/order-book-verification/oracle/columns.ts';
 
 /** One replay of a workload into an empty order book. */
 export interface Pass {

@@ -1,6 +1,6 @@
 import { loadavg } from 'node:os';
 import { table } from '../../hack/build/generate/markdown.ts';
-import { spread } from '../../hack/test/statistics/statistics.ts';
+import { spread } from '../../test-harness/statistics/statistics.ts';
 import { conditions } from '../runtime/results.ts';
 import { randomReadNs } from './random-reads.ts';
 

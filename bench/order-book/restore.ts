@@ -21,7 +21,7 @@ const SHAPE = { accounts: 64, symbols: 4 };
 const BATCH = 10_000;
 const PROGRAM = join(import.meta.dirname, '../../workloads/order-book/backup/backup-program.ts');
 const REPORT_USAGE = `data:text/javascript,
-  import { peakMemoryMiB } from '${import.meta.resolve('../../hack/test/peak-memory.ts')}';
+  import { peakMemoryMiB } from '${import.meta.resolve('../../test-harness/peak-memory.ts')}';
   process.on('exit', () => console.error(JSON.stringify({ ...process.resourceUsage(), peakMiB: peakMemoryMiB() })));`;
 
 const { values } = parseArgs({ options: { orders: { type: 'string', default: '1000000' } } });

@@ -5,9 +5,9 @@ import type { OrderBookSpec } from '@sluice/api';
 import type { KubeObject } from '@sluice/runtime';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { during, type Screen } from '../../cli/screen/screen.ts';
+import { certificateFolder } from '../../libraries/kit/testing/certificates.ts';
 import { applyBook } from '../../test-e2e/fixtures/book.ts';
 import { applyCounter } from '../../test-e2e/fixtures/counter.ts';
-import { certificateFolder } from '../../workloads/kit/testing/certificates.ts';
 import type { PodLoad } from './client.ts';
 import { inNamespace, kubectl, limits, namespace, startTestbed, type Testbed } from './testbed.ts';
 

@@ -1,5 +1,5 @@
 import { type ClientHttp2Session, connect } from 'node:http2';
-import { orderFlow } from '../../workloads/order-book-verification/load/order-flow.ts';
+import { orderFlow } from '../../test-harness/order-book-verification/load/order-flow.ts';
 import { type HttpLoad, runHttpLoad } from '../load/http.ts';
 import { generateLoad } from '../load/pacer.ts';
 import type { Figures, Outcome } from '../load/recorder.ts';

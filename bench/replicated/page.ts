@@ -1,4 +1,4 @@
-import { median } from '../../hack/test/statistics/statistics.ts';
+import { median } from '../../test-harness/statistics/statistics.ts';
 import type { Samples, SamplesOf } from '../figures/catalog.ts';
 import { countText, tableText } from '../order-book/report.ts';
 import {

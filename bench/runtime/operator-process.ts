@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { openSync } from 'node:fs';
 import { mkdir, readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { killedWithParent } from '../../hack/test/control-plane/server-process.ts';
+import { killedWithParent } from '../../test-harness/control-plane/server-process.ts';
 
 /** An operator under test, running as a separate process. */
 export interface OperatorProcess {

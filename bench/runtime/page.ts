@@ -1,4 +1,4 @@
-import { median, spread } from '../../hack/test/statistics/statistics.ts';
+import { median, spread } from '../../test-harness/statistics/statistics.ts';
 import type { Samples, SamplesOf } from '../figures/catalog.ts';
 import { type OperatorName, operatorNames } from './operators.ts';
 import type { Conditions, Results, Trials } from './results.ts';

@@ -2,7 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { type Cluster, connectKubeconfig } from '@sluice/runtime';
-import { type ControlPlane, startControlPlane } from '../../hack/test/control-plane/index.ts';
+import { type ControlPlane, startControlPlane } from '../../test-harness/control-plane/index.ts';
 import { type AuditEntry, parseAuditLine } from './audit.ts';
 
 export const namespace = 'bench';

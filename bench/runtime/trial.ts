@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { quantiles } from '../../hack/test/statistics/statistics.ts';
+import { quantiles } from '../../test-harness/statistics/statistics.ts';
 import { type Calls, countCalls, eventToReconcileMs } from './audit.ts';
 import { places } from './layout.ts';
 import { type OperatorProcess, startOperator } from './operator-process.ts';

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ensureInstalled } from '../../hack/local/cluster/from-source/debian.ts';
-import { countOf } from '../../hack/test/flags.ts';
+import { countOf } from '../../test-harness/flags.ts';
 import { startPinned } from '../order-book/pinned-book.ts';
 
 const { values } = parseArgs({ options: { requests: { type: 'string', default: '100000' } } });

@@ -1,4 +1,4 @@
-import { SequenceCounterClient } from '../../workloads/sequence-counter-client/client.ts';
+import { SequenceCounterClient } from '../../libraries/sequence-counter-client/client.ts';
 import { generateLoad } from '../load/pacer.ts';
 import type { CounterLoad } from './load.ts';
 

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { run } from '../../hack/local/cluster/command.ts';
-import { startPostgres } from '../../hack/test/servers/postgres.ts';
-import { startRedis } from '../../hack/test/servers/redis.ts';
-import { median } from '../../hack/test/statistics/statistics.ts';
+import { startPostgres } from '../../test-harness/servers/postgres.ts';
+import { startRedis } from '../../test-harness/servers/redis.ts';
+import { median } from '../../test-harness/statistics/statistics.ts';
 import { recordFigures } from '../figures/record.ts';
 import { type Figures, WARM_UP_SECONDS } from '../load/recorder.ts';
 import { runBeside, startPinned } from '../order-book/pinned-book.ts';

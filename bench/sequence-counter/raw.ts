@@ -2,8 +2,8 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { run } from '../../hack/local/cluster/command.ts';
 import { redisCommand } from '../../hack/local/cluster/from-source/redis.ts';
-import { postgresProgram } from '../../hack/test/servers/postgres.ts';
-import type { BrokerServer } from '../../hack/test/servers/server.ts';
+import { postgresProgram } from '../../test-harness/servers/postgres.ts';
+import type { BrokerServer } from '../../test-harness/servers/server.ts';
 
 // Benchmarks Redis and PostgreSQL without HTTP, using their own load generators. Both functions resolve to numbers per
 // second.

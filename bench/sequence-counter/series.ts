@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { startPostgres } from '../../hack/test/servers/postgres.ts';
-import { median } from '../../hack/test/statistics/statistics.ts';
+import { startPostgres } from '../../test-harness/servers/postgres.ts';
+import { median } from '../../test-harness/statistics/statistics.ts';
 import { rowsOf, urlOf } from '../../workloads/sequence-counter/testing/postgres.ts';
 import type { Figures } from '../load/recorder.ts';
 import { runBeside, startPinned } from '../order-book/pinned-book.ts';

@@ -9,7 +9,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { AppDeployment } from '@sluice/api';
 import { connectKubeconfig, eventually, type KubeClient, type KubeObject, Namespace } from '@sluice/runtime';
-import { startControlPlane } from '../../hack/test/control-plane/index.ts';
+import { startControlPlane } from '../../test-harness/control-plane/index.ts';
 import { recordFigures } from '../figures/record.ts';
 import { startOperator } from './operator-process.ts';
 import { forEach, readyPods } from './ready-pods.ts';

@@ -5,11 +5,11 @@
  */
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { startControlPlane } from '../../hack/test/control-plane/index.ts';
-import { ROOT } from '../../hack/test/leak-check/bundles.ts';
-import { startOperatorScenario } from '../../hack/test/leak-check/operator-scenario.ts';
-import { runScenario, WORK_FACTOR } from '../../hack/test/leak-check/run-scenario.ts';
-import type { Scenario, ScenarioContext } from '../../hack/test/leak-check/scenario.ts';
+import { startControlPlane } from '../../test-harness/control-plane/index.ts';
+import { ROOT } from '../../test-harness/leak-check/bundles.ts';
+import { startOperatorScenario } from '../../test-harness/leak-check/operator-scenario.ts';
+import { runScenario, WORK_FACTOR } from '../../test-harness/leak-check/run-scenario.ts';
+import type { Scenario, ScenarioContext } from '../../test-harness/leak-check/scenario.ts';
 
 const RESTART_MS = 600_000;
 

@@ -6,8 +6,8 @@ import { join, resolve } from 'node:path';
 import { eventually, HopelessError } from '@sluice/runtime';
 import { readDockerfile } from '../../hack/build/images/dockerfile.ts';
 import { imageSources } from '../../hack/build/images/sources.ts';
-import { writeBundle } from '../../hack/test/leak-check/bundles.ts';
-import { writePodCredentials } from '../../hack/test/leak-check/pod-credentials.ts';
+import { writeBundle } from '../../test-harness/leak-check/bundles.ts';
+import { writePodCredentials } from '../../test-harness/leak-check/pod-credentials.ts';
 import type { Holdings } from './probe.ts';
 
 const root = resolve(import.meta.dirname, '../..');

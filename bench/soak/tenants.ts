@@ -10,7 +10,7 @@ import { type Condition, connectKubeconfig, eventually, type KubeClient, type Ku
 import { helmPath } from '../../hack/build/chart/helm.ts';
 import { installTenantArguments } from '../../hack/build/chart/tenant.ts';
 import { run } from '../../hack/local/cluster/command.ts';
-import { startControlPlane } from '../../hack/test/control-plane/index.ts';
+import { startControlPlane } from '../../test-harness/control-plane/index.ts';
 import { startOperator } from './operator-process.ts';
 import { readyPods } from './ready-pods.ts';
 

@@ -1,6 +1,6 @@
-import { startNats } from '../../hack/test/servers/nats.ts';
-import type { BrokerServer } from '../../hack/test/servers/server.ts';
-import { median } from '../../hack/test/statistics/statistics.ts';
+import { startNats } from '../../test-harness/servers/nats.ts';
+import type { BrokerServer } from '../../test-harness/servers/server.ts';
+import { median } from '../../test-harness/statistics/statistics.ts';
 import type { Samples } from '../figures/catalog.ts';
 import { ratiosText } from '../order-book/report.ts';
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { seededRandom } from '@sluice/runtime/testing';
 import { run } from '../../hack/local/cluster/command.ts';
-import { postgresProgram, startPostgres } from '../../hack/test/servers/postgres.ts';
+import { postgresProgram, startPostgres } from '../../test-harness/servers/postgres.ts';
 import { Exchange } from '../../workloads/order-book/exchange/exchange.ts';
 import { listing, place } from '../../workloads/order-book/exchange/testing/command-flow.ts';
 import { EventRig } from '../../workloads/order-book/publishing/events/testing/event-rig.ts';

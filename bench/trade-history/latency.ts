@@ -1,7 +1,7 @@
 import { Agent, request } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { eventually } from '@sluice/runtime/clock';
-import { startPostgres } from '../../hack/test/servers/postgres.ts';
+import { startPostgres } from '../../test-harness/servers/postgres.ts';
 import { patience, read, startHistory } from '../../workloads/trade-history/testing/drill/environment.ts';
 import type { Samples } from '../figures/catalog.ts';
 import { sendWhenDue } from '../load/pacer.ts';

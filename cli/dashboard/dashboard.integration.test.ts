@@ -8,7 +8,7 @@ import { startFaultProxy } from '@sluice/runtime/testing';
 import axe from 'axe-core';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, inject, onTestFinished, test } from 'vitest';
-import { launchChromium } from '../../hack/test/servers/chromium.ts';
+import { launchChromium } from '../../test-harness/servers/chromium.ts';
 import { runPlugin } from '../testing/run-plugin.ts';
 import { addDashboardCommand } from './command.ts';
 import { canaryStatus, condition, createSampleFleet } from './testing/sample-fleet.ts';

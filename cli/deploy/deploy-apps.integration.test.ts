@@ -7,10 +7,10 @@ import { AppDeployment } from '@sluice/api';
 import { ConfigMap, eventually, type KubeClient, Namespace, Pod } from '@sluice/runtime';
 import { beforeAll, expect, inject, onTestFinished, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { LONG_TAG } from '../../hack/test/tier.ts';
 import { appDeploymentController } from '../../operator/controllers/app-deployment/controller.ts';
 import { simulateKubelet } from '../../operator/controllers/app-deployment/testing/kubelet.ts';
 import { startController } from '../../operator/controllers/testing/start-controller.ts';
+import { LONG_TAG } from '../../test-harness/tier.ts';
 import { appYaml, directoryWith, ordinaryProject } from '../testing/app-directory.ts';
 
 // The API server and the controller are real. docker and kind are scripts that record their arguments, because these

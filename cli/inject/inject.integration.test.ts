@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { expect, inject, onTestFinished, test } from 'vitest';
 import { helmPath } from '../../hack/build/chart/helm.ts';
 import { run } from '../../hack/local/cluster/command.ts';
-import { controlPlaneBinaries, kubernetesMinor } from '../../hack/test/control-plane/binaries.ts';
+import { controlPlaneBinaries, kubernetesMinor } from '../../test-harness/control-plane/binaries.ts';
 import { chartPath } from '../testing/charts.ts';
 import { runPlugin } from '../testing/run-plugin.ts';
 import { addInjectCommands } from './command.ts';

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, inject, test } from 'vitest';
 import { run } from '../../hack/local/cluster/command.ts';
-import { controlPlaneBinaries } from '../../hack/test/control-plane/binaries.ts';
-import { cases } from '../../hack/test/tier.ts';
+import { controlPlaneBinaries } from '../../test-harness/control-plane/binaries.ts';
+import { cases } from '../../test-harness/tier.ts';
 import { manifestFile, sampleObject } from '../testing/manifest-variants.ts';
 import { formatManifest, parseDocuments } from './manifest-files.ts';
 

@@ -3,7 +3,6 @@ import { RESTART_AT_ANNOTATION } from '@sluice/contract';
 import type { Job } from '@sluice/runtime';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { cases } from '../../hack/test/tier.ts';
 import { pinConfig } from '../../operator/controllers/app-deployment/config/pin-config.ts';
 import { revisionOfPod } from '../../operator/controllers/app-deployment/pods.ts';
 import { revisionOf } from '../../operator/controllers/app-deployment/revisions/revision-hash.ts';
@@ -23,6 +22,7 @@ import {
   serving,
   step,
 } from '../../operator/controllers/app-deployment/testing/strategies.ts';
+import { cases } from '../../test-harness/tier.ts';
 import { type CommandName, commands, runCommand } from '../testing/simulated-commands.ts';
 
 // Runs random sequences of user actions against the planner and the plugin's commands, and compares the result with a

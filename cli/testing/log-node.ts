@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { type KubeClient, Node } from '@sluice/runtime';
-import type { IssuedCertificate } from '../../hack/test/servers/certificate-authority.ts';
+import type { IssuedCertificate } from '../../test-harness/servers/certificate-authority.ts';
 
 /**
  * Registers a node whose kubelet serves only container logs. `logOf` receives `pod/container` and the query that the API

@@ -9,8 +9,8 @@ import {
   type Resource,
 } from '@sluice/runtime';
 import { inject, onTestFinished } from 'vitest';
-import { controlPlaneBinaries } from '../../hack/test/control-plane/binaries.ts';
 import { startController } from '../../operator/controllers/testing/start-controller.ts';
+import { controlPlaneBinaries } from '../../test-harness/control-plane/binaries.ts';
 import type { Kubectl, KubectlResult } from '../plugin/kubectl.ts';
 import type { CommandGroup } from '../plugin/plugin.ts';
 import { currentCondition } from '../plugin/readiness.ts';

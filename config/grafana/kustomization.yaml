@@ -1,4 +1,4 @@
-# Generated from hack/build/generate/dashboards by `make generate`; do not edit.
+# Generated from config/grafana/source by `make generate`; do not edit.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: sluice-monitoring

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { type Cluster, connectKubeconfig, eventually, Namespace, type Pod, ServiceAccount } from '@sluice/runtime';
 import { afterAll, beforeAll, expect, inject as provided, test } from 'vitest';
-import { kubernetesMinor } from '../../hack/test/control-plane/binaries.ts';
-import { NEWER_KUBERNETES_TAG } from '../../hack/test/tier.ts';
+import { kubernetesMinor } from '../../test-harness/control-plane/binaries.ts';
+import { NEWER_KUBERNETES_TAG } from '../../test-harness/tier.ts';
 import { drainPolicy } from './admission-policy.ts';
 import { inject, uninject } from './inject.ts';
 import { AGENT_LABEL, DRAIN_ANNOTATION, SKIPPED_ANNOTATION } from './names.ts';

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { deleteCrashLoopingPods } from '../../hack/local/deploy/containers.ts';
-import { gap } from '../../hack/test/statistics/statistics.ts';
+import { gap } from '../../test-harness/statistics/statistics.ts';
 import { type Fault, faults } from '../fixtures/book-faults.ts';
 import { drill } from '../fixtures/drill.ts';
 import { noAnomalies, startLoadedBook } from '../fixtures/loaded-book.ts';

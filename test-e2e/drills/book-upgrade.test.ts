@@ -4,7 +4,7 @@ import { during } from '../../cli/screen/screen.ts';
 import { defaultVersion, laterVersion, withLaterVersion } from '../../hack/build/images/build.ts';
 import { loadImages } from '../../hack/local/cluster/env.ts';
 import { installOperator } from '../../hack/local/deploy/operator.ts';
-import { gap } from '../../hack/test/statistics/statistics.ts';
+import { gap } from '../../test-harness/statistics/statistics.ts';
 import { drill } from '../fixtures/drill.ts';
 import { noAnomalies, startLoadedBook } from '../fixtures/loaded-book.ts';
 import { countVariable } from '../fixtures/variables.ts';

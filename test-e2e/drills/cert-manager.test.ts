@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Pod } from '@sluice/runtime';
 import { expect } from 'vitest';
-import { startCertManager } from '../../hack/test/servers/controllers.ts';
+import { startCertManager } from '../../test-harness/servers/controllers.ts';
 import { applyBook, leadershipTermOf, leaderWith } from '../fixtures/book.ts';
 import { finishClientPod, startClientPod } from '../fixtures/client-pod.ts';
 import type { ClientRecord } from '../fixtures/clients/recording.ts';

@@ -2,7 +2,7 @@ import { ledgerName } from '@sluice/contract';
 import { Lease } from '@sluice/runtime';
 import { expect } from 'vitest';
 import { deleteCrashLoopingPods, freezeContainer, killContainer } from '../../hack/local/deploy/containers.ts';
-import { gap } from '../../hack/test/statistics/statistics.ts';
+import { gap } from '../../test-harness/statistics/statistics.ts';
 import { counterOf, isReady } from '../fixtures/counter.ts';
 import { drill } from '../fixtures/drill.ts';
 import { finishNumberFlow, startNumberFlow } from '../fixtures/number-flow.ts';

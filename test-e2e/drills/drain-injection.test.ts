@@ -3,7 +3,7 @@ import { Lease, Pod } from '@sluice/runtime';
 import { expect } from 'vitest';
 import { loadCondaImage } from '../../hack/local/cluster/from-source/conda-image.ts';
 import { openPort } from '../../hack/local/deploy/expose.ts';
-import { startArgoRollouts } from '../../hack/test/servers/controllers.ts';
+import { startArgoRollouts } from '../../test-harness/servers/controllers.ts';
 import { waitFor, waitForKubectl } from '../fixtures/cluster.ts';
 import { type Drill, drill } from '../fixtures/drill.ts';
 import { kubectlSluice } from '../fixtures/plugin.ts';

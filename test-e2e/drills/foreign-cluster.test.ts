@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'vitest';
 import { during } from '../../cli/screen/screen.ts';
 import { hostAddress } from '../../hack/local/cluster/env.ts';
-import { startRegistry } from '../../hack/test/servers/registry.ts';
+import { startRegistry } from '../../test-harness/servers/registry.ts';
 import { drill } from '../fixtures/drill.ts';
 import { convertAndRollOut } from './foreign-cluster/app.ts';
 import { failOverAndRestore } from './foreign-cluster/book.ts';

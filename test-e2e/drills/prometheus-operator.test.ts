@@ -1,12 +1,12 @@
 import { Pod } from '@sluice/runtime';
 import { expect, vi } from 'vitest';
 import { during } from '../../cli/screen/screen.ts';
-import { ruleGroups } from '../../hack/build/generate/alerts/rules.ts';
-import { dashboardQueries } from '../../hack/build/generate/dashboards/index.ts';
+import { ruleGroups } from '../../config/alerts/source/rules.ts';
+import { dashboardQueries } from '../../config/grafana/source/index.ts';
 import { OPERATOR_NAMESPACE } from '../../hack/local/deploy/operator.ts';
 import { prometheusImage } from '../../hack/local/deploy/prometheus.ts';
 import { activeTargets, loadedRules, querySeries } from '../../hack/local/deploy/prometheus-api.ts';
-import { startPrometheusOperator } from '../../hack/test/servers/controllers.ts';
+import { startPrometheusOperator } from '../../test-harness/servers/controllers.ts';
 import { applyBook, leaderWith } from '../fixtures/book.ts';
 import { startBucket } from '../fixtures/bucket.ts';
 import { startClientPod } from '../fixtures/client-pod.ts';

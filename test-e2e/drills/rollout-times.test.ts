@@ -6,7 +6,7 @@ import { expect } from 'vitest';
 import { during } from '../../cli/screen/screen.ts';
 import { exposeAt } from '../../hack/local/deploy/expose.ts';
 import { installPrometheus } from '../../hack/local/deploy/prometheus.ts';
-import { spread } from '../../hack/test/statistics/statistics.ts';
+import { spread } from '../../test-harness/statistics/statistics.ts';
 import { holdConnections } from '../../workloads/node-app/testing/load/hold-connections.ts';
 import { waitFor } from '../fixtures/cluster.ts';
 import { type Drill, drill } from '../fixtures/drill.ts';

@@ -3,7 +3,7 @@ import { controllerOf, Pod, ReplicaSet, Service } from '@sluice/runtime';
 import { expect } from 'vitest';
 import { during } from '../../cli/screen/screen.ts';
 import { onNode } from '../../hack/local/deploy/containers.ts';
-import { startVelero, veleroProgram } from '../../hack/test/servers/velero.ts';
+import { startVelero, veleroProgram } from '../../test-harness/servers/velero.ts';
 import { applyBook, leadershipTermOf, leaderWith } from '../fixtures/book.ts';
 import { withClient } from '../fixtures/book-client.ts';
 import { startBucket } from '../fixtures/bucket.ts';

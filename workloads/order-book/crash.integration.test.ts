@@ -1,8 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { afterEach, expect, it } from 'vitest';
-import { byTier } from '../../hack/test/tier.ts';
-import { runOrderLoad } from '../order-book-verification/load/run-order-load.ts';
+import { runOrderLoad } from '../../test-harness/order-book-verification/load/run-order-load.ts';
+import { byTier } from '../../test-harness/tier.ts';
 import { BookProcess, type BookProcessOptions } from './testing/book-process.ts';
 
 const books: BookProcess[] = [];

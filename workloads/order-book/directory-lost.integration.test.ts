@@ -1,7 +1,7 @@
 import { cpSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { LINUX_TAG } from '../../hack/test/tier.ts';
+import { LINUX_TAG } from '../../test-harness/tier.ts';
 import { BookProcess } from './testing/book-process.ts';
 
 /** Windows does not let a test delete or move the files that a process has open. */

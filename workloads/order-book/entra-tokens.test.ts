@@ -3,7 +3,7 @@ import { systemClock } from '@sluice/runtime/clock';
 import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
 import type { FastifyInstance } from 'fastify';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { entraAuth, entraToken } from '../kit/testing/entra-issuer.ts';
+import { entraAuth, entraToken } from '../../libraries/kit/testing/entra-issuer.ts';
 import { connectOrders } from './api/binary/client.ts';
 import { Gateway, good } from './api/rest/testing/gateway.ts';
 import { opened } from './api/streams/testing/upgrade.ts';

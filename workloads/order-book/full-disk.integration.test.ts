@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { LONG_TAG } from '../../hack/test/tier.ts';
+import { LONG_TAG } from '../../test-harness/tier.ts';
 import { connectOrders, type OrderClient } from './api/binary/client.ts';
 import { errorOf } from './api/binary/codes.ts';
 import { BookProcess } from './testing/book-process.ts';

@@ -9,8 +9,8 @@ import { systemClock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
-import { type CertificateFolder, certificateFolder } from '../kit/testing/certificates.ts';
-import { runOrderLoad } from '../order-book-verification/load/run-order-load.ts';
+import { type CertificateFolder, certificateFolder } from '../../libraries/kit/testing/certificates.ts';
+import { runOrderLoad } from '../../test-harness/order-book-verification/load/run-order-load.ts';
 import { connectOrders } from './api/binary/client.ts';
 import { type BookService, startBook } from './service/book-service.ts';
 

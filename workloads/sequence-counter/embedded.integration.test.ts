@@ -7,10 +7,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { freePorts } from '../../hack/test/control-plane/free-ports.ts';
-import { programPath } from '../../hack/test/programs.ts';
-import { byTier } from '../../hack/test/tier.ts';
-import { certificateFolder } from '../kit/testing/certificates.ts';
+import { certificateFolder } from '../../libraries/kit/testing/certificates.ts';
+import { freePorts } from '../../test-harness/control-plane/free-ports.ts';
+import { programPath } from '../../test-harness/programs.ts';
+import { byTier } from '../../test-harness/tier.ts';
 import { runLoadWithFaults } from './testing/disturbed-load.ts';
 import { runCounterLoad } from './testing/load/run-counter-load.ts';
 

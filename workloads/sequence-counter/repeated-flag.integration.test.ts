@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, it, onTestFinished } from 'vitest';
-import { programPath } from '../../hack/test/programs.ts';
+import { programPath } from '../../test-harness/programs.ts';
 
 it('a name repeated in --counter is one counter', async () => {
   const data = mkdtempSync(join(tmpdir(), 'sluice-counter-'));

@@ -5,8 +5,8 @@ import { HIGH_PREFIX, paddedValue, type StoreSettings } from '@sluice/contract';
 import { eventually } from '@sluice/runtime/clock';
 import { Lease } from '@sluice/runtime/kube';
 import { afterAll, beforeAll, expect, inject, it } from 'vitest';
-import { startPostgres } from '../../hack/test/servers/postgres.ts';
-import type { BrokerServer } from '../../hack/test/servers/server.ts';
+import { startPostgres } from '../../test-harness/servers/postgres.ts';
+import type { BrokerServer } from '../../test-harness/servers/server.ts';
 import { createReplicaSet, loadWhile, type Replica, type ReplicaSet } from './testing/replicas.ts';
 
 let replicas: ReplicaSet;

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HOME, type StoreSettings } from '@sluice/contract';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, inject, it, vi } from 'vitest';
-import { startPostgres } from '../../hack/test/servers/postgres.ts';
-import type { BrokerServer } from '../../hack/test/servers/server.ts';
-import { LONG_TAG } from '../../hack/test/tier.ts';
+import { startPostgres } from '../../test-harness/servers/postgres.ts';
+import type { BrokerServer } from '../../test-harness/servers/server.ts';
+import { LONG_TAG } from '../../test-harness/tier.ts';
 import { runCounterLoad } from './testing/load/run-counter-load.ts';
 import { createReplicaSet, type ReplicaSet } from './testing/replicas.ts';
 

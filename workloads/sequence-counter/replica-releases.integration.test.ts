@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, inject, onTestFinished, test } from 'vitest';
-import { withCommit } from '../../hack/test/stored-formats/source-tree.ts';
-import { LONG_TAG } from '../../hack/test/tier.ts';
+import { withCommit } from '../../test-harness/stored-formats/source-tree.ts';
+import { LONG_TAG } from '../../test-harness/tier.ts';
 import { startStore } from './testing/faults/store.ts';
 import { runCounterLoad } from './testing/load/run-counter-load.ts';
 import { createReplicaSet } from './testing/replicas.ts';

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { paddedValue, variables } from '@sluice/contract';
 import { Lease } from '@sluice/runtime/kube';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, inject, it, vi } from 'vitest';
-import { freePorts } from '../../hack/test/control-plane/free-ports.ts';
-import { byTier } from '../../hack/test/tier.ts';
+import { freePorts } from '../../test-harness/control-plane/free-ports.ts';
+import { byTier } from '../../test-harness/tier.ts';
 import { runCounterLoad } from './testing/load/run-counter-load.ts';
 import { createReplicaSet, loadWhile, type ReplicaSet, type StartOptions } from './testing/replicas.ts';
 

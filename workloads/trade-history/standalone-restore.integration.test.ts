@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { eventually } from '@sluice/runtime/clock';
 import { expect, test } from 'vitest';
 import { attempt, run } from '../../hack/local/cluster/command.ts';
-import { freePorts } from '../../hack/test/control-plane/free-ports.ts';
-import { root } from '../../hack/test/docs/blocks.ts';
-import { programPath } from '../../hack/test/programs.ts';
-import { startPostgres } from '../../hack/test/servers/postgres.ts';
-import { startRedis } from '../../hack/test/servers/redis.ts';
+import { freePorts } from '../../test-harness/control-plane/free-ports.ts';
+import { root } from '../../test-harness/docs/blocks.ts';
+import { programPath } from '../../test-harness/programs.ts';
+import { startPostgres } from '../../test-harness/servers/postgres.ts';
+import { startRedis } from '../../test-harness/servers/redis.ts';
 
 const patience = { limitMs: 60_000, everyMs: 200 };
 const SYMBOLS = {

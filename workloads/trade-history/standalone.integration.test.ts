@@ -7,14 +7,18 @@ import { eventually } from '@sluice/runtime/clock';
 import { fastify } from 'fastify';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { run } from '../../hack/local/cluster/command.ts';
-import { freePorts } from '../../hack/test/control-plane/free-ports.ts';
-import { parseSnippets, root } from '../../hack/test/docs/blocks.ts';
-import { programPath } from '../../hack/test/programs.ts';
-import { startPostgres } from '../../hack/test/servers/postgres.ts';
-import { startRedis } from '../../hack/test/servers/redis.ts';
-import { LONG_TAG } from '../../hack/test/tier.ts';
+import { freePorts } from '../../test-harness/control-plane/free-ports.ts';
+import { parseSnippets, root } from '../../test-harness/docs/blocks.ts';
+import {
+  ccxtBinance,
+  installClients,
+  load,
+} from '../../test-harness/order-book-verification/clients/public-clients.ts';
+import { programPath } from '../../test-harness/programs.ts';
+import { startPostgres } from '../../test-harness/servers/postgres.ts';
+import { startRedis } from '../../test-harness/servers/redis.ts';
+import { LONG_TAG } from '../../test-harness/tier.ts';
 import { auth, bearer } from '../order-book/api/rest/testing/tokens.ts';
-import { ccxtBinance, installClients, load } from '../order-book-verification/clients/public-clients.ts';
 import { patience, read, startHistory, untilIngested } from './testing/drill/environment.ts';
 
 // Runs the commands of docs/trade-history/standalone.md. The tests build on each other.

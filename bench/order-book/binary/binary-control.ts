@@ -2,6 +2,7 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { createRateLimit } from '@sluice/kit';
 import { systemClock } from '@sluice/runtime/clock';
 import { createLogger, createMetrics, createRegistry } from '@sluice/runtime/telemetry';
+import { instantLog } from '../../../test-harness/order-book-verification/instant-log.ts';
 import { Admission } from '../../../workloads/order-book/admission/admission.ts';
 import { FRAME_BYTES } from '../../../workloads/order-book/api/binary/command-frame.ts';
 import { encodeWelcome, readHello } from '../../../workloads/order-book/api/binary/hello.ts';
@@ -11,7 +12,6 @@ import { Exchange } from '../../../workloads/order-book/exchange/exchange.ts';
 import { RECORD_BYTES, RESULT_BYTES } from '../../../workloads/order-book/exchange/record.ts';
 import { Sequencer } from '../../../workloads/order-book/log/sequencer.ts';
 import { orderBookMetrics } from '../../../workloads/order-book/metrics.ts';
-import { instantLog } from '../../../workloads/order-book-verification/instant-log.ts';
 
 const SYMBOL = { name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.0001' };
 const MAX_PENDING = 20_000;

@@ -1,4 +1,4 @@
-import { median } from '../../../hack/test/statistics/statistics.ts';
+import { median } from '../../../test-harness/statistics/statistics.ts';
 import type { Figures } from '../../load/recorder.ts';
 
 /** Results of one load run against a newly started server. */

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { readColumns } from '../../../workloads/order-book-verification/oracle/columns.ts';
+import { readColumns } from '../../../test-harness/order-book-verification/oracle/columns.ts';
 import { runPasses } from '../passes.ts';
 
 /** The package's synchronous API. Its asynchronous wrapper would add two promises per message. */

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
+import { type Playable, playColumns } from '../../../test-harness/order-book-verification/oracle/columns.ts';
+import { ReportText } from '../../../test-harness/order-book-verification/oracle/report-text.ts';
+import { ownWorkload } from '../../../test-harness/order-book-verification/oracle/testing/own-workload.ts';
 import { Book } from '../../../workloads/order-book/matching/book.ts';
 import { Reports } from '../../../workloads/order-book/matching/reports.ts';
-import { type Playable, playColumns } from '../../../workloads/order-book-verification/oracle/columns.ts';
-import { ReportText } from '../../../workloads/order-book-verification/oracle/report-text.ts';
-import { ownWorkload } from '../../../workloads/order-book-verification/oracle/testing/own-workload.ts';
 import { PlainBook } from './plain-book.ts';
 
 it('the stripped engine produces the same reports as the full engine', () => {

@@ -1,6 +1,10 @@
+import {
+  type Playable,
+  playColumns,
+  readColumns,
+} from '../../../test-harness/order-book-verification/oracle/columns.ts';
 import { REPORT_WORDS, Reports, ReportType } from '../../../workloads/order-book/matching/reports.ts';
 import { inlineMore } from '../../../workloads/order-book/matching/tuning.ts';
-import { type Playable, playColumns, readColumns } from '../../../workloads/order-book-verification/oracle/columns.ts';
 import { runPasses } from '../passes.ts';
 
 /**

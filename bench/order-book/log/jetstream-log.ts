@@ -1,7 +1,7 @@
 import { jetstream, jetstreamManager, StorageType } from '@nats-io/jetstream';
 import { connect } from '@nats-io/transport-node';
 import { eventually } from '@sluice/runtime/clock';
-import { startNats } from '../../../hack/test/servers/nats.ts';
+import { startNats } from '../../../test-harness/servers/nats.ts';
 import type { Engine } from './log-under-test.ts';
 
 const STREAM = 'commands';

@@ -1,4 +1,4 @@
-import { type FlowStep, orderFlow } from '../../../workloads/order-book-verification/load/order-flow.ts';
+import { type FlowStep, orderFlow } from '../../../test-harness/order-book-verification/load/order-flow.ts';
 import { type HttpLoad, type Requests, runHttpLoad } from '../../load/http.ts';
 import type { Figures } from '../../load/recorder.ts';
 

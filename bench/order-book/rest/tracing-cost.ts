@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { imageSources } from '../../../hack/build/images/sources.ts';
-import { withCommit } from '../../../hack/test/stored-formats/source-tree.ts';
+import { withCommit } from '../../../test-harness/stored-formats/source-tree.ts';
 import { recordFigures } from '../../figures/record.ts';
 import { type BundledProgram, bundled, bundledFrom } from '../bundled.ts';
 import { type PinnedServer, startPinnedBook } from '../pinned-book.ts';

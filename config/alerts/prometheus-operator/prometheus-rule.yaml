@@ -1,4 +1,4 @@
-# Generated from hack/build/generate/alerts by `make generate`; do not edit.
+# Generated from config/alerts/source by `make generate`; do not edit.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:

@@ -1,8 +1,8 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { run } from '../../local/cluster/command.ts';
-import { LONG_TAG } from '../../test/tier.ts';
 import { ARGO_CD_MANAGER, argoCdDiff } from './argocd-diff.ts';
 import { chartDirectory } from './helm.ts';
 import { tenantChartDirectory } from './tenant.ts';

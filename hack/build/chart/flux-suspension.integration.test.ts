@@ -4,7 +4,7 @@ import { reportKeys } from '@sluice/contract';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { leaseName } from '../../../operator/controllers/order-book/names.ts';
-import { LONG_TAG } from '../../test/tier.ts';
+import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { assessHealth } from './gitops-health.ts';
 import { installTenantArguments, tenantChartDirectory } from './tenant.ts';
 import { emptyCluster, repository } from './testing/installation.ts';

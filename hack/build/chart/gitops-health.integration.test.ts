@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { recordHealthStates } from '../../../operator/controllers/testing/health-states.ts';
-import { LONG_TAG } from '../../test/tier.ts';
+import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { assessHealth, type Verdict } from './gitops-health.ts';
 
 /** Situation, then the verdicts of Argo CD, of kstatus, and of Flux with our health checks if that differs. */

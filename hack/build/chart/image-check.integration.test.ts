@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LONG_TAG } from '../../test/tier.ts';
+import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { defaultVersion } from '../images/build.ts';
 import { emptyCluster } from './testing/installation.ts';
 import { REGISTRY } from './testing/render.ts';

@@ -1,6 +1,6 @@
 import { connectKubeconfig } from '@sluice/runtime';
 import { beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest';
-import { LONG_TAG } from '../../test/tier.ts';
+import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { helmPath } from './helm.ts';
 import { installTenantArguments } from './tenant.ts';
 import { emptyCluster } from './testing/installation.ts';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { parse, parseAllDocuments, stringify } from 'yaml';
+import { dashboardGenerator } from '../../../config/grafana/source/generator.ts';
 import { crdGenerator } from './crd.ts';
-import { dashboardGenerator } from './dashboards/generator.ts';
 import type { GeneratedFile, Generator } from './generator.ts';
 
 // Derives the Helm chart's CRDs, RBAC rules, admission policies and small objects from the kustomize files. The chart's

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { beforeAll, describe, expect, inject, test } from 'vitest';
-import { controlPlaneBinaries } from '../../test/control-plane/binaries.ts';
+import { controlPlaneBinaries } from '../../../test-harness/control-plane/binaries.ts';
 import { samples } from './samples.ts';
 
 // Tests how kubectl presents the Sluice kinds, using the generated files as they are on disk.

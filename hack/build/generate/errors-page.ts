@@ -1,5 +1,5 @@
 import type { ErrorDefinition } from '@sluice/kit';
-import { serviceErrors } from '../../../workloads/kit/errors.ts';
+import { serviceErrors } from '../../../libraries/kit/errors.ts';
 import { errors as orderBookErrors } from '../../../workloads/order-book/errors.ts';
 import { counterErrors } from '../../../workloads/sequence-counter/errors.ts';
 import { historyErrors } from '../../../workloads/trade-history/errors.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { folders } from '../../test/imports/folders.ts';
+import { folders } from '../../../test-harness/imports/folders.ts';
 import { drawFolders } from './folder-diagram.ts';
 
 const paths = Object.keys(folders);

@@ -1,4 +1,4 @@
-import { folders } from '../../test/imports/folders.ts';
+import { folders } from '../../../test-harness/imports/folders.ts';
 import type { Generator } from './generator.ts';
 
 const COLORS = {
@@ -59,12 +59,12 @@ const columns: readonly Column[] = [
     },
   },
   {
-    title: 'other workloads',
+    title: 'other workloads and libraries',
     prefix: 'workloads/',
     cards: {
-      'workloads/sequence-counter-client': { about: 'client library' },
-      'workloads/order-book-client': { about: 'client library' },
-      'workloads/http-client': { about: 'code that the client libraries share' },
+      'libraries/sequence-counter-client': { about: 'client library' },
+      'libraries/order-book-client': { about: 'client library' },
+      'libraries/http-client': { about: 'code that the client libraries share' },
       'workloads/trade-history': { about: 'fills, statements and candles' },
       'workloads/sequence-counter': { title: 'sequence-counter/main.ts', about: 'flags and composition' },
       'workloads/sequence-counter/stream': { about: 'WebSocket and peer connections' },
@@ -72,7 +72,7 @@ const columns: readonly Column[] = [
       'workloads/sequence-counter/gapless': { about: 'recorded numbers and series' },
       'workloads/sequence-counter/ledger': { about: 'compare-and-swap in each store' },
       'workloads/sequence-counter/core': { about: 'blocks, epochs, high-water marks', color: 'pure' },
-      'workloads/kit': { about: 'HTTP server, auth, metrics, shutdown' },
+      'libraries/kit': { about: 'HTTP server, auth, metrics, shutdown' },
     },
   },
 ];
@@ -80,9 +80,9 @@ const columns: readonly Column[] = [
 /** Single files, parts of a card, samples and tools. Every other folder of the import rules needs a card. */
 const OMITTED = [
   /\.ts$/,
-  /^(?:cli|operator\/runtime|operator\/controllers|workloads\/kit|workloads\/order-book\/page)\//,
-  /^workloads\/(?:issuer|node-app|order-book-verification)$/,
-  /^(?:hack|test-e2e|bench)$/,
+  /^(?:cli|operator\/runtime|operator\/controllers|libraries\/kit|workloads\/order-book\/page)\//,
+  /^workloads\/(?:issuer|node-app)$/,
+  /^(?:config|hack|test-harness|test-e2e|bench)\b/,
 ];
 
 const MARGIN = 24;

@@ -10,7 +10,7 @@ export interface GeneratedFile {
 /** A source of generated files. Register it in `generators.ts`. */
 export interface Generator {
   readonly name: string;
-  /** Directories that hold only generated files. A file in them that no generator produces is removed. */
+  /** Directories whose own files are all generated. A file in them that no generator produces is removed. */
   readonly directories: readonly string[];
   files(): readonly GeneratedFile[];
 }
@@ -57,6 +57,11 @@ function leftOver(root: string, generator: Generator, files: readonly GeneratedF
   const generatedPaths = new Set(files.map((file) => file.path));
   return generator.directories
     .filter((directory) => existsSync(join(root, directory)))
-    .flatMap((directory) => readdirSync(join(root, directory)).map((name) => `${directory}/${name}`))
+    .flatMap((directory) => filesIn(root, directory))
     .filter((path) => !generatedPaths.has(path));
+}
+
+function filesIn(root: string, directory: string): string[] {
+  const entries = readdirSync(join(root, directory), { withFileTypes: true });
+  return entries.filter((entry) => !entry.isDirectory()).map(({ name }) => `${directory}/${name}`);
 }

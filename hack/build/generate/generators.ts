@@ -1,8 +1,8 @@
-import { alertGenerator } from './alerts/generator.ts';
+import { alertGenerator } from '../../../config/alerts/source/generator.ts';
+import { dashboardGenerator } from '../../../config/grafana/source/generator.ts';
 import { chartGenerator } from './chart.ts';
 import { conditionsGenerator } from './conditions-page.ts';
 import { crdGenerator } from './crd.ts';
-import { dashboardGenerator } from './dashboards/generator.ts';
 import { drainContractGenerator } from './drain-contract.ts';
 import { errorsGenerator } from './errors-page.ts';
 import { folderDiagramGenerator } from './folder-diagram.ts';

@@ -1,5 +1,7 @@
 import { buildMetrics } from '@sluice/contract';
 import type { MetricDefinition, MetricDefinitions } from '@sluice/runtime/telemetry';
+import { sampleAppMetrics } from '../../../config/grafana/source/sample-app-metrics.ts';
+import { authMetrics, certificateMetrics, serviceMetrics } from '../../../libraries/kit/metrics.ts';
 import { injectedDrainMetrics } from '../../../operator/controllers/injected-drain/metrics.ts';
 import { nodeMetrics } from '../../../operator/node-metrics.ts';
 import { resourceMetrics } from '../../../operator/resource-metrics.ts';
@@ -10,14 +12,12 @@ import { restClientMetrics } from '../../../operator/runtime/kube/request-metric
 import { workqueueMetrics } from '../../../operator/runtime/queue/metrics.ts';
 import { serveMetrics } from '../../../operator/runtime/serve/metrics.ts';
 import { reflectorMetrics } from '../../../operator/runtime/watch/metrics.ts';
-import { authMetrics, certificateMetrics, serviceMetrics } from '../../../workloads/kit/metrics.ts';
 import { streamMetrics } from '../../../workloads/order-book/api/streams/metrics.ts';
 import { backupMetrics } from '../../../workloads/order-book/backup/metrics.ts';
 import { orderBookMetrics } from '../../../workloads/order-book/metrics.ts';
 import { publisherMetrics } from '../../../workloads/order-book/publishing/metrics.ts';
 import { counterMetrics } from '../../../workloads/sequence-counter/metrics.ts';
 import { historyMetrics } from '../../../workloads/trade-history/metrics.ts';
-import { sampleAppMetrics } from './dashboards/sample-app-metrics.ts';
 import type { Generator } from './generator.ts';
 import { table } from './markdown.ts';
 

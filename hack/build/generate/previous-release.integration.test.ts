@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { type KindName, kinds, RULES } from '@sluice/api';
 import { eventually } from '@sluice/runtime/clock';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
-import { controlPlaneBinaries } from '../../test/control-plane/binaries.ts';
+import { controlPlaneBinaries } from '../../../test-harness/control-plane/binaries.ts';
 import { customResourceDefinition } from './crd.ts';
 
 // Tests objects that the previous version stored before some validation rules existed, on a real API server. Other

@@ -47,7 +47,7 @@ export const orderBookLog: GoBinary = { name: 'order-book-log', module: 'workloa
 
 /** The backup targets that contain the SDKs of Azure and Google Cloud. */
 const cloudStores = ['azure', 'gcs'].map((name) => `workloads/order-book/backup/cloud/${name}-store.ts`);
-const OTEL_SDK = 'workloads/kit/tracing/otel-sdk.ts';
+const OTEL_SDK = 'libraries/kit/tracing/otel-sdk.ts';
 const KAFKA_LIBRARY = 'workloads/order-book/publishing/kafka/kafka-library.ts';
 
 export const imageSources = {

@@ -4,9 +4,9 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { freePorts } from '../../test/control-plane/free-ports.ts';
-import { startOtlpReceiver } from '../../test/servers/otlp-receiver.ts';
-import { LONG_TAG } from '../../test/tier.ts';
+import { freePorts } from '../../../test-harness/control-plane/free-ports.ts';
+import { startOtlpReceiver } from '../../../test-harness/servers/otlp-receiver.ts';
+import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { bundles, writeContents } from './contents.ts';
 import { imageSources } from './sources.ts';
 

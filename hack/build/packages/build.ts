@@ -9,13 +9,13 @@ const root = resolve(import.meta.dirname, '../../..');
 export const published = [
   'operator/runtime',
   'operator/api',
-  'workloads/http-client',
-  'workloads/order-book-client',
-  'workloads/sequence-counter-client',
+  'libraries/http-client',
+  'libraries/order-book-client',
+  'libraries/sequence-counter-client',
 ] as const;
 
 /** Clients include this package in their tarballs, so that each of them installs on its own. */
-const SHARED_CLIENT = { name: '@sluice/http-client', folder: 'workloads/http-client' } as const;
+const SHARED_CLIENT = { name: '@sluice/http-client', folder: 'libraries/http-client' } as const;
 
 interface Manifest {
   readonly dependencies?: Readonly<Record<string, string>>;

@@ -7,9 +7,9 @@ import { createClient } from '@redis/client';
 import { AppDeployment } from '@sluice/api';
 import { connectKubeconfig, Namespace } from '@sluice/runtime';
 import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from 'vitest';
+import { startRedis } from '../../../test-harness/servers/redis.ts';
+import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { attempt, run } from '../../local/cluster/command.ts';
-import { startRedis } from '../../test/servers/redis.ts';
-import { LONG_TAG } from '../../test/tier.ts';
 import { commandNames, packCommands } from './commands.ts';
 import { serve } from './testing/serve.ts';
 

@@ -9,8 +9,8 @@ import { Greeting } from '../../../operator/runtime/examples/greetings.ts';
 import { serveGreetings } from '../../../operator/runtime/examples/testing/real-server.ts';
 import { ConfigMap, connectKubeconfig, Namespace } from '../../../operator/runtime/index.ts';
 import repository from '../../../package.json' with { type: 'json' };
+import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { run } from '../../local/cluster/command.ts';
-import { LONG_TAG } from '../../test/tier.ts';
 import { buildPackages } from './build.ts';
 
 // Tests the packages from an external project that installs their tarballs.

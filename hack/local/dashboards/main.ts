@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import type { Browser, Page } from 'playwright-core';
-import { launchChromium } from '../../test/servers/chromium.ts';
+import { launchChromium } from '../../../test-harness/servers/chromium.ts';
 import { exists } from '../cluster/files.ts';
 import { buildPage } from './build-page.ts';
 

@@ -2,8 +2,8 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { dashboardQueries } from '../../build/generate/dashboards/index.ts';
-import { startPrometheus } from '../../test/servers/prometheus.ts';
+import { dashboardQueries } from '../../../config/grafana/source/index.ts';
+import { startPrometheus } from '../../../test-harness/servers/prometheus.ts';
 import { hasMicromamba } from '../cluster/from-source/conda.ts';
 import { prebuiltPrometheus } from '../cluster/from-source/prebuilt-prometheus.ts';
 

@@ -4,7 +4,7 @@ import type { Step } from '../../../cli/screen/screen.ts';
 import {
   type AcknowledgedOrder,
   runOrderLoad,
-} from '../../../workloads/order-book-verification/load/run-order-load.ts';
+} from '../../../test-harness/order-book-verification/load/run-order-load.ts';
 import { defaultVersion, laterVersion } from '../../build/images/build.ts';
 import type { BookRecord } from '../../build/pictures/failover.ts';
 import { DEMO_NAMESPACE, urls } from './endpoints.ts';

@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import type { V1DeploymentSpec, V1ServiceSpec } from '@kubernetes/client-node';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
-import { controlPlaneBinaries } from '../../test/control-plane/binaries.ts';
+import { controlPlaneBinaries } from '../../../test-harness/control-plane/binaries.ts';
 import { GRAFANA_URL } from './grafana.ts';
 
 // Builds `config` with the test control plane's `kubectl kustomize`, and checks what no schema validates.

@@ -42,7 +42,7 @@ test('npm test before npm ci installs, then tests, and installs again only when 
   const { folder, npm } = await freshClone();
   expect(await npm('test', '--', '--list')).toEqual({
     stderr: expect.stringContaining(INSTALLING),
-    stdout: expect.stringContaining('pinned Node.js runs hack/test/runner/main.ts --list'),
+    stdout: expect.stringContaining('pinned Node.js runs test-harness/runner/main.ts --list'),
   });
   expect(await npm('start')).toEqual({ stderr: '', stdout: expect.stringContaining('runs hack/local/start/main.ts') });
 

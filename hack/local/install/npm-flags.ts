@@ -1,4 +1,4 @@
-import { UsageError } from '../../../workloads/kit/program.ts';
+import { UsageError } from '../../../libraries/kit/program.ts';
 
 /** npm takes the flags before `--` as its own settings, and passes them on only as variables. Throws a UsageError for those. */
 export function rejectFlagsTakenByNpm(command: string, names: readonly string[], env: NodeJS.ProcessEnv): void {

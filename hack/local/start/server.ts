@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { checkPorts } from '../../../workloads/kit/index.ts';
-import { killedWithParent } from '../../test/control-plane/server-process.ts';
+import { checkPorts } from '../../../libraries/kit/index.ts';
+import { killedWithParent } from '../../../test-harness/control-plane/server-process.ts';
 
 /** On Windows, only the console's Ctrl-C is graceful, and `kill` is immediate. A server gets this long to exit first. */
 const WINDOWS_GRACE_MS = 5_000;

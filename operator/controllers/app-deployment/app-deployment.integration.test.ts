@@ -13,7 +13,7 @@ import {
   ServiceAccount,
 } from '@sluice/runtime';
 import { afterAll, beforeAll, beforeEach, expect, inject, onTestFinished, test } from 'vitest';
-import { kubernetesMinor } from '../../../hack/test/control-plane/binaries.ts';
+import { kubernetesMinor } from '../../../test-harness/control-plane/binaries.ts';
 import { selectorText } from '../children/labels.ts';
 import { type RunningController, startController } from '../testing/start-controller.ts';
 import { appDeploymentController } from './controller.ts';

@@ -1,7 +1,7 @@
 import { addOutcomes, noConnections } from '@sluice/drain';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { cases } from '../../../hack/test/tier.ts';
+import { cases } from '../../../test-harness/tier.ts';
 import { plan } from './plan.ts';
 import { revisionOf } from './revisions/revision-hash.ts';
 import { resolveLimits } from './rollout/replica-counts.ts';

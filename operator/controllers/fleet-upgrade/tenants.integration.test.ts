@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { AppDeployment, FleetUpgrade } from '@sluice/api';
 import { type KubeObject, keyOf, Namespace, Pod, ReplicaSet } from '@sluice/runtime';
 import { expect, inject, onTestFinished, test } from 'vitest';
-import { byTier } from '../../../hack/test/tier.ts';
+import { byTier } from '../../../test-harness/tier.ts';
 import { appDeploymentController } from '../app-deployment/controller.ts';
 import { simulateKubelet } from '../app-deployment/testing/kubelet.ts';
 import { restrictToNames } from '../testing/restrict-to-namespaces.ts';

@@ -1,7 +1,7 @@
 import type { OrderBookSpec } from '@sluice/api';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { cases } from '../../../hack/test/tier.ts';
+import { cases } from '../../../test-harness/tier.ts';
 import { plan } from './plan.ts';
 import { quantityBytes } from './quantity.ts';
 import { images, limitsOf, publishTo, specOf, World } from './testing/world.ts';

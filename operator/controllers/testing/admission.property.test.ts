@@ -2,7 +2,7 @@ import { hash } from 'node:crypto';
 import type { KubeObject } from '@sluice/runtime';
 import { baselineOf, seededRandom } from '@sluice/runtime/testing';
 import { expect, test } from 'vitest';
-import { byTier } from '../../../hack/test/tier.ts';
+import { byTier } from '../../../test-harness/tier.ts';
 import { brokenImage } from './cluster/kubelets.ts';
 import { scenarioOf } from './scenarios/kinds-under-test.ts';
 

@@ -1,6 +1,6 @@
 import { FAULT_CLASSES, type FaultClass, type Verdict } from '@sluice/runtime/testing';
 import { expect, test } from 'vitest';
-import { byTier, LONG_TAG } from '../../../hack/test/tier.ts';
+import { byTier, LONG_TAG } from '../../../test-harness/tier.ts';
 import { createCampaign, scenarioOfSeed, seedsFrom } from './campaign.ts';
 
 /** Enough runs to inject every class of fault. `make campaign` runs more. */

@@ -17,7 +17,7 @@ import {
   StatefulSet,
 } from '@sluice/runtime';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, inject, test } from 'vitest';
-import { byTier } from '../../../hack/test/tier.ts';
+import { byTier } from '../../../test-harness/tier.ts';
 import { controllers } from '../../controllers.ts';
 import { catalog } from './scenarios/catalog.ts';
 import { type RunningController, startController } from './start-controller.ts';

@@ -14,7 +14,7 @@ import {
 } from '@sluice/runtime';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { cases } from '../../../hack/test/tier.ts';
+import { cases } from '../../../test-harness/tier.ts';
 import { valuesOf, violations } from '../../api/testing/schema-values.ts';
 import { plan as planBook } from '../order-book/plan.ts';
 import { specOf } from '../order-book/testing/world.ts';

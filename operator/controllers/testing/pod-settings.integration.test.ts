@@ -11,7 +11,7 @@ import {
   StatefulSet,
 } from '@sluice/runtime';
 import { afterAll, beforeAll, beforeEach, describe, expect, inject, test } from 'vitest';
-import { NEWER_KUBERNETES_TAG } from '../../../hack/test/tier.ts';
+import { NEWER_KUBERNETES_TAG } from '../../../test-harness/tier.ts';
 import { orderBookController } from '../order-book/controller.ts';
 import { sequenceCounterController } from '../sequence-counter/controller.ts';
 import { type RunningController, startController } from './start-controller.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, inject, test } from 'vitest';
 import { parse, stringify } from 'yaml';
-import { LONG_TAG } from '../../../hack/test/tier.ts';
+import { LONG_TAG } from '../../../test-harness/tier.ts';
 import type { Greeting } from '../examples/greetings.ts';
 import { endProcess, serveGreetings } from '../examples/testing/real-server.ts';
 import { apiVersionOf, type Cluster, connectKubeconfig, Namespace, type Resource } from '../index.ts';

@@ -1,6 +1,6 @@
 import { Registry } from 'prom-client';
 import { expect, test } from 'vitest';
-import { cases } from '../../../hack/test/tier.ts';
+import { cases } from '../../../test-harness/tier.ts';
 import type { Random } from '../clock.ts';
 import type { Lease } from '../kube/resources.ts';
 import { createLogger } from '../telemetry/log.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { seededBugs } from '../../../hack/test/seeded-bugs/bugs.ts';
+import { seededBugs } from '../../../test-harness/seeded-bugs/bugs.ts';
 
 const runtime = resolve(import.meta.dirname, '..');
 const root = resolve(runtime, '../..');

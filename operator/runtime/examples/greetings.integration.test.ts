@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterAll, afterEach, beforeAll, expect, inject, test } from 'vitest';
-import { LONG_TAG } from '../../../hack/test/tier.ts';
+import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { type Cluster, ConfigMap, connectKubeconfig, Namespace } from '../index.ts';
 import { Greeting } from './greetings.ts';
 import { endProcess, serveGreetings } from './testing/real-server.ts';

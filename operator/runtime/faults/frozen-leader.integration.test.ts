@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { afterEach, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
-import { startControlPlane } from '../../../hack/test/control-plane/index.ts';
-import { byTier } from '../../../hack/test/tier.ts';
+import { startControlPlane } from '../../../test-harness/control-plane/index.ts';
+import { byTier } from '../../../test-harness/tier.ts';
 import {
   type Cluster,
   CustomResourceDefinition,

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { afterEach, expect, inject, test, vi } from 'vitest';
-import { byTier } from '../../../hack/test/tier.ts';
+import { byTier } from '../../../test-harness/tier.ts';
 import { createInformers } from '../cache/informers.ts';
 import { type Clock, systemClock } from '../clock.ts';
 import { isQuarantined } from '../controller/quarantine.ts';

@@ -3,7 +3,7 @@ import { type AddressInfo, connect, type Socket } from 'node:net';
 import fc from 'fast-check';
 import { Registry } from 'prom-client';
 import { afterEach, expect, test, vi } from 'vitest';
-import { LINUX_TAG } from '../../../hack/test/tier.ts';
+import { LINUX_TAG } from '../../../test-harness/tier.ts';
 import { VirtualClock } from '../testing/virtual-clock.ts';
 import { SERVE_LIMITS, type ServeLimits } from './limits.ts';
 import { renderText } from './rejections.ts';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { afterEach, beforeAll, expect, inject, test } from 'vitest';
-import { startControlPlane } from '../../../hack/test/control-plane/index.ts';
-import { LONG_TAG, NEWER_KUBERNETES_TAG } from '../../../hack/test/tier.ts';
+import { startControlPlane } from '../../../test-harness/control-plane/index.ts';
+import { LONG_TAG, NEWER_KUBERNETES_TAG } from '../../../test-harness/tier.ts';
 import type { InformerOptions } from '../cache/index.ts';
 import { createInformers } from '../cache/informers.ts';
 import { systemClock } from '../clock.ts';

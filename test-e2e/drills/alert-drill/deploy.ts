@@ -1,6 +1,6 @@
 import { eventually, PersistentVolumeClaim } from '@sluice/runtime';
 import type { Step } from '../../../cli/screen/screen.ts';
-import { LAST_SERVING } from '../../../hack/build/generate/alerts/outages.ts';
+import { LAST_SERVING } from '../../../config/alerts/source/outages.ts';
 import { writeOverlay } from '../../../hack/local/deploy/overlay.ts';
 import { querySeries } from '../../../hack/local/deploy/prometheus-api.ts';
 import { startClientPod } from '../../fixtures/client-pod.ts';

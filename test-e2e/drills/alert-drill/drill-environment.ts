@@ -16,7 +16,7 @@ import { clusterEnv, hostAddress } from '../../../hack/local/cluster/env.ts';
 import { emptyFolder } from '../../../hack/local/cluster/files.ts';
 import type { Kubectl } from '../../../hack/local/deploy/kubectl.ts';
 import { uninstallMonitoring } from '../../../hack/local/deploy/prometheus.ts';
-import { certificateFolder } from '../../../workloads/kit/testing/certificates.ts';
+import { certificateFolder } from '../../../libraries/kit/testing/certificates.ts';
 import type { Drill } from '../../fixtures/drill.ts';
 import { installMonitoring } from './monitoring.ts';
 import { startReceiver, type WebhookReceiver } from './receiver.ts';

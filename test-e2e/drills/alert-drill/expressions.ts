@@ -1,6 +1,6 @@
 import type { Step } from '../../../cli/screen/screen.ts';
-import { ruleSelectors } from '../../../hack/build/generate/alerts/selectors.ts';
-import { dashboardQueries } from '../../../hack/build/generate/dashboards/index.ts';
+import { ruleSelectors } from '../../../config/alerts/source/selectors.ts';
+import { dashboardQueries } from '../../../config/grafana/source/index.ts';
 import { querySeries } from '../../../hack/local/deploy/prometheus-api.ts';
 import { SCRAPE_SECONDS } from './monitoring.ts';
 

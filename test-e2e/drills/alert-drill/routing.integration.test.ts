@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { eventually, systemClock } from '@sluice/runtime';
 import { beforeAll, expect, test } from 'vitest';
-import { alerts } from '../../../hack/build/generate/alerts/index.ts';
+import { alerts } from '../../../config/alerts/source/index.ts';
 import type { Labels } from '../../../hack/local/deploy/prometheus-api.ts';
-import { startAlertmanager } from '../../../hack/test/servers/alertmanager.ts';
+import { startAlertmanager } from '../../../test-harness/servers/alertmanager.ts';
 import { hasLabels, startReceiver, type WebhookReceiver, withWebhook } from './receiver.ts';
 
 // Tests config/alertmanager/alertmanager.yml in a real Alertmanager.

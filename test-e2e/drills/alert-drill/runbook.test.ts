@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { alerts } from '../../../hack/build/generate/alerts/index.ts';
+import { alerts } from '../../../config/alerts/source/index.ts';
 import { faults } from './faults/index.ts';
 import { definitionsOf } from './runbook.ts';
 

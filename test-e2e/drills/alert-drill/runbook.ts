@@ -1,6 +1,6 @@
-import type { Alert, Step } from '../../../hack/build/generate/alerts/alert.ts';
-import { alerts } from '../../../hack/build/generate/alerts/index.ts';
-import { status } from '../../../hack/build/generate/alerts/steps.ts';
+import type { Alert, Step } from '../../../config/alerts/source/alert.ts';
+import { alerts } from '../../../config/alerts/source/index.ts';
+import { status } from '../../../config/alerts/source/steps.ts';
 import { type CommandResult, outputTail } from '../../../hack/local/cluster/command.ts';
 import type { Labels } from '../../../hack/local/deploy/prometheus-api.ts';
 import type { DrillEnvironment, Variables } from './drill-environment.ts';

@@ -1,4 +1,4 @@
-import type { Priority } from '../../../hack/build/generate/alerts/alert.ts';
+import type { Priority } from '../../../config/alerts/source/alert.ts';
 import type { Labels } from '../../../hack/local/deploy/prometheus-api.ts';
 
 const P0_LIMIT_SECONDS = 120;

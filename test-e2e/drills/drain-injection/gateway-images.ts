@@ -9,7 +9,7 @@ import { loadCondaImage } from '../../../hack/local/cluster/from-source/conda-im
 import { downloadPackages, unpack } from '../../../hack/local/cluster/from-source/debian.ts';
 import { buildProgramImage } from '../../../hack/local/cluster/from-source/program-image.ts';
 import { layout } from '../../../hack/local/cluster/layout.ts';
-import { pythonWith } from '../../../hack/test/python-env.ts';
+import { pythonWith } from '../../../test-harness/python-env.ts';
 
 export const programs = join(import.meta.dirname, 'programs');
 const NGINX_VERSION = '1.22.1';

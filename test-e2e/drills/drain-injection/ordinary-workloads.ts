@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import pg from 'pg';
 import { CONDA_PREFIX } from '../../../hack/local/cluster/from-source/conda-image.ts';
-import { startPrometheus } from '../../../hack/test/servers/prometheus.ts';
+import { startPrometheus } from '../../../test-harness/servers/prometheus.ts';
 import { startGrpcCalls } from '../../../workloads/node-app/testing/load/grpc-calls.ts';
 import { holdConnections } from '../../../workloads/node-app/testing/load/hold-connections.ts';
 import { waitFor } from '../../fixtures/cluster.ts';

@@ -13,7 +13,7 @@ import {
   removeOldCatalogs,
 } from '../../../hack/local/deploy/operator.ts';
 import { splitRef } from '../../../hack/local/deploy/overlay.ts';
-import { withCommit } from '../../../hack/test/stored-formats/source-tree.ts';
+import { withCommit } from '../../../test-harness/stored-formats/source-tree.ts';
 
 /** The commits of the releases that the drill can start from, newest first, and the `make deploy` program of each. */
 export const releases = {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { entraAuth, entraToken } from '../../kit/testing/entra-issuer.ts';
-import { recordAccess } from '../../kit/testing/record-access.ts';
+import { entraAuth, entraToken } from '../../../libraries/kit/testing/entra-issuer.ts';
+import { recordAccess } from '../../../libraries/kit/testing/record-access.ts';
 import { connectOrders } from './binary/client.ts';
 import { Gateway, good } from './rest/testing/gateway.ts';
 import { opened } from './streams/testing/upgrade.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fastify } from 'fastify';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { createAuthority, issueCertificate } from '../../../hack/test/servers/certificate-authority.ts';
+import { createAuthority, issueCertificate } from '../../../test-harness/servers/certificate-authority.ts';
 import { Exchange } from '../exchange/exchange.ts';
 import { type Flags, historyFromOptions } from '../flags.ts';
 import { HistoryProxy } from './history-proxy.ts';

@@ -2,7 +2,7 @@ import { createLogger } from '@sluice/runtime/telemetry';
 import { VirtualClock } from '@sluice/runtime/testing';
 import fc from 'fast-check';
 import { beforeEach, expect, test } from 'vitest';
-import { byTier } from '../../../hack/test/tier.ts';
+import { byTier } from '../../../test-harness/tier.ts';
 import { commands, listing, place } from '../exchange/testing/command-flow.ts';
 import { recordBytes } from '../exchange/testing/record-bytes.ts';
 import { digest } from '../log/snapshot.ts';

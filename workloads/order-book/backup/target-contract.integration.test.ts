@@ -7,7 +7,7 @@ import { systemClock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { VirtualClock } from '@sluice/runtime/testing';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { LONG_TAG } from '../../../hack/test/tier.ts';
+import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { listing, place } from '../exchange/testing/command-flow.ts';
 import { until } from '../log/replicated/testing/until.ts';
 import { digest } from '../log/snapshot.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
-import { cases } from '../../../hack/test/tier.ts';
+import { cases } from '../../../test-harness/tier.ts';
 import { NO_EXTRA } from './command.ts';
 import { Exchange } from './exchange.ts';
 import { btc, commands as flow, listing, place, risk } from './testing/command-flow.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { cases } from '../../../hack/test/tier.ts';
+import { cases } from '../../../test-harness/tier.ts';
 import { Exchange } from '../exchange/exchange.ts';
 import { listing, place } from '../exchange/testing/command-flow.ts';
 import { recordBytes } from '../exchange/testing/record-bytes.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { cases } from '../../../hack/test/tier.ts';
+import { cases } from '../../../test-harness/tier.ts';
 import { type Command, NO_EXTRA } from '../exchange/command.ts';
 import { Exchange } from '../exchange/exchange.ts';
 import { RecordKind } from '../exchange/record.ts';

@@ -1,7 +1,7 @@
 import { systemClock } from '@sluice/runtime/clock';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { cases } from '../../../hack/test/tier.ts';
+import { cases } from '../../../test-harness/tier.ts';
 import { Exchange } from '../exchange/exchange.ts';
 import { commands, listing, place, tradingCommands } from '../exchange/testing/command-flow.ts';
 import { captureExchange, encodeExchange } from './snapshot.ts';

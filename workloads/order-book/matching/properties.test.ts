@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { byTier, cases } from '../../../hack/test/tier.ts';
+import { byTier, cases } from '../../../test-harness/tier.ts';
 import * as book from './book.ts';
 import { MAX_PRICE } from './ladder.ts';
 import { checkAgainstReference, fullFlow, messageFlow, wideFlow } from './testing/conformance.ts';

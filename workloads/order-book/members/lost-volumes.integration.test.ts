@@ -1,7 +1,7 @@
 import { dataLossKeys, quorumKeys } from '@sluice/contract';
 import { afterEach, beforeAll, expect, test } from 'vitest';
-import { logProgram } from '../../../hack/test/servers/replicated-log.ts';
-import { LONG_TAG } from '../../../hack/test/tier.ts';
+import { logProgram } from '../../../test-harness/servers/replicated-log.ts';
+import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { until } from '../log/replicated/testing/until.ts';
 import { digest } from '../log/snapshot.ts';
 import { leaderAmong, Member, type Pods, place, startPods } from './testing/pods.ts';

@@ -1,5 +1,5 @@
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { logProgram } from '../../../hack/test/servers/replicated-log.ts';
+import { logProgram } from '../../../test-harness/servers/replicated-log.ts';
 import { ask, place } from '../service/testing/book-members.ts';
 import { leaderAmong, pauseFollower, startPods } from './testing/pods.ts';
 

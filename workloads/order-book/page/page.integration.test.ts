@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import axe from 'axe-core';
 import type { Browser, Page } from 'playwright-core';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { launchChromium } from '../../../hack/test/servers/chromium.ts';
+import { launchChromium } from '../../../test-harness/servers/chromium.ts';
 import { ADMIN_SCOPE } from '../api/rest/admin-routes.ts';
 import { auth, bearer } from '../api/rest/testing/tokens.ts';
 import { BookProcess } from '../testing/book-process.ts';

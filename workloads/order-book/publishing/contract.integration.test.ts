@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, test } from 'vitest';
-import type { BrokerServer } from '../../../hack/test/servers/server.ts';
-import { LONG_TAG } from '../../../hack/test/tier.ts';
+import type { BrokerServer } from '../../../test-harness/servers/server.ts';
+import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { startBrokerOf } from './testing/brokers.ts';
 import { checks, tradeChecks } from './testing/publisher-checks.ts';
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { startNats } from '../../../hack/test/servers/nats.ts';
-import { logProgram } from '../../../hack/test/servers/replicated-log.ts';
-import type { BrokerServer } from '../../../hack/test/servers/server.ts';
+import { startNats } from '../../../test-harness/servers/nats.ts';
+import { logProgram } from '../../../test-harness/servers/replicated-log.ts';
+import type { BrokerServer } from '../../../test-harness/servers/server.ts';
 import { until } from '../log/replicated/testing/until.ts';
 import { BookMembers, place } from '../service/testing/book-members.ts';
 import { checkDense, readStream } from './testing/consumer.ts';

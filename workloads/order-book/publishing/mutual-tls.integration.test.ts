@@ -7,11 +7,11 @@ import {
   type IssuedCertificate,
   issueCertificate,
   type ServerTlsFiles,
-} from '../../../hack/test/servers/certificate-authority.ts';
-import { startMutualTlsNats } from '../../../hack/test/servers/nats.ts';
-import { startMutualTlsRedis } from '../../../hack/test/servers/redis.ts';
-import type { BrokerServer } from '../../../hack/test/servers/server.ts';
-import { startSniRouter } from '../../../hack/test/servers/sni-router.ts';
+} from '../../../test-harness/servers/certificate-authority.ts';
+import { startMutualTlsNats } from '../../../test-harness/servers/nats.ts';
+import { startMutualTlsRedis } from '../../../test-harness/servers/redis.ts';
+import type { BrokerServer } from '../../../test-harness/servers/server.ts';
+import { startSniRouter } from '../../../test-harness/servers/sni-router.ts';
 import { BookProcess } from '../testing/book-process.ts';
 import { checkDense, readStream } from './testing/consumer.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { startRedis } from '../../../hack/test/servers/redis.ts';
+import { startRedis } from '../../../test-harness/servers/redis.ts';
 import { readMessages, withRedis } from './testing/consumer.ts';
 import { type BookOptions, BookRig } from './testing/rig.ts';
 

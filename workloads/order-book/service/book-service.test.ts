@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { systemClock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { freePorts } from '../../../hack/test/control-plane/free-ports.ts';
+import { freePorts } from '../../../test-harness/control-plane/free-ports.ts';
 import { type BookService, type BookServiceOptions, startBook } from './book-service.ts';
 import { parseSymbols } from './symbols.ts';
 

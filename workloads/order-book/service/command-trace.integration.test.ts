@@ -2,9 +2,9 @@ import { startTracing } from '@sluice/kit';
 import { systemClock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { startOtlpReceiver } from '../../../hack/test/servers/otlp-receiver.ts';
-import { LONG_TAG } from '../../../hack/test/tier.ts';
-import { recordAccess } from '../../kit/testing/record-access.ts';
+import { recordAccess } from '../../../libraries/kit/testing/record-access.ts';
+import { startOtlpReceiver } from '../../../test-harness/servers/otlp-receiver.ts';
+import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { until } from '../log/replicated/testing/until.ts';
 import { leaderAmong, place, startPods } from '../members/testing/pods.ts';
 

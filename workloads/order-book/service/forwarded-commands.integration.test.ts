@@ -1,8 +1,8 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { ClientRequest } from 'node:http';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { logProgram } from '../../../hack/test/servers/replicated-log.ts';
-import { recordAccess } from '../../kit/testing/record-access.ts';
+import { recordAccess } from '../../../libraries/kit/testing/record-access.ts';
+import { logProgram } from '../../../test-harness/servers/replicated-log.ts';
 import {
   asAdmin,
   BINANCE_ORDER,

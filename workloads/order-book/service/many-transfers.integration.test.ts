@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { eventually } from '@sluice/runtime/clock';
 import { expect, onTestFinished, test } from 'vitest';
-import type { LogServer } from '../../../hack/test/servers/replicated-log.ts';
-import { LONG_TAG } from '../../../hack/test/tier.ts';
+import type { LogServer } from '../../../test-harness/servers/replicated-log.ts';
+import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { SLOW_BOOK_FLAGS, startMembers } from '../log/replicated/testing/member.ts';
 import type { WalletReport } from './testing/wallet-member.ts';
 

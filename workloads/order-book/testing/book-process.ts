@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts } from '../../../hack/test/control-plane/free-ports.ts';
-import { programPath } from '../../../hack/test/programs.ts';
+import { freePorts } from '../../../test-harness/control-plane/free-ports.ts';
+import { programPath } from '../../../test-harness/programs.ts';
 
 const main = programPath('order-book');
 /** The default symbols file: one symbol, and account limits too high for a load test to reach. */

@@ -6,7 +6,7 @@ import type { AuthConfig } from '@sluice/kit';
 import { systemClock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { freePorts } from '../../../hack/test/control-plane/free-ports.ts';
+import { freePorts } from '../../../test-harness/control-plane/free-ports.ts';
 import { type BookService, startBook } from '../service/book-service.ts';
 import { type WatchOptions, watchBook } from './watch.ts';
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { byTier } from '../../../hack/test/tier.ts';
+import { byTier } from '../../../test-harness/tier.ts';
 import { GaplessSimulation } from '../testing/gapless-simulation.ts';
 import { countDuplicates, countMissing, findInversions } from '../testing/load/checkers.ts';
 import { schedules } from '../testing/schedules.ts';

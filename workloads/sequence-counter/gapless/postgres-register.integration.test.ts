@@ -1,8 +1,8 @@
 import { seededRandom } from '@sluice/runtime/testing';
 import { Pool } from 'pg';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { startPostgres } from '../../../hack/test/servers/postgres.ts';
-import type { BrokerServer } from '../../../hack/test/servers/server.ts';
+import { startPostgres } from '../../../test-harness/servers/postgres.ts';
+import type { BrokerServer } from '../../../test-harness/servers/server.ts';
 import { emptyRecord } from '../core/record.ts';
 import { createPostgresStore } from '../ledger/postgres-ledger.ts';
 import { applyTo, firstOf } from '../testing/register-calls.ts';

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startPostgres } from '../../../hack/test/servers/postgres.ts';
-import type { BrokerServer } from '../../../hack/test/servers/server.ts';
-import { entraAuth, entraToken } from '../../kit/testing/entra-issuer.ts';
+import { entraAuth, entraToken } from '../../../libraries/kit/testing/entra-issuer.ts';
+import { startPostgres } from '../../../test-harness/servers/postgres.ts';
+import type { BrokerServer } from '../../../test-harness/servers/server.ts';
 import { rowsOf, urlOf } from '../testing/postgres.ts';
 import { createMachine } from '../testing/standalone.ts';
 

@@ -1,7 +1,7 @@
 import { createHealth, createService, createTokenVerifier } from '@sluice/kit';
 import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
 import { expect, onTestFinished, test } from 'vitest';
-import { entraAuth, entraToken } from '../../kit/testing/entra-issuer.ts';
+import { entraAuth, entraToken } from '../../../libraries/kit/testing/entra-issuer.ts';
 import { addCounterRoutes } from './routes.ts';
 
 test.for([170, 200])('an Entra token with %i groups gets a number', async (groups) => {

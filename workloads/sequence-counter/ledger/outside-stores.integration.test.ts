@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, inject, it } from 'vitest';
-import { startPostgres } from '../../../hack/test/servers/postgres.ts';
-import { startRedis } from '../../../hack/test/servers/redis.ts';
-import type { BrokerServer } from '../../../hack/test/servers/server.ts';
+import { startPostgres } from '../../../test-harness/servers/postgres.ts';
+import { startRedis } from '../../../test-harness/servers/redis.ts';
+import type { BrokerServer } from '../../../test-harness/servers/server.ts';
 import { CLOSED_FORMAT, type LedgerRecord } from '../core/record.ts';
 import { createEtcdStore } from './etcd-store.ts';
 import { type ExternalLedgerStore, LedgerConflict } from './ledger.ts';

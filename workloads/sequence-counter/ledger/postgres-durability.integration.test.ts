@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { startPostgres } from '../../../hack/test/servers/postgres.ts';
-import type { BrokerServer } from '../../../hack/test/servers/server.ts';
+import { startPostgres } from '../../../test-harness/servers/postgres.ts';
+import type { BrokerServer } from '../../../test-harness/servers/server.ts';
 import { emptyRecord } from '../core/record.ts';
 import type { LedgerSnapshot } from '../core/regression-check.ts';
 import { createPostgresRegister } from '../gapless/postgres-register.ts';

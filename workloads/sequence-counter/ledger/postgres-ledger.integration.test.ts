@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { startPostgres } from '../../../hack/test/servers/postgres.ts';
-import type { BrokerServer } from '../../../hack/test/servers/server.ts';
-import { LONG_TAG } from '../../../hack/test/tier.ts';
+import { startPostgres } from '../../../test-harness/servers/postgres.ts';
+import type { BrokerServer } from '../../../test-harness/servers/server.ts';
+import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { emptyRecord } from '../core/record.ts';
 import { LedgerConflict } from './ledger.ts';
 import { createPostgresStore, openPostgresLedger } from './postgres-ledger.ts';

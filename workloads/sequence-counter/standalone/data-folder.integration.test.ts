@@ -1,7 +1,7 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { LINUX_TAG } from '../../../hack/test/tier.ts';
+import { LINUX_TAG } from '../../../test-harness/tier.ts';
 import { createMachine, type Machine } from '../testing/standalone.ts';
 
 /** Windows does not let a test delete or move the files that a process has open. */

@@ -2,7 +2,7 @@ import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { LINUX_TAG } from '../../../hack/test/tier.ts';
+import { LINUX_TAG } from '../../../test-harness/tier.ts';
 import { LedgerRefused } from '../core/regression-check.ts';
 import { openFileLedger } from '../ledger/file-ledger.ts';
 import { recordingLog } from '../testing/recording-log.ts';

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { startPostgres } from '../../../hack/test/servers/postgres.ts';
-import { LONG_TAG } from '../../../hack/test/tier.ts';
+import { startPostgres } from '../../../test-harness/servers/postgres.ts';
+import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { rowsOf, urlOf } from '../testing/postgres.ts';
 import { createMachine, type StandaloneProcess } from '../testing/standalone.ts';
 

@@ -3,9 +3,9 @@ import { cpSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { postgresProgram, startPostgres } from '../../../hack/test/servers/postgres.ts';
-import type { BrokerServer } from '../../../hack/test/servers/server.ts';
-import { LONG_TAG } from '../../../hack/test/tier.ts';
+import { postgresProgram, startPostgres } from '../../../test-harness/servers/postgres.ts';
+import type { BrokerServer } from '../../../test-harness/servers/server.ts';
+import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { rowsOf, urlOf } from '../testing/postgres.ts';
 import { createMachine, type Machine, type StandaloneProcess } from '../testing/standalone.ts';
 

@@ -7,7 +7,7 @@ import { createLogger } from '@sluice/runtime/telemetry';
 import { VirtualClock } from '@sluice/runtime/testing';
 import fc from 'fast-check';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { LINUX_TAG } from '../../../hack/test/tier.ts';
+import { LINUX_TAG } from '../../../test-harness/tier.ts';
 import type { Grant } from '../core/value.ts';
 import { splitRanges, valuesOf } from '../core/value.ts';
 import { counterErrors } from '../errors.ts';

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { eventually } from '@sluice/runtime/clock';
 import { Client } from 'pg';
-import type { BrokerServer } from '../../../hack/test/servers/server.ts';
+import type { BrokerServer } from '../../../test-harness/servers/server.ts';
 
 export function urlOf({ url }: BrokerServer): string {
   return `${url}/postgres?user=sluice`;

@@ -16,7 +16,7 @@ import {
 } from '@sluice/contract';
 import { eventually } from '@sluice/runtime/clock';
 import { type Cluster, connectKubeconfig, Lease, Namespace } from '@sluice/runtime/kube';
-import { programPath } from '../../../hack/test/programs.ts';
+import { programPath } from '../../../test-harness/programs.ts';
 import { runLoadWithFaults } from './disturbed-load.ts';
 import type { CounterLoadFigures, CounterLoadOptions } from './load/run-counter-load.ts';
 

@@ -1,9 +1,9 @@
 import { createClient } from '@redis/client';
 import { eventually } from '@sluice/runtime/clock';
-import { startPostgres } from '../../../hack/test/servers/postgres.ts';
-import { startRedis } from '../../../hack/test/servers/redis.ts';
-import type { BrokerServer } from '../../../hack/test/servers/server.ts';
 import { type FaultProxy, startFaultProxy } from '../../../operator/runtime/testing/fault-proxy.ts';
+import { startPostgres } from '../../../test-harness/servers/postgres.ts';
+import { startRedis } from '../../../test-harness/servers/redis.ts';
+import type { BrokerServer } from '../../../test-harness/servers/server.ts';
 import { configure, rowsOf, urlOf } from './postgres.ts';
 
 export const replicatedStores = ['Postgres', 'Redis'] as const;

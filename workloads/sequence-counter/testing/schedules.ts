@@ -1,4 +1,4 @@
-import { byTier, cases } from '../../../hack/test/tier.ts';
+import { byTier, cases } from '../../../test-harness/tier.ts';
 
 const ofCore = Number(process.env.SLUICE_SCHEDULES ?? byTier({ short: 300, long: 1_500 }));
 

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { programPath } from '../../../hack/test/programs.ts';
+import { programPath } from '../../../test-harness/programs.ts';
 
 export interface StandaloneProcess {
   readonly url: string;

@@ -1,8 +1,8 @@
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { run } from '../../../hack/local/cluster/command.ts';
-import { startEtcd } from '../../../hack/test/servers/etcd.ts';
-import { postgresProgram } from '../../../hack/test/servers/postgres.ts';
+import { startEtcd } from '../../../test-harness/servers/etcd.ts';
+import { postgresProgram } from '../../../test-harness/servers/postgres.ts';
 import { createEtcdStore } from '../ledger/etcd-store.ts';
 import { type ExternalLedgerStore, LedgerConflict } from '../ledger/ledger.ts';
 import { createPostgresStore } from '../ledger/postgres-ledger.ts';

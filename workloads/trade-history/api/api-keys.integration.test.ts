@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { freePorts } from '../../../hack/test/control-plane/free-ports.ts';
-import { startPostgres } from '../../../hack/test/servers/postgres.ts';
-import type { BrokerServer } from '../../../hack/test/servers/server.ts';
+import { freePorts } from '../../../test-harness/control-plane/free-ports.ts';
+import { startPostgres } from '../../../test-harness/servers/postgres.ts';
+import type { BrokerServer } from '../../../test-harness/servers/server.ts';
 import { startSecuredBook } from '../../order-book/api/keys/testing/secured-book.ts';
 import {
   binance,

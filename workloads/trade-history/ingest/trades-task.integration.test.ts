@@ -1,6 +1,6 @@
 import { systemClock } from '@sluice/runtime/clock';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { startNats } from '../../../hack/test/servers/nats.ts';
+import { startNats } from '../../../test-harness/servers/nats.ts';
 import { createBroker } from '../../order-book/publishing/create-broker.ts';
 import { deleteStream } from '../../order-book/publishing/events/testing/read-batches.ts';
 import { ArchivedBook, trade } from '../testing/archived-book.ts';

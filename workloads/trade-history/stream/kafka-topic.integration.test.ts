@@ -1,7 +1,7 @@
 import { systemClock } from '@sluice/runtime/clock';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { type KafkaServer, startKafka } from '../../../hack/test/servers/kafka.ts';
-import { LONG_TAG } from '../../../hack/test/tier.ts';
+import { type KafkaServer, startKafka } from '../../../test-harness/servers/kafka.ts';
+import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { textOf } from '../../order-book/publishing/broker.ts';
 import { deleteStream } from '../../order-book/publishing/events/testing/read-batches.ts';
 import {

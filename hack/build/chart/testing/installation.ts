@@ -2,8 +2,8 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { eventually, HopelessError } from '@sluice/runtime/clock';
 import { onTestFinished } from 'vitest';
-import { type ControlPlaneOptions, startControlPlane } from '../../../test/control-plane/index.ts';
-import { type ServerProcess, startServer } from '../../../test/control-plane/server-process.ts';
+import { type ControlPlaneOptions, startControlPlane } from '../../../../test-harness/control-plane/index.ts';
+import { type ServerProcess, startServer } from '../../../../test-harness/control-plane/server-process.ts';
 import { chartDirectory } from '../helm.ts';
 import { helm, setValues } from './render.ts';
 

@@ -2,7 +2,7 @@ import { type SpawnOptions, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { eventually, HopelessError } from '@sluice/runtime/clock';
 import { onTestFinished } from 'vitest';
-import { freePorts } from '../../../test/control-plane/free-ports.ts';
+import { freePorts } from '../../../../test-harness/control-plane/free-ports.ts';
 
 export interface Served {
   readonly url: string;

@@ -3,8 +3,8 @@ import type { AddressInfo } from 'node:net';
 import { noConnections } from '@sluice/drain';
 import { eventually, systemClock } from '@sluice/runtime/clock';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { startPrometheus } from '../../../../hack/test/servers/prometheus.ts';
-import type { BrokerServer } from '../../../../hack/test/servers/server.ts';
+import { startPrometheus } from '../../../../test-harness/servers/prometheus.ts';
+import type { BrokerServer } from '../../../../test-harness/servers/server.ts';
 import { sampleApp } from '../testing/samples.ts';
 import { type Measure, measureAll, noPrometheus, prometheus } from './prometheus.ts';
 

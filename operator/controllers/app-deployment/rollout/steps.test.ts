@@ -1,7 +1,7 @@
 import type { AppDeployment } from '@sluice/api';
 import fc from 'fast-check';
 import { describe, expect, it, test } from 'vitest';
-import { cases } from '../../../../hack/test/tier.ts';
+import { cases } from '../../../../test-harness/tier.ts';
 import { revisionOfPod } from '../pods.ts';
 import { condition, running, settle } from '../testing/settled.ts';
 import type { SimulatedCluster } from '../testing/simulated-cluster.ts';

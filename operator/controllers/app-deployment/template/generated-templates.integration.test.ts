@@ -3,7 +3,7 @@ import { inject, uninject } from '@sluice/drain';
 import { connectKubeconfig, Namespace } from '@sluice/runtime';
 import fc from 'fast-check';
 import { expect, onTestFinished, inject as provided, test } from 'vitest';
-import { cases } from '../../../../hack/test/tier.ts';
+import { cases } from '../../../../test-harness/tier.ts';
 import { gate, gatedCluster } from '../testing/gated.ts';
 
 const some = <T extends object>(fields: { [K in keyof T]: fc.Arbitrary<T[K]> }) =>

@@ -2,7 +2,7 @@ import { type AppDeployment, type AppDeploymentStatus, kinds } from '@sluice/api
 import { controllerOf } from '@sluice/runtime';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { cases } from '../../../../hack/test/tier.ts';
+import { cases } from '../../../../test-harness/tier.ts';
 import { valuesOf, violations } from '../../../api/testing/schema-values.ts';
 import { hostileValues } from '../../../runtime/testing/hostile-objects.ts';
 import { plan } from '../plan.ts';

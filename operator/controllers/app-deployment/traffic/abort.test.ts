@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { byTier } from '../../../../hack/test/tier.ts';
+import { byTier } from '../../../../test-harness/tier.ts';
 import { condition } from '../testing/settled.ts';
 import { SimulatedCluster } from '../testing/simulated-cluster.ts';
 import { canary, manual, release, serving, step } from '../testing/strategies.ts';

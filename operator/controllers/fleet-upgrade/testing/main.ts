@@ -5,7 +5,7 @@
 import { parseArgs } from 'node:util';
 import { systemClock } from '@sluice/runtime';
 import { createScreen, during } from '../../../../cli/screen/screen.ts';
-import { countOf } from '../../../../hack/test/flags.ts';
+import { countOf } from '../../../../test-harness/flags.ts';
 import { noViolations, type Violations } from './ledger.ts';
 import { type Outcome, simulate } from './simulation.ts';
 

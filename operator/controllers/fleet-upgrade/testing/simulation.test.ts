@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { byTier } from '../../../../hack/test/tier.ts';
+import { byTier } from '../../../../test-harness/tier.ts';
 import { Ledger, noViolations } from './ledger.ts';
 import { simulate } from './simulation.ts';
 

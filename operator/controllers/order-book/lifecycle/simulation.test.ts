@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LONG_TAG } from '../../../../hack/test/tier.ts';
+import { LONG_TAG } from '../../../../test-harness/tier.ts';
 import { runLifecycle } from '../testing/sites/campaign.ts';
 import { shrink } from '../testing/sites/script.ts';
 

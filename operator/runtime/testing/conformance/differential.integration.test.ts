@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, inject, test } from 'vitest';
-import { byTier } from '../../../../hack/test/tier.ts';
+import { byTier } from '../../../../test-harness/tier.ts';
 import { type Cluster, connectKubeconfig } from '../../kube/index.ts';
 import { ApiServerModel, createModelCluster } from '../model/index.ts';
 import { seededRandom } from '../seeded-random.ts';

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, inject, test } from 'vitest';
-import { LONG_TAG, NEWER_KUBERNETES_TAG } from '../../../../hack/test/tier.ts';
+import { LONG_TAG, NEWER_KUBERNETES_TAG } from '../../../../test-harness/tier.ts';
 import { connectKubeconfig } from '../../kube/index.ts';
 import { suite } from './suite.ts';
 import { type Bed, createWorld, installWidgets } from './world.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { cases } from '../../../../hack/test/tier.ts';
+import { cases } from '../../../../test-harness/tier.ts';
 import { createInformers } from '../../cache/informers.ts';
 import { ConfigMap, KubeApiError, type KubeObject } from '../../kube/index.ts';
 import { createLogger } from '../../telemetry/log.ts';

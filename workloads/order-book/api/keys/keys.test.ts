@@ -3,7 +3,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { systemClock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { describe, expect, test, vi } from 'vitest';
-import { recordAccess } from '../../../kit/testing/record-access.ts';
+import { recordAccess } from '../../../../libraries/kit/testing/record-access.ts';
 import { parseSymbols } from '../../service/symbols.ts';
 import { bearer } from '../rest/testing/tokens.ts';
 import { startSecuredBook } from './testing/secured-book.ts';

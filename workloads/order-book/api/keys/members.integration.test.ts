@@ -1,6 +1,6 @@
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { logProgram } from '../../../../hack/test/servers/replicated-log.ts';
-import { LONG_TAG } from '../../../../hack/test/tier.ts';
+import { logProgram } from '../../../../test-harness/servers/replicated-log.ts';
+import { LONG_TAG } from '../../../../test-harness/tier.ts';
 import { leaderAmong, pauseFollower, startPods } from '../../members/testing/pods.ts';
 import { auth } from '../rest/testing/tokens.ts';
 import {

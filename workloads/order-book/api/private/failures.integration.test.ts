@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { LONG_TAG } from '../../../../hack/test/tier.ts';
+import { LONG_TAG } from '../../../../test-harness/tier.ts';
 import { until } from '../../log/replicated/testing/until.ts';
 import { BookProcess } from '../../testing/book-process.ts';
 import { send } from '../keys/testing/signing.ts';

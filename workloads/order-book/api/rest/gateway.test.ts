@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { Validator } from '@seriousme/openapi-schema-validator';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { restCases } from '../../../order-book-verification/bad-input/rest-cases.ts';
+import { restCases } from '../../../../test-harness/order-book-verification/bad-input/rest-cases.ts';
 import { as, Gateway, good, type Overrides, symbols } from './testing/gateway.ts';
 
 const gateway = new Gateway();

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { byTier } from '../../../../hack/test/tier.ts';
+import { byTier } from '../../../../test-harness/tier.ts';
 import { parseSymbols } from '../../service/symbols.ts';
 import { Gateway } from './testing/gateway.ts';
 import { auth, bearer } from './testing/tokens.ts';

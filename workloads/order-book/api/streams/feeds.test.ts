@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { cases } from '../../../../hack/test/tier.ts';
+import { cases } from '../../../../test-harness/tier.ts';
 import { listing, place } from '../../exchange/testing/command-flow.ts';
 import { directed } from './testing/directed.ts';
 import { FeedSimulation } from './testing/feed-simulation.ts';

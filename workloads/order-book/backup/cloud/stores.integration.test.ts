@@ -9,7 +9,7 @@ import { pipeline } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { type Clock, pause, systemClock } from '@sluice/runtime/clock';
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { createAuthority, issueCertificate } from '../../../../hack/test/servers/certificate-authority.ts';
+import { createAuthority, issueCertificate } from '../../../../test-harness/servers/certificate-authority.ts';
 import { Fence } from '../fencing/fence.ts';
 import { targetOf } from '../location.ts';
 import { podIdentityCredentials } from '../s3/credentials.ts';

@@ -2,9 +2,9 @@ import { generateKeyPairSync } from 'node:crypto';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { backupSecretFiles } from '@sluice/contract';
-import { azureAccount, startAzurite } from '../../../../hack/test/servers/azurite.ts';
-import { startGcs } from '../../../../hack/test/servers/gcs.ts';
-import { S3_BUCKET, s3Keys, startS3 } from '../../../../hack/test/servers/s3.ts';
+import { azureAccount, startAzurite } from '../../../../test-harness/servers/azurite.ts';
+import { startGcs } from '../../../../test-harness/servers/gcs.ts';
+import { S3_BUCKET, s3Keys, startS3 } from '../../../../test-harness/servers/s3.ts';
 import { startMockService } from './mock-service.ts';
 
 export type SecretFiles = Partial<Record<keyof typeof backupSecretFiles, string>>;

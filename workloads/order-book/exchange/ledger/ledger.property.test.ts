@@ -1,6 +1,6 @@
 import { seededRandom } from '@sluice/runtime/testing';
 import { expect, test } from 'vitest';
-import { byTier } from '../../../../hack/test/tier.ts';
+import { byTier } from '../../../../test-harness/tier.ts';
 import { captureExchange, decodeExchange, digest, encodeExchange } from '../../log/snapshot.ts';
 import { copyToNewMemory } from '../../log/snapshot-memory.ts';
 import { runAtOnce } from '../../log/steps.ts';

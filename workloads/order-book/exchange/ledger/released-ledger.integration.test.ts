@@ -1,7 +1,7 @@
 import { seededRandom } from '@sluice/runtime/testing';
 import { expect, test } from 'vitest';
-import { withCommit } from '../../../../hack/test/stored-formats/source-tree.ts';
-import { LONG_TAG } from '../../../../hack/test/tier.ts';
+import { withCommit } from '../../../../test-harness/stored-formats/source-tree.ts';
+import { LONG_TAG } from '../../../../test-harness/tier.ts';
 import type * as Fingerprints from '../../log/replicated/fingerprint.ts';
 import { fingerprint } from '../../log/replicated/fingerprint.ts';
 import type * as Snapshots from '../../log/snapshot.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { byTier, cases } from '../../../../hack/test/tier.ts';
+import { byTier, cases } from '../../../../test-harness/tier.ts';
 import type { Disk } from './disk.ts';
 import { type FileJournal, openFileJournal } from './file-journal.ts';
 import type { Frame } from './frame.ts';

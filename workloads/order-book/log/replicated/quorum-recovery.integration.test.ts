@@ -1,5 +1,5 @@
 import { afterEach, beforeAll, expect, test } from 'vitest';
-import { type LogServerOptions, logProgram, startLog } from '../../../../hack/test/servers/replicated-log.ts';
+import { type LogServerOptions, logProgram, startLog } from '../../../../test-harness/servers/replicated-log.ts';
 import type { LogStatus } from './protocol.ts';
 import { join, leaderOf, Member, startMembers, untilAllVote } from './testing/member.ts';
 import { until } from './testing/until.ts';

@@ -1,7 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { playColumns } from '../../../order-book-verification/oracle/columns.ts';
-import { ownWorkload } from '../../../order-book-verification/oracle/testing/own-workload.ts';
+import { playColumns } from '../../../../test-harness/order-book-verification/oracle/columns.ts';
+import { ownWorkload } from '../../../../test-harness/order-book-verification/oracle/testing/own-workload.ts';
 import { Book } from '../book.ts';
 import { Reports } from '../reports.ts';
 import { playSurface, type SurfaceTarget } from './surface-load.ts';

@@ -3,7 +3,7 @@ import { CodedError, createHealth, createProcessKey, createService, openPeerPort
 import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
 import { VirtualClock } from '@sluice/runtime/testing';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { recordAccess } from '../../../kit/testing/record-access.ts';
+import { recordAccess } from '../../../../libraries/kit/testing/record-access.ts';
 import { commandsOf } from '../../api/commands.ts';
 import { errors } from '../../errors.ts';
 import { until } from '../../log/replicated/testing/until.ts';

@@ -3,7 +3,7 @@ import { createHealth, createProcessKey, createService, openPeerPort } from '@sl
 import { systemClock } from '@sluice/runtime/clock';
 import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
 import { expect, onTestFinished, test } from 'vitest';
-import { recordAccess } from '../../../kit/testing/record-access.ts';
+import { recordAccess } from '../../../../libraries/kit/testing/record-access.ts';
 import { forwardEverything } from '../testing/forward-everything.ts';
 import { Forwarding } from './forwarding.ts';
 

@@ -1,8 +1,8 @@
 import { pause, systemClock } from '@sluice/runtime/clock';
 import { seededRandom } from '@sluice/runtime/testing';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { logProgram } from '../../../../hack/test/servers/replicated-log.ts';
-import { LONG_TAG } from '../../../../hack/test/tier.ts';
+import { logProgram } from '../../../../test-harness/servers/replicated-log.ts';
+import { LONG_TAG } from '../../../../test-harness/tier.ts';
 import { until } from '../../log/replicated/testing/until.ts';
 import { startHoldingProxy } from '../testing/holding-proxy.ts';
 import { hostOf, leaderAmong, type Member, startPods } from '../testing/pods.ts';

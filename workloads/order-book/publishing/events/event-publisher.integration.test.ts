@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { startNats } from '../../../../hack/test/servers/nats.ts';
-import { startRedis } from '../../../../hack/test/servers/redis.ts';
-import type { BrokerServer } from '../../../../hack/test/servers/server.ts';
+import { startNats } from '../../../../test-harness/servers/nats.ts';
+import { startRedis } from '../../../../test-harness/servers/redis.ts';
+import type { BrokerServer } from '../../../../test-harness/servers/server.ts';
 import { NO_EXTRA } from '../../exchange/command.ts';
 import { Exchange } from '../../exchange/exchange.ts';
 import { listing, place } from '../../exchange/testing/command-flow.ts';

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { startRedis } from '../../../../hack/test/servers/redis.ts';
+import { startRedis } from '../../../../test-harness/servers/redis.ts';
 import { leaderAmong, place, startPods } from '../../members/testing/pods.ts';
 import { readBatches } from './testing/read-batches.ts';
 

@@ -3,7 +3,7 @@ import { Ajv } from 'ajv';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { byTier } from '../../../../hack/test/tier.ts';
+import { byTier } from '../../../../test-harness/tier.ts';
 import { binanceOrderOf } from '../../api/binance/event-order.ts';
 import { listedOrderView } from '../../api/binance/views.ts';
 import { orderView } from '../../api/rest/views.ts';

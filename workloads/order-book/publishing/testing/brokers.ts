@@ -1,7 +1,7 @@
-import { startKafka } from '../../../../hack/test/servers/kafka.ts';
-import { startNats } from '../../../../hack/test/servers/nats.ts';
-import { startRedis } from '../../../../hack/test/servers/redis.ts';
-import type { BrokerServer } from '../../../../hack/test/servers/server.ts';
+import { startKafka } from '../../../../test-harness/servers/kafka.ts';
+import { startNats } from '../../../../test-harness/servers/nats.ts';
+import { startRedis } from '../../../../test-harness/servers/redis.ts';
+import type { BrokerServer } from '../../../../test-harness/servers/server.ts';
 import type { BrokerKind } from '../broker-url.ts';
 
 /** Starts a single server of each kind of broker. */

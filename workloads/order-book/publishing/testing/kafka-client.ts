@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Admin, Producer } from '@platformatic/kafka';
 import { eventually } from '@sluice/runtime/clock';
-import { consoleConsumer } from '../../../../hack/test/servers/kafka.ts';
+import { consoleConsumer } from '../../../../test-harness/servers/kafka.ts';
 import { KafkaClients } from '../kafka/clients.ts';
 import { isMessage, KafkaPartition } from '../kafka/partition.ts';
 

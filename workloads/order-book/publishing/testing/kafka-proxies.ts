@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { KafkaServer } from '../../../../hack/test/servers/kafka.ts';
+import type { KafkaServer } from '../../../../test-harness/servers/kafka.ts';
 import { startCuttingProxy, type TcpProxy } from './cutting-proxy.ts';
 
 const API_VERSIONS = 18;

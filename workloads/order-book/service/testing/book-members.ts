@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemClock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
-import type { LogServer } from '../../../../hack/test/servers/replicated-log.ts';
+import type { LogServer } from '../../../../test-harness/servers/replicated-log.ts';
 import type { ReplicatedStore } from '../../log/replicated/replicated-store.ts';
 import { startMembers } from '../../log/replicated/testing/member.ts';
 import { until } from '../../log/replicated/testing/until.ts';

@@ -1,6 +1,6 @@
 import { systemClock as clock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
-import { peakMemoryMiB } from '../../../../hack/test/peak-memory.ts';
+import { peakMemoryMiB } from '../../../../test-harness/peak-memory.ts';
 import { Sequencer } from '../../log/sequencer.ts';
 import { startBook } from '../book-service.ts';
 import { parseSymbols } from '../symbols.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { gap, quantiles } from '../../../../hack/test/statistics/statistics.ts';
+import { gap, quantiles } from '../../../../test-harness/statistics/statistics.ts';
 import { checkHistory, saveHistory } from '../histories/history.ts';
 import { ReplicaEnvironment } from './replica-environment.ts';
 import type { ClientObservation } from './steady-load.ts';

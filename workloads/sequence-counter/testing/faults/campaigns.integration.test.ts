@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LONG_TAG } from '../../../../hack/test/tier.ts';
+import { LONG_TAG } from '../../../../test-harness/tier.ts';
 import { runUpgrades } from './availability.ts';
 import { runFailovers } from './failovers.ts';
 import { runFaults } from './faults.ts';

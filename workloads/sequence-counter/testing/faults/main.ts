@@ -6,7 +6,7 @@
 import { parseArgs } from 'node:util';
 import { systemClock } from '@sluice/runtime';
 import { createScreen, during } from '../../../../cli/screen/screen.ts';
-import { countOf, oneOf } from '../../../../hack/test/flags.ts';
+import { countOf, oneOf } from '../../../../test-harness/flags.ts';
 import { replicatedStores } from '../replicated-server.ts';
 import { runApiOutage, runUpgrades } from './availability.ts';
 import { type FailoverCampaign, runFailovers } from './failovers.ts';

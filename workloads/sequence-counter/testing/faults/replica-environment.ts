@@ -7,8 +7,8 @@ import { type CounterSettings, hasHolder, type StoreSettings } from '@sluice/con
 import { eventually, Lease } from '@sluice/runtime';
 import { imageContents, writeContents } from '../../../../hack/build/images/contents.ts';
 import { imageSources } from '../../../../hack/build/images/sources.ts';
-import { type ControlPlane, startControlPlane } from '../../../../hack/test/control-plane/index.ts';
 import { kubeconfigCredentials } from '../../../../operator/runtime/kube/kubeconfig.ts';
+import { type ControlPlane, startControlPlane } from '../../../../test-harness/control-plane/index.ts';
 import type { LedgerRecord } from '../../core/record.ts';
 import { recordOf } from '../../ledger/lease-record.ts';
 import { createReplicaSet, type ReplicaSet } from '../replicas.ts';

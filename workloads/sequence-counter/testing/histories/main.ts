@@ -6,7 +6,7 @@
 import { open } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
 import { printable } from '@sluice/kit';
-import { countOf, oneOf } from '../../../../hack/test/flags.ts';
+import { countOf, oneOf } from '../../../../test-harness/flags.ts';
 import { findInversions, findSessionInversions, type Observation } from '../load/checkers.ts';
 import { checkHistory, guarantees, lineOf } from './history.ts';
 import { readHistory } from './read-history.ts';

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { eventually, HopelessError } from '@sluice/runtime/clock';
 import { ensureInstalled } from '../../../../hack/local/cluster/from-source/debian.ts';
-import { killedWithParent } from '../../../../hack/test/control-plane/server-process.ts';
-import { pythonWith } from '../../../../hack/test/python-env.ts';
+import { killedWithParent } from '../../../../test-harness/control-plane/server-process.ts';
+import { pythonWith } from '../../../../test-harness/python-env.ts';
 import { patience, type Venue } from './venue/venue.ts';
 
 /** Installs the bot whose requirements.txt is in `folder`, and resolves to its Python interpreter. */

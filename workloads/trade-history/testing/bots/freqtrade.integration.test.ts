@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, onTestFailed, test } from 'vitest';
-import { LONG_TAG } from '../../../../hack/test/tier.ts';
+import { LONG_TAG } from '../../../../test-harness/tier.ts';
 import { BotProcess, installBot, select } from './bot-process.ts';
 import { balancesAfter, balancesInBook, type Execution, fillsInBook, units } from './venue/book-record.ts';
 import { startCounterparty } from './venue/counterparty.ts';

@@ -2,7 +2,7 @@ import { cpSync, mkdirSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, onTestFailed, test, vi } from 'vitest';
-import { LONG_TAG } from '../../../../hack/test/tier.ts';
+import { LONG_TAG } from '../../../../test-harness/tier.ts';
 import { BotProcess, installBot, select } from './bot-process.ts';
 import { balancesAfter, balancesInBook, type Fill, fillsInBook, units } from './venue/book-record.ts';
 import { startCounterparty } from './venue/counterparty.ts';

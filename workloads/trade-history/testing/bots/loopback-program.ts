@@ -1,7 +1,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { connect, createServer } from 'node:net';
 import { pipeline } from 'node:stream';
-import { killedWithParent } from '../../../../hack/test/control-plane/server-process.ts';
+import { killedWithParent } from '../../../../test-harness/control-plane/server-process.ts';
 
 // Usage, in a new network namespace: loopback-program.ts <socket> <command…>
 // Runs the command where 127.0.0.1:8080 leads to the Unix socket, and no other address can be reached.

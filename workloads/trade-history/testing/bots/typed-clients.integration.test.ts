@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFailed, onTestFinished, test } from 'vitest';
 import { run } from '../../../../hack/local/cluster/command.ts';
-import { LONG_TAG } from '../../../../hack/test/tier.ts';
+import { LONG_TAG } from '../../../../test-harness/tier.ts';
 import { ROUTES } from '../../../order-book/api/binance/user-data/methods.ts';
 import { createKey } from '../../../order-book/api/keys/testing/signing.ts';
 import { mayBeAbsent } from './binance-sdk/conditional-fields.ts';

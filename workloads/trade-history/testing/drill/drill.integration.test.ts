@@ -1,7 +1,10 @@
 import { seededRandom } from '@sluice/runtime/testing';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { LONG_TAG } from '../../../../hack/test/tier.ts';
-import { ccxtBinance, installClients } from '../../../order-book-verification/clients/public-clients.ts';
+import {
+  ccxtBinance,
+  installClients,
+} from '../../../../test-harness/order-book-verification/clients/public-clients.ts';
+import { LONG_TAG } from '../../../../test-harness/tier.ts';
 import { judge, type Outcome, tradeUnderFaults } from './drill.ts';
 import { type Environment, startEnvironment } from './environment.ts';
 import { Trader } from './trader.ts';

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
 import { eventually, pause, type Random, systemClock } from '@sluice/runtime/clock';
-import type { BrokerServer } from '../../../../hack/test/servers/server.ts';
+import type { BrokerServer } from '../../../../test-harness/servers/server.ts';
 import { leaderAmong, type Member } from '../../../order-book/members/testing/pods.ts';
 import { type Environment, patience, read, untilIngested } from './environment.ts';
 import { type Claim, isHonest } from './honesty.ts';

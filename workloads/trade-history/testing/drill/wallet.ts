@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { eventually, HopelessError } from '@sluice/runtime/clock';
 import { run } from '../../../../hack/local/cluster/command.ts';
-import { postgresProgram } from '../../../../hack/test/servers/postgres.ts';
+import { postgresProgram } from '../../../../test-harness/servers/postgres.ts';
 import { leaderAmong } from '../../../order-book/members/testing/pods.ts';
 import { parseSymbols } from '../../../order-book/service/symbols.ts';
 import { connectToBook } from '../../connections/book-admin.ts';

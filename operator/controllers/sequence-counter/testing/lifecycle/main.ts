@@ -3,7 +3,7 @@
  * `--trace` prints what happens in each schedule.
  */
 import { parseArgs } from 'node:util';
-import { countOf } from '../../../../../hack/test/flags.ts';
+import { countOf } from '../../../../../test-harness/flags.ts';
 import { runSchedule } from './schedule.ts';
 
 const PROGRESS_SEEDS = 100;

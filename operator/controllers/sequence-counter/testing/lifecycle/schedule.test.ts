@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { byTier } from '../../../../../hack/test/tier.ts';
+import { byTier } from '../../../../../test-harness/tier.ts';
 import { runSchedule } from './schedule.ts';
 
 const seeds = Number(process.env.SLUICE_LIFECYCLES ?? byTier({ short: 50, long: 400 }));

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { LONG_TAG } from '../../../../../hack/test/tier.ts';
+import { LONG_TAG } from '../../../../../test-harness/tier.ts';
 import { type AgingResult, violations } from './aging.ts';
 
 test('objects, requests, memory and lag stay bounded as backups age under a 256 MB heap', {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { LONG_TAG } from '../../../../../hack/test/tier.ts';
+import { LONG_TAG } from '../../../../../test-harness/tier.ts';
 import { runDrill } from './drill.ts';
 
 test('after every kind of fault, each restore matches the orders that the client recorded or is correctly refused', {

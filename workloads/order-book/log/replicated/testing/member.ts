@@ -1,7 +1,7 @@
 import { MAX_VOTERS } from '@sluice/contract';
 import { systemClock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
-import { type LogServer, type LogServerOptions, startLog } from '../../../../../hack/test/servers/replicated-log.ts';
+import { type LogServer, type LogServerOptions, startLog } from '../../../../../test-harness/servers/replicated-log.ts';
 import { ReplicatedLog } from '../replicated-log.ts';
 import { Notebook } from './notebook.ts';
 import { until } from './until.ts';

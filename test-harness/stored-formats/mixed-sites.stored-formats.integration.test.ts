@@ -1,0 +1,61 @@
+import { fenceKeys, type StandbyReport } from '@sluice/contract';
+import { createLogger } from '@sluice/runtime/telemetry';
+import { expect, test } from 'vitest';
+import type * as Archives from '../../workloads/order-book/backup/archive.ts';
+import type { Restored } from '../../workloads/order-book/backup/restore.ts';
+import type * as Standbys from '../../workloads/order-book/backup/standby/standby.ts';
+import type * as Rigs from '../../workloads/order-book/backup/testing/backup-rig.ts';
+import type * as Snapshots from '../../workloads/order-book/log/snapshot.ts';
+import { LONG_TAG } from '../tier.ts';
+import { withCommit, workingTree } from './source-tree.ts';
+
+const BOOK = 'workloads/order-book';
+/** The last release without an ownership record. */
+const RELEASE = '7d3b1b02';
+
+test.for(['primary', 'standby'])(
+  'a promotion fences the primary if only the %s is upgraded',
+  { tags: LONG_TAG, timeout: 300_000 },
+  (upgraded) =>
+    withCommit({ commit: RELEASE }, async (released) => {
+      const primary = upgraded === 'primary' ? workingTree : released;
+      const standby = upgraded === 'standby' ? workingTree : released;
+      const { BackupRig, FOLDER } = await primary.load<typeof Rigs>(`${BOOK}/backup/testing/backup-rig.ts`);
+      const { Archive } = await standby.load<typeof Archives>(`${BOOK}/backup/archive.ts`);
+      const { Standby } = await standby.load<typeof Standbys>(`${BOOK}/backup/standby/standby.ts`);
+      const rig = new BackupRig();
+      await rig.start();
+      const sequence = await rig.order(3);
+
+      const directives = { isPromotionRequested: false, shape: undefined };
+      let report: StandbyReport | undefined;
+      let promoted: Restored | undefined;
+      void new Standby({
+        clock: rig.clock,
+        log: createLogger('test', 'silent'),
+        archive: new Archive({ target: rig.target, folder: FOLDER, keys: async () => rig.keys }),
+        recoveryId: 'west-request',
+        ownFolder: 'ns/spot/west',
+        async report(latest) {
+          report = latest;
+          return directives;
+        },
+      })
+        .untilPromoted()
+        .then((restored) => {
+          promoted = restored;
+        });
+      await rig.clock.advance(90_000);
+      expect(report).toEqual({ recoveryId: 'west-request', position: expect.objectContaining({ sequence }) });
+
+      directives.isPromotionRequested = true;
+      await rig.clock.advance(40_000);
+      expect(rig.book.annotations[fenceKeys.isPresent]).toBe('true');
+      // The former primary becomes a standby of the promoted book, so it must read that book's snapshots.
+      const { encodeExchange } = await standby.load<typeof Snapshots>(`${BOOK}/log/snapshot.ts`);
+      const { decodeExchange } = await primary.load<typeof Snapshots>(`${BOOK}/log/snapshot.ts`);
+      const { lastRestore } = decodeExchange(encodeExchange(promoted?.exchange ?? expect.unreachable()));
+      expect(lastRestore).toEqual({ sequence: sequence + 1e10, toSequence: sequence });
+      await rig.stop();
+    }),
+);

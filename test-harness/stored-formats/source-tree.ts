@@ -1,0 +1,76 @@
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, readdir, readFile, rm, symlink } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join, resolve } from 'node:path';
+import { run } from '../../hack/local/cluster/command.ts';
+
+/** The source code of one version of Sluice. Writers load all product code through it. */
+export class SourceTree {
+  readonly root: string;
+
+  constructor(root: string) {
+    this.root = root;
+  }
+
+  has(path: string): boolean {
+    return existsSync(join(this.root, path));
+  }
+
+  /** Imports the first of `paths` that exists. Files have moved over time, so a writer lists every location. */
+  async load<Module>(...paths: string[]): Promise<Module> {
+    const path = paths.find((candidate) => this.has(candidate));
+    if (path === undefined) throw new Error(`${this.root} contains none of: ${paths.join(', ')}`);
+    return (await import(join(this.root, path))) as Module;
+  }
+}
+
+export interface Revision {
+  readonly commit: string;
+  /** The commit from which `operator/runtime` is extracted, if it is not `commit`. */
+  readonly runtimeCommit?: string;
+}
+
+export const workingTree = new SourceTree(resolve(import.meta.dirname, '../..'));
+
+/** Extracts `commit` into a temporary directory for the duration of `use`. Requires the Git history. */
+export async function withCommit<T>(
+  { commit, runtimeCommit }: Revision,
+  use: (tree: SourceTree) => Promise<T>,
+): Promise<T> {
+  const root = await mkdtemp(join(tmpdir(), 'sluice-source-'));
+  try {
+    await extract(root, commit, '.');
+    if (runtimeCommit !== undefined) await extract(root, runtimeCommit, 'operator/runtime');
+    await linkPackages(root);
+    return await use(new SourceTree(root));
+  } finally {
+    await rm(root, { recursive: true, force: true });
+  }
+}
+
+async function extract(root: string, commit: string, path: string): Promise<void> {
+  const archive = join(root, 'source.tar');
+  await run('git', ['archive', '--output', archive, commit, path], { cwd: workingTree.root });
+  await run('tar', ['-xf', archive], { cwd: root });
+}
+
+/** Third-party packages come from the working tree, and `@sluice/*` from the extracted commit. */
+async function linkPackages(root: string): Promise<void> {
+  const link = async (target: string, name: string): Promise<void> => {
+    const path = join(root, 'node_modules', name);
+    await mkdir(dirname(path), { recursive: true });
+    await symlink(target, path);
+  };
+  const installed = join(workingTree.root, 'node_modules');
+  for (const name of await readdir(installed)) {
+    if (name !== '@sluice') await link(join(installed, name), name);
+  }
+  for (const workspace of (await manifestOf(root)).workspaces) {
+    const directory = join(root, workspace);
+    if (existsSync(join(directory, 'package.json'))) await link(directory, (await manifestOf(directory)).name);
+  }
+}
+
+async function manifestOf(directory: string): Promise<{ name: string; workspaces: string[] }> {
+  return JSON.parse(await readFile(join(directory, 'package.json'), 'utf8'));
+}
