@@ -53,7 +53,7 @@ conformance: $(READY) ## Run the Gateway API conformance suite before, during an
 foreign-cluster: $(READY) ## Install a release with Helm on a second, IPv6-only kind cluster with restrictive settings, and use it [KEEP=1]
 	@$(DRILL) $@
 
-operator-upgrade: $(READY) ## Upgrade a release to the Helm chart under load; replaces the operator of the kind cluster [RELEASE=a20634b1]
+operator-upgrade: $(READY) ## Upgrade a release to the Helm chart under load; replaces the operator of the kind cluster [RELEASE=7d3b1b02]
 	@$(DRILL) $@
 
 busy-nodes: $(READY) ## Count leader changes of a counter and an order book while CPU-bound pods fill every node [MINUTES=5]

@@ -6,6 +6,7 @@ import { uninstallOperator } from '../../hack/local/deploy/uninstall.ts';
 import { drill } from '../fixtures/drill.ts';
 import { choiceVariable } from '../fixtures/variables.ts';
 import { startExchange, upgradeHistory } from './operator-upgrade/exchange.ts';
+import { createStandby, startExternalStores, waitForStandby } from './operator-upgrade/external-stores.ts';
 import {
   installRelease,
   loadHistoryImage,
@@ -15,10 +16,11 @@ import {
 } from './operator-upgrade/installation.ts';
 import { type RequestCounts, startLoad } from './operator-upgrade/load.ts';
 import { restartedPods } from './operator-upgrade/restarts.ts';
-import { Workloads } from './operator-upgrade/workloads.ts';
+import { NAMESPACE, Workloads } from './operator-upgrade/workloads.ts';
 
 const release = choiceVariable('RELEASE', Object.keys(releases) as (keyof typeof releases)[]);
-const hasBalances = release === 'a20634b1';
+const hasStandby = release === '7d3b1b02';
+const hasBalances = hasStandby || release === 'a20634b1';
 const WARM_UP_ORDERS = 200;
 /** The load continues for this many orders after each phase, so that delayed effects are counted. */
 const SETTLING_ORDERS = 600;
@@ -39,8 +41,15 @@ drill('an upgrade of the operator restarts no pod and fails no request', ['opera
   await uninstall();
   await during(screen, 'Helm', (step) => helmPath((line) => step.update(line)));
   await during(screen, `release ${release}`, () => installRelease(release));
-  await during(screen, 'workloads', () => workloads.create(images['go-app'], hasBalances));
-  if (hasBalances) await workloads.deposit('before', '9000000000');
+  await kubectl('create', 'namespace', NAMESPACE);
+  const stores = hasStandby ? await startExternalStores(context) : undefined;
+  const changes = { shop: { image: images['go-app'] }, spot: hasBalances ? {} : { balances: undefined } };
+  await during(screen, 'workloads', () => workloads.create({ ...changes, ...stores?.changes }));
+  if (hasBalances) {
+    await workloads.fund();
+    await workloads.deposit('before', '9000000000');
+  }
+  if (stores !== undefined) await during(screen, 'standby', () => createStandby(context, stores.bucket));
   const bot = hasBalances
     ? await during(screen, 'exchange', async () => startExchange(context, await loadHistoryImage(release)))
     : undefined;
@@ -67,6 +76,7 @@ drill('an upgrade of the operator restarts no pod and fails no request', ['opera
     }
     await workloads.rollOutApp();
     await workloads.backUp();
+    if (hasStandby) await waitForStandby(context);
     return load.countsAfter(SETTLING_ORDERS);
   });
   const violations = await during(screen, 'verification', () => load.finish());

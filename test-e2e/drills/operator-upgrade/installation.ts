@@ -17,6 +17,7 @@ import { withCommit } from '../../../test-harness/stored-formats/source-tree.ts'
 
 /** The commits of the releases that the drill can start from, newest first, and the `make deploy` program of each. */
 export const releases = {
+  '7d3b1b02': 'hack/local/deploy/main.ts',
   a20634b1: 'hack/local/deploy/main.ts',
   b3a4cdb2: 'hack/local/deploy/main.ts',
   '4a0d689': 'hack/deploy/main.ts',

@@ -1,7 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AppDeployment, OrderBook } from '@sluice/api';
-import { eventually, type KubeClient, Pod } from '@sluice/runtime';
+import { eventually, type KubeClient, type KubeObject, Pod } from '@sluice/runtime';
+import { parseAllDocuments } from 'yaml';
 import { run } from '../../../hack/local/cluster/command.ts';
 import { CONTEXT, clusterEnv } from '../../../hack/local/cluster/env.ts';
 import type { Kubectl } from '../../../hack/local/deploy/kubectl.ts';
@@ -9,8 +10,12 @@ import type { OperatorRefs } from '../../../hack/local/deploy/operator.ts';
 import { leaderWith } from '../../fixtures/book.ts';
 
 export const NAMESPACE = 'sluice-upgrade';
+export const STANDBY_NAMESPACE = 'sluice-upgrade-standby';
 const RESOURCES = ['appd,seqc,ob', '--all'];
 const patience = { limitMs: 420_000, everyMs: 2_000 };
+
+/** Fields that replace those of workloads.yaml in the spec of the named resource. An undefined one is removed. */
+export type SpecChanges = Readonly<Record<string, object>>;
 
 /** The resources of workloads.yaml on the kind cluster. */
 export class Workloads {
@@ -22,19 +27,26 @@ export class Workloads {
     this.kubectl = (...args) => kubectl('-n', NAMESPACE, ...args);
   }
 
-  async create(appImage: string, hasBalances: boolean): Promise<void> {
-    await this.kubectl('create', 'namespace', NAMESPACE);
-    const manifests = await readFile(join(import.meta.dirname, 'workloads.yaml'), 'utf8');
-    const supported = hasBalances ? manifests : manifests.replace(/^ {2}balances: .*\n/m, '');
-    await apply(supported.replace('image: IMAGE', `image: ${appImage}`));
+  async create(changes: SpecChanges): Promise<void> {
+    const manifests = parseAllDocuments(await readFile(join(import.meta.dirname, 'workloads.yaml'), 'utf8'));
+    const items = manifests.map((document) => {
+      const { metadata, spec, ...type } = document.toJS() as KubeObject & { spec: object };
+      return { ...type, metadata, spec: { ...spec, ...changes[metadata.name] } };
+    });
+    await apply(JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
     await this.waitUntilReady();
-    if (hasBalances) await book('deposit', 'spot', 'default', '1000', 'BTC');
+  }
+
+  async fund(): Promise<void> {
+    await book('deposit', 'spot', 'default', '1000', 'BTC');
   }
 
   /** Returns the pods of the resources, without the client pods. */
   async pods(): Promise<Pod[]> {
-    const { items } = await this.client.list(Pod, { namespace: NAMESPACE });
-    return items.filter(({ metadata }) => metadata.ownerReferences !== undefined);
+    const lists = await Promise.all(
+      [NAMESPACE, STANDBY_NAMESPACE].map((namespace) => this.client.list(Pod, { namespace })),
+    );
+    return lists.flatMap(({ items }) => items).filter(({ metadata }) => metadata.ownerReferences !== undefined);
   }
 
   /** Waits until the operator that runs now has written the status of every resource, and reports them as ready. */
@@ -83,7 +95,7 @@ export class Workloads {
     // Kubernetes pauses the deletion of a namespace for half of the longest grace period of its pods, which includes the
     // app's drain deadline. The request for the app fails if its CRD is not installed.
     await this.kubectl('delete', 'appd', '--all', '--cascade=foreground', '--timeout=2m').catch(() => undefined);
-    await this.kubectl('delete', 'namespace', NAMESPACE, '--ignore-not-found', '--timeout=15m');
+    await this.kubectl('delete', 'namespace', NAMESPACE, STANDBY_NAMESPACE, '--ignore-not-found', '--timeout=15m');
   }
 
   async waitUntilReady(): Promise<void> {

@@ -1,10 +1,9 @@
-# Resources as a user of the previous release wrote them. IMAGE is replaced with the sample app's image.
+# Resources as a user of the previous release wrote them. The drill adds the app's image.
 apiVersion: sluice.dev/v1alpha1
 kind: AppDeployment
 metadata: { name: shop }
 spec:
   version: "1.0.0"
-  image: IMAGE
   replicas: 2
   ports: [{ name: http, containerPort: 8080 }]
   drain: { deadlineSeconds: 900 }
