@@ -72,6 +72,8 @@ export const backupDirectives = codec({
   mayUndo: field('sluice.dev/may-undo-promotion', type.marker),
   /** The UID in the user's `HistoryChoice`, if that is `new`. */
   ignoredHistory: field('sluice.dev/ignored-history', type.identifier),
+  /** The URL of the last backup target that the order book has left with backups in it. */
+  formerTarget: field('sluice.dev/former-backup-target', type.nonEmptyText),
 });
 
 function conflictIn(value: unknown): OwnershipConflict | undefined {

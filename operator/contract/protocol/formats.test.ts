@@ -162,6 +162,7 @@ describe('the released format of', () => {
     requests: ['backup-requests', ['a', 'b'], 'a,b'],
     mayUndo: ['may-undo-promotion', true, 'true'],
     ignoredHistory: ['ignored-history', 'u', 'u'],
+    formerTarget: ['former-backup-target', 's3://b/p', 's3://b/p'],
     close: ['close-history', 'u', 'u'],
     restoreCheck: [
       'restore-check',

@@ -1,6 +1,13 @@
 import { hash } from 'node:crypto';
 import { objectStoreUrl } from '@sluice/api';
-import { backupReport, backupVariables, bookRequests, currentHistory, memberReport } from '@sluice/contract';
+import {
+  backupDirectives,
+  backupReport,
+  backupVariables,
+  bookRequests,
+  currentHistory,
+  memberReport,
+} from '@sluice/contract';
 import type { Rejection } from '../../framework/acceptance.ts';
 import type { Observed } from '../observed.ts';
 import { decodeState } from '../transition/state.ts';
@@ -18,8 +25,16 @@ export function targetChangeRejection(observed: Observed): Rejection | undefined
   return transitionRejection(observed, left) ?? standbyRejection(observed, left);
 }
 
+/** Returns the URL of the object store that holds the order book's backups until its current target has a snapshot. */
+export function formerTargetOf(observed: Pick<Observed, 'book' | 'backup'>): string | undefined {
+  const { book, backup } = observed;
+  const left = book.status?.backup === undefined ? undefined : leftTarget(observed)?.url;
+  const url = left ?? backupDirectives.read(backup.lease).formerTarget;
+  return url === TARGET_FOLDER || url === objectStoreUrl(book.spec.backup?.target) ? undefined : url;
+}
+
 /** Returns the target that the backup pod uses, unless the spec still names it. */
-function leftTarget({ book, backup }: Observed): RunningTarget | undefined {
+function leftTarget({ book, backup }: Pick<Observed, 'book' | 'backup'>): RunningTarget | undefined {
   const env = backup.statefulSet?.spec?.template.spec?.containers.flatMap((container) => container.env ?? []) ?? [];
   const url = env.find(({ name }) => name === backupVariables.target)?.value;
   const endpoint = env.find(({ name }) => name === backupVariables.endpoint)?.value;

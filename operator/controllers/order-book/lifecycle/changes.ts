@@ -1,9 +1,10 @@
-import { leaderDirectives, memberName } from '@sluice/contract';
+import { backupDirectives, leaderDirectives, memberName } from '@sluice/contract';
 import { controllerOf, type PlannedApply, type PlannedDelete, StatefulSet } from '@sluice/runtime';
 import { obsoletePolicy } from '../../children/network-policy.ts';
 import { stuckBackupPod } from '../backup/backup-pod.ts';
 import { pendingRequests, syncBackupRecords } from '../backup/backup-records.ts';
 import { recoveryTarget } from '../backup/recovery.ts';
+import { formerTargetOf } from '../backup/target-change.ts';
 import type { BookPlan } from '../effects.ts';
 import { sizeOf } from '../members/replication.ts';
 import { mainServiceSelector, roleLabels } from '../members/roles.ts';
@@ -115,7 +116,7 @@ function childrenInput(observed: Effective, model: Model, pods: Pods, rolling: R
       isPaused: pods === 'stopped' || recovery.isRunning,
       timeline: data.timeline,
       requests: pendingRequests(backup.resources),
-      annotations: annotations.backup,
+      annotations: { ...annotations.backup, ...backupDirectives.write({ formerTarget: formerTargetOf(observed) }) },
     },
     recovery: place && { place, claimHolder },
     awaitedHistory: model.claimRecords.awaitedHistory,

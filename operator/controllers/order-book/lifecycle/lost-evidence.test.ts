@@ -378,3 +378,19 @@ test('a fenced book that is applied again starts no history that could be select
   await reaches(east, 'EarlierHistory');
   expect(east.condition('Ready')?.message).toContain(`backup target: west/spot/${west.book?.metadata.uid}`);
 });
+
+test(
+  'a book that loses its data just after a change of its target is restored from the former one',
+  options,
+  async () => {
+    const { user, east, act, until, serves } = await startSites();
+    const message = () => east.condition('Ready')?.message ?? '';
+    await act(east, 'lose two volumes');
+    await act(east, 'change the backup prefix');
+    await until(() => message().includes('Set spec.backup.target back to s3://books/shop'));
+    await followRemedy(user, east);
+    await until(() => message().includes('--in-place'));
+    await user.restore(east, Number(east.book?.status?.backup?.lastSequence));
+    await serves(east);
+  },
+);

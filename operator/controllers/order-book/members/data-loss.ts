@@ -16,6 +16,7 @@ import {
 } from '@sluice/contract';
 import type { Lease } from '@sluice/runtime';
 import { truncateMessage } from '../../sanitize-text.ts';
+import { formerTargetOf } from '../backup/target-change.ts';
 import { awaitedHistory } from '../lifecycle/records.ts';
 import { claimName, historyUid } from '../names.ts';
 import type { Effective, EffectiveBook } from '../observed.ts';
@@ -40,7 +41,7 @@ export interface DataState {
 }
 
 type Directives = ValuesOf<typeof leaderDirectives>;
-type Inputs = Pick<Effective, 'book' | 'lease' | 'members' | 'claims' | 'statefulSet'>;
+type Inputs = Pick<Effective, 'book' | 'lease' | 'members' | 'claims' | 'statefulSet' | 'backup'>;
 
 interface Loss {
   readonly reason: 'DataLost' | 'QuorumLost' | 'RestoreUnverified';
@@ -101,7 +102,7 @@ export function assessData(inputs: Inputs): DataState {
   }
   const source = restored === undefined ? historyUid(book, timeline) : history;
   const ofData =
-    awaited === undefined ? [loss.cause, ...waysToRestore(book, loss, source)] : [neverFilled(book, awaited)];
+    awaited === undefined ? [loss.cause, ...waysToRestore(observed, loss, source)] : [neverFilled(book, awaited)];
   const advice = isRestoring ? [loss.cause] : ofData;
   const message = truncateMessage([...advice, ...waysToContinue(book, loss, incident)].join(' '));
   return { stop: { reason: loss.reason, message }, lostAfter: loss.lostAfter, timeline, annotations };
@@ -218,8 +219,14 @@ function replaces(member: Lease, { pod, id }: Voter): boolean {
   return id === undefined ? memberReport.read(member).hasLog === false : idOf(member) !== id;
 }
 
-function waysToRestore({ metadata, spec, status }: OrderBook, loss: Loss, history: string | undefined): string[] {
+function waysToRestore(observed: Inputs, loss: Loss, history: string | undefined): string[] {
+  const { metadata, spec, status } = observed.book;
   if (spec.backup === undefined) return [];
+  const former = formerTargetOf(observed);
+  if (former !== undefined && status?.backup === undefined)
+    return [
+      `The backup target was changed, and has no backups. Set spec.backup.target back to ${former} to restore those there.`,
+    ];
   const { name, namespace } = metadata;
   const { uid, lastSequence = '0' } = status?.backup ?? {};
   const isArchived =
