@@ -1,10 +1,10 @@
 import { OrderBook, objectStoreUrl } from '@sluice/api';
-import { transitionKeys } from '@sluice/contract';
-import { type KubeObject, Lease, PersistentVolumeClaim } from '@sluice/runtime';
+import { backupName, transitionKeys } from '@sluice/contract';
+import { type KubeObject, Lease, PersistentVolumeClaim, StatefulSet } from '@sluice/runtime';
 import type { ModelWrite } from '@sluice/runtime/testing';
 import type { Trade } from '../../../../../workloads/order-book/exchange/trade.ts';
 import { StorageClass } from '../../observe.ts';
-import { type Environment, OUTAGES, type Restore } from './host.ts';
+import { BOOK, type Environment, OUTAGES, type Restore } from './host.ts';
 import { Lineage, Lineages } from './lineages.ts';
 import { OPERATOR } from './operator.ts';
 import type { Log, Volume } from './raft.ts';
@@ -288,7 +288,10 @@ export class ClientRecord {
       site.book?.spec.backup?.fenceTimeoutSeconds !== undefined
     )
       this.fail(`two writers: ${site.name} accepts orders after a promotion, despite its fence timeout`);
-    if (site.book !== undefined && site.book.spec.backup === undefined && this.now - replacedAt > FENCE_DELAY_MS)
+    // A rejected removal of `spec.backup` leaves the backup pod running, and the checks below apply to it.
+    const hasBackupPod = site.model.peek(StatefulSet, { ...site.key, name: backupName(BOOK) })?.spec?.replicas === 1;
+    const lacksTarget = site.book !== undefined && site.book.spec.backup === undefined && !hasBackupPod;
+    if (lacksTarget && this.now - replacedAt > FENCE_DELAY_MS)
       this.fail(`two writers: ${site.name} has no backup target in which it could see its fence`);
     const connectedMs = this.now - Math.max(connectedSince ?? this.now, replacedAt);
     if (connectedMs > FENCE_DELAY_MS) this.fail(`two writers: ${site.name} ignores a fence that it can read`);
