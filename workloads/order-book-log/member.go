@@ -86,6 +86,10 @@ func openMember(s settings) (*member, error) {
 	}
 	m := &member{settings: s, identity: id, needsEpoch: make(chan struct{}, 1), bookDisconnected: make(chan struct{}, 1), done: make(chan struct{})}
 	m.restarts = make(chan string)
+	// This comes first, because the log does not open without free space.
+	if err := removeIncompleteSnapshots(s.folder); err != nil {
+		return nil, err
+	}
 	if m.store, err = openStore(s.folder, s.segmentBytes, s.log.Named("wal"), s.fail); err != nil {
 		return nil, err
 	}
