@@ -1,8 +1,8 @@
 import type { CodedError } from '@sluice/kit';
 import { systemClock } from '@sluice/runtime/clock';
-import { createLogger } from '@sluice/runtime/telemetry';
+import { createLogger, type Logger } from '@sluice/runtime/telemetry';
 import { VirtualClock } from '@sluice/runtime/testing';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { u64 } from './protocol.ts';
 import { ReplicatedLog } from './replicated-log.ts';
 import { Notebook } from './testing/notebook.ts';
@@ -15,6 +15,7 @@ import { until } from './testing/until.ts';
 let server: ScriptedLog;
 let notebook: Notebook;
 let log: ReplicatedLog;
+let logger: Logger;
 /** The outcome of each batch, in the order in which the outcomes were reported. */
 let fates: string[];
 
@@ -30,7 +31,8 @@ afterEach(async () => {
 function connect(clock = systemClock): void {
   notebook = new Notebook();
   fates = [];
-  log = new ReplicatedLog({ clock, log: createLogger('book', 'silent'), path: server.path, replica: notebook });
+  logger = createLogger('book', 'silent');
+  log = new ReplicatedLog({ clock, log: logger, path: server.path, replica: notebook });
 }
 
 async function lead(connection = 1): Promise<void> {
@@ -161,7 +163,8 @@ test('a member stops and reports the failure when a batch is only partly applied
   expect(notebook.texts).toEqual([]);
 });
 
-test('a state that is serving clients is not replaced by a snapshot', async () => {
+test('a state that is serving clients is not replaced by a snapshot, and the reason is logged', async () => {
+  const warn = vi.spyOn(logger, 'warn');
   await server.welcome(1);
   server.follow(1);
   server.commit(2, frame(1, 1, 'seen'));
@@ -170,6 +173,7 @@ test('a state that is serving clients is not replaced by a snapshot', async () =
   server.restore(9, Buffer.concat([u64(7), u64(1), Buffer.from('["other"]')]));
   await expect.poll(() => log.failure).toBeDefined();
   expect(notebook.texts).toEqual(['seen']);
+  expect(warn).toHaveBeenCalledExactlyOnceWith({ entry: 2 }, expect.stringContaining('must restart'));
 });
 
 test('progress within a long command reaches the sidecar while no timer can fire', async () => {

@@ -453,6 +453,7 @@ export class ReplicatedLog implements CommandLog {
    */
   private failIfStateInUse(): boolean {
     if (!this.options.replica.isOpen) return false;
+    this.options.log.warn({ entry: this.index }, 'this member must restart to load a snapshot from its Raft sidecar');
     this.fail('The other members have compacted log entries that this member still needs');
     return true;
   }
