@@ -9,10 +9,16 @@ export class ByteWriter {
   private length = 0;
   private readonly Memory: typeof ArrayBuffer | typeof SharedArrayBuffer;
 
-  /** Pass SharedArrayBuffer as `Memory` to let another thread read the written bytes without copying them. */
-  constructor(capacity = 4_096, Memory: typeof ArrayBuffer | typeof SharedArrayBuffer = ArrayBuffer) {
+  /**
+   * `capacity` is a size, or a buffer to overwrite. Pass SharedArrayBuffer as `Memory` to let another thread read the
+   * written bytes without copying them.
+   */
+  constructor(
+    capacity: number | ArrayBuffer = 4_096,
+    Memory: typeof ArrayBuffer | typeof SharedArrayBuffer = ArrayBuffer,
+  ) {
     this.Memory = Memory;
-    this.content = Buffer.from(new Memory(capacity));
+    this.content = Buffer.from(typeof capacity === 'number' ? new Memory(capacity) : capacity);
     this.view = new DataView(this.content.buffer);
   }
 

@@ -14,6 +14,7 @@ const MORE_BYTES_PER_MARKET = 200 << 10;
 /** For an account with balances, a remembered transfer or an API key. */
 const MORE_BYTES_PER_ACCOUNT_ENTRY = 300;
 const TOUCHED_BYTES_PER_STEP = 256 << 10;
+const PAGE_BYTES = 4_096;
 
 export interface Memory {
   /** The container's memory limit, or 0 if it has none. */
@@ -53,18 +54,39 @@ export function hasRoomForImage(exchange: Exchange, { limitBytes, usedBytes }: M
 export const copyToNewMemory: CopyArray = (array) => array.slice() as typeof array;
 
 /**
- * Allocates `bytes` bytes, and returns a function that copies arrays into them. The steps touch every page, because
+ * Keeps a large buffer from one snapshot for the next, unless the garbage collector frees it first. Each new buffer
+ * costs page faults, and makes V8 pause for a full collection.
+ */
+export class SpareBuffer {
+  private spare: WeakRef<ArrayBuffer> | undefined;
+
+  /** A new buffer has room for a book that grows. Pages that are never written cost no memory. */
+  take(bytes: number): ArrayBuffer {
+    const spare = this.spare?.deref();
+    this.spare = undefined;
+    return spare !== undefined && spare.byteLength >= bytes ? spare : new ArrayBuffer(3 * bytes);
+  }
+
+  /** Nothing may read or write `buffer` afterward. */
+  keep(buffer: ArrayBuffer): void {
+    this.spare = new WeakRef(buffer);
+  }
+}
+
+/**
+ * Returns a function that copies arrays into the first `bytes` bytes of `buffer`. The steps touch every page, because
  * page faults would otherwise take four fifths of the time of the copy, during which the order book pauses.
  */
-export function* prepareCopies(bytes: number): Steps<CopyArray> {
-  const buffer = new ArrayBuffer(bytes);
+export function* prepareCopies(bytes: number, buffer = new ArrayBuffer(bytes)): Steps<CopyArray> {
+  const content = new Uint8Array(buffer);
   for (let from = 0; from < bytes; from += TOUCHED_BYTES_PER_STEP) {
-    new Uint8Array(buffer).fill(1, from, from + TOUCHED_BYTES_PER_STEP);
+    const end = Math.min(bytes, from + TOUCHED_BYTES_PER_STEP);
+    for (let page = from; page < end; page += PAGE_BYTES) content[page] = 1;
     yield;
   }
   let used = 0;
   return (array) => {
-    if (used + array.byteLength > bytes) return copyToNewMemory(array);
+    if (used + array.byteLength > buffer.byteLength) return copyToNewMemory(array);
     const Type = array.constructor as new (buffer: ArrayBuffer, offset: number, length: number) => typeof array;
     const copy = new Type(buffer, used, array.length);
     copy.set(array);

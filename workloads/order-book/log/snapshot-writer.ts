@@ -10,6 +10,7 @@ import {
   type Memory,
   prepareCopies,
   processMemory,
+  SpareBuffer,
 } from './snapshot-memory.ts';
 import { BACKGROUND, FOREGROUND, runInSlices, type Steps } from './steps.ts';
 
@@ -30,7 +31,9 @@ const IDLE_AFTER_MS = 100;
 export class SnapshotWriter {
   private readonly clock: Clock;
   private readonly memory: () => Memory;
-  private prepared: CopyArray | undefined;
+  private readonly spareImage = new SpareBuffer();
+  private readonly spareContent = new SpareBuffer();
+  private prepared: { readonly buffer: ArrayBuffer; readonly copy: CopyArray } | undefined;
 
   constructor(clock: Clock, memory: () => Memory = processMemory) {
     this.clock = clock;
@@ -39,8 +42,11 @@ export class SnapshotWriter {
 
   /** Prepares memory for a copy of the state, and then calls `take`, which should lead to a call of `write`. */
   async prepare<Result>(exchange: Exchange, take: () => Promise<Result>): Promise<Result> {
-    if (hasRoomForImage(exchange, this.memory()))
-      this.prepared = await this.runBeside(exchange, prepareCopies(imageBytes(exchange)));
+    if (hasRoomForImage(exchange, this.memory())) {
+      const bytes = imageBytes(exchange);
+      const buffer = this.spareImage.take(bytes);
+      this.prepared = { buffer, copy: await this.runBeside(exchange, prepareCopies(bytes, buffer)) };
+    }
     try {
       return await take();
     } finally {
@@ -51,12 +57,18 @@ export class SnapshotWriter {
     }
   }
 
-  /** Captures the state before it returns, and passes the encoded snapshot to `save`. */
+  /** Captures the state before it returns, and passes the encoded snapshot to `save`, which must not retain it. */
   async write<Result>(exchange: Exchange, save: (content: Uint8Array) => Promise<Result>): Promise<Result> {
-    const copy = this.prepared ?? (hasRoomForImage(exchange, this.memory()) ? copyToNewMemory : undefined);
+    const { prepared, spareImage, spareContent } = this;
+    const copy = prepared?.copy ?? (hasRoomForImage(exchange, this.memory()) ? copyToNewMemory : undefined);
     this.prepared = undefined;
     if (copy === undefined) return save(encodeExchange(exchange));
-    return this.runBeside(exchange, captureExchange(exchange, copy)).then(save);
+    const steps = captureExchange(exchange, copy, (bytes) => spareContent.take(bytes));
+    const content = await this.runBeside(exchange, steps);
+    const result = await save(content);
+    if (prepared !== undefined) spareImage.keep(prepared.buffer);
+    spareContent.keep(content.buffer as ArrayBuffer);
+    return result;
   }
 
   /** Runs the steps in the background while commands arrive. An idle or stopping order book completes them sooner. */

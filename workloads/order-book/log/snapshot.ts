@@ -53,10 +53,15 @@ export function encodeExchange(exchange: Exchange): Uint8Array {
 
 /**
  * Captures the state now, and returns the steps that encode it as `encodeExchange` does. If `copy` returns copies, the
- * exchange may apply commands between the steps. Capturing copies typed arrays, and visits no order.
+ * exchange may apply commands between the steps. Capturing copies typed arrays, and visits no order. `allocate`
+ * provides the buffer for the result.
  */
-export function captureExchange(exchange: Exchange, copy: CopyArray): Steps<Uint8Array> {
-  return new SnapshotEncoder(exchange, copy).write();
+export function captureExchange(
+  exchange: Exchange,
+  copy: CopyArray,
+  allocate = (bytes: number) => new ArrayBuffer(bytes),
+): Steps<Uint8Array> {
+  return new SnapshotEncoder(exchange, copy, allocate).write();
 }
 
 /** SHA-256 over the whole state, in hex: equal on two members exactly when their states are equal. */
@@ -146,7 +151,7 @@ class SnapshotEncoder {
   /** The OCO pairs of the symbol that is being written. */
   private readonly linked: { id: number; partner: number }[] = [];
 
-  constructor(exchange: Exchange, copy: CopyArray) {
+  constructor(exchange: Exchange, copy: CopyArray, allocate: (bytes: number) => ArrayBuffer) {
     const orders = exchange.orders.image(copy);
     this.orders = orders;
     this.markets = Array.from(exchange.markets.values(), (market) => marketImage(market, copy));
@@ -157,7 +162,7 @@ class SnapshotEncoder {
       lastRestore: encodeNow((writer) => writeLastRestore(writer, exchange)),
     };
     this.writeAccountSection = hasAccountSection(exchange) ? captureAccountSection(exchange, orders, copy) : undefined;
-    this.writer = new ByteWriter((1 << 16) + orders.table.count * RESERVED_PER_ORDER + ledgerBytes(exchange));
+    this.writer = new ByteWriter(allocate((1 << 16) + orders.table.count * RESERVED_PER_ORDER + ledgerBytes(exchange)));
     this.accountPlaces = new Int32Array(orders.accounts.names.length);
     this.places = new Int32Array(Math.ceil(orders.table.words.length / ORDER_WORDS));
   }
