@@ -59,6 +59,22 @@ test('the book accepts orders while its snapshot is encoded', async () => {
   expect(ordersMeanwhile).toBeGreaterThan(10);
 });
 
+test('a snapshot that reuses the buffers of a larger one is intact', async () => {
+  const writer = new SnapshotWriter(systemClock);
+  const buffers = new Set<ArrayBufferLike>();
+  for (const orders of [90, 10]) {
+    const exchange = new Exchange();
+    for (const command of listing) exchange.apply(command, 1);
+    for (let index = 0; index < orders; index++) exchange.apply(place({ side: 0, price: orders + index }), 1);
+    const save = async (content: Uint8Array) => {
+      buffers.add(content.buffer);
+      expect(Buffer.from(content).equals(encodeExchange(exchange))).toBe(true);
+    };
+    await writer.prepare(exchange, () => writer.write(exchange, save));
+  }
+  expect(buffers.size).toBe(1);
+});
+
 test('without memory for a copy, the snapshot is encoded before the next order', async () => {
   expect(await writeUnderLoad(1)).toEqual({ isIntact: true, ordersMeanwhile: 0 });
 });

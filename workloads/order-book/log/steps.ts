@@ -3,7 +3,7 @@ import { type Clock, pause } from '@sluice/runtime/clock';
 /** A computation that yields after every fraction of a millisecond, so that its caller can interrupt it. */
 export type Steps<Result = void> = Generator<void, Result, void>;
 
-const ITEMS_PER_STEP = 512;
+const ITEMS_PER_STEP = 256;
 
 /** How a computation shares the event loop with clients. */
 export interface Pace {
@@ -15,8 +15,8 @@ export interface Pace {
 
 /** For a computation that a client waits for. It takes up to half of the time. */
 export const FOREGROUND: Pace = { waitMs: 1, sliceMs: 1, share: 0.25 };
-/** For a computation beside clients, whose requests would queue if it took more than about a tenth of the time. */
-export const BACKGROUND: Pace = { waitMs: 4, sliceMs: 0.4, share: 0.1 };
+/** For a computation beside clients, whose requests would queue if it took more than about a twentieth of the time. */
+export const BACKGROUND: Pace = { waitMs: 4, sliceMs: 0.15, share: 0.05 };
 
 /** Runs all steps at once, and calls `onStep` after each. */
 export function runAtOnce<Result>(steps: Steps<Result>, onStep: () => void): Result {
