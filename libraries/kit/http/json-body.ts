@@ -75,7 +75,10 @@ function encodingRejection({ headers }: FastifyRequest): CodedError | null {
  */
 function hasNumber(body: unknown, names: ReadonlySet<string>): boolean {
   if (names.size === 0 || typeof body !== 'object' || body === null) return false;
-  return Object.entries(body).some(([name, value]) => typeof value === 'number' && names.has(name));
+  for (const name in body) {
+    if (typeof (body as Record<string, unknown>)[name] === 'number' && names.has(name)) return true;
+  }
+  return false;
 }
 
 /**
