@@ -56,15 +56,13 @@ function transitionRejection({ book }: Observed, { url }: RunningTarget): Reject
 }
 
 /** The standby would write its fence where the primary no longer looks, and both would accept orders. */
-function standbyRejection(
-  { book, backup, members }: Observed,
-  { url, endpoint }: RunningTarget,
-): Rejection | undefined {
+function standbyRejection(observed: Observed, { url, endpoint }: RunningTarget): Rejection | undefined {
+  const { book, backup, members } = observed;
   // The members report it from their volumes, which outlive the backup Lease.
   const isKnownToMember = members.some((lease) => memberReport.read(lease).knowsStandby === true);
   const { fenceCheck, conflict } = backupReport.read(backup.lease);
   // A book that was applied again with a wrong target must be able to correct it. The next target is checked too.
-  const isCorrection = conflict?.type === 'HistoryLost' && book.spec.backup !== undefined;
+  const isCorrection = book.spec.backup !== undefined && (conflict?.type === 'HistoryLost' || isReturning(observed));
   if (fenceCheck?.hasStandby !== true && (!isKnownToMember || isCorrection)) return undefined;
   const consent = hash('sha256', JSON.stringify([currentHistory(book), url, endpoint])).slice(0, 8);
   if (bookRequests.read(book).abandonStandby === consent) return undefined;
@@ -73,4 +71,14 @@ function standbyRejection(
   const annotate = `kubectl -n ${namespace} annotate ob ${name} ${bookRequests.keyOf('abandonStandby')}=${consent} --overwrite`;
   const message = `A standby has followed the backups in ${location}, and its promotion could not stop this order book after a change of the target. Set spec.backup.target back to ${url}, or delete the standby and then run: ${annotate}`;
   return { reason: 'BackupTargetInUse', message };
+}
+
+/** Whether the spec goes back to the former target from one that has no backups. */
+function isReturning({ book, backup }: Observed): boolean {
+  const { formerTarget } = backupDirectives.read(backup.lease);
+  return (
+    book.status?.backup === undefined &&
+    formerTarget !== undefined &&
+    formerTarget === objectStoreUrl(book.spec.backup?.target)
+  );
 }

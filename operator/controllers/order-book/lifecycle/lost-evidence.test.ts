@@ -394,3 +394,14 @@ test(
     await serves(east);
   },
 );
+
+test('a book that has abandoned its standby can return to the target that has its backups', options, async () => {
+  const { user, east, act, until, createStandby } = await startSites({ operatorDelayMs: 2_000 });
+  const message = () => east.condition('Ready')?.message ?? '';
+  await createStandby();
+  await act(east, 'retire the standby, and change the backup prefix');
+  await act(east, 'lose two volumes');
+  await until(() => message().includes('Set spec.backup.target back to s3://books/shop to restore'));
+  await followRemedy(user, east);
+  await until(() => message().includes('--in-place'));
+});
