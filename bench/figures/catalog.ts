@@ -38,7 +38,8 @@ export const catalog = {
     counter: { title: 'Numbers/s, three `Strict` replicas on kind', peer: 'etcd over JSON', atLeast: 3 },
   },
   'headlines ONLY=failover': {
-    latency: { title: 'p99 at 200/s in the 10 s from a failover, on kind, ms', peer: 'before', atMost: 2 },
+    switchover: { title: 'p99 at 200/s in the 10 s from a switchover on kind, ms', peer: 'before', atMost: 2 },
+    kill: { title: 'p99 at 200/s in the 10 s from a failover on kind, ms', peer: 'before', atMost: 2 },
   },
   'headlines ONLY=sustained': {
     rest: { title: 'REST, one member' },
