@@ -148,7 +148,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
   // On two cores, the long form of these suites takes over an hour, in addition to building what they need.
   const largeSuite = tier === 'long' ? { limitMinutes: 110 } : {};
   const workflows = ['test', 'nightly', 'release'].map((name) => `.github/workflows/${name}.yml`);
-  const actionlint = [...workflows, 'docs/pipelines/github.yml'].map((path) => `../../${path}`);
+  const actionlint = [...workflows, 'docs/pipelines/github.yml'].map((path) => `../../../${path}`);
   const depcruise = ['--config', 'dependency-cruiser.config.ts', '--output-type', 'err-long', ...sources];
   const counterModels = [
     'core/allocator.model',
