@@ -19,7 +19,7 @@ export function brokenLinks(root: string, page: string): string[] {
  */
 export function brokenDocPaths(root: string, file: string): string[] {
   const text = readFileSync(join(root, file), 'utf8').replaceAll(/\bhttps?:\/\/\S+/g, '');
-  return [...text.matchAll(/(?<![\w-]|\btest\/)docs\/[\w./-]*\w(?:#[\w-]+)?(?![\w./-]*[$*{<])/g)]
+  return [...text.matchAll(/(?<![\w-]|\btest-harness\/)docs\/[\w./-]*\w(?:#[\w-]+)?(?![\w./-]*[$*{<])/g)]
     .map(([mention]) => mention)
     .filter((mention) => {
       const [path = '', anchor] = mention.split('#');
