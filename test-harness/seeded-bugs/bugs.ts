@@ -144,7 +144,7 @@ export const seededBugs: readonly SeededBug[] = [
     edits: [['!isContested(claim, others)', '!isContested(claim, new Map())']],
     caughtBy: {
       file: 'workloads/sequence-counter/core/allocator.model.test.ts',
-      test: 'the allocator under faults, in virtual time > Unique: a replica does not reserve the numbers of a write that a failover lost',
+      test: 'the allocator under faults, in virtual time > Strict: a holder that cannot claim its first block does not start an epoch that a failover can lose',
     },
   },
   {
@@ -233,7 +233,7 @@ export const seededBugs: readonly SeededBug[] = [
     edits: [['await this.options.beforeSnapshot?.();', '']],
     caughtBy: {
       file: 'workloads/order-book/publishing/outbox.test.ts',
-      test: 'no snapshot is ahead of the trades on disk',
+      test: 'no snapshot is written if the trades before it cannot be synced',
     },
   },
   {

@@ -22,6 +22,7 @@ const segmentBytes = TRADE_BYTES * 3;
 it('after a restart the outbox continues from the trades in its files', checkReplay);
 it('a power failure loses no synced trade', checkPowerCuts);
 it('no snapshot is ahead of the trades on disk', checkSnapshots);
+it('no snapshot is written if the trades before it cannot be synced', checkUnsyncedTrades);
 it('trades of another history are rejected', checkOtherTrades);
 it('a torn trade and a torn file are repaired, and other damage is rejected', checkDamage);
 it('trades are buffered while the disk is full, and a failed sync is permanent', checkFailingDisk);
@@ -149,6 +150,25 @@ async function checkSnapshots(): Promise<void> {
       await expectDense(left, folder, life * 30);
       disk = left;
     }
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+}
+
+async function checkUnsyncedTrades(): Promise<void> {
+  const folder = mkdtempSync(join(tmpdir(), 'sluice-outbox-'));
+  const snapshotsAfter = async (beforeSnapshot: () => Promise<void>): Promise<number> => {
+    const disk = new MemoryDisk();
+    const store = await Store.start({ directory: folder, disk, log: createLogger('test', 'silent'), beforeSnapshot });
+    const sequencer = new Sequencer({ exchange: store.exchange, log: store.log, maxPending: 100 });
+    await sequencer.submitAll(listing);
+    await sequencer.stop();
+    await store.close();
+    return (await disk.list()).filter((name) => name.startsWith('snapshot-')).length;
+  };
+  try {
+    assert.equal(await snapshotsAfter(() => Promise.resolve()), 1);
+    assert.equal(await snapshotsAfter(() => Promise.reject(new Error('the sync failed'))), 0);
   } finally {
     rmSync(folder, { recursive: true });
   }
