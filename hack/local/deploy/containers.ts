@@ -99,7 +99,9 @@ export async function cutOffPod(client: KubeClient, key: ObjectKey, ms: number, 
 export async function withoutApiServer(ms: number, body: () => Promise<void>): Promise<void> {
   const { env } = await clusterEnv();
   const node = await run('docker', ['ps', '--filter', 'name=control-plane', '--format', '{{.Names}}'], { env });
-  const signal = (name: string): Promise<void> => onNode(node.trim(), `kill -${name} $(pidof kube-apiserver)`);
+  // A node that was built from source has no pidof.
+  const pid = '$(grep -lsx kube-apiserver /proc/[0-9]*/comm | cut -d/ -f3)';
+  const signal = (name: string): Promise<void> => onNode(node.trim(), `kill -${name} ${pid}`);
   await signal('STOP');
   try {
     await body();
