@@ -59,8 +59,11 @@ test('the book accepts orders while its snapshot is encoded', async () => {
   expect(ordersMeanwhile).toBeGreaterThan(10);
 });
 
-test('a snapshot that reuses the buffers of a larger one is intact', async () => {
-  const writer = new SnapshotWriter(systemClock);
+test.for([
+  { name: 'reuses the buffers of a larger one', usedBytes: 0, bufferCount: 1 },
+  { name: 'finds no buffers kept near the memory limit', usedBytes: 600 << 20, bufferCount: 2 },
+])('a snapshot that $name is intact', async ({ usedBytes, bufferCount }) => {
+  const writer = new SnapshotWriter(systemClock, () => ({ limitBytes: 1 << 30, usedBytes }));
   const buffers = new Set<ArrayBufferLike>();
   for (const orders of [90, 10]) {
     const exchange = new Exchange();
@@ -72,7 +75,7 @@ test('a snapshot that reuses the buffers of a larger one is intact', async () =>
     };
     await writer.prepare(exchange, () => writer.write(exchange, save));
   }
-  expect(buffers.size).toBe(1);
+  expect(buffers.size).toBe(bufferCount);
 });
 
 test('without memory for a copy, the snapshot is encoded before the next order', async () => {

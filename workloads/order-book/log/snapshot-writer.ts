@@ -52,8 +52,7 @@ export class SnapshotWriter {
     } finally {
       this.prepared = undefined;
       // The order book grows without allocating objects, so V8 might not free the copy before the memory is needed.
-      const { limitBytes, usedBytes } = this.memory();
-      if (limitBytes > 0 && usedBytes > limitBytes / 2) collectGarbage('major');
+      if (this.isMemoryScarce()) collectGarbage('major');
     }
   }
 
@@ -66,9 +65,16 @@ export class SnapshotWriter {
     const steps = captureExchange(exchange, copy, (bytes) => spareContent.take(bytes));
     const content = await this.runBeside(exchange, steps);
     const result = await save(content);
+    // A WeakRef keeps its target alive for the rest of this turn, which can include the collection in `prepare`.
+    if (this.isMemoryScarce()) return result;
     if (prepared !== undefined) spareImage.keep(prepared.buffer);
     spareContent.keep(content.buffer as ArrayBuffer);
     return result;
+  }
+
+  private isMemoryScarce(): boolean {
+    const { limitBytes, usedBytes } = this.memory();
+    return limitBytes > 0 && usedBytes > limitBytes / 2;
   }
 
   /** Runs the steps in the background while commands arrive. An idle or stopping order book completes them sooner. */
