@@ -55,8 +55,10 @@ export async function recoverWith(
   const temporary = `${directory}.part`;
   const marker = bootstrapMarkerFile(directory);
   const cleanUp = async (): Promise<void> => {
-    for (const path of [temporary, recordPath(directory), reportPath(directory), marker])
+    for (const path of [temporary, recordPath(directory), reportPath(directory)])
       await rm(path, { recursive: true, force: true });
+    // Only a restore in a pod has an ID. Elsewhere, the marker's folder belongs to the user.
+    if (recoveryId !== undefined) await rm(marker, { force: true });
   };
   await cleanUp().catch((error) => Promise.reject(unusable(directory, error)));
   const restored = await restoreState();

@@ -60,6 +60,13 @@ test.for([
   expect(existsSync(path('volume', 'keys', 'bootstrapped'))).toBe(isMarked);
 });
 
+test('a restore outside a pod does not touch the keys beside its directory', async () => {
+  const { recoveryId: _, ...standalone } = flags;
+  writeFileSync(path('volume', 'keys'), 'mine');
+  await runRecover(standalone);
+  expect(readFileSync(path('volume', 'keys'), 'utf8')).toBe('mine');
+});
+
 test('a restore reports its result, and reports it again after the book has run and the backups are gone', async () => {
   await runRecover({ ...flags, toSequence: 4 });
   const expected = { uid: 'uid-1', sequence: 4, time: '2026-01-01T00:00:20.000Z' };
