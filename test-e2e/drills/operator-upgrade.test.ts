@@ -7,13 +7,7 @@ import { drill } from '../fixtures/drill.ts';
 import { choiceVariable } from '../fixtures/variables.ts';
 import { startExchange, upgradeHistory } from './operator-upgrade/exchange.ts';
 import { createStandby, startExternalStores, waitForStandby } from './operator-upgrade/external-stores.ts';
-import {
-  installRelease,
-  loadHistoryImage,
-  migrateToChart,
-  releases,
-  upgradeCatalog,
-} from './operator-upgrade/installation.ts';
+import { installRelease, migrateToChart, releases, upgradeCatalog } from './operator-upgrade/installation.ts';
 import { type RequestCounts, startLoad } from './operator-upgrade/load.ts';
 import { restartedPods } from './operator-upgrade/restarts.ts';
 import { NAMESPACE, Workloads } from './operator-upgrade/workloads.ts';
@@ -40,7 +34,7 @@ drill('an upgrade of the operator restarts no pod and fails no request', ['opera
     });
   await uninstall();
   await during(screen, 'Helm', (step) => helmPath((line) => step.update(line)));
-  await during(screen, `release ${release}`, () => installRelease(release));
+  const historyImage = await during(screen, `release ${release}`, () => installRelease(release, hasBalances));
   await kubectl('create', 'namespace', NAMESPACE);
   const stores = hasStandby ? await startExternalStores(context) : undefined;
   const changes = { shop: { image: images['go-app'] }, spot: hasBalances ? {} : { balances: undefined } };
@@ -50,9 +44,10 @@ drill('an upgrade of the operator restarts no pod and fails no request', ['opera
     await workloads.deposit('before', '9000000000');
   }
   if (stores !== undefined) await during(screen, 'standby', () => createStandby(context, stores.bucket));
-  const bot = hasBalances
-    ? await during(screen, 'exchange', async () => startExchange(context, await loadHistoryImage(release)))
-    : undefined;
+  const bot =
+    historyImage === undefined
+      ? undefined
+      : await during(screen, 'exchange', () => startExchange(context, historyImage));
   await workloads.waitUntilReady();
   const load = await during(screen, 'clients', () => startLoad(client, kubectl, images['node-app'], bot));
   const atStart = await during(screen, 'warm-up', () => load.countsAfter(WARM_UP_ORDERS));

@@ -28,20 +28,22 @@ export interface Revision {
   readonly commit: string;
   /** The commit from which `operator/runtime` is extracted, if it is not `commit`. */
   readonly runtimeCommit?: string;
+  /** Whether to install the packages of the commit's lockfile, instead of linking those of the working tree. */
+  readonly hasOwnPackages?: boolean;
 }
 
 export const workingTree = new SourceTree(resolve(import.meta.dirname, '../..'));
 
 /** Extracts `commit` into a temporary directory for the duration of `use`. Requires the Git history. */
 export async function withCommit<T>(
-  { commit, runtimeCommit }: Revision,
+  { commit, runtimeCommit, hasOwnPackages = false }: Revision,
   use: (tree: SourceTree) => Promise<T>,
 ): Promise<T> {
   const root = await mkdtemp(join(tmpdir(), 'sluice-source-'));
   try {
     await extract(root, commit, '.');
     if (runtimeCommit !== undefined) await extract(root, runtimeCommit, 'operator/runtime');
-    await linkPackages(root);
+    await (hasOwnPackages ? run('npm', ['ci'], { cwd: root }) : linkPackages(root));
     return await use(new SourceTree(root));
   } finally {
     await rm(root, { recursive: true, force: true });

@@ -15,26 +15,33 @@ import {
 import { splitRef } from '../../../hack/local/deploy/overlay.ts';
 import { withCommit } from '../../../test-harness/stored-formats/source-tree.ts';
 
-/** The commits of the releases that the drill can start from, newest first, and the `make deploy` program of each. */
+/** The commits of the releases that the drill can start from, newest first, and the folder of each one's `make deploy`. */
 export const releases = {
-  '7d3b1b02': 'hack/local/deploy/main.ts',
-  a20634b1: 'hack/local/deploy/main.ts',
-  b3a4cdb2: 'hack/local/deploy/main.ts',
-  '4a0d689': 'hack/deploy/main.ts',
+  '7d3b1b02': 'hack/local/deploy',
+  a20634b1: 'hack/local/deploy',
+  b3a4cdb2: 'hack/local/deploy',
+  '4a0d689': 'hack/deploy',
 } as const;
 
-/** Builds and installs a release with its own `make deploy` program. Requires the Git history. */
-export async function installRelease(commit: keyof typeof releases): Promise<void> {
-  await withCommit({ commit }, ({ root }) => run(process.execPath, [releases[commit]], { cwd: root }));
-}
-
-/** Builds the trade history of a release, loads it into the cluster, and returns the image's name. */
-export async function loadHistoryImage(commit: keyof typeof releases): Promise<string> {
-  const build = ['hack/build/images/main.ts', 'build', 'trade-history'];
-  const output = await withCommit({ commit }, ({ root }) => run(process.execPath, build, { cwd: root }));
-  const image = output.trim().split('\n').at(-1) ?? '';
-  await loadImages([image]);
-  return image;
+/**
+ * Builds and installs a release with its own code and packages, which requires the Git history. If `needsHistory` is set,
+ * it also loads the release's trade history into the cluster, and returns the image's name.
+ */
+export function installRelease(commit: keyof typeof releases, needsHistory: boolean): Promise<string | undefined> {
+  // A release's `make deploy` would first reconfigure the cluster as that release expects it.
+  const install = `
+    import { kubectlFor } from './${releases[commit]}/kubectl.ts';
+    import { installOperator, operatorImages } from './${releases[commit]}/operator.ts';
+    const step = { update() {} };
+    await installOperator(kubectlFor('${CONTEXT}'), await operatorImages(step, { load: true }), step);`;
+  return withCommit({ commit, hasOwnPackages: true }, async ({ root: cwd }) => {
+    await run(process.execPath, ['--input-type=module', '--eval', install], { cwd });
+    if (!needsHistory) return undefined;
+    const output = await run(process.execPath, ['hack/build/images/main.ts', 'build', 'trade-history'], { cwd });
+    const image = output.trim().split('\n').at(-1) ?? '';
+    await loadImages([image]);
+    return image;
+  });
 }
 
 /** Follows "Migrate from kustomize to Helm" in docs/operations/upgrades.md, and waits until the old pods are gone. */
