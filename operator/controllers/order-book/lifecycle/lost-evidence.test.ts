@@ -405,3 +405,13 @@ test('a book that has abandoned its standby can return to the target that has it
   await followRemedy(user, east);
   await until(() => message().includes('--in-place'));
 });
+
+test('a demoted book that loses its volume and its history at once does not forget its standby', options, async () => {
+  const { world, east, west, act, reaches, until, createStandby } = await startSites({ operatorDelayMs: 2_000 });
+  await createStandby();
+  await act(east, 'switch over');
+  await until(() => world.record.isReplaced(east));
+  await act(west, 'expire old objects');
+  await act(east, 'lose a volume');
+  await reaches(east, 'HistoryLost');
+});

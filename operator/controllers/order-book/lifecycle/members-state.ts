@@ -1,4 +1,5 @@
 import { truncateMessage } from '../../sanitize-text.ts';
+import { conflictOf, explainConflict } from '../backup/ownership.ts';
 import { isRecovering, withMissingBackupsRemedy } from '../backup/recovery.ts';
 import { isServing, podFailureOf } from '../members/members.ts';
 import type { Facts } from '../model.ts';
@@ -18,6 +19,9 @@ export function podProblem({ pods, podRejection }: Observed, isStandby = false):
 
 /** Explains a data loss. Once it is accepted, the members should start, so the message also says why one does not. */
 export function dataStop(observed: Observed, { data: { stop } }: Facts): Explanation | undefined {
+  const conflict = stop && conflictOf(observed);
+  // Neither a restore nor the acceptance of the loss lets the order book start while its standby may have replaced it.
+  if (conflict?.type === 'HistoryLost') return explainConflict(observed, conflict);
   const problem = stop?.reason === 'DataLossAccepted' ? podProblem(observed) : undefined;
   return stop && problem ? { ...stop, message: truncateMessage(`${stop.message} ${problem.message}`) } : stop;
 }

@@ -168,7 +168,9 @@ export class FenceWatch {
     predecessor: string | undefined,
     questions: FenceQuestions,
   ): void {
-    const { knowsStandby = false, lastCheck, ignoredHistory } = questions;
+    const { lastCheck, ignoredHistory } = questions;
+    // A member whose volume was just replaced learns of the standby from the last check, which must therefore stay.
+    const knowsStandby = questions.knowsStandby === true || lastCheck?.hasStandby === true;
     // This process may have claimed its history as a first start, before the members reported the earlier one.
     const isPremature = ({ archive, entry }: Inspected): boolean =>
       archive.path === this.archive.path && predecessor !== undefined && entry?.predecessor === undefined;

@@ -66,7 +66,11 @@ const remedies: readonly Remedy[] = [
   { offer: /If it was not, delete the standby/, suits: hasNoData, act: resumeWithoutStandby },
   { offer: /which has no backups there/, suits: isPromotable, act: promoteOther },
   { offer: /which has no backups there/, suits: hasBackups, act: recreateAsStandby },
-  { offer: /which has no backups there/, suits: hasNoData, act: (user, site) => user.chooseHistory(site, 'new') },
+  {
+    offer: /which has no backups there/,
+    suits: (other) => hasNoData(other) || offersUndo(other),
+    act: (user, site) => user.chooseHistory(site, 'new'),
+  },
   {
     offer: /If the backup target was changed, set it back/,
     suits: (_, site) => hasMoved(site),
