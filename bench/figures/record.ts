@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeWhole } from '../../hack/local/cluster/files.ts';
 import { places } from '../runtime/layout.ts';
-import { conditions } from '../runtime/results.ts';
 import type { Command, Results, Samples, SamplesOf } from './catalog.ts';
+import { origin } from './origin.ts';
 import { headlinesTable, resultsTable, sizingTable, targetsTable } from './tables.ts';
 
 const RESULTS = join(import.meta.dirname, 'results.json');
@@ -41,7 +41,7 @@ export async function recordFigures<Name extends Command>(command: Name, samples
     console.error(`The pages are unchanged, because this run lacks: ${skipped.map(([name]) => name).join(', ')}.`);
     return;
   }
-  const { commit, machine } = await conditions(process.version);
+  const { commit, machine } = await origin();
   const runs = Object.entries({ ...readFigures(), [command]: { commit, machine, samples } });
   const rounded = (_: string, value: unknown): unknown =>
     typeof value === 'number' ? Number(value.toPrecision(5)) : value;

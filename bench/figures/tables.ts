@@ -17,7 +17,8 @@ function figure(value: number): string {
   return value.toLocaleString('en', { maximumSignificantDigits: 3 });
 }
 
-function withRange(values: readonly number[]): string {
+/** Formats the median of `values`, followed by their range unless they are all alike. */
+export function withRange(values: readonly number[]): string {
   const { median: middle, min, max } = spread(values);
   return figure(min) === figure(max) ? figure(middle) : `${figure(middle)} (${figure(min)}–${figure(max)})`;
 }

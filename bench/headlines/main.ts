@@ -9,7 +9,7 @@ import { leaderChanges, silencesAt } from '../order-book/leader-changes.ts';
 import { conditionsLine } from '../order-book/report.ts';
 import { deploySystems } from '../replicated/deploy.ts';
 import { measureRounds } from '../replicated/measure.ts';
-import { etcdSamples, etcdSection } from '../replicated/page.ts';
+import { etcdSamples, etcdTable } from '../replicated/page.ts';
 import { failoverLatency } from './failover.ts';
 import { sustainedRates } from './sizing.ts';
 import { type Members, snapshotCost } from './snapshot-cost.ts';
@@ -59,7 +59,7 @@ async function etcd(): Promise<void> {
   const conditions = await conditionsLine();
   await using cleanUp = new AsyncDisposableStack();
   const measured = await measureRounds(await deploySystems(screen, cleanUp), rounds, screen);
-  console.log(etcdSection(conditions, measured));
+  console.log(`${conditions}\n\n${etcdTable(measured)}`);
   await recordFigures('headlines ONLY=etcd', etcdSamples(measured));
 }
 

@@ -1,7 +1,5 @@
-import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { promisify } from 'node:util';
 import { imageContents, writeContents } from '../../hack/build/images/contents.ts';
 import { imageSources } from '../../hack/build/images/sources.ts';
 
@@ -33,14 +31,6 @@ export async function bundled(
 export async function bundledFrom(tree: string, entry: string, args: readonly string[]): Promise<BundledProgram> {
   const path = await write(tree, join(tree, entry), 'other-tree');
   return { command: [process.execPath, path, ...args], env: { ...process.env, ...environment() } };
-}
-
-/** Bundles a program in this directory, runs it to completion and resolves to its standard output. */
-export async function runBundled(file: string, ...args: string[]): Promise<string> {
-  const { command, env } = await bundled(join(import.meta.dirname, file), args);
-  const [program = '', ...rest] = command;
-  const { stdout } = await promisify(execFile)(program, rest, { env });
-  return stdout;
 }
 
 async function write(tree: string, entry: string, name: string): Promise<string> {

@@ -5,7 +5,7 @@ import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { ownWorkload } from '../../test-harness/order-book-verification/oracle/testing/own-workload.ts';
 import { places } from '../runtime/layout.ts';
 import { bundled } from './bundled.ts';
-import { names } from './engine-section.ts';
+import { names } from './engine-samples.ts';
 
 export interface Workload {
   readonly name: string;
@@ -17,8 +17,6 @@ export interface Workload {
 
 export interface Engine {
   readonly name: string;
-  /** Version and license shown in the report. Empty for Sluice's own engines. */
-  readonly origin: string;
   readonly prepare?: () => void;
   readonly command: (workload: Workload) => [program: string, ...args: string[]];
 }
@@ -27,35 +25,28 @@ const cache = join(places.root, '.cache/bench-order-book');
 const sources = join(import.meta.dirname, 'engines');
 const node = process.execPath;
 
-function read(path: string): string {
-  return readFileSync(join(import.meta.dirname, path), 'utf8');
-}
-
 /** Runs a Sluice engine as a bundle, as the image does. */
 async function ours(name: string, script: string, ...options: string[]): Promise<Engine> {
   const [, ...args] = (await bundled(join(sources, script), [])).command;
-  return { name, origin: '', command: ({ path }) => [node, ...args, path, ...options] };
+  return { name, command: ({ path }) => [node, ...args, path, ...options] };
 }
 
-function npm(name: string, licence: string, script: string): Engine {
-  const manifest = JSON.parse(read('peers/package.json')) as { dependencies: Record<string, string> };
-  const origin = `npm, ${manifest.dependencies[name]}, ${licence}`;
+function npm(name: string, script: string): Engine {
   const folder = join(cache, 'peers/node_modules', name);
-  return { name, origin, prepare: installPeers, command: ({ path }) => [node, join(sources, script), path, folder] };
+  return { name, prepare: installPeers, command: ({ path }) => [node, join(sources, script), path, folder] };
 }
 
 export const engines: readonly Engine[] = [
-  { name: names.handedOver, origin: '', command: ({ path }) => [node, join(sources, 'handed-over.ts'), path] },
+  { name: names.handedOver, command: ({ path }) => [node, join(sources, 'handed-over.ts'), path] },
   await ours(names.whole, 'sluice.ts'),
   await ours(names.plain, 'plain.ts'),
   await ours('Sluice, default V8 inlining', 'sluice.ts', '--default-inlining'),
   {
     name: names.baseline,
-    origin: 'textbook implementation in this repository',
     prepare: compileBaseline,
     command: ({ columns }) => [join(cache, 'std-map'), columns],
   },
-  npm(names.bestOnNpm, 'ISC', 'orderbook-match-engine.ts'),
+  npm(names.bestOnNpm, 'orderbook-match-engine.ts'),
 ];
 
 /**

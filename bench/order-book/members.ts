@@ -1,6 +1,5 @@
 /** `make bench-members`: compares the binary port of three members with that of one, and with replicated logs alone. */
 import { join } from 'node:path';
-import { median } from '../../test-harness/statistics/statistics.ts';
 import { RECORD_BYTES } from '../../workloads/order-book/exchange/record.ts';
 import { recordFigures } from '../figures/record.ts';
 import type { Figures } from '../load/recorder.ts';
@@ -9,7 +8,7 @@ import { closedLoop, withLog } from './log/flows.ts';
 import { jetStreamLog } from './log/jetstream-log.ts';
 import type { Engine } from './log/log-under-test.ts';
 import { raftLog } from './log/raft-log.ts';
-import { conditionsLine, countText, tableText } from './report.ts';
+import { conditionsLine, trialsTable } from './report.ts';
 
 const rounds = Number(process.env.ROUNDS || 3);
 const seconds = Number(process.env.SECONDS || 4);
@@ -58,13 +57,12 @@ function valuesOf(name: Setup, figure: keyof Figures = 'perSecond'): number[] {
   return trials.filter(({ setup }) => setup === name).map((trial) => trial[figure]);
 }
 
-const rows = names.map((name) => [
-  name,
-  countText(median(valuesOf(name))),
-  median(valuesOf(name, 'p50')).toFixed(2),
-  median(valuesOf(name, 'p99')).toFixed(2),
-]);
-console.log(`${conditions}\n\n${tableText(['Setup', 'Commands per second', 'p50 ms', 'p99 ms'], rows)}`);
+const table = trialsTable(trials, {
+  'Commands per second': ({ perSecond }) => perSecond,
+  'p50 ms': ({ p50 }) => p50,
+  'p99 ms': ({ p99 }) => p99,
+});
+console.log(`${conditions}\n\n${table}`);
 const ours = valuesOf('three members');
 await recordFigures('bench-members', {
   peak: { ours, peer: valuesOf('NATS JetStream alone') },

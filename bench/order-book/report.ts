@@ -1,20 +1,20 @@
 import { loadavg } from 'node:os';
 import { table } from '../../hack/build/generate/markdown.ts';
 import { spread } from '../../test-harness/statistics/statistics.ts';
-import { conditions } from '../runtime/results.ts';
-import { randomReadNs } from './random-reads.ts';
+import { origin } from '../figures/origin.ts';
+import { withRange } from '../figures/tables.ts';
 
 /**
  * Returns the environment description that starts every report. Call it before the benchmark, so that the load average
  * excludes the benchmark itself.
  */
 export async function conditionsLine(): Promise<string> {
-  const { date, commit, machine, version } = await conditions(process.version);
+  const { commit, machine } = await origin();
+  const date = new Date().toISOString().slice(0, 16);
   const load = loadavg()
     .map((average) => average.toFixed(1))
     .join(', ');
-  const [near, far] = [8, 64].map((megabytes) => Math.round(randomReadNs(megabytes * 2 ** 20)));
-  return `Environment: ${machine}; Node ${version}; commit ${commit}; ${date.slice(0, 16)}Z; load average at the start ${load}; random memory read ${near} ns in 8 MiB, ${far} ns in 64 MiB.`;
+  return `Environment: ${machine}; Node ${process.version}; commit ${commit}; ${date}Z; load average at the start ${load}.`;
 }
 
 /** Formats the median and range of `ratios`, such as `0.41 (0.34 to 0.45)`. */
@@ -23,10 +23,18 @@ export function ratiosText(ratios: readonly number[]): string {
   return `${median.toFixed(2)} (${min.toFixed(2)} to ${max.toFixed(2)})`;
 }
 
-export function countText(value: number): string {
-  return Math.round(value).toLocaleString('en');
-}
-
-export function tableText(head: readonly string[], rows: readonly (readonly string[])[]): string {
-  return table(head, rows).join('\n');
+/**
+ * Renders a Markdown table with one row for each setup. A cell has the median and the range of that setup's trials. It
+ * is empty if its column does not apply to them.
+ */
+export function trialsTable<Trial extends { readonly setup: string }>(
+  trials: readonly Trial[],
+  columns: Readonly<Record<string, (trial: Trial) => number | undefined>>,
+): string {
+  const bySetup = Map.groupBy(trials, ({ setup }) => setup);
+  const rows = Array.from(bySetup, ([setup, own]) => {
+    const values = Object.values(columns).map((column) => own.flatMap((trial) => column(trial) ?? []));
+    return [setup, ...values.map((cell) => (cell.length === 0 ? '' : withRange(cell)))];
+  });
+  return table(['Setup', ...Object.keys(columns)], rows).join('\n');
 }

@@ -36,10 +36,10 @@ export interface Measured {
 }
 export type Round = Readonly<Record<TargetName, Measured>>;
 
-export const CONNECTIONS = 64;
+const CONNECTIONS = 64;
 export const PACED_RATE = 200;
 /** Trials are short, so that the speed of the machine changes little between those that a ratio compares. */
-export const SECONDS = 5;
+const SECONDS = 5;
 /** V8 compiles the code of three new members during their first 60,000 requests or so. */
 const FIRST_WARM_UP_SECONDS = 60;
 const IDLE_SECONDS = 10;

@@ -1,16 +1,6 @@
-import { median } from '../../test-harness/statistics/statistics.ts';
 import type { Samples, SamplesOf } from '../figures/catalog.ts';
-import { countText, tableText } from '../order-book/report.ts';
-import {
-  CONNECTIONS,
-  type Measured,
-  PACED_RATE,
-  type Round,
-  SECONDS,
-  type TargetName,
-  targetNames,
-  targets,
-} from './measure.ts';
+import { trialsTable } from '../order-book/report.ts';
+import { type Measured, PACED_RATE, type Round, type TargetName, targetNames, targets } from './measure.ts';
 
 type Figure = (measured: Measured) => number;
 
@@ -36,33 +26,14 @@ export function etcdSamples(rounds: readonly Round[]): SamplesOf<'headlines ONLY
   };
 }
 
-export function etcdSection(conditions: string, rounds: readonly Round[]): string {
-  const figureRows = targetNames.map((name) => {
-    const middle = (figure: Figure): number => median(rounds.map((round) => figure(round[name])));
-    return [
-      targets[name].title,
-      countText(middle(peak)),
-      countText(middle((measured) => measured.peak.cpuMicros)),
-      countText(middle(pacedCpu)),
-      middle(pacedP50).toFixed(1),
-      countText(middle(({ paced }) => paced.p99)),
-      countText(middle(idle)),
-    ];
+export function etcdTable(rounds: readonly Round[]): string {
+  const trials = rounds.flatMap((round) => targetNames.map((name) => ({ setup: targets[name].title, ...round[name] })));
+  return trialsTable(trials, {
+    'Peak, per second': peak,
+    'CPU µs per request at the peak': (measured) => measured.peak.cpuMicros,
+    [`At ${PACED_RATE} per second: CPU µs`]: pacedCpu,
+    'p50 ms': pacedP50,
+    'p99 ms': ({ paced }) => paced.p99,
+    'Idle, millicores': idle,
   });
-  return [
-    conditions,
-    `Each figure is the median of ${rounds.length} interleaved rounds of ${SECONDS} s, with ${CONNECTIONS} connections or concurrent gRPC calls.`,
-    tableText(
-      [
-        'Three members',
-        'Peak, per second',
-        'CPU µs per request at the peak',
-        `At ${PACED_RATE} per second: CPU µs`,
-        'p50 ms',
-        'p99 ms',
-        'Idle, millicores',
-      ],
-      figureRows,
-    ),
-  ].join('\n\n');
 }

@@ -6,8 +6,6 @@ import { burst, type OperatorRun, startOperatorRun, waitUntilIdle } from './tria
 import { verify } from './widgets.ts';
 
 export interface IdleFigures {
-  readonly resources: number;
-  readonly seconds: number;
   /** Number of create, update, patch and delete requests. */
   readonly writes: number;
   /** Number of get, list and watch requests. */
@@ -29,7 +27,7 @@ export interface IdleSubject {
 export async function measureIdle(
   subjects: readonly IdleSubject[],
   { resources, seconds }: { resources: number; seconds: number },
-  report: (operator: OperatorUnderTest, outcome: IdleFigures | Error) => Promise<void>,
+  report: (operator: OperatorUnderTest, outcome: IdleFigures | Error) => void,
 ): Promise<void> {
   const resting: { operator: OperatorUnderTest; operatorRun: OperatorRun }[] = [];
   try {
@@ -37,14 +35,14 @@ export async function measureIdle(
       try {
         resting.push({ operator, operatorRun: await atRest(operator.name, command, resources) });
       } catch (error) {
-        await report(operator, error instanceof Error ? error : new Error(String(error)));
+        report(operator, error instanceof Error ? error : new Error(String(error)));
       }
     }
     const measured = resting.map(async ({ operator, operatorRun }) => ({
       operator,
-      figures: await watchIdle(operatorRun, resources, seconds),
+      figures: await watchIdle(operatorRun, seconds),
     }));
-    for (const { operator, figures } of await Promise.all(measured)) await report(operator, figures);
+    for (const { operator, figures } of await Promise.all(measured)) report(operator, figures);
   } finally {
     for (const { operatorRun } of resting) await operatorRun.stop();
   }
@@ -63,7 +61,7 @@ async function atRest(name: string, command: readonly string[], resources: numbe
   }
 }
 
-async function watchIdle({ testbed, operator }: OperatorRun, resources: number, seconds: number): Promise<IdleFigures> {
+async function watchIdle({ testbed, operator }: OperatorRun, seconds: number): Promise<IdleFigures> {
   const from = Date.now();
   const before = await processUsage(operator.pid);
   const memory = watchMemory(operator.pid, 1_000);
@@ -74,6 +72,5 @@ async function watchIdle({ testbed, operator }: OperatorRun, resources: number, 
   if (operator.failed.aborted) throw operator.failed.reason;
   await waitUntilIdle(testbed);
   const { all, writes } = countCalls(await testbed.audit(), { operator: operatorUser, from, to });
-  const idle = { writes, reads: all - writes, cpuSeconds: cpuSeconds - before.cpuSeconds, rssMb: medianMb };
-  return { resources, seconds, ...idle };
+  return { writes, reads: all - writes, cpuSeconds: cpuSeconds - before.cpuSeconds, rssMb: medianMb };
 }

@@ -1,17 +1,18 @@
 /**
- * `make bench-runtime`: compares the same operator implemented in four runtimes. bench/README.md describes the
+ * `make bench-runtime`: compares the same operator implemented in four runtimes. bench/runtime/README.md describes the
  * metrics.
  */
 
 import { ClusterError } from '../../hack/local/cluster/errors.ts';
+import type { Samples } from '../figures/catalog.ts';
 import { recordFigures } from '../figures/record.ts';
-import { measureIdle } from './idle.ts';
+import { conditionsLine, trialsTable } from '../order-book/report.ts';
+import { type IdleFigures, type IdleSubject, measureIdle } from './idle.ts';
 import { type OperatorName, operatorNames, operators } from './operators.ts';
-import { runtimeSamples, runtimeTables } from './page.ts';
-import { conditions, type OperatorResults, readResults, saveResults, type Trials } from './results.ts';
 import { type TrialFigures, trial } from './trial.ts';
 
-const IDLE_RESOURCES = 1_000;
+/** The size of the idle measurement, and of the comparison that is recorded. */
+const STANDARD_SIZE = 1_000;
 
 interface Options {
   readonly sizes: readonly number[];
@@ -43,7 +44,13 @@ function parseOptions(env: NodeJS.ProcessEnv): Options {
   };
 }
 
-type Subject = { operator: (typeof operators)[number]; command: readonly string[]; version: string };
+interface Subject extends IdleSubject {
+  /** The framework's name and version. */
+  readonly title: string;
+}
+
+/** The figures of one framework, with the title of their row. */
+type Row<Figures> = Figures & { readonly name: OperatorName; readonly setup: string };
 
 async function buildAll(only: readonly OperatorName[]): Promise<Subject[]> {
   const subjects: Subject[] = [];
@@ -52,80 +59,79 @@ async function buildAll(only: readonly OperatorName[]): Promise<Subject[]> {
     const started = performance.now();
     const [command, version] = [await operator.build(), await operator.version()];
     logProgress(`built ${operator.name} ${version}`, started);
-    subjects.push({ operator, command, version });
+    subjects.push({ operator, command, title: `${operator.name} ${version}` });
   }
   return subjects;
 }
 
-/** Interleaves the operators in rounds, so that background load on the machine affects all of them. */
-async function compare(subjects: readonly Subject[], size: number, rounds: number): Promise<void> {
-  const done = new Map<OperatorName, { rounds: TrialFigures[]; failures: string[] }>();
+/**
+ * Interleaves the operators in rounds, so that background load on the machine affects all of them. A failed round is
+ * logged and omitted.
+ */
+async function compare(subjects: readonly Subject[], size: number, rounds: number): Promise<Row<TrialFigures>[]> {
+  const rows: Row<TrialFigures>[] = [];
   for (let round = 0; round < rounds; round++) {
     for (let turn = 0; turn < subjects.length; turn++) {
       // Rotate the order so that no operator always runs first.
       const subject = subjects[(turn + round) % subjects.length];
       if (subject === undefined) continue;
       const { name } = subject.operator;
-      const figures = done.get(name) ?? { rounds: [], failures: [] };
-      done.set(name, figures);
       const started = performance.now();
       const what = `${size} resources, round ${round + 1}: ${name}`;
       try {
-        const one = await trial(`${name}-${size}-${round + 1}`, subject.command, size);
-        figures.rounds.push(one);
-        logProgress(`${what}: ${summary(one)}`, started);
+        const figures = await trial(`${name}-${size}-${round + 1}`, subject.command, size);
+        rows.push({ name, setup: subject.title, ...figures });
+        logProgress(`${what}: ${JSON.stringify(figures)}`, started);
       } catch (error) {
-        const message = error instanceof Error ? error.message : String(error);
-        figures.failures.push(message);
-        logProgress(`${what} failed: ${message}`, started);
+        logProgress(`${what} failed: ${error instanceof Error ? error.message : String(error)}`, started);
       }
-      await keep(subject, (old, metadata) => ({
-        ...old,
-        trials: { ...old.trials, [size]: { ...metadata, ...figures } },
-      }));
     }
   }
-}
-
-async function idle(subjects: readonly Subject[], seconds: number): Promise<void> {
-  const started = performance.now();
-  logProgress(`waiting for ${subjects.length} operators to become idle, then measuring them for ${seconds} s`, started);
-  await measureIdle(subjects, { resources: IDLE_RESOURCES, seconds }, async (operator, outcome) => {
-    const subject = subjects.find((candidate) => candidate.operator === operator);
-    if (outcome instanceof Error || subject === undefined) {
-      logProgress(`${operator.name} did not become idle: ${String(outcome)}`, started);
-      return;
-    }
-    await keep(subject, (old, metadata) => ({ ...old, idle: { ...metadata, figures: outcome } }));
-    logProgress(`${operator.name} idle: ${outcome.writes} writes, ${Math.round(outcome.rssMb)} MB`, started);
+  const table = trialsTable(rows, {
+    'All Ready, s': ({ readySeconds }) => readySeconds,
+    'Requests per resource': ({ callsPerResource }) => callsPerResource,
+    'CPU, s': ({ cpuSeconds }) => cpuSeconds,
+    'RSS at start, MB': ({ startRssMb }) => startRssMb,
+    'Peak RSS, MB': ({ peakRssMb }) => peakRssMb,
   });
+  console.log(`\n${size} resources: ${rows.length} of ${rounds * subjects.length} trials succeeded.\n\n${table}\n`);
+  return rows;
 }
 
-async function keep(
-  { operator, version }: Subject,
-  change: (old: OperatorResults, metadata: Omit<Trials, 'rounds' | 'failures'>) => OperatorResults,
-): Promise<void> {
-  const results = await readResults();
-  const old = results[operator.name] ?? { trials: {} };
-  await saveResults({ ...results, [operator.name]: change(old, await conditions(version)) });
+async function idle(subjects: readonly Subject[], seconds: number): Promise<Row<IdleFigures>[]> {
+  const started = performance.now();
+  const rows: Row<IdleFigures>[] = [];
+  logProgress(`waiting for ${subjects.length} operators to become idle, then measuring them for ${seconds} s`, started);
+  await measureIdle(subjects, { resources: STANDARD_SIZE, seconds }, ({ name }, outcome) => {
+    if (outcome instanceof Error) logProgress(`${name} did not become idle: ${String(outcome)}`, started);
+    else rows.push({ name, setup: `${name}, idle`, ...outcome });
+  });
+  const table = trialsTable(rows, {
+    'RSS, MB': ({ rssMb }) => rssMb,
+    Writes: ({ writes }) => writes,
+    Reads: ({ reads }) => reads,
+    'CPU, s': ({ cpuSeconds }) => cpuSeconds,
+  });
+  console.log(`\n${table}\n`);
+  return rows;
 }
 
-function summary({
-  readySeconds,
-  callsPerResource,
-  pacedP50Ms,
-  pacedP99Ms,
-  cpuSeconds,
-  peakRssMb,
-}: TrialFigures): string {
-  const parts = [
-    `all Ready in ${readySeconds.toFixed(2)} s`,
-    `${callsPerResource.toFixed(2)} requests per resource`,
-    `p50 ${pacedP50Ms.toFixed(1)} ms, p99 ${pacedP99Ms.toFixed(1)} ms`,
-    `${cpuSeconds.toFixed(1)} s CPU`,
-    `${peakRssMb.toFixed(0)} MB`,
-  ];
-  return parts.join(', ');
+async function record(trials: readonly Row<TrialFigures>[], idling: readonly Row<IdleFigures>[]): Promise<void> {
+  const compared = (figure: keyof TrialFigures, peer: OperatorName): Samples => ({
+    ours: trials.filter(({ name }) => name === 'sluice').map((row) => row[figure]),
+    peer: trials.filter(({ name }) => name === peer).map((row) => row[figure]),
+  });
+  const oursIdle = idling.filter(({ name }) => name === 'sluice');
+  await recordFigures('bench-runtime', {
+    ready: compared('readySeconds', 'controller-runtime'),
+    readyToJava: compared('readySeconds', 'java-operator-sdk'),
+    readyToKopf: compared('readySeconds', 'kopf'),
+    memory: compared('peakRssMb', 'controller-runtime'),
+    memoryToJava: compared('peakRssMb', 'java-operator-sdk'),
+    memoryToKopf: compared('peakRssMb', 'kopf'),
+    idleMemory: { ours: oursIdle.map(({ rssMb }) => rssMb) },
+    idleWrites: { ours: oursIdle.map(({ writes }) => writes) },
+  });
 }
 
 function logProgress(line: string, startedAt: number): void {
@@ -133,13 +139,13 @@ function logProgress(line: string, startedAt: number): void {
 }
 
 try {
-  const startedAt = new Date().toISOString();
   const options = parseOptions(process.env);
   const subjects = await buildAll(options.only);
-  for (const size of options.sizes) await compare(subjects, size, options.rounds);
-  if (options.idleSeconds > 0) await idle(subjects, options.idleSeconds);
-  console.log(`\n${runtimeTables(await readResults())}`);
-  await recordFigures('bench-runtime', runtimeSamples(await readResults(), startedAt));
+  console.log(await conditionsLine());
+  const bySize = new Map<number, Row<TrialFigures>[]>();
+  for (const size of options.sizes) bySize.set(size, await compare(subjects, size, options.rounds));
+  const idling = options.idleSeconds > 0 ? await idle(subjects, options.idleSeconds) : [];
+  await record(bySize.get(STANDARD_SIZE) ?? [], idling);
 } catch (error) {
   if (!(error instanceof UsageError || error instanceof ClusterError)) throw error;
   console.error(error.message);

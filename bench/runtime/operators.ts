@@ -9,7 +9,6 @@ import { currentCommit, places } from './layout.ts';
 export interface OperatorUnderTest {
   /** Name of the directory under operators/, and the key in the results. */
   readonly name: OperatorName;
-  readonly language: string;
   /** Resolves to the pinned version of the framework. */
   readonly version: () => Promise<string>;
   /** Builds the operator if necessary and returns the command that runs it as a single process. */
@@ -51,7 +50,6 @@ async function buildOurs(): Promise<readonly string[]> {
 
 const go: OperatorUnderTest = {
   name: 'controller-runtime',
-  language: 'Go',
   version: () => pinned(folder('controller-runtime', 'go.mod'), /sigs\.k8s\.io\/controller-runtime v(\S+)/),
   async build() {
     const program = built('controller-runtime', 'widgets');
@@ -65,7 +63,6 @@ const go: OperatorUnderTest = {
 
 const python: OperatorUnderTest = {
   name: 'kopf',
-  language: 'Python',
   version: () => pinned(folder('kopf', 'requirements.txt'), /^kopf==(\S+)/m),
   async build() {
     const requirements = folder('kopf', 'requirements.txt');
@@ -84,7 +81,6 @@ const python: OperatorUnderTest = {
 
 const java: OperatorUnderTest = {
   name: 'java-operator-sdk',
-  language: 'Java',
   version: () => pinned(folder('java-operator-sdk', 'pom.xml'), /<josdk\.version>([^<]+)</),
   async build() {
     const target = built('java-operator-sdk', contentDigest(folder('java-operator-sdk')).slice(0, 16));
@@ -101,7 +97,6 @@ const java: OperatorUnderTest = {
 export const operators: readonly OperatorUnderTest[] = [
   {
     name: 'sluice',
-    language: 'TypeScript',
     version: currentCommit,
     build: buildOurs,
   },

@@ -29,11 +29,7 @@ const auditPolicy = {
   kind: 'Policy',
   omitStages: ['RequestReceived'],
   omitManagedFields: true,
-  rules: [
-    { level: 'Metadata', users: [operatorUser] },
-    { level: 'Metadata', verbs: ['create'], resources: [{ group: 'bench.sluice.dev', resources: ['widgets'] }] },
-    { level: 'None' },
-  ],
+  rules: [{ level: 'Metadata', users: [operatorUser] }, { level: 'None' }],
 };
 
 export async function startTestbed(): Promise<Testbed> {

@@ -1,15 +1,12 @@
 import { join } from 'node:path';
-import { quantiles } from '../../test-harness/statistics/statistics.ts';
-import { type Calls, countCalls, eventToReconcileMs } from './audit.ts';
+import { countCalls } from './audit.ts';
 import { places } from './layout.ts';
 import { type OperatorProcess, startOperator } from './operator-process.ts';
 import { processUsage, watchMemory } from './process-usage.ts';
 import { operatorUser, startTestbed, type Testbed } from './testbed.ts';
-import { createAll, createPaced, createWidget, type ReadyWatch, verify, watchReady } from './widgets.ts';
+import { createAll, createWidget, type ReadyWatch, verify, watchReady } from './widgets.ts';
 
 export interface TrialFigures {
-  /** Time from process start until a pre-existing Widget is Ready. */
-  readonly startSeconds: number;
   /** Time from the first creation in the burst until the last Widget is Ready. */
   readonly readySeconds: number;
   readonly cpuSeconds: number;
@@ -17,15 +14,9 @@ export interface TrialFigures {
   readonly startRssMb: number;
   readonly peakRssMb: number;
   readonly callsPerResource: number;
-  readonly calls: Calls;
-  /** Event-to-reconcile latency while Widgets are created at a fixed rate that every operator can sustain. */
-  readonly pacedP50Ms: number;
-  readonly pacedP99Ms: number;
 }
 
 const LOADER_PARALLEL = 20;
-const PACED_COUNT = 200;
-const PACED_EVERY_MS = 50;
 const START_LIMIT_MS = 120_000;
 /**
  * Timeout for `count` Widgets. No operator should need 200 ms per Widget. One that does is stopped and listed as
@@ -38,7 +29,6 @@ export interface OperatorRun {
   readonly testbed: Testbed;
   readonly operator: OperatorProcess;
   readonly ready: ReadyWatch;
-  readonly startSeconds: number;
   stop(): Promise<void>;
 }
 
@@ -48,7 +38,6 @@ export async function startOperatorRun(label: string, command: readonly string[]
   try {
     await createWidget(testbed.cluster, 'first');
     const ready = watchReady(testbed.cluster);
-    const startedAt = Date.now();
     const operator = await startOperator(command, testbed.operatorEnv, join(places.results, 'logs', `${label}.log`));
     const stop = async (): Promise<void> => {
       await operator.stop();
@@ -56,9 +45,9 @@ export async function startOperatorRun(label: string, command: readonly string[]
       await testbed.stop();
     };
     try {
-      const firstAt = await ready.reached(1, within(operator, START_LIMIT_MS));
+      await ready.reached(1, within(operator, START_LIMIT_MS));
       await waitUntilIdle(testbed);
-      return { testbed, operator, ready, startSeconds: (firstAt - startedAt) / 1000, stop };
+      return { testbed, operator, ready, stop };
     } catch (error) {
       await stop();
       throw error;
@@ -78,10 +67,10 @@ export async function burst({ testbed, operator, ready }: OperatorRun, count: nu
   return (lastAt - startedAt) / 1000;
 }
 
-/** Runs one round for one operator: a burst, then paced creations, then a check that all children exist. */
+/** Runs one round for one operator: a burst, then a check that all children exist. */
 export async function trial(label: string, command: readonly string[], count: number): Promise<TrialFigures> {
   const operatorRun = await startOperatorRun(label, command);
-  const { testbed, operator, ready, startSeconds } = operatorRun;
+  const { testbed, operator } = operatorRun;
   try {
     const from = Date.now();
     const before = await processUsage(operator.pid);
@@ -91,24 +80,13 @@ export async function trial(label: string, command: readonly string[], count: nu
     const { peakMb } = await memory.stop();
     const { cpuSeconds } = await processUsage(operator.pid);
     const calls = countCalls(await testbed.audit(), { operator: operatorUser, from, to: Date.now() });
-
-    const names = Array.from({ length: PACED_COUNT }, (_, index) => `paced-${index}`);
-    await createPaced(testbed.cluster, names, PACED_EVERY_MS);
-    await ready.reached(1 + count + PACED_COUNT, within(operator, limitMs(PACED_COUNT)));
-    await waitUntilIdle(testbed);
-    const paced = eventToReconcileMs(await testbed.audit(), operatorUser, new Set(names));
-    await verify(testbed.cluster, 1 + count + PACED_COUNT);
-    const [pacedP50Ms, pacedP99Ms] = quantiles(paced, [0.5, 0.99]);
+    await verify(testbed.cluster, 1 + count);
     return {
-      startSeconds,
       readySeconds,
       cpuSeconds: cpuSeconds - before.cpuSeconds,
       startRssMb: before.rssMb,
       peakRssMb: peakMb,
       callsPerResource: calls.all / count,
-      calls,
-      pacedP50Ms,
-      pacedP99Ms,
     };
   } finally {
     await operatorRun.stop();

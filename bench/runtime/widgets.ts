@@ -1,5 +1,4 @@
 import { type Cluster, ConfigMap, type KubeObject, type Resource, Service } from '@sluice/runtime';
-import { generateLoad } from '../load/pacer.ts';
 import { namespace } from './testbed.ts';
 
 export interface Widget extends KubeObject {
@@ -31,13 +30,6 @@ export async function createAll(cluster: Cluster, names: readonly string[], para
     for (const name of waiting) await createWidget(cluster, name);
   };
   await Promise.all(Array.from({ length: parallel }, worker));
-}
-
-/** Creates a Widget for one of `names` every `everyMs`, regardless of how long each request takes. */
-export async function createPaced(cluster: Cluster, names: readonly string[], everyMs: number): Promise<void> {
-  const plan = { rate: 1_000 / everyMs, seconds: (names.length * everyMs) / 1_000, warmUpSeconds: 0 };
-  const remaining = [...names];
-  await generateLoad(plan, names.length, () => createWidget(cluster, remaining.shift() as string).then(() => 'done'));
 }
 
 const isReady = ({ metadata, status }: Widget): boolean =>

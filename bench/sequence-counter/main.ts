@@ -2,11 +2,10 @@ import { join } from 'node:path';
 import { run } from '../../hack/local/cluster/command.ts';
 import { startPostgres } from '../../test-harness/servers/postgres.ts';
 import { startRedis } from '../../test-harness/servers/redis.ts';
-import { median } from '../../test-harness/statistics/statistics.ts';
 import { recordFigures } from '../figures/record.ts';
-import { type Figures, WARM_UP_SECONDS } from '../load/recorder.ts';
+import type { Figures } from '../load/recorder.ts';
 import { runBeside, startPinned } from '../order-book/pinned-book.ts';
-import { conditionsLine } from '../order-book/report.ts';
+import { conditionsLine, trialsTable } from '../order-book/report.ts';
 import type { CounterLoad } from './load.ts';
 import { rawPostgres, rawRedis } from './raw.ts';
 
@@ -23,7 +22,6 @@ const servers = [
   ['sluice', 'Sluice, ledger in a file', 'none'],
   ['sluice-token', 'Sluice, with a bearer token', 'none'],
   ['redis', 'Redis `INCR`', 'redis'],
-  ['snowflake', 'Snowflake IDs (clock only, no store)', 'none'],
   ['sluice-client', 'Sluice, TypeScript client with 4,000 callers and a token', 'none'],
   ['nextval', 'PostgreSQL `nextval`', 'postgres'],
   ['sluice-gapless', 'Sluice `Gapless` on PostgreSQL', 'postgres'],
@@ -55,62 +53,41 @@ const raw = [
   ],
 ] as const;
 
-const measured = new Map<string, Partial<Figures>[]>();
-function note(key: string, figures: Partial<Figures>): void {
-  const all = [...(measured.get(key) ?? []), figures];
-  measured.set(key, all);
-  console.error(`round ${all.length} of ${rounds}, ${key}: ${JSON.stringify(figures)}`);
+const trials: (Partial<Figures> & { readonly kind: string; readonly setup: string })[] = [];
+function note(kind: string, setup: string, figures: Partial<Figures>): void {
+  trials.push({ kind, setup, ...figures });
+  console.error(`round ${rates(kind).length} of ${rounds}, ${kind}: ${JSON.stringify(figures)}`);
 }
 
-async function measure(kind: string, address: string): Promise<void> {
+function rates(name: string): number[] {
+  return trials.filter(({ kind }) => kind === name).map(({ perSecond = Number.NaN }) => perSecond);
+}
+
+async function measure(kind: string, setup: string, address: string): Promise<void> {
   const server = await startPinned(join(import.meta.dirname, 'server.ts'), [kind, address]);
   const [, token = ''] = server.greeting.trim().split(' ');
   const load: CounterLoad = { port: server.port, connections, seconds, rate: 0, token };
-  note(
-    kind,
-    await runBeside<Figures>(`../sequence-counter/${kind.endsWith('client') ? 'client-load' : 'load'}.ts`, load),
-  );
+  const program = kind.endsWith('client') ? 'client-load' : 'load';
+  note(kind, setup, await runBeside<Figures>(`../sequence-counter/${program}.ts`, load));
   await server.stop();
 }
 
 for (let round = 1; round <= rounds; round++) {
-  for (const [kind, , store] of servers) {
-    await measure(kind, addresses[store]);
-    if (PEER && kind === 'sluice-client') note('peer', { perSecond: Number(await run(PEER, [])) });
+  for (const [kind, setup, store] of servers) {
+    await measure(kind, setup, addresses[store]);
+    if (PEER && kind === 'sluice-client') note('peer', PEER_NAME, { perSecond: Number(await run(PEER, [])) });
   }
-  for (const [kind, , runLoad] of raw) note(kind, { perSecond: await runLoad() });
+  for (const [kind, setup, runLoad] of raw) note(kind, setup, { perSecond: await runLoad() });
 }
 await Promise.all(Object.values(stores).map((store) => store.stop()));
 
-const allOf = (key: string, figure: keyof Figures): number[] =>
-  (measured.get(key) ?? []).map((one) => one[figure] ?? Number.NaN);
-const perSecond = (key: string): number => Math.round(median(allOf(key, 'perSecond')));
-function row(key: string, name: string): string {
-  const times = (['p50', 'p99'] as const)
-    .map((time) => median(allOf(key, time)))
-    .map((ms) => (Number.isNaN(ms) ? '' : ms.toFixed(2)));
-  const failed = allOf(key, 'failed').reduce((sum, count) => sum + count, 0);
-  return `| ${[name, perSecond(key), ...times, failed].join(' | ')} |`;
-}
-const section = `${conditions}
-
-Each figure is the median of ${rounds} interleaved rounds of ${seconds} s after ${WARM_UP_SECONDS} s of warm-up. Every source of numbers serves \`POST /v1/next\` through
-the same HTTP service on one core. The client runs on the other core and uses ${connections} keep-alive connections over raw sockets. Redis and
-PostgreSQL share both cores. Each request returns one number, except with the TypeScript client, which batches its callers. Responses
-from Sluice and Redis are sent in batches per event loop iteration. The Snowflake generator responds one at a time, which is slower.
-
-| Source | Numbers per second | p50 ms | p99 ms | Failed |
-|---|--:|--:|--:|--:|
-${servers.map(([kind, name]) => row(kind, name)).join('\n')}
-
-The stores without HTTP, with one number per round trip:
-
-| Source | Numbers per second |
-|---|--:|
-${raw.map(([kind, name]) => `| ${name} | ${perSecond(kind)} |`).join('\n')}
-${PEER ? `| ${PEER_NAME} | ${perSecond('peer')} |` : ''}`;
-console.log(section);
-const rates = (key: string): number[] => allOf(key, 'perSecond');
+const table = trialsTable(trials, {
+  'Numbers per second': ({ perSecond }) => perSecond,
+  'p50 ms': ({ p50 }) => p50,
+  'p99 ms': ({ p99 }) => p99,
+  Failed: ({ failed }) => failed,
+});
+console.log(`${conditions}\n\n${table}`);
 await recordFigures('bench-counter', {
   toRedis: { ours: rates('sluice-token'), peer: rates('redis') },
   toNextval: { ours: rates('sluice-token'), peer: rates('nextval') },

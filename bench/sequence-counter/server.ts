@@ -9,7 +9,6 @@ import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { Pool } from 'pg';
 import { Allocator } from '../../workloads/sequence-counter/core/allocator.ts';
 import { type CounterConfig, emptyRecord } from '../../workloads/sequence-counter/core/record.ts';
-import { larger } from '../../workloads/sequence-counter/core/value.ts';
 import { createCounterService } from '../../workloads/sequence-counter/counter-service.ts';
 import { createPostgresRegister } from '../../workloads/sequence-counter/gapless/postgres-register.ts';
 import { createGaplessSource } from '../../workloads/sequence-counter/gapless-source.ts';
@@ -68,21 +67,8 @@ async function tokens() {
   return { token, auth: { jwt: { issuer: 'https://bench.example', audience: 'bench', jwks: { keys: [key] } } } };
 }
 
-/**
- * Generates IDs with the layout of Twitter's Snowflake: milliseconds, machine and sequence. It needs no store, but IDs
- * are unique only if the clock never goes backward across a restart.
- */
-function snowflake(): () => Promise<string> {
-  let last = 0n;
-  return async () => {
-    last = larger(last + 1n, BigInt(Date.now()) << 22n);
-    return String(last);
-  };
-}
-
-/** Returns a function that gets one number from a third-party source: Snowflake, Redis or PostgreSQL. */
+/** Returns a function that gets one number from a third-party source: Redis or PostgreSQL. */
 async function otherNumbers(kind: string, address: string): Promise<() => Promise<string>> {
-  if (kind === 'snowflake') return snowflake();
   if (kind === 'redis') {
     const client = createClient({ url: address });
     await client.connect();

@@ -2,13 +2,12 @@ import { execFile } from 'node:child_process';
 import { cp, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { median } from '../../../test-harness/statistics/statistics.ts';
 import { withCommit, workingTree } from '../../../test-harness/stored-formats/source-tree.ts';
 import { RECORD_BYTES } from '../../../workloads/order-book/exchange/record.ts';
 import { recordFigures } from '../../figures/record.ts';
 import { type BundledProgram, bundled, bundledFrom } from '../bundled.ts';
 import { OrderFlow } from '../order-flow.ts';
-import { conditionsLine, countText, tableText } from '../report.ts';
+import { conditionsLine, trialsTable } from '../report.ts';
 import { SHAPE } from './open-book.ts';
 
 const RELEASE = 'a20634b1';
@@ -71,7 +70,7 @@ console.error('Building the programs and the workload.');
 await writeWorkload();
 const programs = [...(await sluice()), ...(await exchangeCore())];
 const conditions = await conditionsLine();
-const results = new Map<string, Result[]>();
+const trials: (Result & { readonly setup: string })[] = [];
 for (let round = 1; round <= rounds; round++) {
   for (const [
     name,
@@ -81,17 +80,15 @@ for (let round = 1; round <= rounds; round++) {
     },
   ] of round % 2 === 0 ? programs.toReversed() : programs) {
     const result = JSON.parse((await run(program, args, { env })).stdout) as Result;
-    results.set(name, [...(results.get(name) ?? []), result]);
+    trials.push({ setup: name, ...result });
     console.error(`round ${round} of ${rounds}, ${name}: ${JSON.stringify(result)}`);
   }
 }
-const outcomes = new Set(
-  [...results.values()].flat().map(({ trades, rejected }) => `${trades} trades, ${rejected} rejections`),
-);
+const outcomes = new Set(trials.map(({ trades, rejected }) => `${trades} trades, ${rejected} rejections`));
 if (outcomes.size > 1) throw new Error(`The programs did not do the same work: ${[...outcomes].join('; ')}.`);
-const rates = (name: string): number[] => results.get(name)?.map(({ perSecond }) => perSecond) ?? [];
-const rows = programs.map(([name]) => [name, countText(median(rates(name)))]);
-console.log(`${conditions}\n\n${tableText(['Program', 'Commands per second'], rows)}`);
+console.log(`${conditions}\n\n${trialsTable(trials, { 'Commands per second': ({ perSecond }) => perSecond })}`);
+const rates = (name: string): number[] =>
+  trials.filter(({ setup }) => setup === name).map(({ perSecond }) => perSecond);
 const ours = rates('balances, memory');
 const cores = STRATEGIES.map((name) => rates(`exchange-core, ${name}`));
 await recordFigures('bench-accounts', {
