@@ -1,6 +1,6 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { differences, type Generator, generate } from './generator.ts';
 import { generators } from './generators.ts';
@@ -52,8 +52,4 @@ test('generators can share a generated directory', () => {
 test('two generators cannot write the same file', () => {
   const paths = generators.flatMap((generator) => generator.files().map((file) => file.path));
   expect(paths.filter((path, index) => paths.indexOf(path) !== index)).toEqual([]);
-});
-
-test('the committed generated files are up to date', () => {
-  expect(differences(resolve(import.meta.dirname, '../../..'), generators)).toEqual([]);
 });

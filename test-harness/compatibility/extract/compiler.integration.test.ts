@@ -27,6 +27,7 @@ const settings = `
   export interface Settings { name: string } export declare const defaults: Settings;
   export declare function apply(settings: Settings): void;`;
 const constants = `export const limits = { help: 'Some prose.', max: 40, names: ['a', 'b'] } as const;`;
+const table = `export declare const keys: { readonly id: 'a' };`;
 
 const cases: readonly Case[] = [
   ['a removed export', run, 'export interface', 'interface', 'export lib Result: was removed or renamed'],
@@ -35,6 +36,8 @@ const cases: readonly Case[] = [
   ['a narrowed input', run, "'fast' | ", '', 'type Options.mode: no longer accepts "fast"'],
   ['a required parameter', run, 'done?', 'done', 'export lib run: now requires 2 arguments instead of 1'],
   ['a nullable output', run, 'id: string', 'id: string | null', 'type Result.id: can now be null, but was string'],
+  ['an optional output member', run, 'id: string', 'id?: string', 'type Result.id: may now be absent'],
+  ['a new key of a table', table, 'id:', "ca: 'b', id:", 'export lib keys.ca: widens the keys of a constant table'],
   ['a removed output value', run, "'open' | ", '', 'type Result.state: can no longer be "open"'],
   ['a narrowed method', client, 'string | number', 'string', 'type Client.send(parameter 1): no longer accepts number'],
   ['a method that became private', client, 'send', 'private send', 'type Client.send: was removed or renamed'],
@@ -79,6 +82,7 @@ const cases: readonly Case[] = [
   ['a more specific argument of a callback', generic, '(value: T)', '(value: T & Error)'],
   ['a new variant', variants, 'Event =', "Event = { kind: 'moved'; id: string } |"],
   ['reworded prose and a tuned constant', constants, "prose.', max: 40", "other prose.', max: 63"],
+  ['a new key of a table without literals', table.replace("'a'", 'string'), 'id:', 'ca: string, id:'],
   ['a name added to a list', constants, "'a', ", "'c', 'a', "],
 ];
 
