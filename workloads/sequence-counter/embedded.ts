@@ -21,6 +21,7 @@ import { openPostgresLedger, unusableDatabase } from './ledger/postgres-ledger.t
 import type { NumberSource, SourceTelemetry } from './number-source.ts';
 import { parseCounters } from './standalone/counter-names.ts';
 import { DataFolder } from './standalone/data-folder.ts';
+import { DatabaseLocation } from './standalone/database-location.ts';
 import { withAdvanceHint } from './standalone/guarded-allocator.ts';
 import { GuardedLedger } from './standalone/guarded-ledger.ts';
 import { checkManifest, type Manifest } from './standalone/manifest.ts';
@@ -114,9 +115,11 @@ async function openLedger(
 ): Promise<GuardedLedger> {
   const copy = openStateDirectory(stateDir, process.env, log);
   if ('folder' in store) return openInFolder(store, counters, copy, log);
-  const opened = await openPostgresLedger({ ...store, counters, log });
+  const database = new DatabaseLocation(store, copy);
+  const opened = await openPostgresLedger({ ...store, counters, log, beforeCreate: () => database.rejectIfUsed() });
   const ledger = new GuardedLedger({ store: opened, copy, log, newNonce: randomUUID });
-  await firstRead(ledger);
+  const { id } = await firstRead(ledger);
+  database.remember(id);
   return ledger;
 }
 
@@ -127,11 +130,14 @@ async function openInFolder(
   log: Logger,
 ): Promise<GuardedLedger> {
   const dataFolder = new DataFolder(folder, copy);
-  if (isNew && hasFileLedger(folder))
-    log.warn(`${folder} already has a ledger, which is used. Omit --new-ledger, so that its deletion is detected.`);
-  if (!isNew) dataFolder.rejectIfMissing();
+  if (!isNew) dataFolder.saveLeftoverFlag(false);
+  const isFlagLeftover = isNew && hasFileLedger(folder);
+  if (isFlagLeftover) log.warn(`${folder} already has a ledger, which is used. Omit --new-ledger.`);
+  const mayStartOver = isNew && !dataFolder.hasLeftoverFlag();
+  if (!mayStartOver) dataFolder.rejectIfMissing();
   const store = openFileLedger(folder, counters);
-  if (!isNew) dataFolder.rejectIfReplaced(await firstRead(store));
+  if (!mayStartOver) dataFolder.rejectIfReplaced(await firstRead(store));
+  if (isFlagLeftover) dataFolder.saveLeftoverFlag(true);
   const ledger = new GuardedLedger({ store, copy, log, newNonce: randomUUID, pollMs: FILE_POLL_MS });
   const { id } = await firstRead(ledger);
   dataFolder.remember(id);

@@ -118,6 +118,8 @@ export interface PostgresLedgerOptions {
   readonly isNew: boolean;
   /** The content of a new ledger. By default, every counter is at its start. */
   readonly initial?: LedgerRecord;
+  /** Called before a missing ledger is created. It can throw a CodedError to prevent that. */
+  readonly beforeCreate?: () => void;
   readonly log?: Logger;
 }
 
@@ -130,8 +132,11 @@ export async function openPostgresLedger(options: PostgresLedgerOptions): Promis
   const store = createPostgresStore({ url: async () => url, table: STANDALONE_TABLE, name, log });
   const { signal } = new AbortController();
   try {
+    if ((await store.read(signal)) === undefined) {
+      if (!isNew) throw missingLedgerError(name);
+      options.beforeCreate?.();
+    }
     if (isNew) await store.make(initial, signal);
-    else if ((await store.read(signal)) === undefined) throw missingLedgerError(name);
   } catch (error) {
     await store.close();
     if (error instanceof CodedError) throw error;

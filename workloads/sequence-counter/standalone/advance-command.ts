@@ -11,6 +11,7 @@ import { LedgerConflict, type LedgerStore, readExisting } from '../ledger/ledger
 import { openPostgresLedger, unusableDatabase } from '../ledger/postgres-ledger.ts';
 import { parseCounters, parseTargets } from './counter-names.ts';
 import { DataFolder } from './data-folder.ts';
+import { DatabaseLocation } from './database-location.ts';
 import type { Manifest } from './manifest.ts';
 import { advance, furthest, type Numbers, noProgress, type Progress, progressOf } from './safety-stop.ts';
 import { type MarkCopy, openStateDirectory } from './state-directory.ts';
@@ -39,9 +40,9 @@ export async function runAdvance(options: AdvanceOptions): Promise<void> {
     throw new CodedError(counterErrors.ledgerUnreadable, message);
   }
   const copy = openStateDirectory(options.stateDir, process.env, log);
-  const dataFolder = 'folder' in store ? new DataFolder(store.folder, copy) : undefined;
+  const location = 'folder' in store ? new DataFolder(store.folder, copy) : new DatabaseLocation(store, copy);
   const isCreated = 'folder' in store ? !hasFileLedger(store.folder) : newLedger;
-  const earlier = { epoch: 0n, highs: dataFolder?.earlierMarks() ?? new Map() };
+  const earlier = { epoch: 0n, highs: location.earlierMarks() };
   // A new ledger is created with the target numbers already applied, so that no running process can read it with the
   // counters at their start values.
   const initial = advance(emptyRecord(counters, 0), isCreated ? earlier : noProgress, targets, randomUUID());
@@ -53,7 +54,7 @@ export async function runAdvance(options: AdvanceOptions): Promise<void> {
     if (!isCreated) await advanceLedger(ledger, copy, earlier, targets);
     const { id, record } = await readExisting(ledger);
     copy.save(id, progressOf(record).highs);
-    dataFolder?.remember(id);
+    location.remember(id);
   } catch (error) {
     throw error instanceof CodedError ? error : unusableDatabase(error as Error);
   } finally {

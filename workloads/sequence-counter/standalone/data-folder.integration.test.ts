@@ -97,6 +97,21 @@ describe('a start', () => {
     expect(await tryStart(machine, data)).toEqual(MISSING);
   });
 
+  test('with a --new-ledger that was left in place refuses a deleted ledger, until the flag was removed once', async () => {
+    const { machine, data, counter } = await startCounter();
+    await counter.end('SIGKILL');
+    const service = ['--data', data, '--new-ledger'];
+    await (await machine.start(...service)).end('SIGKILL');
+    rmSync(data, { recursive: true });
+    for (let restart = 0; restart < 2; restart++) {
+      await expect(machine.start(...service)).rejects.toThrow(
+        /^SLUICE_LEDGER_REGRESSED: .* is missing.*Remove the flag/,
+      );
+    }
+    await expect(machine.start('--data', data)).rejects.toThrow('start once with --new-ledger');
+    expect(await (await machine.start(...service)).next()).toBe('1');
+  });
+
   test('refuses a different ledger that is behind, until it is advanced', async () => {
     const { machine, data, counter } = await startCounter();
     await counter.end('SIGKILL');

@@ -33,6 +33,18 @@ export class DataFolder {
     return highestMarks(...this.ledgerIds.filter((id) => id !== exceptId).map((id) => this.state.load(id)));
   }
 
+  /**
+   * Whether the last start had `--new-ledger` although the ledger existed. The flag is then part of a service definition,
+   * and is no request to start over.
+   */
+  hasLeftoverFlag(): boolean {
+    return this.paths.some((path) => this.state.hasLeftoverFlag(path));
+  }
+
+  saveLeftoverFlag(isLeftover: boolean): void {
+    for (const path of this.paths) this.state.saveLeftoverFlag(path, isLeftover);
+  }
+
   /** Throws SLUICE_LEDGER_REGRESSED if the folder had a ledger and has none now. */
   rejectIfMissing(): void {
     if (this.ledgerIds.length === 0 || hasFileLedger(this.folder)) return;
@@ -50,7 +62,9 @@ export class DataFolder {
     const message = [
       `The ledger that was last used in ${this.folder} ${problem}, so numbers could be repeated.`,
       `Put it back, or run "sluice-counter advance ${targets || '<counter>=<number>'}${advanceFlags}" with the same flags to continue after its numbers.`,
-      'To start over and repeat them, start once with --new-ledger.',
+      this.hasLeftoverFlag()
+        ? '--new-ledger has no effect, because the previous start also had it although the ledger existed. Remove the flag.'
+        : 'To start over and repeat them, start once with --new-ledger.',
     ].join(' ');
     return new CodedError(counterErrors.ledgerRegressed, message);
   }

@@ -90,6 +90,25 @@ describe('PostgreSQL restored from an older dump', () => {
     expect(await machine.run('advance', 'default=5000', ...ledger, '--new-ledger')).toMatchObject({ code: 0 });
     await expect.poll(() => takeMany(running).catch(() => 0)).toBe(5_500);
   });
+
+  test('a lost ledger is not recreated below the marks in the state directory', async () => {
+    const machine = createMachine();
+    const create = [...ledger, '--new-ledger'];
+    const first = await machine.start(...create);
+    const last = await takeMany(first);
+    await first.end('SIGKILL');
+    await expect(machine.start(...create)).rejects.toThrow('already exists');
+    await rowsOf(server, 'DROP TABLE sluice_ledger');
+
+    await expect(machine.start(...create)).rejects.toThrow(/^SLUICE_LEDGER_REGRESSED: .* is missing/);
+    expect(await machine.run('advance', `default=${last - 1}`, ...create)).toEqual({
+      code: 1,
+      output: expect.stringMatching(/^SLUICE_ADVANCE_REJECTED: Counter default cannot move back/),
+    });
+    expect(await (await machine.start(...create, '--ledger-name', 'other')).next()).toBe('1');
+    expect(await machine.run('advance', 'default=900000', ...create)).toMatchObject({ code: 0 });
+    expect(await (await machine.start(...ledger)).next()).toBe('900001');
+  });
 });
 
 describe('a ledger file', () => {

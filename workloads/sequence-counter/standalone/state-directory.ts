@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
-import { accessSync, constants, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { createHash, randomUUID } from 'node:crypto';
+import { accessSync, constants, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { paddedValue } from '@sluice/contract';
@@ -19,15 +19,19 @@ export interface MarkCopy {
   save(ledgerId: string, highs: Numbers): void;
 }
 
-/** The ID of the ledger that was last used in each `--data` folder, by the folder's absolute path. */
-interface FolderIndex {
+/** The ID of the ledger that was last used at each location: the absolute path of a `--data` folder, or a database. */
+interface LocationIndex {
   /** Returns undefined if no ledger was recorded. Throws SLUICE_STATE_UNUSABLE if the record cannot be read. */
-  ledgerAt(folder: string): string | undefined;
-  /** Logs a failure instead of throwing. The caller must hold the lock of the ledger. */
-  saveLedgerAt(folder: string, ledgerId: string): void;
+  ledgerAt(location: string): string | undefined;
+  /** Logs a failure instead of throwing. */
+  saveLedgerAt(location: string, ledgerId: string): void;
+  /** Whether the last start in the folder had `--new-ledger` although the ledger existed. */
+  hasLeftoverFlag(folder: string): boolean;
+  /** Logs a failure instead of throwing. */
+  saveLeftoverFlag(folder: string, isLeftover: boolean): void;
 }
 
-export type StateDirectory = MarkCopy & FolderIndex;
+export type StateDirectory = MarkCopy & LocationIndex;
 
 /** The format version of a state file, stored as SQLite's `user_version`. */
 export const STATE_FORMAT = 1;
@@ -43,6 +47,8 @@ const noCopy: StateDirectory = {
   save: () => undefined,
   ledgerAt: () => undefined,
   saveLedgerAt: () => undefined,
+  hasLeftoverFlag: () => false,
+  saveLeftoverFlag: () => undefined,
 };
 
 /**
@@ -100,31 +106,46 @@ function copyIn(directory: string, log: Logger): MarkCopy {
   };
 }
 
-/** Each folder has a file that is named after the SHA-256 hash of its path, and that contains only the ledger's UUID. */
-function indexIn(directory: string, log: Logger): FolderIndex {
-  const pathOf = (folder: string): string =>
-    join(directory, `${createHash('sha256').update(folder).digest('hex')}.ledger-id`);
+/**
+ * The files of a location are named after its SHA-256 hash. One contains only the ledger's UUID, and an empty one marks
+ * a leftover `--new-ledger`.
+ */
+function indexIn(directory: string, log: Logger): LocationIndex {
+  const pathOf = (location: string, extension: 'ledger-id' | 'new-ledger'): string =>
+    join(directory, `${createHash('sha256').update(location).digest('hex')}.${extension}`);
   return {
-    ledgerAt(folder) {
-      const path = pathOf(folder);
+    ledgerAt(location) {
+      const path = pathOf(location, 'ledger-id');
       if (!existsSync(path)) return undefined;
       try {
         const ledgerId = readFileSync(path, 'utf8').trim();
         if (!/^[\da-f-]{36}$/.test(ledgerId)) throw new Error('it contains no ledger ID');
         return ledgerId;
       } catch (cause) {
-        const message = `Cannot read ${path}: ${(cause as Error).message}. Delete the file if you are sure that the ledger in ${folder} was not deleted or replaced.`;
+        const message = `Cannot read ${path}: ${(cause as Error).message}. Delete the file if you are sure that the ledger in ${location} was not deleted or replaced.`;
         throw new CodedError(counterErrors.stateUnusable, message, { cause });
       }
     },
-    saveLedgerAt(folder, ledgerId) {
-      const path = pathOf(folder);
+    saveLedgerAt(location, ledgerId) {
+      const path = pathOf(location, 'ledger-id');
+      // Processes that share a database can start at the same time.
+      const draft = `${path}.${randomUUID()}.new`;
       try {
-        writeFileSync(`${path}.new`, `${ledgerId}\n`, { flush: true });
-        renameSync(`${path}.new`, path);
+        writeFileSync(draft, `${ledgerId}\n`, { flush: true });
+        renameSync(draft, path);
         syncDirectoryBlocking(directory);
       } catch (error) {
-        log.warn({ err: error }, `Cannot write ${path}. The deletion of ${folder} may not be detected.`);
+        log.warn({ err: error }, `Cannot write ${path}. The loss of ${location} may not be detected.`);
+      }
+    },
+    hasLeftoverFlag: (folder) => existsSync(pathOf(folder, 'new-ledger')),
+    saveLeftoverFlag(folder, isLeftover) {
+      const path = pathOf(folder, 'new-ledger');
+      try {
+        if (isLeftover) writeFileSync(path, '', { flush: true });
+        else rmSync(path, { force: true });
+      } catch (error) {
+        log.warn({ err: error }, `Cannot update ${path}, which records whether the last start had --new-ledger.`);
       }
     },
   };
