@@ -22,6 +22,7 @@ import type { NumberSource, SourceTelemetry } from './number-source.ts';
 import { parseCounters } from './standalone/counter-names.ts';
 import { DataFolder } from './standalone/data-folder.ts';
 import { DatabaseLocation } from './standalone/database-location.ts';
+import { recordDefinitions } from './standalone/definitions.ts';
 import { withAdvanceHint } from './standalone/guarded-allocator.ts';
 import { GuardedLedger } from './standalone/guarded-ledger.ts';
 import { checkManifest, type Manifest } from './standalone/manifest.ts';
@@ -73,6 +74,7 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<void> {
   await checkPorts(host, [port, adminPort]);
   const certificate = tls && (await openServerCertificate({ ...tls, clock: systemClock, log }));
   const ledger = await openLedger(options, counters, log);
+  await recordDefinitions(ledger, counters, randomUUID).catch(rethrowCoded);
   const location =
     'folder' in store ? `${store.folder}/ledger.sqlite` : `${store.name} in ${withoutPassword(store.url)}`;
   const source = (telemetry: SourceTelemetry): NumberSource =>
@@ -147,12 +149,12 @@ async function openInFolder(
   return ledger;
 }
 
-async function firstRead(ledger: LedgerStore): Promise<LedgerSnapshot> {
-  try {
-    return await readExisting(ledger);
-  } catch (error) {
-    throw error instanceof CodedError ? error : unusableDatabase(error as Error);
-  }
+function firstRead(ledger: LedgerStore): Promise<LedgerSnapshot> {
+  return readExisting(ledger).catch(rethrowCoded);
+}
+
+function rethrowCoded(error: Error): never {
+  throw error instanceof CodedError ? error : unusableDatabase(error);
 }
 
 function withoutPassword(url: string): string {

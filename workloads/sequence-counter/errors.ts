@@ -60,6 +60,11 @@ export const counterErrors = defineErrors({
     status: 400,
     title: 'The advance would move a counter backward or omits a counter',
   },
+  definitionChanged: {
+    code: 'SLUICE_DEFINITION_CHANGED',
+    status: 500,
+    title: 'A change to the cycle or the series of a standalone counter could repeat numbers',
+  },
   stateUnusable: {
     code: 'SLUICE_STATE_UNUSABLE',
     status: 500,

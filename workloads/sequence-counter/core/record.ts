@@ -63,7 +63,14 @@ export interface LedgerRecord {
   readonly retired?: readonly string[];
   /** `Gapless`: the formats of the counters when the table of numbers began to store the text of each number. */
   readonly earlierFormats?: Readonly<Record<string, NumberFormat>>;
+  /** Standalone: the last definition of each cycling counter and family. In a cluster, the API server guards them. */
+  readonly definitions?: readonly Definition[];
 }
+
+/** The settings of a counter that determine which numbers it has issued. Numbers are decimal strings. */
+export type Definition =
+  | { readonly name: string; readonly parts: readonly string[] }
+  | { readonly name: string; readonly cycle: Readonly<Record<'start' | 'step' | 'min' | 'max', string>> };
 
 export const FORMAT_VERSION = 1;
 /** The format version of a closed copy. It prevents releases that do not know about `successor` from using the copy. */

@@ -201,3 +201,12 @@ test('a dump that predates a Void stops the counter, and a family resumes withou
     numbers: ['1', '2', '3', '4'].map((number) => ({ number })),
   });
 });
+
+test('a family does not start with its parts in another order', async () => {
+  const { as, restart } = await startCounter('parts', { counters: [invoices] });
+  expect(await as('acme').next('a', { series: 'acme/2027-01' })).toMatchObject({ value: '1' });
+  const reordered = { ...invoices, series: { parts: invoices.series.parts.toReversed() } };
+  await expect(restart({ counters: [reordered] })).rejects.toThrow(/^SLUICE_DEFINITION_CHANGED: .*parts tenant, month/);
+  await restart({ counters: [invoices] });
+  expect(await as('acme').next('b', { series: 'acme/2027-01' })).toMatchObject({ value: '2' });
+});

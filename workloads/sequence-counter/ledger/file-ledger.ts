@@ -6,7 +6,7 @@ import { paddedValue } from '@sluice/contract';
 import { CodedError, createdDirectories } from '@sluice/kit';
 import { syncDirectoryBlocking } from '@sluice/kit/sync-directory';
 import { trackFile } from '@sluice/kit/track-file';
-import { type CounterConfig, emptyRecord, type LedgerRecord } from '../core/record.ts';
+import { type CounterConfig, type Definition, emptyRecord, type LedgerRecord } from '../core/record.ts';
 import { LedgerRefused } from '../core/regression-check.ts';
 import { parseValue } from '../core/value.ts';
 import { counterErrors } from '../errors.ts';
@@ -43,6 +43,8 @@ const SCHEMA = `
   ) STRICT;
   CREATE TABLE mark (name TEXT PRIMARY KEY, high TEXT NOT NULL, rest TEXT) STRICT;
 `;
+/** Created on first use. Earlier releases ignore this table. */
+const DEFINITION_SCHEMA = 'CREATE TABLE IF NOT EXISTS definition (name TEXT PRIMARY KEY, json TEXT NOT NULL) STRICT';
 
 /**
  * Opens a ledger in a SQLite file, for one process at a time. The file stays locked while the process runs, and the
@@ -160,6 +162,7 @@ function readSnapshot(database: DatabaseSync) {
   const row = database.prepare('SELECT * FROM ledger').get() as unknown as LedgerRow | undefined;
   if (row === undefined) return undefined;
   const marks = database.prepare('SELECT * FROM mark').all() as unknown as MarkRow[];
+  const definitions = readDefinitions(database);
   const record: LedgerRecord = {
     formatVersion: row.format_version,
     epoch: parseValue(row.epoch),
@@ -172,8 +175,24 @@ function readSnapshot(database: DatabaseSync) {
         { high: parseValue(high), ...(rest !== null && { rest: parseValue(rest) }) },
       ]),
     ),
+    ...(definitions !== undefined && { definitions }),
   };
   return { record, version: String(row.version), id: row.id };
+}
+
+function readDefinitions(database: DatabaseSync): Definition[] | undefined {
+  if (database.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'definition'").get() === undefined) return undefined;
+  const rows = database.prepare('SELECT json FROM definition').all();
+  return rows.map(({ json }) => JSON.parse(String(json)) as Definition);
+}
+
+function saveDefinitions(database: DatabaseSync, { definitions }: LedgerRecord): void {
+  if (definitions === undefined) return;
+  database.exec(DEFINITION_SCHEMA);
+  const save = database.prepare(
+    'INSERT INTO definition VALUES (?, ?) ON CONFLICT DO UPDATE SET json = excluded.json WHERE json <> excluded.json',
+  );
+  for (const definition of definitions) save.run(definition.name, JSON.stringify(definition));
 }
 
 function writeRecord(database: DatabaseSync, record: LedgerRecord, version: number, id: string): string {
@@ -188,6 +207,7 @@ function writeRecord(database: DatabaseSync, record: LedgerRecord, version: numb
       .run(formatVersion, paddedValue(epoch), holder, leaseMs, nonce, version, id);
     if (changes !== 1) throw new LedgerConflict(`the ledger is no longer at version ${version}`);
     saveMarks(database, record);
+    saveDefinitions(database, record);
     database.exec('COMMIT');
   } catch (error) {
     if (database.isTransaction) database.exec('ROLLBACK');

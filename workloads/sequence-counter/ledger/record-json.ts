@@ -1,5 +1,5 @@
 import { paddedValue } from '@sluice/contract';
-import type { HolderEndpoint, LedgerRecord } from '../core/record.ts';
+import type { Definition, HolderEndpoint, LedgerRecord } from '../core/record.ts';
 import { parseValue } from '../core/value.ts';
 
 /**
@@ -15,6 +15,7 @@ interface Document {
   readonly endpoint?: HolderEndpoint;
   readonly moves?: number;
   readonly successor?: string;
+  readonly definitions?: readonly Definition[];
 }
 
 export function recordText({ epoch, marks, ...others }: LedgerRecord): string {

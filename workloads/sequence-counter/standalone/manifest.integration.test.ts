@@ -74,3 +74,16 @@ test('a counter with max 100 continues with 2 after SIGTERM, and loses only a sm
   writeFileSync(join(home, 'c.yaml'), 'spec: { counters: [{ name: a, max: 200 }] }');
   expect(await (await start(...args)).next()).toBe('101');
 });
+
+test('a counter that has wrapped around does not start with a range that would repeat its numbers', async () => {
+  const { home, start } = createMachine();
+  const startWith = (max: number) => {
+    writeFileSync(join(home, 'c.yaml'), `spec: { counters: [{ name: a, max: ${max}, cycle: true }] }`);
+    return start('--manifest', join(home, 'c.yaml'), '--data', join(home, 'data'));
+  };
+  const first = await startWith(3);
+  expect(await take(first, 'k', { count: 5 })).toMatchObject({ values: ['1', '2', '3', '1', '2'] });
+  await first.end('SIGTERM');
+  await expect(startWith(4)).rejects.toThrow(/^SLUICE_DEFINITION_CHANGED: Counter a has cycled with .* max 3/);
+  expect(await (await startWith(3)).next()).toBe('3');
+});

@@ -1,0 +1,85 @@
+import { isDeepStrictEqual } from 'node:util';
+import { CodedError } from '@sluice/kit';
+import { inCycle } from '../core/cycle.ts';
+import { alignedMark, type CounterConfig, type Definition, FORMAT_VERSION, type LedgerRecord } from '../core/record.ts';
+import { counterErrors } from '../errors.ts';
+import { LedgerConflict, type LedgerStore, readExisting } from '../ledger/ledger.ts';
+
+// No API server compares the manifest of a standalone counter with its previous version, so the ledger records it.
+
+/** Records the definitions of `counters`. Rejects with SLUICE_DEFINITION_CHANGED if a change could repeat numbers. */
+export async function recordDefinitions(
+  ledger: LedgerStore,
+  counters: readonly CounterConfig[],
+  newNonce: () => string,
+): Promise<void> {
+  const snapshot = await readExisting(ledger);
+  const { record } = snapshot;
+  const definitions = updatedDefinitions(record, counters);
+  // A stopped ledger accepts no change but an advance.
+  if (record.formatVersion !== FORMAT_VERSION || isDeepStrictEqual(definitions, record.definitions ?? [])) return;
+  try {
+    await ledger.write({ ...record, definitions, nonce: newNonce() }, snapshot, new AbortController().signal);
+  } catch (error) {
+    if (!(error instanceof LedgerConflict)) throw error;
+    await recordDefinitions(ledger, counters, newNonce);
+  }
+}
+
+/**
+ * Returns the definitions to record. Those of removed counters are kept, because they can be added again. Throws
+ * SLUICE_DEFINITION_CHANGED if a change could repeat numbers. This is a pure function.
+ */
+export function updatedDefinitions(record: LedgerRecord, counters: readonly CounterConfig[]): Definition[] {
+  const definitions = new Map(record.definitions?.map((definition) => [definition.name, definition]));
+  for (const counter of counters) {
+    const earlier = definitions.get(counter.name);
+    const problem = earlier && changeProblem(record, earlier, counter);
+    if (problem !== undefined) {
+      const message = `Counter ${counter.name} ${problem}. Restore those settings with --manifest, or give the counter another name and format.`;
+      throw new CodedError(counterErrors.definitionChanged, message);
+    }
+    const current = definitionOf(counter);
+    if (current !== undefined) definitions.set(counter.name, current);
+  }
+  return [...definitions.values()];
+}
+
+function definitionOf({ name, start, step, cycle, series }: CounterConfig): Definition | undefined {
+  if (series !== undefined) return { name, parts: series.parts.map((part) => part.name) };
+  if (cycle === undefined) return undefined;
+  return { name, cycle: { start: String(start), step: String(step), min: String(cycle.min), max: String(cycle.max) } };
+}
+
+function changeProblem(record: LedgerRecord, earlier: Definition, counter: CounterConfig): string | undefined {
+  if ('parts' in earlier) {
+    if (keepsSeriesNames(earlier.parts, counter)) return undefined;
+    return `had the series parts ${earlier.parts.join(', ')}, and its series would start again under other names`;
+  }
+  const { start, step, min, max } = earlier.cycle;
+  const cycle = { min: BigInt(min), max: BigInt(max) };
+  const before = { name: counter.name, start: BigInt(start), step: BigInt(step), cycle };
+  if (!movesBack(record, before, counter)) return undefined;
+  return `has cycled with start ${start}, step ${step}, min ${min} and max ${max}, and the new settings would repeat numbers within a cycle`;
+}
+
+/** A series is stored under the values of its parts, so a part can be renamed, but not added, removed or moved. */
+function keepsSeriesNames(earlier: readonly string[], { series }: CounterConfig): boolean {
+  if (series?.parts.length !== earlier.length) return false;
+  return series.parts.every(({ name }, index) => name === earlier[index] || !earlier.includes(name));
+}
+
+/** Whether the next number comes earlier with the settings `after`, in the order of cycles and then of values. */
+function movesBack(record: LedgerRecord, before: CounterConfig, after: CounterConfig): boolean {
+  // Without a cycle, clients receive the ledger's own numbers, which exceed every value that they have received.
+  if (after.cycle === undefined) return false;
+  const from = inCycle(nextNumber(record, before), before);
+  if (from.cycle === 0n) return false;
+  const to = inCycle(nextNumber(record, after), after);
+  return to.cycle < from.cycle || (to.cycle === from.cycle && to.value < from.value);
+}
+
+function nextNumber(record: LedgerRecord, counter: CounterConfig): bigint {
+  const { high, rest = high } = alignedMark(record, counter);
+  return rest;
+}
