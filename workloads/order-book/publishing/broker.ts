@@ -32,7 +32,7 @@ export interface BrokerSession {
   readonly end: StreamEnd;
   /** Whether a transaction after `end` is still completing, which the broker may have acknowledged already. */
   readonly isCommitting?: boolean;
-  /** Names the settings with which the broker can lose acknowledged messages. Only Kafka's are checked. */
+  /** Names the settings with which the broker can lose acknowledged messages. JetStream's are not checked. */
   readonly risk?: string | undefined;
   /** Resolves when the connection is lost, or the stream no longer matches the session. */
   readonly lost: Promise<void>;

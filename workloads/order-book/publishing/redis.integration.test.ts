@@ -27,6 +27,24 @@ describe.each(['trades', 'account events'] as const)('%s', (content) => {
     expect(await readMessages(url, 'stream')).toMatchObject([eleventh]);
   });
 
+  test('a policy that can evict the stream is reported, and publishing needs no permission for INFO', async () => {
+    const { startBook, send } = await setUp(1);
+    const reportedRisk = async (): Promise<unknown> => {
+      const book = await startBook({ trades: 1 });
+      await expect.poll(() => book.codes).toEqual(['ok']);
+      await book.abandon();
+      return book.states.find((state) => state.state === 'publishing')?.risk;
+    };
+    await send('CONFIG', 'SET', 'maxmemory-policy', 'allkeys-lru');
+    expect(await reportedRisk()).toBeUndefined();
+    await send('CONFIG', 'SET', 'maxmemory', '1gb');
+    expect(await reportedRisk()).toContain('maxmemory-policy allkeys-lru instead of noeviction');
+    await send('CONFIG', 'SET', 'maxmemory-policy', 'volatile-lru');
+    expect(await reportedRisk()).toBeUndefined();
+    await send('ACL', 'SETUSER', 'default', '-info');
+    expect(await reportedRisk()).toBeUndefined();
+  });
+
   test('publishing stops at maxmemory, and resumes with a lower stream size', async () => {
     const { startBook, send } = await setUp(25_000);
     await send('CONFIG', 'SET', 'maxmemory', '3mb');

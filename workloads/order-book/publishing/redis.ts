@@ -1,5 +1,5 @@
 import { createClient } from '@redis/client';
-import { clientTlsOptions } from '@sluice/kit';
+import { clientTlsOptions, redisEvictionPolicy } from '@sluice/kit';
 import {
   BROKER_TIMEOUT_MS,
   type BrokerAccess,
@@ -112,8 +112,10 @@ async function openStream(
     return send(['EVAL', REQUIRE_LAST_ID + script, '1', subject, ...parameters]);
   };
   const enqueue = createAppendQueue();
+  const policy = await redisEvictionPolicy(send);
   return {
     end: info === undefined ? 0 : endOf(info, options),
+    risk: policy && `Redis has maxmemory-policy ${policy} instead of noeviction, and may evict the stream ${subject}.`,
     lost: untilChanged(closed, async () => (await run('return 1', lastId)) === 1),
     limit: () => NO_LIMIT,
     // At `maxmemory`, an append fails before it trims. It must not trim first, because Redis lets a script that has

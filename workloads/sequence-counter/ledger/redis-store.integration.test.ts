@@ -6,9 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { createAuthority, issueCertificate } from '../../../test-harness/servers/certificate-authority.ts';
-import { startMutualTlsRedis } from '../../../test-harness/servers/redis.ts';
+import { startMutualTlsRedis, startRedis } from '../../../test-harness/servers/redis.ts';
 import { startSniRouter } from '../../../test-harness/servers/sni-router.ts';
 import { CLOSED_FORMAT, type LedgerRecord } from '../core/record.ts';
+import { recordingLog } from '../testing/recording-log.ts';
 import { redisReply } from '../testing/replicated-server.ts';
 import { openStore } from './stores.ts';
 
@@ -94,4 +95,18 @@ test('a rotated client certificate is used without a restart', async () => {
   const { cert, key } = issueCertificate(folder, 'next-counter', nextAuthority);
   update({ 'tls.crt': cert, 'tls.key': key });
   expect((await store.read(never))?.record).toEqual(record);
+});
+
+test('a policy that can evict the ledger causes one warning', async () => {
+  const cache = await startRedis(['--maxmemory', '1gb', '--maxmemory-policy', 'allkeys-lfu']);
+  onTestFinished(cache.stop);
+  const secret = mkdtempSync(join(folder, 'secret-'));
+  writeFileSync(join(secret, 'url'), cache.url);
+  const [log, lines] = recordingLog();
+  for (const ledger of ['first', 'second']) {
+    const store = openStore({ type: 'Redis', place: 'Redis secret', folder: secret, ledger }, { log });
+    onTestFinished(() => store.close());
+    await store.make(record, never);
+  }
+  expect(lines).toEqual([expect.stringContaining('maxmemory-policy allkeys-lfu')]);
 });

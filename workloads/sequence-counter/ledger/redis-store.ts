@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { createClient } from '@redis/client';
-import { clientCertificateProblem, clientTlsOptions } from '@sluice/kit';
+import { clientCertificateProblem, clientTlsOptions, redisEvictionPolicy } from '@sluice/kit';
+import type { Logger } from '@sluice/runtime/telemetry';
 import { type ExternalLedgerStore, LedgerConflict } from './ledger.ts';
 import { recordFrom, recordText } from './record-json.ts';
 import { Sessions } from './sessions.ts';
@@ -13,7 +14,12 @@ export interface RedisStoreOptions {
   /** Client certificate and its private key (PEM), for a server that requires mutual TLS. Read for each new connection. */
   readonly clientCertificate?: () => Promise<{ readonly cert?: string; readonly key?: string }>;
   readonly name: string;
+  /** Receives a warning if the server can evict the ledger. */
+  readonly log?: Logger | undefined;
 }
+
+/** A process opens many short-lived stores and connections, but checks the eviction policy only once. */
+const checkedLogs = new WeakSet<Logger>();
 
 const TIMEOUT_MS = 5_000;
 /**
@@ -103,7 +109,18 @@ async function connect(address: string, options: RedisStoreOptions) {
     if (hint === undefined) throw error;
     throw new Error(`${(error as Error).message.trim()}; ${hint}`, { cause: error });
   }
+  void warnOfEviction((words) => client.sendCommand(words), options);
   return client;
+}
+
+async function warnOfEviction(send: (words: string[]) => Promise<unknown>, { log }: RedisStoreOptions): Promise<void> {
+  if (log === undefined || checkedLogs.has(log)) return;
+  checkedLogs.add(log);
+  const policy = await redisEvictionPolicy(send);
+  if (policy === undefined) return;
+  log.warn(
+    `Redis has maxmemory-policy ${policy} and may evict the ledger. The counter would then stop, and a recreated one could repeat numbers. Set the policy to noeviction.`,
+  );
 }
 
 /**

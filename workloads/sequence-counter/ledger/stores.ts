@@ -27,7 +27,13 @@ export function openStore(
     case 'Postgres':
       return createPostgresStore({ url, table, name, log: reporting.log });
     case 'Redis':
-      return createRedisStore({ url, ca: () => file('ca.crt'), clientCertificate: certificates, name });
+      return createRedisStore({
+        url,
+        ca: () => file('ca.crt'),
+        clientCertificate: certificates,
+        name,
+        log: reporting.log,
+      });
     case 'Etcd':
       return createEtcdStore({ url, name, certificates, ...reporting });
   }
