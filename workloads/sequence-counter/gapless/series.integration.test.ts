@@ -62,7 +62,12 @@ async function startCounter(name: string, spec: object) {
     await running.end('SIGTERM');
     running = await launch(next);
   };
-  return { as, restart, advance: (...targets: string[]) => run('advance', ...targets, ...args) };
+  return {
+    as,
+    restart,
+    output: () => running.output(),
+    advance: (...targets: string[]) => run('advance', ...targets, ...args),
+  };
 }
 
 const forbidden = { code: 'SLUICE_FORBIDDEN' };
@@ -209,4 +214,10 @@ test('a family does not start with its parts in another order', async () => {
   await expect(restart({ counters: [reordered] })).rejects.toThrow(/^SLUICE_DEFINITION_CHANGED: .*parts tenant, month/);
   await restart({ counters: [invoices] });
   expect(await as('acme').next('b', { series: 'acme/2027-01' })).toMatchObject({ value: '2' });
+});
+
+test('a format that omits a part causes a warning at startup', async () => {
+  const receipts = { ...invoices, name: 'receipts', format: { prefix: 'R-{month}-' } };
+  const { output } = await startCounter('formats', { counters: [invoices, receipts, tickets] });
+  await expect.poll(() => output().match(/counter \S+ omits [^,]+/g)).toEqual(['counter receipts omits {tenant}']);
 });
