@@ -97,8 +97,12 @@ describe('the allocator under faults, in virtual time', () => {
 
   it('Unique: a replica does not reserve the numbers of a write that a failover lost', () => {
     for (let seed = 0; seed < 50; seed++) {
-      const faults: Fault[] = [{ at: 100 + 97 * seed, kind: 'failover', process: 0, ms: seed }];
-      expect(findViolation(simulate({ core, ordering: 'Unique', seed, faults }), 'Unique')).toBeUndefined();
+      // The replicas reserve their first blocks together. A failover at that time grants one block to two of them
+      // before either has claimed it, so only the comparison of the claims prevents duplicates.
+      for (const at of [5 + seed / 2, 100 + 97 * seed]) {
+        const faults: Fault[] = [{ at, kind: 'failover', process: 0, ms: seed }];
+        expect(findViolation(simulate({ core, ordering: 'Unique', seed, faults }), 'Unique')).toBeUndefined();
+      }
     }
   });
 
