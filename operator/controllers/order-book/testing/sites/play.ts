@@ -73,7 +73,7 @@ async function untilSteady(world: World, seconds: number): Promise<void> {
   let last = { text: '', sinceMs: 0 };
   await world.until(() => {
     // A message that gives the time of the last backup changes with each one.
-    const text = statusText(world).replaceAll(/last backed up at \S+/g, '');
+    const text = statusText(world).replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, '');
     if (text !== last.text) last = { text, sinceMs: world.clock.monotonic() };
     return world.clock.monotonic() - last.sinceMs >= 1_000 * seconds;
   }, PATIENCE_S);
