@@ -63,7 +63,7 @@ export function preflight(operation: BookOperation, input: PreflightInput): Pref
   const unready = `${readyReplicas} of ${replicas} members are ready. ${podProblem}`.trim();
   checks.push(awaited('All members are ready', readyReplicas < replicas ? unready : undefined));
   // The backups of a fenced order book are closed, and it has no trading left to protect.
-  if (state === 'Fenced') return checks;
+  if (state === 'Fenced' || (state === 'HistoryLost' && operation === 'restore')) return checks;
   checks.push(awaited('The backups are current', messageUnlessTrue('BackedUp')));
   if (publish !== undefined) checks.push(awaited('The broker accepts trades', messageUnlessTrue('Published')));
   return checks;

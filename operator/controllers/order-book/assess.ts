@@ -16,6 +16,7 @@ import { channelRejection } from '../framework/release-channel.ts';
 import { imageFor } from '../framework/stateful-kind.ts';
 import { scheduleRejection } from './backup/backup-pod.ts';
 import { backupSummary } from './backup/backup-status.ts';
+import { lostHistory } from './backup/ownership.ts';
 import { assessRecovery, hasRecoverContainer } from './backup/recovery.ts';
 import { assessStandby, fenced } from './backup/standby.ts';
 import { targetChangeRejection } from './backup/target-change.ts';
@@ -118,12 +119,13 @@ function firstFailedCheck(
   observed: Effective,
   { rejection, fence, data, throttled }: Pick<Facts, 'rejection' | 'fence' | 'data' | 'throttled'>,
 ): PreflightCheck | undefined {
-  const isUndo = operation === 'restore' && fence?.reason === 'FenceMissing';
+  const doubt = fence?.reason === 'FenceMissing' ? fence : lostHistory(observed);
+  const isUndo = operation === 'restore' && doubt !== undefined;
   // A request from before the fence expired must not undo the promotion.
   if (isUndo && bookRequests.read(observed.book).restore?.force !== true)
-    return { name: 'The undo of the promotion is confirmed', problem: fence.message, needsUser: true };
+    return { name: 'The undo of the promotion is confirmed', problem: doubt.message, needsUser: true };
   // A demotion and an undo are the ways out of a fence, and then the state of the data decides what can be checked.
-  const stop = operation === 'demote' || isUndo ? (data.stop ?? fence) : (fence ?? data.stop);
+  const stop = operation === 'demote' || isUndo ? (data.stop ?? fence ?? doubt) : (fence ?? data.stop);
   const ready: ConditionInput | undefined = stop && { type: 'Ready', status: 'False', ...stop };
   const conditions = [accepted(rejection), volumeSized(observed), ready, throttled.published]
     .concat(backupSummary(observed, false).conditions)

@@ -1,8 +1,9 @@
 import { posix } from 'node:path';
-import { objectStoreUrl } from '@sluice/api';
+import { type OrderBook, objectStoreUrl } from '@sluice/api';
 import { backupReport, bookRequests, type HistoryChoice, memberReport, type OwnershipConflict } from '@sluice/contract';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { Explanation } from '../lifecycle/explanation.ts';
+import { readReport } from '../members/members.ts';
 import type { EffectiveBook, Observed } from '../observed.ts';
 
 // The backup pod decides whether an order book may start; see workloads/order-book/backup/ownership. The operator reports
@@ -43,6 +44,11 @@ export function takesOver(book: EffectiveBook): boolean {
   );
 }
 
+export function lostHistory(observed: Observed): Explanation | undefined {
+  const conflict = conflictOf(observed);
+  return conflict?.type === 'HistoryLost' ? explainConflict(observed, conflict) : undefined;
+}
+
 export function explainConflict(observed: Observed, conflict: OwnershipConflict): Explanation {
   const { type, folder, lastTime } = conflict;
   const { name, namespace } = observed.book.metadata;
@@ -50,7 +56,8 @@ export function explainConflict(observed: Observed, conflict: OwnershipConflict)
   const command = (action: HistoryChoice['action']): string =>
     `kubectl -n ${namespace} annotate ob ${name} --overwrite ${key}=${action}/${posix.basename(folder)}`;
   if (type === 'HistoryLost') {
-    const message = `The order book rejects commands, because a standby has followed ${folder}, and the backup target no longer has that history or its ownership record. Check that spec.backup.target is unchanged. If the standby was promoted, delete this order book and its PersistentVolumeClaims, and recreate it as a standby. If it was not, delete the standby and run: ${command('new')}`;
+    const undo = undoCommand(observed.book, readReport(observed.lease)?.sequence ?? '<last command>');
+    const message = `The order book rejects commands, because a standby has followed ${folder}, and the backup target no longer has that history or its ownership record. Check that spec.backup.target is unchanged. If the standby was promoted, delete this order book and its PersistentVolumeClaims, and recreate it as a standby. If it was not, delete the standby and run: ${command('new')}\nTo undo the promotion of an order book that no longer exists, run: ${undo}`;
     return { reason: type, message: truncateMessage(message) };
   }
   const offers = {
@@ -66,6 +73,10 @@ export function explainConflict(observed: Observed, conflict: OwnershipConflict)
   );
   if (others.length > 0) choices.push(`You can also name an unrelated history: ${others.join(', ')}`);
   return { reason: type, message: truncateMessage([found, ...choices].join('\n')) };
+}
+
+export function undoCommand({ metadata: { name, namespace } }: OrderBook, sequence: string): string {
+  return `kubectl sluice backup restore ${name} -n ${namespace} --in-place --to-sequence ${sequence} --force`;
 }
 
 function actionsFor({ book }: Observed, { type, lastTime }: OwnershipConflict): HistoryChoice['action'][] {

@@ -133,12 +133,16 @@ function volumeInUse({ metadata, spec }: OrderBook, claims: readonly PersistentV
   return { reason: 'VolumeInUse', message };
 }
 
-/** Adds the remedy to a message that reports a history without snapshots. Returns any other message unchanged. */
-export function withMissingBackupsRemedy(message: string): string {
+/**
+ * Adds the remedy to a message that reports a history without snapshots. Returns any other message unchanged.
+ * `isTargetFixed` is set during a restore in place, which rejects every change of the backup target.
+ */
+export function withMissingBackupsRemedy(message: string, isTargetFixed = false): string {
   if (!message.includes(`${backupErrors.none}: There is no snapshot`)) return message;
   const remedy =
-    'If the backup target was changed, set it back. If the backups are lost, only an empty order book can start: delete this one and its PersistentVolumeClaims, and create it without spec.bootstrap.';
-  return truncateMessage(`${message} ${remedy}`);
+    'If the backups are lost, only an empty order book can start: delete this one and its PersistentVolumeClaims, and create it without spec.bootstrap.';
+  const correction = isTargetFixed ? '' : 'If the backup target was changed, set it back. ';
+  return truncateMessage(`${message} ${correction}${remedy}`);
 }
 
 function noTarget({ book, source }: Effective): Rejection | undefined {

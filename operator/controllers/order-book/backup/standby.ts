@@ -14,7 +14,7 @@ import type { Explanation } from '../lifecycle/explanation.ts';
 import { readReport } from '../members/members.ts';
 import type { Effective, Observed } from '../observed.ts';
 import { dataShapeOf } from '../trading/data-shape.ts';
-import { conflictOf, explainConflict, takesOver } from './ownership.ts';
+import { conflictOf, explainConflict, takesOver, undoCommand } from './ownership.ts';
 import { type Recovery, type Restored, recoveryId, restoredIn, withMissingBackupsRemedy } from './recovery.ts';
 
 // A standby is a restore whose init container keeps following the backups until it is promoted. That container writes the
@@ -127,12 +127,11 @@ export function fenced({ book, lease, members, backup }: Observed, lackData: boo
   return { reason: 'Fenced', message: truncateMessage(message) };
 }
 
-function fenceMissing({ metadata: { name, namespace } }: OrderBook, location: string, sequence: string): Explanation {
-  const restore = `kubectl sluice backup restore ${name} -n ${namespace} --in-place --to-sequence ${sequence} --force`;
+function fenceMissing(book: OrderBook, location: string, sequence: string): Explanation {
   const remedy =
     sequence === '0'
       ? 'It has no commands that a restore in place could return to. Delete it and its PersistentVolumeClaims, and apply its manifest again to choose a history.'
-      : `If the promoted order book still exists, delete this one and its PersistentVolumeClaims, and recreate it as a standby. To undo the promotion and give up its orders, run: ${restore}`;
+      : `If the promoted order book still exists, delete this one and its PersistentVolumeClaims, and recreate it as a standby. To undo the promotion and give up its orders, run: ${undoCommand(book, sequence)}`;
   const message = `The order book rejects all commands, because it was fenced in ${location}. The backup target no longer shows that fence. ${remedy}`;
   return { reason: 'FenceMissing', message: truncateMessage(message) };
 }

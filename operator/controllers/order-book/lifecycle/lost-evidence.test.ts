@@ -415,3 +415,32 @@ test('a demoted book that loses its volume and its history at once does not forg
   await act(east, 'lose a volume');
   await reaches(east, 'HistoryLost');
 });
+
+test('a standby that enrolls in a lost history does not hide a promotion, which can be undone', options, async () => {
+  const { user, world, east, west, act, reaches, until, serves, wait, createStandby } = await startSites();
+  await createStandby();
+  await act(east, 'demote');
+  await reaches(east, 'Demoted');
+  east.startOutage('target', 600_000);
+  await act(west, 'promote');
+  await until(() => world.record.isServing(west));
+  await act(west, 'rebuild the cluster');
+  world.target.erase(world.target.names());
+  east.endOutages();
+  await user.annotate(east, { [transitionKeys.demote]: null });
+  await until(() => west.condition('Ready')?.reason === 'StandbyUnconfirmed', 500);
+  await wait(30);
+  await reaches(east, 'HistoryLost');
+  await followRemedy(user, east);
+  await serves(east);
+  expect(Number(east.book?.status?.sequence)).toBeGreaterThan(20e9);
+});
+
+test('a restore in place whose backups expire does not advise a change of the target', options, async () => {
+  const { east, act, until, reaches } = await startSites({ operatorDelayMs: 2_000 });
+  await act(east, 'restore in place', 1);
+  await until(() => east.book?.status?.phase === 'DeletingVolumes');
+  await act(east, 'expire old objects');
+  await reaches(east, 'MemberFails');
+  expect(east.condition('Ready')?.message).toContain('nothing can be restored. If the backups are lost');
+});

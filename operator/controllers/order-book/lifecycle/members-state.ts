@@ -1,5 +1,5 @@
 import { truncateMessage } from '../../sanitize-text.ts';
-import { conflictOf, explainConflict } from '../backup/ownership.ts';
+import { lostHistory } from '../backup/ownership.ts';
 import { isRecovering, withMissingBackupsRemedy } from '../backup/recovery.ts';
 import { isServing, podFailureOf } from '../members/members.ts';
 import type { Facts } from '../model.ts';
@@ -10,18 +10,19 @@ import type { Explanation } from './explanation.ts';
 // What the pods and the leader's report say about an order book that no request or safety stop affects.
 
 /** Returns why a pod cannot run. A standby's pod is never ready, so an earlier exit of its running init container does not count. */
-export function podProblem({ pods, podRejection }: Observed, isStandby = false): Explanation | undefined {
+export function podProblem({ book, pods, podRejection }: Observed, isStandby = false): Explanation | undefined {
   if (podRejection !== undefined) return { reason: 'PodRejected', message: podRejection };
   const starting = isStandby ? pods.filter((pod) => !isRecovering(pod)) : pods;
   const failure = starting.map(podFailureOf).find((one) => one !== undefined);
-  return failure && { ...failure, message: withMissingBackupsRemedy(failure.message) };
+  const isTargetFixed = book.status?.transition?.type === 'Restore';
+  return failure && { ...failure, message: withMissingBackupsRemedy(failure.message, isTargetFixed) };
 }
 
 /** Explains a data loss. Once it is accepted, the members should start, so the message also says why one does not. */
 export function dataStop(observed: Observed, { data: { stop } }: Facts): Explanation | undefined {
-  const conflict = stop && conflictOf(observed);
-  // Neither a restore nor the acceptance of the loss lets the order book start while its standby may have replaced it.
-  if (conflict?.type === 'HistoryLost') return explainConflict(observed, conflict);
+  // Accepting the loss would not let the order book start while its standby may have replaced it.
+  const lost = stop && lostHistory(observed);
+  if (lost !== undefined) return lost;
   const problem = stop?.reason === 'DataLossAccepted' ? podProblem(observed) : undefined;
   return stop && problem ? { ...stop, message: truncateMessage(`${stop.message} ${problem.message}`) } : stop;
 }

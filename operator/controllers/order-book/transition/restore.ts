@@ -52,11 +52,11 @@ export function advanceRestore(
  */
 export function advanceClosing({ book, backup }: Observed, current: Closing): Step {
   const { fenceCheck, isFenced, conflict } = backupReport.read(backup.lease);
-  if (conflict?.type === 'HistoryLost' && fenceCheck?.writer?.isSuperseded !== true) return ENDED;
+  const mayUndo = bookRequests.read(book).restore?.force === true;
+  if (conflict?.type === 'HistoryLost' && fenceCheck?.writer?.isSuperseded !== true && !mayUndo) return ENDED;
   const cannotClose = fenceCheck !== undefined && fenceCheck.writer === undefined;
   if (isFenced === true && fenceCheck?.writer?.isSuperseded !== true) return ENDED;
-  if (fenceCheck?.writer?.replacedLocation !== undefined && bookRequests.read(book).restore?.force !== true)
-    return ENDED;
+  if (fenceCheck?.writer?.replacedLocation !== undefined && !mayUndo) return ENDED;
   if (fenceCheck?.writer?.isSuperseded !== true && !cannotClose)
     return at(current, 'Waiting for the backup pod to close the backup history.');
   return at({ ...current, step: 'DeletingVolumes' }, 'The backup history is closed.');

@@ -100,16 +100,11 @@ export class FenceWatch {
   }
 
   private async answer(earlier: readonly string[], questions: FenceQuestions): Promise<FenceWatch['result']> {
-    const { checkRequests: requests = [], timeoutSeconds, isClosing = false, wasReplaced = false } = questions;
+    const { checkRequests: requests = [], timeoutSeconds, isClosing = false } = questions;
     const writer = { isResuming: requests.length > 0, timeoutSeconds, stop: await this.stopToRecord(questions) };
-    // Closing the history would hide that it was lost, and the restored order book would start without any check.
-    if (isClosing && !wasReplaced) {
-      const before = await inspectLineage(this.archive, earlier, writer, {});
-      const found = [...before.others, before.own];
-      const isOpen = found.every(({ recordProblem }) => recordProblem === undefined) && before.own.holder === undefined;
-      if (isOpen && !found.some(isPromoted)) this.requireTrace(found, earlier.at(-1), questions);
-    }
-    const { others, own } = await inspectLineage(this.archive, earlier, writer, questions);
+    const wasReplaced =
+      questions.wasReplaced === true || (isClosing && (await this.undoesLostPromotion(earlier, writer, questions)));
+    const { others, own } = await inspectLineage(this.archive, earlier, writer, { ...questions, wasReplaced });
     const histories = [...others, own];
     const promoted = histories.findLast(isPromoted);
     const isSuperseded = own.holder === LATER_TIMELINE;
@@ -140,6 +135,24 @@ export class FenceWatch {
     return { check, fenced: fenced?.archive };
   }
 
+  /**
+   * Closing a lost history would hide the loss, and the restored order book would start without any check. It therefore
+   * counts as the undo of a promotion, and rejects unless the user has confirmed one.
+   */
+  private async undoesLostPromotion(
+    earlier: readonly string[],
+    writer: Writer,
+    questions: FenceQuestions,
+  ): Promise<boolean> {
+    const { others, own } = await inspectLineage(this.archive, earlier, writer, {});
+    const found = [...others, own];
+    const isOpen = found.every(({ recordProblem }) => recordProblem === undefined) && own.holder === undefined;
+    if (!isOpen || found.some(isPromoted)) return false;
+    const loss = await this.findLoss(found, earlier.at(-1), questions);
+    if (loss !== undefined && questions.mayUndo !== true) throw loss;
+    return loss !== undefined;
+  }
+
   /** Rejects if a standby may have been promoted unnoticed. Without a standby, the record is not needed to go on. */
   private async keepRecord(
     histories: readonly Inspected[],
@@ -150,36 +163,56 @@ export class FenceWatch {
     const { knowsStandby = false, lastCheck } = questions;
     const hasStandby = histories.some((one) => one.hasStandby);
     if (this.recordProblem === undefined) {
-      this.requireTrace(histories, predecessor, questions);
+      const loss = await this.findLoss(histories, predecessor, questions);
+      if (loss !== undefined) throw loss;
       const wasCheckedHere = lastCheck?.folders.at(-1) === this.archive.path && !this.hasMoved(lastCheck);
       const wasClaimed = wasCheckedHere && lastCheck.writer?.isClaimed === true;
-      if (wasClaimed && !isClaimed(own.entry)) this.lostAtMs = this.clock.now();
-      await this.writer.maintain({ predecessor, isFollowed: own.hasStandby, knowsStandby }).catch((error: Error) => {
-        this.recordProblem = error;
-      });
+      const isListed = isClaimed(own.entry);
+      if (wasClaimed && !isListed) this.lostAtMs = this.clock.now();
+      await this.writer
+        .maintain({ predecessor, isListed, isFollowed: own.hasStandby, knowsStandby })
+        .catch((error: Error) => {
+          this.recordProblem = error;
+        });
     } else if (hasStandby || knowsStandby) {
       throw this.recordProblem;
     }
   }
 
-  /** Throws if the members know of a standby, and the target has lost everything that could show its promotion. */
-  private requireTrace(
+  /** Returns the conflict if a standby is known, and the target has lost everything that could show its promotion. */
+  private async findLoss(
     histories: readonly Inspected[],
     predecessor: string | undefined,
     questions: FenceQuestions,
-  ): void {
+  ): Promise<ConflictError | undefined> {
     const { lastCheck, ignoredHistory } = questions;
     // A member whose volume was just replaced learns of the standby from the last check, which must therefore stay.
     const knowsStandby = questions.knowsStandby === true || lastCheck?.hasStandby === true;
-    // This process may have claimed its history as a first start, before the members reported the earlier one.
-    const isPremature = ({ archive, entry }: Inspected): boolean =>
-      archive.path === this.archive.path && predecessor !== undefined && entry?.predecessor === undefined;
-    const hasTrace = histories.some((one) => one.hasStandby || (one.entry !== undefined && !isPremature(one)));
     const folder = predecessor ?? this.archive.path;
     const isAbandoned = lastCheck?.hasStandby === true && this.hasMoved(lastCheck);
-    if (!knowsStandby || hasTrace || isAbandoned || ignoredHistory === posix.basename(folder)) return;
-    const message = `A standby has followed ${this.archive.other(folder).description}, and its ownership record is missing.`;
-    throw new ConflictError({ type: 'HistoryLost', folder }, message);
+    if (!knowsStandby || isAbandoned || ignoredHistory === posix.basename(folder)) return undefined;
+    for (const history of histories) if (await this.isIntact(history, predecessor, lastCheck)) return undefined;
+    const lost = this.archive.other(folder);
+    await lost.fence.notes.recordLoss();
+    const message = `A standby has followed ${lost.description}, and its ownership record is missing.`;
+    return new ConflictError({ type: 'HistoryLost', folder }, message);
+  }
+
+  /** Whether the target still has something of the history that it would have lost together with a fence. */
+  private async isIntact(
+    { archive, entry, hasStandby }: Inspected,
+    predecessor: string | undefined,
+    lastCheck: FenceCheck | undefined,
+  ): Promise<boolean> {
+    // This process may have claimed its history as a first start, before the members reported the earlier one.
+    if (archive.path === this.archive.path && predecessor !== undefined && entry?.predecessor === undefined)
+      return hasStandby;
+    if (isClaimed(entry)) return true;
+    if (entry === undefined && !hasStandby) return false;
+    // A standby writes its objects again after a loss, so they count only if the writer has never left any of its own.
+    const note = await archive.fence.notes.claim();
+    const wasClaimed = lastCheck?.folders.at(-1) === archive.path && lastCheck.writer?.isClaimed === true;
+    return note === 'claimed' || (note === undefined && !wasClaimed);
   }
 
   /** The operator lets the target change only if there is no standby, or the user has abandoned it. */

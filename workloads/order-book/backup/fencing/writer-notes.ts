@@ -4,6 +4,7 @@ const DIRECTORY = 'writer/';
 const STOP = /^stopped-(\d+)-[\w-]+$/;
 const PROMOTION = 'promoted-';
 const CLAIM = 'claimed';
+const LOSS = 'lost';
 const TIMEOUT = /^timeout-(\d{1,5})$/;
 
 /** The state of a primary, as far as its successor needs to know it. */
@@ -56,8 +57,7 @@ export class WriterNotes {
 
   /** Records that the standby `recoveryId` takes over. Unlike the fence, this note stays if the promotion is undone. */
   async recordPromotion(recoveryId: string): Promise<void> {
-    const name = PROMOTION + recoveryId;
-    if (!(await this.list()).includes(name)) await this.target.write(this.directory + name, new Uint8Array(0));
+    await this.add(PROMOTION + recoveryId);
   }
 
   /** Counts the standbys that have taken over from this history. All but the holder of the fence were undone. */
@@ -67,7 +67,12 @@ export class WriterNotes {
 
   /** Records that the writer keeps an ownership record. This note stays if that record is lost. */
   async recordClaim(): Promise<void> {
-    if (!(await this.hasClaim())) await this.target.write(this.directory + CLAIM, new Uint8Array(0));
+    await this.add(CLAIM);
+  }
+
+  /** Records that the history was lost with its record, so that what is written into it later proves nothing. */
+  async recordLoss(): Promise<void> {
+    await this.add(LOSS);
   }
 
   /** Only an order book that was admitted to this history, or its successor, writes a note. */
@@ -75,8 +80,15 @@ export class WriterNotes {
     return (await this.list()).length > 0;
   }
 
-  async hasClaim(): Promise<boolean> {
-    return (await this.list()).includes(CLAIM);
+  /** Resolves to undefined if no writer that keeps an ownership record has left a note. */
+  async claim(): Promise<'claimed' | 'lost' | undefined> {
+    const names = await this.list();
+    if (names.includes(CLAIM)) return 'claimed';
+    return names.includes(LOSS) ? 'lost' : undefined;
+  }
+
+  private async add(name: string): Promise<void> {
+    if (!(await this.list()).includes(name)) await this.target.write(this.directory + name, new Uint8Array(0));
   }
 
   private async list(): Promise<string[]> {

@@ -50,7 +50,7 @@ export async function findPrimary(start: Archive, self: Enrollment, isPromotionR
 
 /** A primary of an earlier release cannot acknowledge, and must stay as easy to replace as it was. */
 async function predatesRecord({ archive, entry }: Link): Promise<boolean> {
-  return !isClaimed(entry) && !(await archive.fence.notes.hasClaim());
+  return !isClaimed(entry) && (await archive.fence.notes.claim()) === undefined;
 }
 
 /** Returns the links after the last promotion of another standby. */

@@ -63,7 +63,11 @@ const remedies: readonly Remedy[] = [
     suits: (other, site) => hasNoData(other) || (offersUndo(other) && !hasNoData(site)),
     act: (user, site) => user.chooseHistory(site, 'restore'),
   },
-  { offer: /If it was not, delete the standby/, suits: hasNoData, act: resumeWithoutStandby },
+  {
+    offer: /If it was not, delete the standby/,
+    suits: (other, site) => hasNoData(other) && !site.world.record.isReplaced(site),
+    act: resumeWithoutStandby,
+  },
   { offer: /which has no backups there/, suits: isPromotable, act: promoteOther },
   { offer: /which has no backups there/, suits: hasBackups, act: recreateAsStandby },
   {
