@@ -1,6 +1,13 @@
 import { posix } from 'node:path';
 import { type OrderBook, objectStoreUrl } from '@sluice/api';
-import { backupReport, bookRequests, type HistoryChoice, memberReport, type OwnershipConflict } from '@sluice/contract';
+import {
+  backupReport,
+  bookRequests,
+  type HistoryChoice,
+  leaderReport,
+  memberReport,
+  type OwnershipConflict,
+} from '@sluice/contract';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { Explanation } from '../lifecycle/explanation.ts';
 import { readReport } from '../members/members.ts';
@@ -10,12 +17,15 @@ import type { EffectiveBook, Observed } from '../observed.ts';
 // a conflict, and carries out or relays the user's choice.
 
 /** Returns the conflict for which the backup pod clears no member. */
-export function conflictOf({ book, members, backup }: Observed): OwnershipConflict | undefined {
+export function conflictOf({ book, lease, members, backup }: Observed): OwnershipConflict | undefined {
   const { conflict } = backupReport.read(backup.lease);
   if (book.spec.backup === undefined || conflict?.type !== 'EarlierHistory') return book.spec.backup && conflict;
-  // A choice deletes the volumes, so the members must report that they have never accepted a command.
+  // A choice deletes the volumes, so the members must report that they have never accepted a command. A fenced order book
+  // that has lost all commands cannot report that, and cannot be demoted either.
+  const { found, fencedLocation } = leaderReport.read(lease);
   const answers = members.map((lease) => memberReport.read(lease).hasOwnData);
-  return answers.includes(false) && !answers.includes(true) ? conflict : undefined;
+  const isEmpty = answers.includes(false) || (found?.sequence === 0n && fencedLocation !== undefined);
+  return isEmpty && !answers.includes(true) ? conflict : undefined;
 }
 
 /** Returns the user's choice if it responds to the current conflict, and that conflict allows it. */

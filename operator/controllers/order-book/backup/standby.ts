@@ -106,7 +106,10 @@ function hibernationObstacle(book: OrderBook): string | undefined {
  * Returns why the order book rejects commands, if its leader enforces a fence or did so last. Members that `lackData`
  * have no leader, so their own reports and the backup pod's count.
  */
-export function fenced({ book, lease, members, backup }: Observed, lackData: boolean): Explanation | undefined {
+export function fenced(observed: Observed, lackData: boolean): Explanation | undefined {
+  const { book, lease, members, backup } = observed;
+  // The leader's report is then about volumes that are gone, and the choice of a history replaces a demotion.
+  if (lackData && conflictOf(observed)?.type === 'EarlierHistory') return undefined;
   const { isFenced, fenceLocation, fenceCheck } = backupReport.read(backup.lease);
   const checked = isFenced === true ? fenceLocation : fenceCheck?.writer?.replacedLocation;
   const latched = members.map((one) => memberReport.read(one).fencedLocation).find((one) => one !== undefined);

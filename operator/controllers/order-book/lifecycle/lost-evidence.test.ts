@@ -444,3 +444,22 @@ test('a restore in place whose backups expire does not advise a change of the ta
   await reaches(east, 'MemberFails');
   expect(east.condition('Ready')?.message).toContain('nothing can be restored. If the backups are lost');
 });
+
+test(
+  'a fenced book that loses its volume as it is applied again is offered the promoted history',
+  options,
+  async () => {
+    const { user, east, west, act, reaches, serves, wait, createStandby } = await startSites({ sharesNamespace: true });
+    await createStandby();
+    await act(west, 'promote');
+    await serves(west);
+    await reaches(east, 'Fenced');
+    await act(east, 'delete and reapply');
+    east.startOutage('target', 20_000);
+    await wait(4);
+    await act(east, 'lose two volumes');
+    await reaches(east, 'EarlierHistory');
+    await user.chooseHistory(east, 'standby');
+    await reaches(east, 'Standby');
+  },
+);

@@ -1,5 +1,5 @@
 import { truncateMessage } from '../../sanitize-text.ts';
-import { lostHistory } from '../backup/ownership.ts';
+import { conflictOf, explainConflict } from '../backup/ownership.ts';
 import { isRecovering, withMissingBackupsRemedy } from '../backup/recovery.ts';
 import { isServing, podFailureOf } from '../members/members.ts';
 import type { Facts } from '../model.ts';
@@ -20,9 +20,9 @@ export function podProblem({ book, pods, podRejection }: Observed, isStandby = f
 
 /** Explains a data loss. Once it is accepted, the members should start, so the message also says why one does not. */
 export function dataStop(observed: Observed, { data: { stop } }: Facts): Explanation | undefined {
-  // Accepting the loss would not let the order book start while its standby may have replaced it.
-  const lost = stop && lostHistory(observed);
-  if (lost !== undefined) return lost;
+  // Accepting the loss would not let the order book start while its ownership is in doubt.
+  const conflict = stop && conflictOf(observed);
+  if (conflict !== undefined) return explainConflict(observed, conflict);
   const problem = stop?.reason === 'DataLossAccepted' ? podProblem(observed) : undefined;
   return stop && problem ? { ...stop, message: truncateMessage(`${stop.message} ${problem.message}`) } : stop;
 }

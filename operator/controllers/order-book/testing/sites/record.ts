@@ -125,6 +125,8 @@ export class ClientRecord {
   private continueAfterLoss(site: Site, log: Log, last: number): void {
     if (!this.acceptedLosses.delete(site)) return;
     const { lineages, world } = this;
+    // An OrderBook that may start empty anyway has lost nothing, and is unrelated to the site's earlier one.
+    if (lineages.ofLog(log) === undefined && this.evidenceOfData(site) === undefined) return;
     const lineage = lineages.ofLog(log) ?? lineages.ofSite(site) ?? new Lineage();
     if (log.source === undefined) lineages.serves(site, log, lineage);
     lineage.rewind(last);

@@ -61,7 +61,7 @@ const remedies: readonly Remedy[] = [
   {
     offer: /To continue it here/,
     suits: (other, site) => hasNoData(other) || (offersUndo(other) && !hasNoData(site)),
-    act: (user, site) => user.chooseHistory(site, 'restore'),
+    act: takeOver,
   },
   {
     offer: /If it was not, delete the standby/,
@@ -195,6 +195,13 @@ async function correctSpec(user: User, site: Site, { input: message }: RegExpExe
 
 function tickOf({ tickSize }: { readonly tickSize: string }): string {
   return tickSize;
+}
+
+/** The message says that this stops only a writer that still backs up to the same target, so the user deletes any other. */
+async function takeOver(user: User, site: Site): Promise<void> {
+  const other = user.world.other(site);
+  const hasLeft = objectStoreUrl(other.book?.spec.backup?.target) !== objectStoreUrl(site.book?.spec.backup?.target);
+  if (!hasLeft || (await user.remove(other, { withVolumes: true }))) await user.chooseHistory(site, 'restore');
 }
 
 async function undoPromotion(user: User, site: Site): Promise<void> {
