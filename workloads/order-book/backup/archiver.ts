@@ -236,7 +236,8 @@ export class Archiver {
     if (hasPruned || this.housekeeper.damaged.size !== size) await this.audit();
   }
 
-  private async audit(): Promise<Contents> {
+  /** Lists the history, and requests a new snapshot if the newest state cannot be restored from it. */
+  async audit(): Promise<Contents> {
     const { snapshotsTaken } = this;
     const { watermark } = this.shipper;
     const wasComplete = !this.needsSnapshot && this.backups.range !== undefined;

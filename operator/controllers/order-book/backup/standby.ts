@@ -116,6 +116,10 @@ export function fenced(observed: Observed, lackData: boolean): Explanation | und
   const location = (lackData ? (checked ?? latched) : undefined) ?? leaderReport.read(lease).fencedLocation;
   if (location === undefined) return undefined;
   const { name, namespace } = book.metadata;
+  if (book.spec.backup === undefined) {
+    const message = `The order book rejects all commands, because it was fenced in ${location}. Set spec.backup.target back, and this message then shows how to continue.`;
+    return { reason: 'Fenced', message: truncateMessage(message) };
+  }
   if (isFenced === false) {
     if (lackData) return fenceMissing(book, location, book.status?.backup?.lastSequence ?? '0');
     return fenceMissing(book, location, readReport(lease)?.sequence ?? '<last command>');

@@ -428,7 +428,7 @@ test('a standby that enrolls in a lost history does not hide a promotion, which 
   world.target.erase(world.target.names());
   east.endOutages();
   await user.annotate(east, { [transitionKeys.demote]: null });
-  await until(() => west.condition('Ready')?.reason === 'StandbyUnconfirmed', 500);
+  await reaches(west, 'StandbyUnconfirmed');
   await wait(30);
   await reaches(east, 'HistoryLost');
   await followRemedy(user, east);
@@ -463,3 +463,16 @@ test(
     await reaches(east, 'Standby');
   },
 );
+
+test('a fenced book that is applied again without spec.backup says to set it back', options, async () => {
+  const { user, east, west, act, reaches, until, createStandby } = await startSites();
+  await createStandby();
+  await act(west, 'promote');
+  await reaches(east, 'Fenced');
+  await user.remove(east);
+  await user.reapply(east, ({ backup: _, ...spec }) => spec);
+  await reaches(east, 'Fenced');
+  await followRemedy(user, east);
+  await until(() => east.condition('Ready')?.message.includes('kubectl sluice book demote') === true);
+  expect(east.book?.spec.backup).toBeDefined();
+});

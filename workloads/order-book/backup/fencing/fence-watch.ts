@@ -61,6 +61,10 @@ export class FenceWatch {
     return this.result && this.result.fenced !== undefined;
   }
 
+  get isHistoryLost(): boolean {
+    return this.failure?.conflict?.type === 'HistoryLost';
+  }
+
   /** The annotations of the backup Lease. Until this process has checked a fence, the previous report stays. */
   annotations(): AnnotationPatch {
     const { archive, failure } = this;

@@ -269,6 +269,8 @@ export class BackupService {
     const { members, lastCheck, isClosing, fences } = this;
     const { mayUndo, ignoredHistory } = this.directives;
     const lineage = [...(lastCheck?.folders ?? []), ...(members.lineage ?? [])];
+    // The undo of a promotion restores a snapshot, which must not wait for the next housekeeping pass.
+    if (fences.isHistoryLost) await this.archiver?.audit();
     if (await fences.check({ ...members, lineage, lastCheck, isClosing, mayUndo, ignoredHistory })) this.hasNews = true;
     if (fences.recordProblem !== undefined) throw fences.recordProblem;
   }

@@ -65,7 +65,8 @@ const remedies: readonly Remedy[] = [
   },
   {
     offer: /If it was not, delete the standby/,
-    suits: (other, site) => hasNoData(other) && !site.world.record.isReplaced(site),
+    suits: (other, site) =>
+      hasNoData(other) && !site.world.record.isReplaced(site) && site.world.record.lastWriter === site,
     act: resumeWithoutStandby,
   },
   { offer: /which has no backups there/, suits: isPromotable, act: promoteOther },
