@@ -99,7 +99,7 @@ export interface OwnershipConflict extends NamedHistory {
 
 export interface NamedHistory {
   readonly folder: string;
-  /** The time of the last backup in `folder`, if it has any. */
+  /** The time of the last backup in `folder`, if it has any that can be continued. */
   readonly lastTime?: string | undefined;
 }
 

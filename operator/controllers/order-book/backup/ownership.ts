@@ -75,7 +75,8 @@ export function explainConflict(observed: Observed, conflict: OwnershipConflict)
     standby: 'To follow it as a standby',
     new: `To start ${observed.book.spec.bootstrap === undefined ? 'empty' : 'from spec.bootstrap'} anyway, which issues the same IDs again`,
   };
-  const state = lastTime === undefined ? 'which has no backups there' : `last backed up at ${lastTime}`;
+  const state =
+    lastTime === undefined ? 'which has no backups there that can be continued' : `last backed up at ${lastTime}`;
   const found = `The order book accepts no orders, because its name has another history in the backup target: ${folder}, ${state}.`;
   const choices = actionsFor(observed, conflict).map((action) => `${offers[action]}: ${command(action)}`);
   const others = (conflict.others ?? []).map(

@@ -476,3 +476,19 @@ test('a fenced book that is applied again without spec.backup says to set it bac
   await until(() => east.condition('Ready')?.message.includes('kubectl sluice book demote') === true);
   expect(east.book?.spec.backup).toBeDefined();
 });
+
+test('the backups that a replaced book uploads after its fence has expired are not offered', options, async () => {
+  const { user, world, east, west, act, reaches, serves, until, createStandby } = await startSites();
+  await createStandby();
+  await act(west, 'promote');
+  await serves(west);
+  await act(east, 'delete and reapply');
+  await reaches(east, 'Fenced');
+  await act(east, 'expire old objects');
+  await until(() => east.book?.status?.backup !== undefined);
+  east.rebuild();
+  world.target.erase(world.target.records);
+  await user.reapply(east);
+  await reaches(east, 'EarlierHistory');
+  expect(east.condition('Ready')?.message).toContain('no backups there that can be continued');
+});

@@ -118,6 +118,8 @@ export class FenceWatch {
       histories.findLast((one) => isPromoted(one) && one.holder !== undefined) ??
       (isSuperseded && !isClosing ? own : undefined);
     const isWriter = promoted === undefined && !isSuperseded && !wasReplaced;
+    // Without a fence, a replaced order book uploads the snapshot that an undo needs, which must not pass for current.
+    if (!isWriter && fenced === undefined && !isSuperseded) await own.archive.fence.notes.recordLoss();
     this.recordProblem = histories.find((one) => one.recordProblem !== undefined)?.recordProblem;
     if (isWriter) await this.keepRecord(histories, own, earlier.at(-1), questions);
     const check: FenceCheck = {

@@ -70,7 +70,7 @@ export class WriterNotes {
     await this.add(CLAIM);
   }
 
-  /** Records that the history was lost with its record, so that what is written into it later proves nothing. */
+  /** Records that the writer was or may have been replaced, although the history has no fence to show it. */
   async recordLoss(): Promise<void> {
     await this.add(LOSS);
   }

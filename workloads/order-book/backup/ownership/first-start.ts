@@ -85,7 +85,8 @@ async function currentHistories(own: Archive, record: OwnershipRecord): Promise<
 }
 
 async function describeHistory({ archive }: Link): Promise<NamedHistory> {
-  return { folder: archive.path, lastTime: (await archive.range())?.toTime };
+  const mayBeOutdated = (await archive.fence.notes.claim()) === 'lost';
+  return { folder: archive.path, lastTime: mayBeOutdated ? undefined : (await archive.range())?.toTime };
 }
 
 /** Earlier releases write no record, so without one the time of the last backup decides. */

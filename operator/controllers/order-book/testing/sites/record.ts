@@ -42,8 +42,8 @@ interface SiteRecord {
   lastStore?: string | undefined;
   /** When a probe last saw an OrderBook without `spec.backup`. */
   lackedTargetAt?: number;
-  /** The directory of the history in which the site last accepted orders as the writer. */
-  writtenFolder?: string | undefined;
+  /** The directories of the histories in which the site has accepted orders as the writer since its last promotion. */
+  writtenFolders?: Set<string | undefined>;
   brokerDownSince?: number | undefined;
 }
 
@@ -113,8 +113,8 @@ export class ClientRecord {
 
   startedLog(site: Site, log: Log): void {
     // A site that has restored its successor's history is no longer the replaced book. Both must still not serve at once.
-    const { writtenFolder } = this.of(this.world.other(site));
-    if (log.source !== undefined && writtenFolder?.endsWith(`/${log.source}`)) this.of(site).replacedAt = undefined;
+    const { writtenFolders = [] } = this.of(this.world.other(site));
+    if ([...writtenFolders].some((folder) => folder?.endsWith(`/${log.source}`))) this.of(site).replacedAt = undefined;
     this.note(`${site.name} starts a log at command ${log.exchange.sequence}`);
     site.unpublished = 0;
     this.lineages.started(log);
@@ -157,6 +157,7 @@ export class ClientRecord {
     site.usedBytes = 0;
     this.of(site).replacedAt = undefined;
     this.of(site).knowsStandby = false;
+    this.of(site).writtenFolders?.clear();
     const other = this.world.other(site);
     if ((this.lineages.ofSite(other) ?? lineage) === lineage) this.of(other).replacedAt ??= this.now;
     this.newRestores.delete(site);
@@ -228,7 +229,7 @@ export class ClientRecord {
     if (accepts) state.acceptedAt = this.now;
     if (accepts && state.replacedAt === undefined) {
       this.lastWriter = site;
-      state.writtenFolder = site.kubelet.backup?.folder();
+      state.writtenFolders = (state.writtenFolders ?? new Set()).add(site.kubelet.backup?.folder());
     }
     if (accepts) this.checkOneWriter(site, state);
     else this.checkReady(site, state);

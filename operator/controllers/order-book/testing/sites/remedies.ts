@@ -73,7 +73,7 @@ const remedies: readonly Remedy[] = [
   { offer: /which has no backups there/, suits: hasBackups, act: recreateAsStandby },
   {
     offer: /which has no backups there/,
-    suits: (other) => hasNoData(other) || offersUndo(other),
+    suits: (other) => hasNoData(other) || offersUndo(other) || other.condition('Ready')?.reason === 'StandbyFails',
     act: (user, site) => user.chooseHistory(site, 'new'),
   },
   {
