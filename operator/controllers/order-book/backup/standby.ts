@@ -15,7 +15,14 @@ import { readReport } from '../members/members.ts';
 import type { Effective, Observed } from '../observed.ts';
 import { dataShapeOf } from '../trading/data-shape.ts';
 import { conflictOf, explainConflict, takesOver, undoCommand } from './ownership.ts';
-import { type Recovery, type Restored, recoveryId, restoredIn, withMissingBackupsRemedy } from './recovery.ts';
+import {
+  isRecovering,
+  type Recovery,
+  type Restored,
+  recoveryId,
+  restoredIn,
+  withMissingBackupsRemedy,
+} from './recovery.ts';
 
 // A standby is a restore whose init container keeps following the backups until it is promoted. That container writes the
 // fence, and the members of the former primary enforce it. The operator only relays the request and reports.
@@ -40,17 +47,20 @@ export interface StandbyState extends Explanation {
  * why the promoted order book could not start.
  */
 export function assessStandby(
-  { book, lease }: Effective,
+  { book, lease, pods }: Effective,
   recovery: Recovery,
   failedCheck: () => string | undefined,
   nowMs: number,
 ): StandbyState | undefined {
-  if (book.spec.bootstrap?.recovery.standby !== true || recovery.status?.phase === 'Completed') return undefined;
+  if (book.spec.bootstrap?.recovery.standby !== true) return undefined;
   const uid = currentHistory(book);
   const { standby } = leaderReport.read(lease);
   // Ignore a report about an earlier `spec.bootstrap`.
   const report = standby?.recoveryId === recoveryId(book) ? standby : undefined;
   const { position: reached, problem, hasFence = false, isUnconfirmed = false } = report ?? {};
+  // A first volume that is lost just after the promotion repeats it, which needs a request if the fence is missing.
+  const followsAgain = pods.some(isRecovering) && !hasFence && (reached ?? problem) !== undefined;
+  if (recovery.status?.phase === 'Completed' && !followsAgain) return undefined;
   const position = restoredIn(reached);
   const obstacle = hasFence ? undefined : (failedCheck() ?? hibernationObstacle(book));
   const { promote, promoteUnconfirmed } = bookRequests.read(book);

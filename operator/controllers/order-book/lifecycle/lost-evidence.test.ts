@@ -492,3 +492,45 @@ test('the backups that a replaced book uploads after its fence has expired are n
   await reaches(east, 'EarlierHistory');
   expect(east.condition('Ready')?.message).toContain('no backups there that can be continued');
 });
+
+test('a promotion that loses its volume and its fence is reported as a standby again', options, async () => {
+  const { east, west, act, reaches, until, createStandby } = await startSites();
+  await createStandby();
+  await act(west, 'promote');
+  await until(() => west.book?.status?.recovery?.phase === 'Completed');
+  east.rebuild();
+  await act(west, 'lose two volumes');
+  await act(west, 'expire old objects');
+  await reaches(west, 'StandbyFails');
+});
+
+test('a book that is applied again over a lost history can undo the promotion', options, async () => {
+  const { user, world, east, west, act, reaches, until, serves, createStandby } = await startSites();
+  await createStandby();
+  await user.remove(east);
+  await act(west, 'promote');
+  await until(() => world.record.isServing(west));
+  west.rebuild();
+  world.target.erase(world.target.names());
+  await user.reapply(east);
+  await reaches(east, 'HistoryLost');
+  await until(() => east.book?.status?.backup !== undefined);
+  await user.createStandby(west);
+  await reaches(west, 'StandbyUnconfirmed');
+  expect(east.condition('Ready')?.reason).toBe('HistoryLost');
+  await user.remove(west, { withVolumes: true });
+  await followRemedy(user, east);
+  await serves(east);
+});
+
+test('a rebuilt book finds the promoted history after the fence and the record are deleted', options, async () => {
+  const { user, world, east, west, act, reaches, serves, createStandby } = await startSites();
+  await createStandby();
+  east.rebuild();
+  await act(west, 'promote');
+  await serves(west);
+  world.target.erase([...world.target.records, ...world.target.names('/fenced')]);
+  await user.reapply(east);
+  await reaches(east, 'EarlierHistory');
+  expect(east.condition('Ready')?.message).toContain(`backup target: west/spot/${west.book?.metadata.uid}`);
+});

@@ -173,10 +173,10 @@ export class FenceWatch {
       if (loss !== undefined) throw loss;
       const wasCheckedHere = lastCheck?.folders.at(-1) === this.archive.path && !this.hasMoved(lastCheck);
       const wasClaimed = wasCheckedHere && lastCheck.writer?.isClaimed === true;
-      const isListed = isClaimed(own.entry);
-      if (wasClaimed && !isListed) this.lostAtMs = this.clock.now();
+      if (wasClaimed && !isClaimed(own.entry)) this.lostAtMs = this.clock.now();
+      const wasMissing = this.isHistoryLost || !isClaimed(own.entry);
       await this.writer
-        .maintain({ predecessor, isListed, isFollowed: own.hasStandby, knowsStandby })
+        .maintain({ predecessor, wasMissing, isFollowed: own.hasStandby, knowsStandby })
         .catch((error: Error) => {
           this.recordProblem = error;
         });
@@ -198,9 +198,8 @@ export class FenceWatch {
     const isAbandoned = lastCheck?.hasStandby === true && this.hasMoved(lastCheck);
     if (!knowsStandby || isAbandoned || ignoredHistory === posix.basename(folder)) return undefined;
     for (const history of histories) if (await this.isIntact(history, predecessor, lastCheck)) return undefined;
-    const lost = this.archive.other(folder);
-    await lost.fence.notes.recordLoss();
-    const message = `A standby has followed ${lost.description}, and its ownership record is missing.`;
+    for (const { archive } of histories) await archive.fence.notes.recordLoss();
+    const message = `A standby has followed ${this.archive.other(folder).description}, and its ownership record is missing.`;
     return new ConflictError({ type: 'HistoryLost', folder }, message);
   }
 
@@ -211,10 +210,10 @@ export class FenceWatch {
     lastCheck: FenceCheck | undefined,
   ): Promise<boolean> {
     // This process may have claimed its history as a first start, before the members reported the earlier one.
-    if (archive.path === this.archive.path && predecessor !== undefined && entry?.predecessor === undefined)
-      return hasStandby;
-    if (isClaimed(entry)) return true;
-    if (entry === undefined && !hasStandby) return false;
+    const isPremature = archive.path === this.archive.path && predecessor !== undefined && !entry?.predecessor;
+    const isRecorded = entry !== undefined && !isPremature;
+    if (isRecorded && isClaimed(entry)) return true;
+    if (!isRecorded && !hasStandby) return false;
     // A standby writes its objects again after a loss, so they count only if the writer has never left any of its own.
     const note = await archive.fence.notes.claim();
     const wasClaimed = lastCheck?.folders.at(-1) === archive.path && lastCheck.writer?.isClaimed === true;

@@ -68,6 +68,8 @@ export class WriterNotes {
   /** Records that the writer keeps an ownership record. This note stays if that record is lost. */
   async recordClaim(): Promise<void> {
     await this.add(CLAIM);
+    // An immutability policy can refuse this. The next renewal of the record tries again.
+    if ((await this.claim()) === 'lost') await this.target.remove(this.directory + LOSS).catch(() => undefined);
   }
 
   /** Records that the writer was or may have been replaced, although the history has no fence to show it. */
@@ -83,8 +85,8 @@ export class WriterNotes {
   /** Resolves to undefined if no writer that keeps an ownership record has left a note. */
   async claim(): Promise<'claimed' | 'lost' | undefined> {
     const names = await this.list();
-    if (names.includes(CLAIM)) return 'claimed';
-    return names.includes(LOSS) ? 'lost' : undefined;
+    if (names.includes(LOSS)) return 'lost';
+    return names.includes(CLAIM) ? 'claimed' : undefined;
   }
 
   private async add(name: string): Promise<void> {

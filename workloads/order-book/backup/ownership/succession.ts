@@ -57,7 +57,9 @@ async function inspect(
   const entry = entryOf(record, archive.path);
   const link = { archive, fence, entry, endsWith: undefined, successor: undefined };
   const isHeld = follower !== undefined && fence.holder === follower.recoveryId;
-  const successor = successorOf(fence, entry);
+  // If the fence is deleted and the record is lost, only the object `successor` names the promoted order book.
+  const isUnrecorded = fence.holder === undefined && !isClaimed(entry);
+  const successor = successorOf(fence, entry) ?? (isUnrecorded ? await archive.fence.readSuccessor() : undefined);
   const isReplaced = isPromotion(fence.holder) || (successor !== undefined && successor.folder !== follower?.ownFolder);
   if (isReplaced && !isHeld)
     return { link: { ...link, endsWith: 'promotion', successor }, next: successor && archive.other(successor.folder) };

@@ -1,6 +1,6 @@
 import type { Archive } from '../archive.ts';
 import { addUndone, setSuccessor } from './record.ts';
-import { type Link, successionOf } from './succession.ts';
+import { successionOf } from './succession.ts';
 
 /**
  * Takes the order book back for `own` from whatever has succeeded the `replaced` histories of its data. The successors
@@ -8,8 +8,7 @@ import { type Link, successionOf } from './succession.ts';
  */
 export async function undoPromotions(own: Archive, replaced: readonly Archive[]): Promise<void> {
   for (const archive of replaced) {
-    const [first, ...recorded] = await successionOf(archive);
-    const later = recorded.length > 0 ? recorded : await unrecordedSuccession(archive);
+    const [first, ...later] = await successionOf(archive);
     const successor = { folder: own.path, sequence: first?.successor?.sequence ?? 0 };
     const undone = later.map((link) => link.archive.path).filter((path) => path !== own.path);
     if (undone.length > 0) await own.ownership.update((record) => addUndone(record, own.path, undone));
@@ -24,10 +23,4 @@ export async function undoPromotions(own: Archive, replaced: readonly Archive[])
       await own.ownership.update((record) => setSuccessor(record, own.path, undefined, floor));
     await archive.ownership.update((record) => setSuccessor(record, archive.path, undefined, floor));
   }
-}
-
-/** The user has deleted the fence, so if the record is lost too, only the object `successor` names the promoted order book. */
-async function unrecordedSuccession(archive: Archive): Promise<Link[]> {
-  const successor = await archive.fence.readSuccessor();
-  return successor === undefined ? [] : successionOf(archive.other(successor.folder));
 }

@@ -8,8 +8,8 @@ const RENEW_MS = 6 * 3_600_000;
 export interface WriterState {
   /** The history that the data belonged to before the current one. */
   readonly predecessor: string | undefined;
-  /** Whether the record lists the current history. Otherwise its notes may be lost too. */
-  readonly isListed: boolean;
+  /** Whether the record has lacked the current history, whose notes must then be written again too. */
+  readonly wasMissing: boolean;
   /** Whether the target shows that a standby follows the current history. */
   readonly isFollowed: boolean;
   /** Whether a member's volume records a standby, so that it would not start again without a check. */
@@ -27,7 +27,7 @@ export class RecordWriter {
     this.clock = clock;
   }
 
-  async maintain({ predecessor, isListed, isFollowed, knowsStandby }: WriterState): Promise<void> {
+  async maintain({ predecessor, wasMissing, isFollowed, knowsStandby }: WriterState): Promise<void> {
     const { archive, clock } = this;
     const { path, ownership } = archive;
     await ownership.update((record): OwnershipRecord => {
@@ -35,7 +35,7 @@ export class RecordWriter {
       if (!isFollowed) return forgetStandbys(claimed, path);
       return knowsStandby ? acknowledgeStandbys(claimed, path) : claimed;
     });
-    if (isListed && clock.monotonic() - this.renewedMs < RENEW_MS) return;
+    if (!wasMissing && clock.monotonic() - this.renewedMs < RENEW_MS) return;
     await archive.fence.notes.recordClaim();
     // After a promotion from another namespace or name, that name's record is what stops the former primary.
     const { histories } = await ownership.read();

@@ -214,7 +214,8 @@ export class BackupService {
     if (!archiver.isReady) return;
     const { snapshots, takenMs = 0 } = archiver.backups;
     // A standby can be promoted as soon as there is a snapshot, so a volume must first record the history.
-    const isUnrecorded = this.members.lineage?.includes(this.options.archive.path) === false;
+    const isUnrecorded =
+      this.members.lineage?.includes(this.options.archive.path) === false && !this.fences.isHistoryLost;
     // The new history of a replaced order book has no fence of its own, so it could be selected as the current one.
     const isReplaced = this.fences.isFenced ?? this.members.wasReplaced === true;
     if (archiver.backups.range === undefined && (isUnrecorded || isReplaced)) return;
