@@ -75,6 +75,12 @@ export const conditionReasons: readonly ConditionReasons[] = [
         'SequenceCounter: a `Gapless` counter found its retained ledger in another store.',
         'warning',
       ],
+      [
+        'DefinitionChanged',
+        'False',
+        'SequenceCounter: a cycle or the `parts` of a family differ from those of the retained ledger.',
+        'warning',
+      ],
       ['InvalidFormat', 'False', 'SequenceCounter: the `format` of a family names a part that it lacks.', 'warning'],
       ['InvalidLimit', 'False', 'OrderBook: a risk limit is invalid for its symbol.', 'warning'],
       ['SymbolChanged', 'False', 'OrderBook: a tick or lot size differs from the one in effect.', 'warning'],

@@ -456,7 +456,7 @@ export const orderBookKind: KindDefinition<OrderBook> = {
     PublishingSecure:
       'The connection to the broker uses TLS, and credentials are read only from the required Secret key. Present only when spec.publish is set.',
     BackedUp:
-      'Every command is being archived to the backup target within seconds. Orders never wait for backups. Present only when spec.backup is set.',
+      'Every command is being archived to the backup target within seconds. Orders never wait for an upload. Present only when spec.backup is set.',
     BackupVerified:
       'The latest backup was restored and matches the live order book. Present only when spec.backup is set and its verify field is true.',
     ...upToDateCondition,

@@ -14,6 +14,7 @@ import { type ChannelState, channelRejection, followChannel } from '../framework
 import { imageFor, type StatefulModel } from '../framework/stateful-kind.ts';
 import { type Advance, readAdvance } from './advance.ts';
 import { isBound, storeKeyOf } from './binding.ts';
+import { fixedSettingsRejection } from './fixed-settings.ts';
 import { type Ledger, nextNumbers, readLedger, witnessedMarks } from './ledger.ts';
 import type { Observed } from './observe.ts';
 import { countReplicasWithAccess, currentMembers, type Placement, placementOf, reportedErrors } from './placement.ts';
@@ -69,6 +70,7 @@ export function assess(observed: Observed, nowMs: number, earlierRejection?: Rej
     earlierRejection ??
     rejectionOf(observed, isOpen) ??
     formatRejection(observed) ??
+    retainedSettingsRejection(observed) ??
     gaplessRejection(observed, placement);
   return {
     rejection,
@@ -110,6 +112,13 @@ function formatRejection({ counter }: Observed): Rejection | undefined {
     if (problem !== undefined) return { reason: 'InvalidFormat', message: `Counter ${entry.name}: ${problem}.` };
   }
   return undefined;
+}
+
+function retainedSettingsRejection({ counter, ledger }: Observed): Rejection | undefined {
+  if (ledger === undefined || isBound(counter, ledger)) return undefined;
+  // The Lease only mirrors the marks of an external store, and may lag behind them.
+  const isHome = placementOf(counter, ledger).now === HOME;
+  return fixedSettingsRejection(counter, ledger, isHome ? readLedger(ledger)?.highs : undefined);
 }
 
 /**

@@ -113,6 +113,8 @@ export interface Retention {
   readonly isVerified: boolean;
   /** The version that the SequenceCounter ran. */
   readonly version?: string;
+  /** The result of `fixedSettingsAnnotation`. */
+  readonly fixedSettings?: Readonly<Record<string, string>>;
   /**
    * High-water marks from the SequenceCounter's status and its replicas' Leases. Lower marks in the ledger are raised
    * to them.
@@ -126,7 +128,7 @@ export interface Retention {
  */
 export function retainedLedger(
   lease: Lease,
-  { name, counterUid, isVerified, version, marks = new Map() }: Retention,
+  { name, counterUid, isVerified, version, fixedSettings, marks = new Map() }: Retention,
 ): Lease {
   const { uid = '', labels, annotations = {} } = lease.metadata;
   const raised = [...marks]
@@ -142,6 +144,7 @@ export function retainedLedger(
       [originKeys.storeKey]: counterUid,
       ...Object.fromEntries([...kept, ...raised]),
       ...(version !== undefined && { [DATA_VERSION_ANNOTATION]: version }),
+      ...fixedSettings,
       [originKeys.counterUid]: counterUid,
       [originKeys.ledgerUid]: isVerified ? uid : UNVERIFIED,
     },

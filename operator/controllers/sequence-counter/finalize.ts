@@ -2,6 +2,7 @@ import { HOME, originKeys } from '@sluice/contract';
 import { controllerOf, defaultPlanSettings, type Lease } from '@sluice/runtime';
 import { isOrphaning } from '../framework/orphaning.ts';
 import { hasFinalizer, isBound, isMarkedForDeletion, type Retention, referenceTo, UNVERIFIED } from './binding.ts';
+import { fixedSettingsAnnotation } from './fixed-settings.ts';
 import { knownMarks, placeholderLedger, witnessedMarks } from './ledger.ts';
 import type { Observed } from './observe.ts';
 import { placementOf } from './placement.ts';
@@ -40,10 +41,18 @@ export function disposeLedger(observed: Observed): readonly LedgerDisposal[] | '
   const witnessed = isExternal ? { marks: witnessedMarks(members) } : {};
   const marks = isStopped ? { marks: knownMarks(counter, lease, members) } : witnessed;
   const version = counter.status?.selectedVersion ?? counter.status?.version;
+  const fixedSettings = isBound(counter, lease) ? fixedSettingsAnnotation(counter, lease) : {};
   const retain: LedgerDisposal = {
     kind: 'RetainLedger',
     lease: referenceTo(lease),
-    retention: { name, counterUid, isVerified: !isStopped, ...marks, ...(version !== undefined && { version }) },
+    retention: {
+      name,
+      counterUid,
+      isVerified: !isStopped,
+      fixedSettings,
+      ...marks,
+      ...(version !== undefined && { version }),
+    },
   };
   if (!isBound(counter, lease)) {
     // This SequenceCounter never used the ledger, so its deletionPolicy does not apply to the ledger.

@@ -142,6 +142,35 @@ describe('a counter that is deleted and applied again', () => {
     expect(operator.events('shop')).toContain('Normal LedgerReused');
   });
 
+  const cycling = (settings: object) => ({ counters: [{ name: 'default', cycle: true, ...settings }] });
+  const family = (...names: string[]) => ({
+    ordering: 'Gapless',
+    store: postgres,
+    counters: [{ name: 'default', series: { parts: names.map((name) => ({ name })) } }],
+  });
+
+  test.each([
+    ['another range after a wrap', cycling({ max: 1_000 }), cycling({ max: 2_000 }), 'False'],
+    ['the same range', cycling({ max: 1_000 }), cycling({ max: 1_000, min: 1 }), 'True'],
+    ['another range before any wrap', cycling({ max: 1e6 }), cycling({ max: 2e6 }), 'True'],
+    ['no cycle any more', cycling({ max: 1_000 }), {}, 'True'],
+    ['a further part', family('tenant'), family('tenant', 'year'), 'False'],
+    ['swapped parts', family('tenant', 'year'), family('year', 'tenant'), 'False'],
+    ['a renamed part', family('tenant'), family('customer'), 'True'],
+  ])('with %s is checked against the retained ledger', async (_, before, after, status) => {
+    const operator = await withCounter(before);
+    await operator.remove(SequenceCounter, key);
+    await operator.create(SequenceCounter, key, { ...base, ...after });
+    const accepted = operator.condition(SequenceCounter, key, 'Accepted');
+    expect(accepted).toMatchObject(status === 'True' ? { status } : { status, reason: 'DefinitionChanged' });
+    expect(stateOf(operator).pods > 0).toBe(status === 'True');
+
+    if (status === 'True') return;
+    await operator.remove(SequenceCounter, key);
+    await operator.create(SequenceCounter, key, { ...base, ...before });
+    expect(operator.condition(SequenceCounter, key, 'Accepted')?.status).toBe('True');
+  });
+
   test('is rejected if it is Gapless and the retained ledger is in another external store', async () => {
     const operator = await withCounter({ store: postgres }, inPostgres);
     await operator.remove(SequenceCounter, key);

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { keepsSeriesNames } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { inCycle } from '../core/cycle.ts';
 import { alignedMark, type CounterConfig, type Definition, FORMAT_VERSION, type LedgerRecord } from '../core/record.ts';
@@ -53,7 +54,7 @@ function definitionOf({ name, start, step, cycle, series }: CounterConfig): Defi
 
 function changeProblem(record: LedgerRecord, earlier: Definition, counter: CounterConfig): string | undefined {
   if ('parts' in earlier) {
-    if (keepsSeriesNames(earlier.parts, counter)) return undefined;
+    if (keepsSeriesNames(earlier.parts, counter.series?.parts.map(({ name }) => name) ?? [])) return undefined;
     return `had the series parts ${earlier.parts.join(', ')}, and its series would start again under other names`;
   }
   const { start, step, min, max } = earlier.cycle;
@@ -61,12 +62,6 @@ function changeProblem(record: LedgerRecord, earlier: Definition, counter: Count
   const before = { name: counter.name, start: BigInt(start), step: BigInt(step), cycle };
   if (!movesBack(record, before, counter)) return undefined;
   return `has cycled with start ${start}, step ${step}, min ${min} and max ${max}, and the new settings would repeat numbers within a cycle`;
-}
-
-/** A series is stored under the values of its parts, so a part can be renamed, but not added, removed or moved. */
-function keepsSeriesNames(earlier: readonly string[], { series }: CounterConfig): boolean {
-  if (series?.parts.length !== earlier.length) return false;
-  return series.parts.every(({ name }, index) => name === earlier[index] || !earlier.includes(name));
 }
 
 /** Whether the next number comes earlier with the settings `after`, in the order of cycles and then of values. */
