@@ -1,5 +1,5 @@
 import { standbyKeys, transitionKeys } from '@sluice/contract';
-import { PersistentVolumeClaim } from '@sluice/runtime';
+import { PersistentVolumeClaim, Pod } from '@sluice/runtime';
 import { describe, expect, test } from 'vitest';
 import { play } from '../testing/sites/play.ts';
 import { followRemedy } from '../testing/sites/remedies.ts';
@@ -370,6 +370,19 @@ describe('remedies', options, () => {
     await user.reapply(east, (spec) => ({ ...spec, replicas: 1 }));
     await serves(east);
     expect(east.book?.status?.members).toHaveLength(1);
+  });
+
+  test('a pending resize does not restart a standby that is being promoted', async () => {
+    const sites = await startSites({ storageClass: 'offline', fenceTimeoutSeconds: 60 });
+    const { world, west, act, until, wait, createStandby } = sites;
+    const podUid = () => west.model.peek(Pod, { ...west.key, name: 'spot-0' })?.metadata.uid;
+    await createStandby();
+    await act(west, 'expand the volumes');
+    await wait(150);
+    const before = podUid();
+    await act(west, 'promote');
+    await until(() => world.record.isServing(west));
+    expect(podUid()).toBe(before);
   });
 
   test('an unfinished restore is remembered when the operator replaces its unbound claim', async () => {

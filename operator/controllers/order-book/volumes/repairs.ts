@@ -1,4 +1,4 @@
-import { claimRecords, podRequests } from '@sluice/contract';
+import { claimRecords, leaderDirectives, leaderReport, podRequests } from '@sluice/contract';
 import { controllerOf, isOwn, PersistentVolumeClaim, type PlannedDelete, Pod, type StatefulSet } from '@sluice/runtime';
 import { readySinceMs } from '../../children/pod-ready.ts';
 import { outdatedPods } from '../../children/stateful-set-update.ts';
@@ -79,12 +79,18 @@ function nextToRestart(observed: Effective, statefulSet: StatefulSet, leader: st
     return sinceMs !== undefined && createdMs(pod) <= sinceMs && nowMs - sinceMs >= ONLINE_RESIZE_MS;
   });
   // Restarting a failing member or a standby disrupts no client, and a full volume may be why it fails.
-  const isStandby = (pod: Pod): boolean => book.spec.bootstrap?.recovery.standby === true && isRecovering(pod);
+  const isStandby = (pod: Pod): boolean => isIdleStandby(observed) && isRecovering(pod);
   const idle = waiting.find((pod) => !isServing(pod) && (podFailureOf(pod) !== undefined || isStandby(pod)));
   if (idle !== undefined) return idle;
   const target = waiting.find(({ metadata }) => metadata.name !== leader) ?? waiting[0];
   if (target === undefined || !isSettled(observed, statefulSet, nowMs)) return undefined;
   return pods.length === 1 || isDispensable(observed, target, nowMs) ? target : undefined;
+}
+
+/** A restart during a promotion would prolong the outage, because the wait for the fence timeout starts again. */
+function isIdleStandby({ book, lease }: Effective): boolean {
+  const isPromoting = leaderDirectives.read(lease).promote !== undefined || leaderReport.read(lease).standby?.hasFence;
+  return book.spec.bootstrap?.recovery.standby === true && isPromoting !== true;
 }
 
 /** Whether all members serve, and no update, scaling or volume replacement is about to stop one. */
