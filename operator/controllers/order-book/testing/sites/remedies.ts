@@ -5,12 +5,13 @@ import { backup } from '../plans.ts';
 import { deleteFence, deleteSeenFences } from './expiry.ts';
 import type { Site } from './site.ts';
 import type { User } from './user.ts';
+import type { World } from './world.ts';
 
 interface Remedy {
   /** The words of a message that offer the remedy. */
   readonly offer: RegExp;
   /** Whether the remedy makes sense, given the other site. Default: always. */
-  readonly suits?: (other: Site, site: Site) => boolean;
+  readonly suits?: (other: Site, site: Site, world: World) => boolean;
   readonly act: (user: User, site: Site, match: RegExpExecArray) => Promise<unknown>;
 }
 
@@ -65,8 +66,7 @@ const remedies: readonly Remedy[] = [
   },
   {
     offer: /If it was not, delete the standby/,
-    suits: (other, site) =>
-      hasNoData(other) && !site.world.record.isReplaced(site) && site.world.record.lastWriter === site,
+    suits: (other, site, { record }) => hasNoData(other) && !record.isReplaced(site) && record.lastWriter === site,
     act: resumeWithoutStandby,
   },
   { offer: /which has no backups there/, suits: isPromotable, act: promoteOther },
@@ -277,7 +277,7 @@ export async function followRemedy(user: User, site: Site): Promise<boolean> {
     const message = site.condition(type)?.message ?? '';
     for (const { offer, suits = () => true, act } of remedies) {
       const match = offer.exec(message);
-      if (match === null || !suits(world.other(site), site)) continue;
+      if (match === null || !suits(world.other(site), site, world)) continue;
       world.record.note(`the user follows "${match[0]}" at ${site.name}`);
       await act(user, site, match);
       return true;
