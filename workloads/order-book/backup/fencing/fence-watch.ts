@@ -14,6 +14,7 @@ import { isClaimed } from '../ownership/record.ts';
 import { RecordWriter } from '../ownership/writer.ts';
 import { LATER_TIMELINE } from './fence.ts';
 import { type Closing, type Inspected, inspectLineage, isPromoted } from './inspect-lineage.ts';
+import { isAnyIntact } from './intact-history.ts';
 import type { Writer } from './writer-notes.ts';
 
 /** What the members and the operator need from a check. */
@@ -197,27 +198,10 @@ export class FenceWatch {
     const folder = predecessor ?? this.archive.path;
     const isAbandoned = lastCheck?.hasStandby === true && this.hasMoved(lastCheck);
     if (!knowsStandby || isAbandoned || ignoredHistory === posix.basename(folder)) return undefined;
-    for (const history of histories) if (await this.isIntact(history, predecessor, lastCheck)) return undefined;
+    if (await isAnyIntact(histories, { path: this.archive.path, predecessor, lastCheck })) return undefined;
     for (const { archive } of histories) await archive.fence.notes.recordLoss();
     const message = `A standby has followed ${this.archive.other(folder).description}, and its ownership record is missing.`;
     return new ConflictError({ type: 'HistoryLost', folder }, message);
-  }
-
-  /** Whether the target still has something of the history that it would have lost together with a fence. */
-  private async isIntact(
-    { archive, entry, hasStandby }: Inspected,
-    predecessor: string | undefined,
-    lastCheck: FenceCheck | undefined,
-  ): Promise<boolean> {
-    // This process may have claimed its history as a first start, before the members reported the earlier one.
-    const isPremature = archive.path === this.archive.path && predecessor !== undefined && !entry?.predecessor;
-    const isRecorded = entry !== undefined && !isPremature;
-    if (isRecorded && isClaimed(entry)) return true;
-    if (!isRecorded && !hasStandby) return false;
-    // A standby writes its objects again after a loss, so they count only if the writer has never left any of its own.
-    const note = await archive.fence.notes.claim();
-    const wasClaimed = lastCheck?.folders.at(-1) === archive.path && lastCheck.writer?.isClaimed === true;
-    return note === 'claimed' || (note === undefined && !wasClaimed);
   }
 
   /** The operator lets the target change only if there is no standby, or the user has abandoned it. */

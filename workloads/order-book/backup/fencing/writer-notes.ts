@@ -72,9 +72,12 @@ export class WriterNotes {
     if ((await this.claim()) === 'lost') await this.target.remove(this.directory + LOSS).catch(() => undefined);
   }
 
-  /** Records that the writer was or may have been replaced, although the history has no fence to show it. */
+  /**
+   * Records that the writer was or may have been replaced, although the history has no fence to show it. It never
+   * rejects, because the members must stop even if the target accepts no writes. Every check repeats it.
+   */
   async recordLoss(): Promise<void> {
-    await this.add(LOSS);
+    await this.add(LOSS).catch(() => undefined);
   }
 
   /** Only an order book that was admitted to this history, or its successor, writes a note. */
