@@ -78,3 +78,11 @@ test('two running books that share a name adopt the record, and a promotion stop
   await archives[1]?.fence.acquire('standby-request');
   expect(await checkAll('second')).toEqual(['false', 'true']);
 });
+
+test('a lost history is reported although the target accepts no writes', async () => {
+  const rig = new BackupRig();
+  rig.target.refuse((operation) => operation === 'write');
+  const watch = new FenceWatch(rig.archive(), rig.clock);
+  await expect(watch.check({ hasOwnData: true, knowsStandby: true })).rejects.toThrow('A standby has followed');
+  expect(watch.isHistoryLost).toBe(true);
+});
