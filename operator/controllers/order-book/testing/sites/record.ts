@@ -206,7 +206,8 @@ export class ClientRecord {
     const { lineages } = this;
     const { lastStore, lackedTargetAt = Number.NEGATIVE_INFINITY } = this.of(site);
     // A member that started without a target cannot know of one that has just been added.
-    if (lastStore === undefined && this.now - lackedTargetAt <= PROPAGATION_MS) return undefined;
+    if (lastStore === undefined && this.now - lackedTargetAt <= PROPAGATION_MS)
+      return lineages.evidenceOfData(site, undefined);
     const evidence = lineages.evidenceOfData(site, objectStoreUrl(site.book?.spec.backup?.target));
     return lastStore === undefined || lineages.evidenceOfData(site, lastStore) !== undefined ? evidence : undefined;
   }
