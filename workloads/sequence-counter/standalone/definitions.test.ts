@@ -46,16 +46,14 @@ test('the definition of a counter outlasts its removal, and that of its cycle', 
 
 test('no series of accepted changes repeats a value within a cycle', () => {
   const small = fc.bigInt(0n, 6n);
-  const counters = fc
-    .tuple(small, fc.bigInt(1n, 3n), small, fc.bigInt(7n, 15n), fc.nat(4))
-    .map(
-      ([start, step, min, max, kind]): CounterConfig => ({
-        name: 'a',
-        start,
-        step,
-        ...(kind > 0 && { cycle: { min, max } }),
-      }),
-    );
+  const counters = fc.tuple(small, fc.bigInt(1n, 3n), small, fc.bigInt(7n, 15n), fc.nat(4)).map(
+    ([start, step, min, max, kind]): CounterConfig => ({
+      name: 'a',
+      start,
+      step,
+      ...(kind > 0 && { cycle: { min, max } }),
+    }),
+  );
   fc.assert(
     fc.property(fc.array(fc.tuple(counters, fc.nat(20))), (runs) => {
       let record = emptyRecord([], 0);
