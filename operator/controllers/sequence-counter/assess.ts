@@ -70,7 +70,7 @@ export function assess(observed: Observed, nowMs: number, earlierRejection?: Rej
     earlierRejection ??
     rejectionOf(observed, isOpen) ??
     formatRejection(observed) ??
-    retainedSettingsRejection(observed) ??
+    retainedSettingsRejection(observed, placement) ??
     gaplessRejection(observed, placement);
   return {
     rejection,
@@ -114,11 +114,10 @@ function formatRejection({ counter }: Observed): Rejection | undefined {
   return undefined;
 }
 
-function retainedSettingsRejection({ counter, ledger }: Observed): Rejection | undefined {
+function retainedSettingsRejection({ counter, ledger }: Observed, { now }: Placement): Rejection | undefined {
   if (ledger === undefined || isBound(counter, ledger)) return undefined;
   // The Lease only mirrors the marks of an external store, and may lag behind them.
-  const isHome = placementOf(counter, ledger).now === HOME;
-  return fixedSettingsRejection(counter, ledger, isHome ? readLedger(ledger)?.highs : undefined);
+  return fixedSettingsRejection(counter, ledger, now === HOME ? readLedger(ledger)?.highs : undefined);
 }
 
 /**
