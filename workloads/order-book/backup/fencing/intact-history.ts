@@ -25,7 +25,8 @@ async function isIntact(
   const isRecorded = entry !== undefined && !isPremature;
   if (isRecorded && isClaimed(entry)) return true;
   if (!isRecorded && !hasStandby) return false;
-  // A standby writes its objects again after a loss, so they count only if the writer has never left any of its own.
+  // A standby recreates its probe and its entry after a loss. They are evidence only beside the writer's claim note, or
+  // if the writer has never claimed the history, as in earlier releases.
   const note = await archive.fence.notes.claim();
   const wasClaimed = lastCheck?.folders.at(-1) === archive.path && lastCheck.writer?.isClaimed === true;
   return note === 'claimed' || (note === undefined && !wasClaimed);

@@ -214,6 +214,7 @@ export class BackupService {
     if (!archiver.isReady) return;
     const { snapshots, takenMs = 0 } = archiver.backups;
     // A standby can be promoted as soon as there is a snapshot, so a volume must first record the history.
+    // A lost history is exempt, because its undo needs a snapshot and it confirms no standby.
     const isUnrecorded =
       this.members.lineage?.includes(this.options.archive.path) === false && !this.fences.isHistoryLost;
     // The new history of a replaced order book has no fence of its own, so it could be selected as the current one.
