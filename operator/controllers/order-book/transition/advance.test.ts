@@ -63,6 +63,19 @@ test('a restore deletes volumes only after the trial, the pause, a Backup of the
   expect(step().next?.phase).toBe('Recovering');
 });
 
+test.each([
+  { claimName: 'data-spot-0', reason: 'InvalidRequest' },
+  // A scale-in leaves this claim behind, and a restore deletes it too.
+  { claimName: 'data-spot-4', reason: 'InvalidRequest' },
+  { claimName: 'data-spot-backups', reason: 'Checking' },
+])('a restore from backups on the claim $claimName reports $reason', ({ claimName, reason }) => {
+  const base = bookWith({ backup: { ...backup, target: { volume: { claimName } } }, replicas: 3 });
+  const metadata = { ...base.metadata, annotations: restore({ toSequence: '20' }) };
+  const step = advance(effectiveWith({ ...base, metadata, status: { sequence: '40' } }), healthy, NOW_MS);
+  expect(step.explanation?.reason).toBe(reason);
+  expect(step.next.step).toBe(reason === 'Checking' ? 'Checking' : 'Steady');
+});
+
 test('a restore whose trial fails never pauses the members', () => {
   const step = operate(restore({ toSequence: '99' }));
   step();
