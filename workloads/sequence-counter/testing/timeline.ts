@@ -1,3 +1,5 @@
+import { seededRandom } from '@sluice/runtime/testing';
+
 /** Virtual time and seeded randomness. The same seed produces the same schedule. */
 export interface Timeline {
   /** Virtual ms since the start. */
@@ -20,15 +22,6 @@ export function createTimeline(seed: number): Timeline {
   const heap: Entry[] = [];
   let order = 0;
   let time = 0;
-  let state = seed | 0;
-
-  /** The mulberry32 generator, which is small and good enough for choosing schedules. */
-  function random(): number {
-    state = (state + 0x6d2b79f5) | 0;
-    let mixed = Math.imul(state ^ (state >>> 15), state | 1);
-    mixed ^= mixed + Math.imul(mixed ^ (mixed >>> 7), mixed | 61);
-    return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
-  }
 
   function at(ms: number, callback: () => void): void {
     order += 1;
@@ -37,7 +30,7 @@ export function createTimeline(seed: number): Timeline {
 
   return {
     now: () => time,
-    random,
+    random: seededRandom(seed),
     at,
     after: (ms, callback) => at(time + ms, callback),
     run: (untilMs) => {

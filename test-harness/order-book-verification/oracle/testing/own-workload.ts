@@ -1,4 +1,4 @@
-import { mulberry32 } from '../../../../workloads/order-book/matching/testing/conformance.ts';
+import { seededRandom } from '@sluice/runtime/testing';
 import type { MessageColumns } from '../columns.ts';
 
 /**
@@ -6,7 +6,7 @@ import type { MessageColumns } from '../columns.ts';
  * 10% modifies.
  */
 export function ownWorkload(seed: number, count: number): MessageColumns {
-  const random = mulberry32(seed);
+  const random = seededRandom(seed);
   const columns = {
     count,
     flags: new Uint8Array(count),

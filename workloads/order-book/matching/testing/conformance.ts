@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { seededRandom } from '@sluice/runtime/testing';
 import { EngineMatcher, ORDER_STORES } from './engine-matcher.ts';
 import { HIGHEST, type Message, parseMessage, type SelfTrade } from './message.ts';
 import { ReferenceMatcher } from './reference-matcher.ts';
@@ -63,7 +64,7 @@ function checkSweepOf(matcher: EngineMatcher, makers: number): void {
  * reused. Some messages refer to closed orders and must be rejected.
  */
 export function* messageFlow(seed: number, count: number): Generator<Message> {
-  const random = mulberry32(seed);
+  const random = seededRandom(seed);
   const pick = (size: number): number => Math.floor(random() * size);
   for (let index = 0; index < count; index++) {
     // The price clusters cover one word of the price ladder, two words of one ladder page, and other pages. Distant
@@ -91,7 +92,7 @@ export function* messageFlow(seed: number, count: number): Generator<Message> {
 
 /** Generates a few short-lived orders across many ladder pages, so that pages and blocks are reclaimed and reused. */
 export function* wideFlow(seed: number, count: number): Generator<Message> {
-  const random = mulberry32(seed);
+  const random = seededRandom(seed);
   const pick = (size: number): number => Math.floor(random() * size);
   for (let index = 0; index < count; index++) {
     const id = 1 + pick(100);
@@ -113,7 +114,7 @@ export function* wideFlow(seed: number, count: number): Generator<Message> {
  * bands.
  */
 export function* fullFlow(seed: number, count: number): Generator<Message> {
-  const random = mulberry32(seed);
+  const random = seededRandom(seed);
   const pick = (size: number): number => Math.floor(random() * size);
   const one = <T>(values: readonly [T, ...T[]]): T => values[pick(values.length)] ?? values[0];
   const selfTrade = (): { selfTrade?: SelfTrade } =>
@@ -157,20 +158,6 @@ export function* fullFlow(seed: number, count: number): Generator<Message> {
       };
     }
   }
-}
-
-/**
- * Tommy Ettinger's mulberry32, a small pseudorandom number generator of known quality. The seed determines the
- * sequence.
- */
-export function mulberry32(seed: number): () => number {
-  let state = seed | 0;
-  return () => {
-    state = (state + 0x6d2b79f5) | 0;
-    let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
-    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
-    return ((mixed ^ (mixed >>> 14)) >>> 0) / 4_294_967_296;
-  };
 }
 
 function expectEqual(context: string, actual: string, expected: string): void {

@@ -1,3 +1,4 @@
+import { seededRandom } from '@sluice/runtime/testing';
 import {
   CANCEL_BOTH,
   CANCEL_NEWEST,
@@ -12,7 +13,6 @@ import {
   POST_ONLY,
   type Side,
 } from '../book.ts';
-import { mulberry32 } from './conformance.ts';
 
 /** The receiver of the generated commands. The `order` passed to `place` is valid only during that call. */
 export interface SurfaceTarget {
@@ -21,7 +21,7 @@ export interface SurfaceTarget {
   replace(id: number, price: number, quantity: number, flags: number): void;
 }
 
-const draws = Float64Array.from({ length: 8_192 }, mulberry32(7));
+const draws = Float64Array.from({ length: 8_192 }, seededRandom(7));
 const selfTrades = Int32Array.of(CANCEL_NEWEST, CANCEL_OLDEST, CANCEL_BOTH, DECREMENT);
 
 /**
