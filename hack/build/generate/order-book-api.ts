@@ -1,9 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { systemClock } from '@sluice/runtime/clock';
-import { createLogger } from '@sluice/runtime/telemetry';
-import { startBook } from '../../../workloads/order-book/service/book-service.ts';
+import { readOrderBookDocument } from '../../../test-harness/compatibility/extract/openapi-documents.ts';
 import type { GeneratedFile } from './generator.ts';
 import { table } from './markdown.ts';
 
@@ -37,36 +32,7 @@ interface ResponseObject {
 
 type Paths = Readonly<Record<string, Readonly<Record<string, Operation>>>>;
 
-/** Starts an order book with authentication enabled and returns the paths of its OpenAPI document. */
-async function describeBook(): Promise<Paths> {
-  const directory = mkdtempSync(join(tmpdir(), 'sluice-api-'));
-  // A placeholder public key that only enables authentication. No private key exists for it.
-  const jwks = { keys: [{ kty: 'OKP', crv: 'Ed25519', x: 'A'.repeat(43), kid: 'none' }] };
-  const service = await startBook({
-    version: '1.0.0',
-    clock: systemClock,
-    log: createLogger('generate', 'silent'),
-    config: {
-      symbols: [{ name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.0001' }],
-      limits: { maxOrdersPerAccount: 1, ordersPerSecondPerAccount: 1 },
-    },
-    store: { directory: join(directory, 'data') },
-    host: '127.0.0.1',
-    port: 0,
-    maxPending: 10,
-    maxOpenOrders: 1,
-    auth: { jwt: { issuer: 'https://issuer.example', audience: 'book', jwks } },
-  });
-  try {
-    const response = await fetch(`${service.address}/openapi.json`);
-    return ((await response.json()) as { paths: Paths }).paths;
-  } finally {
-    for (const { run } of service.stopSteps) await run();
-    rmSync(directory, { recursive: true });
-  }
-}
-
-const paths = await describeBook();
+const paths = (await readOrderBookDocument()).paths as Paths;
 
 export function orderBookApiPage(): GeneratedFile {
   return { path: 'docs/reference/order-book-api.md', content: page() };

@@ -32,14 +32,15 @@ const auth = {
 /** Runs each HTTP service inside this process, on a free loopback port, and reads its `/openapi.json`. */
 export async function readOpenApiDocuments(): Promise<Record<string, OpenApiDocument>> {
   return {
-    'order-book': await ofOrderBook(),
+    'order-book': await readOrderBookDocument(),
     'sequence-counter': await ofCounter(),
     'trade-history': await ofHistory(),
     issuer: await ofIssuer(),
   };
 }
 
-async function ofOrderBook(): Promise<OpenApiDocument> {
+/** Starts an order book with authentication enabled and returns its OpenAPI document. */
+export async function readOrderBookDocument(): Promise<OpenApiDocument> {
   const directory = mkdtempSync(join(tmpdir(), 'sluice-compatibility-'));
   try {
     const service = await startBook({
