@@ -1,3 +1,4 @@
+import { mkdir } from 'node:fs/promises';
 import type * as Clocks from '@sluice/runtime/clock';
 import type * as Telemetry from '@sluice/runtime/telemetry';
 import type * as Archives from '../../../workloads/order-book/backup/archive.ts';
@@ -65,4 +66,13 @@ export async function writeBackup(
     await archiver.flush();
   }
   return readDirectory(directory);
+}
+
+/** Writes a backup to the new folder `directory`, and opens its unencrypted archive for a restore. */
+export async function writePlainArchive(tree: SourceTree, directory: string): Promise<Archives.Archive> {
+  const { Archive } = await tree.load<typeof Archives>(`${BACKUP}/archive.ts`);
+  const { FolderTarget } = await tree.load<typeof FolderTargets>(`${BACKUP}/folder-target.ts`);
+  await mkdir(directory);
+  await writeBackup(tree, directory, 'lifetimes');
+  return new Archive({ target: new FolderTarget(directory), folder: 'plain/', keys: async () => keyringOf(undefined) });
 }
