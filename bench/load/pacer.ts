@@ -5,7 +5,7 @@ type Send = (count: number, dueMs: (index: number) => number) => void;
 
 /** An open loop: sends evenly spaced requests for the warm-up and the measurement, regardless of responses. */
 export async function sendWhenDue({ plan, startMs, endMs }: Recorder, send: Send): Promise<void> {
-  const { rate, spins = false } = plan;
+  const { rate } = plan;
   const total = Math.round((rate * (endMs - startMs)) / 1_000);
   const dueMs = (index: number): number => startMs + (1_000 * index) / rate;
   for (let sent = 0; sent < total; ) {
@@ -13,7 +13,7 @@ export async function sendWhenDue({ plan, startMs, endMs }: Recorder, send: Send
     const nowMs = performance.now();
     while (dueMs(sent) <= nowMs && sent < total) sent++;
     if (sent > first) send(sent - first, (index) => dueMs(first + index));
-    await (spins ? new Promise(setImmediate) : waitUntil(dueMs(sent)));
+    await waitUntil(dueMs(sent));
   }
 }
 

@@ -6,8 +6,6 @@ export interface LoadPlan {
   readonly seconds: number;
   /** The duration of the same load before the measurement. Defaults to WARM_UP_SECONDS. */
   readonly warmUpSeconds?: number;
-  /** Spins the event loop between requests, for latencies below the millisecond resolution of timers. */
-  readonly spins?: boolean;
 }
 
 /** The warm-up that a newly started server needs. */

@@ -8,15 +8,15 @@ import { MAX_PORTIONS_PER_ORDER } from '../../../workloads/order-book/exchange/d
 import { btc, place } from '../../../workloads/order-book/exchange/testing/command-flow.ts';
 import { MAX_GROUP } from '../../../workloads/order-book/log/sequencer.ts';
 import { Store } from '../../../workloads/order-book/log/store.ts';
-import { MAX_QUANTITY } from '../../../workloads/order-book/matching/book.ts';
 import { byTier, LONG_TAG } from '../../tier.ts';
+import { FULL_SCALE } from './episodes.ts';
 import { CONTAINER_MB, LimitedBook } from './limited-book.ts';
 import { runExtremes } from './run-extremes.ts';
 
 const timeout = byTier({ short: 180_000, long: 1_800_000 });
 
 it('replays whatever it accepts to the same state, under a 256 MB heap', { tags: LONG_TAG, timeout }, async () => {
-  const scale = { orders: 250_000, restOrders: 20_000, accounts: 5, icebergLots: MAX_QUANTITY };
+  const scale = FULL_SCALE;
   const portions = Math.min(scale.icebergLots, PORTION_LIMIT.perBook, scale.accounts * PORTION_LIMIT.perAccount);
   const property = fc.asyncProperty(fc.noShrink(fc.noBias(fc.nat())), async (seed) => {
     const { sameState, episodes, rejections } = await runExtremes(seed, scale);

@@ -21,6 +21,8 @@ export interface Scale {
   readonly icebergLots: number;
 }
 
+export const FULL_SCALE: Scale = { orders: 250_000, restOrders: 20_000, accounts: 5, icebergLots: MAX_QUANTITY };
+
 export interface EpisodeContext extends Scale {
   readonly book: LimitedBook;
   readonly random: Random;

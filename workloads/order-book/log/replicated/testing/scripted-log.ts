@@ -59,9 +59,6 @@ export class ScriptedLog {
     this.say(5, u64(index), u64(content.length));
     this.say(6, content);
   }
-  answer(id: number): void {
-    this.json(9, { id });
-  }
   hangUp(): void {
     this.connections.at(-1)?.destroy();
   }
