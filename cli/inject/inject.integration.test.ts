@@ -1,29 +1,18 @@
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { expect, inject, onTestFinished, test } from 'vitest';
+import { expect, inject, test } from 'vitest';
 import { helmPath } from '../../hack/build/chart/helm.ts';
 import { run } from '../../hack/local/cluster/command.ts';
 import { controlPlaneBinaries, kubernetesMinor } from '../../test-harness/control-plane/binaries.ts';
+import { directoryWith } from '../testing/app-directory.ts';
 import { chartPath } from '../testing/charts.ts';
 import { runPlugin } from '../testing/run-plugin.ts';
 import { addInjectCommands } from './command.ts';
 
 const plugin = resolve(import.meta.dirname, '../kubectl-sluice.ts');
 
-async function folderWith(files: Readonly<Record<string, string>>): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'sluice-inject-'));
-  onTestFinished(() => rm(folder, { recursive: true }));
-  for (const [name, text] of Object.entries(files)) {
-    await mkdir(join(folder, name, '..'), { recursive: true });
-    await writeFile(join(folder, name), text);
-  }
-  return folder;
-}
-
 test("the API server accepts kustomize's output after it has passed through a pipe", async () => {
   const { kubectl } = await controlPlaneBinaries();
-  const folder = await folderWith({
+  const folder = await directoryWith({
     'kustomization.yaml': `resources: [${chartPath('web-scaffold')}]\nnamespace: default`,
   });
   const rendered = await run(kubectl, ['kustomize', '--load-restrictor=LoadRestrictionsNone', folder]);
@@ -53,7 +42,7 @@ test('Helm runs the plugin as a post-renderer on its own scaffold chart', async 
     runtime: 'subprocess',
     runtimeConfig: { platformCommand: [command] },
   };
-  const cwd = await folderWith({ 'plugins/sluice/plugin.yaml': JSON.stringify(manifest) });
+  const cwd = await directoryWith({ 'plugins/sluice/plugin.yaml': JSON.stringify(manifest) });
   const env = { ...process.env, HELM_PLUGINS: join(cwd, 'plugins') };
   await run(helm, ['create', 'web'], { cwd });
   expect(await run(helm, ['template', 'web', './web', '--post-renderer', 'sluice'], { cwd, env })).toMatch(

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { directoryWith } from '../../cli/testing/app-directory.ts';
 import { anchorsOf, brokenDocPaths, brokenLinks } from './links.ts';
 
 const SOURCE = /(\.(ts|go|py|ya?ml|mk)|Makefile|Dockerfile|CODEOWNERS)$/;
@@ -33,8 +33,8 @@ test('anchors follow the rules of GitHub', () => {
   expect(anchorsOf(page)).toEqual(['set-specauth', '9-blue-green-a_b', 'limits', 'limits-1']);
 });
 
-test('links to missing files and anchors are reported', () => {
-  const root = repositoryWith({
+test('links to missing files and anchors are reported', async () => {
+  const root = await directoryWith({
     'docs/a.md': [
       '# Top',
       '[ok](#top) [`ok`](b.md#backup) [ok](../main.ts#L3) [ok](https://example.org/x#y) `[code](no.md)`',
@@ -47,8 +47,8 @@ test('links to missing files and anchors are reported', () => {
   expect(brokenLinks(root, 'docs/a.md')).toEqual(['c.md', 'b.md#restore', '#bottom']);
 });
 
-test('missing documentation paths in a source file are reported', () => {
-  const root = repositoryWith({
+test('missing documentation paths in a source file are reported', async () => {
+  const root = await directoryWith({
     'docs/b.md': '## Backup',
     'docs/decisions/0001-first.md': '',
     'main.ts': [
@@ -58,13 +58,3 @@ test('missing documentation paths in a source file are reported', () => {
   });
   expect(brokenDocPaths(root, 'main.ts')).toEqual(['docs/c.md', 'docs/b.md#restore', 'docs/decisions/0002']);
 });
-
-function repositoryWith(files: Readonly<Record<string, string>>): string {
-  const root = mkdtempSync(join(tmpdir(), 'sluice-links-'));
-  onTestFinished(() => rmSync(root, { recursive: true }));
-  for (const [path, content] of Object.entries(files)) {
-    mkdirSync(dirname(join(root, path)), { recursive: true });
-    writeFileSync(join(root, path), content);
-  }
-  return root;
-}

@@ -1,16 +1,6 @@
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { directoryWith } from '../../../cli/testing/app-directory.ts';
 import { bundle } from './bundle.ts';
-
-function folderWith(files: Readonly<Record<string, string>>): string {
-  // On macOS, the temporary directory is behind a symlink.
-  const root = realpathSync(mkdtempSync(join(tmpdir(), 'bundle-')));
-  onTestFinished(() => rmSync(root, { recursive: true }));
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(root, name), text);
-  return root;
-}
 
 const program = {
   'main.ts': `import { PRICE } from './layout.ts';
@@ -22,7 +12,7 @@ const program = {
 };
 
 test('imported constants are inlined, and names and license comments are preserved', async () => {
-  const { code } = await bundle({ root: folderWith(program), entry: 'main.ts' });
+  const { code } = await bundle({ root: await directoryWith(program), entry: 'main.ts' });
   expect(code).toContain('words[slot + 1008]');
   expect(code).toContain('License of the layout');
 });
@@ -30,7 +20,7 @@ test('imported constants are inlined, and names and license comments are preserv
 test('the bundle and source map do not depend on the checkout path', async () => {
   const [one, other] = await Promise.all(
     [1, 2].map(async () => {
-      const { code, map } = await bundle({ root: folderWith(program), entry: 'main.ts', hasMap: true });
+      const { code, map } = await bundle({ root: await directoryWith(program), entry: 'main.ts', hasMap: true });
       return { code, map: `${map}` };
     }),
   );
@@ -39,6 +29,6 @@ test('the bundle and source map do not depend on the checkout path', async () =>
 });
 
 test('a missing package fails the build instead of failing at startup', async () => {
-  const root = folderWith({ 'main.ts': "import 'not-installed';" });
+  const root = await directoryWith({ 'main.ts': "import 'not-installed';" });
   await expect(bundle({ root, entry: 'main.ts' })).rejects.toThrow('not-installed');
 });
