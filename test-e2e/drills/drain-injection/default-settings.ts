@@ -10,7 +10,8 @@ import type { Drill } from '../../fixtures/drill.ts';
 import { kubectlSluice } from '../../fixtures/plugin.ts';
 import { type Clients, type Images, type OrdinaryWorkload, ordinaryWorkloads } from './ordinary-workloads.ts';
 
-const FIRST_NODE_PORT = 30084;
+/** The workloads take six node ports, which must stay below the Gateway's. */
+const FIRST_NODE_PORT = 30081;
 const REQUEST_MS = 250;
 const REQUEST_TIMEOUT_MS = 3_000;
 const ROLLOUT_MS = 420_000;
