@@ -20,8 +20,16 @@ async function laterChart(): Promise<string> {
   const edit = async (path: string, from: RegExp, to: string) =>
     writeFile(join(folder, path), (await readFile(join(folder, path), 'utf8')).replace(from, to));
   await edit('Chart.yaml', /^(version|appVersion): .*/gm, '$1: 99.0.0');
-  await edit('files/sluice.dev_backups.yaml', /- obb$/m, '- later');
+  await edit('files/sluice.dev_sequencecounters.yaml', /^( *)- seqc$/m, '$1- later\n$&');
   return folder;
+}
+
+/** Returns the command with which the manual releases kubectl's field ownership after a migration to Helm. */
+async function releaseOwnershipCommand(): Promise<string> {
+  const page = await readFile(join(repository, 'docs/operations/upgrades.md'), 'utf8');
+  const command = /Release kubectl's ownership.*?```sh\n(.*?)```/s.exec(page)?.[1];
+  if (command === undefined) throw new Error("upgrades.md has no step that releases kubectl's ownership");
+  return command;
 }
 
 describe('a Helm release', { tags: [LONG_TAG], timeout: 900_000 }, () => {
@@ -46,7 +54,7 @@ describe('a Helm release', { tags: [LONG_TAG], timeout: 900_000 }, () => {
     await cluster.stopOperator();
     const chart = await laterChart();
     await cluster.install({}, [], chart);
-    expect(await field('crd/backups.sluice.dev', '.spec.names.shortNames[0]')).toBe('later');
+    expect(await field('crd/sequencecounters.sluice.dev', '.spec.names.shortNames[0]')).toBe('later');
     expect(await field('deployment/sluice-operator', '..image')).toBe(`${REGISTRY}/operator:99.0.0`);
     await cluster.startOperator();
     await cluster.reconciled();
@@ -120,16 +128,15 @@ describe('a Helm release', { tags: [LONG_TAG], timeout: 900_000 }, () => {
       sequenceCounter: { '1.0.0': 'sluice/sequence-counter:1.0.0' },
     };
     await cluster.install({ catalog }, takeOver);
-    const metadata = { name: 'sluice-operator', namespace: 'sluice-system' };
-    const empty = await cluster.file('empty.json', { apiVersion: 'apps/v1', kind: 'Deployment', metadata });
-    await kubectl('apply', '--server-side', '-f', empty);
+    await cluster.shell(await releaseOwnershipCommand());
     await cluster.startOperator();
     await cluster.reconciled();
     expect(await cluster.workloadState()).toEqual(before);
 
-    // Helm now owns the Deployment alone, so a later upgrade can remove fields that kustomize had set.
+    // Helm now owns the objects alone, so a later upgrade can change and remove fields that kustomize had set.
     await cluster.stopOperator();
-    await cluster.install({ catalog, podSecurityIds: 'platform' });
+    await cluster.install({ catalog, podSecurityIds: 'platform' }, [], await laterChart());
+    expect(await field('crd/sequencecounters.sluice.dev', '.spec.names.shortNames[0]')).toBe('later');
     expect(await field('deployment/sluice-operator', '.spec.template.spec.securityContext')).not.toContain('runAsUser');
     await cluster.helm('uninstall', 'sluice');
     expect(await cluster.workloadState()).toEqual(before);

@@ -1,10 +1,13 @@
+import { execFile } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { delimiter, dirname, join, resolve } from 'node:path';
+import { promisify } from 'node:util';
 import { eventually, HopelessError } from '@sluice/runtime/clock';
 import { onTestFinished } from 'vitest';
+import { controlPlaneBinaries } from '../../../../test-harness/control-plane/binaries.ts';
 import { type ControlPlaneOptions, startControlPlane } from '../../../../test-harness/control-plane/index.ts';
 import { type ServerProcess, startServer } from '../../../../test-harness/control-plane/server-process.ts';
-import { chartDirectory } from '../helm.ts';
+import { chartDirectory, helmPath } from '../helm.ts';
 import { helm, setValues } from './render.ts';
 
 export const repository = resolve(import.meta.dirname, '../../../..');
@@ -33,6 +36,14 @@ export async function emptyCluster(namespace: string, options?: ControlPlaneOpti
   /** Reads one field of an object in the operator's namespace. */
   const field = (object: string, path: string) => kubectl('get', object, '-n', namespace, '-o', `jsonpath={${path}}`);
   const runHelm = (...args: string[]) => helm([...args, '--namespace', namespace], kubeconfigPath);
+
+  /** Runs commands of the manual, in which `helm` and `kubectl` use this control plane. */
+  async function shell(script: string): Promise<void> {
+    const tools = [await helmPath(), (await controlPlaneBinaries()).kubectl];
+    const path = [...tools.map((tool) => dirname(tool)), process.env.PATH].join(delimiter);
+    const env = { ...process.env, PATH: path, KUBECONFIG: kubeconfigPath };
+    await promisify(execFile)('bash', ['-e', '-o', 'pipefail', '-c', script], { env });
+  }
 
   async function file(name: string, content: string | object): Promise<string> {
     await writeFile(join(directory, name), typeof content === 'string' ? content : JSON.stringify(content));
@@ -68,6 +79,7 @@ export async function emptyCluster(namespace: string, options?: ControlPlaneOpti
     kubectl,
     file,
     helm: runHelm,
+    shell,
     field,
     startOperator,
     stopOperator,
