@@ -6,7 +6,7 @@ import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { withCommit } from '../../../test-harness/stored-formats/source-tree.ts';
 import { LONG_TAG, NEWER_KUBERNETES_TAG } from '../../../test-harness/tier.ts';
 import { chartDirectory, helmPath } from './helm.ts';
-import { emptyCluster, repository } from './testing/installation.ts';
+import { emptyCluster, releaseOwnershipCommand, repository } from './testing/installation.ts';
 import { HELM_BUILD_MS, REGISTRY } from './testing/render.ts';
 
 const RELEASE = '4a0d689';
@@ -22,14 +22,6 @@ async function laterChart(): Promise<string> {
   await edit('Chart.yaml', /^(version|appVersion): .*/gm, '$1: 99.0.0');
   await edit('files/sluice.dev_sequencecounters.yaml', /^( *)- seqc$/m, '$1- later\n$&');
   return folder;
-}
-
-/** Returns the command with which the manual releases kubectl's field ownership after a migration to Helm. */
-async function releaseOwnershipCommand(): Promise<string> {
-  const page = await readFile(join(repository, 'docs/operations/upgrades.md'), 'utf8');
-  const command = /Release kubectl's ownership.*?```sh\n(.*?)```/s.exec(page)?.[1];
-  if (command === undefined) throw new Error("upgrades.md has no step that releases kubectl's ownership");
-  return command;
 }
 
 describe('a Helm release', { tags: [LONG_TAG], timeout: 900_000 }, () => {

@@ -2,6 +2,7 @@ import type { ImageCatalog } from '@sluice/api';
 import { eventually } from '@sluice/runtime';
 import { parse } from 'yaml';
 import { chartDirectory, helmPath } from '../../../hack/build/chart/helm.ts';
+import { releaseOwnershipCommand } from '../../../hack/build/chart/testing/installation.ts';
 import { imageCatalog } from '../../../hack/build/images/catalog.ts';
 import { run } from '../../../hack/local/cluster/command.ts';
 import { CONTEXT, clusterEnv, loadImages } from '../../../hack/local/cluster/env.ts';
@@ -53,9 +54,13 @@ export async function migrateToChart(kubectl: Kubectl, images: OperatorRefs): Pr
     image: { registry: 'sluice', tag: splitRef(images.operator).newTag },
     catalog: { drain: images.drain, orderBook, sequenceCounter },
   });
-  await run('kubectl', ['--context', CONTEXT, '-n', OPERATOR_NAMESPACE, 'apply', '--server-side', '-f', '-'], {
-    env: (await clusterEnv()).env,
-    input: JSON.stringify({ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'sluice-operator' } }),
+  // The manual's command uses the current context, which may be another cluster.
+  const script = `
+    kubectl() { command kubectl --context ${CONTEXT} "$@"; }
+    helm() { command "$HELM" --kube-context ${CONTEXT} "$@"; }
+    ${await releaseOwnershipCommand()}`;
+  await run('bash', ['-e', '-o', 'pipefail', '-c', script], {
+    env: { ...(await clusterEnv()).env, HELM: await helmPath() },
   });
   await removeOldCatalogs(kubectl);
   await eventually('only the new operator runs', { limitMs: 120_000, everyMs: 1_000 }, async () => {

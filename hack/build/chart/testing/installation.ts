@@ -130,3 +130,11 @@ export async function emptyCluster(namespace: string, options?: ControlPlaneOpti
     },
   };
 }
+
+/** Returns the command with which the manual releases kubectl's field ownership after a migration to Helm. */
+export async function releaseOwnershipCommand(): Promise<string> {
+  const page = await readFile(join(repository, 'docs/operations/upgrades.md'), 'utf8');
+  const command = /Release kubectl's ownership.*?```sh\n(.*?)```/s.exec(page)?.[1];
+  if (command === undefined) throw new Error("upgrades.md has no step that releases kubectl's ownership");
+  return command;
+}
