@@ -13,7 +13,7 @@ import { startClientPod } from '../fixtures/client-pod.ts';
 import { waitFor } from '../fixtures/cluster.ts';
 import { applyCounter, counterOf } from '../fixtures/counter.ts';
 import { type Drill, drill } from '../fixtures/drill.ts';
-import { startRequestFlow } from '../fixtures/request-flow.ts';
+import { finishRequestFlow, type RequestFlow, startRequestFlow } from '../fixtures/request-flow.ts';
 import { progressIs, type SampleApp, sampleApps } from '../fixtures/sample-apps.ts';
 import { installations } from './prometheus-operator/installations.ts';
 import {
@@ -26,8 +26,8 @@ import {
 const patience = { timeout: 240_000, interval: 2_000 };
 const RESOURCES = ['AppDeployment go-app', 'OrderBook spot', 'SequenceCounter numbers'];
 
-/** Starts a resource of each kind, with a little traffic. */
-async function startWorkloads(context: Drill): Promise<void> {
+/** Starts a resource of each kind, with a little traffic. Resolves to the client of the application. */
+async function startWorkloads(context: Drill): Promise<RequestFlow> {
   const { client, kubectl, namespace, images, cleanUp } = context;
   const bucket = await startBucket();
   cleanUp.defer(() => bucket.stop());
@@ -45,7 +45,6 @@ async function startWorkloads(context: Drill): Promise<void> {
   await app.reaches('rolled out', progressIs('RolloutComplete'));
   await waitFor('the order book serves', () => leaderWith(1, client, book));
   const image = images['node-app'];
-  await startRequestFlow(client, kubectl, { namespace, image, urls: ['http://go-app:8080'], isLight: true });
   await startClientPod(client, kubectl, {
     namespace,
     name: 'client',
@@ -55,6 +54,7 @@ async function startWorkloads(context: Drill): Promise<void> {
     labels: { 'client.sluice.dev/spot': 'true', 'client.sluice.dev/numbers': 'true' },
     cpu: '50m',
   });
+  return startRequestFlow(client, kubectl, { namespace, image, urls: ['http://go-app:8080'], isLight: true });
 }
 
 /** Expects exactly one healthy target for each pod of the operator and of the resources. Resolves to their number. */
@@ -135,7 +135,7 @@ drill(
     await labelOperator('app.kubernetes.io/instance=sluice');
     cleanUp.defer(async () => void (await labelOperator('app.kubernetes.io/instance-')));
     const image = await during(screen, 'Prometheus image', prometheusImage);
-    await during(screen, 'workloads', () => startWorkloads(context));
+    const requests = await during(screen, 'workloads', () => startWorkloads(context));
 
     const figures: Record<string, object> = {};
     for (const { name, objects, prometheus } of await installations(context)) {
@@ -174,5 +174,7 @@ drill(
         context.report(figures);
       });
     }
+    // A client that keeps connecting would hold the deleted application's last pod until its drain deadline.
+    expect(await finishRequestFlow(requests)).toMatchObject({ failed: 0, severed: 0 });
   },
 );
