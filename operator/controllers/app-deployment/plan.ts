@@ -123,7 +123,7 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
     progress,
     traffic,
     drainLimited: drainLimited(observed.pods),
-    heldDrain: heldDrainText(observed, model),
+    heldDrain: heldDrainText(observed, model, nowMs),
     idle,
     configFields: configStatusFields(observed, nowMs),
   });
@@ -265,7 +265,7 @@ function finalize(observed: Observed, model: Model, nowMs: number): AppPlan {
     accepted: accepted(undefined),
     progress,
     traffic,
-    heldDrain: heldDrainText(observed, { ...model, isHeld: true }),
+    heldDrain: heldDrainText(observed, { ...model, isHeld: true }, nowMs),
   });
   return {
     before: [],

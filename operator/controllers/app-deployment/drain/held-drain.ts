@@ -1,12 +1,30 @@
 /** Explains a drain that clients prolong: who they are, and how to stop waiting for them. */
 import type { AppDeployment } from '@sluice/api';
-import { HELD_SECONDS } from '@sluice/drain';
+import { drainStartMs, HELD_SECONDS } from '@sluice/drain';
+import { isReady } from '../../children/pod-ready.ts';
 import type { Model } from '../assess.ts';
 import type { Observed } from '../observe.ts';
+import { podState } from '../pods.ts';
 import { startedWaiting } from './released-ports.ts';
 
 /** Returns the sentences about the first pod that has been held for `HELD_SECONDS`, or undefined if there is none. */
-export function heldDrainText(observed: Observed, { retirement, current, isHeld }: Model): string | undefined {
+export function heldDrainText(observed: Observed, model: Model, nowMs: number): string | undefined {
+  return openConnectionsText(observed, model) ?? newConnectionsText(observed, nowMs);
+}
+
+/** Without a ready pod, kube-proxy sends new connections to the terminating ones, so their drains never become quiet. */
+function newConnectionsText({ app, pods, live, lostNodes }: Observed, nowMs: number): string | undefined {
+  if (pods.some((pod) => podState(pod, nowMs, lostNodes) === 'live' && isReady(pod))) return undefined;
+  const heldSinceMs = nowMs - (app.spec.drain.quietSeconds + HELD_SECONDS) * 1000;
+  const held = pods.find((pod) => {
+    const startMs = drainStartMs(pod);
+    return live.get(pod.metadata.name)?.phase === 'holding' && startMs !== undefined && startMs <= heldSinceMs;
+  });
+  if (held === undefined) return undefined;
+  return `No pod is ready, so new connections still reach pod ${held.metadata.name}, and each one extends its drain. To end the drain before its deadline, stop the clients.`;
+}
+
+function openConnectionsText(observed: Observed, { retirement, current, isHeld }: Model): string | undefined {
   const { app, proxies } = observed;
   const entries = [...retirement.entries.values()].flat();
   const held = entries.find(({ clients, oldestSeconds = 0 }) => clients !== undefined && oldestSeconds >= HELD_SECONDS);

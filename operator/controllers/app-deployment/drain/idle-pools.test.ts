@@ -148,6 +148,28 @@ describe('a drain that clients hold', () => {
     );
   });
 
+  test.for<[string, (cluster: SimulatedCluster) => unknown]>([
+    ['a scale to zero', (cluster) => cluster.edit({ replicas: 0 })],
+    ['a deletion', ({ app }) => Object.assign(app.metadata, { deletionTimestamp: '2026-01-01T00:00:00Z' })],
+  ])('with new connections after %s is explained, although none is open', ([, removeLastPod]) => {
+    const cluster = behindGateways();
+    removeLastPod(cluster);
+    runFor(cluster, 5);
+    const { name } = (cluster.draining()[0] ?? expect.unreachable()).metadata;
+    cluster.drainReports.set(name, holding(0, 0));
+    runFor(cluster, 3);
+    expect(message(cluster)).not.toContain('new connections');
+    runFor(cluster, 10);
+    expect(message(cluster)).toContain(`No pod is ready, so new connections still reach pod ${name}`);
+  });
+
+  test('is not blamed on new connections while another pod is ready', () => {
+    const cluster = behindGateways();
+    report(cluster, startDrain(cluster), holding(0, 0));
+    runFor(cluster, 20);
+    expect(message(cluster)).toBe('All replicas are ready; 1 pod is draining.');
+  });
+
   test('is explained while it keeps the rollout at maxDraining', () => {
     const cluster = behindGateways(3);
     cluster.edit({ drain: { ...cluster.app.spec.drain, maxDraining: 1 } });
