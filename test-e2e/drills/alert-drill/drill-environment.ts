@@ -128,6 +128,8 @@ export class DrillEnvironment {
 
 async function removeDrill(kubectl: Kubectl): Promise<void> {
   const removeNamespace = async (namespace: string): Promise<void> => {
+    // A client that keeps connecting would hold an application's last pod until its drain deadline.
+    await kubectl('delete', 'pod', 'traffic', '-n', namespace, '--ignore-not-found');
     // The namespace controller is slow to delete pods, so the resources go first.
     await kubectl('delete', 'appd,seqc,ob', '--all', '-n', namespace, '--timeout=180s');
     await kubectl('delete', 'namespace', namespace, '--ignore-not-found', '--timeout=180s');
