@@ -134,7 +134,7 @@ export const pageSetups: Readonly<Record<string, PageSetup>> = {
       },
     },
     before: ['kubectl create secret generic nats-login'],
-    notRun: { 'helm ': NEEDS_RELEASE, 'catalog:': NEEDS_RELEASE, 'echo ': NEEDS_RELEASE },
+    notRun: { 'helm ': NEEDS_RELEASE, 'catalog:': NEEDS_RELEASE },
   },
 
   'app-deployment/README.md': { existing: ['AppDeployment'], notRun: { './deploy-apps': NEEDS_KIND } },
