@@ -39,6 +39,7 @@ export async function convertAndRollOut(cluster: ForeignCluster, release: Releas
     return status?.currentRevision !== before && (reason === 'Draining' || reason === 'RolloutComplete');
   });
   const { broken } = await held.release();
+  for (const connection of broken) console.error(`broken connection: ${JSON.stringify(connection)}`);
   await plugin('rollout', 'status', 'shop');
   return broken.length;
 }
