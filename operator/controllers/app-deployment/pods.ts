@@ -35,6 +35,11 @@ export function podState(pod: Pod, nowMs: number, lostNodes: ReadonlySet<string>
   return isLost ? 'lost' : 'draining';
 }
 
+/** Whether a live pod is ready. Otherwise, kube-proxy sends new connections to the terminating pods. */
+export function hasReadyPod(pods: readonly Pod[], nowMs: number): boolean {
+  return pods.some((pod) => podState(pod, nowMs) === 'live' && isReady(pod));
+}
+
 function hasEnded(pod: Pod): boolean {
   if (pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed') return true;
   if (pod.metadata.deletionTimestamp === undefined) return false;

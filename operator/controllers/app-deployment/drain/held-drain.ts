@@ -1,10 +1,9 @@
 /** Explains a drain that clients prolong: who they are, and how to stop waiting for them. */
 import type { AppDeployment } from '@sluice/api';
 import { drainStartMs, HELD_SECONDS } from '@sluice/drain';
-import { isReady } from '../../children/pod-ready.ts';
 import type { Model } from '../assess.ts';
 import type { Observed } from '../observe.ts';
-import { podState } from '../pods.ts';
+import { hasReadyPod } from '../pods.ts';
 import { startedWaiting } from './released-ports.ts';
 
 /** Returns the sentences about the first pod that has been held for `HELD_SECONDS`, or undefined if there is none. */
@@ -12,9 +11,9 @@ export function heldDrainText(observed: Observed, model: Model, nowMs: number): 
   return openConnectionsText(observed, model) ?? newConnectionsText(observed, nowMs);
 }
 
-/** Without a ready pod, kube-proxy sends new connections to the terminating ones, so their drains never become quiet. */
-function newConnectionsText({ app, pods, live, lostNodes }: Observed, nowMs: number): string | undefined {
-  if (pods.some((pod) => podState(pod, nowMs, lostNodes) === 'live' && isReady(pod))) return undefined;
+/** Explains a drain that cannot become quiet, because no other pod takes the new connections. */
+function newConnectionsText({ app, pods, live }: Observed, nowMs: number): string | undefined {
+  if (hasReadyPod(pods, nowMs)) return undefined;
   const heldSinceMs = nowMs - (app.spec.drain.quietSeconds + HELD_SECONDS) * 1000;
   const held = pods.find((pod) => {
     const startMs = drainStartMs(pod);

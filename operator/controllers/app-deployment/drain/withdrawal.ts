@@ -4,10 +4,9 @@
  */
 import type { DrainReport } from '@sluice/drain';
 import type { Pod } from '@sluice/runtime';
-import { isReady } from '../../children/pod-ready.ts';
 import { ENDPOINT_LABEL } from '../names.ts';
 import type { Observed } from '../observe.ts';
-import { podState } from '../pods.ts';
+import { hasReadyPod, podState } from '../pods.ts';
 import { isSettled, type Proxies } from './proxies.ts';
 
 export interface Withdrawal {
@@ -22,10 +21,9 @@ export const withdrawnLabel = { [ENDPOINT_LABEL]: 'false' };
 
 /** Decides which draining pods leave the endpoints, without side effects. */
 export function withdrawalOf({ pods, replicaSets, live, proxies, lostNodes }: Observed, nowMs: number): Withdrawal {
-  const stateOf = (pod: Pod) => podState(pod, nowMs, lostNodes);
-  // Without a ready pod, kube-proxy sends new connections to the terminating ones.
-  if (!pods.some((pod) => stateOf(pod) === 'live' && isReady(pod))) return { selector: {}, podsToWithdraw: [] };
+  if (!hasReadyPod(pods, nowMs)) return { selector: {}, podsToWithdraw: [] };
 
+  const stateOf = (pod: Pod) => podState(pod, nowMs, lostNodes);
   const draining = pods.filter((pod) => stateOf(pod) === 'draining');
   const podsToWithdraw = draining.filter((pod) => {
     const report = live.get(pod.metadata.name);
