@@ -120,7 +120,7 @@ describe('a Helm release', { tags: [LONG_TAG], timeout: 900_000 }, () => {
       sequenceCounter: { '1.0.0': 'sluice/sequence-counter:1.0.0' },
     };
     await cluster.install({ catalog }, takeOver);
-    await cluster.shell(await releaseOwnershipCommand());
+    await cluster.shell(releaseOwnershipCommand());
     await cluster.startOperator();
     await cluster.reconciled();
     expect(await cluster.workloadState()).toEqual(before);

@@ -58,7 +58,7 @@ export async function migrateToChart(kubectl: Kubectl, images: OperatorRefs): Pr
   const script = `
     kubectl() { command kubectl --context ${CONTEXT} "$@"; }
     helm() { command "$HELM" --kube-context ${CONTEXT} "$@"; }
-    ${await releaseOwnershipCommand()}`;
+    ${releaseOwnershipCommand()}`;
   await run('bash', ['-e', '-o', 'pipefail', '-c', script], {
     env: { ...(await clusterEnv()).env, HELM: await helmPath() },
   });

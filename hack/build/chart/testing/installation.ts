@@ -1,12 +1,12 @@
-import { execFile } from 'node:child_process';
 import { readFile, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join, resolve } from 'node:path';
-import { promisify } from 'node:util';
 import { eventually, HopelessError } from '@sluice/runtime/clock';
 import { onTestFinished } from 'vitest';
 import { controlPlaneBinaries } from '../../../../test-harness/control-plane/binaries.ts';
 import { type ControlPlaneOptions, startControlPlane } from '../../../../test-harness/control-plane/index.ts';
 import { type ServerProcess, startServer } from '../../../../test-harness/control-plane/server-process.ts';
+import { readSnippets } from '../../../../test-harness/docs/blocks.ts';
+import { run } from '../../../local/cluster/command.ts';
 import { chartDirectory, helmPath } from '../helm.ts';
 import { helm, setValues } from './render.ts';
 
@@ -42,7 +42,7 @@ export async function emptyCluster(namespace: string, options?: ControlPlaneOpti
     const tools = [await helmPath(), (await controlPlaneBinaries()).kubectl];
     const path = [...tools.map((tool) => dirname(tool)), process.env.PATH].join(delimiter);
     const env = { ...process.env, PATH: path, KUBECONFIG: kubeconfigPath };
-    await promisify(execFile)('bash', ['-e', '-o', 'pipefail', '-c', script], { env });
+    await run('bash', ['-e', '-o', 'pipefail', '-c', script], { env });
   }
 
   async function file(name: string, content: string | object): Promise<string> {
@@ -132,9 +132,8 @@ export async function emptyCluster(namespace: string, options?: ControlPlaneOpti
 }
 
 /** Returns the command with which the manual releases kubectl's field ownership after a migration to Helm. */
-export async function releaseOwnershipCommand(): Promise<string> {
-  const page = await readFile(join(repository, 'docs/operations/upgrades.md'), 'utf8');
-  const command = /Release kubectl's ownership.*?```sh\n(.*?)```/s.exec(page)?.[1];
+export function releaseOwnershipCommand(): string {
+  const command = readSnippets('operations/upgrades.md').find(({ text }) => text.startsWith('helm get manifest'));
   if (command === undefined) throw new Error("upgrades.md has no step that releases kubectl's ownership");
-  return command;
+  return command.text;
 }
