@@ -4,11 +4,10 @@ import {
   currentHistory,
   historyOf,
   isHistoryFolder,
-  MAX_MEMBERS,
+  ordinalOf,
   type RestoreRequest,
 } from '@sluice/contract';
 import type { Rejection } from '../../framework/acceptance.ts';
-import { claimName } from '../names.ts';
 import type { Source } from './state.ts';
 
 export type Restore = { readonly type: 'Restore'; readonly source: Source } & Pick<RestoreRequest, 'dryRun' | 'force'>;
@@ -48,8 +47,7 @@ function readRestore(book: OrderBook): Request | Rejection | undefined {
   if (replaces !== currentHistory(book)) return outdated(book, bookRequests.keyOf('restore'), replaces);
   if (book.spec.backup === undefined) return invalid('A restore in place needs spec.backup.');
   const backupClaim = book.spec.backup.target.volume?.claimName;
-  const memberClaims = Array.from({ length: MAX_MEMBERS }, (_, ordinal) => claimName(name, ordinal));
-  if (backupClaim !== undefined && memberClaims.includes(backupClaim)) {
+  if (backupClaim !== undefined && ordinalOf(`data-${name}`, backupClaim) !== undefined) {
     return invalid(
       `A restore in place deletes the members' volumes, and ${backupClaim} also holds the backups. Restore to a new order book instead.`,
     );
