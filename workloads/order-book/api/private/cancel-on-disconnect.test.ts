@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { VirtualClock } from '@sluice/runtime/testing';
 import { fastify } from 'fastify';
@@ -5,6 +6,7 @@ import { expect, test, vi } from 'vitest';
 import type { Command } from '../../exchange/command.ts';
 import { Exchange } from '../../exchange/exchange.ts';
 import { listing, place } from '../../exchange/testing/command-flow.ts';
+import { encodeArmedAccounts } from './armed-file.ts';
 import { Canceler, type CancelerOptions } from './canceler.ts';
 import { Presence } from './presence.ts';
 import { PrivateStreams } from './private-streams.ts';
@@ -123,4 +125,25 @@ test('a member without a leader closes its streams instead of leaving them silen
   await clock.advance(1_000);
   expect(connection.end).toHaveBeenCalledWith('leaderless');
   await app.close();
+});
+
+test('a member finishes writing its file before it stops, and leaves the file alone afterward', async () => {
+  const app = fastify();
+  const written: (string | undefined)[] = [];
+  const disk = Promise.withResolvers<void>();
+  const armedFile = { text: undefined, set: (text?: string) => disk.promise.then(() => void written.push(text)) };
+  const sequencer = { onApplied: new Set(), pending: 0, submitAll: async () => undefined };
+  const options: Json = { clock: new VirtualClock(), exchange: new Exchange(), sequencer, armedFile };
+  const { presence } = new PrivateStreams(app, options);
+  await app.ready();
+  const attendee = { account: 'a', cancelOnDisconnect: true };
+  const added = presence.add(attendee);
+  const writtenAtStop = app.close().then(() => [...written]);
+  for (let turn = 0; turn < 10; turn++) await setImmediate();
+  disk.resolve();
+  await added;
+  expect(await writtenAtStop).toEqual([encodeArmedAccounts(['a'])]);
+  presence.remove(attendee);
+  await setImmediate();
+  expect(written).toHaveLength(1);
 });

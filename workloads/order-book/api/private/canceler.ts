@@ -37,6 +37,7 @@ export class Canceler {
   private readonly due = new Map<string, Due>();
   private saved = Promise.resolve();
   private isCanceling = false;
+  private isClosed = false;
 
   constructor(options: CancelerOptions) {
     this.options = options;
@@ -79,6 +80,15 @@ export class Canceler {
           this.due.delete(account);
       }
     }
+  }
+
+  /**
+   * Waits for the pending writes of the file and starts no others, because the next process may take the directory. It
+   * then cancels the orders of the accounts that remain in the file.
+   */
+  async close(): Promise<void> {
+    this.isClosed = true;
+    await Promise.allSettled([this.saved]);
   }
 
   /** Cancels the orders that are due, if this member is the leader. After a failure, the next tick tries again. */
@@ -124,7 +134,7 @@ export class Canceler {
       const accounts = [...this.armed, ...this.due.keys()].sort();
       return armedFile?.set(accounts.length === 0 ? undefined : encodeArmedAccounts(accounts));
     };
-    this.saved = this.saved.then(write, write);
+    if (!this.isClosed) this.saved = this.saved.then(write, write);
     return this.saved;
   }
 }

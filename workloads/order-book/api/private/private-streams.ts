@@ -45,6 +45,7 @@ export class PrivateStreams {
     app.addHook('onClose', async () => {
       stopTicks?.();
       await this.presence.announced;
+      await canceler.close();
     });
   }
 
