@@ -4,7 +4,7 @@ import { AppDeployment } from '@sluice/api';
 import { eventually } from '@sluice/runtime';
 import type { Step } from '../../../cli/screen/screen.ts';
 import { run } from '../../../hack/local/cluster/command.ts';
-import { holdConnections } from '../../../workloads/node-app/testing/load/hold-connections.ts';
+import { type HeldConnections, holdConnections } from '../../../workloads/node-app/testing/load/hold-connections.ts';
 import { type ForeignCluster, NAMESPACE, patience } from './cluster.ts';
 import type { Release } from './install.ts';
 
@@ -22,14 +22,15 @@ export async function convertAndRollOut(cluster: ForeignCluster, release: Releas
   const manifests = await readFile(join(import.meta.dirname, 'shop.yaml'), 'utf8');
   await cluster.apply(manifests.replace('image: IMAGE', `image: ${release.appImage}`));
   await cluster.kubectl('wait', 'deployment/shop', '--for=condition=Available', '--timeout=5m');
+  const formerPods = await cluster.kubectl('get', 'pods', '--selector=app.kubernetes.io/name=shop', '--output=name');
 
   step.update('converting');
   await cluster.apply(await plugin('convert', 'shop'));
   await cluster.kubectl('annotate', 'service', 'shop', 'sluice.dev/adopt-by=AppDeployment/shop');
   await cluster.kubectl('wait', 'appd/shop', '--for=condition=Ready', '--timeout=5m');
+  const held = await holdOnNewPods(await cluster.urlOf('shop'), formerPods.split('\n'));
   await cluster.kubectl('delete', 'deployment', 'shop', '--cascade=foreground');
 
-  const held = await holdConnections({ baseUrl: await cluster.urlOf('shop'), webSockets: 20, eventStreams: 20 });
   step.update(`rolling out under ${held.ledger().open} streams`);
   const before = (await cluster.client.get(AppDeployment, key))?.status?.currentRevision;
   await cluster.kubectl('patch', 'appd/shop', '--type=merge', '--patch', '{"spec":{"version":"2.0.0"}}');
@@ -42,4 +43,17 @@ export async function convertAndRollOut(cluster: ForeignCluster, release: Releas
   for (const connection of broken) console.error(`broken connection: ${JSON.stringify(connection)}`);
   await plugin('rollout', 'status', 'shop');
   return broken.length;
+}
+
+/** Opens the streams again until none reaches a former pod, because kube-proxy follows a new selector with a delay. */
+function holdOnNewPods(baseUrl: string, formerPods: readonly string[]): Promise<HeldConnections> {
+  return eventually('new connections reach only the pods of the AppDeployment', patience, async () => {
+    const held = await holdConnections({ baseUrl, webSockets: 20, eventStreams: 20 });
+    const pods = await eventually('every stream has named its pod', patience, async () =>
+      'unknown' in held.pods() ? undefined : Object.keys(held.pods()),
+    );
+    if (held.ledger().broken.length > 0 || !pods.some((pod) => formerPods.includes(`pod/${pod}`))) return held;
+    await held.release();
+    return undefined;
+  });
 }
