@@ -11,7 +11,9 @@ const BURST = 50;
 
 /** Starts a peer that completes its first `handshakes` TLS handshakes, and holds later ones until `resume` is called. */
 async function startBusyPeer(handshakes: number) {
-  const https = createHttpsServer({ key: keys.key, cert: keys.certificate }, (_, response) => response.end());
+  const https = createHttpsServer({ key: keys.key, cert: keys.certificate }, ({ url }, response) => {
+    if (url !== '/hang') response.end();
+  });
   const sockets: Socket[] = [];
   let isBusy = true;
   const server = createServer({ pauseOnConnect: true }, (socket) => {
@@ -37,7 +39,7 @@ async function startBusyPeer(handshakes: number) {
     isBusy = false;
     for (const socket of sockets.slice(handshakes)) https.emit('connection', socket);
   };
-  return { agent, to, sockets, outcomes, resume, stop, burst: () => Array.from({ length: BURST }, send) };
+  return { agent, to, server, sockets, outcomes, resume, stop, burst: () => Array.from({ length: BURST }, send) };
 }
 
 const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 10_000 });
@@ -49,6 +51,33 @@ test('a burst shares the open connections while the peer is too busy to accept m
   resume();
   await eventually(() => outcomes).toEqual(Array(BURST).fill('response'));
   expect(sockets).toHaveLength(1 + MAX_HANDSHAKES);
+});
+
+test('no request waits for a new connection while an open one is idle', async () => {
+  const { agent, to, burst, outcomes } = await startBusyPeer(1);
+  await agent.connect(to, 1);
+  burst();
+  await eventually(() => outcomes).toEqual(Array(BURST).fill('response'));
+});
+
+test('waiting requests get a new connection if the only one closes', async () => {
+  const { agent, to, burst, outcomes } = await startBusyPeer(BURST);
+  agent.maxSockets = 1;
+  await agent.connect(to, 1);
+  burst()[0]?.destroy();
+  await eventually(() => outcomes.filter((outcome) => outcome === 'response')).toHaveLength(BURST - 1);
+});
+
+test('requests fail if the peer hangs on the open connection and refuses new ones', async () => {
+  const { agent, to, burst, outcomes, server, sockets } = await startBusyPeer(1);
+  await agent.connect(to, 1);
+  server.close();
+  request({ ...to, agent, path: '/hang' })
+    .once('error', () => undefined)
+    .end();
+  burst();
+  await eventually(() => outcomes).toEqual(Array(BURST).fill('error'));
+  expect(sockets).toHaveLength(1);
 });
 
 test('a request that is canceled while it waits opens no connection', async () => {

@@ -34,9 +34,16 @@ const lookup = sharedLookup(systemClock);
 /** Node.js calls this method to assign a connection to a request, but its type declarations omit it. */
 const { addRequest } = Agent.prototype as PeerAgent;
 
+interface PeerArgs extends ClientRequestArgs {
+  /** Whether the request only opens a connection for the pool, and therefore skips the backlog. */
+  readonly growsPool?: boolean;
+}
+
 /** The connections to one peer that are being opened, and the requests that wait behind them, oldest first. */
 interface Backlog {
   handshakes: number;
+  /** The pending no-op requests that open a connection for the pool. */
+  noops: number;
   readonly requests: Map<ClientRequest, ClientRequestArgs>;
 }
 
@@ -67,28 +74,30 @@ export class PeerAgent extends Agent {
    * only one attempt, because more handshakes would keep an overloaded one from recovering.
    */
   async connect(to: Place, connections: number): Promise<void> {
-    const openConnection = (): Promise<boolean> =>
-      new Promise((resolve) => {
-        const outgoing = request({ ...to, ...NOOP_REQUEST, agent: this, timeout: CONNECT_MS });
-        outgoing.once('timeout', () => outgoing.destroy());
-        outgoing.once('error', () => resolve(false));
-        outgoing.once('response', (response) => response.resume().once('close', () => resolve(true)));
-        outgoing.end();
-      });
-    const hasResponded = await openConnection();
-    if (hasResponded && connections > 1) await Promise.all(Array.from({ length: connections }, openConnection));
+    const hasResponded = (await this.sendNoop(to)) === undefined;
+    if (hasResponded && connections > 1)
+      await Promise.all(Array.from({ length: connections }, () => this.sendNoop(to)));
   }
 
-  /** Queues a request until a connection is free or another may be opened. `maxSockets` counts only open connections. */
-  addRequest(outgoing: ClientRequest, peer: ClientRequestArgs): void {
+  /** Queues a request until a connection is free, or until one may be opened to a peer that has none. */
+  addRequest(outgoing: ClientRequest, peer: PeerArgs): void {
+    if (peer.growsPool === true) {
+      addRequest.call(this, outgoing, peer);
+      return;
+    }
     this.backlogOf(peer).requests.set(outgoing, peer);
     this.dispatch(peer);
   }
 
   private dispatch(peer: ClientRequestArgs): void {
-    const backlog = this.backlogOf(peer);
+    const [backlog, name] = [this.backlogOf(peer), this.getName(peer)];
     for (const [outgoing, options] of backlog.requests) {
-      if (backlog.handshakes >= MAX_HANDSHAKES && this.freeSockets[this.getName(peer)] === undefined) return;
+      if (!outgoing.destroyed && this.freeSockets[name] === undefined) {
+        // The requests of `connect` are meant to open connections, so they do not wait for the busy ones.
+        const busy = outgoing.path === NOOP_REQUEST.path ? 0 : (this.sockets[name]?.length ?? 0);
+        if (busy > 0) this.growPool(options, this.maxSockets - busy);
+        if (busy > 0 || backlog.handshakes >= MAX_HANDSHAKES) return;
+      }
       backlog.requests.delete(outgoing);
       // A canceled request needs no connection, but emits its error only after this call.
       if (outgoing.destroyed) outgoing.onSocket(undefined as never);
@@ -96,9 +105,38 @@ export class PeerAgent extends Agent {
     }
   }
 
+  /**
+   * Opens up to `room` connections with no-op requests. Node.js ties a request to the connection that it opens, and a
+   * lost packet or a slow DNS lookup would then delay it by seconds while the other connections are idle.
+   */
+  private growPool({ host, port }: ClientRequestArgs, room: number): void {
+    const to = { host, port };
+    const backlog = this.backlogOf(to);
+    while (backlog.handshakes < MAX_HANDSHAKES && backlog.noops < Math.min(backlog.requests.size, room)) {
+      backlog.noops++;
+      void this.sendNoop({ ...to, growsPool: true }).then((error) => {
+        backlog.noops--;
+        // Each failed connection fails one request, so that a peer that refuses connections causes no busy loop.
+        if (error !== undefined) backlog.requests.keys().next().value?.destroy(error);
+        this.dispatch(to);
+      });
+    }
+  }
+
+  /** Resolves to the error, if the request fails. */
+  private sendNoop(to: PeerArgs): Promise<Error | undefined> {
+    return new Promise((resolve) => {
+      const outgoing = request({ ...to, ...NOOP_REQUEST, agent: this, timeout: CONNECT_MS });
+      outgoing.once('timeout', () => outgoing.destroy());
+      outgoing.once('error', resolve);
+      outgoing.once('response', (response) => response.resume().once('close', () => resolve(undefined)));
+      outgoing.end();
+    });
+  }
+
   private backlogOf(peer: ClientRequestArgs): Backlog {
     const name = this.getName(peer);
-    const backlog = this.backlogs.get(name) ?? { handshakes: 0, requests: new Map() };
+    const backlog = this.backlogs.get(name) ?? { handshakes: 0, noops: 0, requests: new Map() };
     this.backlogs.set(name, backlog);
     return backlog;
   }
@@ -131,6 +169,8 @@ export class PeerAgent extends Agent {
       }
       socket.off('error', finish);
       finish(null);
+      // Node.js has added its listener by now, so the connection has left the pool when this one runs.
+      socket.once('close', () => this.dispatch(peer));
     });
     return undefined;
   }

@@ -59,8 +59,7 @@ const PUBLIC_LIMITS = { connections: 3_500, connectionsPerAddress: 2_750 };
 
 /** Creates the HTTP server with the routes of all APIs, without starting to listen. */
 export function createHttpApis(options: HttpApisOptions, admission: Admission): HttpApis {
-  const { version, log, accessLog, auth, registry, health, store, publication, route, directory, leaseTimeline } =
-    options;
+  const { version, log, accessLog, auth, registry, store, publication, route, directory, leaseTimeline } = options;
   const { clock, exchange, sequencer, listed } = admission.options;
   const reads = { clock, exchange, sequencer, barrier: async () => store.log.barrier?.() };
   const { keys, secret, leaderSequence } = createKeys(options, reads);
@@ -87,7 +86,6 @@ export function createHttpApis(options: HttpApisOptions, admission: Admission): 
       isForLeader,
       isRepeatable,
       hasUnknownKey: authentication.hasUnknownKey,
-      isEnding: () => health.draining,
     });
   authentication.attach(app);
   addPageRoutes(app, options.page ?? 'off');

@@ -19,8 +19,6 @@ export interface ForwardingOptions extends LeaderRoute, CommandHandlersOptions {
   readonly isRepeatable: (request: FastifyRequest, body: Buffer) => boolean;
   /** Returns whether this member's state lacks the request's API key, which may have just been created. */
   readonly hasUnknownKey: (request: FastifyRequest) => boolean;
-  /** Returns whether this member is shutting down. */
-  readonly isEnding: () => boolean;
 }
 
 const COMMAND_METHODS: ReadonlySet<unknown> = new Set(['POST', 'PUT', 'PATCH', 'DELETE']);
@@ -155,9 +153,8 @@ export class Forwarding {
 
   private send(id: string, attempt: Attempt): ForwardedRequest {
     const { call } = attempt;
-    const { member, isEnding } = this.options;
-    if (call !== undefined && id === member().id) return this.executeHere(call);
-    return this.peers.send(id, attempt, isEnding());
+    if (call !== undefined && id === this.options.member().id) return this.executeHere(call);
+    return this.peers.send(id, attempt);
   }
 
   /** The replicated log limits how long the command takes, so it is never abandoned. */

@@ -45,11 +45,10 @@ export class PeerConnections {
    * Sends `call` to member `id` over the command link if possible, and otherwise the original request over HTTP. That
    * member does not start a command after `untilMs`.
    */
-  send(id: string, { request, call, untilMs }: Attempt, isEnding: boolean): ForwardedRequest {
+  send(id: string, { request, call, untilMs }: Attempt): ForwardedRequest {
     const link = this.linkTo(id);
     const linked = call && link.send(call, untilMs);
     if (linked !== undefined) return linked;
-    if (isEnding) this.agent.maxSockets = this.readyConnections(id);
     const { method, url } = request.raw;
     const headers = {
       ...request.raw.headers,

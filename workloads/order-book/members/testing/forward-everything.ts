@@ -4,5 +4,4 @@ export const forwardEverything = {
   isForLeader: (): boolean => true,
   isRepeatable: (): boolean => false,
   hasUnknownKey: (): boolean => false,
-  isEnding: (): boolean => false,
 };
