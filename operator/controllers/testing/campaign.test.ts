@@ -4,7 +4,7 @@ import { byTier, LONG_TAG } from '../../../test-harness/tier.ts';
 import { createCampaign, scenarioOfSeed, seedsFrom } from './campaign.ts';
 
 /** Enough runs to inject every class of fault. `make campaign` runs more. */
-const RUNS = 100;
+const RUNS = 200;
 
 test(`${RUNS} runs with faults reach the same state as without faults`, {
   tags: LONG_TAG,

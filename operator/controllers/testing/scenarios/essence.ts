@@ -1,4 +1,4 @@
-import { HIGH_PREFIX, ledgerName, originKeys } from '@sluice/contract';
+import { DESTINATION_KEY, HIGH_PREFIX, HOME, ledgerName, originKeys } from '@sluice/contract';
 import {
   canonicalJson,
   controllerOf,
@@ -74,7 +74,9 @@ function metadataOf({ metadata }: KubeObject, isLease: boolean): unknown {
   // High-water marks are not compared, because timing decides which replica recorded one, and whether a retained ledger
   // has marks from an earlier spec.
   const isMark = (key: string): boolean => isLease && key.startsWith(HIGH_PREFIX);
-  const noted = Object.entries(annotations).filter(([key]) => !ownNotes.has(key) && !isMark(key));
+  // A migration that was rolled back leaves the default destination behind, but only if the operator saw it in time.
+  const isDefault = (key: string): boolean => key === DESTINATION_KEY && annotations[key] === HOME;
+  const noted = Object.entries(annotations).filter(([key]) => !ownNotes.has(key) && !isMark(key) && !isDefault(key));
   return {
     name,
     labels,
@@ -87,8 +89,16 @@ function metadataOf({ metadata }: KubeObject, isLease: boolean): unknown {
   };
 }
 
+/** A counter keeps this condition from the first external store that the operator saw, even after a rollback. */
+function isLedgerInPlace(item: { readonly type?: string; readonly status?: string }): boolean {
+  return item.type === 'LedgerPlaced' && item.status === 'True';
+}
+
 function lasting(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(lasting).sort((a, b) => (canonicalJson(a) < canonicalJson(b) ? -1 : 1));
+  if (Array.isArray(value)) {
+    const items = value.filter((item) => !isLedgerInPlace(item));
+    return items.map(lasting).sort((a, b) => (canonicalJson(a) < canonicalJson(b) ? -1 : 1));
+  }
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(
     Object.entries(value)
