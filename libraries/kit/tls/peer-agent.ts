@@ -90,7 +90,8 @@ export class PeerAgent extends Agent {
   }
 
   private dispatch(peer: ClientRequestArgs): void {
-    const [backlog, name] = [this.backlogOf(peer), this.getName(peer)];
+    const backlog = this.backlogOf(peer);
+    const name = this.getName(peer);
     for (const [outgoing, options] of backlog.requests) {
       if (!outgoing.destroyed && this.freeSockets[name] === undefined) {
         // The requests of `connect` are meant to open connections, so they do not wait for the busy ones.
