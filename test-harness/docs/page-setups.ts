@@ -58,7 +58,7 @@ export const pageSetups: Readonly<Record<string, PageSetup>> = {
   'operations/dashboards.md': {
     notRun: { 'kubectl sluice dashboard': 'Runs until it is interrupted. cli/dashboard tests it in a browser.' },
   },
-  'operations/disaster-recovery.md': { notRun: { 'kubectl sluice book promote': NEEDS_PODS } },
+  'operations/disaster-recovery.md': { existing: ['OrderBook'], notRun: { 'kubectl sluice book promote': NEEDS_PODS } },
   'operations/standby.md': {
     notRun: { 'kubectl sluice book promote': NEEDS_PODS, 'kubectl sluice book demote': NEEDS_PODS },
   },
