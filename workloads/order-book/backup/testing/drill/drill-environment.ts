@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { backupKeys, backupSecretFiles, type SnapshotRecord } from '@sluice/contract';
+import { ANY_HISTORY, backupDirectives, backupKeys, backupSecretFiles, type SnapshotRecord } from '@sluice/contract';
 import { type Clock, systemClock, until } from '@sluice/runtime/clock';
 import { S3_BUCKET, s3Keys, startS3 } from '../../../../../test-harness/servers/s3.ts';
 import type { BrokerServer } from '../../../../../test-harness/servers/server.ts';
@@ -56,10 +56,11 @@ export class DrillEnvironment {
     return this.running;
   }
 
-  /** Deletes the order book with its volume, and creates an empty one with the same name. */
+  /** Deletes the order book with its volume, and creates an empty one with the same name and `new/always`. */
   async recreateBook(): Promise<void> {
     await this.stopBook();
     this.running = await LoadedBook.start(`uid-${this.ledgers.length + 1}`, acceleratedClock);
+    this.running.pods.leases.annotate('spot-backup', backupDirectives.fields.ignoredHistory.key, ANY_HISTORY);
     this.ledgers.push(this.running.ledger);
     await this.replacePod();
   }
