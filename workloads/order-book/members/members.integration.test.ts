@@ -120,7 +120,11 @@ test('a member that loses the response from the leader retries only idempotent r
     ...args
   ) {
     const sent = sendToLeader.apply(this, args);
-    return { ...sent, outcome: sent.outcome.then((outcome) => (++tries <= lostTries ? 'unknown' : outcome)) };
+    // The leader rejects a member's first command to report its clock. Only responses to executed commands are lost.
+    const outcome = sent.outcome.then((actual) =>
+      actual !== 'not taken' && ++tries <= lostTries ? 'unknown' : actual,
+    );
+    return { ...sent, outcome };
   });
   onTestFinished(() => lossy.mockRestore());
   const terms = { symbol: 'BTC-EUR', side: 'buy', quantity: '0.001' };

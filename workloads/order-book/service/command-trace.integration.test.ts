@@ -36,6 +36,8 @@ test('an order has one trace across a follower and the leader', { tags: LONG_TAG
     await place(follower, `order-${lines.length}`);
     return overLink.mock.calls.length > 0;
   });
+  // That order may have needed two attempts, because the leader rejects a member's first command to report its clock.
+  await place(follower, 'traced');
   await expect
     .poll(lastTrace, { timeout: 30_000 })
     .toEqual(['POST /v1/orders', '  forward', '    POST /v1/orders', '      queue', '      commit', '      apply']);
