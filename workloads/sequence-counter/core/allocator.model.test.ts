@@ -95,6 +95,19 @@ describe('the allocator under faults, in virtual time', () => {
     expect(findViolation(simulate({ core, ordering: 'Strict', seed: -544_951_737, faults }), 'Strict')).toBeUndefined();
   });
 
+  it('Strict: an epoch that a failover lost is not used again, even if a late write hides the loss', () => {
+    // A renewal of the first holder reaches the store after the failover, and raises the mark above the lost ones.
+    const faults: Fault[] = [
+      { at: 2_561, kind: 'crash', process: 0, ms: 1_104 },
+      { at: 2_699, kind: 'deafness', process: 2, ms: 1_927 },
+      { at: 2_736, kind: 'reconfigure', process: 0, ms: 2_729 },
+      { at: 4_972, kind: 'failover', process: 0, ms: 10 },
+    ];
+    const answers = simulate({ core, ordering: 'Strict', seed: 855_757_841, faults, counter: { max: 960n } });
+    expect(findViolation(answers, 'Strict')).toBeUndefined();
+    expect(new Set(answers.map(({ epoch }) => epoch))).toEqual(new Set([1n, 2n, 3n]));
+  });
+
   it('Unique: a replica does not reserve the numbers of a write that a failover lost', () => {
     for (let seed = 0; seed < 50; seed++) {
       // The replicas reserve their first blocks together. A failover at that time grants one block to two of them

@@ -1,4 +1,4 @@
-import { type Claim, claimOf, isContested } from './claim.ts';
+import { type Claim, claimOf, EPOCH_MARK, isContested } from './claim.ts';
 import { type BatchState, Confirmations } from './confirmations.ts';
 import { type Identity, identityText, isPredecessor } from './identity.ts';
 import { expiryOf, type HeldLease, heldLease, type Instant, isLeaseValid } from './lease-clock.ts';
@@ -17,7 +17,7 @@ import {
   reserveOnly,
 } from './record.ts';
 import { type Floor, type LedgerSnapshot, newMemory, regression, remember } from './regression-check.ts';
-import type { Marks, Range } from './value.ts';
+import { larger, type Marks, type Range } from './value.ts';
 
 /**
  * The ordering guarantee of a counter. With `Unique`, every process reserves its own blocks. With `Strict`, only the
@@ -157,6 +157,8 @@ export class Allocator {
   private lease: HeldLease | undefined;
   /** The epoch in which the pooled numbers were reserved, or undefined before the ledger is acquired. */
   private epoch: bigint | undefined;
+  /** The highest epoch that any process has claimed, according to the floor. */
+  private claimedEpoch = 0n;
   private readonly confirmations = new Confirmations();
   private confirmAt = 0;
   private refusalReason: string | undefined;
@@ -277,6 +279,7 @@ export class Allocator {
     }
     this.refusalReason = undefined;
     this.isJustChecked = withFloor;
+    this.claimedEpoch = larger(this.claimedEpoch, floor?.witnessed?.get(EPOCH_MARK) ?? 0n);
     remember(snapshot, this.memory);
     const wasApplied = unresolvedWrite !== undefined && snapshot.record.nonce === unresolvedWrite.record.nonce;
     this.updateKnownLedger(snapshot, withFloor || (this.holds(now) && (wasApplied || this.wasChecked(snapshot))), now);
@@ -412,7 +415,7 @@ export class Allocator {
     // process was paused.
     if (!known.floorChecked) return this.read(true);
     if (now.monotonic < takeoverAt) return { kind: 'wait', until: takeoverAt };
-    return this.write('acquire', known, acquire(known.record, this.author(), this.demands(known, now), true), now);
+    return this.acquire(known, this.demands(known, now), now);
   }
 
   private nextUnique(known: KnownLedger, now: Instant): AllocatorAction {
@@ -421,9 +424,15 @@ export class Allocator {
     if (demands.length === 0) return this.poll(now, Number.POSITIVE_INFINITY);
     // A write over the cached version would also succeed in a store that has lost another process's reservation.
     if (!this.isJustChecked) return this.read(true);
-    const author = this.author();
-    if (this.epoch !== undefined) return this.write('reserve', known, reserveOnly(known.record, author, demands), now);
-    return this.write('acquire', known, acquire(known.record, author, demands, false), now);
+    if (this.epoch === undefined) return this.acquire(known, demands, now);
+    return this.write('reserve', known, reserveOnly(known.record, this.author(), demands), now);
+  }
+
+  /** Starts an epoch above the ledger's, and above those that the store may have lost. */
+  private acquire(known: KnownLedger, demands: readonly Demand[], now: Instant): AllocatorAction {
+    const record = { ...known.record, epoch: larger(known.record.epoch, this.claimedEpoch) };
+    const holds = this.options.ordering !== 'Unique';
+    return this.write('acquire', known, acquire(record, this.author(), demands, holds), now);
   }
 
   /** Returns the monotonic time (ms) from which this process may attempt a takeover. */

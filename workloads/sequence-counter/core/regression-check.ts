@@ -21,7 +21,7 @@ export interface Floor {
   readonly ledgerId?: string;
   /** For each counter, the value from the resource's status that the ledger's high-water mark must exceed. */
   readonly highWater: ReadonlyMap<string, bigint>;
-  /** For each counter, the largest high-water mark that any replica has written to its own Lease. */
+  /** For each counter, the largest high-water mark that any replica has written to its own Lease. See also `EPOCH_MARK`. */
   readonly witnessed?: ReadonlyMap<string, bigint>;
 }
 

@@ -9,6 +9,7 @@ import {
 } from '@sluice/contract';
 import type { Clock } from '@sluice/runtime/clock';
 import { isConflict, type KubeClient, type KubeObject, Lease, type Resource } from '@sluice/runtime/kube';
+import { EPOCH_MARK } from '../core/claim.ts';
 import { type LedgerRecord, marksOf } from '../core/record.ts';
 import { type Floor, LedgerRefused, type LedgerSnapshot } from '../core/regression-check.ts';
 import { highestMarks, type Marks, parseValue } from '../core/value.ts';
@@ -97,8 +98,8 @@ export function createLeaseLedger(options: LeaseLedgerOptions): LeaseLedger {
   }
 
   /**
-   * Returns the high-water marks in the ledger Lease. For a ledger in an external store, they include those of replicas
-   * whose Leases were deleted, and those that a user has raised but that have not reached the store yet.
+   * Returns the high-water marks and the epoch in the ledger Lease. For a ledger in an external store, they include those
+   * of replicas whose Leases were deleted, and those that a user has raised but that have not reached the store yet.
    */
   async function mirroredMarks(resource: CounterStatus | undefined, signal: AbortSignal): Promise<Marks> {
     const lease = await client.get(Lease, key, { signal, timeoutMs });
@@ -107,7 +108,8 @@ export function createLeaseLedger(options: LeaseLedgerOptions): LeaseLedger {
     const expected = resource?.metadata.annotations?.[originKeys.ledgerUid] ?? lease.metadata.uid;
     const isUnverified = isUnverifiedLedger(lease.metadata) || expected !== lease.metadata.uid;
     if (!isAccepted && isUnverified) throw refuse(UNVERIFIED);
-    return marksOf(recordOf(lease));
+    const record = recordOf(lease);
+    return new Map(marksOf(record)).set(EPOCH_MARK, record.epoch);
   }
 
   async function write(

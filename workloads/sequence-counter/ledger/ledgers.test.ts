@@ -7,7 +7,8 @@ import { KubeApiError, type KubeClient, type Lease, type Resource } from '@sluic
 import { createLogger } from '@sluice/runtime/telemetry';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { emptyRecord, type LedgerRecord } from '../core/record.ts';
+import { claimOf, isContested } from '../core/claim.ts';
+import { acquire, emptyRecord, type LedgerRecord } from '../core/record.ts';
 import { newMemory, regression } from '../core/regression-check.ts';
 import { openFileLedger } from './file-ledger.ts';
 import { createLeaseLedger } from './lease-ledger.ts';
@@ -156,6 +157,23 @@ describe('a ledger in a Lease', () => {
     expect(await witnessOf('c-0').claim(markAt(201n), never)).toEqual(markAt(201n));
     expect(await witnessOf('c-1').claim(markAt(301n), never)).toEqual(markAt(201n));
     expect(await first.claim(markAt(401n), never)).toEqual(markAt(301n));
+  });
+
+  it('contests the claim of an epoch that another replica has used with lower numbers', async () => {
+    const { leases, client } = leasesOf(['c-ledger', 'c-0', 'c-1']);
+    const isTakeoverContested = async (pod: string, high: bigint) => {
+      const previous = { ...emptyRecord(counters, 3_000), epoch: 1n, marks: new Map([['default', { high }]]) };
+      const demands = counters.map((counter) => ({ counter, count: 10 }));
+      const { record, blocks } = acquire(previous, { identity: pod, leaseMs: 3_000, nonce: pod }, demands, true);
+      const claim = claimOf(blocks, previous, record);
+      return isContested(claim, await createWitness({ ...options, client, pod }).claim(claim.after, never));
+    };
+    expect(await isTakeoverContested('c-0', 101n)).toBe(false);
+    expect(await isTakeoverContested('c-1', 201n)).toBe(true);
+    expect(leases.get('c-0')?.metadata.annotations).toEqual({
+      'high.sluice.dev/default': '00000000000000000111',
+      'sluice.dev/epoch': '00000000000000000002',
+    });
   });
 
   it('catches up on the marks of a claim that failed', async () => {

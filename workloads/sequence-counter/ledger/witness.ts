@@ -1,6 +1,7 @@
-import { HIGH_PREFIX, memberName, paddedValue, wordKeys } from '@sluice/contract';
+import { HIGH_PREFIX, ledgerKeys, memberName, paddedValue, wordKeys } from '@sluice/contract';
 import { controllerOf, KubeApiError, type KubeClient, Lease, retryOnConflict } from '@sluice/runtime/kube';
 import type { Logger } from '@sluice/runtime/telemetry';
+import { EPOCH_MARK } from '../core/claim.ts';
 import { highestMarks, type Marks, parseValue } from '../core/value.ts';
 
 /**
@@ -98,7 +99,7 @@ export function createWitness({ client, log, namespace, name, pod, timeoutMs }: 
     owner = controllerOf(lease)?.uid;
     inherited = highestMarks(inherited, marksAbove(before, written));
     const annotations = { ...lease.metadata.annotations };
-    for (const [counter, high] of highestMarks(before, marks)) annotations[HIGH_PREFIX + counter] = paddedValue(high);
+    for (const [counter, high] of highestMarks(before, marks)) annotations[annotationOf(counter)] = paddedValue(high);
     await client.replace(Lease, { ...lease, metadata: { ...lease.metadata, annotations } }, { signal, timeoutMs });
     written = highestMarks(written, marks);
   }
@@ -164,12 +165,18 @@ function highestMarksIn(leases: readonly Lease[], owner: string | undefined): Ma
   return highestMarks(...leases.filter(isOwned).map(marksIn));
 }
 
-/** Parses the high-water marks in a Lease. Unlike in the ledger itself, malformed values are ignored. */
+/** The epoch has its own annotation, because the operator copies high-water marks from these Leases to the ledger. */
+function annotationOf(mark: string): string {
+  return mark === EPOCH_MARK ? ledgerKeys.epoch : HIGH_PREFIX + mark;
+}
+
+/** Parses the high-water marks and the epoch in a Lease. Unlike in the ledger itself, malformed values are ignored. */
 function marksIn({ metadata: { annotations = {} } }: Lease): Marks {
   const marks = new Map<string, bigint>();
   for (const [key, text] of Object.entries(annotations)) {
-    if (key.startsWith(HIGH_PREFIX) && /^\d{20}$/.test(text))
-      marks.set(key.slice(HIGH_PREFIX.length), parseValue(text));
+    if (!/^\d{20}$/.test(text)) continue;
+    if (key === ledgerKeys.epoch) marks.set(EPOCH_MARK, parseValue(text));
+    else if (key.startsWith(HIGH_PREFIX)) marks.set(key.slice(HIGH_PREFIX.length), parseValue(text));
   }
   return marks;
 }
