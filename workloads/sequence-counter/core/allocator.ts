@@ -155,6 +155,8 @@ export class Allocator {
   /** Whether the last action was a read that checked the ledger against the floor. */
   private isJustChecked = false;
   private lease: HeldLease | undefined;
+  /** The nonce of the write that last acquired or renewed the lease. */
+  private leaseNonce = '';
   /** The epoch in which the pooled numbers were reserved, or undefined before the ledger is acquired. */
   private epoch: bigint | undefined;
   /** The highest epoch that any process has claimed, according to the floor. */
@@ -284,11 +286,9 @@ export class Allocator {
     const wasApplied = unresolvedWrite !== undefined && snapshot.record.nonce === unresolvedWrite.record.nonce;
     this.updateKnownLedger(snapshot, withFloor || (this.holds(now) && (wasApplied || this.wasChecked(snapshot))), now);
     if (wasApplied) this.onWriteApplied(unresolvedWrite);
-    // Drop the lease if the ledger shows another holder or epoch. Either another process took over despite the lease,
-    // or a release by this process was applied after all.
-    const { holder, epoch } = snapshot.record;
-    if (this.lease !== undefined && (holder !== this.self || epoch !== this.epoch)) this.dropLeaseAndNumbers();
-    if (this.lease !== undefined) this.confirmations.confirm(confirms);
+    if (this.lease === undefined) return;
+    if (this.showsLease(snapshot.record)) this.confirmations.confirm(confirms);
+    else this.dropLeaseAndNumbers();
   }
 
   /** Reports that a read showed that the ledger must not be used. No numbers are issued until a later read succeeds. */
@@ -377,6 +377,16 @@ export class Allocator {
 
   private holds(now: Instant): boolean {
     return this.lease !== undefined && isLeaseValid(this.lease, now);
+  }
+
+  /**
+   * Whether the ledger still shows this process's lease. Another process may have taken over despite the lease, or a
+   * release by this process may have been applied after all.
+   */
+  private showsLease({ holder, epoch, nonce }: LedgerRecord): boolean {
+    if (holder !== this.self || epoch !== this.epoch) return false;
+    // An earlier renewal confirms nothing, because the store may have lost a takeover together with the later ones.
+    return this.options.ordering !== 'Confirmed' || nonce === this.leaseNonce;
   }
 
   /** Whether no further block of the counter will reach its pool. */
@@ -519,6 +529,7 @@ export class Allocator {
     if (this.options.ordering !== 'Unique') {
       if (purpose === 'acquire') this.dropLeaseAndNumbers();
       this.lease = heldLease(sentAt, this.options.leaseMs);
+      this.leaseNonce = record.nonce;
       this.invited = false;
     }
     this.epoch = record.epoch;
