@@ -1,7 +1,7 @@
 ## Fault injection: SequenceCounter
 .PHONY: counter-model counter-faults counter-move counter-upgrade counter-no-api counter-stores counter-outages check-histories
 
-counter-model: $(READY) ## Check 102,000 fault schedules in virtual time
+counter-model: $(READY) ## Check 142,000 fault schedules in virtual time
 	@$(LONG_TESTS) --only model
 
 counter-faults: $(READY) ## Kill, pause and partition replicas under load, or fail their store over [NUMBERS=1e7 FAULTS=30 ORDERING=Strict STORE=Lease FAILOVERS=50 SEED=1]

@@ -186,7 +186,7 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     suite('standalone', 'real order book and counter processes, without other servers', vitest('standalone')),
     campaign(
       'model',
-      '102,000 fault schedules against the four ordering modes of the counter and its ledger migration, and 2,000 lifecycles with the operator',
+      '142,000 fault schedules against the four ordering modes of the counter and its ledger migration, and 2,000 lifecycles with the operator',
       [
         'env',
         'SLUICE_SCHEDULES=20000',

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { counterSettings, faultPlans } from '../testing/fault-plans.ts';
+import { counterSettings, faultPlans, lostTakeoverPlans } from '../testing/fault-plans.ts';
 import { findViolation } from '../testing/find-violation.ts';
 import { findInversions } from '../testing/load/checkers.ts';
 import { schedules } from '../testing/schedules.ts';
@@ -24,6 +24,19 @@ describe('the allocator under faults, in virtual time', () => {
       );
       // Check liveness too, because an allocator that issues no numbers is trivially safe.
       expect(healthyCounts.reduce((a, b) => a + b) / healthyCounts.length).toBeGreaterThan(300);
+    },
+    600_000,
+  );
+
+  it.each(['Strict', 'Confirmed'] as const)(
+    '%s: writes that are lost around a takeover violate no guarantee',
+    (ordering) => {
+      fc.assert(
+        fc.property(fc.integer(), lostTakeoverPlans, (seed, faults) => {
+          expect(findViolation(simulate({ core, ordering, seed, faults }), ordering)).toBeUndefined();
+        }),
+        { numRuns: schedules.ofCore },
+      );
     },
     600_000,
   );

@@ -34,6 +34,22 @@ export const faultPlans: fc.Arbitrary<Fault[]> = fc.array(
   { maxLength: 10 },
 );
 
+/** Generates faults of the given kinds from 2 s to 5.5 s, which is time for one takeover and its first requests. */
+function aroundTakeover(selected: readonly Fault['kind'][], maxLength: number): fc.Arbitrary<Fault[]> {
+  const fault = fc.record({
+    at: fc.integer({ min: 2_000, max: 5_500 }),
+    kind: fc.constantFrom(...selected),
+    process: fc.integer({ min: 0, max: 2 }),
+    ms: fc.integer({ min: 10, max: 4_000 }),
+  });
+  return fc.array(fc.noBias(fault), { minLength: 1, maxLength });
+}
+
+/** Generates lost writes close to a takeover, which `faultPlans` rarely does. */
+export const lostTakeoverPlans: fc.Arbitrary<Fault[]> = fc
+  .tuple(aroundTakeover(kinds.slice(0, -3), 4), aroundTakeover(['failover', 'rollback'], 2))
+  .map((faults) => faults.flat());
+
 /** Generates unbounded, bounded and cycling counters. A schedule requests about 1,300 numbers. */
 export const counterSettings: fc.Arbitrary<Partial<CounterConfig>> = fc.oneof(
   { weight: 3, arbitrary: fc.record({ start: fc.bigInt(0n, 9n), step: fc.bigInt(1n, 3n) }) },
