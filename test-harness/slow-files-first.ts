@@ -28,6 +28,14 @@ const SLOW_FILES = [
   'operator/runtime/testing/conformance/real-server',
   'operator/main.integration',
   'operator/controllers/testing/campaign',
+  'workloads/order-book/backup/service/backup-service.integration',
+  'workloads/order-book/log/replicated/distance',
+  'cli/deploy/deploy-apps.integration',
+  'workloads/order-book/publishing/contract.integration',
+  'bench/order-book/bundled',
+  'operator/controllers/fleet-upgrade/tenants',
+  'operator/controllers/sequence-counter/testing/lifecycle/schedule',
+  'test-harness/compatibility/behavior/replay',
 ];
 
 /** Starts the slow files of a project before its other files. */
