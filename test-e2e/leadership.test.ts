@@ -102,28 +102,25 @@ test(
   limitMs,
 );
 
-test(
-  'a killed leader is replaced when its Lease expires',
-  async () => {
-    const sinceCommand: number[] = [];
-    const sinceKill: number[] = [];
-    for (let i = 0; i < repeats; i++) {
-      const leader = await settledLeader();
-      const commandedAt = performance.now();
-      await killContainer(cluster, namespace, leader.pod.metadata.name);
-      const killedAt = performance.now();
-      const { next, takenAt } = await succession(leader);
-      expect(next.epoch).toBe(leader.epoch + 1);
-      sinceCommand.push(takenAt - commandedAt);
-      sinceKill.push(takenAt - killedAt);
-      progress('fail-over', i + 1, takenAt - killedAt);
-      // Replace the pod so that the next iteration does not wait for the container's restart backoff.
-      await deletePod(leader.pod);
-    }
-    console.log(`crash fail-over since the kill: ${summary(sinceKill)} (since its command: ${summary(sinceCommand)})`);
-  },
-  limitMs,
-);
+// In the short tier, demo.test.ts kills the leading operator.
+test('a killed leader is replaced when its Lease expires', { tags: LONG_TAG, timeout: limitMs }, async () => {
+  const sinceCommand: number[] = [];
+  const sinceKill: number[] = [];
+  for (let i = 0; i < repeats; i++) {
+    const leader = await settledLeader();
+    const commandedAt = performance.now();
+    await killContainer(cluster, namespace, leader.pod.metadata.name);
+    const killedAt = performance.now();
+    const { next, takenAt } = await succession(leader);
+    expect(next.epoch).toBe(leader.epoch + 1);
+    sinceCommand.push(takenAt - commandedAt);
+    sinceKill.push(takenAt - killedAt);
+    progress('fail-over', i + 1, takenAt - killedAt);
+    // Replace the pod so that the next iteration does not wait for the container's restart backoff.
+    await deletePod(leader.pod);
+  }
+  console.log(`crash fail-over since the kill: ${summary(sinceKill)} (since its command: ${summary(sinceCommand)})`);
+});
 
 test('a resource that is applied while the operator has no leader becomes Ready', { tags: LONG_TAG }, async () => {
   await withNamespace(cluster, async (counterNamespace) => {

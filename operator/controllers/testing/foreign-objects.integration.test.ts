@@ -17,7 +17,7 @@ import {
   StatefulSet,
 } from '@sluice/runtime';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, inject, test } from 'vitest';
-import { byTier } from '../../../test-harness/tier.ts';
+import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { controllers } from '../../controllers.ts';
 import { catalog } from './scenarios/catalog.ts';
 import { type RunningController, startController } from './start-controller.ts';
@@ -184,9 +184,10 @@ test('nothing is created or changed in kube-system', async () => {
   expect(await client.get(ConfigMap, key)).toBeUndefined();
 });
 
-// An AppDeployment and an OrderBook retry after 30 seconds.
-test.each(byTier<Kind[]>({ short: ['SequenceCounter'], long: Object.keys(specs) as Kind[] }))(
+// The controllers retry after 30 seconds.
+test.for(Object.keys(specs) as Kind[])(
   '%s: an exceeded quota is reported, and the children are created once it allows them',
+  { tags: LONG_TAG },
   async (kind) => {
     const quotas: Resource = {
       group: '',

@@ -213,7 +213,7 @@ function switchovers(kind: string): void {
     expect(await both.tradeNumbers('east')).toEqual([1, 2, last - 1, last]);
   });
 
-  test('a site that made no trade between two switchovers continues its streams', async () => {
+  test('a site that made no trade between two switchovers continues its streams', { tags: LONG_TAG }, async () => {
     const both = sites(kind);
     await both.withBook('east', undefined, serve(both, 'east'));
     await both.withBook('west', both.promote('east', 'west'), serve(both, 'west'));
@@ -240,7 +240,9 @@ function losses(kind: string): void {
     expect(await both.tradeNumbers('east')).toEqual([1, 2]);
   });
 
-  test('an unplanned promotion reports the trades that the primary did not publish to a shared subject', async () => {
+  test('an unplanned promotion reports the trades that the primary did not publish to a shared subject', {
+    tags: LONG_TAG,
+  }, async () => {
     const both = sites(kind);
     await both.withBook('shared', undefined, serve(both, 'east'));
     const volume = await both.withBook('shared', both.promote('east', 'west'), serve(both, 'west'));

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { entraAuth, entraToken } from '../../../libraries/kit/testing/entra-issuer.ts';
 import { startPostgres } from '../../../test-harness/servers/postgres.ts';
 import type { BrokerServer } from '../../../test-harness/servers/server.ts';
+import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { rowsOf, urlOf } from '../testing/postgres.ts';
 import { createMachine } from '../testing/standalone.ts';
 
@@ -148,7 +149,9 @@ test('an administrator sets the next number after an import, retires a series, l
   expect(JSON.stringify(await as('auditor').get('numbers?state=Void'))).not.toContain('duplicate order');
 });
 
-test('with start 0 the list is complete, and a retry gets its response after a change of prefix and step and after JWT is enabled', async () => {
+test('with start 0 the list is complete, and a retry gets its response after a change of prefix and step and after JWT is enabled', {
+  tags: LONG_TAG,
+}, async () => {
   const { name, start, format } = tickets;
   const { as, restart } = await startCounter('changes', {
     auth: { allowAnonymous: true },
@@ -207,7 +210,7 @@ test('a dump that predates a Void stops the counter, and a family resumes withou
   });
 });
 
-test('a family does not start with its parts in another order', async () => {
+test('a family does not start with its parts in another order', { tags: LONG_TAG }, async () => {
   const { as, restart } = await startCounter('parts', { counters: [invoices] });
   expect(await as('acme').next('a', { series: 'acme/2027-01' })).toMatchObject({ value: '1' });
   const reordered = { ...invoices, series: { parts: invoices.series.parts.toReversed() } };

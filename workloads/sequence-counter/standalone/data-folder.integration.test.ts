@@ -1,7 +1,7 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { LINUX_TAG } from '../../../test-harness/tier.ts';
+import { LINUX_TAG, LONG_TAG } from '../../../test-harness/tier.ts';
 import { createMachine, type Machine } from '../testing/standalone.ts';
 
 /** Windows does not let a test delete or move the files that a process has open. */
@@ -97,7 +97,9 @@ describe('a start', () => {
     expect(await tryStart(machine, data)).toEqual(MISSING);
   });
 
-  test('with a --new-ledger that was left in place refuses a deleted ledger, until the flag was removed once', async () => {
+  test('with a --new-ledger that was left in place refuses a deleted ledger, until the flag was removed once', {
+    tags: LONG_TAG,
+  }, async () => {
     const { machine, data, counter } = await startCounter();
     await counter.end('SIGKILL');
     const service = ['--data', data, '--new-ledger'];
@@ -127,7 +129,9 @@ describe('a start', () => {
     expect(await (await machine.start('--data', data)).next()).toBe(String(last + 1));
   });
 
-  test('accepts a different ledger that is ahead, and one that is behind with --new-ledger', async () => {
+  test('accepts a different ledger that is ahead, and one that is behind with --new-ledger', {
+    tags: LONG_TAG,
+  }, async () => {
     const { machine, data, counter } = await startCounter();
     await counter.end('SIGKILL');
     renameSync(data, `${data}.first`);
@@ -143,7 +147,7 @@ describe('a start', () => {
     expect(Number(await (await machine.start('--data', data)).next())).toBeLessThan(9_000);
   });
 
-  test('recognizes the folder with and without a symbolic link in its path', async () => {
+  test('recognizes the folder with and without a symbolic link in its path', { tags: LONG_TAG }, async () => {
     const machine = createMachine();
     const volume = join(machine.home, 'volume');
     const link = join(machine.home, 'link');

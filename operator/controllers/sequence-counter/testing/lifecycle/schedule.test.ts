@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { byTier } from '../../../../../test-harness/tier.ts';
 import { runSchedule } from './schedule.ts';
 
-const seeds = Number(process.env.SLUICE_LIFECYCLES ?? byTier({ short: 50, long: 400 }));
+const seeds = Number(process.env.SLUICE_LIFECYCLES ?? byTier({ short: 20, long: 400 }));
 
 describe('the random life of a SequenceCounter', () => {
   it(
