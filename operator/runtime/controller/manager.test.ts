@@ -1,12 +1,14 @@
 import { Registry } from 'prom-client';
 import { expect, test } from 'vitest';
 import { ProcessClock } from '../election/testing/lease-world.ts';
+import { unlessAborted } from '../kube/deadline.ts';
 import {
   type Cluster,
   ConfigMap,
   controllerReference,
   Event,
   KubeApiError,
+  type KubeClient,
   type KubeObject,
   Lease,
   type Resource,
@@ -28,6 +30,16 @@ const card = (name: string, data: Record<string, string>) => ({
 });
 const happened = { type: 'Normal', reason: 'Done', action: 'Finish', note: 'it is done' } as const;
 
+/** Commits each apply `ms` after it was sent. As with a real API server, canceling the call does not prevent that. */
+function withSlowApply(cluster: Cluster, clock: ProcessClock, ms: number): Cluster {
+  const apply: KubeClient['apply'] = (resource, object, { signal, beforeSend, ...options }) => {
+    beforeSend?.();
+    const response = sleep(clock, ms).then(() => cluster.client.apply(resource, object, options));
+    return signal === undefined ? response : unlessAborted(response, signal);
+  };
+  return { ...cluster, client: { ...cluster.client, apply } };
+}
+
 /** Creates an in-memory API server on virtual time, and a function that starts operator processes against it. */
 function world() {
   const time = new VirtualClock();
@@ -37,9 +49,10 @@ function world() {
   model.onWrite((write) => void writes.push(write));
 
   /** Starts a process whose one controller reconciles every ConfigMap whose name begins with `task`. */
-  function start(user: string, reconcile: (clock: ProcessClock) => Reconcile) {
+  function start(user: string, reconcile: (clock: ProcessClock) => Reconcile, applyMs = 0) {
     const clock = new ProcessClock(time, 1, 0);
-    const cluster = createModelCluster(model, { userAgent: user, clock });
+    const direct = createModelCluster(model, { userAgent: user, clock });
+    const cluster = applyMs === 0 ? direct : withSlowApply(direct, clock, applyMs);
     const stop = new AbortController();
     const registry = new Registry();
     const work = reconcile(clock);
@@ -98,6 +111,38 @@ test('graceful shutdown stops new work, finishes running work, flushes events an
   await time.advance(3_600_000);
   expect(written('a')).toHaveLength(count);
   expect(clock.stopped).toBe(false);
+});
+
+const applyChild = (): Reconcile => async (_key, ctx) => {
+  await ctx.client.apply(ConfigMap, card('child', {}), { fieldManager: 'a', signal: ctx.signal });
+  return done();
+};
+
+test('a stopping leader releases the Lease only after the response to a write that it has sent', async () => {
+  const { time, model, written, start, apply } = world();
+  const { stop, ended } = start('a', applyChild, 4_000);
+  await apply(card('task', {}));
+  await time.advance(1_000);
+  stop.abort();
+  await time.advance(2_900);
+  expect(model.peek(Lease, lease)?.spec?.holderIdentity).toBe('a');
+  await time.advance(200);
+  await ended;
+  expect(written('a').slice(-2)).toEqual(['apply ConfigMap child', 'update Lease operator']);
+  expect(model.peek(Lease, lease)?.spec?.holderIdentity).toBe('');
+});
+
+test('a write without a response delays shutdown by 5 s', async () => {
+  const { time, model, start, apply } = world();
+  const { stop, ended } = start('a', applyChild, 3_600_000);
+  await apply(card('task', {}));
+  await time.advance(1_000);
+  stop.abort();
+  await time.advance(4_900);
+  expect(model.peek(Lease, lease)?.spec?.holderIdentity).toBe('a');
+  await time.advance(200);
+  await ended;
+  expect(model.peek(Lease, lease)?.spec?.holderIdentity).toBe('');
 });
 
 test('a leader suspended in the middle of a plan writes nothing when it resumes, and its successor finishes the plan', async () => {

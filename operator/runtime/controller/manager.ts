@@ -5,9 +5,11 @@ import { type Clock, every, type Random, systemClock } from '../clock.ts';
 import { fenced } from '../election/fence.ts';
 import { createLeaderElection, type LeaderElectionOptions, type OnElected } from '../election/leader.ts';
 import { Deposed, type Leadership, unopposed } from '../election/leadership.ts';
+import { type PendingWrites, trackPendingWrites } from '../election/pending-writes.ts';
 import { createEventRecorder, type EventRecorder } from '../events/recorder.ts';
+import type { KubeClient } from '../kube/client.ts';
 import type { Cluster } from '../kube/cluster.ts';
-import { deadlineSignal } from '../kube/deadline.ts';
+import { deadlineSignal, unlessAborted } from '../kube/deadline.ts';
 import { type KubeObject, keyOf, keyText, type ObjectKey } from '../kube/object.ts';
 import { createQueueExporter } from '../queue/metrics.ts';
 import { createQueue, type Queue } from '../queue/queue.ts';
@@ -27,6 +29,11 @@ import type { Tracing } from './tracing.ts';
 const OWN_WRITE_MS = 5_000;
 /** How long shutdown may wait for pending events to be written. */
 const FLUSH_MS = 2_000;
+/**
+ * How long shutdown may wait for the responses to pending writes. It equals the default margin between the end of a
+ * term and the expiry of its Lease.
+ */
+const SETTLE_MS = 5_000;
 /**
  * Interval at which every primary resource is reconciled, even without a change. controller-runtime also uses 10 hours.
  */
@@ -83,7 +90,8 @@ interface Running {
 export async function runManager(options: ManagerOptions, signal: AbortSignal): Promise<void> {
   const { log, clock = systemClock } = options;
   const term: { now?: Leadership } = {};
-  const { informers, events, running, primaries } = assemble(options, clock, term);
+  const writes = trackPendingWrites(options.cluster.client, signal);
+  const { informers, events, running, primaries } = assemble(options, writes.client, clock, term);
   const checks = { alive: () => [], ready: () => informers.missing().map((what) => `cache not synced yet: ${what}`) };
   const { metricsPort } = options;
   const health =
@@ -105,8 +113,10 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
     await elect(options, clock, signal, async (leadership, leadSignal) => {
       term.now = leadership;
       await Promise.all(running.map(({ controller, parts }) => runWorkers(controller, parts, leadership, leadSignal)));
+      if (!signal.aborted) return;
       // Write the pending Events before the Lease is released, because this process may no longer write afterward.
-      if (signal.aborted) await flush(events, clock);
+      await flush(events, clock);
+      await settle(writes, clock, log);
     });
   } catch (error) {
     if (!signal.aborted) throw error;
@@ -123,11 +133,11 @@ export async function runManager(options: ManagerOptions, signal: AbortSignal): 
 /** Creates and wires up all components without starting them. */
 function assemble(
   options: ManagerOptions,
+  client: KubeClient,
   clock: Clock,
   term: { readonly now?: Leadership },
 ): { informers: Informers; events: EventRecorder; running: Running[]; primaries: CacheReader } {
   const { cluster, controllers, log, registry, random = Math.random, streamedLists = false, namespaces } = options;
-  const { client } = cluster;
   const informers = createInformers({ cluster, clock, random, log, registry, streamedLists });
   const { reportingController, identity: reportingInstance } = options;
   // A Kubernetes Event describes something that already happened, so it may be written in any later leadership term of
@@ -192,6 +202,18 @@ function assemble(
 async function flush(events: EventRecorder, clock: Clock): Promise<void> {
   const { signal, dispose } = deadlineSignal(clock, { signal: undefined, timeoutMs: FLUSH_MS, what: 'events' });
   await events.flush(signal).finally(dispose);
+}
+
+async function settle(writes: PendingWrites, clock: Clock, log: Logger): Promise<void> {
+  const what = 'the responses to pending writes';
+  const { signal, dispose } = deadlineSignal(clock, { signal: undefined, timeoutMs: SETTLE_MS, what });
+  try {
+    await unlessAborted(writes.settled(), signal);
+  } catch (error) {
+    log.warn({ err: error }, 'stopping although the API server may still commit a write of this process');
+  } finally {
+    dispose();
+  }
 }
 
 async function elect(

@@ -1,4 +1,5 @@
-import type { CallOptions, KubeClient } from '../kube/client.ts';
+import type { KubeClient } from '../kube/client.ts';
+import { interceptWrites } from './intercept-writes.ts';
 import { type Leadership, unopposed } from './leadership.ts';
 
 /**
@@ -8,23 +9,12 @@ import { type Leadership, unopposed } from './leadership.ts';
  */
 export function fenced(client: KubeClient, leadership: Pick<Leadership, 'assertMayWrite'>): KubeClient {
   if (leadership === unopposed) return client;
-  const guarded = <Options extends CallOptions>(options: Options): Options => {
+  return interceptWrites(client, async (options, send) => {
     leadership.assertMayWrite();
     const beforeSend = (): void => {
       options.beforeSend?.();
       leadership.assertMayWrite();
     };
-    return { ...options, beforeSend };
-  };
-  return {
-    ...client,
-    create: async (resource, object, options = {}) => client.create(resource, object, guarded(options)),
-    replace: async (resource, object, options = {}) => client.replace(resource, object, guarded(options)),
-    apply: async (resource, object, options) => client.apply(resource, object, guarded(options)),
-    mergePatch: async (resource, key, patch, options = {}) => client.mergePatch(resource, key, patch, guarded(options)),
-    delete: async (resource, key, options) => client.delete(resource, key, guarded(options)),
-    evict: async (key, options = {}) => client.evict(key, guarded(options)),
-    raw: async (method, path, body, options = {}) =>
-      client.raw(method, path, body, method === 'GET' ? options : guarded(options)),
-  };
+    return send({ ...options, beforeSend });
+  });
 }
