@@ -1,5 +1,5 @@
 ## Tests
-.PHONY: check watch lint unit integration kind-e2e test test-long coverage seeded-bugs api-check api-snapshot
+.PHONY: check watch lint unit integration kind-e2e test test-long coverage seeded-bugs
 
 check: $(READY) ## Run the static checks and the unit tests nearest to your changes
 	@$(NODE) test-harness/runner/check.ts
@@ -30,9 +30,3 @@ coverage: $(READY) ## Check test coverage against the recorded thresholds [RAISE
 
 seeded-bugs: $(READY) ## Check that the tests detect every seeded bug
 	@$(LONG_TESTS) --only seeded-bugs
-
-api-check: $(READY) ## Fail if the public API removes or narrows anything in the committed snapshot
-	@$(NODE) test-harness/compatibility/main.ts
-
-api-snapshot: $(READY) ## Record additions to the public API in the snapshot
-	@$(NODE) test-harness/compatibility/main.ts --update

@@ -35,7 +35,6 @@ const SLOW_FILES = [
   'bench/order-book/bundled',
   'operator/controllers/fleet-upgrade/tenants',
   'operator/controllers/sequence-counter/testing/lifecycle/schedule',
-  'test-harness/compatibility/behavior/replay',
 ];
 
 /** Starts the slow files of a project before its other files. */

@@ -1,9 +1,11 @@
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { allKinds } from '@sluice/api';
+import type { Command } from 'commander';
 import { parse } from 'yaml';
-import commands from '../compatibility/snapshot/commands.json' with { type: 'json' };
-import makeTargets from '../compatibility/snapshot/make-targets.json' with { type: 'json' };
+import { commandGroups } from '../../cli/command-groups.ts';
+import { createPlugin } from '../../cli/plugin/plugin.ts';
+import { readProductSources } from '../imports/product-sources.ts';
 import { root } from './blocks.ts';
 
 interface Schema {
@@ -20,6 +22,19 @@ const definitions = globSync(join(root, 'crds/*.yaml')).flatMap((file): Definiti
   [parse(readFileSync(file, 'utf8')).spec ?? []].flat(),
 );
 
+const makeTargets = globSync(['Makefile', 'make/*.mk'], { cwd: root })
+  .flatMap((file) => readFileSync(join(root, file), 'utf8').match(/^[a-z0-9][\w -]*(?=:(?!=))/gm) ?? [])
+  .flatMap((names) => names.split(' '));
+
+const sources = readProductSources(root);
+
+/** The sources that declare the flags of each program. These programs start when imported, so their text is searched. */
+const flagSources: Readonly<Record<string, RegExp>> = {
+  'sluice-orderbook': /^(workloads\/order-book|libraries\/kit)\//,
+  'sluice-counter': /^(workloads\/sequence-counter|libraries\/kit)\//,
+  'deploy-apps': /^cli\/main\.ts$/,
+};
+
 /** Whether the CRD of `kind` defines the field at `path`. The path consists of field names, without list indexes. */
 export function hasField(kind: string, path: readonly string[]): boolean {
   let schema = definitions.find(({ names }) => names.kind === kind)?.versions[0]?.schema.openAPIV3Schema;
@@ -35,25 +50,41 @@ export function unknownReferences(command: string): string[] {
       (word) => /^[a-z]/.test(word) && !makeTargets.includes(word),
     ),
     ...(text.match(/\b(?:config|crds)\/[\w./-]*/g) ?? []).filter((path) => !existsSync(join(root, path))),
-    ...unknownSubcommand(text),
+    ...unknownPluginInputs(text),
     ...unknownFlags(text),
     ...unknownStatus(text),
   ];
 }
 
-function unknownSubcommand(command: string): string[] {
-  const [call] = /^kubectl sluice (?:rollout )?\S+/.exec(command) ?? [];
-  return call === undefined || call in commands ? [] : [call];
+function flagsIn(call: string): string[] {
+  return (call.match(/(?<= )--[\w-]+/g) ?? []).filter((flag) => flag !== '--help');
+}
+
+function unknownPluginInputs(command: string): string[] {
+  const [call] = /(?<=kubectl sluice ).*/.exec(command) ?? [];
+  if (call === undefined) return [];
+  const words = call.split(' ');
+  let current: Command = createPlugin(commandGroups).program;
+  // A subcommand also accepts the flags of its parents.
+  const options = [...current.options];
+  for (const [index, word] of words.entries()) {
+    if (current.commands.length === 0 || word.startsWith('-')) break;
+    const subcommand = current.commands.find((one) => one.name() === word);
+    if (subcommand === undefined) return [`kubectl sluice ${words.slice(0, index + 1).join(' ')}`];
+    current = subcommand;
+    options.push(...current.options);
+  }
+  return flagsIn(` ${call}`).filter((flag) => !options.some(({ long }) => long === flag));
 }
 
 function unknownFlags(command: string): string[] {
-  const [call] = /(?:sluice-orderbook|sluice-counter|kubectl sluice|deploy-apps)\b.*/.exec(command) ?? [];
-  if (call === undefined) return [];
-  // A subcommand also accepts the flags of its parents.
-  const flags = Object.entries(commands).flatMap(([name, own]) =>
-    `${call} `.startsWith(`${name} `) ? Object.keys(own) : [],
-  );
-  return (call.match(/(?<= )--[\w-]+/g) ?? []).filter((flag) => flag !== '--help' && !flags.includes(flag));
+  return Object.entries(flagSources).flatMap(([program, paths]) => {
+    const [call = ''] = new RegExp(`${program} .*`).exec(command) ?? [];
+    return flagsIn(call).filter((flag) => {
+      const declaration = new RegExp(`'(-\\w, )?${flag}( [<[]|')`);
+      return !sources.some(({ path, text }) => paths.test(path) && declaration.test(text));
+    });
+  });
 }
 
 /** kubectl prints nothing for a misspelled field and waits for a misspelled condition, so running it proves neither. */

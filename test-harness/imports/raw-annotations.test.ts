@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import * as contract from '@sluice/contract';
 import { expect, it } from 'vitest';
-import { readProductSources } from '../compatibility/extract/sources.ts';
+import { readProductSources } from './product-sources.ts';
 
 /** The contract defines the keys. The other kinds use `PIN_KEY` and `sluice.dev/version` on their own objects. */
 const EXEMPT = ['operator/contract/', 'operator/controllers/app-deployment/', 'workloads/sequence-counter/'];

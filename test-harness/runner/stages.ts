@@ -171,7 +171,6 @@ function allStages(node: string, tier: Tier): readonly Stage[] {
     ),
     portableCheck('unused', 'knip: unused files, exports and dependencies', bin('knip', '--no-progress')),
     check('generated', 'generated files match their source', [node, 'hack/build/generate/main.ts', '--check']),
-    check('api', 'the public API is compatible with its snapshot', [node, 'test-harness/compatibility/main.ts']),
     goTests('go-drain', 'drain agent', 'workloads/drain', 'linux'),
     goTests('go-log', 'Raft sidecar of the order book', 'workloads/order-book-log', 'linux'),
     goTests('go-app', 'Go sample app', 'workloads/go-app', 'unix'),

@@ -32,6 +32,9 @@ export interface Revision {
   readonly hasOwnPackages?: boolean;
 }
 
+/** The commit of the previous release, 1.0.0. */
+export const PREVIOUS_RELEASE = 'a4c06fa5';
+
 export const workingTree = new SourceTree(resolve(import.meta.dirname, '../..'));
 
 /** Extracts `commit` into a temporary directory for the duration of `use`. Requires the Git history. */

@@ -1,4 +1,9 @@
-import { readOrderBookDocument } from '../../../test-harness/compatibility/extract/openapi-documents.ts';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { systemClock } from '@sluice/runtime/clock';
+import { createLogger } from '@sluice/runtime/telemetry';
+import { startBook } from '../../../workloads/order-book/service/book-service.ts';
 import type { GeneratedFile } from './generator.ts';
 import { table } from './markdown.ts';
 
@@ -32,7 +37,35 @@ interface ResponseObject {
 
 type Paths = Readonly<Record<string, Readonly<Record<string, Operation>>>>;
 
-const paths = (await readOrderBookDocument()).paths as Paths;
+const paths = await readPaths();
+
+/** Starts an order book and reads its OpenAPI document. Authentication is enabled, so that it includes the scopes. */
+async function readPaths(): Promise<Paths> {
+  const directory = mkdtempSync(join(tmpdir(), 'sluice-openapi-'));
+  const placeholderKey = { kty: 'OKP', crv: 'Ed25519', x: 'A'.repeat(43), kid: 'none' };
+  const { address, stopSteps } = await startBook({
+    version: 'reference',
+    clock: systemClock,
+    log: createLogger('generate', 'silent'),
+    config: {
+      symbols: [{ name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.0001' }],
+      limits: { maxOrdersPerAccount: 1, ordersPerSecondPerAccount: 1 },
+    },
+    store: { directory: join(directory, 'data') },
+    host: '127.0.0.1',
+    port: 0,
+    maxPending: 10,
+    maxOpenOrders: 1,
+    auth: { jwt: { issuer: 'https://issuer.example', audience: 'reference', jwks: { keys: [placeholderKey] } } },
+  });
+  try {
+    const response = await fetch(`${address}/openapi.json`, { headers: { connection: 'close' } });
+    return ((await response.json()) as { paths: Paths }).paths;
+  } finally {
+    for (const { run } of stopSteps) await run();
+    rmSync(directory, { recursive: true });
+  }
+}
 
 export function orderBookApiPage(): GeneratedFile {
   return { path: 'docs/reference/order-book-api.md', content: page() };

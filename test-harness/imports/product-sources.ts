@@ -23,13 +23,3 @@ export function readProductSources(root: string): Source[] {
     .sort()
     .map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') }));
 }
-
-/** Returns the first capture group of every match of `pattern` in `text`. */
-export function captures(text: string, pattern: RegExp): string[] {
-  return Array.from(text.matchAll(pattern), ([, capture = '']) => capture);
-}
-
-/** The name of the program that a file belongs to: `drain` for `workloads/drain/main.go`. */
-export function programOf({ path }: Source): string {
-  return path.replace(/^(?:libraries|workloads)\//, '').split('/')[0] ?? path;
-}

@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import {
   type CallExpression,
   isArrowFunction,
@@ -19,38 +20,53 @@ import {
   isStringLiteral,
   isVariableDeclaration,
   type Node,
-  type SourceFile,
+  ScriptTarget,
   SyntaxKind,
 } from 'typescript/ast';
-import { type Checker, SymbolFlags, type Symbol as TypeScriptSymbol } from 'typescript/sync';
+import { API, type Checker, ModuleKind, SymbolFlags, type Symbol as TypeScriptSymbol } from 'typescript/sync';
 
 export interface Reason {
   readonly name: string;
-  readonly of: 'condition' | 'event';
   /** The file that chooses the reason. For a reason that is passed to a function, this is the file of the caller. */
   readonly file: string;
 }
 
 /**
- * Finds the CamelCase strings that can become the `reason` property of an object literal in `files`. An object that
- * also has a `note` or an `action` is an event.
+ * Finds the CamelCase strings that can become the `reason` of a condition in the files at `paths`. An object that also
+ * has a `note` or an `action` is an event, and is skipped.
  */
-export function findReasons(checker: Checker, files: readonly SourceFile[]): Reason[] {
-  const nodes = files.flatMap(descendants);
+export function findReasons(root: string, paths: readonly string[]): Reason[] {
+  const api = new API({ cwd: root });
+  try {
+    const files = paths.map((path) => join(root, path));
+    const program = api.createProgram(files, {
+      module: ModuleKind.NodeNext,
+      target: ScriptTarget.ES2024,
+      types: ['node'],
+      typeRoots: [join(root, 'node_modules/@types')],
+      strict: true,
+      allowImportingTsExtensions: true,
+      noEmit: true,
+    });
+    const nodes = files.flatMap((file) => program.getSourceFile(file) ?? []).flatMap(descendants);
+    return reasonsIn(program.getProject().checker, nodes);
+  } finally {
+    api.close();
+  }
+}
+
+function reasonsIn(checker: Checker, nodes: readonly Node[]): Reason[] {
   const calls = nodes.filter(isCallExpression);
   return nodes.filter(isObjectLiteralExpression).flatMap(({ properties }) => {
     const named = (name: string) => properties.find((property) => nameOf(property) === name);
     const reason = named('reason');
-    if (reason === undefined) return [];
-    const of = named('note') || named('action') ? 'event' : 'condition';
-    return traceStrings(checker, calls, reason)
-      .filter(({ name }) => /^[A-Z][A-Za-z0-9]+$/.test(name))
-      .map((found) => ({ ...found, of }));
+    if (reason === undefined || named('note') || named('action')) return [];
+    return traceStrings(checker, calls, reason).filter(({ name }) => /^[A-Z][A-Za-z0-9]+$/.test(name));
   });
 }
 
 /** Follows a value back to string literals, through operators, variables, lookup tables, parameters and returns. */
-function traceStrings(checker: Checker, calls: readonly CallExpression[], start: Node): Omit<Reason, 'of'>[] {
+function traceStrings(checker: Checker, calls: readonly CallExpression[], start: Node): Reason[] {
   const visited = new Set<Node>();
   const declarationOf = (symbol: TypeScriptSymbol | undefined): Node | undefined => {
     const target = symbol && symbol.flags & SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
@@ -84,7 +100,7 @@ function traceStrings(checker: Checker, calls: readonly CallExpression[], start:
     return [node.initializer, ...callers.map((call) => call.arguments[index])];
   };
 
-  const trace = (node: Node | undefined): Omit<Reason, 'of'>[] => {
+  const trace = (node: Node | undefined): Reason[] => {
     if (node === undefined || visited.has(node)) return [];
     visited.add(node);
     const names = isStringLiteral(node) ? [node.text] : literalsOfType(checker, node);
