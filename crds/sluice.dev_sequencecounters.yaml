@@ -61,10 +61,11 @@ spec:
                   default: Strict
                 version:
                   type: string
-                  description: "Version of the Sluice workload to run. Must be listed in the operator’s image catalog. Default: 1.0.0."
+                  description: "Version of the Sluice workload to run. Must be listed in the operator’s image catalog. The default is
+                    stored when the resource is created, so an operator upgrade does not change it. Default: 1.1.0."
                   minLength: 1
                   maxLength: 32
-                  default: 1.0.0
+                  default: 1.1.0
                   x-kubernetes-validations:
                     - rule: self.matches('^[0-9]+\\.[0-9]+\\.[0-9]+(-[0-9A-Za-z.-]+)?$')
                       message: must be a version such as "1.0.0" or "1.1.0-rc.1"

@@ -3,6 +3,7 @@ import { OrderBook } from '@sluice/api';
 import { Lease, Pod } from '@sluice/runtime';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { dashboardQueries } from '../config/grafana/source/index.ts';
+import { laterVersion } from '../hack/build/images/build.ts';
 import { attempt, type CommandResult } from '../hack/local/cluster/command.ts';
 import { DEMO_NAMESPACE } from '../hack/local/demo/endpoints.ts';
 import { kubectlFor } from '../hack/local/deploy/kubectl.ts';
@@ -51,7 +52,7 @@ test('the demo passes despite kill -9 of the leading operator during the upgrade
   const running = demo();
   const isUpgrading = async (): Promise<boolean> => {
     const book = await cluster.client.get(OrderBook, { namespace: DEMO_NAMESPACE, name: 'spot' });
-    return book?.spec.version === '1.0.1' && book.status?.version === '1.0.0';
+    return book?.spec.version === laterVersion && book.status?.version !== laterVersion;
   };
   await Promise.race([running, waitFor('the upgrade to begin', isUpgrading, 400_000).then(killOperator)]);
   expectRight(await running);

@@ -1,4 +1,4 @@
-import { OrderBook } from '@sluice/api';
+import { OrderBook, RELEASE } from '@sluice/api';
 import { type KubeObject, Lease, PersistentVolumeClaim, Pod, type Resource, StatefulSet } from '@sluice/runtime';
 import { beforeAll, expect, test } from 'vitest';
 import { OrderBookClient } from '../libraries/order-book-client/client.ts';
@@ -137,7 +137,7 @@ test('every acknowledged order survives kill -9 of the program and deletion of t
     expect(await withBook(namespace, depth)).toEqual(before);
 
     const { status } = (await cluster.client.get(OrderBook, { namespace, name })) ?? {};
-    expect(status).toMatchObject({ leader: 'spot-0', version: '1.0.0', readyReplicas: 1 });
+    expect(status).toMatchObject({ leader: 'spot-0', version: RELEASE, readyReplicas: 1 });
     expect(Number(status?.epoch)).toBeGreaterThanOrEqual(2);
     await remove(namespace);
     const kinds: readonly Resource[] = [Pod, StatefulSet, Lease, PersistentVolumeClaim];

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { openSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { RELEASE } from '@sluice/api';
 import { eventually, HopelessError } from '@sluice/runtime';
 import { readDockerfile } from '../../hack/build/images/dockerfile.ts';
 import { imageSources } from '../../hack/build/images/sources.ts';
@@ -42,7 +43,7 @@ export async function startOperator(
   // V8 limits its heap to half of a container's memory.
   const nodeFlags = [...Entrypoint.slice(1, -1), `--max-old-space-size=${memoryLimitMb / 2}`];
   const catalog = join(place, 'catalog.json');
-  const images = { drain: 'drain:1', orderBook: { '1.0.0': 'book:1' }, sequenceCounter: { '1.0.0': 'counter:1' } };
+  const images = { drain: 'drain:1', orderBook: { [RELEASE]: 'book:1' }, sequenceCounter: { [RELEASE]: 'counter:1' } };
   // The operator parses the image catalog as YAML, and JSON is valid YAML.
   await writeFile(catalog, JSON.stringify(images));
   const logFile = join(place, `${name}.log`);

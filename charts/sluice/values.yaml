@@ -19,7 +19,7 @@ imagePullSecrets: []
 catalog:
   # Image of the drain agent.
   drain: ""
-  # Images by version, such as {"1.0.0": registry.example/sluice/order-book:1.0.0}.
+  # Images by version, such as {"1.1.0": registry.example/sluice/order-book:1.1.0}.
   orderBook: {}
   sequenceCounter: {}
   # Allow an install or upgrade whose catalog lacks an image that an order book or a counter is running.

@@ -14,4 +14,4 @@ replacements:
   - path: operator-account.yaml
 images:
   - name: sluice/operator
-    newTag: 1.0.0
+    newTag: 1.1.0

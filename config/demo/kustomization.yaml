@@ -9,7 +9,7 @@ resources:
   - ../samples
 images:
   - name: sluice/issuer
-    newTag: 1.0.0
+    newTag: 1.1.0
 patches:
   # The apps belong to ./deploy-apps, which builds their images and rolls them from version to version.
   - target:

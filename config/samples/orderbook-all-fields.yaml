@@ -16,8 +16,8 @@ spec:
         maxNotional: "500000"
         maxOpenNotional: "2000000"
         maxPriceDistance: 5%
-  # Version of the Sluice workload to run. Must be listed in the operator’s image catalog.
-  version: "1.0.0"
+  # Version of the Sluice workload to run. Must be listed in the operator’s image catalog. The default is stored when the resource is created, so an operator upgrade does not change it.
+  version: "1.1.0"
   # Number of members (pods), an odd number from 1 to 9. Up to five members vote, and an order is acknowledged once a majority of the voters has it on disk.
   replicas: 1
   # Write-ahead journal that stores every command (such as an order or a cancellation) before it is acknowledged.

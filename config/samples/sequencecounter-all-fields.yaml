@@ -10,8 +10,8 @@ spec:
   replicas: 2
   # Ordering guarantee. Strict: each number is greater than all numbers issued before it. Unique: numbers are not ordered across pods, but are still issued during a store outage. Confirmed: like Strict, but independent of clock drift, because each response waits for the store. Gapless: like Confirmed, with no gaps; requires the Postgres store and an Idempotency-Key header on each request.
   ordering: Unique
-  # Version of the Sluice workload to run. Must be listed in the operator’s image catalog.
-  version: "1.0.0"
+  # Version of the Sluice workload to run. Must be listed in the operator’s image catalog. The default is stored when the resource is created, so an operator upgrade does not change it.
+  version: "1.1.0"
   # Data store of the ledger, the durable record of reserved numbers. Changing it migrates the ledger without downtime. Only ledgerName can be changed while ordering is Gapless.
   store:
     type: Lease

@@ -1,6 +1,6 @@
 kube_context   = "production"
 registry       = "registry.example/sluice"
-sluice_version = "1.0.0"
+sluice_version = "1.1.0"
 
 platform = {
   app    = { image = "registry.example/storefront:1.4.2", version = "1.4.2", upgrade = "Fleet" }

@@ -3,8 +3,8 @@ kind: AppDeployment
 metadata:
   name: history
 spec:
-  version: "1.0.0"
-  image: sluice/trade-history:1.0.0
+  version: "1.1.0"
+  image: sluice/trade-history:1.1.0
   replicas: 2
   ports: [{ name: http, containerPort: 8080 }]
   # The order book keeps its connections open, and the history finishes its requests on SIGTERM.

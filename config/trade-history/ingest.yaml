@@ -3,8 +3,8 @@ kind: AppDeployment
 metadata:
   name: history-ingest
 spec:
-  version: "1.0.0"
-  image: sluice/trade-history:1.0.0
+  version: "1.1.0"
+  image: sluice/trade-history:1.1.0
   replicas: 1
   ports: []
   template:

@@ -38,6 +38,7 @@ export type { RiskLimits } from './order-book-risk.ts';
 export { MAX_RECORDED_SYMBOLS, type SymbolsStatus } from './order-book-symbols.ts';
 export { type BookPhase, bookPhases } from './order-book-transition.ts';
 export type { PodSettings, Resources, ServiceAccountSettings, ServiceSettings } from './pod-settings.ts';
+export * from './releases.ts';
 export { RULES, type Rule } from './schema.ts';
 export type { SchemaNode } from './schema-node.ts';
 export { parseScraperPeers, type ScraperPeers } from './scraper-peers.ts';

@@ -1,6 +1,7 @@
 import { type Cluster, connectKubeconfig, Namespace } from '@sluice/runtime';
 import { afterAll, beforeAll, describe, expect, inject, test } from 'vitest';
 import type { KindName } from './index.ts';
+import { RELEASE } from './releases.ts';
 import { appDeploymentRejections } from './testing/app-deployment-rejections.ts';
 import { type DryRun, dryRun, rejection } from './testing/dry-run.ts';
 import { maximalAppDeployment, maximalOrderBook, maximalSequenceCounter } from './testing/maximal-specs.ts';
@@ -112,7 +113,7 @@ describe('the API server applies defaults', () => {
       spec: {
         replicas: 3,
         ordering: 'Strict',
-        version: '1.0.0',
+        version: RELEASE,
         store: { type: 'Lease' },
         counters: [{ name: 'default', start: 1, step: 1 }],
         leaseDurationSeconds: 3,
@@ -126,7 +127,7 @@ describe('the API server applies defaults', () => {
     expect(await attempt.create('OrderBook', 'least', least)).toMatchObject({
       spec: {
         ...least,
-        version: '1.0.0',
+        version: RELEASE,
         replicas: 1,
         journal: { fsync: 'EveryBatch' },
         storage: { size: '1Gi' },

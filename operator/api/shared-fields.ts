@@ -1,5 +1,6 @@
 import type { Condition } from '@sluice/runtime';
 import * as Type from 'typebox';
+import { RELEASE } from './releases.ts';
 import {
   choice,
   flag,
@@ -24,9 +25,11 @@ const DNS_NAME = '^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])
 
 /** The version of a Sluice workload (an order book or a counter). */
 export function workloadVersion() {
-  return textLike('Version of the Sluice workload to run. Must be listed in the operator’s image catalog.', {
+  const description =
+    'Version of the Sluice workload to run. Must be listed in the operator’s image catalog. The default is stored when the resource is created, so an operator upgrade does not change it.';
+  return textLike(description, {
     max: 32,
-    default: '1.0.0',
+    default: RELEASE,
     expression: '^[0-9]+\\.[0-9]+\\.[0-9]+(-[0-9A-Za-z.-]+)?$',
     message: 'must be a version such as "1.0.0" or "1.1.0-rc.1"',
   });

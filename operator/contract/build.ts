@@ -3,7 +3,7 @@ export const UNKNOWN_COMMIT = 'unknown-working-tree';
 
 /** Identifies the code. Unlike the version in the image catalog, it never decides whether a pod is replaced. */
 export const build: { readonly release: string; readonly commit: string } = {
-  release: '1.0.0-alpha.6-dev',
+  release: '1.1.0',
   commit: UNKNOWN_COMMIT,
 };
 

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { SequenceCounter, type SequenceCounterSpec } from '@sluice/api';
+import { RELEASE, SequenceCounter, type SequenceCounterSpec } from '@sluice/api';
 import {
   type Cluster,
   connectKubeconfig,
@@ -47,7 +47,7 @@ describe('the ledger policy, with the operator under its own account', () => {
     editor = await asAccount(client, inject('kubeconfig'), { namespace, name: 'editor' });
     await grant(client, editor, 'edit', namespace);
     await waitUntilEnforced();
-    const catalog = { sequenceCounter: { '1.0.0': 'sluice/sequence-counter:1.0.0-test' } };
+    const catalog = { sequenceCounter: { [RELEASE]: 'sluice/sequence-counter:1.0.0-test' } };
     running = await startController(
       inject('kubeconfig'),
       /^ledger-/,

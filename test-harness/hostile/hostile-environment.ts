@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { RELEASE } from '@sluice/api';
 import { apiVersionOf, type Cluster, connectKubeconfig, type KubeObject, keyOf, type Resource } from '@sluice/runtime';
 import { eventually } from '@sluice/runtime/clock';
 import { type Account, asAccount, grantEverywhere } from '../../operator/controllers/testing/access/as-account.ts';
@@ -65,7 +66,7 @@ async function environmentOn(plane: ControlPlane, namespace: string): Promise<Ho
   await plane.kubectl('create', 'namespace', namespace);
   const cluster = await connectKubeconfig({ path: plane.kubeconfigPath });
   const catalog = join(plane.directory, 'catalog.json');
-  const images = { drain: 'drain:1', orderBook: { '1.0.0': 'book:1' }, sequenceCounter: { '1.0.0': 'counter:1' } };
+  const images = { drain: 'drain:1', orderBook: { [RELEASE]: 'book:1' }, sequenceCounter: { [RELEASE]: 'counter:1' } };
   // The operator parses the image catalog as YAML, and JSON is valid YAML.
   await writeFile(catalog, JSON.stringify(images));
   const { client } = cluster;

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { AppDeployment, OrderBook, SequenceCounter } from '@sluice/api';
+import { AppDeployment, OrderBook, RELEASE, SequenceCounter } from '@sluice/api';
 import {
   connectKubeconfig,
   type KubeClient,
@@ -66,7 +66,7 @@ export async function startOperatorScenario(context: ScenarioContext): Promise<S
     credentials.override,
   ]);
   const catalog = join(folder, 'catalog.json');
-  const images = { drain: 'drain:1', orderBook: { '1.0.0': 'book:1' }, sequenceCounter: { '1.0.0': 'counter:1' } };
+  const images = { drain: 'drain:1', orderBook: { [RELEASE]: 'book:1' }, sequenceCounter: { [RELEASE]: 'counter:1' } };
   await writeFile(catalog, JSON.stringify(images));
   const namespace = `leak-check-${randomUUID().slice(0, 8)}`;
   const [port = 0] = await freePorts(1);

@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { RELEASE } from '@sluice/api';
 import { eventually, HopelessError } from '@sluice/runtime/clock';
 import { connectKubeconfig, Lease, Namespace } from '@sluice/runtime/kube';
 import { goBinary, writeContents } from '../../hack/build/images/contents.ts';
@@ -43,7 +44,7 @@ export async function recordProgramOutput(kubeconfig: string, folder: string): P
     output[container] = await outputOf(program, folder, pod);
   };
 
-  const images = { drain: 'drain:1', orderBook: { '1.0.0': 'book:1' }, sequenceCounter: { '1.0.0': 'counter:1' } };
+  const images = { drain: 'drain:1', orderBook: { [RELEASE]: 'book:1' }, sequenceCounter: { [RELEASE]: 'counter:1' } };
   await writeFile(join(folder, 'catalog.json'), JSON.stringify(images));
   await run('operator', {
     command: [

@@ -24,7 +24,7 @@ const usage = `usage:
 `
 
 // version is the version of the agent's behavior. The report format is versioned separately, by reportFormat.
-const version = "1.0.0"
+const version = "1.1.0"
 
 // exitUsage is the exit status for an invalid command line.
 const exitUsage = 2

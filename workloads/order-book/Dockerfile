@@ -1,6 +1,6 @@
 ARG BASE=node:24-slim
 FROM ${BASE}
-ARG VERSION=1.0.0
+ARG VERSION=1.1.0
 ENV APP_VERSION=$VERSION
 # Make glibc request 2 MB huge pages. The order tables are large and accessed at random, so fewer TLB misses save about 4% per command
 # with 100,000 orders. This has no effect if /sys/kernel/mm/transparent_hugepage/enabled is `never`, or with another C library (Alpine).

@@ -1,5 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { build } from '@sluice/contract';
 import {
   AccessLog,
   authFromOptions,
@@ -37,7 +38,7 @@ import { followLeaseTimeline } from './service/lease-timeline.ts';
 import { podAdmission } from './service/pod-admission.ts';
 import { type BookConfig, readSymbols } from './service/symbols.ts';
 
-const version = process.env.APP_VERSION ?? '1.0.0';
+const version = process.env.APP_VERSION ?? build.release;
 
 async function main(): Promise<void> {
   const [word, ...args] = process.argv.slice(2);

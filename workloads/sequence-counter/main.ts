@@ -1,3 +1,4 @@
+import { build } from '@sluice/contract';
 import { authFromOptions, certificateFromOptions, listenHost, runProgram, UsageError } from '@sluice/kit';
 import { type EmbeddedStore, startEmbedded } from './embedded.ts';
 import { counterCommand, type Flags } from './flags.ts';
@@ -5,7 +6,7 @@ import { startReplica } from './replica.ts';
 import { runAdvance } from './standalone/advance-command.ts';
 import { type Manifest, readManifest } from './standalone/manifest.ts';
 
-const version = process.env.APP_VERSION ?? '1.0.0';
+const version = process.env.APP_VERSION ?? build.release;
 
 function storeOf({ data, ledger = '', ledgerName: name, newLedger: isNew }: Flags): EmbeddedStore {
   return data === undefined ? { url: ledger, name, isNew } : { folder: data, isNew };

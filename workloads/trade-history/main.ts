@@ -1,10 +1,11 @@
+import { build } from '@sluice/contract';
 import { createCommand, runProgram } from '@sluice/kit';
 import { addIngestCommand } from './commands/ingest.ts';
 import { addReconcileCommand } from './commands/reconcile.ts';
 import { addRewindCommands } from './commands/rewind.ts';
 import { addServeCommand } from './commands/serve.ts';
 
-const version = process.env.APP_VERSION ?? '1.0.0';
+const version = process.env.APP_VERSION ?? build.release;
 
 await runProgram(async () => {
   const program = createCommand('sluice-history', 'Stores and serves the trade history of an order book.', version);

@@ -1,5 +1,5 @@
 history:
-  image: registry.example/sluice/trade-history:1.0.0
+  image: registry.example/sluice/trade-history:1.1.0
 book:
   symbols: [{ name: BTC-EUR, tickSize: "0.01", lotSize: "0.0001" }]
   balances:

@@ -23,7 +23,7 @@ spec:
       sources:
         - repoURL: registry.example/sluice/charts
           chart: sluice-tenant
-          targetRevision: 1.0.0
+          targetRevision: 1.1.0
           helm:
             releaseName: '{{ trimSuffix ".yaml" .path.filename }}'
             valueFiles: [$values/platform.yaml, "$values/tenants/{{ .path.filename }}"]

@@ -7,11 +7,6 @@ import { chartDirectory, HELM_VERSION } from './helm.ts';
 const read = (path: string): string => readFileSync(join(chartDirectory, path), 'utf8');
 const chart = parse(read('Chart.yaml'));
 
-test('the chart has the version of the repository', () => {
-  const { version } = JSON.parse(read('../../package.json'));
-  expect(chart).toMatchObject({ version, appVersion: version });
-});
-
 test('the schema declares exactly the values of values.yaml', () => {
   const { global: _, enabled: __, ...properties } = JSON.parse(read('values.schema.json')).properties;
   expect(Object.keys(properties).sort()).toEqual(Object.keys(parse(read('values.yaml'))).sort());

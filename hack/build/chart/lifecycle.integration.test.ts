@@ -5,11 +5,12 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { withCommit } from '../../../test-harness/stored-formats/source-tree.ts';
 import { LONG_TAG, NEWER_KUBERNETES_TAG } from '../../../test-harness/tier.ts';
+import { defaultVersion } from '../images/build.ts';
 import { chartDirectory, helmPath } from './helm.ts';
 import { emptyCluster, releaseOwnershipCommand, repository } from './testing/installation.ts';
 import { HELM_BUILD_MS, REGISTRY } from './testing/render.ts';
 
-const RELEASE = '4a0d689';
+const RELEASE = 'a4c06fa5';
 const SECRET_LIMIT_BYTES = 2 ** 20;
 
 /** Returns a copy of the chart as version 99.0.0, with a change to a CRD. */
@@ -41,7 +42,7 @@ describe('a Helm release', { tags: [LONG_TAG], timeout: 900_000 }, () => {
     const before = await cluster.workloadState();
 
     await expect(cluster.install({ image: { registry: REGISTRY, tag: 'rebuilt' } })).rejects.toThrow(
-      `shop/spot runs ${REGISTRY}/order-book:1.0.0, which is not in catalog.orderBook`,
+      `shop/spot runs ${REGISTRY}/order-book:${defaultVersion}, which is not in catalog.orderBook`,
     );
     await cluster.stopOperator();
     const chart = await laterChart();

@@ -1,6 +1,7 @@
 import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
+import { PREVIOUS_RELEASE } from '@sluice/api';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { readFlags } from '../../../operator/flags.ts';
 import { chartDirectory, helmPath } from './helm.ts';
@@ -37,12 +38,14 @@ const portsTo = (manifests: Manifest[], peer: object): string[] =>
 
 describe('the values schema', () => {
   test('accepts an image as tag@sha256, and gives the digest to the operator only', async () => {
-    const tag = `1.0.1@sha256:${'a'.repeat(64)}`;
+    const tag = `9.0.1@sha256:${'a'.repeat(64)}`;
     const rendered = await render({ crds, image: { registry: REGISTRY, tag } });
     expect(JSON.stringify(rendered).match(/registry\.example[\w/:.@-]+/g)).toEqual(
-      ['drain:1.0.1', 'order-book:1.0.1', 'sequence-counter:1.0.1', `operator:${tag}`].map(
-        (one) => `${REGISTRY}/${one}`,
-      ),
+      [
+        'drain:9.0.1',
+        ...['order-book', 'sequence-counter'].flatMap((name) => [`${name}:${PREVIOUS_RELEASE}`, `${name}:9.0.1`]),
+        `operator:${tag}`,
+      ].map((one) => `${REGISTRY}/${one}`),
     );
   });
 

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseImageCatalog } from '@sluice/api';
+import { PREVIOUS_RELEASE, parseImageCatalog, RELEASE } from '@sluice/api';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { parse } from 'yaml';
 import type { RuleGroup } from '../../../config/alerts/source/rules.ts';
@@ -113,14 +113,18 @@ describe('the chart', { tags: [LONG_TAG] }, () => {
     const rendered = await render({
       image: { registry: 'registry.example:5000/team/', tag: 'abc' },
       imagePullSecrets,
-      catalog: { orderBook: { '0.9.0': 'other.example/book@sha256:12ab' } },
+      catalog: { orderBook: { '9.0.0': 'other.example/book@sha256:12ab' } },
     });
     const image = (name: string) => `registry.example:5000/team/${name}:abc`;
+    const versionsOf = (name: string) => ({
+      [PREVIOUS_RELEASE]: `registry.example:5000/team/${name}:${PREVIOUS_RELEASE}`,
+      [RELEASE]: image(name),
+    });
     expect(templateOf(rendered).spec).toMatchObject({ imagePullSecrets, containers: [{ image: image('operator') }] });
     expect(catalogOf(rendered)).toEqual({
       drain: image('drain'),
-      orderBook: { '0.9.0': 'other.example/book@sha256:12ab', '1.0.0': image('order-book') },
-      sequenceCounter: { '1.0.0': image('sequence-counter') },
+      orderBook: { '9.0.0': 'other.example/book@sha256:12ab', ...versionsOf('order-book') },
+      sequenceCounter: versionsOf('sequence-counter'),
       imagePullSecrets,
     });
   });

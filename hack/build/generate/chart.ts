@@ -4,6 +4,7 @@ import { parse, parseAllDocuments, stringify } from 'yaml';
 import { dashboardGenerator } from '../../../config/grafana/source/generator.ts';
 import { crdGenerator } from './crd.ts';
 import type { GeneratedFile, Generator } from './generator.ts';
+import { defaultCatalog } from './version.ts';
 
 // Derives the Helm chart's CRDs, RBAC rules, admission policies and small objects from the kustomize files. The chart's
 // Deployment is written by hand; hack/build/chart/values.integration.test.ts compares the complete output of both tools.
@@ -83,7 +84,7 @@ export const chartGenerator: Generator = {
   files: () => [
     ...templates.map(templateFile),
     ...crdGenerator.files().map(({ path, content }) => ({ path: path.replace(/^crds/, `${CHART}/files`), content })),
-    { path: `${CHART}/files/catalog.yaml`, content: catalogFile() },
+    { path: `${CHART}/files/catalog.yaml`, content: defaultCatalog() },
     ...dashboardGenerator
       .files()
       .filter(({ path }) => path.endsWith('.json'))
@@ -94,11 +95,6 @@ export const chartGenerator: Generator = {
 function readConfig(path: string): unknown[] {
   const text = readFileSync(resolve(import.meta.dirname, '../../../config', path), 'utf8');
   return parseAllDocuments(text).map((document) => document.toJS());
-}
-
-function catalogFile(): string {
-  const [catalog] = readConfig('manager/catalog.yaml');
-  return `# Generated from config/manager/catalog.yaml by \`make generate\`; do not edit.\n${stringify(catalog)}`;
 }
 
 function templateFile(template: Template): GeneratedFile {

@@ -13,9 +13,11 @@ import { metricsGenerator } from './metrics-page.ts';
 import { pluginGenerator } from './plugin-page.ts';
 import { referenceGenerator } from './reference.ts';
 import { sampleGenerator } from './samples.ts';
+import { versionGenerator } from './version.ts';
 import { webPageGenerator } from './web-page.ts';
 
 export const generators: readonly Generator[] = [
+  versionGenerator,
   crdGenerator,
   chartGenerator,
   referenceGenerator,

@@ -1,4 +1,4 @@
-import { allKinds, type ObjectOf } from '@sluice/api';
+import { allKinds, type ObjectOf, RELEASE } from '@sluice/api';
 import { Document, isMap, isScalar, stringify } from 'yaml';
 import { apiVersionOf } from '../../../operator/runtime/kube/object.ts';
 import type { GeneratedFile, Generator } from './generator.ts';
@@ -136,7 +136,7 @@ export const samples: readonly Sample[] = [
           risk: { maxQuantity: '10', maxNotional: '500000', maxOpenNotional: '2000000', maxPriceDistance: '5%' },
         },
       ],
-      version: '1.0.0',
+      version: RELEASE,
       replicas: 1,
       journal: { type: 'Replicated', fsync: 'EveryBatch', snapshotEvery: 1_000_000 },
       storage: { size: '2Gi' },
@@ -184,7 +184,7 @@ export const samples: readonly Sample[] = [
     name: 'production-to-1-1-0',
     gives: 'Upgrades the production order books and counters that have spec.upgrade: Fleet, during working hours.',
     spec: {
-      version: '1.1.0',
+      version: RELEASE,
       kinds: ['OrderBook', 'SequenceCounter'],
       selector: { matchLabels: { environment: 'production' } },
       exclude: [{ namespace: 'acme', name: 'spot' }],
@@ -219,7 +219,7 @@ export const samples: readonly Sample[] = [
     spec: {
       replicas: 2,
       ordering: 'Unique',
-      version: '1.0.0',
+      version: RELEASE,
       store: { type: 'Lease' },
       counters: [
         { name: 'default', start: 1, step: 1 },

@@ -124,5 +124,5 @@ test('a built program reports the commit of its checkout', async () => {
   await writeContents(folder.path, await stampCommit(folder.path, files));
   const commit = (await git('rev-parse', 'HEAD')).slice(0, 12);
   const output = await run(process.execPath, [join(folder.path, 'main.js'), '--version']);
-  expect(output.trim()).toBe(`1.0.0 (release ${build.release}, commit ${commit})`);
+  expect(output.trim()).toBe(`${build.release} (release ${build.release}, commit ${commit})`);
 });

@@ -65,7 +65,8 @@ export async function operateBook(demo: Demo, restMs: number): Promise<{ record:
     const kill = await killCommand(demo, leader);
     await change('Kill the leader', kill, { ...three, hasRecovered: kill.hasRestarted });
     const patch = ['patch', 'ob/spot', '--type=merge', '-p', JSON.stringify({ spec: { version: laterVersion } })];
-    await change('Upgrade the version', kubectlCommand(demo, ...patch), { members: 3, version: laterVersion });
+    const upgraded = { members: 3, version: laterVersion };
+    await change('Upgrade to a relabeled build', kubectlCommand(demo, ...patch), upgraded);
   } finally {
     stop.abort();
   }

@@ -1,5 +1,6 @@
-import { AUTH_WAYS, type Auth } from '@sluice/api';
+import { AUTH_WAYS, type Auth, PREVIOUS_RELEASE, RELEASE } from '@sluice/api';
 import { type Condition, type ConditionInput, isOwn, type KubeObject } from '@sluice/runtime';
+import { lt, valid } from 'semver';
 
 /** The reason why a spec cannot be applied. The last accepted spec keeps running. */
 export interface Rejection {
@@ -75,12 +76,21 @@ export function authenticated(primary: Primary, open: boolean, anonymousAccess: 
   );
 }
 
-/** Rejects a version that has no image in the catalog. */
+/** Rejects a version that is older than the previous release, or has no image in the catalog. */
 export function versionRejection(version: string, images: Readonly<Record<string, string>>): Rejection | undefined {
+  if (isTooOld(version)) {
+    const message = `Version ${version} is not supported: operator ${RELEASE} runs version ${PREVIOUS_RELEASE} and later. Upgrade this resource to ${PREVIOUS_RELEASE} with the operator of that release. Its pods keep running unchanged.`;
+    return { reason: 'UnsupportedVersion', message };
+  }
   if (images[version] !== undefined) return undefined;
-  const known = Object.keys(images).toSorted().join(', ');
+  const known = Object.keys(images).filter((one) => !isTooOld(one));
   return {
     reason: 'UnknownVersion',
-    message: `spec.version ${version} is not in the operator's image catalog. Use one of: ${known}.`,
+    message: `spec.version ${version} is not in the operator's image catalog. Use one of: ${known.toSorted().join(', ')}.`,
   };
+}
+
+/** The CRD admits strings that are not semantic versions, such as 1.02.0. */
+function isTooOld(version: string): boolean {
+  return valid(version) !== null && lt(version, PREVIOUS_RELEASE);
 }

@@ -43,6 +43,22 @@ export function imageFor(
   return image !== undefined && isHeld && isOutsideCatalog && !isVersionChanged ? running : image;
 }
 
+/**
+ * Returns the recorded `status.version` while it still holds. A rejected spec, a failing pod or a change of the
+ * configuration leaves the pods on their image.
+ */
+export function unchangedVersion(
+  { status }: Primary,
+  statefulSet: StatefulSet | undefined,
+  images: Readonly<Record<string, string>>,
+): string | undefined {
+  const version = status?.version;
+  if (version === undefined || (statefulSet?.status?.replicas ?? 0) === 0) return undefined;
+  // A version that has left the catalog is rejected, and its pods keep running.
+  const image = images[version];
+  return image === undefined || image === requestedImage(statefulSet) ? version : undefined;
+}
+
 /** Combines the shared conditions with a kind's `own`. `anonymousAccess` describes what anonymous clients can do. */
 export function statefulConditions(
   primary: Primary,

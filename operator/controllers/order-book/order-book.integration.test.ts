@@ -49,7 +49,7 @@ async function apply(spec: object): Promise<void> {
     apiVersion: 'sluice.dev/v1alpha1',
     kind: 'OrderBook',
     metadata: key(),
-    spec: { symbols, auth: { allowAnonymous: true }, ...spec },
+    spec: { version: '1.0.0', symbols, auth: { allowAnonymous: true }, ...spec },
   };
   await client.apply(OrderBook, object, { fieldManager: 'user' });
 }

@@ -6,7 +6,7 @@ import { selectorText } from '../children/labels.ts';
 import type { IdleState } from '../framework/idle.ts';
 import { setConditionsWithKstatus } from '../framework/kstatus.ts';
 import { channelStatus, upToDate } from '../framework/release-channel.ts';
-import { statefulConditions } from '../framework/stateful-kind.ts';
+import { statefulConditions, unchangedVersion } from '../framework/stateful-kind.ts';
 import { type BackupSummary, backupSummary } from './backup/backup-status.ts';
 import { standbyVersion } from './backup/standby-version.ts';
 import { hibernated } from './hibernation.ts';
@@ -48,7 +48,7 @@ const notReadyReasons = {
 export function statusOf(observed: Effective, model: Model, idle: IdleState, nowMs: number): OrderBookStatus {
   const { book, pods, channelState } = observed;
   const { report, complete, throttled, idleness, recovery, standby, nodes, data } = model;
-  const version = complete ? report?.version : standbyVersion(observed, model);
+  const version = runningVersion(observed, model);
   const volumeSize = smallestSize(observed.claims);
   const shouldHibernate = idleness?.shouldHibernate === true;
   // The backup pod of a standby starts after the promotion.
@@ -84,6 +84,14 @@ export function statusOf(observed: Effective, model: Model, idle: IdleState, now
     ...(standby !== undefined && { recovery: { phase: 'Standby', ...standby.position } }),
     ...backups.fields,
   };
+}
+
+function runningVersion(observed: Effective, model: Model): string | undefined {
+  const { book, statefulSet, images } = observed;
+  // A FleetUpgrade takes the version of a standby as proof that it follows the backups.
+  if (model.standby !== undefined && model.rejection === undefined) return standbyVersion(observed, model);
+  const reported = model.complete ? model.report?.version : undefined;
+  return reported ?? unchangedVersion(book, statefulSet, images);
 }
 
 function stateOf({ phase, reason }: Lifecycle): string {

@@ -11,7 +11,7 @@ import {
   versionRejection,
 } from '../framework/acceptance.ts';
 import { type ChannelState, channelRejection, followChannel } from '../framework/release-channel.ts';
-import { imageFor, type StatefulModel } from '../framework/stateful-kind.ts';
+import { imageFor, type StatefulModel, unchangedVersion } from '../framework/stateful-kind.ts';
 import { type Advance, readAdvance } from './advance.ts';
 import { isBound, storeKeyOf } from './binding.ts';
 import { fixedSettingsRejection } from './fixed-settings.ts';
@@ -37,6 +37,8 @@ export interface Model extends StatefulModel {
   /** The key of the ledger in an external store. */
   readonly storeKey: string;
   readonly rollout: Rollout;
+  /** The version that all pods run, if there is one. */
+  readonly runningVersion: string | undefined;
   /** The state of the release channel. Undefined if the version comes from `spec.version`. */
   readonly channelState: ChannelState | undefined;
   readonly placement: Placement;
@@ -66,6 +68,8 @@ export function assess(observed: Observed, nowMs: number, earlierRejection?: Rej
   const storeKey = storeKeyOf(counter, ledger);
   const current = currentMembers(counter, members);
   const reported = reportedErrors(current);
+  const rollout = rolloutOf(counter, statefulSet, { image, externalStore: placement.externalStore, storeKey });
+  const isRolledOut = rollout.complete && rollout.replicas > 0;
   const rejection =
     earlierRejection ??
     rejectionOf(observed, isOpen) ??
@@ -84,11 +88,8 @@ export function assess(observed: Observed, nowMs: number, earlierRejection?: Rej
     advance: regression === undefined ? { kind: 'none' } : readAdvance(observed, regression),
     knownMarks: regression === undefined ? new Map() : nextNumbers(counter, ledger, members),
     storeKey,
-    rollout: rolloutOf(counter, statefulSet, {
-      image,
-      externalStore: placement.externalStore,
-      storeKey,
-    }),
+    rollout,
+    runningVersion: isRolledOut ? counter.spec.version : unchangedVersion(counter, statefulSet, observed.images),
     channelState: followChannel(counter, observed, nowMs),
     placement,
     storeError: reported.store,

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { SequenceCounter, type SequenceCounterSpec } from '@sluice/api';
+import { RELEASE, SequenceCounter, type SequenceCounterSpec } from '@sluice/api';
 import {
   ConfigMap,
   type KubeClient,
@@ -29,7 +29,7 @@ describe('the SequenceCounter controller against a real API server', () => {
   let client: KubeClient;
 
   beforeAll(async () => {
-    const catalog = { sequenceCounter: { '1.0.0': 'sluice/sequence-counter:1.0.0-test' } };
+    const catalog = { sequenceCounter: { [RELEASE]: 'sluice/sequence-counter:1.0.0-test' } };
     running = await startController(
       inject('kubeconfig'),
       /^seqc-/,

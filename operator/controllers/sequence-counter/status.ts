@@ -49,6 +49,7 @@ export function statusOf(
     observedGeneration: generation,
     conditions: setConditionsWithKstatus(kept, [...conditions, idle.condition], { stalled }, { generation, nowMs }),
     ...replicasStatus(counter, rollout),
+    ...(model.runningVersion !== undefined && { version: model.runningVersion }),
     ...channelStatus(channelState),
     ...(model.ledger !== undefined && { store: placement.now }),
     ...(ordering !== undefined && { ordering }),
@@ -146,11 +147,10 @@ const MAX_PODS = 10_000;
 function replicasStatus(
   counter: SequenceCounter,
   rollout: Rollout,
-): Pick<SequenceCounterStatus, 'replicas' | 'readyReplicas' | 'selector' | 'version'> {
+): Pick<SequenceCounterStatus, 'replicas' | 'readyReplicas' | 'selector'> {
   return {
     replicas: Math.min(rollout.replicas, MAX_PODS),
     readyReplicas: Math.min(rollout.readyReplicas, MAX_PODS),
     selector: selectorText(counterLabels(counter.metadata.name)),
-    ...(rollout.complete && rollout.replicas > 0 && { version: counter.spec.version }),
   };
 }

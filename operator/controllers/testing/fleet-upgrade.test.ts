@@ -139,6 +139,28 @@ test('removing a running version from the catalog upgrades nothing', async () =>
   );
 });
 
+test.for([
+  { resource: OrderBook, name: 'book-a' },
+  { resource: SequenceCounter, name: 'counter-a' },
+])('the running version of a $resource.kind stays in its status while the spec has an unknown one', async (subject) => {
+  const { model, client, clock, startWith } = await cluster();
+  const resource = subject.resource as Resource<OrderBook>;
+  const key = inShop(subject.name);
+  const status = () => model.peek(resource, key)?.status;
+  await client.mergePatch(resource, key, { spec: { version: '9.9.9', channel: null, upgrade: null } });
+  await clock.advance(30_000);
+  expect(status()?.conditions).toContainEqual(expect.objectContaining({ type: 'Accepted', reason: 'UnknownVersion' }));
+  expect(status()?.version).toBe('1.0.0');
+
+  await startWith('1.1.0', '6.6.6');
+  expect(status()?.version, 'after the running version has left the catalog').toBe('1.0.0');
+
+  await startWith('1.0.0', '6.6.6');
+  await client.mergePatch(resource, key, { spec: { version: '6.6.6' } });
+  await clock.advance(30_000);
+  expect(status()?.version, 'after the pods have left that version').toBeUndefined();
+});
+
 test('a counter upgrades by itself in its maintenance window, and drops UpToDate with its channel', async () => {
   const { model, client, clock, startWith, addCounter, running } = await cluster();
   await addCounter('nightly', { upgrade: 'InWindow', maintenance: { windows: [{ startTime: '00:30' }] } });

@@ -76,7 +76,7 @@ async function recordApp({ subject, wait }: Cluster): Promise<void> {
 }
 
 async function recordCounter({ subject, client }: Cluster): Promise<void> {
-  const counter = await subject(SequenceCounter, 'invoices', { auth });
+  const counter = await subject(SequenceCounter, 'invoices', { auth, version: '1.0.0' });
   await counter.record('just created', 0);
   await counter.record('ready');
   await counter.edit({ version: '9.9.9' });
@@ -96,7 +96,7 @@ async function recordCounter({ subject, client }: Cluster): Promise<void> {
 }
 
 async function recordBook({ subject, client, annotateLease, now }: Cluster): Promise<void> {
-  const spot = await subject(OrderBook, 'spot', book);
+  const spot = await subject(OrderBook, 'spot', { ...book, version: '1.0.0' });
   await spot.record('just created', 0);
   await spot.record('ready');
   await spot.edit({ version: '9.9.9' });

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { OrderBook, SequenceCounter } from '@sluice/api';
+import { OrderBook, RELEASE, SequenceCounter } from '@sluice/api';
 import {
   type Conditioned,
   type KubeClient,
@@ -24,7 +24,7 @@ let client: KubeClient;
 let namespace: string;
 
 beforeAll(async () => {
-  const images = { orderBook: { '1.0.0': 'book:1' }, sequenceCounter: { '1.0.0': 'counter:1' } };
+  const images = { orderBook: { [RELEASE]: 'book:1' }, sequenceCounter: { [RELEASE]: 'counter:1' } };
   const catalog = { ...images, imagePullSecrets: [{ name: 'registry' }] };
   const options = { catalog, podSecurityIds: 'platform' } as const;
   const controllers = [orderBookController(options), sequenceCounterController(options)];

@@ -1,4 +1,4 @@
-import { backupVariables, bookVariables, METRICS_PORT, PEER_PORT, variables } from '@sluice/contract';
+import { backupVariables, bookVariables, build, METRICS_PORT, PEER_PORT, variables } from '@sluice/contract';
 import {
   createAdminServer,
   createCommand,
@@ -28,7 +28,7 @@ import { backupMetrics } from './metrics.ts';
 import { BackupService } from './service/backup-service.ts';
 import { BookLeases } from './service/book-leases.ts';
 
-const version = process.env.APP_VERSION ?? '1.0.0';
+const version = process.env.APP_VERSION ?? build.release;
 const userAgent = `sluice-orderbook-backup/${version}`;
 const DAY_MS = 86_400_000;
 

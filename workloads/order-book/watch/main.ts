@@ -1,11 +1,12 @@
 import { readFile } from 'node:fs/promises';
 import { getCACertificates, setDefaultCACertificates } from 'node:tls';
+import { build } from '@sluice/contract';
 import { createCommand, runProgram } from '@sluice/kit';
 import { systemClock } from '@sluice/runtime/clock';
 import { InvalidArgumentError, Option } from 'commander';
 import { watchBook } from './watch.ts';
 
-const version = process.env.APP_VERSION ?? '1.0.0';
+const version = process.env.APP_VERSION ?? build.release;
 
 interface Flags {
   url: string;

@@ -10,13 +10,24 @@ import { specs } from './specs.ts';
 const childResources: readonly Resource[] = [Lease, ConfigMap, StatefulSet];
 
 function withoutServerFields({ status: _status, ...object }: KubeObject & { status?: unknown }): KubeObject {
-  const { uid: _uid, resourceVersion: _version, creationTimestamp: _time, generation: _count, ...metadata } = object.metadata;
+  const {
+    uid: _uid,
+    resourceVersion: _version,
+    creationTimestamp: _time,
+    generation: _count,
+    ...metadata
+  } = object.metadata;
   return { ...object, metadata };
 }
 
 async function record(resource: Resource, name: string, spec: object): Promise<Recording> {
   const { model, client, reconcile } = installation([repository.version]);
-  const object = { apiVersion: 'sluice.dev/v1alpha1', kind: resource.kind, metadata: { namespace: 'shop', name }, spec };
+  const object = {
+    apiVersion: 'sluice.dev/v1alpha1',
+    kind: resource.kind,
+    metadata: { namespace: 'shop', name },
+    spec,
+  };
   const stored = await client.create(resource, object);
   await reconcile();
   return {

@@ -4,7 +4,12 @@ const auth = { allowAnonymous: true };
 const jwt = { issuer: 'https://issuer.example', audience: 'shop' };
 const symbols = [{ name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.0001' }];
 const encryption = { secretName: 'backup-key' };
-const s3 = { bucket: 'books', region: 'eu-west-1', credentials: 'PodIdentity', roleArn: 'arn:aws:iam::111122223333:role/a' };
+const s3 = {
+  bucket: 'books',
+  region: 'eu-west-1',
+  credentials: 'PodIdentity',
+  roleArn: 'arn:aws:iam::111122223333:role/a',
+};
 const shared = {
   auth: { jwt },
   tls: { secretName: 'tls' },
@@ -47,7 +52,9 @@ export const specs = {
       replicas: 3,
       cpu: '1',
       journal: { snapshotEvery: 10_000 },
-      symbols: [{ ...symbols[0], fees: { maker: '0.1%', taker: '0.2%' }, minQuantity: '0.001', risk: { maxQuantity: '10' } }],
+      symbols: [
+        { ...symbols[0], fees: { maker: '0.1%', taker: '0.2%' }, minQuantity: '0.001', risk: { maxQuantity: '10' } },
+      ],
       accounts: [{ name: 'alice', maxOrders: 100 }],
       balances: {
         assets: ['BTC', 'EUR'].map((name) => ({ name, decimals: 8 })),
@@ -69,6 +76,11 @@ export const specs = {
       history: { url: 'https://history:8080' },
       backup: { schedule: '0 * * * *', target: { s3 }, encryption },
     },
-    balances: { auth, symbols, replicas: 3, balances: { assets: ['BTC', 'EUR'].map((name) => ({ name, decimals: 8 })) } },
+    balances: {
+      auth,
+      symbols,
+      replicas: 3,
+      balances: { assets: ['BTC', 'EUR'].map((name) => ({ name, decimals: 8 })) },
+    },
   },
 } as const;

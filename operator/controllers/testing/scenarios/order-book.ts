@@ -19,6 +19,7 @@ export const orderBooks: KindUnderTest<BookPrograms> = {
   programs: bookPrograms(versions),
   controller: () => orderBookController({ catalog }),
   spec: (random) => ({
+    version: '1.0.0',
     symbols: [{ name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.0001' }],
     auth: { allowAnonymous: true },
     deletionPolicy: random() < 0.5 ? 'Retain' : 'Delete',

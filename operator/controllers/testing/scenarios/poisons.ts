@@ -13,8 +13,9 @@ export interface Poison {
 /** A valid spec for each kind. A resource with such a spec can be rejected only for its name. */
 export const goodSpecs: Readonly<Record<KindName, Spec>> = {
   AppDeployment: { version: 'v1', image: 'shop:v1', ports: [{ name: 'http', containerPort: 8080 }] },
-  SequenceCounter: { counters: [{ name: 'a' }], auth: { allowAnonymous: true } },
+  SequenceCounter: { version: '1.0.0', counters: [{ name: 'a' }], auth: { allowAnonymous: true } },
   OrderBook: {
+    version: '1.0.0',
     symbols: [{ name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.0001' }],
     auth: { allowAnonymous: true },
   },

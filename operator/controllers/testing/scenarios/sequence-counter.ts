@@ -18,6 +18,7 @@ export const sequenceCounters: KindUnderTest<CounterPrograms> = {
   programs: counterPrograms,
   controller: () => sequenceCounterController({ catalog }),
   spec: (random) => ({
+    version: '1.0.0',
     replicas: 1 + Math.floor(random() * 3),
     ordering: random() < 0.6 ? 'Strict' : 'Unique',
     counters: random() < 0.5 ? [{ name: 'a' }] : [{ name: 'a' }, { name: 'b', start: 10, step: 3 }],

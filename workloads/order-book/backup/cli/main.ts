@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { build } from '@sluice/contract';
 import { createCommand, integer, UsageError } from '@sluice/kit';
 import { encodeTimeline, recoveryOffset, timelineFile } from '../../log/timeline-file.ts';
 import { type HistoryFilter, listHistories, requireHistories, selectHistory } from '../histories.ts';
@@ -54,7 +55,7 @@ async function restore(flags: LocationFlags & { data: string; toSequence?: numbe
 }
 
 await runBackupProgram(() => {
-  const version = process.env.APP_VERSION ?? '1.0.0';
+  const version = process.env.APP_VERSION ?? build.release;
   const program = createCommand('sluice-orderbook backups', 'Lists and restores the backups of order books.', version);
   addLocation(
     program.command('list').description('Lists the backup histories in a target and their restorable ranges.'),

@@ -1,0 +1,82 @@
+import { OrderBook, PREVIOUS_RELEASE, RELEASE, SequenceCounter, supportedReleases } from '@sluice/api';
+import { ConfigMap, type KubeObject, keyOf, Lease, type Resource, StatefulSet } from '@sluice/runtime';
+import { describe, expect, test } from 'vitest';
+import { installation, type Recording, readRecordings } from './previous-release/installation.ts';
+
+const APPLIED_ANNOTATION = 'sluice.dev/applied';
+const resources: Readonly<Record<string, Resource>> = { OrderBook, SequenceCounter, ConfigMap, Lease, StatefulSet };
+const resourceOf = ({ kind }: KubeObject) => resources[kind] as Resource<OrderBook>;
+
+/** Loads a recording, and runs the current operator on it. Without their digests, all children are applied again. */
+async function upgradeOperator({ resource, children }: Recording) {
+  const { model, client, reconcile } = installation(supportedReleases);
+  await client.create(resourceOf(resource), resource as OrderBook);
+  for (const child of structuredClone(children)) {
+    delete child.metadata.annotations?.[APPLIED_ANNOTATION];
+    await client.apply(resourceOf(child) as Resource, child, { fieldManager: 'sluice-operator' });
+  }
+  await reconcile();
+  return { model, client, reconcile };
+}
+
+/** Returns what decides whether pods are replaced: the pod templates and the configuration files, by name. */
+function podInputs(objects: readonly KubeObject[]) {
+  const named = <T>(kind: string) => objects.filter((object) => object.kind === kind) as T[];
+  return {
+    templates: Object.fromEntries(
+      named<StatefulSet>('StatefulSet').map((one) => [one.metadata.name, one.spec?.template]),
+    ),
+    files: Object.fromEntries(named<ConfigMap>('ConfigMap').map((one) => [one.metadata.name, one.data])),
+  };
+}
+
+describe.for(readRecordings())('$resource.kind $resource.metadata.name of the previous release', (recording) => {
+  const { resource, children } = recording;
+
+  test('keeps its pod templates and configuration when the operator is upgraded', async () => {
+    const { model } = await upgradeOperator(recording);
+    const statefulSets = model.objects(StatefulSet);
+    expect(podInputs([...statefulSets, ...model.objects(ConfigMap)])).toEqual(podInputs(children));
+    for (const { metadata } of statefulSets) expect(metadata.annotations).toHaveProperty([APPLIED_ANNOTATION]);
+    const { spec, status } = model.peek(resourceOf(resource), keyOf(resource)) ?? {};
+    expect(status?.selectedVersion ?? spec?.version).toBe(PREVIOUS_RELEASE);
+    expect(status?.conditions).toContainEqual(expect.objectContaining({ type: 'Accepted', status: 'True' }));
+  });
+});
+
+describe.for([OrderBook, SequenceCounter] as Resource[])('a $kind', (kind) => {
+  const minimal = readRecordings().find(({ resource }) => resource.kind === kind.kind) as Recording;
+  const key = keyOf(minimal.resource);
+  const name = kind === OrderBook ? 'order-book' : 'sequence-counter';
+  const { version: _stored, ...spec } = minimal.resource.spec as { version: string };
+  const manifest = { apiVersion: 'sluice.dev/v1alpha1', kind: kind.kind, metadata: { ...key }, spec };
+  const imageIn = ({ model }: Pick<ReturnType<typeof installation>, 'model'>) =>
+    model.peek(StatefulSet, key)?.spec?.template.spec?.containers[0]?.image;
+
+  test('without a version stays on the previous release when its manifest is applied again', async () => {
+    const cluster = await upgradeOperator(minimal);
+    await cluster.client.apply(kind, manifest, { fieldManager: 'gitops' });
+    await cluster.reconcile();
+    expect(imageIn(cluster)).toBe(`${name}:${PREVIOUS_RELEASE}`);
+  });
+
+  test('without a version is created with this release', async () => {
+    const cluster = installation(supportedReleases);
+    await cluster.client.create(kind, manifest);
+    await cluster.reconcile();
+    expect(imageIn(cluster)).toBe(`${name}:${RELEASE}`);
+  });
+
+  test.for(['0.9.0', `${PREVIOUS_RELEASE}-rc.1`])(
+    'with version %s is rejected, even if the catalog has it',
+    async (version) => {
+      const cluster = installation([version, ...supportedReleases]);
+      await cluster.client.create(kind, { ...manifest, spec: { ...spec, version } } as KubeObject);
+      await cluster.reconcile();
+      expect(cluster.model.peek(kind as Resource<OrderBook>, key)?.status?.conditions).toContainEqual(
+        expect.objectContaining({ type: 'Accepted', status: 'False', reason: 'UnsupportedVersion' }),
+      );
+      expect(imageIn(cluster)).toBeUndefined();
+    },
+  );
+});
