@@ -2,7 +2,7 @@
 .PHONY: demo demo-clean gateway dashboard-images
 
 # Installing the dependencies leaves one core idle, so a first run fills Go's build cache for Sluice's images meanwhile.
-PRECOMPILE := (set -a; . hack/go/build.env; for name in order-book-log go-app; do go -C workloads/$$name build -o /dev/null; done)
+PRECOMPILE := (set -a; . hack/go/build.env; GOTOOLCHAIN=local; for name in order-book-log go-app; do go -C workloads/$$name build -o /dev/null; done)
 
 demo: ## Scale, fail over and upgrade the samples under load, on a local kind cluster [PICTURE=1 COMPILE_PROMETHEUS=1]
 	@test -e $(READY) || sh hack/local/demo/check-host.sh

@@ -1,5 +1,5 @@
 ## Fault injection: operator and rollouts
-.PHONY: campaign watch-faults freezes leadership hostile port-abuse leak-check rollouts hold rollout-times drain-injection release-gates velero cert-manager prometheus-operator conformance foreign-cluster operator-upgrade busy-nodes alert-drill fleet fleet-kind
+.PHONY: campaign watch-faults freezes leadership hostile port-abuse leak-check rollouts hold rollout-times drain-injection release-gates velero cert-manager prometheus-operator conformance foreign-cluster laptop operator-upgrade busy-nodes alert-drill fleet fleet-kind
 
 campaign: $(READY) ## Inject faults into the controllers on a simulated API server [RUNS=10000 SEED=n KIND=OrderBook|Lifecycle]
 	@$(NODE) operator/controllers/testing/campaign-runner/main.ts
@@ -49,6 +49,9 @@ prometheus-operator: $(READY) ## Scrape through the PodMonitors and fire an aler
 
 conformance: $(READY) ## Run the Gateway API conformance suite before, during and after a canary
 	@SLUICE_TEST_TIER=long $(VITEST) --project e2e test-e2e/gateway-conformance.test.ts
+
+laptop: $(READY) ## Run the README's commands as an unprivileged user of Docker; deletes the kind cluster
+	@$(NODE) test-e2e/drills/laptop/main.ts
 
 foreign-cluster: $(READY) ## Install a release with Helm on a second, IPv6-only kind cluster with restrictive settings, and use it [KEEP=1]
 	@$(DRILL) $@

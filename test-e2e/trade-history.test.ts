@@ -12,9 +12,8 @@ const commandsOf = (heading: string): string => commands.get(heading) ?? '';
 
 test('the commands of the tutorial make a trade and find it in the history', { timeout: 900_000 }, async () => {
   const cluster = await useCluster();
-  await using tutorial = await startTutorialShell(cluster.images);
   await withNamespace(cluster, async (namespace) => {
-    const shell = (script: string) => tutorial.run(namespace, script);
+    const shell = await startTutorialShell(cluster, namespace);
     await shell(commandsOf('Create the Secrets'));
     await shell(commandsOf('Deploy the exchange'));
     await shell(commandsOf('Wait until it is ready'));

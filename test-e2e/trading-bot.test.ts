@@ -21,7 +21,6 @@ test('the commands of the tutorial let a client with an API key trade', {
   timeout: 1_200_000,
 }, async () => {
   const cluster = await useCluster();
-  await using tutorial = await startTutorialShell(cluster.images);
   const [port] = await freePorts(1);
   await withNamespace(cluster, async (namespace) => {
     const where = `--context ${CONTEXT} -n ${namespace}`;
@@ -31,7 +30,8 @@ test('the commands of the tutorial let a client with an API key trade', {
       // A function in the background would not pass the signal on to kubectl.
       .replace(/kubectl port-forward (\S+) 8080/, `env kubectl ${where} port-forward $1 ${port}`)
       .replaceAll('localhost:8080', `localhost:${port}`);
-    const output = await tutorial.run(namespace, script);
+    const shell = await startTutorialShell(cluster, namespace);
+    const output = await shell(script);
     expect(output).toMatch(/"price":"50010".*"status":"open".*"price":"49990".*"status":"open"/);
     expect(output).toMatch(/"commission":"0.00002000","commissionAsset":"BTC"/);
     expect(output).toMatch(/\[\[\d+,"50000/);

@@ -1,9 +1,12 @@
 import { readFile, rm } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import repository from '../../../package.json' with { type: 'json' };
-import { attempt, run } from '../../local/cluster/command.ts';
+import { run } from '../../local/cluster/command.ts';
+import { dockerBuild } from '../../local/cluster/docker-build.ts';
+import { dockerInfo } from '../../local/cluster/docker-info.ts';
 import { baseImage, clusterEnv } from '../../local/cluster/env.ts';
 import { imageContents, inputsDigest, writeContents } from './contents.ts';
+import { keepImage, removeOutdated } from './outdated.ts';
 import { type ImageName, imageSources } from './sources.ts';
 import { stampCommit } from './stamp.ts';
 
@@ -13,10 +16,6 @@ const root = resolve(import.meta.dirname, '../../..');
 export const defaultVersion = repository.version;
 /** The next patch version, for a second image from the same sources that the demo and the drills upgrade to. */
 export const laterVersion = defaultVersion.replace(/\d+$/, (patch) => String(Number(patch) + 1));
-/**
- * Every source change produces a new tag. This many of the newest tags of each image are kept in the container engine.
- */
-const KEPT_TAGS = 4;
 
 export interface BuildOptions {
   /** The prefix of the tag, and the value of the VERSION build argument. */
@@ -35,11 +34,11 @@ export async function buildImages<Name extends ImageName>(
 ): Promise<Record<Name, string>> {
   const engine = (await clusterEnv()).env;
   const base = await baseImage();
-  const present = await imagesInEngine(engine);
+  const [{ architecture }, present] = await Promise.all([dockerInfo(engine), imagesInEngine(engine)]);
   const refs: Partial<Record<Name, string>> = {};
   for (const name of names) {
     const started = performance.now();
-    const { ref, built } = await buildImage(name, { version, base, engine, present });
+    const { ref, built } = await buildImage(name, { version, base, engine, architecture, present });
     const seconds = ((performance.now() - started) / 1000).toFixed(1);
     report(`image ${ref} ${built ? 'built' : 'unchanged'} (${seconds} s)`);
     refs[name] = ref;
@@ -50,6 +49,7 @@ export async function buildImages<Name extends ImageName>(
 /** Builds an image that differs from `ref` only in the version that its program reports. It shares all layers with it. */
 export async function withLaterVersion(ref: string): Promise<string> {
   const later = ref.replace(`:${defaultVersion}-`, `:${laterVersion}-`);
+  keepImage(later);
   const input = `FROM ${ref}\nENV APP_VERSION=${laterVersion}\n`;
   await run('docker', ['build', '--quiet', '--tag', later, '-'], { env: (await clusterEnv()).env, input });
   return later;
@@ -61,42 +61,33 @@ interface Surroundings {
   readonly base: string;
   /** Environment variables that point docker at the container engine. */
   readonly engine: NodeJS.ProcessEnv;
+  /** The architecture of the engine, which can differ from that of the host. */
+  readonly architecture: string;
   readonly present: ReadonlySet<string>;
 }
 
 async function buildImage(
   name: ImageName,
-  { version, base, engine, present }: Surroundings,
+  { version, base, engine, architecture, present }: Surroundings,
 ): Promise<{ ref: string; built: boolean }> {
   const source = imageSources[name];
   const folder = join(root, '.cache/dist', name);
-  const dockerfile = join(root, source.dockerfile);
-  const files = await imageContents(root, name, source, folder);
+  const dockerfile = await readFile(join(root, source.dockerfile), 'utf8');
+  const files = await imageContents(root, name, source, folder, architecture);
   const buildArguments: Record<string, string> = { VERSION: version };
   if (source.kind === 'node') buildArguments.BASE = base;
-  const digest = inputsDigest(await readFile(dockerfile, 'utf8'), buildArguments, files);
+  const digest = inputsDigest(architecture, dockerfile, buildArguments, files);
   const ref = `sluice/${name}:${version}-${digest}`;
+  keepImage(ref);
   if (present.has(ref)) return { ref, built: false };
   const context = join(folder, digest);
   await writeContents(context, await stampCommit(root, files));
-  const flags = Object.entries(buildArguments).flatMap(([key, value]) => ['--build-arg', `${key}=${value}`]);
-  const { code, stderr } = await attempt('docker', ['build', '-t', ref, '-f', dockerfile, ...flags, context], {
-    env: engine,
+  await dockerBuild({ ref, dockerfile, context, buildArguments }, engine).catch((error: Error) => {
+    throw new Error(`cannot build image ${name}:\n${error.message}`);
   });
-  if (code !== 0) throw new Error(`cannot build image ${name}:\n${stderr}`);
   await rm(context, { recursive: true });
-  await removeOutdated(name, engine);
+  await removeOutdated(`sluice/${name}`, engine);
   return { ref, built: true };
-}
-
-/** Deletes old tags, which would otherwise accumulate in the container engine. Clusters keep their own copies. */
-async function removeOutdated(name: ImageName, engine: NodeJS.ProcessEnv): Promise<void> {
-  const listed = await run('docker', ['image', 'ls', '--format', '{{.Repository}}:{{.Tag}}', `sluice/${name}`], {
-    env: engine,
-  });
-  const outdated = listed.trim().split('\n').slice(KEPT_TAGS);
-  // Ignore a failure to delete old tags, because the container engine refuses to delete an image that is in use.
-  if (outdated.length > 0) await attempt('docker', ['image', 'rm', ...outdated], { env: engine });
 }
 
 async function imagesInEngine(engine: NodeJS.ProcessEnv): Promise<Set<string>> {

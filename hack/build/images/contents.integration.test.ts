@@ -22,19 +22,20 @@ const file = (name: string, content: string, mode: ContextFile['mode'] = 0o644):
   return { name, mode, bytes: new TextEncoder().encode(content) };
 };
 
-test('the digest depends only on the Dockerfile, build arguments, and file names, modes and contents', () => {
-  const digest = inputsDigest('FROM scratch', { VERSION: '1' }, [file('a', 'x')]);
+test('the digest depends only on the platform, Dockerfile, build arguments, and file names, modes and contents', () => {
+  const digest = inputsDigest('amd64', 'FROM scratch', { VERSION: '1' }, [file('a', 'x')]);
   expect(digest).toMatch(/^[0-9a-f]{12}$/);
-  expect(inputsDigest('FROM scratch', { VERSION: '1' }, [file('a', 'x')])).toBe(digest);
+  expect(inputsDigest('amd64', 'FROM scratch', { VERSION: '1' }, [file('a', 'x')])).toBe(digest);
   const others = [
-    inputsDigest('FROM other', { VERSION: '1' }, [file('a', 'x')]),
-    inputsDigest('FROM scratch', { VERSION: '2' }, [file('a', 'x')]),
-    inputsDigest('FROM scratch', { VERSION: '1' }, [file('b', 'x')]),
-    inputsDigest('FROM scratch', { VERSION: '1' }, [file('a', 'x', 0o755)]),
-    inputsDigest('FROM scratch', { VERSION: '1' }, [file('a', 'y')]),
-    inputsDigest('FROM scratch', { VERSION: '1' }, [file('a', 'x'), file('b', '')]),
+    inputsDigest('arm64', 'FROM scratch', { VERSION: '1' }, [file('a', 'x')]),
+    inputsDigest('amd64', 'FROM other', { VERSION: '1' }, [file('a', 'x')]),
+    inputsDigest('amd64', 'FROM scratch', { VERSION: '2' }, [file('a', 'x')]),
+    inputsDigest('amd64', 'FROM scratch', { VERSION: '1' }, [file('b', 'x')]),
+    inputsDigest('amd64', 'FROM scratch', { VERSION: '1' }, [file('a', 'x', 0o755)]),
+    inputsDigest('amd64', 'FROM scratch', { VERSION: '1' }, [file('a', 'y')]),
+    inputsDigest('amd64', 'FROM scratch', { VERSION: '1' }, [file('a', 'x'), file('b', '')]),
   ];
-  expect(new Set([digest, ...others]).size).toBe(7);
+  expect(new Set([digest, ...others]).size).toBe(8);
 });
 
 test('a bundle is self-contained, including TypeScript, a worker thread and a CommonJS dependency', async () => {

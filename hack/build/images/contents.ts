@@ -17,20 +17,24 @@ export function textFile(name: string, text: string): ContextFile {
   return { name, mode: 0o644, bytes: new TextEncoder().encode(text) };
 }
 
-/** Builds the files of an image's build context, sorted by name. `scratch` is a folder for intermediate files. */
+/**
+ * Builds the files of an image's build context, sorted by name. `scratch` is a folder for intermediate files.
+ * `architecture` is as for `goBinary`.
+ */
 export async function imageContents(
   root: string,
   name: string,
   source: ImageSource,
   scratch: string,
+  architecture?: string,
 ): Promise<ContextFile[]> {
   const files =
     source.kind === 'node'
       ? [
           ...(await bundles(root, name, source)),
-          ...(await Promise.all((source.beside ?? []).map((one) => goBinary(root, one, scratch)))),
+          ...(await Promise.all((source.beside ?? []).map((one) => goBinary(root, one, scratch, architecture)))),
         ]
-      : [await goBinary(root, { ...source, name }, scratch)];
+      : [await goBinary(root, { ...source, name }, scratch, architecture)];
   return files.sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
@@ -87,10 +91,11 @@ export async function goBinary(
 }
 
 /**
- * Returns a digest of 12 hex digits over everything that determines an image: its Dockerfile, build arguments and
- * files. Equal inputs produce the same tag, so an existing image does not need to be built, loaded or rolled out again.
+ * Returns a digest of 12 hex digits over everything that determines an image: its platform, Dockerfile, build
+ * arguments and files. Equal inputs produce the same tag, so an existing image does not need to be built, loaded or rolled out again.
  */
 export function inputsDigest(
+  architecture: string,
   dockerfile: string,
   buildArguments: Readonly<Record<string, string>>,
   files: readonly ContextFile[],
@@ -99,6 +104,7 @@ export function inputsDigest(
   const part = (value: string | Uint8Array): void => {
     hash.update(`${value.length}:`).update(value);
   };
+  part(architecture);
   part(dockerfile);
   for (const [name, value] of Object.entries(buildArguments).sort()) {
     part(name);

@@ -5,6 +5,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { catalogKindNames, slugOf } from '@sluice/api';
 import { attempt, run } from '../../local/cluster/command.ts';
 import { goEnvironment, goModules } from '../../local/cluster/from-source/go-programs.ts';
+import { ensureGo } from '../../local/cluster/from-source/go-toolchain.ts';
 import { bundles, type ContextFile, goBinary, writeContents } from './contents.ts';
 import { type ImageConfig, type Recipe, readDockerfile } from './dockerfile.ts';
 import {
@@ -60,6 +61,7 @@ export async function buildMultiPlatform(
   options: MultiPlatformOptions,
 ): Promise<MultiPlatformImage[]> {
   const { version, base, folder, registry, task } = options;
+  await ensureGo(console.error);
   for (const name of names) await removeLayout(join(folder, name));
   const scratch = await mkdtemp(join(tmpdir(), 'sluice-images-'));
   try {

@@ -3,12 +3,11 @@ import { chmod, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { run } from '../../local/cluster/command.ts';
 import { debianMirror, findDebianMirror } from '../../local/cluster/from-source/debian.ts';
+import { NODE_VERSION, publishedImages } from '../../local/cluster/published-images.ts';
 
 export const architectures = ['amd64', 'arm64'] as const;
 export type Architecture = (typeof architectures)[number];
 
-/** The Node.js of released images. It can be newer than the pin in package.json, which must also exist for macOS. */
-const NODE_VERSION = '24.21.0';
 /** The value of BASE_IMAGE that selects `assembleNodeBase` instead of an image in a registry. */
 export const ASSEMBLED_BASE = 'debian-packages';
 export const ASSEMBLED_BASE_PATH = 'PATH=/usr/local/bin';
@@ -18,7 +17,7 @@ const nodePackages: Readonly<Record<Architecture, string>> = { amd64: 'node-linu
 
 /** On Debian the base is assembled, which needs no registry. Other systems use the official Node.js image. */
 export function defaultBase(): string {
-  return findDebianMirror() === undefined ? `node:${NODE_VERSION}-slim` : ASSEMBLED_BASE;
+  return findDebianMirror() === undefined ? publishedImages.base : ASSEMBLED_BASE;
 }
 
 /**

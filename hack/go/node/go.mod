@@ -1,3 +1,3 @@
 module sluice.dev/hack/node
 
-go 1.26
+go 1.26.0

@@ -5,6 +5,7 @@ import { attempt, run } from './command.ts';
 import { CLUSTER_NAME, type ClusterEnv, CONTEXT } from './environment.ts';
 import { ClusterError } from './errors.ts';
 import { writeWhole } from './files.ts';
+import { hasInotifyLimits, raiseInotifyLimits } from './inotify.ts';
 import { createKindCluster, deleteKindCluster, waitForSystemPods } from './kind.ts';
 import { hostPorts, kindConfig, nodeNames, type Shape } from './kind-config.ts';
 import type { Layout } from './layout.ts';
@@ -79,7 +80,10 @@ export function clusterStep(
     outputs: [],
     present: async () => {
       const observed = await observe(paths, access);
-      return nextAction(observed, nodeNames(CLUSTER_NAME, chooseShape(observed, shapes))) === 'none';
+      const shape = chooseShape(observed, shapes);
+      const wanted = nodeNames(CLUSTER_NAME, shape);
+      if (nextAction(observed, wanted) !== 'none') return false;
+      return shape === 'single' || hasInotifyLimits(wanted[0] ?? '', access.env);
     },
     lane: 'fetch',
     run: (context) => bringUp(paths, access, nodeImage, shapes, context),
@@ -98,6 +102,7 @@ async function bringUp(
   const wanted = nodeNames(CLUSTER_NAME, shape);
   const { env } = access;
   const { log, signal } = context;
+  if (shape === 'full') await raiseInotifyLimits(nodeImage, { env, log, signal }, context.report);
   let action = nextAction(observed, wanted);
   if (action === 'start' || action === 'wait') {
     // The user's kubeconfig may have changed since the cluster was created.

@@ -4,6 +4,7 @@
  * SLUICE_CLUSTER_DOWN.
  */
 import { isIPv4 } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import { attempt, run } from './command.ts';
 import { CLUSTER_NAME, type ClusterEnv, environmentFor } from './environment.ts';
 import { ClusterError } from './errors.ts';
@@ -23,7 +24,7 @@ export async function clusterEnv(): Promise<ClusterEnv> {
 }
 
 /**
- * Returns the base image for Node programs: `node:24-slim`, or a locally built image with the same major version of
+ * Returns the base image for Node programs: the official one, or a locally built image with the same major version of
  * Node.
  */
 export async function baseImage(): Promise<string> {
@@ -35,14 +36,26 @@ export async function hasRegistry(): Promise<boolean> {
   return (await knownState(layout())).path.images === 'pulled';
 }
 
-/** Returns the host's IP address on the kind network. Pods can reach host processes that listen on it. */
+/**
+ * Returns the host's IP address on the kind network. Pods can reach host processes that listen on it. The host has none
+ * with Docker Desktop, Colima or rootless Docker, so only the long tier and the drills may use it.
+ */
 export async function hostAddress(): Promise<string> {
+  if (process.env.SLUICE_TEST_TIER === 'short')
+    throw new ClusterError(
+      'SLUICE_NOT_SUPPORTED',
+      'the short tier must not need a server on the host: run it in a pod',
+    );
   const { env } = await clusterEnv();
   const format = '{{range .IPAM.Config}}{{.Gateway}} {{end}}';
   const gateways = (await run('docker', ['network', 'inspect', 'kind', '--format', format], { env })).trim().split(' ');
   const address = gateways.find((gateway) => isIPv4(gateway));
   if (address === undefined)
     throw new ClusterError('SLUICE_CLUSTER_DOWN', 'the Docker network "kind" has no IPv4 gateway: run `make kind-up`');
+  if (!Object.values(networkInterfaces()).some((addresses) => addresses?.some((one) => one.address === address))) {
+    const message = `pods cannot reach servers on this host, because Docker's network is in a virtual machine or a user namespace: use Docker Engine on Linux`;
+    throw new ClusterError('SLUICE_NOT_SUPPORTED', message);
+  }
   return address;
 }
 

@@ -7,6 +7,17 @@ import type { Path } from './state.ts';
 export const CLUSTER_NAME = 'sluice';
 export const CONTEXT = 'kind-sluice';
 
+/**
+ * Settings for a user's other projects, which the cluster must not inherit. Nodes do not run under emulation, a builder
+ * outside the engine cannot see its images, and our commands reach the nodes with docker.
+ */
+const OVERRIDING_VARIABLES = [
+  'DOCKER_DEFAULT_PLATFORM',
+  'BUILDX_BUILDER',
+  'KIND_EXPERIMENTAL_PROVIDER',
+  'KIND_EXPERIMENTAL_DOCKER_NETWORK',
+];
+
 export interface ClusterEnv {
   /** This process's environment, with DOCKER_HOST, PATH and KUBECONFIG set for `docker`, `kind` and `kubectl`. */
   readonly env: NodeJS.ProcessEnv;
@@ -38,11 +49,11 @@ export function environmentFor(path: Path, paths: Layout, base: NodeJS.ProcessEn
   };
   if (path.engine === 'private') {
     exports.DOCKER_HOST = `unix://${paths.engineSocket}`;
-    // Debian's engine has no buildx plugin, so use the legacy builder in dockerd, which needs no plugin.
-    exports.DOCKER_BUILDKIT = '0';
+    exports.DOCKER_CONFIG = paths.engineClient;
   }
+  const inherited = Object.entries(base).filter(([name]) => !OVERRIDING_VARIABLES.includes(name));
   return {
-    env: { ...base, ...exports },
+    env: { ...Object.fromEntries(inherited), ...exports },
     exports,
     docker: 'docker',
     kind: 'kind',

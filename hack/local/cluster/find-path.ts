@@ -30,6 +30,7 @@ export async function findPath(known: State | undefined, paths: Layout, report: 
 function userEnvironment(paths: Layout): NodeJS.ProcessEnv {
   const env = environmentFor({ engine: 'running', images: 'pulled' }, paths, process.env).env;
   if (env.DOCKER_HOST === `unix://${paths.engineSocket}`) delete env.DOCKER_HOST;
+  if (env.DOCKER_CONFIG === paths.engineClient) delete env.DOCKER_CONFIG;
   return env;
 }
 

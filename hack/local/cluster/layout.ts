@@ -6,12 +6,14 @@ export interface Layout {
   readonly root: string;
   /** Downloaded and compiled binaries, such as etcd, kube-apiserver and kind. */
   readonly bin: string;
-  /** The Go toolchain of a host that has none. */
+  /** The Go toolchains for a host whose own is missing or too old, by version. */
   readonly go: string;
   readonly stamps: string;
   readonly logs: string;
   /** Unpacked Debian packages of the private container engine. */
   readonly engine: string;
+  /** The configuration of the docker client for the private engine, with the plugin that builds with BuildKit. */
+  readonly engineClient: string;
   /** dockerd's own data: images, containers, volumes. */
   readonly engineData: string;
   /** dockerd's runtime files: socket directories of containerd and of running containers. */
@@ -42,6 +44,7 @@ export function layout(env: NodeJS.ProcessEnv = process.env): Layout {
     stamps: join(root, 'stamps'),
     logs: join(root, 'logs'),
     engine: join(root, 'engine'),
+    engineClient: join(root, 'engine/usr/libexec/docker'),
     engineData: join(root, 'docker'),
     engineRun: join(root, 'docker-run'),
     engineSocket: join(root, 'docker.sock'),

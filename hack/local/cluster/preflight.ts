@@ -2,7 +2,7 @@ import { observe } from './cluster.ts';
 import type { ClusterError } from './errors.ts';
 import { accessFor, findPath } from './find-path.ts';
 import { hasMicromamba } from './from-source/conda.ts';
-import { hostPorts } from './kind-config.ts';
+import { hostPorts, type Shape } from './kind-config.ts';
 import { kubernetesRelease } from './kubernetes-release.ts';
 import { layout } from './layout.ts';
 import { portProblems } from './ports.ts';
@@ -25,19 +25,21 @@ export interface ClusterPreflight {
   readonly problems: readonly ClusterError[];
 }
 
-/** Finds out how `up` would create the cluster, and what keeps it from doing so. Builds and starts nothing. */
-export async function clusterPreflight(report: (line: string) => void): Promise<ClusterPreflight> {
+/** Finds out how `up` would create a cluster of `shape`, and what keeps it from doing so. Builds and starts nothing. */
+export async function clusterPreflight(shape: Shape, report: (line: string) => void): Promise<ClusterPreflight> {
   const paths = layout();
-  const [known, machine] = await Promise.all([readState(paths), thisMachine(paths)]);
+  const known = await readState(paths);
   const path = await findPath(known, paths, report);
+  const access = accessFor(path, paths);
+  const machine = await thisMachine(paths, access.env);
   // The nodes of an existing cluster hold its ports.
-  const { nodes } = await observe(paths, accessFor(path, paths)).catch(() => ({ nodes: [] }));
+  const { nodes } = await observe(paths, access).catch(() => ({ nodes: [] }));
   const built = hasMicromamba() && kubernetesRelease(process.env).isOnCondaForge ? 'prebuilt' : 'source';
   return {
     mode: path.images === 'built' && canBuildCluster(machine) ? built : 'docker',
     isFirstRun: known === undefined,
     problems: [
-      ...machineProblems(path, machine, paths, known !== undefined),
+      ...machineProblems(path, machine, paths, { shape, again: known !== undefined }),
       ...(nodes.length === 0 ? portProblems(hostPorts) : []),
     ],
   };

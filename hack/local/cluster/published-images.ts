@@ -11,11 +11,16 @@ import { type ClusterRelease, kubernetesBin } from './kubernetes-release.ts';
 import type { Layout } from './layout.ts';
 import type { Step } from './steps.ts';
 
+/** The Node.js of Sluice's images. It can be newer than the pin in package.json, which must also exist for macOS. */
+export const NODE_VERSION = '24.21.0';
+
 /** The images to pull when a registry is reachable, besides the node image (kubernetes-release.ts). */
 export const publishedImages = {
-  base: 'node:24-slim',
+  // An exact version, because Docker does not update a tag that it has cached.
+  base: `node:${NODE_VERSION}-slim`,
   prometheus: `prom/prometheus:v${PROMETHEUS_VERSION}`,
   alertmanager: `prom/alertmanager:v${ALERTMANAGER_VERSION}`,
+  postgres: 'postgres:15.14-bookworm',
   metricsServer: 'registry.k8s.io/metrics-server/metrics-server:v0.8.1',
 } as const;
 
@@ -48,16 +53,16 @@ function beginsToPull(clock: Clock, ref: string, env: NodeJS.ProcessEnv): Promis
 }
 
 /**
- * Provides a kubectl whose version matches the cluster, regardless of what the host has. On Linux, it is copied out of
- * the node image. Other systems cannot run that binary, so they get their own build.
+ * Provides a kubectl whose version matches the cluster, regardless of what the host has. It is copied out of the
+ * node image if the host can run the programs of the nodes, and built otherwise.
  */
 export function kubectlStep(
   paths: Layout,
   release: ClusterRelease,
   env: NodeJS.ProcessEnv,
-  platform: string = process.platform,
+  runsNodePrograms: boolean,
 ): Step {
-  if (platform !== 'linux') return hostKubectlStep(paths, release);
+  if (!runsNodePrograms) return hostKubectlStep(paths, release);
   const { nodeImage } = release;
   const bin = kubernetesBin(paths, release);
   const kubectl = join(bin, 'kubectl');

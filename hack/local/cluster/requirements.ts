@@ -1,12 +1,12 @@
 import { constants, existsSync, readFileSync, statfsSync } from 'node:fs';
 import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
-import { attempt } from './command.ts';
+import { type DockerInfo, dockerInfo } from './docker-info.ts';
 import { ClusterError } from './errors.ts';
 import { isAccessible } from './files.ts';
 import { findDebianMirror } from './from-source/debian.ts';
-import { goModules, goPrograms } from './from-source/go-programs.ts';
 import { findHostProgram } from './host-programs.ts';
+import { type InotifyLimits, inotifyProblem } from './inotify.ts';
+import type { Shape } from './kind-config.ts';
 import { clusterRelease } from './kubernetes-release.ts';
 import type { Layout } from './layout.ts';
 import type { Path } from './state.ts';
@@ -28,7 +28,9 @@ export interface Machine {
   /** Whether apt has a Debian mirror. */
   readonly debian: boolean;
   /** The `fs.inotify` limits. Only Linux has them. */
-  readonly inotify?: Readonly<Record<keyof typeof leastInotify, number>>;
+  readonly inotify?: InotifyLimits;
+  /** The container engine, if it is running. */
+  readonly engine?: DockerInfo | undefined;
 }
 
 const GIGABYTE = 1e9;
@@ -42,15 +44,22 @@ const LONGEST_SOCKET_PATH = 107;
 /** Mount point of the cgroup v1 memory controller. cgroup v2 has all controllers in the parent folder. */
 const CGROUP_V1 = '/sys/fs/cgroup/memory';
 const DOCKER_SOCKET = '/var/run/docker.sock';
-const leastGo = [1, 26, 4] as const;
-/** The limits that kind's known issues recommend. Below them, the pods of four nodes fail with "too many open files". */
-const leastInotify = { max_user_instances: 512, max_user_watches: 524_288 } as const;
+const GIBIBYTE = 2 ** 30;
+/** The pods of the demo request nearly 2 CPUs and 2.8 GiB. The end-to-end tests run more of them at once. */
+const NEEDED_CPUS = 2;
+const neededGibibytes: Readonly<Record<Shape, number>> = { single: 4, full: 6 };
+/** The kernel keeps part of a machine's memory, so Docker reports less than the user has assigned. */
+const USABLE_MEMORY_SHARE = 0.9;
 
 /** The capabilities that containers and the build of the node image require, with their bit numbers from capability.h. */
 const capabilitiesNeeded = { CAP_NET_ADMIN: 12, CAP_SYS_CHROOT: 18, CAP_SYS_ADMIN: 21, CAP_MKNOD: 27 } as const;
 
 /** Inspects the host. Capabilities, user namespaces and cgroups exist only on Linux. */
-export async function thisMachine({ root }: Layout, platform: string = process.platform): Promise<Machine> {
+export async function thisMachine(
+  { root }: Layout,
+  env: NodeJS.ProcessEnv,
+  platform: string = process.platform,
+): Promise<Machine> {
   await mkdir(root, { recursive: true });
   const { bavail, bsize } = statfsSync(root);
   const host = {
@@ -59,6 +68,7 @@ export async function thisMachine({ root }: Layout, platform: string = process.p
     uid: process.getuid?.() ?? -1,
     freeBytes: bavail * bsize,
     docker: dockerAccess(),
+    engine: await dockerInfo(env).catch(() => undefined),
     debian: findDebianMirror() !== undefined,
   };
   if (platform !== 'linux') return { ...host, capabilities: 0n, userNamespace: false, cgroups: false };
@@ -92,29 +102,35 @@ export function canBuildCluster({ platform, arch, uid, debian }: Machine): boole
   return platform === 'linux' && arch === 'x64' && uid === 0 && debian;
 }
 
+export interface WantedCluster {
+  /** The smallest shape that the command can use. */
+  readonly shape: Shape;
+  /** Whether the cluster has been created before, so that less free disk space is needed. */
+  readonly again: boolean;
+}
+
 /**
  * Returns everything that keeps the host from running the cluster with the chosen container engine and image source
- * (`path`), each with its remedy. `again` means that the cluster has been created before, so less free disk space is
- * needed.
+ * (`path`), each with its remedy.
  */
-export function machineProblems(path: Path, machine: Machine, paths: Layout, again: boolean): ClusterError[] {
+export function machineProblems(path: Path, machine: Machine, paths: Layout, wanted: WantedCluster): ClusterError[] {
   if (path.images === 'built' && !canBuildCluster(machine)) {
     // The only remedy is Docker with a registry, so also report what that mode would lack.
     return [
       needsDocker(path, machine),
-      ...machineProblems({ engine: 'running', images: 'pulled' }, machine, paths, again),
+      ...machineProblems({ engine: 'running', images: 'pulled' }, machine, paths, wanted),
     ];
   }
   const problems = [
     ...(path.images === 'built' ? privilegeProblems(machine) : []),
-    // The private engine raises the limits itself.
-    ...(path.engine === 'running' ? inotifyProblems(machine) : []),
+    ...sizeProblems(machine, wanted.shape),
+    ...inotifyProblems(machine, wanted.shape),
   ];
   if (path.engine === 'private' && Buffer.byteLength(paths.engineSocket) > LONGEST_SOCKET_PATH) {
     const message = `the path of the cache directory ${paths.root} is too long for a socket: set XDG_CACHE_HOME to a shorter path`;
     problems.push(new ClusterError('SLUICE_NOT_SUPPORTED', message));
   }
-  const needed = again ? neededBytes.again : neededBytes[path.images];
+  const needed = wanted.again ? neededBytes.again : neededBytes[path.images];
   if (machine.freeBytes < needed) {
     const message = `not enough disk space: the kind cluster needs ${gigabytes(needed)} in ${paths.root}, but only ${gigabytes(machine.freeBytes)} are free: free some, or set XDG_CACHE_HOME to a larger disk`;
     problems.push(new ClusterError('SLUICE_DISK_FULL', message));
@@ -162,39 +178,26 @@ function privilegeProblems({ capabilities, userNamespace, cgroups }: Machine): C
   ].flatMap((reason) => (reason ? [new ClusterError('SLUICE_NOT_PERMITTED', `cannot run containers ${reason}`)] : []));
 }
 
-function inotifyProblems({ inotify = leastInotify }: Machine): ClusterError[] {
-  const names = Object.keys(leastInotify) as (keyof typeof leastInotify)[];
-  const settings = names
-    .filter((name) => inotify[name] < leastInotify[name])
-    .map((name) => `fs.inotify.${name}=${leastInotify[name]}`);
-  if (settings.length === 0) return [];
-  const message = `the inotify limits are too low for four nodes: run \`sudo sysctl ${settings.join(' ')}\``;
+/** Other engines let `up` raise the limits. */
+function inotifyProblems({ engine, inotify }: Machine, shape: Shape): ClusterError[] {
+  if (shape === 'single' || engine?.isRootless !== true || inotify === undefined) return [];
+  return [inotifyProblem(inotify) ?? []].flat();
+}
+
+function sizeProblems({ engine }: Machine, shape: Shape): ClusterError[] {
+  if (engine === undefined) return [];
+  const memory = neededGibibytes[shape];
+  if (engine.cpus >= NEEDED_CPUS && engine.memoryBytes >= memory * GIBIBYTE * USABLE_MEMORY_SHARE) return [];
+  const cpus = Math.max(engine.cpus, NEEDED_CPUS);
+  const size = Math.max(Math.round(engine.memoryBytes / GIBIBYTE), memory);
+  const remedy = {
+    Colima: `run \`colima stop && colima start --cpu ${cpus} --memory ${size}\``,
+    'Docker Desktop': 'raise them in Settings > Resources, or with WSL 2 in .wslconfig',
+    'Docker Engine': 'use a larger machine',
+  }[engine.product];
+  const present = `${engine.cpus} and ${(engine.memoryBytes / GIBIBYTE).toFixed(1)} GiB`;
+  const message = `the kind cluster needs ${NEEDED_CPUS} CPUs and ${memory} GiB of memory, but ${engine.product} has ${present}: ${remedy}`;
   return [new ClusterError('SLUICE_NOT_SUPPORTED', message)];
-}
-
-/** Returns a problem if Go is missing, or is too old for the pinned modules and may not download a newer toolchain. */
-export async function goProblems(): Promise<ClusterError[]> {
-  // Run in the module with the highest Go requirement, so that go reports the toolchain that it would select there.
-  const cwd = join(goModules, goPrograms.metricsServer.module);
-  const result = await attempt('go', ['env', 'GOVERSION'], { cwd }).catch(() => undefined);
-  if (result !== undefined && isRecentGo(result.stdout.trim())) return [];
-  const commands: Record<string, string> = { darwin: 'brew install go', win32: 'winget install GoLang.Go' };
-  const install = commands[process.platform] ?? 'sudo snap install go --classic';
-  const message = `Go ${leastGo.join('.')} or newer was not found: run \`${install}\`, or see https://go.dev/doc/install`;
-  return [new ClusterError('SLUICE_TOOL_MISSING', message)];
-}
-
-export function isRecentGo(version: string): boolean {
-  const found = /^go(\d+)\.(\d+)(?:\.(\d+))?/
-    .exec(version)
-    ?.slice(1)
-    .map((part) => Number(part ?? 0));
-  if (found === undefined) return false;
-  for (const [index, least] of leastGo.entries()) {
-    const part = found[index] ?? 0;
-    if (part !== least) return part > least;
-  }
-  return true;
 }
 
 function gigabytes(bytes: number): string {

@@ -2,12 +2,13 @@ import type { Screen } from '../../../cli/screen/screen.ts';
 import { systemClock } from '../../../operator/runtime/clock.ts';
 import { clusterStep, type Shapes } from './cluster.ts';
 import { attempt } from './command.ts';
+import { dockerInfo } from './docker-info.ts';
 import { type ClusterEnv, CONTEXT } from './environment.ts';
 import { accessFor, findPath } from './find-path.ts';
 import { nodeBaseImage } from './from-source/base-images.ts';
 import { enginePackagesStep, engineStep, runningEngineStep } from './from-source/engine.ts';
 import { goPrograms, goStep } from './from-source/go-programs.ts';
-import { ensureGo } from './from-source/go-toolchain.ts';
+import { ensureGo, hostArchitecture } from './from-source/go-toolchain.ts';
 import { kubernetesStep } from './from-source/kubernetes.ts';
 import { builtNodeImage, nodeImagePrograms, nodeImageStep } from './from-source/node-image.ts';
 import { nodeRootfsStep } from './from-source/node-rootfs.ts';
@@ -44,9 +45,10 @@ export async function up(screen: Screen, options: UpOptions = {}): Promise<void>
     const path = await findPath(known, paths, screen.line);
     const plan = await planFor(path, paths, shapes);
     const todo = await stepsToDo(plan.steps, paths.stamps);
+    await ensureGo(screen.line);
     if (todo.length > 0 || known === undefined) {
-      requireNone(machineProblems(path, await thisMachine(paths), paths, known !== undefined));
-      await ensureGo(screen.line);
+      const machine = await thisMachine(paths, accessFor(path, paths).env);
+      requireNone(machineProblems(path, machine, paths, { shape: shapes[0], again: known !== undefined }));
       const steps = [...plan.steps, stateStep(paths, plan, onEngineReady)];
       await runSteps(steps, { stamps: paths.stamps, logs: paths.logs, screen, signal });
     }
@@ -87,6 +89,8 @@ async function planFor(path: Path, paths: Layout, shapes: Shapes): Promise<Plan>
 }
 
 function builtPlan(path: Path, paths: Layout, release: ClusterRelease, access: ClusterEnv, shapes: Shapes): Plan {
+  // Under a strict umask, the files that are assembled for the node image could not be read by its pods.
+  process.umask(0o022);
   const { env } = access;
   const node = nodeBaseImage(paths, env);
   const nodeImage = builtNodeImage(release);
@@ -113,10 +117,11 @@ async function pulledPlan(
   const { env } = access;
   const { nodeImage } = release;
   const kind = (await hasPinnedKind(env)) ? [] : [goStep(goPrograms.kind, paths.bin)];
+  const { architecture } = await dockerInfo(env);
   const steps = [
     pullStep('node-image', nodeImage, env),
     pullStep('node-base', publishedImages.base, env),
-    kubectlStep(paths, release, env),
+    kubectlStep(paths, release, env, process.platform === 'linux' && architecture === hostArchitecture),
     ...kind,
     clusterStep(paths, access, nodeImage, shapes, ['node-image', 'kubectl', ...kind.map(({ name }) => name)]),
   ];

@@ -10,6 +10,6 @@ function pendingPod(message: string): Pod {
 test('the demo stops with a remedy once a pod has long lacked resources', () => {
   const full = [pendingPod('0/1 nodes are available: 1 Insufficient cpu.')];
   expect(capacityProblem(full, 5_000)).toBeUndefined();
-  expect(capacityProblem(full, 60_000)).toMatch(/Insufficient cpu.*make kind-up/s);
+  expect(capacityProblem(full, 60_000)).toMatch(/Insufficient cpu.*give Docker more/s);
   expect(capacityProblem([pendingPod('waiting for a volume')], 60_000)).toBeUndefined();
 });

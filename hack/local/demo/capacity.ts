@@ -16,7 +16,7 @@ export function capacityProblem(pods: readonly Pod[], nowMs: number): string | u
       message.includes('Insufficient') && nowMs - Date.parse(String(lastTransitionTime)) > PATIENCE_MS,
   );
   if (stuck === undefined) return undefined;
-  return `The cluster has no room for the demo: ${stuck.message}\nDelete your other workloads, or replace the cluster and its data with four nodes: make kind-up`;
+  return `The cluster has no room for the demo: ${stuck.message}\nDelete your other workloads from the cluster, or give Docker more CPUs and memory.`;
 }
 
 /** Rejects when the demo's pods do not fit the cluster, and never resolves. */

@@ -1,14 +1,14 @@
-import { hash } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { strToU8, zipSync } from 'fflate';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { attempt, run } from '../cluster/command.ts';
 import { goEnvironment } from '../cluster/from-source/go-programs.ts';
-import { ensureGo } from '../cluster/from-source/go-toolchain.ts';
+import { ensureGo, hostArchitecture, moduleSum } from '../cluster/from-source/go-toolchain.ts';
 import { requireHostProgram } from '../cluster/host-programs.ts';
 
 /** Returns a directory that is the cache, and the whole PATH with only `programs` in it. */
@@ -33,19 +33,26 @@ test('on a host that cannot run containers, make demo offers npm start before it
   expect(code).toBe(2);
 });
 
-test('a missing Go is downloaded into the cache, unless its checksum is wrong', async () => {
-  const source = join(hostWith('tar', 'gzip'), 'source');
-  mkdirSync(join(source, 'go/bin'), { recursive: true });
-  writeFileSync(join(source, 'go/bin/go'), '#!/bin/sh\necho "$GOROOT"\n', { mode: 0o755 });
-  await run('tar', ['-czf', 'go.tar.gz', 'go'], { cwd: source });
-  const archive = readFileSync(join(source, 'go.tar.gz'));
-  const server = createServer((_, response) => response.end(archive)).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  onTestFinished(() => void server.close());
-  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/go`;
-  const download = (sum: string) => ensureGo(() => {}, { url, sha256: { 'linux-amd64': sum, 'linux-arm64': sum } });
+/** Stands in for Go 1.22, which reports the toolchain that it has downloaded when it runs inside a newer module. */
+const OLD_GO = '#!/bin/sh\nif [ -e go.mod ]; then echo go1.26.4; else echo go1.22.2; fi\n';
 
-  await expect(download('0')).rejects.toThrow(/^cannot download Go .*checksum.*go\.dev\/doc\/install/);
-  await download(hash('sha256', archive));
-  expect(await run('go', [], { env: goEnvironment() })).toBe(`${process.env.XDG_CACHE_HOME}/sluice/go\n`);
-});
+test.for(['no Go', 'Go 1.22'])(
+  'a host with %s gets Go from the module proxy, unless its checksum is wrong',
+  async (host) => {
+    const cache = hostWith();
+    if (host !== 'no Go') writeFileSync(join(cache, 'go'), OLD_GO, { mode: 0o755 });
+    const platform = `linux-${hostArchitecture}`;
+    const files = {
+      [`golang.org/toolchain@v0.0.1-go1.26.8.${platform}/bin/go`]: strToU8('#!/bin/sh\necho "$GOROOT"\n'),
+    };
+    const server = createServer((_, response) => response.end(zipSync(files))).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    onTestFinished(() => void server.close());
+    const proxy = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const download = (sum: string) => ensureGo(() => {}, { proxy, version: '1.26.8', sums: { [platform]: sum } });
+
+    await expect(download('h1:0')).rejects.toThrow(/^cannot download Go .*checksum.*go\.dev\/doc\/install/);
+    await download(moduleSum(files));
+    expect(await run('go', [], { env: goEnvironment() })).toContain(`${cache}/sluice/go/`);
+  },
+);

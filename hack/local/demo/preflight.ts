@@ -7,7 +7,7 @@ const FIRST_RUN_MINUTES: Readonly<Record<Mode, number>> = { docker: 7, prebuilt:
 
 /** Reports the mode and the expected duration of the demo. Rejects with a list of all missing prerequisites. */
 export async function preflight(report: (line: string) => void): Promise<void> {
-  const { mode, isFirstRun, problems } = await clusterPreflight(report);
+  const { mode, isFirstRun, problems } = await clusterPreflight('single', report);
   requireDemoHost(problems);
   const minutes = isFirstRun ? `about ${FIRST_RUN_MINUTES[mode]} minutes for this first run` : '2 to 3 minutes';
   report(`Mode: ${modes[mode]}. On two cores, the results take ${minutes}.`);

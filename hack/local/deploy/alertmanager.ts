@@ -13,19 +13,19 @@ import { rolledOut } from './rollout.ts';
 /** Installs config/alertmanager in the kind cluster. Prometheus must be installed first. */
 export async function installAlertmanager(kubectl: Kubectl, step: Step, changes: OverlayChanges = {}): Promise<void> {
   step.update('config/alertmanager');
-  const image = (await hasRegistry()) ? publishedImages.alertmanager : await ownImage(step);
   const folder = await writeOverlay({
     ...changes,
     name: 'alertmanager',
     base: 'config/alertmanager',
-    images: { 'prom/alertmanager': image },
+    images: { 'prom/alertmanager': await alertmanagerImage(step) },
   });
   await kubectl('apply', '--server-side', '--force-conflicts', '-k', folder);
   await rolledOut(kubectl, MONITORING_NAMESPACE, 'deployment/alertmanager', step);
 }
 
-/** Builds an image from Debian's package and loads it into the nodes, for when no registry is reachable. */
-async function ownImage(step: Step): Promise<string> {
+/** Returns the published image. Without a registry, it builds one from Debian's package and loads it into the nodes. */
+export async function alertmanagerImage(step: Step): Promise<string> {
+  if (await hasRegistry()) return publishedImages.alertmanager;
   const dockerfile = `FROM scratch\nCOPY . /\nENTRYPOINT ["${ALERTMANAGER_PROGRAM}"]\n`;
   return loadOwnImage(step, `sluice/alertmanager:${ALERTMANAGER_VERSION}`, dockerfile, async () => {
     await ensureBinaries(['alertmanager'], (line) => step.update(line));

@@ -2,6 +2,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { eventually, type KubeClient, type ObjectKey, Pod } from '@sluice/runtime';
 import { run } from '../cluster/command.ts';
 import { clusterEnv } from '../cluster/env.ts';
+import { CLUSTER_NAME } from '../cluster/environment.ts';
+import { nodeNames } from '../cluster/kind-config.ts';
 import type { Kubectl } from './kubectl.ts';
 
 const BOOT_LIMIT_MS = 300_000;
@@ -97,11 +99,10 @@ export async function cutOffPod(client: KubeClient, key: ObjectKey, ms: number, 
  * nodes work.
  */
 export async function withoutApiServer(ms: number, body: () => Promise<void>): Promise<void> {
-  const { env } = await clusterEnv();
-  const node = await run('docker', ['ps', '--filter', 'name=control-plane', '--format', '{{.Names}}'], { env });
+  const [node = ''] = nodeNames(CLUSTER_NAME);
   // A node that was built from source has no pidof.
   const pid = '$(grep -lsx kube-apiserver /proc/[0-9]*/comm | cut -d/ -f3)';
-  const signal = (name: string): Promise<void> => onNode(node.trim(), `kill -${name} ${pid}`);
+  const signal = (name: string): Promise<void> => onNode(node, `kill -${name} ${pid}`);
   await signal('STOP');
   try {
     await body();

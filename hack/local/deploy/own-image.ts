@@ -1,5 +1,5 @@
 import type { Step } from '../../../cli/screen/screen.ts';
-import { run } from '../cluster/command.ts';
+import { dockerBuild } from '../cluster/docker-build.ts';
 import { clusterEnv, loadImages } from '../cluster/env.ts';
 import { imageId } from '../cluster/from-source/engine.ts';
 
@@ -11,8 +11,7 @@ export async function loadOwnImage(
   context: () => Promise<string>,
 ): Promise<string> {
   const { env } = await clusterEnv();
-  if ((await imageId(ref, env)) === undefined)
-    await run('docker', ['build', '--quiet', '--tag', ref, '--file', '-', await context()], { env, input: dockerfile });
+  if ((await imageId(ref, env)) === undefined) await dockerBuild({ ref, dockerfile, context: await context() }, env);
   step.update(`loading ${ref} into the nodes`);
   await loadImages([ref]);
   return ref;

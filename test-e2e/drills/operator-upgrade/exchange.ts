@@ -12,15 +12,15 @@ const ROLLOUT_PATIENCE = { limitMs: 240_000, everyMs: 2_000 };
 
 /** Deploys the tutorial's order book with balances, API keys and a trade history, and starts a bot that uses all three. */
 export async function startExchange(drill: Drill, historyImage: string): Promise<ClientPod<TradeLine>> {
-  const { client, kubectl, images, cleanUp } = drill;
-  const tutorial = cleanUp.use(await startTutorialShell({ ...images, 'trade-history': historyImage }));
+  const { client, kubectl, images } = drill;
+  const shell = await startTutorialShell({ ...drill, images: { ...images, 'trade-history': historyImage } }, NAMESPACE);
   const commands = readCommands(TUTORIAL);
   const script = [
     ...SECTIONS.map((heading) => commands.get(heading)),
     'for account in maker bot; do kubectl sluice book create-key exchange $account --token-file "$admin"; done',
     'rm -r "$work"',
   ];
-  const output = await tutorial.run(NAMESPACE, script.join('\n'));
+  const output = await shell(script.join('\n'));
   const keys = output.matchAll(/^Key\S* +(\S+)$.*?^Secret\S* +(\S+)$/gms);
   const [SELLER = '', BUYER = ''] = Array.from(keys, ([, id, secret]) => `${id}:${secret}`);
   return startClientPod(client, kubectl, {

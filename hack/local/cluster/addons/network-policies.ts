@@ -11,11 +11,15 @@ import type { Step } from '../steps.ts';
 
 const { name, version } = goPrograms.networkPolicies;
 
-/** The step that applies the DaemonSet. It is up to date while the DaemonSet is rolled out. */
-export function networkPoliciesStep({ env }: ClusterEnv, image: string): Step {
-  const manifest = readFileSync(join(import.meta.dirname, 'network-policies.yaml'), 'utf8')
+export function networkPoliciesManifest(image: string): string {
+  return readFileSync(join(import.meta.dirname, 'network-policies.yaml'), 'utf8')
     .replace('IMAGE', image)
     .replace('IPTABLES', SYSTEM_IMAGE);
+}
+
+/** The step that applies the DaemonSet. It is up to date while the DaemonSet is rolled out. */
+export function networkPoliciesStep({ env }: ClusterEnv, image: string): Step {
+  const manifest = networkPoliciesManifest(image);
   const kubectl = ['--context', CONTEXT];
   const daemonSet = ['--namespace=kube-system', `daemonset/${name}`];
   return {

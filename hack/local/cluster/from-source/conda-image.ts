@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
-import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { run } from '../command.ts';
+import { dockerBuild } from '../docker-build.ts';
 import { baseImage, clusterEnv, loadImages } from '../env.ts';
 import { emptyFolder } from '../files.ts';
 import { layout } from '../layout.ts';
@@ -27,8 +27,8 @@ export async function loadCondaImage(packages: readonly string[]): Promise<strin
       'conda-forge',
       ...packages,
     ]);
-    await writeFile(join(context, 'Dockerfile'), `FROM ${await baseImage()}\nCOPY conda ${CONDA_PREFIX}\nUSER 65532\n`);
-    await run('docker', ['build', '--quiet', '--tag', ref, context], { env });
+    const dockerfile = `FROM ${await baseImage()}\nCOPY conda ${CONDA_PREFIX}\nUSER 65532\n`;
+    await dockerBuild({ ref, dockerfile, context }, env);
     await emptyFolder(context);
   }
   await loadImages([ref]);

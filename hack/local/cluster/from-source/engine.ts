@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { openSync } from 'node:fs';
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { type Clock, systemClock, until } from '../../../../operator/runtime/clock.ts';
 import { attempt, run } from '../command.ts';
@@ -15,10 +16,16 @@ import { type DebianPackage, downloadPackages, ensureInstalled, unpack } from '.
 const enginePackages: readonly DebianPackage[] = [
   { name: 'docker.io', suite: 'trixie', version: '26.1.5' },
   { name: 'docker-cli', suite: 'trixie', version: '26.1.5' },
+  { name: 'docker-buildx', suite: 'trixie', version: '0.13.1' },
   { name: 'containerd', suite: 'trixie', version: '1.7.24' },
   { name: 'runc', suite: 'bookworm', version: '1.1.5' },
 ];
 
+/** Like a new installation of Docker, the engine keeps its images in containerd. */
+const DAEMON_SETTINGS = { features: { 'containerd-snapshotter': true } };
+
+/** A virtual machine that Docker Desktop has put to sleep needs several seconds to respond. */
+const RESPONSE_LIMIT_MS = 30_000;
 const START_LIMIT_MS = 60_000;
 const STOP_LIMIT_MS = 30_000;
 
@@ -39,6 +46,8 @@ export function enginePackagesStep(paths: Layout): Step {
       await unpack(files, unpacked, context);
       await ensureInstalled('iptables', 'iptables', context);
       await putInPlace(unpacked, paths.engine);
+      // Share the user's registry credentials.
+      await symlink(join(homedir(), '.docker/config.json'), join(paths.engineClient, 'config.json'));
     },
   };
 }
@@ -52,14 +61,8 @@ export function engineStep(paths: Layout, env: NodeJS.ProcessEnv): Step {
     after: ['engine-packages'],
     outputs: [],
     lane: 'fetch',
-    present: async () => {
-      await raiseWatchLimits();
-      return isEngineResponding(env);
-    },
-    run: async (context) => {
-      await raiseWatchLimits();
-      await startEngine(systemClock, paths, env, context);
-    },
+    present: () => isEngineResponding(env),
+    run: (context) => startEngine(systemClock, paths, env, context),
   };
 }
 
@@ -81,7 +84,7 @@ export function runningEngineStep(env: NodeJS.ProcessEnv): Step {
 
 export async function isEngineResponding(env: NodeJS.ProcessEnv): Promise<boolean> {
   const args = ['version', '--format', '{{.Server.Version}}'];
-  const result = await attempt('docker', args, { env, timeoutMs: 5000 }).catch(() => undefined);
+  const result = await attempt('docker', args, { env, timeoutMs: RESPONSE_LIMIT_MS }).catch(() => undefined);
   return result?.code === 0;
 }
 
@@ -93,10 +96,12 @@ async function startEngine(clock: Clock, paths: Layout, env: NodeJS.ProcessEnv, 
   await stopEngine(clock, paths);
   await mkdir(paths.engineData, { recursive: true });
   await mkdir(paths.engineRun, { recursive: true });
+  const settings = join(paths.engineRun, 'daemon.json');
+  await writeFile(settings, JSON.stringify(DAEMON_SETTINGS));
   const output = openSync(log, 'w');
   const flags = [
     ...['--host', `unix://${paths.engineSocket}`, '--data-root', paths.engineData],
-    ...['--exec-root', paths.engineRun, '--pidfile', paths.enginePid, '--storage-driver', 'overlay2'],
+    ...['--exec-root', paths.engineRun, '--pidfile', paths.enginePid, '--config-file', settings],
     // kind creates its own network. Without docker0, this engine can coexist with another one.
     '--bridge=none',
   ];
@@ -152,20 +157,6 @@ async function endProcess(clock: Clock, pid: number): Promise<void> {
       return;
     }
     if (await until(clock, { limitMs: STOP_LIMIT_MS, everyMs: 100 }, gone)) return;
-  }
-}
-
-/**
- * Raises the inotify limits. Four nodes exceed the Linux defaults, and kube-proxy would exit with "too many open
- * files".
- */
-async function raiseWatchLimits(): Promise<void> {
-  for (const [name, least] of [
-    ['max_user_instances', 8192],
-    ['max_user_watches', 1_048_576],
-  ] as const) {
-    const file = `/proc/sys/fs/inotify/${name}`;
-    if (Number(await readFile(file, 'utf8')) < least) await writeFile(file, String(least));
   }
 }
 

@@ -1,11 +1,11 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { mkdir, rename, rm, symlink } from 'node:fs/promises';
-import { delimiter, dirname, join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { type CommandOptions, run } from '../command.ts';
 import { contentDigest } from '../files.ts';
-import { layout } from '../layout.ts';
 import type { Step } from '../steps.ts';
+import { withDownloadedGo } from './go-toolchain.ts';
 
 /** A Go module under hack/go and the binaries that are built from it. */
 export interface GoProgram {
@@ -139,13 +139,7 @@ export function goStep(program: GoProgram, bin: string): Step {
 
 /** Returns the environment for Go builds, which use the user's Go caches. */
 export function goEnvironment(env: NodeJS.ProcessEnv = process.env): NodeJS.ProcessEnv {
-  const GOROOT = layout(env).go;
-  return {
-    ...env,
-    // A Go in the cache exists only because the host had none that is recent enough (go-toolchain.ts).
-    ...(existsSync(GOROOT) && { GOROOT, GOTOOLCHAIN: 'auto', PATH: `${join(GOROOT, 'bin')}${delimiter}${env.PATH}` }),
-    ...parseEnv(readFileSync(join(goModules, 'build.env'), 'utf8')),
-  };
+  return { ...withDownloadedGo(env), ...parseEnv(readFileSync(join(goModules, 'build.env'), 'utf8')) };
 }
 
 /**

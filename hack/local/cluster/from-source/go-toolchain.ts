@@ -1,46 +1,86 @@
-import { createHash } from 'node:crypto';
-import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { run } from '../command.ts';
+import { hash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { delimiter, dirname, join, parse } from 'node:path';
+import { type Unzipped, unzipSync } from 'fflate';
+import semver from 'semver';
+import { attempt } from '../command.ts';
 import { ClusterError } from '../errors.ts';
-import { emptyFolder, exists, putInPlace } from '../files.ts';
+import { emptyFolder, putInPlace } from '../files.ts';
 import { layout } from '../layout.ts';
-import { goProblems } from '../requirements.ts';
-import { downloadFromConda, hasMicromamba } from './conda.ts';
 
-/** The newest Go on conda-forge. It downloads a later patch release for the modules that require one. */
-const condaGo = { packages: ['go'], version: '1.26.3', programs: ['go'], from: '.' };
-const official = {
-  url: 'https://go.dev/dl/go1.26.7',
-  sha256: {
-    'linux-amd64': 'ffb5f8de10c62550dfddab66b36b57030721e0a44a3218e9e1181d7b59f121ca',
-    'linux-arm64': '5a4ec883379d51ee9ce1040d5e87f8d35e20387574dd8c947feb01eabc3c1b37',
-    'darwin-amd64': '92e8b34bff3c89ab16404c595669ac8cb004cc2f676dcbd1f5b87a6b8def3b47',
-    'darwin-arm64': '020a1e8224811be75163e920bc77e0926a1390a6aeea19bdcf23f74b9d749f6d',
+/** The highest `go` line of the repository's modules. */
+export const LEAST_GO = '1.26.4';
+
+/** The Go that is downloaded if the host's is too old. `go mod download -json golang.org/toolchain@…` prints the sums. */
+const pinnedGo = {
+  proxy: 'https://proxy.golang.org',
+  version: '1.26.8',
+  sums: {
+    'linux-amd64': 'h1:ZOmGe1OnfREDMIdb1Qi4G9JSuDPBLGExZMQ4nis1RXM=',
+    'linux-arm64': 'h1:sYL/O6MqS68ML0kjsQ36WoYIpJqkw60TxizWUYUKQMc=',
+    'darwin-amd64': 'h1:7/9KPPN8PckcA9s91hm2jmQMhzW4KyTJXHIs45L0C9M=',
+    'darwin-arm64': 'h1:dFjGhY6f8DTsY8/rLchUTDRRfjJP4pCrGCwxvHFT2Fg=',
   } as Readonly<Record<string, string>>,
 };
 
-/** Downloads Go into the cache, where `goEnvironment` finds it, unless the host has a recent one. */
-export async function ensureGo(report: (line: string) => void, release: typeof official = official): Promise<void> {
-  const { go, scratch } = layout();
-  const [problem] = (await exists(go)) ? [] : await goProblems();
-  if (problem === undefined) return;
-  report(`downloading Go into ${go}`);
-  const folder = await emptyFolder(join(scratch, `go-${process.pid}`));
-  try {
-    await (hasMicromamba() ? downloadFromConda(condaGo, folder) : downloadRelease(release, folder));
-  } catch (cause) {
-    throw new ClusterError(problem.code, `cannot download Go (${(cause as Error).message}). ${problem.message}`);
-  }
-  await putInPlace(join(folder, 'go'), go);
+/** The host's architecture, as Go and Docker name it. */
+export const hostArchitecture: string = process.arch.replace('x64', 'amd64');
+
+function downloadedRoot(env: NodeJS.ProcessEnv): string {
+  return join(layout(env).go, pinnedGo.version);
 }
 
-async function downloadRelease({ url, sha256 }: typeof official, folder: string): Promise<void> {
-  const platform = `${process.platform}-${process.arch.replace('x64', 'amd64')}`;
-  const response = await fetch(`${url}.${platform}.tar.gz`);
-  const archive = await response.bytes();
-  if (createHash('sha256').update(archive).digest('hex') !== sha256[platform])
-    throw new Error(`${response.url} returned HTTP ${response.status} without the expected checksum`);
-  await writeFile(join(folder, 'go.tar.gz'), archive);
-  await run('tar', ['-xzf', 'go.tar.gz'], { cwd: folder });
+/** Returns `env` with the downloaded Go first on the PATH. There is one only if the host's Go was missing or too old. */
+export function withDownloadedGo(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  const GOROOT = downloadedRoot(env);
+  if (!existsSync(GOROOT)) return env;
+  return { ...env, GOROOT, GOTOOLCHAIN: 'auto', PATH: `${join(GOROOT, 'bin')}${delimiter}${env.PATH}` };
+}
+
+/** Downloads Go from the module proxy into the cache, unless the host has a recent one. */
+export async function ensureGo(report: (line: string) => void, release: typeof pinnedGo = pinnedGo): Promise<void> {
+  const root = downloadedRoot(process.env);
+  if (existsSync(root) || (await hasRecentGo())) return;
+  report(`downloading Go ${release.version} into ${root}`);
+  const folder = await emptyFolder(join(layout().scratch, `go-${process.pid}`));
+  try {
+    await download(release, folder);
+  } catch (cause) {
+    const remedy = `install Go ${LEAST_GO} or newer from https://go.dev/doc/install`;
+    throw new ClusterError('SLUICE_TOOL_MISSING', `cannot download Go (${(cause as Error).message}): ${remedy}`);
+  }
+  await putInPlace(folder, root);
+}
+
+async function hasRecentGo(): Promise<boolean> {
+  // Inside a module, an old go command would report a newer toolchain that it downloads for that module alone.
+  const result = await attempt('go', ['env', 'GOVERSION'], { cwd: parse(process.cwd()).root }).catch(() => undefined);
+  return result !== undefined && isRecentGo(result.stdout);
+}
+
+export function isRecentGo(version: string): boolean {
+  return semver.gte(semver.coerce(version) ?? '0.0.0', LEAST_GO);
+}
+
+async function download({ proxy, version, sums }: typeof pinnedGo, folder: string): Promise<void> {
+  const platform = `${process.platform}-${hostArchitecture}`;
+  const moduleVersion = `v0.0.1-go${version}.${platform}`;
+  const response = await fetch(`${proxy}/golang.org/toolchain/@v/${moduleVersion}.zip`);
+  if (!response.ok) throw new Error(`${response.url} returned HTTP ${response.status}`);
+  const files = unzipSync(await response.bytes());
+  if (moduleSum(files) !== sums[platform]) throw new Error(`${response.url} does not have the expected checksum`);
+  for (const [name, bytes] of Object.entries(files)) {
+    // A module cannot contain a go.mod in a subfolder, so Go's own are renamed in the archive.
+    const path = name.replace(`golang.org/toolchain@${moduleVersion}/`, '').replace(/\/_go\.mod$/, '/go.mod');
+    await mkdir(join(folder, dirname(path)), { recursive: true });
+    await writeFile(join(folder, path), bytes, { mode: /^(bin|pkg\/tool)\//.test(path) ? 0o755 : 0o644 });
+  }
+}
+
+/** Returns the checksum of a module's files in the format of go.sum. */
+export function moduleSum(files: Unzipped): string {
+  const sorted = Object.entries(files).sort(([a], [b]) => (a < b ? -1 : 1));
+  const lines = sorted.map(([name, bytes]) => `${hash('sha256', bytes)}  ${name}\n`);
+  return `h1:${hash('sha256', lines.join(''), 'base64')}`;
 }

@@ -165,7 +165,8 @@ async function importFolders(
     'STOPSIGNAL SIGRTMIN+3',
     'ENTRYPOINT ["/usr/local/bin/entrypoint","/sbin/init"]',
   ];
+  const previous = await imageId(ref, env);
   await importFolder(ref, whole, changes, env, { log, signal });
-  // Remove the previous image with this tag, which is now dangling.
-  await attempt('docker', ['image', 'prune', '--force'], { env, log, signal });
+  // The engine keeps the previous image while a node uses it.
+  if (previous !== undefined) await attempt('docker', ['image', 'rm', previous], { env, log, signal });
 }

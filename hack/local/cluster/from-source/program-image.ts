@@ -1,8 +1,8 @@
-import { copyFile, writeFile } from 'node:fs/promises';
+import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { systemClock } from '../../../../operator/runtime/clock.ts';
 import { buildTools } from '../build-tools.ts';
-import { run } from '../command.ts';
+import { dockerBuild } from '../docker-build.ts';
 import { baseImage, clusterEnv, loadImages } from '../env.ts';
 import { contentDigest, emptyFolder } from '../files.ts';
 import { layout } from '../layout.ts';
@@ -47,9 +47,8 @@ export async function buildProgramImage(ref: string, place: (program: string) =>
     if ((await imageId(ref, env)) !== undefined) return;
     await emptyFolder(context);
     await place(join(context, name));
-    const dockerfile = [`FROM ${await baseImage()}`, `COPY ${name} /usr/local/bin/`, `ENTRYPOINT ["${name}"]`, ''];
-    await writeFile(join(context, 'Dockerfile'), dockerfile.join('\n'));
-    await run('docker', ['build', '--quiet', '--tag', ref, context], { env });
+    const dockerfile = `FROM ${await baseImage()}\nCOPY ${name} /usr/local/bin/\nENTRYPOINT ["${name}"]\n`;
+    await dockerBuild({ ref, dockerfile, context }, env);
     await emptyFolder(context);
   } finally {
     await release();
