@@ -11,9 +11,8 @@ import { raiseInotifyLimits } from './inotify.ts';
 import { layout } from './layout.ts';
 
 /** Installs `script` as docker. It may write to the file `$OUT`, whose content the returned function reads. */
-async function dockerThatRuns(script: string): Promise<() => Promise<Buffer>> {
+async function dockerThatRuns(script: string): Promise<() => Promise<string>> {
   const cache = await mkdtemp(join(tmpdir(), 'sluice-cache-'));
-  vi.stubEnv('GOCACHE', process.env.GOCACHE ?? join(layout().root, '../go-build'));
   vi.stubEnv('XDG_CACHE_HOME', cache);
   onTestFinished(async () => {
     vi.unstubAllEnvs();
@@ -23,7 +22,7 @@ async function dockerThatRuns(script: string): Promise<() => Promise<Buffer>> {
   await mkdir(bin, { recursive: true });
   await writeFile(state, JSON.stringify({ path: { engine: 'running', images: 'pulled' } }));
   await writeFile(join(bin, 'docker'), `#!/bin/sh\nOUT='${cache}/out'\n${script}\n`, { mode: 0o755 });
-  return () => readFile(join(cache, 'out'));
+  return () => readFile(join(cache, 'out'), 'utf8');
 }
 
 test("beside another kind cluster, only this cluster's API server is suspended", async () => {
@@ -31,16 +30,19 @@ test("beside another kind cluster, only this cluster's API server is suspended",
     `case $1 in ps) printf 'kind-control-plane\\nsluice-control-plane\\n';; exec) echo "$2" >> $OUT;; esac`,
   );
   await withoutApiServer(0, async () => {});
-  expect(String(await output())).toBe('sluice-control-plane\nsluice-control-plane\n');
+  expect(await output()).toBe('sluice-control-plane\nsluice-control-plane\n');
 });
 
 test("Go programs are built for Docker's architecture, not the host's", async () => {
-  // The values of e_machine in an ELF header.
-  const [architecture, machine] = process.arch === 'x64' ? ['aarch64', 183] : ['x86_64', 62];
+  const [reported, expected] = process.arch === 'x64' ? ['aarch64', 'arm64'] : ['x86_64', 'amd64'];
   const output = await dockerThatRuns(`for context; do :; done
-    case $1 in info) echo '{"Architecture":"${architecture}"}';; build) cp "$context/go-app" $OUT;; esac`);
+    case $1 in info) echo '{"Architecture":"${reported}"}';; build) cp "$context/go-app" $OUT;; esac`);
+  // A real build would first compile the standard library for that architecture.
+  const go = '#!/bin/sh\nuntil [ "$1" = -o ]; do shift; done\necho "$GOOS/$GOARCH" > "$2"\n';
+  await writeFile(join(layout().bin, 'go'), go, { mode: 0o755 });
+  vi.stubEnv('PATH', `${layout().bin}:${process.env.PATH}`);
   await buildImages(['go-app'], { report: () => {} });
-  expect((await output()).readUInt16LE(18)).toBe(machine);
+  expect(await output()).toBe(`linux/${expected}\n`);
 });
 
 test('DOCKER_DEFAULT_PLATFORM does not make Docker emulate the nodes', async () => {
@@ -60,7 +62,7 @@ test("four nodes raise only the inotify limits that are too low, in Docker's ker
   );
   const report = vi.fn();
   await raiseInotifyLimits('node', await clusterEnv(), report);
-  expect(String(await output())).toBe('echo 512 > /proc/sys/fs/inotify/max_user_instances\n');
+  expect(await output()).toBe('echo 512 > /proc/sys/fs/inotify/max_user_instances\n');
   expect(report).toHaveBeenCalledWith(expect.stringContaining('fs.inotify.max_user_instances=512 until'));
 });
 
