@@ -176,15 +176,6 @@ describe.concurrent('a rollout in steps', () => {
       const more = { ...canary(34, { autoPromote: false }), ...patient };
       await apply(spec('1', {}, more));
       await reaches('version 1', complete('1'));
-      // Give the Service the selector that earlier releases wrote.
-      const value = { 'app.kubernetes.io/name': 'app-deployment', 'app.kubernetes.io/instance': 'shop' };
-      await kubectl(
-        'patch',
-        'service/shop',
-        '--type=json',
-        '-p',
-        JSON.stringify([{ op: 'replace', path: '/spec/selector', value }]),
-      );
       await load({ HOLD: '6' });
       const next = spec('2', {}, more) as { template: object };
       const labels = { 'app.kubernetes.io/name': 'podinfo', 'app.kubernetes.io/instance': 'prod' };

@@ -191,16 +191,6 @@ describe('undo', () => {
     expect(serving(cluster)).toEqual({ v1: 4 });
   });
 
-  test('finds the previous version in the status of an older operator', () => {
-    const cluster = running();
-    rollOut(cluster, 'bad');
-    rollOut(cluster, 'v3');
-    delete cluster.app.status?.completedRevisions;
-    settle(cluster);
-    succeed(cluster, 'undo');
-    expect(serving(cluster)).toEqual({ v1: 3 });
-  });
-
   test('returns to a version that was superseded while its predecessor was still draining', () => {
     const cluster = running();
     release(cluster, 'v2');

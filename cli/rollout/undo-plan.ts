@@ -17,8 +17,7 @@ export function planUndo(
   revision: string | undefined,
   nowMs: number,
 ): CommandPlan {
-  const { completedRevisions, stableRevision, lastRollout } = app.status ?? {};
-  const completed = completedRevisions ?? (stableRevision === undefined ? [] : [stableRevision]);
+  const { completedRevisions: completed = [], lastRollout } = app.status ?? {};
   const target = selectTarget(app, replicaSets, revision === undefined ? completed : [revision], revision);
   const hash = hashOf(target);
   const recorded = recordedSpec(target);

@@ -59,6 +59,7 @@ export const conditionReasons: readonly ConditionReasons[] = [
         'AppDeployment: a canary weight or an analysis metric cannot be honored.',
         'warning',
       ],
+      ['UnsupportedRevision', 'False', 'AppDeployment: a ReplicaSet has an unsupported selector.', 'warning'],
       ['ConfigMapNotFound', 'False', 'AppDeployment: a ConfigMap in `spec.configMaps` does not exist.', 'warning'],
       [
         'ConfigMapNotUsed',

@@ -34,7 +34,7 @@ export const drainAgent = {
   podUidVariable: 'SLUICE_POD_UID',
   /**
    * The variables that give `install` each port's mode, as in `8080=Connection,9090=Ignore`, and the value `Before` if
-   * the container's own hook starts with the drain. An older agent ignores them, whereas it would fail on a new flag.
+   * the container's own hook starts with the drain.
    */
   portModesVariable: 'SLUICE_PORT_MODES',
   preStopVariable: 'SLUICE_PRE_STOP',

@@ -14,7 +14,7 @@ export interface DrainReport {
   readonly open: number;
   readonly idle: number;
   readonly oldestSeconds: number;
-  /** The drain's deadline, counted from its start. An agent that does not report it cannot shorten its drain. */
+  /** The drain's deadline, counted from its start. */
   readonly deadlineSeconds?: number;
   /** When the report was written, in milliseconds since the epoch. After a drain, this is when the app got SIGTERM. */
   readonly writtenMs?: number;

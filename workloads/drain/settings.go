@@ -10,7 +10,7 @@ import (
 )
 
 // The init container receives these variables and stores them beside the executable, so that the app's environment
-// does not change. They are not flags, because an older agent ignores an unknown variable but fails on an unknown flag.
+// does not change. A revision keeps its agent, which ignores an unknown variable but would fail on an unknown flag.
 const (
 	podUIDVariable    = "SLUICE_POD_UID"
 	portModesVariable = "SLUICE_PORT_MODES"

@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto';
 import { AppDeployment } from '@sluice/api';
-import { APP_LABEL, REVISION_LABEL } from '@sluice/contract';
 import { parseDrainReport } from '@sluice/drain';
 import {
   HorizontalPodAutoscaler,
@@ -14,14 +13,10 @@ import {
 } from '@sluice/runtime';
 import { afterAll, beforeAll, beforeEach, expect, inject, onTestFinished, test } from 'vitest';
 import { kubernetesMinor } from '../../../test-harness/control-plane/binaries.ts';
-import { selectorText } from '../children/labels.ts';
 import { type RunningController, startController } from '../testing/start-controller.ts';
 import { appDeploymentController } from './controller.ts';
-import { appLabels, podSelector, revisionLabels } from './names.ts';
-import { revisionOf } from './revisions/revision-hash.ts';
-import { podTemplate } from './template/pod-template.ts';
+import { podSelector } from './names.ts';
 import { drainReport, type KubeletBehavior, simulateKubelet } from './testing/kubelet.ts';
-import { sampleApp } from './testing/samples.ts';
 
 // Tests the controller against a real API server and kube-controller-manager, with simulated kubelets.
 
@@ -329,43 +324,6 @@ test('pods drain and are released when their namespace is deleted', async () => 
   else await reaches('the rejection', (app) => reason(app, 'Accepted') === 'NamespaceTerminating');
   held = false;
   await expect.poll(() => names(Pod), { timeout: 20_000 }).toEqual([]);
-});
-
-test('pods of the previous release keep running and stay selected when the template adds its own labels', async () => {
-  await kubelet({ starts: ({ spec }) => spec?.containers[0]?.image === 'shop:v1' });
-  const { spec } = sampleApp({ image: 'shop:v1' });
-  const hash = revisionOf(spec);
-  const matchLabels = revisionLabels('shop', hash);
-  const template = podTemplate('shop', hash, spec, 'sluice/drain:0', { selector: matchLabels });
-  delete template.metadata.labels[APP_LABEL];
-  // The operator adopts this ReplicaSet, which is the only way to have it in place before the first reconcile.
-  const annotations = { 'sluice.dev/adopt-by': 'AppDeployment/shop' };
-  const labels = { ...matchLabels, 'app.kubernetes.io/managed-by': 'sluice' };
-  await client.create(ReplicaSet, {
-    apiVersion: 'apps/v1',
-    kind: 'ReplicaSet',
-    metadata: { name: `shop-${hash}`, namespace, labels, annotations },
-    spec: { replicas: 3, selector: { matchLabels }, template },
-  });
-  await expect.poll(() => names(Pod), { timeout: 30_000 }).toHaveLength(3);
-  const old = await names(Pod);
-  const selected = async () => {
-    const selector = (await client.get(Service, key()))?.spec?.selector ?? {};
-    const { items } = await client.list(Pod, { namespace, labelSelector: selectorText(selector) });
-    return { selector, pods: items.map(({ metadata }) => metadata.name) };
-  };
-  await apply({});
-  await reaches('the first rollout', complete('v1'));
-  expect(await selected()).toEqual({ selector: appLabels('shop'), pods: old });
-
-  const own = { 'app.kubernetes.io/name': 'podinfo', 'app.kubernetes.io/instance': 'prod' };
-  await apply({ version: 'v2', image: 'shop:v2', template: { metadata: { labels: own } } });
-  const app = await reaches('a new pod', ({ status }) => status?.updatedReplicas === 1);
-  const { selector, pods } = await selected();
-  expect([selector, pods.length]).toEqual([podSelector('shop'), 4]);
-  expect(pods).toEqual(expect.arrayContaining(old));
-  const { items } = await client.list(Pod, { namespace, labelSelector: selectorText(own) });
-  expect(items.map(({ metadata }) => metadata.labels?.[REVISION_LABEL])).toEqual([app.status?.currentRevision]);
 });
 
 test("pods get the catalog's pull secrets in addition to those of their ServiceAccount", async () => {

@@ -26,7 +26,6 @@ import { isSplit, type Step, smokeTestSteps, stepsOf } from './rollout/steps.ts'
 import { analysisRejection, gateRejection, previewRejection, weightRejection } from './rollout/validate-strategy.ts';
 import { templateRejection } from './template/pod-template.ts';
 import { isRouted, routedUntilMs } from './traffic/observed-route.ts';
-import { type Selection, selectionOf } from './traffic/selectors.ts';
 import type { AppPort } from './traffic/service-ports.ts';
 
 /** The derived state of an AppDeployment, computed once per plan. `plan` bases its decisions on it. */
@@ -53,7 +52,6 @@ export interface Model {
   /** See the function of the same name. */
   readonly restoringUntilMs: number | undefined;
   readonly exposure: Exposure;
-  readonly selection: Selection;
   readonly withdrawal: Withdrawal;
   /** Whether a Service that is annotated for adoption keeps its own selector, because too few pods are available. */
   readonly awaitsAdoption: boolean;
@@ -136,7 +134,6 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
         : { ...limits, kept: Math.max(limits.kept ?? 0, Math.min(size.desired, stable?.requested ?? 0)) },
     restoringUntilMs: restoredMs,
     exposure: isHeld ? exposureBefore(app) : exposureOf({ ...observed, primary: app, nowMs }),
-    selection: selectionOf(observed, nowMs),
     withdrawal: withdrawalOf(observed, nowMs),
     dropped,
     routedUntilMs: droppedTime === undefined ? undefined : routedUntilMs(observed, dropped, droppedTime),

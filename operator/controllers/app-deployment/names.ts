@@ -1,6 +1,6 @@
 import { APP_LABEL, GATE_OF_LABEL, REVISION_LABEL } from '@sluice/contract';
 import type { KubeObject, ObjectKey } from '@sluice/runtime';
-import { ownerByLabels, podLabels } from '../children/labels.ts';
+import { podLabels } from '../children/labels.ts';
 
 /** The name of the container that runs the app. A template customizes that container by using this name. */
 export const APP_CONTAINER = 'app';
@@ -29,7 +29,7 @@ export function appLabels(name: string): Record<string, string> {
   return podLabels('app-deployment', name);
 }
 
-/** Returns the selector of the pods of all revisions. Pods that an older operator created have only `appLabels`. */
+/** Returns the selector of the pods of all revisions. */
 export function podSelector(name: string): Record<string, string> {
   return { [APP_LABEL]: name };
 }
@@ -44,12 +44,7 @@ export function appOfPod(pod: KubeObject): ObjectKey[] {
   const { namespace = '', labels } = pod.metadata;
   if (labels?.[GATE_OF_LABEL] !== undefined) return [];
   const name = labels?.[APP_LABEL];
-  return name === undefined ? ownerByLabels('app-deployment')(pod) : [{ namespace, name }];
-}
-
-/** Returns the selector of a revision that an older operator created. */
-export function revisionLabels(name: string, revision: string): Record<string, string> {
-  return { ...appLabels(name), [REVISION_LABEL]: revision };
+  return name === undefined ? [] : [{ namespace, name }];
 }
 
 /** Returns the name of a revision's ReplicaSet and Service: at most 49 characters, since app names have at most 40. */

@@ -127,17 +127,13 @@ export async function observe(
 
 /** Lists an app's pods from the cache, in name order. */
 export function cachedPods({ cache }: ReconcileContext, { namespace, name }: ObjectKey): Pod[] {
-  return podsOf(
-    name,
-    [podSelector(name), appLabels(name)].flatMap((labels) => cache.list(Pod, namespace, labels)),
-  );
+  return podsOf(name, cache.list(Pod, namespace, podSelector(name)));
 }
 
-/** Returns the pods whose labels name the app, in name order. Of two entries with the same name, the last is kept. */
+/** Returns the pods whose labels name the app, in name order. */
 function podsOf(appName: string, pods: readonly Pod[]): Pod[] {
   const ours = pods.filter((pod) => appOfPod(pod)[0]?.name === appName);
-  const byName = new Map(ours.map((pod) => [pod.metadata.name, pod]));
-  return [...byName.values()].sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
+  return ours.sort((a, b) => (a.metadata.name < b.metadata.name ? -1 : 1));
 }
 
 /**
@@ -219,12 +215,11 @@ function needsLiveRead(
 /** Lists the app's pods and ReplicaSets from the API server, bypassing the cache. */
 export async function listRevisions(ctx: ReconcileContext, app: AppDeployment): Promise<Revisions> {
   const { namespace = '', name } = app.metadata;
-  const [pods, olderPods, replicaSets] = await Promise.all([
+  const [pods, replicaSets] = await Promise.all([
     listLive(ctx, Pod, namespace, podSelector(name)),
-    listLive(ctx, Pod, namespace, appLabels(name)),
     listLive(ctx, ReplicaSet, namespace, appLabels(name)),
   ]);
-  return partOf(app, ctx.nowMs, { pods: podsOf(name, [...olderPods, ...pods]), replicaSets });
+  return partOf(app, ctx.nowMs, { pods: podsOf(name, pods), replicaSets });
 }
 
 /**

@@ -152,14 +152,6 @@ test('a Service deleted while the spec is rejected is recreated from the last ac
   expect(servicePorts(cluster)).toEqual(['http 8080 http']);
 });
 
-test('ReplicaSets from an older operator keep their ports although they lack the annotation', () => {
-  const cluster = running();
-  for (const { metadata } of cluster.replicaSets.values()) delete metadata.annotations?.['sluice.dev/shared'];
-  cluster.edit(renamed);
-  settle(cluster, servedAll(cluster));
-  expect(servicePorts(cluster)).toEqual(['web 8080 web']);
-});
-
 test('an invalid sluice.dev/shared annotation is ignored', () => {
   const cluster = running();
   for (const text of ['{', '[]', '{"ports":[{"name":1}],"disruption":{}}', '{"ports":7,"disruption":null}']) {
@@ -458,4 +450,19 @@ test('a pod becomes available after minReadySeconds', () => {
   cluster.snapshot();
   const { requeueAfterMs, status } = cluster.reconcile();
   expect([requeueAfterMs, status?.readyReplicas, status?.availableReplicas]).toEqual([15_000, 4, 3]);
+});
+
+test('an app with its own recommended labels is selected by sluice.dev labels only', () => {
+  const labels = { 'app.kubernetes.io/name': 'podinfo', 'app.kubernetes.io/instance': 'prod' };
+  const cluster = running({ template: { metadata: { labels } } });
+  const selectors = [
+    ...[...cluster.services.values()].map(({ spec }) => spec?.selector),
+    ...[...cluster.replicaSets.values(), ...cluster.disruptionBudgets.values()].map(
+      ({ spec }) => spec?.selector?.matchLabels,
+    ),
+  ];
+  const keys = selectors.flatMap((selector) => Object.keys(selector ?? {}));
+  expect(new Set(keys)).toEqual(new Set(['sluice.dev/app-deployment', 'sluice.dev/revision']));
+  for (const { metadata } of cluster.live())
+    expect(metadata.labels).toMatchObject(Object.assign({}, labels, ...selectors));
 });

@@ -111,14 +111,6 @@ test('an unsupported template is rejected, and existing pods keep running', () =
   expect(cluster.app.status?.lastRollout?.to).toBe('v1');
 });
 
-test('a revision keeps its drain agent image after an operator upgrade', () => {
-  const cluster = new SimulatedCluster(good);
-  rounds(cluster, 4);
-  const planned = plan({ ...cluster.observe(), drainImage: 'sluice/drain:2' }, cluster.nowMs);
-  const replicaSet = planned.apply.find(({ resource }) => resource === ReplicaSet)?.object as ReplicaSet;
-  expect(replicaSet.spec?.template?.spec?.initContainers?.[0]?.image).toBe('sluice/drain:1');
-});
-
 test('the autoscaler is created and deleted with spec.autoscaling', () => {
   const cluster = new SimulatedCluster(good, {
     autoscaling: { minReplicas: 2, maxReplicas: 9, targetCPUUtilizationPercentage: 60 },

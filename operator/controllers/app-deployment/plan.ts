@@ -19,12 +19,12 @@ import { ignoredActionEvents, ignoredSigtermEvents, rolloutEvents } from './even
 import { gatePodUpdates, type UpdateGatePods } from './gates/gate-pods.ts';
 import { phaseOf } from './gates/gate-runs.ts';
 import { gateEvents, gateStatusFields, isBarred, obsoleteJobs } from './gates/plan-gates.ts';
-import { podSelector } from './names.ts';
 import type { Observed } from './observe.ts';
 import { isHidden, podState, revisionOfPod } from './pods.ts';
 import { portsKnownMs, wantedChildren } from './resources/desired.ts';
 import { deletion, ownPods, surplusChildren } from './resources/obsolete.ts';
 import type { Revision } from './revisions/revisions.ts';
+import { unsupportedRevisionStatus } from './revisions/unsupported-revision.ts';
 import { podsToRestart } from './rollout/pod-restart.ts';
 import {
   isRolledBack,
@@ -65,19 +65,7 @@ export interface LabelPods {
 export type AppEffect = ReleasePods | AdmitClients | LabelPods | ShortenDrains | ReleasePort | UpdateGatePods;
 export type AppPlan = KindPlan<AppDeploymentStatus, AppEffect>;
 
-/**
- * The plan for `--cascade=orphan`: the app is deleted at once and its children keep serving. Pod finalizers are removed
- * as the pods terminate.
- */
-const orphaningPlan: AppPlan = {
-  before: [],
-  apply: [],
-  delete: [],
-  status: undefined,
-  finalizer: false,
-  events: [],
-  after: [],
-};
+const emptyPlan = { before: [], apply: [], delete: [], events: [], after: [] };
 
 /** The interval at which live connection counts are polled while pods drain. */
 export const POLL_MS = 2000;
@@ -90,7 +78,11 @@ export const POLL_MS = 2000;
 export function plan(given: Observed, nowMs: number, rejection?: Rejection): AppPlan {
   const observed = withRecoveredAbort(given, nowMs);
   const { app } = observed;
-  if (isOrphaning(app)) return orphaningPlan;
+  // With `--cascade=orphan`, the app is deleted at once and its children keep serving. Pod finalizers are removed as the
+  // pods terminate.
+  if (isOrphaning(app)) return { ...emptyPlan, status: undefined, finalizer: false };
+  const unsupported = unsupportedRevisionStatus(observed, nowMs);
+  if (unsupported !== undefined) return { ...emptyPlan, status: unsupported, finalizer: true };
   const model = assess(observed, nowMs, rejection);
   if (app.metadata.deletionTimestamp !== undefined) return finalize(observed, model, nowMs);
   const { hash, retirement } = model;
@@ -149,7 +141,6 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
     after: [
       ...released(retirement),
       ...admitted(observed, model, nowMs),
-      ...labeled(model.selection.podsToLabel, podSelector(app.metadata.name)),
       ...labeled(model.withdrawal.podsToWithdraw, withdrawnLabel),
       ...shortenedDrains(observed, model),
       ...releasedPorts(observed, model),
@@ -185,11 +176,10 @@ function sizesOf(observed: Observed, model: Model, nowMs: number): Map<string, n
 
 function allowedSizes(
   { app }: Observed,
-  { isHeld, all, last, current, limits, stepState, dropped, routedUntilMs, selection, rollout }: Model,
+  { isHeld, all, last, current, limits, stepState, dropped, routedUntilMs, rollout }: Model,
   barred: readonly Revision[],
   nowMs: number,
 ): Map<string, number> {
-  if (selection.isSwitching) return new Map(all.map(({ revision, requested }) => [revision, requested]));
   if (!isHeld || stepState.rollbackTarget !== undefined) {
     const target = stepState.rollbackTarget ?? current;
     const others = all.filter((one) => one !== target);
@@ -219,7 +209,7 @@ function released({ release }: Retirement): ReleasePods[] {
 
 function nextRequeue(
   observed: Observed,
-  { retirement, current, stepState, routedUntilMs, restoringUntilMs, exposure, selection }: Model,
+  { retirement, current, stepState, routedUntilMs, restoringUntilMs, exposure }: Model,
   progress: Progress,
   nowMs: number,
   delaysMs: readonly (number | undefined)[] = [],
@@ -230,7 +220,6 @@ function nextRequeue(
   if (retirement.draining > 0 || hasRunningGate) moments.push(nowMs + POLL_MS);
   if (stepState.wakeAtMs !== undefined) moments.push(stepState.wakeAtMs);
   if (restoringUntilMs !== undefined) moments.push(restoringUntilMs);
-  if (selection.wakeAtMs !== undefined) moments.push(selection.wakeAtMs);
   if (routedUntilMs !== undefined && routedUntilMs > nowMs) moments.push(routedUntilMs);
   const exposureRetryMs = exposureRequeueMs(exposure);
   if (exposureRetryMs !== undefined) moments.push(nowMs + exposureRetryMs);

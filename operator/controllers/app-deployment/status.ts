@@ -7,6 +7,7 @@ import { selectorText } from '../children/labels.ts';
 import type { IdleState } from '../framework/idle.ts';
 import { truncateMessage } from '../sanitize-text.ts';
 import type { Retirement } from './drain/terminating-pods.ts';
+import { podSelector } from './names.ts';
 import { completedRevisions } from './revisions/history.ts';
 import { stableHash } from './revisions/revision-hash.ts';
 import type { Revision } from './revisions/revisions.ts';
@@ -15,7 +16,6 @@ import type { Rollout } from './rollout/current-step.ts';
 import type { Progress } from './rollout/progress.ts';
 import type { RolloutLimits } from './rollout/replica-counts.ts';
 import { narrowed } from './traffic/cutover.ts';
-import type { Selection } from './traffic/selectors.ts';
 import type { Traffic } from './traffic/traffic.ts';
 
 type RevisionStatus = NonNullable<AppDeploymentStatus['revisions']>[number];
@@ -38,7 +38,6 @@ export interface StatusInput {
   readonly progress: Progress;
   readonly limits: Pick<RolloutLimits, 'desired' | 'maxUnavailable'>;
   readonly exposure: Exposure;
-  readonly selection: Pick<Selection, 'selector'>;
   readonly awaitsAdoption: boolean;
   readonly traffic: Traffic;
   readonly drainLimited?: ConditionInput | undefined;
@@ -61,7 +60,7 @@ export function statusOf(input: StatusInput): AppDeploymentStatus {
   const stable =
     isComplete || input.returnsTo !== undefined ? currentRevision : stableHash(app.status, current.revision);
   const aborted = rollout?.aborted === undefined ? undefined : currentRevision;
-  const completed = completedRevisions(app.status, all, { stable, aborted });
+  const completed = completedRevisions(app.status, { stable, aborted });
   const handledRequest = requestOf(app);
   const version = servingVersion(input);
   const next = conditions(input);
@@ -93,8 +92,8 @@ export function statusOf(input: StatusInput): AppDeploymentStatus {
 }
 
 /** Returns the selector that autoscalers read. It excludes the pods of gates, which have the application's labels. */
-function scaleSelector({ app, selection, traffic }: StatusInput): string {
-  const selector = selectorText(narrowed(selection.selector, traffic.exclusive));
+function scaleSelector({ app, traffic }: StatusInput): string {
+  const selector = selectorText(narrowed(podSelector(app.metadata.name), traffic.exclusive));
   return app.spec.gates?.length ? `${selector},!${GATE_OF_LABEL}` : selector;
 }
 

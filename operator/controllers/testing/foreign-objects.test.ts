@@ -22,7 +22,7 @@ import {
 import { ApiServerModel, createModelCluster, seededRandom, VirtualClock } from '@sluice/runtime/testing';
 import { afterEach, expect, test } from 'vitest';
 import { controllers } from '../../controllers.ts';
-import { POD_FINALIZER, revisionLabels, revisionName } from '../app-deployment/names.ts';
+import { appLabels, POD_FINALIZER, revisionName, revisionSelector } from '../app-deployment/names.ts';
 import { revisionOf } from '../app-deployment/revisions/revision-hash.ts';
 import { catalog } from './scenarios/catalog.ts';
 import { definitions } from './scenarios/definitions.ts';
@@ -353,7 +353,7 @@ test.each(beyond)(
 test('the children that an app left with --cascade=orphan are adopted completely or not at all, and block no deletion', async () => {
   const { clock, model, client, writes, create, accepted } = await setUp();
   const revision = '0ldc0de0';
-  const labels = { ...revisionLabels('a', revision), 'app.kubernetes.io/managed-by': 'sluice' };
+  const labels = { ...appLabels('a'), ...revisionSelector('a', revision), 'app.kubernetes.io/managed-by': 'sluice' };
   const left = { namespace, name: revisionName('a', revision) };
   const replicaSet = (await client.create(ReplicaSet, {
     ...stranger(ReplicaSet, left.name, { labels }),

@@ -19,7 +19,7 @@ import {
 import { ApiServerModel, createModelCluster, seededRandom, VirtualClock } from '@sluice/runtime/testing';
 import { expect, test } from 'vitest';
 import { appDeploymentController } from '../app-deployment/controller.ts';
-import { POD_FINALIZER, revisionLabels, revisionName } from '../app-deployment/names.ts';
+import { appLabels, POD_FINALIZER, revisionName, revisionSelector } from '../app-deployment/names.ts';
 import { revisionOf } from '../app-deployment/revisions/revision-hash.ts';
 import { orderBookController } from '../order-book/controller.ts';
 import { sequenceCounterController } from '../sequence-counter/controller.ts';
@@ -162,7 +162,7 @@ const app = (version: string): AppDeployment =>
 
 /** Creates a pod of the AppDeployment that has terminated and whose drain has not been counted yet. */
 async function endPod({ client, model, remove }: ReturnType<typeof apps>, owner: AppDeployment): Promise<void> {
-  const labels = revisionLabels(key.name, revisionOf(owner.spec));
+  const labels = { ...appLabels(key.name), ...revisionSelector(key.name, revisionOf(owner.spec)) };
   await client.create(Pod, {
     apiVersion: 'v1',
     kind: 'Pod',
@@ -234,7 +234,7 @@ test('an app whose pods the cache does not show yet is not released', async () =
 
 /** Returns a ReplicaSet of an earlier revision with as many replicas as the AppDeployment. */
 function earlier(owner: AppDeployment): ReplicaSet {
-  const labels = revisionLabels(key.name, 'earlier');
+  const labels = { ...appLabels(key.name), ...revisionSelector(key.name, 'earlier') };
   return {
     apiVersion: 'apps/v1',
     kind: 'ReplicaSet',

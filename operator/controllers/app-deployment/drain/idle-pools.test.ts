@@ -114,21 +114,14 @@ describe('a pod behind Envoy Gateway', () => {
     expect([cluster.ready(), servicesOf(cluster, pod)]).toEqual([1, 2]);
   });
 
-  test('of an older operator keeps its template and its traffic, and is withdrawn by the next rollout', () => {
+  test('stays in the endpoints while another pod lacks the endpoint label', () => {
     const cluster = behindGateways(2);
-    const [replicaSet] = cluster.replicaSets.values();
-    for (const one of [replicaSet?.spec?.template, ...cluster.live()]) delete one?.metadata?.labels?.[ENDPOINT_LABEL];
-    const template = structuredClone(replicaSet?.spec?.template);
+    for (const { metadata } of cluster.live()) delete metadata.labels?.[ENDPOINT_LABEL];
     cluster.edit({ replicas: 1 });
     runFor(cluster, 3);
     const [first] = cluster.draining() as [Pod];
     report(cluster, first, heldBy(ENVOY));
-    expect([...cluster.replicaSets.values()][0]?.spec?.template).toEqual(template);
-    expect(servicesOf(cluster, first)).toBe(2);
-
-    startDrain(cluster);
-    for (const pod of cluster.draining()) report(cluster, pod, heldBy(ENVOY));
-    expect(cluster.draining().map((pod) => servicesOf(cluster, pod))).toEqual([0, 0]);
+    expect([first, ...cluster.live()].map((pod) => servicesOf(cluster, pod))).toEqual([2, 2]);
   });
 });
 

@@ -20,7 +20,7 @@ const endpointLabel = { [ENDPOINT_LABEL]: 'true' };
 export const withdrawnLabel = { [ENDPOINT_LABEL]: 'false' };
 
 /** Decides which draining pods leave the endpoints, without side effects. */
-export function withdrawalOf({ pods, replicaSets, live, proxies, lostNodes }: Observed, nowMs: number): Withdrawal {
+export function withdrawalOf({ pods, live, proxies, lostNodes }: Observed, nowMs: number): Withdrawal {
   if (!hasReadyPod(pods, nowMs)) return { selector: {}, podsToWithdraw: [] };
 
   const stateOf = (pod: Pod) => podState(pod, nowMs, lostNodes);
@@ -36,10 +36,9 @@ export function withdrawalOf({ pods, replicaSets, live, proxies, lostNodes }: Ob
     return labelOf(pod) === 'false' && (report === undefined || isSafeToRemove(report, proxies));
   });
 
-  // The pods of a revision that an older operator created lack the label, and must not lose their traffic.
+  // The selector must not take the traffic of any other pod.
   const staying = pods.filter((pod) => stateOf(pod) === 'live' || (draining.includes(pod) && !withdrawn.includes(pod)));
-  const templates = replicaSets.filter(({ spec }) => spec?.replicas !== 0).map(({ spec }) => spec?.template);
-  const keepsOthers = [...staying, ...templates].every((one) => labelOf(one) === 'true');
+  const keepsOthers = staying.every((pod) => labelOf(pod) === 'true');
   return { selector: withdrawn.length > 0 && keepsOthers ? endpointLabel : {}, podsToWithdraw };
 }
 
@@ -49,6 +48,6 @@ function isSafeToRemove({ open, clients = [] }: DrainReport, proxies: Proxies): 
   return safe.reduce((sum, { connections }) => sum + connections, 0) === open;
 }
 
-function labelOf(pod: { readonly metadata?: Pick<Pod['metadata'], 'labels'> } | undefined): string | undefined {
-  return pod?.metadata?.labels?.[ENDPOINT_LABEL];
+function labelOf(pod: Pod): string | undefined {
+  return pod.metadata.labels?.[ENDPOINT_LABEL];
 }

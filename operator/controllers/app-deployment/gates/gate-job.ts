@@ -83,8 +83,7 @@ function gateTemplate(
   revision: string,
   limitSeconds: number,
 ): NonNullable<Job['spec']>['template'] {
-  const options = { ...platform, hasEndpointLabel: true };
-  const source = inheritedPod(templateWithoutAgent(app.metadata.name, revision, config.spec, options), gate);
+  const source = inheritedPod(templateWithoutAgent(app.metadata.name, revision, config.spec, platform), gate);
   const container = gateContainer(app, gate, revision, source.app);
   const pod: PodSpec = {
     ...source.pod,

@@ -36,9 +36,8 @@ export function gateStartMs(pod: Pod | undefined): number | undefined {
   return Date.parse((running ?? terminated)?.startedAt ?? '') || undefined;
 }
 
-/** An older operator recorded a gate's timeout only as the deadline of its pod. */
-export function timeoutSecondsOf({ metadata, spec }: Job): number {
-  return Number(metadata.annotations?.[TIMEOUT_ANNOTATION] ?? spec?.template.spec?.activeDeadlineSeconds);
+export function timeoutSecondsOf({ metadata }: Job): number {
+  return Number(metadata.annotations?.[TIMEOUT_ANNOTATION]);
 }
 
 export function gatePodUpdates({ jobs, gatePods }: ObservedGates): UpdateGatePods[] {

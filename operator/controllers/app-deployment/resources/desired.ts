@@ -13,16 +13,16 @@ import { dueJobs } from '../gates/plan-gates.ts';
 import {
   ABORTED_ANNOTATION,
   AWAITS_GATES_ANNOTATION,
-  ENDPOINT_LABEL,
   FLEET_RELEASE_ANNOTATION,
   MIGRATED_ANNOTATION,
+  podSelector,
+  revisionSelector,
 } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { hasPodsWithPorts, isOrphan, isServed, type Revision } from '../revisions/revisions.ts';
 import { abortRecord } from '../rollout/rollback.ts';
 import { podTemplate } from '../template/pod-template.ts';
 import { narrowed } from '../traffic/cutover.ts';
-import { selectorOfRevision } from '../traffic/selectors.ts';
 import { adoptedPorts, servicePorts } from '../traffic/service-ports.ts';
 import type { Traffic } from '../traffic/traffic.ts';
 import { mainPort, routeRules, type Sessions } from '../traffic/traffic-split.ts';
@@ -47,14 +47,12 @@ export function wantedChildren(
   nowMs: number,
 ): PlannedApply[] {
   const { app } = observed;
-  const { hash, current, all, inForce, selection } = model;
+  const { hash, current, all, inForce } = model;
   const rest = all.filter(({ revision }) => revision !== inForce.hash);
   const isWritten = sharedTextOf(current.replicaSet) === sharedText(app.spec);
   const write = (size: number): PlannedApply[] =>
     inForce.hash === undefined ? [] : [sizedCurrent(observed, model, size)];
   const planned = sizes.get(hash) ?? 0;
-  const needsWrite = (one: Revision): boolean =>
-    isOrphan(one) || selection.replicaSetsToLabel.some((set) => set === one.replicaSet);
   return [
     ...(inForce.hash === undefined ? [] : wantedSnapshots(observed)),
     // Apply a new spec to its ReplicaSet first, so that nothing else has changed if the API server rejects it.
@@ -69,7 +67,7 @@ export function wantedChildren(
     // server rejects the spec's Services.
     ...resized(app, rest, sizes, (from, to) => to < from),
     ...(isWritten ? write(planned) : []),
-    ...resized(app, rest.filter(needsWrite), sizes, (from, to) => to === from),
+    ...resized(app, rest.filter(isOrphan), sizes, (from, to) => to === from),
     ...resized(app, rest, sizes, (from, to) => to > from),
   ];
 }
@@ -80,7 +78,7 @@ function sizedCurrent(
   size: number,
 ): PlannedApply {
   const { app, config, digests, drainImage, platform } = observed;
-  const selector = selectorOfRevision(observed, { revision: hash, replicaSet });
+  // A revision keeps its drain agent, so that all of its pods are alike after an upgrade of the operator.
   const image = drainImageOf(replicaSet?.spec?.template) ?? drainImage;
   // While other revisions have pods, a new pod must run for `minReadySeconds` before it receives traffic. Pods that are
   // replaced after the rollout have no such delay.
@@ -88,12 +86,8 @@ function sizedCurrent(
   const isHidden = stepState.step?.isHidden === true;
   const template = podTemplate(app.metadata.name, hash, config.spec, image, {
     ...platform,
-    selector,
     readinessDelaySeconds,
     isHidden,
-    // An existing revision keeps its pod template.
-    hasEndpointLabel:
-      replicaSet === undefined || replicaSet.spec?.template?.metadata?.labels?.[ENDPOINT_LABEL] === 'true',
   });
   const snapshots = Object.fromEntries(config.sources.map(({ source, snapshot }) => [source.metadata.name, snapshot]));
   const { rollbackTarget, statusFields } = stepState;
@@ -106,13 +100,12 @@ function sizedCurrent(
     ...(statusFields.aborted &&
       rollbackTarget && { [ABORTED_ANNOTATION]: abortRecord(statusFields.aborted, rollbackTarget.revision) }),
   };
-  return currentReplicaSet(app, { revision: hash, digests, selector, marks, snapshots }, template, size, replicaSet);
+  return currentReplicaSet(app, { revision: hash, digests, marks, snapshots }, template, size, replicaSet);
 }
 
 /**
  * Builds the objects that all revisions share, from the last accepted spec and for all revisions that have pods.
- * Returns nothing if no spec has been accepted. A PodDisruptionBudget and an autoscaler that an older operator created
- * are left unchanged. If `exclusive` is set, the Service selects only that revision.
+ * Returns nothing if no spec has been accepted. If `exclusive` is set, the Service selects only that revision.
  */
 function sharedObjects(
   { app, services, serviceToAdopt }: Observed,
@@ -120,9 +113,9 @@ function sharedObjects(
   exclusive: string | undefined,
   nowMs: number,
 ): PlannedApply[] {
-  const { inForce, all, limits, awaitsAdoption, selection, stepState, withdrawal } = model;
+  const { inForce, all, limits, awaitsAdoption, stepState, withdrawal } = model;
   const { shared, ports: wantedPorts, revision } = inForce;
-  const selector = narrowed(selection.selector, exclusive);
+  const selector = narrowed(podSelector(app.metadata.name), exclusive);
   const list: PlannedApply[] = [];
   if (wantedPorts.length > 0 || (shared !== undefined && hasPodsWithPorts(all))) {
     const others = all.filter((one) => one.revision !== revision && (one.running > 0 || one.requested > 0));
@@ -190,7 +183,7 @@ function revisionServices(observed: Observed, { inForce, all, last, stepState, w
     const planned = revisionService(
       app,
       one.revision,
-      { ...selectorOfRevision(observed, one), ...withdrawal.selector },
+      { ...revisionSelector(app.metadata.name, one.revision), ...withdrawal.selector },
       ports,
       one.revision === previewed && one.revision !== app.status?.stableRevision,
     );
@@ -206,7 +199,7 @@ function previewServices(observed: Observed, { isHeld, current, stepState }: Mod
   const { rollbackTarget, step } = stepState;
   const ports = rollbackTarget?.ports ?? appPorts(app.spec.ports);
   if (ports.length === 0) return [];
-  const selector = selectorOfRevision(observed, rollbackTarget ?? current);
+  const selector = revisionSelector(app.metadata.name, (rollbackTarget ?? current).revision);
   const planned = previewService(app, name, selector, ports, step?.isHidden === true);
   return [{ ...planned, observed: services.find(({ metadata }) => metadata.name === name) }];
 }

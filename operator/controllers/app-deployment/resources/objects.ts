@@ -19,8 +19,8 @@ import {
   FLEET_RELEASE_ANNOTATION,
   MIGRATED_ANNOTATION,
   PREVIEW_LABEL,
-  podSelector,
   revisionName,
+  revisionSelector,
 } from '../names.ts';
 import { digestsText, type SpecDigests } from '../revisions/revision-hash.ts';
 import { resolveCount } from '../rollout/replica-counts.ts';
@@ -43,7 +43,6 @@ export function metadata(app: AppDeployment, name: string, labels: Readonly<Reco
 interface RevisionRecord {
   readonly revision: string;
   readonly digests: SpecDigests;
-  readonly selector: Selector;
   /** The annotations that record the state of its gates, its abort and its fleet release. */
   readonly marks: Readonly<Record<string, string>>;
   /** The names of the snapshots, by the names of their ConfigMaps. */
@@ -53,7 +52,7 @@ interface RevisionRecord {
 /** Builds the ReplicaSet of the revision that the spec describes. `observed` is the existing ReplicaSet, if any. */
 export function currentReplicaSet(
   app: AppDeployment,
-  { revision, digests, selector, marks, snapshots }: RevisionRecord,
+  { revision, digests, marks, snapshots }: RevisionRecord,
   template: PodTemplate,
   replicas: number,
   observed: ReplicaSet | undefined,
@@ -77,7 +76,7 @@ export function currentReplicaSet(
     spec: {
       replicas,
       ...(minReadySeconds === 0 ? {} : { minReadySeconds }),
-      selector: { matchLabels: selector },
+      selector: { matchLabels: revisionSelector(name, revision) },
       template,
     },
   };
@@ -104,10 +103,7 @@ const revisionAnnotations = [
   SNAPSHOTS_ANNOTATION,
 ];
 
-/**
- * Scales an old revision's ReplicaSet. Its other managed fields are copied, because they are not rendered again. A pod
- * template that an older operator wrote gains `podSelector`.
- */
+/** Scales an old revision's ReplicaSet. Its other managed fields are copied, because they are not rendered again. */
 export function resizedReplicaSet(app: AppDeployment, replicaSet: ReplicaSet, replicas: number): PlannedApply {
   const { name, namespace = '', labels, annotations } = replicaSet.metadata;
   const kept = revisionAnnotations.flatMap((key) => {
@@ -115,7 +111,6 @@ export function resizedReplicaSet(app: AppDeployment, replicaSet: ReplicaSet, re
     return value === undefined ? [] : [[key, value]];
   });
   const { selector, template, minReadySeconds } = replicaSet.spec ?? { selector: {} };
-  const podLabels = { ...template?.metadata?.labels, ...podSelector(app.metadata.name) };
   const object: KubeObject & Pick<ReplicaSet, 'spec'> = {
     apiVersion: 'apps/v1',
     kind: 'ReplicaSet',
@@ -130,9 +125,7 @@ export function resizedReplicaSet(app: AppDeployment, replicaSet: ReplicaSet, re
       replicas,
       ...(minReadySeconds === undefined || minReadySeconds === 0 ? {} : { minReadySeconds }),
       selector,
-      ...(template === undefined
-        ? {}
-        : { template: { ...template, metadata: { ...template.metadata, labels: podLabels } } }),
+      ...(template !== undefined && { template }),
     },
   };
   return { resource: ReplicaSet, object, observed: replicaSet };

@@ -1,6 +1,6 @@
 import type { AppDeployment } from '@sluice/api';
-import { canonicalJson, type Pod, type ReplicaSet, type Service } from '@sluice/runtime';
-import { APP_CONTAINER } from '../names.ts';
+import { parseJson } from '@sluice/contract';
+import { canonicalJson, type ReplicaSet } from '@sluice/runtime';
 import type { AppPort } from '../traffic/service-ports.ts';
 
 type Spec = AppDeployment['spec'];
@@ -29,19 +29,10 @@ export function sharedTextOf(replicaSet: ReplicaSet | undefined): string | undef
   return replicaSet?.metadata.annotations?.[SHARED_ANNOTATION];
 }
 
-/**
- * Parses a ReplicaSet's `SHARED_ANNOTATION`. Returns undefined if it is invalid, or missing because an older operator
- * did not set it.
- */
+/** Parses a ReplicaSet's `SHARED_ANNOTATION`. Returns undefined if it is missing or invalid. */
 export function sharedBy(replicaSet: ReplicaSet | undefined): Shared | undefined {
-  const text = sharedTextOf(replicaSet);
-  if (text === undefined) return undefined;
-  try {
-    const value: unknown = JSON.parse(text);
-    return isShared(value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
+  const value = parseJson(sharedTextOf(replicaSet));
+  return isShared(value) ? value : undefined;
 }
 
 function isShared(value: unknown): value is Shared {
@@ -69,20 +60,4 @@ function isScale({ minReplicas, maxReplicas, targetCPUUtilizationPercentage }: R
 
 export function appPorts(ports: Spec['ports']): AppPort[] {
   return ports.map(({ servicePort, ...port }) => ({ ...port, servicePort: servicePort ?? port.containerPort }));
-}
-
-/**
- * Infers the ports of pods whose ReplicaSet lacks `SHARED_ANNOTATION`, by matching container port names with Service
- * port names. `services` is ordered with the most reliable source first.
- */
-export function portsOfPods(
-  spec: Partial<NonNullable<Pod['spec']>> | undefined,
-  services: readonly Service[],
-): AppPort[] {
-  const container = spec?.containers?.find(({ name }) => name === APP_CONTAINER);
-  return (container?.ports ?? []).flatMap(({ name, containerPort }) => {
-    const source = services.find((service) => service.spec?.ports?.some((port) => port.name === name));
-    const known = source?.spec?.ports?.find((port) => port.name === name);
-    return name === undefined || known === undefined ? [] : [{ name, containerPort, servicePort: known.port }];
-  });
 }

@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { DIGESTS_ANNOTATION } from '../names.ts';
 import { sampleApp } from '../testing/samples.ts';
-import { digestsOf, digestsText, revisionFor, revisionOf, textDigest } from './revision-hash.ts';
+import { digestsOf, digestsText, revisionFor, revisionOf } from './revision-hash.ts';
 
 type Spec = AppDeployment['spec'];
 
@@ -294,18 +294,13 @@ describe('matching a spec to existing ReplicaSets', () => {
     return { apiVersion: 'apps/v1', kind: 'ReplicaSet', metadata } as ReplicaSet;
   }
 
-  test('finds a revision that an older operator hashed as written, so an upgrade restarts no pod', () => {
-    expect(textDigest(spec)).not.toBe(revisionOf(spec));
-    expect(revisionFor(digestsOf(spec), [replicaSet(textDigest(spec))])).toBe(textDigest(spec));
-  });
-
-  test('finds that revision for an equivalent spec', () => {
-    const adopted = replicaSet(textDigest(spec), { [DIGESTS_ANNOTATION]: digestsText(digestsOf(spec)) });
-    expect(revisionFor(digestsOf(sameMeaning), [adopted])).toBe(textDigest(spec));
+  test('finds a revision for an equivalent spec', () => {
+    const adopted = replicaSet('0ld0ld00', { [DIGESTS_ANNOTATION]: digestsText(digestsOf(spec)) });
+    expect(revisionFor(digestsOf(sameMeaning), [adopted])).toBe('0ld0ld00');
   });
 
   test('finds a revision after the normalization has changed', () => {
-    const later = replicaSet('0ld0ld00', { [DIGESTS_ANNOTATION]: `0ld0ld00.${textDigest(spec)}` });
+    const later = replicaSet('0ld0ld00', { [DIGESTS_ANNOTATION]: `0ld0ld00.${digestsOf(spec).text}` });
     expect(revisionFor(digestsOf(spec), [later])).toBe('0ld0ld00');
   });
 

@@ -48,17 +48,15 @@ export function digestsText({ normalized, text }: SpecDigests): string {
   return `${normalized}.${text}`;
 }
 
-/** Returns a ReplicaSet's digests. Operators up to 1.0.0 set no annotation and used the text digest as the revision. */
 function recordedDigests(replicaSet: ReplicaSet): readonly string[] {
-  return replicaSet.metadata.annotations?.[DIGESTS_ANNOTATION]?.split('.') ?? [revisionOfSet(replicaSet)];
+  return replicaSet.metadata.annotations?.[DIGESTS_ANNOTATION]?.split('.') ?? [];
 }
 
 export function revisionOfSet({ metadata: { labels, name } }: ReplicaSet): string {
   return labels?.[REVISION_LABEL] ?? name;
 }
 
-/** Returns the digest that operators up to 1.0.0 used as the revision hash. Exported for tests. */
-export function textDigest({ version, image, ports, template }: Spec): string {
+function textDigest({ version, image, ports, template }: Spec): string {
   const content = {
     version,
     image,
@@ -73,8 +71,7 @@ function digest(content: unknown): string {
 }
 
 /**
- * Returns the revision whose rollout completed last. Older operators did not write `status.stableRevision`, so it is
- * inferred from a completed rollout. A rollout that only waits for old pods to drain counts as complete once the spec
+ * Returns the revision whose rollout completed last. A rollout that only waits for old pods to drain counts as complete once the spec
  * describes a third revision (`specRevision`), because its pods are the ones that serve during the next rollout.
  */
 export function stableHash(status: AppDeployment['status'], specRevision: string): string | undefined {
@@ -82,5 +79,5 @@ export function stableHash(status: AppDeployment['status'], specRevision: string
   if (lastRollout === undefined || lastRollout.aborted !== undefined || lastRollout.withoutPods) return stableRevision;
   const isDraining = conditions.some(({ type, reason }) => type === 'Progressing' && reason === 'Draining');
   if (isDraining && specRevision !== currentRevision && specRevision !== stableRevision) return currentRevision;
-  return stableRevision ?? (lastRollout.completionTime === undefined ? undefined : currentRevision);
+  return stableRevision;
 }

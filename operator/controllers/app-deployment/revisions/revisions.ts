@@ -1,10 +1,10 @@
 import { controllerOf, type Pod, type ReplicaSet } from '@sluice/runtime';
 import { isReady } from '../../children/pod-ready.ts';
-import { APP_CONTAINER, revisionName } from '../names.ts';
+import { APP_CONTAINER } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { isAvailable, isHidden, isPrepared, podState, revisionOfPod } from '../pods.ts';
 import { VERSION_ANNOTATION } from '../resources/objects.ts';
-import { appPorts, portsOfPods, type Shared, sharedBy } from '../resources/shared-settings.ts';
+import { appPorts, type Shared, sharedBy } from '../resources/shared-settings.ts';
 import { podProblemOf } from '../rollout/pod-problems.ts';
 import type { RevisionSize } from '../rollout/replica-counts.ts';
 import type { AppPort } from '../traffic/service-ports.ts';
@@ -64,24 +64,21 @@ function hasCodeOf(spec: Observed['app']['spec'], { version, image, replicaSet }
 }
 
 function revisionFrom(
-  { app, pods, services, lostNodes }: Observed,
+  { app, pods, lostNodes }: Observed,
   revision: string,
   replicaSet: ReplicaSet | undefined,
   nowMs: number,
 ): RevisionState {
-  const { name } = app.metadata;
   const own = pods.filter((pod) => revisionOfPod(pod) === revision);
   const live = own.filter((pod) => podState(pod, nowMs, lostNodes) === 'live');
   const created = replicaSet?.metadata.creationTimestamp;
   const spec = replicaSet?.spec?.template?.spec ?? own[0]?.spec;
   const shared = sharedBy(replicaSet);
-  const serviceNames = [revisionName(name, revision), name];
-  const known = serviceNames.flatMap((one) => services.find(({ metadata }) => metadata.name === one) ?? []);
   return {
     revision,
     replicaSet,
     shared,
-    ports: shared === undefined ? portsOfPods(spec, known) : appPorts(shared.ports),
+    ports: appPorts(shared?.ports ?? []),
     version: replicaSet?.metadata.annotations?.[VERSION_ANNOTATION] ?? versionLabel(own[0]) ?? app.spec.version,
     image: spec?.containers.find((container) => container.name === APP_CONTAINER)?.image ?? app.spec.image,
     requested: replicaSet?.spec?.replicas ?? 0,

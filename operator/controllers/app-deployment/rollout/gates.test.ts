@@ -44,16 +44,6 @@ describe('a rollout that waits at a manual step', () => {
     expect(serving(cluster)).toEqual({ v1: 2, v2: 2 });
   });
 
-  test.each([
-    ['unchanged steps', [manual(25), manual(50)]],
-    ['a removed step', [manual(50)]],
-  ])('keeps its position in the status of an older operator, with %s', (_name, steps) => {
-    const cluster = waiting([manual(25), manual(50)], 1);
-    delete cluster.app.status?.lastRollout?.stepHashes;
-    cluster.edit({ strategy: canary(...steps) });
-    settle(cluster, () => expect(serving(cluster)).toEqual({ v1: 2, v2: 2 }));
-  });
-
   test('continues when that step is removed', () => {
     const cluster = waiting([step(25), manual(50)]);
     cluster.edit({ strategy: canary(step(25)) });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { condition, running, settle } from '../testing/settled.ts';
 import type { SimulatedCluster } from '../testing/simulated-cluster.ts';
-import { blueGreen, canary, manual, release, request, rollOut, serving, step, wait } from '../testing/strategies.ts';
+import { blueGreen, canary, manual, request, rollOut, serving, step, wait } from '../testing/strategies.ts';
 
 const reason = (cluster: SimulatedCluster) => condition(cluster, 'Progressing')?.reason;
 
@@ -57,13 +57,4 @@ test('time spent paused does not count toward the progress deadline', () => {
   settle(cluster);
   unblock();
   expect(serving(cluster)).toEqual({ v2: 3 });
-});
-
-test('a stall that an older operator reported without deadlineStartTime is still reported', () => {
-  const cluster = running();
-  release(cluster, 'bad');
-  settle(cluster);
-  wait(cluster, 600);
-  delete cluster.app.status?.lastRollout?.deadlineStartTime;
-  settle(cluster, () => expect(reason(cluster)).toBe('ProgressDeadlineExceeded'));
 });

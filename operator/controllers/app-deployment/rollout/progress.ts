@@ -175,13 +175,7 @@ export function nextDeadlineStart(input: ProgressInput, rollout: Rollout | undef
   if (!isAccepted || spec.paused || aborted !== undefined) return undefined;
   if ((stepState.step?.isHidden === true ? current.prepared : current.available) >= planned) return undefined;
   const isSameStep = rollout === status?.lastRollout && rollout?.stepsDone === stepsDone;
-  return (isSameStep ? storedDeadlineStart(observed) : undefined) ?? rfc3339(nowMs);
-}
-
-/** Older operators did not write `deadlineStartTime`. A rollout that they reported as stalled stays stalled. */
-function storedDeadlineStart({ app: { status } }: Observed): string | undefined {
-  const isStalled = status?.conditions?.some(({ reason }) => reason === 'ProgressDeadlineExceeded') === true;
-  return status?.lastRollout?.deadlineStartTime ?? (isStalled ? status?.lastRollout?.startTime : undefined);
+  return (isSameStep ? rollout?.deadlineStartTime : undefined) ?? rfc3339(nowMs);
 }
 
 /** Returns when the rollout counts as stalled unless it makes progress, in milliseconds since the epoch. */
@@ -200,7 +194,7 @@ function lastProgressMs(observed: Observed, current: Revision, nowMs: number): n
     if (isPodHidden(pod)) return containersReadyMs(pod);
     return isAvailable(pod, app.spec, nowMs) ? availableAtMs(pod, app.spec) : undefined;
   });
-  const startMs = Date.parse(storedDeadlineStart(observed) ?? '') || nowMs;
+  const startMs = Date.parse(app.status?.lastRollout?.deadlineStartTime ?? '') || nowMs;
   return Math.max(startMs, ...times.filter((time) => time !== undefined));
 }
 

@@ -20,13 +20,8 @@ export function stepPosition(
   rollout: NonNullable<AppDeploymentStatus['lastRollout']>,
   steps: readonly Step[],
 ): StepPosition {
-  const { steps: count = 0, stepsDone = 0, stepHashes, stepTime } = rollout;
+  const { steps: count = 0, stepsDone = 0, stepHashes = [], stepTime } = rollout;
   if (count > 0 && stepsDone >= count) return { done: steps.length, since: stepTime };
-  if (stepHashes === undefined) {
-    // An older operator stored step counts but no step hashes. Assume that any step removed since then was completed.
-    const removed = Math.max(0, count - steps.length);
-    return { done: Math.max(0, stepsDone - removed), since: removed === 0 ? stepTime : undefined };
-  }
   const hashes = steps.map(({ hash }) => hash);
   const [completed, pending] = [stepHashes.slice(0, stepsDone), stepHashes.slice(stepsDone)];
   const index = hashes.findIndex((hash, at) => {

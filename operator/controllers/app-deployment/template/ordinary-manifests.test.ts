@@ -29,6 +29,7 @@ describe('recommended labels', () => {
     expect(rendered({ metadata: { labels } }).metadata.labels).toEqual({
       ...labels,
       'sluice.dev/app-deployment': 'shop',
+      'sluice.dev/endpoint': 'true',
       'sluice.dev/revision': '1234abcd',
     });
   });

@@ -1,10 +1,8 @@
 import { type AppDeployment, kindNames, slugOf } from '@sluice/api';
-import { REVISION_LABEL } from '@sluice/contract';
 import { managedByLabel, OUR_PREFIX } from '../../children/labels.ts';
-import { appLabels, podSelector } from '../names.ts';
+import { appLabels, revisionSelector } from '../names.ts';
 
 type Spec = Pick<AppDeployment['spec'], 'template' | 'version'>;
-type Labels = Readonly<Record<string, string>>;
 
 const NAME_LABEL = 'app.kubernetes.io/name';
 const INSTANCE_LABEL = 'app.kubernetes.io/instance';
@@ -13,15 +11,15 @@ const TEMPLATE_HASH_LABEL = 'pod-template-hash';
 const reservedNames = [...kindNames.map(slugOf), 'order-book-backup'];
 
 /** Returns the labels of a revision's pods. The template's labels replace the operator's `app.kubernetes.io` labels. */
-export function podLabelsOf(name: string, { template, version }: Spec, selector: Labels): Record<string, string> {
+export function podLabelsOf(name: string, revision: string, { template, version }: Spec): Record<string, string> {
   const own = template?.metadata?.labels ?? {};
   // With the default name and another instance, the pods would look like those of another AppDeployment.
   const identity = (own[INSTANCE_LABEL] ?? name) === name ? appLabels(name) : {};
   const defaults = { ...managedByLabel, 'app.kubernetes.io/version': version, ...identity };
   // `matchLabelKeys` and the downward API refer to this label, which a Deployment sets to tell its revisions apart.
   const usesHash = JSON.stringify(template?.spec ?? {}).includes(TEMPLATE_HASH_LABEL);
-  const hash = usesHash && { [TEMPLATE_HASH_LABEL]: selector[REVISION_LABEL] ?? '' };
-  return { ...defaults, ...own, ...hash, ...podSelector(name), ...selector };
+  const hash = usesHash && { [TEMPLATE_HASH_LABEL]: revision };
+  return { ...defaults, ...own, ...hash, ...revisionSelector(name, revision) };
 }
 
 /** Rejects labels and annotations that are reserved for the operator, or that identify the pods of another resource. */

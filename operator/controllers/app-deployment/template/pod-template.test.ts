@@ -16,6 +16,7 @@ test('a bare image becomes a drained, restricted pod', () => {
         'app.kubernetes.io/name': 'app-deployment',
         'app.kubernetes.io/instance': 'shop',
         'sluice.dev/app-deployment': 'shop',
+        'sluice.dev/endpoint': 'true',
         'sluice.dev/revision': '1234abcd',
       },
       annotations: {

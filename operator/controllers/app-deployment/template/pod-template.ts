@@ -11,7 +11,7 @@ import {
   withProbeGrace,
 } from '@sluice/drain';
 import type { PodSecurityIds } from '../../children/pod-security.ts';
-import { APP_CONTAINER, ENDPOINT_LABEL, POD_FINALIZER, revisionSelector, SERVING_CONDITION } from '../names.ts';
+import { APP_CONTAINER, ENDPOINT_LABEL, POD_FINALIZER, SERVING_CONDITION } from '../names.ts';
 import { type PodDefaults, podDefaultsOf, rootRejection } from './pod-defaults.ts';
 import { metadataRejection, podLabelsOf } from './pod-labels.ts';
 import { wrongTypeMessage } from './validate-shape.ts';
@@ -39,12 +39,7 @@ export interface PlatformSettings {
   readonly podSecurityIds?: PodSecurityIds;
 }
 
-export interface TemplateOptions extends TrafficGates, PlatformSettings {
-  /** The selector of the revision's ReplicaSet. Default: that of a new revision. */
-  readonly selector?: Readonly<Record<string, string>>;
-  /** Whether the pods have the label by which draining pods are withdrawn from the endpoints. Default: false. */
-  readonly hasEndpointLabel?: boolean;
-}
+export type TemplateOptions = TrafficGates & PlatformSettings;
 
 /** Returns a message that explains why the template is not supported, or undefined if it is. */
 export function templateRejection(
@@ -135,7 +130,7 @@ export function templateWithoutAgent(
   spec: Spec,
   options: TemplateOptions,
 ): PodTemplate {
-  const { readinessDelaySeconds = 0, isHidden = false, selector = revisionSelector(name, revision) } = options;
+  const { readinessDelaySeconds = 0, isHidden = false } = options;
   const { metadata, spec: user = {} } = spec.template ?? {};
   const defaults = podDefaultsOf(spec.template, options.podSecurityIds);
   const withDefaults = <C extends Container>(container: C): C => ({
@@ -146,7 +141,7 @@ export function templateWithoutAgent(
   const probed = withReadinessDelay(withReadinessProbe(app, spec, defaults), readinessDelaySeconds);
   return {
     metadata: {
-      labels: { ...podLabelsOf(name, spec, selector), ...(options.hasEndpointLabel && { [ENDPOINT_LABEL]: 'true' }) },
+      labels: { ...podLabelsOf(name, revision, spec), [ENDPOINT_LABEL]: 'true' },
       annotations: { ...metadata?.annotations },
       finalizers: [POD_FINALIZER],
     },

@@ -66,6 +66,7 @@ export class SimulatedCluster {
   gatewayIsDown = false;
   ingress: Ingress | undefined;
   hasGateways = true;
+  drainImage = 'sluice/drain:1';
   /** The other AppDeployments in the cluster. */
   neighbors: AppDeployment[] = [];
   /** A foreign Service with the app's name that is annotated for adoption. */
@@ -167,7 +168,7 @@ export class SimulatedCluster {
       live: this.drainReports,
       proxies: proxiesOf(this.gatewayPods),
       lostNodes: this.lostNodes,
-      drainImage: 'sluice/drain:1',
+      drainImage: this.drainImage,
       measured: this.measured,
     });
   }
