@@ -1,5 +1,5 @@
 ## Benchmarks
-.PHONY: headlines baseline bench bench-runtime bench-micro bench-engine bench-journal bench-accounts bench-log bench-members bench-rest bench-binary bench-readers bench-publish bench-restore bench-history bench-counter ab bench-rollouts bench-apps tenants soak oracle
+.PHONY: headlines baseline bench bench-runtime bench-engine bench-accounts bench-members bench-rest bench-binary bench-readers bench-restore bench-history bench-counter ab bench-rollouts bench-apps tenants soak oracle
 # bench/README.md explains these variables.
 export RESOURCES ROUNDS ONLY IDLE
 bench-%: export WRITE ?= 1
@@ -60,11 +60,3 @@ soak: $(READY) ## Check the operator for memory leaks under churn and API server
 
 oracle: $(READY) ## Replay a workload of the public matching engine benchmark: make -s oracle FILE=x.cols.zst
 	@$(NODE) test-harness/order-book-verification/oracle/main.ts "$(FILE)"
-
-bench-micro: REPLACEMENT = bench-runtime
-bench-journal: REPLACEMENT = bench-accounts
-bench-log: REPLACEMENT = bench-members
-bench-publish: REPLACEMENT = bench-history ONLY=book
-bench-micro bench-journal bench-log bench-publish:
-	@echo "make $@ is deprecated. Running make $(REPLACEMENT) instead." >&2
-	@$(MAKE) --no-print-directory $(REPLACEMENT)

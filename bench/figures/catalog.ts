@@ -93,7 +93,6 @@ export const catalog = {
       headline: 'Commands per second with balances and fees, in memory',
     },
     toPlain: { title: 'Commands/s with balances and fees, in memory', peer: 'no balances', atLeast: 0.7 },
-    toRelease: { title: 'Commands/s with balances and fees, in memory', peer: '1.0.0-alpha.4', atLeast: 0.85 },
   },
   'bench-history': {
     latency: { title: 'p99 until a fill is readable at 1,000 orders/s, ms' },

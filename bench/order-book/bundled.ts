@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { imageContents, writeContents } from '../../hack/build/images/contents.ts';
 import { imageSources } from '../../hack/build/images/sources.ts';
@@ -22,23 +22,17 @@ export async function bundled(
   args: readonly string[],
   flags: readonly string[] = [],
 ): Promise<BundledProgram> {
-  const written = bundles.get(entry) ?? write(root, entry, basename(entry, '.ts'));
+  const written = bundles.get(entry) ?? write(entry);
   bundles.set(entry, written);
   return { command: [process.execPath, ...flags, await written, ...args], env: { ...process.env, ...environment() } };
 }
 
-/** Like `bundled`, for the program `entry` of another source tree. */
-export async function bundledFrom(tree: string, entry: string, args: readonly string[]): Promise<BundledProgram> {
-  const path = await write(tree, join(tree, entry), 'other-tree');
-  return { command: [process.execPath, path, ...args], env: { ...process.env, ...environment() } };
-}
-
-async function write(tree: string, entry: string, name: string): Promise<string> {
+async function write(entry: string): Promise<string> {
+  const name = basename(entry, '.ts');
   const folder = join(root, '.cache/bench-order-book/bundles', name);
-  const inTree = (paths: readonly string[] = []): string[] => paths.filter((path) => existsSync(join(tree, path)));
-  const source = { ...image, beside: [], entry, threads: inTree(image.threads), onDemand: inTree(image.onDemand) };
-  await writeContents(folder, await imageContents(tree, name, source, folder));
-  return join(folder, `${basename(entry, '.ts')}.js`);
+  const source = { ...image, beside: [], entry };
+  await writeContents(folder, await imageContents(root, name, source, folder));
+  return join(folder, `${name}.js`);
 }
 
 /**

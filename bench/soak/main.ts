@@ -14,8 +14,7 @@ import type { Scenario, ScenarioContext } from '../../test-harness/leak-check/sc
 const RESTART_MS = 600_000;
 
 const { values } = parseArgs({
-  // `--seed` is deprecated and ignored, because the scenario makes no random choices.
-  options: { minutes: { type: 'string', default: '60' }, seed: { type: 'string' } },
+  options: { minutes: { type: 'string', default: '60' } },
 });
 const minutes = Number(values.minutes);
 if (!(minutes > 0)) {

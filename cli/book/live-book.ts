@@ -51,10 +51,7 @@ export async function readLiveBook(session: Session, reference: string): Promise
 export function liveBookOf(book: OrderBook, pods: readonly Pod[], leases: readonly Lease[]): LiveBook {
   const { name: bookName } = book.metadata;
   const leaderLease = leases.find(({ metadata }) => metadata.name === leaderLeaseKey(book).name);
-  const quorum = leaderReport.read(leaderLease);
-  const voterIds = quorum.voterIds?.ids;
-  // Earlier releases report the voters only by pod name.
-  const voterPods = quorum.voters ?? [];
+  const voterIds = leaderReport.read(leaderLease).voterIds?.ids ?? [];
   const names = new Set([
     ...Array.from({ length: book.spec.replicas }, (_, ordinal) => memberName(bookName, ordinal)),
     ...pods.map(({ metadata }) => metadata.name).filter((name) => ordinalOf(bookName, name) !== undefined),
@@ -69,13 +66,13 @@ export function liveBookOf(book: OrderBook, pods: readonly Pod[], leases: readon
       id,
       isReady: pod !== undefined && isServing(pod),
       isCaughtUp: follows,
-      votes: voterIds?.includes(id ?? '') ?? voterPods.includes(name),
+      votes: voterIds.includes(id ?? ''),
       sequence: Number(sequence),
       renewTime: lease?.spec?.renewTime,
     };
   });
   const leader = members.find(({ name }) => name === leaderLease?.spec?.holderIdentity);
-  return { book, leaderLease, leader, members, voters: (voterIds ?? voterPods).length };
+  return { book, leaderLease, leader, members, voters: voterIds.length };
 }
 
 /** Returns why a member cannot be relied on, or undefined if it is healthy. */

@@ -2,7 +2,7 @@ import { type BookOperation, type OrderBook, type PreflightCheck, preflight } fr
 import { currentCondition } from '../plugin/readiness.ts';
 import type { Session } from '../plugin/session.ts';
 
-/** Throws if the phase of the order book rules the operation out. An operator of an earlier release reports no phase. */
+/** Throws if the phase of the order book rules the operation out. */
 export function checkPhase(book: OrderBook, operation: BookOperation): void {
   const refusal = refusalOf(book, operation);
   if (refusal !== undefined) throw new Error(`cannot ${operation} OrderBook ${book.metadata.name}: ${refusal}`);

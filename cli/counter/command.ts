@@ -35,7 +35,6 @@ export function addCounterCommands({ program, action }: Plugin): void {
     .option('--secret <name>', `Secret with the URL of the store in the key ${STORE_KEY}`)
     .option('--table <name>', 'PostgreSQL table (default: the current one, or sluice_ledger)')
     .option('--check-only', 'restart the replicas to test the store, but do not migrate')
-    .addOption(new Option('--rehearse', 'deprecated: use --check-only').implies({ checkOnly: true }).hideHelp())
     .addOption(timeoutOption(300))
     .action(action(move));
 }

@@ -83,7 +83,9 @@ test('numbers keep rising while the ledger moves to Redis, is lost there, is adv
 
   expect(await sluice('counter move ids --to redis --secret typo')).toEqual(failed('cannot use the external store'));
   expect(await sluice('counter move ids --to lease')).toEqual(succeeded('stored in Lease'));
-  expect(await sluice('counter move ids --to redis --secret redis --rehearse')).toEqual(succeeded('can use the store'));
+  expect(await sluice('counter move ids --to redis --secret redis --check-only')).toEqual(
+    succeeded('can use the store'),
+  );
   expect(await sluice('counter move ids --to redis --secret redis')).toEqual(succeeded('stored in Redis/redis'));
   expect(await next()).toBeGreaterThan(first);
 

@@ -1,4 +1,3 @@
-import { Option } from 'commander';
 import { EXIT_FAILURE } from '../plugin/errors.ts';
 import { allNamespacesOption, outputOption, type ViewFlags, watchOption } from '../plugin/flags.ts';
 import type { Plugin } from '../plugin/plugin.ts';
@@ -16,7 +15,6 @@ export function addFleetCommand({ program, action }: Plugin): void {
     .description('List Sluice resources with their versions and problems.')
     .addOption(allNamespacesOption())
     .option('--unhealthy', 'list only resources with problems')
-    .addOption(new Option('--trouble', 'deprecated: use --unhealthy').implies({ unhealthy: true }).hideHelp())
     .addOption(watchOption())
     .addOption(outputOption())
     .addHelpText('after', '\nExits with 1 if any resource has a problem, and with 0 otherwise.')

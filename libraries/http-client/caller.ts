@@ -10,8 +10,6 @@ export interface CallerOptions {
   readonly token?: string | (() => string | Promise<string>);
   /** How long a call keeps retrying, in ms. Default 30,000, which is longer than any failover takes. */
   readonly retryTimeoutMs?: number;
-  /** @deprecated Use `retryTimeoutMs`. */
-  readonly patienceMs?: number;
   /** Timeout of a single request in ms. Default 5,000. */
   readonly timeoutMs?: number;
   /** Function that sends a request, such as a `fetch` configured with a proxy or custom CA certificates. */
@@ -90,7 +88,7 @@ export class Caller {
    * whose response was lost. It is called when a later attempt is rejected.
    */
   async call<T>(request: Call, done?: () => Promise<T | undefined>): Promise<T> {
-    const until = performance.now() + (this.options.retryTimeoutMs ?? this.options.patienceMs ?? 30_000);
+    const until = performance.now() + (this.options.retryTimeoutMs ?? 30_000);
     /** The error of the last attempt that the service may have executed. */
     let ambiguousError: ServiceError | undefined;
     for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(MAX_PAUSE_MS, pauseMs * 2)) {

@@ -131,7 +131,7 @@ export class OrderBookClient {
    * or a duplicate. Throws SLUICE_RESUME_UNAVAILABLE if the order book no longer has the missed events. Requires Node.js.
    */
   stream(options: StreamOptions = {}): AsyncGenerator<StreamMessage, void> {
-    const { addresses, patienceMs = 30_000, retryTimeoutMs = patienceMs, timeoutMs = TIMEOUT_MS } = this.options;
+    const { addresses, retryTimeoutMs = 30_000, timeoutMs = TIMEOUT_MS } = this.options;
     const requestFor = (path: string): Promise<Call> => this.prepare({ method: 'GET', path });
     return followStream(
       {

@@ -69,7 +69,7 @@ test('a request whose response was lost is retried at the next address with the 
   const client = new SequenceCounterClient({ addresses: [lost, addresses], onKeyIgnored: () => {} });
   expect(await client.numbersFor('order-4711', 2)).toHaveLength(2);
   expect(keys).toEqual(['order-4711']);
-  const impatient = new SequenceCounterClient({ addresses: lost, patienceMs: 100 });
+  const impatient = new SequenceCounterClient({ addresses: lost, retryTimeoutMs: 100 });
   await expect(impatient.next()).rejects.toMatchObject({ code: 'SLUICE_UNREACHABLE', status: 0 });
   expect(new Set(keys.slice(1)).size).toBe(1);
   unresponsive.close();

@@ -14,7 +14,6 @@ export { cloudBackupSecretKeys } from './backup-cloud-targets.ts';
 export { isSameLocation, objectStoreUrl } from './backup-location.ts';
 export { type ConditionReasons, conditionReasons, type ReasonRow, type Severity } from './condition-reasons.ts';
 export { conditionSeverity } from './condition-severity.ts';
-export { type TSchema, UNBUILT, type Unbuilt, unbuiltFields } from './deprecated.ts';
 export * from './fleet-upgrade.ts';
 export * from './image-catalog.ts';
 export {

@@ -77,7 +77,7 @@ export interface StandbyEvidence {
 
 /**
  * Returns the check that a demotion has a standby to hand over to. Undefined if it does not apply: a fenced order book
- * already has a successor, and the backup pod of an earlier release does not report standbys.
+ * already has a successor, and the backup pod may not have reported yet.
  */
 export function standbyCheck(book: OrderBook, { isFenced, fenceCheck }: StandbyEvidence): PreflightCheck | undefined {
   if (isFenced === true || book.status?.phase === 'Fenced' || fenceCheck?.writer === undefined) return undefined;

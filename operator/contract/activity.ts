@@ -10,6 +10,6 @@ export const activityKeys = {
   last: 'sluice.dev/last-activity',
   /** Since when the processes of this pod have reported without letting a report expire. */
   since: 'sluice.dev/activity-observed-since',
-  /** The time of this report. An older version leaves these annotations in place, so they can be outdated. */
+  /** The time of this report. These annotations outlive the process, so they can be outdated. */
   reported: 'sluice.dev/activity-reported',
 } as const;

@@ -1,5 +1,5 @@
-// The contract between the operator and all workload programs. Pods of the previous version keep running after an
-// operator upgrade, so never change the meaning of a name here. Add a new name instead.
+// The contract between the operator and all workload programs. Pods of the previous release keep running after an
+// operator upgrade, so a name must keep its meaning for as long as that release uses it.
 
 /** The environment variables that all programs share. */
 export const variables = {

@@ -10,9 +10,3 @@ export const apiKeyVariables = {
  * API keys and public market data. On the pod template, the operator records that it has passed on one of these settings.
  */
 export const TRADING_ACCOUNTS_ANNOTATION = 'sluice.dev/trading-accounts';
-
-/**
- * With this annotation, a member or the backup pod reports in its Lease that it can read version 2 of the ledger. The
- * value is the Lease's `renewTime`.
- */
-export const LEDGER_2_ANNOTATION = 'sluice.dev/reads-ledger-2';

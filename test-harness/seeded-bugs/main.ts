@@ -14,8 +14,6 @@ const { values, positionals } = parseArgs({
   options: {
     // Skips the baseline run without bugs, because the unmodified tests have just passed.
     'tests-pass': { type: 'boolean', default: false },
-    // Deprecated and ignored: the list has only one or two bugs per guarantee.
-    sample: { type: 'boolean', default: false },
   },
 });
 const [wanted = ''] = positionals;

@@ -7,17 +7,15 @@ import type * as Standbys from '../../workloads/order-book/backup/standby/standb
 import type * as Rigs from '../../workloads/order-book/backup/testing/backup-rig.ts';
 import type * as Snapshots from '../../workloads/order-book/log/snapshot.ts';
 import { LONG_TAG } from '../tier.ts';
-import { withCommit, workingTree } from './source-tree.ts';
+import { PREVIOUS_RELEASE, withCommit, workingTree } from './source-tree.ts';
 
 const BOOK = 'workloads/order-book';
-/** The last release without an ownership record. */
-const RELEASE = '7d3b1b02';
 
 test.for(['primary', 'standby'])(
   'a promotion fences the primary if only the %s is upgraded',
   { tags: LONG_TAG, timeout: 300_000 },
   (upgraded) =>
-    withCommit({ commit: RELEASE }, async (released) => {
+    withCommit({ commit: PREVIOUS_RELEASE }, async (released) => {
       const primary = upgraded === 'primary' ? workingTree : released;
       const standby = upgraded === 'standby' ? workingTree : released;
       const { BackupRig, FOLDER } = await primary.load<typeof Rigs>(`${BOOK}/backup/testing/backup-rig.ts`);

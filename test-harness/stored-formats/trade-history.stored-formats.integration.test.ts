@@ -1,8 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { rewind } from '../../workloads/trade-history/ingest/rewind.ts';
-import { Database } from '../../workloads/trade-history/store/database.ts';
 import { enableFees, trade } from '../../workloads/trade-history/testing/archived-book.ts';
-import { HistoryRig, log } from '../../workloads/trade-history/testing/history-rig.ts';
+import { HistoryRig } from '../../workloads/trade-history/testing/history-rig.ts';
 import { fixturesOf } from './catalog.ts';
 import { externalStores } from './external-stores.ts';
 import { fileMatching, readFixture } from './fixture-file.ts';
@@ -94,19 +93,11 @@ test.for(fixturesOf('history-fees'))('$name opens with its fees and its statemen
   ]);
 });
 
-test('serve reads the tables of the previous release, before ingest migrates them', async () => {
+test('serve reports that tables of an earlier format need the migration, and reads them after it', async () => {
   const { rig, reader } = await restore('history-fees-30f7330');
-  const paths = ['fills', 'orders', 'positions', 'trades?symbol=BTC-EUR', 'candles?symbol=BTC-EUR&interval=1m'];
-  const readAll = () => Promise.all(paths.map(async (path) => ({ ...(await reader.get(path)), cursor: undefined })));
-  const before = await readAll();
-  const { cursor } = await reader.get('fills?limit=1');
-  // The previous release accepts only this form.
-  expect(cursor).toMatch(/^\d+-\d+$/);
-  expect((await reader.request('/api/v3/myTrades?symbol=BTCEUR')).json()).toHaveLength(2);
-  expect((await reader.request('/v1/history/statement')).json().detail).toContain('have not been migrated');
-
+  expect((await reader.request('/v1/history/fills')).json().detail).toContain('have not been migrated');
   await rig.database.create();
-  expect(await readAll()).toEqual(before);
+  const { cursor } = await reader.get('fills?limit=1');
   expect((await reader.get(`fills?cursor=${cursor}`)).fills).toHaveLength(1);
 });
 
@@ -155,17 +146,4 @@ test("the migration from format 1 names a user's objects that it would leave on 
   expect(await rig.database.query(`SELECT ${canRead('trades')}, ${canRead('fills')}`)).toEqual([
     { trades: true, fills: false },
   ]);
-});
-
-test('ingest warns about a view that an earlier migration has left on the first partition', async () => {
-  const { rig, url, schema } = await restore('archived-history-b3a4cdb');
-  await rig.database.create();
-  await rig.database.query(`CREATE VIEW stale AS TABLE history.trades_first; CREATE VIEW whole AS TABLE history.trades;
-    CREATE TRIGGER quiet BEFORE UPDATE ON history.orders FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger()`);
-  const warnings: object[] = [];
-  const recording = Object.assign(log.child({}), { warn: (fields: object) => warnings.push(fields) });
-  const database = new Database({ url: async () => url, schema, log: recording, timeoutMs: 60_000 });
-  onTestFinished(() => database.close());
-  await database.create();
-  expect(warnings).toEqual([{ objects: ['view stale'] }]);
 });

@@ -33,9 +33,7 @@ func main() {
 	// The default heartbeat timeout tolerates a 300 ms pause without an election: a leader makes contact at least
 	// every two commitTimeouts.
 	flag.DurationVar(&s.heartbeatTimeout, "heartbeat-timeout", 400*time.Millisecond, "heartbeat `timeout` after which followers elect a new leader")
-	flag.DurationVar(&s.heartbeatTimeout, "silence", s.heartbeatTimeout, "deprecated alias of --heartbeat-timeout")
 	flag.DurationVar(&s.bookTimeout, "book-timeout", 1500*time.Millisecond, "`timeout` after which a leader transfers leadership if its order book process is unresponsive")
-	flag.DurationVar(&s.bookTimeout, "book-silence", s.bookTimeout, "deprecated alias of --book-timeout")
 	flag.IntVar(&segmentMiB, "segment-mib", 64, "size of a log segment file, in `MiB`")
 	flag.Uint64Var(&s.trailing, "trailing", 8192, "`number` of log entries to retain after a snapshot, for lagging followers")
 	flag.StringVar(&message, "message", "/dev/termination-log", "`file` to which a fatal error is written as the container's termination message")

@@ -22,7 +22,6 @@ const (
 	fromBookSnapshot     byte = 4
 	fromBookNoSnapshot   byte = 5
 	fromBookAdminRequest byte = 6
-	fromBookRebuild      byte = 7
 	fromBookImport       byte = 8
 	fromBookFollow       byte = 9
 	fromBookSave         byte = 10

@@ -7,41 +7,19 @@ import (
 	"io"
 )
 
-// save receives a requested snapshot from the order book. An order book from an earlier release builds the snapshot from
-// the log and not from its state, so with `withLog` it first receives everything committed up to the snapshot's index.
-func (m *member) save(in *bufio.Reader, out *frameWriter, id uint64, withLog bool) error {
+// save receives a requested snapshot from the order book.
+func (m *member) save(in *bufio.Reader, out *frameWriter, id uint64) error {
 	wanted := m.machine.wantedSnapshot(id)
 	if wanted == nil {
 		return coded("NO_SNAPSHOT", "Snapshot %d was not requested or has been canceled.", id)
 	}
-	var err error
-	if withLog {
-		err = m.sendLog(out, wanted)
-	}
-	if err == nil {
-		err = receiveSnapshot(in, out, wanted)
-	}
+	err := receiveSnapshot(in, out, wanted)
 	if errors.Is(err, io.EOF) {
 		// The order book process exited. The Raft library would take io.EOF to mean that the snapshot is complete.
 		err = io.ErrUnexpectedEOF
 	}
 	wanted.writer.CloseWithError(err)
 	return err
-}
-
-func (m *member) sendLog(out *frameWriter, wanted *bookSnapshot) error {
-	s := &session{member: m, out: out}
-	at, err := s.sendInitialSnapshot()
-	if err == nil {
-		at, err = s.entries(at, wanted.index)
-	}
-	if err != nil {
-		return err
-	}
-	if at != wanted.index {
-		return coded("NO_SNAPSHOT", "Cannot build the snapshot: the log no longer has all entries between its last snapshot and entry %d.", wanted.index)
-	}
-	return nil
 }
 
 func receiveSnapshot(in *bufio.Reader, out *frameWriter, wanted *bookSnapshot) error {

@@ -77,18 +77,18 @@ func (m *member) handleConnection(conn net.Conn, out *frameWriter) error {
 	if err != nil {
 		return err
 	}
-	isHello := kind == fromBookHello || kind == fromBookSave || kind == fromBookRebuild || kind == fromBookImport || kind == fromBookFollow
+	isHello := kind == fromBookHello || kind == fromBookSave || kind == fromBookImport || kind == fromBookFollow
 	if !isHello || len(body) != 9 {
-		return coded("BAD_FRAME", "The first frame on a connection must be hello, save, rebuild, import or follow.")
+		return coded("BAD_FRAME", "The first frame on a connection must be hello, save, import or follow.")
 	}
 	if body[0] != protocolVersion {
 		return coded("VERSION", "The order book uses protocol version %d, but the Raft sidecar supports version %d. Run both from the same release.", body[0], protocolVersion)
 	}
 	number := binary.LittleEndian.Uint64(body[1:])
 	switch kind {
-	case fromBookSave, fromBookRebuild:
+	case fromBookSave:
 		conn.SetReadDeadline(time.Time{})
-		return m.save(in, out, number, kind == fromBookRebuild)
+		return m.save(in, out, number)
 	case fromBookImport:
 		conn.SetReadDeadline(time.Time{})
 		return m.importState(in, out, number)
@@ -233,8 +233,7 @@ func (s *session) feed(at uint64) error {
 		case next.restore:
 			at, err = s.restore()
 		case next.snapshot != nil:
-			// The 1 announces support for fromBookSave.
-			s.out.write(toBookSnapshot, []uint64{next.snapshot.id, 1}, nil)
+			s.out.write(toBookSnapshot, []uint64{next.snapshot.id}, nil)
 		default:
 			at, err = s.entries(at, next.upTo)
 		}

@@ -68,7 +68,7 @@ test('a number that is issued just before a restart is reported, and the restart
   });
 });
 
-test('the observation starts again after a gap in which an older version may have run', async () => {
+test('the observation starts again after a gap in the reports', async () => {
   const { clock, start, annotations, now } = await replica();
   await start().run();
   await clock.advance(2 * HOUR_MS);

@@ -42,7 +42,7 @@ export function startActivityReporter(options: ActivityReporterOptions): Shutdow
     const lease = await client.get(Lease, { namespace, name: pod }, { timeoutMs: TIMEOUT_MS });
     if (lease === undefined) throw new Error(`Lease ${pod} does not exist.`);
     const before = lease.metadata.annotations ?? {};
-    // After a longer gap, an older version may have issued numbers without reporting them.
+    // During a longer gap, a process may have issued numbers that it could not report.
     const continues = startedMs - Date.parse(before[activityKeys.reported] ?? '') < ACTIVITY_EXPIRY_MS;
     const annotations = {
       ...before,

@@ -183,11 +183,9 @@ function addChecks(health: Health, source: NumberSource, isKeyPublished: (() => 
 function exposeState(metrics: Metrics<typeof counterMetrics>, source: NumberSource): void {
   const collect = (): void => {
     const view = source.view();
-    for (const gauge of [metrics.reservedNumbers, metrics.reservedNumbersDeprecated])
-      for (const [counter, reservedNumbers] of view.reservedNumbers) gauge.set({ counter }, reservedNumbers);
-    for (const gauge of [metrics.highWater, metrics.highWaterDeprecated])
-      for (const [counter, { high }] of view.record?.marks ?? [])
-        if (counter !== REVISION_MARK) gauge.set({ counter }, Number(high));
+    for (const [counter, count] of view.reservedNumbers) metrics.reservedNumbers.set({ counter }, count);
+    for (const [counter, { high }] of view.record?.marks ?? [])
+      if (counter !== REVISION_MARK) metrics.highWater.set({ counter }, Number(high));
     metrics.holds.set(view.holds ? 1 : 0);
     metrics.epoch.set(Number(view.record?.epoch ?? 0n));
     metrics.leaseSeconds.set(view.holds ? Math.max(view.deadlineInMs ?? 0, 0) / 1000 : 0);
@@ -195,5 +193,5 @@ function exposeState(metrics: Metrics<typeof counterMetrics>, source: NumberSour
     metrics.regressed.set(view.refusalReason === undefined ? 0 : 1);
   };
   // On each scrape, prom-client calls a metric's `collect` before it reads the metrics registered after that one.
-  Object.assign(metrics.reservedNumbersDeprecated, { collect });
+  Object.assign(metrics.reservedNumbers, { collect });
 }

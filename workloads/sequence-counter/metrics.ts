@@ -8,19 +8,6 @@ export const counterMetrics = defineMetrics({
     help: 'Total count of numbers issued to the clients of this replica, by counter.',
     labels: ['counter'],
   },
-  // The dashboards query the deprecated names, which replicas of every release export.
-  reservedNumbersDeprecated: {
-    type: 'gauge',
-    name: 'sluice_counter_in_hand',
-    help: 'Deprecated: use sluice_counter_reserved_numbers.',
-    labels: ['counter'],
-  },
-  highWaterDeprecated: {
-    type: 'gauge',
-    name: 'sluice_counter_high_mark',
-    help: 'Deprecated: use sluice_counter_high_water_mark.',
-    labels: ['counter'],
-  },
   reservedNumbers: {
     type: 'gauge',
     name: 'sluice_counter_reserved_numbers',

@@ -1,13 +1,10 @@
 import { join } from 'node:path';
 import { expect, inject, onTestFinished, test } from 'vitest';
-import { withCommit } from '../../test-harness/stored-formats/source-tree.ts';
+import { PREVIOUS_RELEASE, withCommit } from '../../test-harness/stored-formats/source-tree.ts';
 import { LONG_TAG } from '../../test-harness/tier.ts';
 import { startStore } from './testing/faults/store.ts';
 import { runCounterLoad } from './testing/load/run-counter-load.ts';
 import { createReplicaSet } from './testing/replicas.ts';
-
-/** The last release whose ledgers have no name, and whose table of gapless numbers has format 2. */
-const RELEASE = '7d3b1b02';
 
 // The short tier also runs in shallow clones, which have no history.
 test.for([
@@ -18,7 +15,7 @@ test.for([
   '$ordering on $type: replicas of two releases run together, and the ledger is then found by its name',
   { tags: LONG_TAG, timeout: 300_000 },
   ({ ordering, type }) =>
-    withCommit({ commit: RELEASE }, async (tree) => {
+    withCommit({ commit: PREVIOUS_RELEASE }, async (tree) => {
       const replicas = await createReplicaSet(inject('kubeconfig'));
       const store = await startStore(type);
       onTestFinished(async () => {

@@ -1,16 +1,15 @@
 import { execFile } from 'node:child_process';
-import { cp, mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { withCommit, workingTree } from '../../../test-harness/stored-formats/source-tree.ts';
+import { workingTree } from '../../../test-harness/stored-formats/source-tree.ts';
 import { RECORD_BYTES } from '../../../workloads/order-book/exchange/record.ts';
 import { recordFigures } from '../../figures/record.ts';
-import { type BundledProgram, bundled, bundledFrom } from '../bundled.ts';
+import { type BundledProgram, bundled } from '../bundled.ts';
 import { OrderFlow } from '../order-flow.ts';
 import { conditionsLine, trialsTable } from '../report.ts';
 import { SHAPE } from './open-book.ts';
 
-const RELEASE = 'a20634b1';
 const PLAY = 'bench/order-book/accounts/play.ts';
 const [ACCOUNTS, RESTING, WARM_UP, TIMED] = [1_000, 100_000, 2_000_000, 4_000_000];
 const STRATEGIES = ['BLOCKING', 'YIELDING'];
@@ -47,19 +46,9 @@ async function exchangeCore(): Promise<[string, BundledProgram][]> {
 }
 
 async function sluice(): Promise<[string, BundledProgram][]> {
-  const current = await bundled(join(workingTree.root, PLAY), shared);
-  const released = await withCommit({ commit: RELEASE }, async ({ root }) => {
-    for (const path of [PLAY, 'bench/order-book/accounts/open-book.ts'])
-      await cp(join(workingTree.root, path), join(root, path));
-    return bundledFrom(root, PLAY, shared);
-  });
-  const variants = [
-    [RELEASE, released],
-    ['plain', current],
-    ['balances', current],
-  ] as const;
+  const { command, env } = await bundled(join(workingTree.root, PLAY), shared);
   return ['memory', 'durable'].flatMap((journal) =>
-    variants.map(([name, { command, env }]): [string, BundledProgram] => [
+    ['plain', 'balances'].map((name): [string, BundledProgram] => [
       `${name}, ${journal}`,
       { command: [...command, journal, name], env },
     ]),
@@ -94,5 +83,4 @@ const cores = STRATEGIES.map((name) => rates(`exchange-core, ${name}`));
 await recordFigures('bench-accounts', {
   toExchangeCore: { ours, peer: ours.map((_, round) => Math.max(...cores.map((one) => one[round] ?? 0))) },
   toPlain: { ours, peer: rates('plain, memory') },
-  toRelease: { ours, peer: rates(`${RELEASE}, memory`) },
 });

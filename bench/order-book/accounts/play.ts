@@ -6,7 +6,6 @@ import { RECORD_BYTES } from '../../../workloads/order-book/exchange/record.ts';
 import { openBook, SHAPE } from './open-book.ts';
 
 // Applies a file of command records to an order book, and prints the commands per second, the trades and the rejections.
-// The benchmark also bundles this file with the source of an earlier release, so it may import only what exists there.
 
 const BATCH_BYTES = 1_024 * RECORD_BYTES;
 const BATCHES_IN_FLIGHT = 16;
@@ -16,12 +15,9 @@ const accounts = Array.from({ length: Number(accountCount) }, (_, index) => `acc
 function funding(): Command[] {
   const symbols = Array.from({ length: SHAPE.symbols }, (_, index) => `S${index}`);
   const assets = [...symbols, 'EUR'];
-  // The release has version 1 of the ledger, whose amounts are doubles.
-  const isCurrent = variant === 'balances';
-  const amount = (isCurrent ? 10n ** 12n : 10 ** 12) as bigint;
-  const deposit = { kind: 'transfer', type: 'deposit', timeMs: 0, amount } as const;
+  const deposit = { kind: 'transfer', type: 'deposit', timeMs: 0, amount: 10n ** 12n } as const;
   return [
-    { kind: isCurrent ? 'upgradeLedger' : 'balances', timeMs: 0, feeAccount: 'fees' },
+    { kind: 'upgradeLedger', timeMs: 0, feeAccount: 'fees' },
     ...assets.map((name) => ({ kind: 'asset', name, decimals: 6 }) as const),
     ...symbols.flatMap((symbol): Command[] => [
       { kind: 'settlement', symbol, base: symbol, quote: 'EUR' },

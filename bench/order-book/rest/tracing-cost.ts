@@ -5,9 +5,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { imageSources } from '../../../hack/build/images/sources.ts';
-import { withCommit } from '../../../test-harness/stored-formats/source-tree.ts';
 import { recordFigures } from '../../figures/record.ts';
-import { type BundledProgram, bundled, bundledFrom } from '../bundled.ts';
+import { type BundledProgram, bundled } from '../bundled.ts';
 import { type PinnedServer, startPinnedBook } from '../pinned-book.ts';
 import { conditionsLine } from '../report.ts';
 import { runRestLoad } from './rest-orders.ts';
@@ -57,8 +56,6 @@ const sampling = {
 
 const { entry } = imageSources['order-book'];
 const programs = new Map<string, BundledProgram>();
-const commit = process.env.BASE;
-if (commit) programs.set(commit, await withCommit({ commit }, ({ root }) => bundledFrom(root, entry, [])));
 const current = await bundled(entry, []);
 programs.set('Off', current);
 programs.set('1 in 100', { ...current, env: { ...current.env, ...sampling } });

@@ -202,7 +202,7 @@ export const orderBookDashboard: DashboardDefinition = {
           [{ query: orZero(rate(publisher.failures, perBook), value(publisher.up, 'max', perBook)), legend }],
         ),
         lines('Republished trades', 'Trades per second that were sent again because the broker lost them.', 'ops', [
-          { query: rate(publisher.forgotten, perBook), legend },
+          { query: rate(publisher.lostTrades, perBook), legend },
         ]),
       ),
     },

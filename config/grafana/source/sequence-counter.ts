@@ -45,7 +45,7 @@ export const sequenceCounterDashboard: DashboardDefinition = {
         ]),
         lines('High-water mark', 'First unreserved number of each counter. It never decreases.', 'count', [
           {
-            query: value(counter.highWaterDeprecated, 'max', { by: ['namespace', 'name', 'counter'] }),
+            query: value(counter.highWater, 'max', { by: ['namespace', 'name', 'counter'] }),
             legend: '{{namespace}}/{{name}} {{counter}}',
           },
         ]),
@@ -57,7 +57,7 @@ export const sequenceCounterDashboard: DashboardDefinition = {
         ]),
         lines('Reserved numbers', 'Numbers that are reserved but not yet issued, by pod and counter.', 'count', [
           {
-            query: value(counter.reservedNumbersDeprecated, 'sum', { by: ['namespace', 'pod', 'counter'] }),
+            query: value(counter.reservedNumbers, 'sum', { by: ['namespace', 'pod', 'counter'] }),
             legend: '{{namespace}}/{{pod}} {{counter}}',
           },
         ]),

@@ -27,7 +27,7 @@ export const sidecarRequestErrors: readonly DocumentedError[] = [
   ['SLUICE_LOG_GONE', 'The order book lost its connection to the sidecar during a request.'],
   ['SLUICE_LOG_HAS_LEADER', 'Quorum recovery was requested from a member that knows a leader.'],
   ['SLUICE_LOG_HAS_MEMBERS', 'The replicated log cannot be bootstrapped because it already has members.'],
-  ['SLUICE_LOG_NO_SNAPSHOT', 'The requested snapshot is no longer needed, or its log entries are no longer available.'],
+  ['SLUICE_LOG_NO_SNAPSHOT', 'The requested snapshot is no longer needed.'],
   ['SLUICE_LOG_NOT_LEADER', 'A membership change was sent to a member that is not the leader.'],
   ['SLUICE_LOG_SILENT', 'A new connection did not send its first frame in time.'],
   ['SLUICE_LOG_TOO_MANY', 'Too many batches or administrative requests are in flight.'],

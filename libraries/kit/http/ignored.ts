@@ -9,8 +9,8 @@ const MAX_NAMES = 10;
 const MAX_NAME_LENGTH = 64;
 
 /**
- * Names, in the `sluice-ignored` response header, the parts of a request that had no effect. Use it where a release
- * has accepted such a request, so that rejecting it would break clients.
+ * Names, in the `sluice-ignored` response header, the parts of a request that had no effect. Use it for parts that
+ * clients send routinely, such as a cache buster, and whose omission does not change the result.
  */
 export function reportIgnored(reply: HeaderReply, ...names: readonly string[]): void {
   if (names.length === 0) return;

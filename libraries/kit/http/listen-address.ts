@@ -12,7 +12,7 @@ const ANY_IPV6 = '::';
 /**
  * Returns the address to listen on for the `--host` value. `::` means both IP families, or only IPv4 on a host without
  * IPv6. In a Kubernetes pod, `0.0.0.0` means the same, so that one pod template works in IPv4, IPv6 and dual-stack
- * clusters and with images of earlier versions. Elsewhere it keeps its usual meaning, which a firewall may rely on.
+ * clusters. Elsewhere it keeps its usual meaning, which a firewall may rely on.
  */
 export async function listenHost(host: string, env = process.env, probe = listenOn): Promise<string> {
   const isInPod = env.KUBERNETES_SERVICE_HOST !== undefined;

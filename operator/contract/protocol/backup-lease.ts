@@ -7,7 +7,6 @@ import {
 } from '../backup.ts';
 import { PIN_KEY } from '../sequence-counter.ts';
 import { type FenceCheck, fenceKeys, type NamedHistory, type OwnershipConflict, parseFenceCheck } from '../standby.ts';
-import { LEDGER_2_ANNOTATION } from '../trading.ts';
 import { isHistoryFolder, type RestoreCheck, type RestoreCheckResult, transitionKeys } from '../transition.ts';
 import { codec, type FieldType, field, volatileField } from './codec.ts';
 import * as type from './field-types.ts';
@@ -37,7 +36,6 @@ const requestUids: FieldType<readonly string[]> = {
 /** What the backup pod reports in its Lease. */
 export const backupReport = codec({
   pin: field(PIN_KEY, type.anyText),
-  readsLedger2At: volatileField(LEDGER_2_ANNOTATION, type.anyText),
   state: field(backupKeys.state, type.stateCode),
   message: field(backupKeys.sentence, type.message),
   uid: field(backupKeys.uid, type.identifier),

@@ -93,7 +93,6 @@ describe('the released format of', () => {
   });
   hasFormats('leaderRequests', leaderRequests, { switchover: ['switchover', '', ''] });
   hasFormats('memberReport', memberReport, {
-    readsLedger2At: ['reads-ledger-2', '2027-01-02T08:00:00.000000Z', '2027-01-02T08:00:00.000000Z'],
     pin: ['pin', 'p', 'p'],
     id: ['member', 'spot-0.a', 'spot-0.a'],
     hasLog: ['has-log', false, 'false'],
@@ -116,7 +115,6 @@ describe('the released format of', () => {
     paused: ['paused', { id: 't', sequence: 42n }, 't/42'],
   });
   hasFormats('backupReport', backupReport, {
-    readsLedger2At: ['reads-ledger-2', '2027-01-02T08:00:00.000000Z', '2027-01-02T08:00:00.000000Z'],
     pin: ['pin', 'p', 'p'],
     state: ['backup-state', 'SLUICE_BACKUP_GAP', 'SLUICE_BACKUP_GAP'],
     message: ['backup-sentence', '', ''],

@@ -1,7 +1,6 @@
 import { quorumKeys, reportKeys } from '../order-book.ts';
 import { PIN_KEY } from '../sequence-counter.ts';
 import { fenceKeys } from '../standby.ts';
-import { LEDGER_2_ANNOTATION } from '../trading.ts';
 import { transitionKeys } from '../transition.ts';
 import { codec, type FieldType, field, volatileField } from './codec.ts';
 import * as type from './field-types.ts';
@@ -25,7 +24,6 @@ const logPosition: FieldType<LogPosition> = {
 /** What a member of a replicated order book reports in its own Lease. */
 export const memberReport = codec({
   pin: field(PIN_KEY, type.anyText),
-  readsLedger2At: volatileField(LEDGER_2_ANNOTATION, type.anyText),
   id: field(quorumKeys.id, type.textMatching(/^[\w.-]{1,80}$/)),
   hasLog: field(quorumKeys.hasLog, type.flag),
   follows: field(quorumKeys.follows, type.flag),

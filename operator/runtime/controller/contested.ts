@@ -28,8 +28,8 @@ export interface RepairLog {
   pauseMs(uid: string, digest: string, nowMs: number): number;
   /** Records a successful apply of this desired state to the object. */
   wrote(uid: string, digest: string, nowMs: number): void;
-  /** If absent, an object that admission mutates is applied in every reconcile. */
-  readonly admitted?: AdmittedObjects;
+  /** Keeps an object that admission mutates from being applied in every reconcile. */
+  readonly admitted: AdmittedObjects;
 }
 
 interface Repairs {

@@ -158,22 +158,20 @@ async function applyOne(
   // A terminating object cannot be kept. Its deletion triggers a reconcile, which recreates it.
   if (live?.metadata.deletionTimestamp !== undefined) return undefined;
   const digest = desired.metadata.annotations?.[settings.digestAnnotation] ?? '';
-  const admitted = ctx.repairs?.admitted;
-  if (live !== undefined && (matchesDesired(live, desired) || admitted?.isUnchanged(live, digest))) return undefined;
+  const { admitted } = ctx.repairs;
+  if (live !== undefined && (matchesDesired(live, desired) || admitted.isUnchanged(live, digest))) return undefined;
   await assertPrimaryIsCurrent();
   ctx.log.debug({ object: `${object.kind}/${object.metadata.name}`, had: live !== undefined }, 'applying object');
   const basis = live === undefined ? { resourceVersion: CREATE_ONLY_VERSION } : asObserved(live);
   const body = { ...desired, metadata: { ...desired.metadata, ...basis } };
   const uid = live?.metadata.uid;
-  // `ctx.repairs` is undefined if the caller built the context manually against the API of release a1a18c6, which had
-  // no such field.
-  const force = uid === undefined || (ctx.repairs?.pauseMs(uid, digest, ctx.nowMs) ?? 0) === 0;
+  const force = uid === undefined || ctx.repairs.pauseMs(uid, digest, ctx.nowMs) === 0;
   try {
     const { fieldManager } = settings;
     const stored = await ctx.client.apply(resource, body, { fieldManager, force, signal: ctx.signal });
     const { metadata } = stored;
-    if (!matchesDesired(stored, desired)) admitted?.record(stored, digest);
-    if (metadata.uid !== undefined) ctx.repairs?.wrote(metadata.uid, digest, ctx.nowMs);
+    if (!matchesDesired(stored, desired)) admitted.record(stored, digest);
+    if (metadata.uid !== undefined) ctx.repairs.wrote(metadata.uid, digest, ctx.nowMs);
     if (live !== undefined && !isOwn(primary, live, belongs)) ctx.event(primary, adoptedEvent(live));
     return undefined;
   } catch (error) {

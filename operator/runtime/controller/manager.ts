@@ -158,11 +158,10 @@ function assemble(
   const exporter = createQueueExporter(registry, clock);
   const metrics = createMetrics(controllerMetrics, registry);
   const where = namespaces === undefined ? {} : { namespaces };
-  // A source constructed manually by code written for release a1a18c6 has no `labels`, `optional` or `indexes`.
-  const informerOf = ({ resource, metadataOnly, labels = {}, optional = false }: Source) =>
+  const informerOf = ({ resource, metadataOnly, labels, optional }: Source) =>
     informers.informer(resource, { metadataOnly, labels, optional, ...where });
   for (const source of controllers.flatMap(({ sources }) => sources)) {
-    for (const [name, valuesOf] of Object.entries(source.indexes ?? {})) informerOf(source).index(name, valuesOf);
+    for (const [name, valuesOf] of Object.entries(source.indexes)) informerOf(source).index(name, valuesOf);
   }
   const watched = controllers.flatMap(({ sources }) => sources.map(informerOf));
   const caughtUp = caughtUpIn(clock, watched, OWN_WRITE_MS);

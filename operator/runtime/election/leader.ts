@@ -79,12 +79,7 @@ class Candidate implements LeaderElection {
     this.store = new LeaseStore({ client, clock, key: lease, identity, leaseMs: durations.leaseMs });
     const metrics = createMetrics(electionMetrics, registry);
     this.master = metrics.master.labels({ name: lease.name });
-    const counters = [metrics.fencedWrites, metrics.refusedWrites].map((one) => one.labels({ name: lease.name }));
-    this.fencedWrites = {
-      inc: (value) => {
-        for (const counter of counters) counter.inc(value);
-      },
-    };
+    this.fencedWrites = metrics.fencedWrites.labels({ name: lease.name });
     this.master.set(0);
     this.fencedWrites.inc(0);
   }

@@ -17,11 +17,4 @@ export const electionMetrics = defineMetrics({
     help: 'Total number of API server writes that were not sent because this process had lost or released leadership. The name label is the name of the leader election Lease.',
     labels: ['name'],
   },
-  /** @deprecated Use `fencedWrites`. */
-  refusedWrites: {
-    type: 'counter',
-    name: 'leader_election_refused_writes_total',
-    help: 'Deprecated: use leader_election_fenced_writes_total, which has the same value.',
-    labels: ['name'],
-  },
 });

@@ -129,14 +129,3 @@ function compareForEviction<S>(one: Candidate<S>, other: Candidate<S>): number {
   if (one.isUnused !== other.isUnused) return one.isUnused ? -1 : 1;
   return other.count - one.count || one.since - other.since;
 }
-
-/** @deprecated Use `ConnectionLimiter`. */
-export const Seats = ConnectionLimiter;
-/** @deprecated Use `ConnectionLimiter`. */
-export type Seats<S extends LimitedConnection> = ConnectionLimiter<S>;
-/** @deprecated Use `LimitedConnection`. */
-export type Seat = LimitedConnection;
-/** @deprecated Use `ConnectionCountLimits`. */
-export type SeatLimits = ConnectionCountLimits;
-/** @deprecated Use `ConnectionActivity`. */
-export type Standing = ConnectionActivity;

@@ -4,10 +4,6 @@ export {
   ConnectionLimiter,
   type LimitedConnection,
   type Placement,
-  type Seat,
-  type SeatLimits,
-  Seats,
-  type Standing,
 } from './connection-limiter.ts';
 export type { GuardOptions } from './guard.ts';
 export { ADMIN_LIMITS, SERVE_LIMITS, type ServeLimits } from './limits.ts';

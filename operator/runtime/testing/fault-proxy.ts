@@ -11,8 +11,6 @@ export interface FaultProxy {
   freeze(): void;
   /** Resets new connections while `rejecting` is true. Open connections are unaffected. */
   reject(rejecting: boolean): void;
-  /** @deprecated Use `reject`. */
-  refuse(refusing: boolean): void;
   stop(): Promise<void>;
 }
 
@@ -70,9 +68,6 @@ export async function startFaultProxy(target: { readonly host: string; readonly 
       }
     },
     reject(value) {
-      rejecting = value;
-    },
-    refuse(value) {
       rejecting = value;
     },
     stop() {

@@ -48,8 +48,6 @@ const STEP_DOWN_MS = 30_000;
  * failover depends on neither the agent nor the API server.
  */
 export class MemberAgent {
-  /** See `MembershipView`. */
-  allReadLedger2 = false;
   private readonly options: MemberAgentOptions;
   private readonly stopping = new AbortController();
   private running: Promise<void> | undefined;
@@ -153,7 +151,6 @@ export class MemberAgent {
         if (!isConflict(error)) gate?.observeOutage();
         throw error;
       });
-    this.allReadLedger2 = found.allReadLedger2 === true;
     if (found.gate !== undefined) await gate?.observe(found.gate);
     // A member that waits for the backup pod, or whose pause the operator has yet to see, must keep polling.
     this.isGateSettled = gate === undefined || (gate.isSettled && isPublished(own.gate, found.gate));

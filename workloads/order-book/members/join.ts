@@ -43,7 +43,6 @@ export function joinMembers({ client, clock, log, version, keysFolder, domain, r
   return {
     onStart: (store: ReplicatedStore): void => agent.start(store),
     readiness: (): string | undefined => agent.readiness(),
-    allReadLedger2: (): boolean => agent.allReadLedger2,
     peers: { keys, port: PEER_PORT, hostOf },
     gate,
     stopStep,

@@ -68,8 +68,6 @@ export interface MembershipView extends Registry {
   readonly isWanted: boolean;
   /** Whether a request for a Lease failed, so that pins may be missing. */
   readonly isPartial?: boolean;
-  /** Whether every member and backup pod that has reported can read version 2 of the ledger. */
-  readonly allReadLedger2?: boolean;
   readonly gate?: GateView;
 }
 
@@ -141,7 +139,6 @@ export class MemberRegistry {
     return {
       wanted,
       isPartial,
-      allReadLedger2: !isPartial && [...found, ...readers].every(readsLedger2),
       isWanted: (ordinalOf(book, this.options.pod) ?? 0) < wanted,
       first: firstMember(leader),
       survivor: isLossAccepted(leader.metadata.annotations) ? directives.survivor : undefined,
@@ -273,8 +270,7 @@ export class MemberRegistry {
     // metav1.MicroTime requires six fractional digits.
     const renewTime = new Date(clock.now()).toISOString().replace('Z', '000Z');
     const spec = isOwn ? { ...read.spec, holderIdentity: pod, renewTime } : read.spec;
-    const support = isOwn ? memberReport.write({ readsLedger2At: renewTime }) : {};
-    const metadata = { ...read.metadata, annotations: { ...read.metadata.annotations, ...annotations, ...support } };
+    const metadata = { ...read.metadata, annotations: { ...read.metadata.annotations, ...annotations } };
     this.known.delete(name);
     const next = { ...read, metadata, ...(spec !== undefined && { spec }) };
     this.known.set(name, await client.replace(Lease, next, { timeoutMs: TIMEOUT_MS }));
@@ -293,10 +289,4 @@ function firstMember(leader: Lease): string | undefined {
 
 function pinsOf(leases: readonly Lease[]): string[] {
   return leases.flatMap((lease) => memberReport.read(lease).pin ?? []);
-}
-
-/** An earlier release that renews a Lease after a rollback keeps the annotation, but not its match with `renewTime`. */
-function readsLedger2(lease: Lease): boolean {
-  const { pin, readsLedger2At } = memberReport.read(lease);
-  return pin === undefined || (readsLedger2At !== undefined && readsLedger2At === lease.spec?.renewTime);
 }

@@ -32,13 +32,6 @@ export const publisherMetrics = defineMetrics({
     help: 'Total number of message broker sessions that ended or could not be established, by error code.',
     labels: ['code'],
   },
-  // The dashboards query the deprecated name, which members of every release export.
-  forgotten: {
-    type: 'counter',
-    name: 'sluice_orderbook_publish_forgotten_total',
-    help: 'Deprecated: use sluice_orderbook_publish_lost_trades_total.',
-    labels: [],
-  },
   lostTrades: {
     type: 'counter',
     name: 'sluice_orderbook_publish_lost_trades_total',

@@ -125,7 +125,6 @@ export class Publication {
     this.options = options;
     const { registry } = options;
     this.metrics = createMetrics(publisherMetrics, registry);
-    this.metrics.forgotten.inc(0);
     this.metrics.lostTrades.inc(0);
     // `up` is registered first, so its collect hook updates all gauges before they are scraped.
     Object.assign(this.metrics.up, { collect: () => this.observe() });
@@ -337,7 +336,6 @@ export class Publication {
       case 'lost': {
         const { stream, count } = message;
         const lost = stream === 'trades' ? { trades: count } : { commands: count };
-        this.metrics.forgotten.inc(lost.trades ?? 0);
         this.metrics.lostTrades.inc(lost.trades ?? 0);
         log.warn(lost, `the broker lost ${stream} that it had acknowledged; publishing them again`);
       }

@@ -4,7 +4,6 @@ import { errors } from '../errors.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import { MAX_ASSETS } from '../exchange/ledger/asset.ts';
 import type { LedgerCommand } from '../exchange/ledger/commands.ts';
-import { FIRST_MAX_DECIMALS } from '../exchange/ledger/first-version.ts';
 import { NO_MINIMUMS } from '../exchange/ledger/minimums.ts';
 import type { BalanceConfig } from './balance-config.ts';
 
@@ -12,36 +11,26 @@ import type { BalanceConfig } from './balance-config.ts';
  * Returns the commands that update the assets and fees in the journal to match the file. Throws SLUICE_BALANCES_CHANGED
  * if that would change the meaning of a balance. Without `config`, it returns none, because a member that still has its
  * earlier configuration can become the leader during the rollout that enables balances.
- *
- * `mayUpgrade` is false while a reader of the log may run an earlier release. Settings that need version 2 of the ledger
- * then have no effect yet.
  */
 export function balanceCommands(
   exchange: Exchange,
   config: BalanceConfig | undefined,
   timeMs: number,
-  mayUpgrade = true,
 ): LedgerCommand[] {
   if (config === undefined) return [];
   const { ledger, orders } = exchange;
   const { feeAccount } = config;
   const commands: LedgerCommand[] = [];
   const isCurrent = orders.accounts.name(ledger.feeAccount) === feeAccount;
-  if (!ledger.isUpgraded && mayUpgrade) commands.push({ kind: 'upgradeLedger', timeMs, feeAccount });
+  if (!ledger.isUpgraded) commands.push({ kind: 'upgradeLedger', timeMs, feeAccount });
   else if (!isCurrent) commands.push({ kind: 'balances', timeMs, feeAccount });
-  const all = [
+  return [
     ...commands,
     ...assetCommands(exchange, config),
     ...feeCommands(exchange, config),
     ...minimumsCommands(exchange, config),
     ...settlementCommands(exchange, config),
   ];
-  // Version 1 rejects a settlement that it cannot hold in the same way on every member.
-  return ledger.isUpgraded || mayUpgrade ? all : all.filter((command) => !needsUpgrade(command));
-}
-
-function needsUpgrade(command: LedgerCommand): boolean {
-  return command.kind === 'minimums' || (command.kind === 'asset' && command.decimals > FIRST_MAX_DECIMALS);
 }
 
 /** Throws SLUICE_BALANCES_CHANGED if the journal has balances and `config` omits or contradicts them. */

@@ -47,7 +47,6 @@ import { checkSymbols, configuration, delistingCommands } from './configuration.
 import { sweepExpired } from './expiry-sweep.ts';
 import { readFormerJournal, removeFormerJournal, requireNoReplicatedLog } from './former-journal.ts';
 import { createHttpApis } from './http-apis.ts';
-import { retryUntilUpgraded } from './ledger-upgrade.ts';
 import type { BookConfig } from './symbols.ts';
 import { VolumeState } from './volume-state.ts';
 import { observeVolume, type VolumeUsage } from './volume-usage.ts';
@@ -111,8 +110,6 @@ export interface MemberOptions {
    * forwarding them.
    */
   readonly peers?: MemberPeers;
-  /** Whether all members and the backup pod can read version 2 of the ledger. If absent, they can. */
-  readonly allReadLedger2?: () => boolean;
   /** Stops the order book from accepting commands, for example after a standby has been promoted. */
   readonly gate?: Pick<CommandGate, 'attach' | 'rejection' | 'readRejection' | 'opened'>;
 }
@@ -227,9 +224,6 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
   const reserve = (): void => store.exchange.reserve(options.maxOpenOrders);
   // Preallocate memory for open orders now, because orders are already waiting by the time a member becomes the leader.
   reserve();
-  const mayUpgrade = (): boolean => options.member?.allReadLedger2?.() ?? true;
-  const configureLedger = (): Promise<void> =>
-    sequencer.submitAll(balanceCommands(store.exchange, config.balances, clock.now(), mayUpgrade()));
   await store.open({
     lead: async () => {
       // A paused or fenced leader must publish what it has, although it cannot commit its configuration.
@@ -238,7 +232,7 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
       if (store.member?.leads === false) return;
       await sequencer.submitAll(configuration(store.exchange, config));
       await sequencer.submitAll(delistingCommands(store.exchange, config, clock.now()));
-      await configureLedger();
+      await sequencer.submitAll(balanceCommands(store.exchange, config.balances, clock.now()));
       reserve();
       await publication?.lead(store.exchange);
     },
@@ -253,10 +247,6 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
     stopSweeps();
     return sequencer.stop();
   });
-  if (config.balances !== undefined) {
-    const upgrade = async (): Promise<void> => (store.member?.leads && mayUpgrade() ? configureLedger() : undefined);
-    stopsWith('ledger upgrade', retryUntilUpgraded(clock, store.exchange.ledger, upgrade));
-  }
   const { adminSocket, member } = options;
   if (options.binary !== undefined) {
     const leader = route && {

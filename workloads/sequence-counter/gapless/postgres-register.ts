@@ -114,7 +114,7 @@ export function createPostgresRegister(options: PostgresRegisterOptions): Number
     if (found.length === 0) await unlessCreated(query(statement));
   }
 
-  /** Adds the columns of format 3. Without them, the counter works as in earlier releases. */
+  /** Adds the columns of format 3. Without them, a retry derives its response from the current format. */
   async function upgradeTable(sql: RegisterSql, { layout, now }: CachedLedger): Promise<void> {
     if (layout.hasResponse) {
       if (upgradeFailedAt !== undefined)

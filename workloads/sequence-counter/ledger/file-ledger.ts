@@ -43,7 +43,7 @@ const SCHEMA = `
   ) STRICT;
   CREATE TABLE mark (name TEXT PRIMARY KEY, high TEXT NOT NULL, rest TEXT) STRICT;
 `;
-/** Created on first use. Earlier releases ignore this table. */
+/** Created on first use. */
 const DEFINITION_SCHEMA = 'CREATE TABLE IF NOT EXISTS definition (name TEXT PRIMARY KEY, json TEXT NOT NULL) STRICT';
 
 /**

@@ -32,7 +32,6 @@ export async function runReportLoop(options: ReportLoopOptions, signal: AbortSig
   const { clock, random, ledger, witness, source } = options;
   let failures = 0;
   let isUsable = false;
-  let report: ReplicaReport = {};
   while (!signal.aborted) {
     // A store that is full or read-only fails only the writes of the source.
     const error = ledger && ((await tend(clock, ledger, signal)) ?? source.storeError);
@@ -43,7 +42,7 @@ export async function runReportLoop(options: ReportLoopOptions, signal: AbortSig
     // After a rollback, this process's memory may be the only evidence. Recording it stops the other replicas too, and
     // makes the stop survive a restart. Otherwise, this call only catches up on a failed write.
     await witness.write(refusalReason === undefined ? new Map() : seenMarks, signal);
-    report = {
+    const report: ReplicaReport = {
       ledger: ledger && refusalReason,
       store: shouldReport ? error : undefined,
       usable: isUsable ? ledger?.place : undefined,
@@ -53,9 +52,6 @@ export async function runReportLoop(options: ReportLoopOptions, signal: AbortSig
     // Add jitter so that the replicas do not all run at the same time.
     await pause(clock, INTERVAL_MS * (0.75 + random() / 2), signal).catch(() => undefined);
   }
-  // The next process may be of an earlier release, which would never withdraw this part of the report.
-  if (report.notReady !== undefined)
-    await witness.report({ ...report, notReady: undefined }, new AbortController().signal);
 }
 
 /**

@@ -55,46 +55,38 @@ export async function openDatabase(
   return new Database({ url, schema, log, timeoutMs, shard });
 }
 
-type Server = 'stream' | 'redis';
-export type ServerFlags = Partial<Record<`${Server}${'' | 'Credentials' | 'Ca' | 'Cert' | 'Key'}`, string>> & {
+export interface StreamFlags {
+  readonly stream?: string;
+  readonly streamCredentials?: string;
+  readonly streamCa?: string;
+  readonly streamCert?: string;
+  readonly streamKey?: string;
   readonly allowPlaintext?: boolean;
-};
-
-export function addServerOptions(command: Command, name: Server, description: string): Command {
-  return command
-    .addOption(option(`--${name} <url>`, description))
-    .addOption(option(`--${name}-credentials <file>`, `file with the credentials for --${name}, such as user:password`))
-    .addOption(option(`--${name}-ca <file>`, `CA certificates that verify --${name}, in PEM format`))
-    .addOption(option(`--${name}-cert <file>`, `client certificate for --${name}, in PEM format`))
-    .addOption(option(`--${name}-key <file>`, 'private key of that certificate, in PEM format'));
 }
 
-export function endpointOf(flags: ServerFlags, name: Server): Endpoint | undefined {
-  const { [name]: url, [`${name}Cert` as const]: cert, [`${name}Key` as const]: key } = flags;
+export function addStreamOptions(command: Command): Command {
+  return command
+    .addOption(option('--stream <url>', 'URL of the NATS, Redis or Kafka server that the order book publishes to'))
+    .addOption(option('--stream-credentials <file>', 'file with the credentials for --stream, such as user:password'))
+    .addOption(option('--stream-ca <file>', 'CA certificates that verify --stream, in PEM format'))
+    .addOption(option('--stream-cert <file>', 'client certificate for --stream, in PEM format'))
+    .addOption(option('--stream-key <file>', 'private key of that certificate, in PEM format'))
+    .addOption(
+      toggle('--allow-plaintext', 'allow nats://, redis:// and kafka:// connections to hosts other than loopback'),
+    );
+}
+
+export function endpointOf(flags: StreamFlags): Endpoint | undefined {
+  const { stream: url, streamCert: cert, streamKey: key } = flags;
   if (url === undefined) return undefined;
   // The URL is not echoed, because it can contain a password.
-  if (brokerUrlProblem(url) !== undefined || (name === 'redis' && !url.startsWith('redis'))) {
-    throw new UsageError(
-      `--${name} must be a ${name === 'stream' ? 'nats://, tls://, kafka://, kafkas://, ' : ''}redis:// or rediss:// URL`,
-    );
-  }
-  if (!flags.allowPlaintext && findPlaintextBroker(url) !== undefined) {
-    throw new UsageError(`--${name} is unencrypted: use tls://, rediss:// or kafkas://, or set --allow-plaintext`);
-  }
+  if (brokerUrlProblem(url) !== undefined)
+    throw new UsageError('--stream must be a nats://, tls://, kafka://, kafkas://, redis:// or rediss:// URL');
+  if (!flags.allowPlaintext && findPlaintextBroker(url) !== undefined)
+    throw new UsageError('--stream is unencrypted: use tls://, rediss:// or kafkas://, or set --allow-plaintext');
   if ((cert === undefined) !== (key === undefined))
-    throw new UsageError(`--${name}-cert and --${name}-key must be specified together`);
-  return { url, cert, key, credentials: flags[`${name}Credentials`], ca: flags[`${name}Ca`] };
-}
-
-export function addRedisOptions(command: Command): Command {
-  return addServerOptions(command, 'redis', 'deprecated and unused: the positions are in PostgreSQL').addOption(
-    toggle('--allow-plaintext', 'allow nats://, redis:// and kafka:// connections to hosts other than loopback'),
-  );
-}
-
-export function warnAboutRedis(flags: ServerFlags, log: Logger): void {
-  if (endpointOf(flags, 'redis') !== undefined)
-    log.warn('--redis is deprecated and unused: the positions are in PostgreSQL');
+    throw new UsageError('--stream-cert and --stream-key must be specified together');
+  return { url, cert, key, credentials: flags.streamCredentials, ca: flags.streamCa };
 }
 
 type Bucket = 'backup' | 'archive';

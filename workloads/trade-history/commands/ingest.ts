@@ -26,8 +26,7 @@ import { runTask, type Task } from '../task.ts';
 import {
   addBucketOptions,
   addDatabaseOptions,
-  addRedisOptions,
-  addServerOptions,
+  addStreamOptions,
   type BucketFlags,
   bucketOf,
   type DatabaseFlags,
@@ -35,13 +34,12 @@ import {
   MAX_SHARDS,
   openDatabase,
   option,
-  type ServerFlags,
+  type StreamFlags,
   toggle,
-  warnAboutRedis,
 } from './flags.ts';
 import { waitForDatabase } from './wait-for-database.ts';
 
-interface IngestFlags extends DatabaseFlags, ServerFlags, BucketFlags {
+interface IngestFlags extends DatabaseFlags, StreamFlags, BucketFlags {
   readonly subject: string;
   readonly eventsSubject?: string;
   readonly shard: string;
@@ -61,8 +59,7 @@ export function addIngestCommand(program: Command): void {
   const command = program
     .command('ingest')
     .description("Copy an order book's trades, fills and orders to the database.");
-  addRedisOptions(addDatabaseOptions(command));
-  addServerOptions(command, 'stream', 'URL of the NATS, Redis or Kafka server that the order book publishes to')
+  addStreamOptions(addDatabaseOptions(command))
     .addOption(option('--events-subject <name>', 'NATS subject, Redis stream key or Kafka topic of the account events'))
     .addOption(
       option('--subject <name>', 'that of the trades, which are read only without --events-subject').default('trades'),
@@ -132,12 +129,7 @@ async function prepare(database: Database, { count }: Shard, tasks: readonly Tas
 
 function tasksOf(flags: IngestFlags, database: Database, log: Logger): Task[] {
   const { acceptGap: accepted = [], archiveAfterDays: afterDays, eventsSubject } = flags;
-  const [stream, backup, archive] = [
-    endpointOf(flags, 'stream'),
-    bucketOf(flags, 'backup'),
-    bucketOf(flags, 'archive'),
-  ];
-  warnAboutRedis(flags, log);
+  const [stream, backup, archive] = [endpointOf(flags), bucketOf(flags, 'backup'), bucketOf(flags, 'archive')];
   if (stream === undefined && eventsSubject !== undefined) throw new UsageError('--events-subject requires --stream');
   if (stream === undefined && backup === undefined) throw new UsageError('specify --stream, --backup-target or both');
   if (!accepted.every((gap) => GAP_NAME.test(gap)))

@@ -31,19 +31,10 @@ import { monitorTask } from '../monitor-task.ts';
 import { readStatus } from '../store/status.ts';
 import { runTask } from '../task.ts';
 import { addBookTokenOptions, type BookTokenFlags, bookIssuerOf } from './book-tokens.ts';
-import {
-  addDatabaseOptions,
-  addRedisOptions,
-  type DatabaseFlags,
-  openDatabase,
-  option,
-  type ServerFlags,
-  toggle,
-  warnAboutRedis,
-} from './flags.ts';
+import { addDatabaseOptions, type DatabaseFlags, openDatabase, option, toggle } from './flags.ts';
 import { waitForDatabase } from './wait-for-database.ts';
 
-interface ServeFlags extends DatabaseFlags, ServerFlags, BookTokenFlags {
+interface ServeFlags extends DatabaseFlags, BookTokenFlags {
   readonly host: string;
   readonly port: number;
   readonly adminPort?: number;
@@ -60,7 +51,7 @@ const QUERY_TIMEOUT_MS = 10_000;
 
 export function addServeCommand(program: Command, version: string): void {
   const command = program.command('serve').description('Serve the history over HTTP. This command only reads.');
-  addBookTokenOptions(addAuthOptions(addTlsOptions(addListenOptions(addRedisOptions(addDatabaseOptions(command))))))
+  addBookTokenOptions(addAuthOptions(addTlsOptions(addListenOptions(addDatabaseOptions(command)))))
     .addOption(option('--auth-file <file>', "YAML or JSON file with the OrderBook's spec.auth").conflicts('authIssuer'))
     .addOption(toggle('--allow-anonymous', 'let every client read every account').conflicts(['authIssuer', 'authFile']))
     .addOption(toggle('--public-market-data', 'serve trades, candles and tickers without a token'))
@@ -78,7 +69,6 @@ async function serve(flags: ServeFlags, version: string): Promise<void> {
   const log = createLogger('trade-history', flags.logLevel);
   const [registry, health, host] = [createRegistry(), createHealth(), await listenHost(flags.host)];
   const [config, also, tls] = [await authOf(flags), await bookIssuerOf(flags), certificateFromOptions(flags)];
-  warnAboutRedis(flags, log);
   const database = await openDatabase(flags, log, QUERY_TIMEOUT_MS);
   const anonymousDatabase = await openDatabase(flags, log, QUERY_TIMEOUT_MS);
   const certificate = tls && (await openServerCertificate({ ...tls, clock, log }));

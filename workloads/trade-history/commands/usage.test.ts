@@ -12,7 +12,6 @@ import { addServeCommand } from './serve.ts';
 test.each([
   ['serve', 'or --allow-anonymous'],
   ['serve --allow-anonymous --schema a"b', '--schema must have'],
-  ['serve --allow-anonymous --redis nats://localhost', '--redis must be a redis://'],
   ['serve --auth-issuer https://a --auth-audience b --book-url http://book.example', '--book-url must be an https URL'],
   ['serve --auth-issuer https://a --auth-audience b --book-ca ca.crt', '--book-url must be a URL'],
   ['ingest', 'specify --stream, --backup-target or both'],
@@ -21,7 +20,7 @@ test.each([
   ['ingest --stream nats://localhost --archive-target books', '--archive-target must be s3://'],
   ['ingest --events-subject events', 'requires --stream'],
   ['ingest --stream nats://localhost --shard 2/2', 'an index from 0'],
-  ['ingest --backup-target /backups --redis redis://localhost --book spot', '--book <namespace/name>'],
+  ['ingest --backup-target /backups --book spot', '--book <namespace/name>'],
 ])('"%s" is refused before any connection is opened', async (line, message) => {
   const program = createCommand('sluice-history', '', 'test');
   addIngestCommand(program);

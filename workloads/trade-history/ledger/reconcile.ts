@@ -2,7 +2,7 @@ import { CodedError } from '@sluice/kit';
 import { type Clock, pause } from '@sluice/runtime/clock';
 import type { AccountList, BookAdmin } from '../connections/book-admin.ts';
 import { historyErrors } from '../errors.ts';
-import { checkFormat, type Database } from '../store/database.ts';
+import type { Database } from '../store/database.ts';
 import type { Query } from '../store/query.ts';
 import { originalAccount, storedAccount, type TransferRow, tradeOfFill } from '../store/schema.ts';
 import { hasReached, readStatus, timelineOf } from '../store/status.ts';
@@ -63,7 +63,6 @@ async function readCurrentUndone(options: ReconcileOptions): Promise<TransferRow
 /** Starts a transaction in which the history has every command of `list`, on the same timeline. */
 async function readAt(list: AccountList, options: ReconcileOptions): Promise<Query & AsyncDisposable> {
   const { database, clock, waitMs, progress } = options;
-  checkFormat([await readStatus(database.query)]);
   progress(`Waiting for the history to reach command ${list.sequence}…`);
   for (const deadline = clock.monotonic() + waitMs; ; await pause(clock, POLL_MS)) {
     const query = await database.read();

@@ -8,7 +8,7 @@ import { escapeIdentifier, type QueryConfig, TypeOverrides, types } from 'pg';
 import { from as copyFrom } from 'pg-copy-streams';
 import { historyErrors } from '../errors.ts';
 import { copyText } from './copy-text.ts';
-import { refuseDependents, reportStrandedDependents } from './dependents.ts';
+import { refuseDependents } from './dependents.ts';
 import { createMissingIndexes, MIGRATIONS } from './migrations.ts';
 import { ensureReplicaIdentity } from './partitions.ts';
 import type { Query } from './query.ts';
@@ -45,7 +45,6 @@ export const MAINTENANCE_MS = 86_400_000;
 export class Database {
   private readonly pool: PostgresPool;
   private readonly schema: string;
-  private readonly log: Logger;
   private readonly timeoutMs: number;
   private readonly shard: Shard;
 
@@ -60,7 +59,6 @@ export class Database {
     };
     this.pool = new PostgresPool(url, log, options);
     this.schema = escapeIdentifier(schema);
-    this.log = log;
     this.timeoutMs = timeoutMs;
     this.shard = shard;
   }
@@ -91,7 +89,6 @@ export class Database {
       for (const migration of MIGRATIONS.slice(format)) await query(migration);
       if (format < FORMAT) await query('UPDATE history.state SET format = $1', FORMAT);
       await ensureReplicaIdentity(query);
-      await reportStrandedDependents(query, this.log);
       if (format === 0) await createMissingIndexes(query);
       return format;
     });
@@ -190,10 +187,10 @@ export class Database {
   }
 }
 
-/** Returns the first row of the table `state`, unless the tables have a later format or one before `oldest`. */
-export function checkFormat<Row extends Pick<State, 'format'>>([state]: readonly Row[], oldest = FORMAT): Row {
+/** Returns the first row of the table `state`, unless the tables have another format. */
+export function checkFormat<Row extends Pick<State, 'format'>>([state]: readonly Row[]): Row {
   if (state !== undefined && state.format > FORMAT) throw laterVersion(`a trade history of format ${state.format}`);
-  if (state !== undefined && state.format >= oldest) return state;
+  if (state?.format === FORMAT) return state;
   const message = `The tables have not been migrated to format ${FORMAT} yet. Run "sluice-history ingest" of this release.`;
   throw new CodedError(historyErrors.unavailable, message);
 }

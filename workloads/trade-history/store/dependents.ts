@@ -1,5 +1,4 @@
 import { CodedError } from '@sluice/kit';
-import type { Logger } from '@sluice/runtime/telemetry';
 import { historyErrors } from '../errors.ts';
 import { PARTITIONED } from './partitions.ts';
 import type { Query } from './query.ts';
@@ -13,19 +12,6 @@ export async function refuseDependents(query: Query): Promise<void> {
   if (names.length === 0) return;
   const message = `The migration replaces the tables trades, fills, orders and positions, and these objects depend on them: ${names.join(', ')}. Nothing was changed. Drop the objects, and create them again after the migration.`;
   throw new CodedError(historyErrors.dependentObjects, message);
-}
-
-/** Warns about the objects that an earlier release's migration has left on the first partitions. */
-export async function reportStrandedDependents(query: Query, log: Logger): Promise<void> {
-  const objects = await dependentsOf(
-    query,
-    PARTITIONED.map((table) => `${table}_first`),
-  );
-  if (objects.length === 0) return;
-  log.warn(
-    { objects },
-    'these objects depend on trades_first, fills_first or orders_first, which have only the oldest rows; create them again on trades, fills or orders',
-  );
 }
 
 /** Describes the objects, such as "view reports.volume". It omits indexes, and what a partition has from its parent. */

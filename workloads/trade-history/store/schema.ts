@@ -3,9 +3,6 @@ import type { Position, TransferEvent } from '@sluice/order-book/streams';
 /** The version of the tables. A change to them needs a new version, a migration and a fixture. */
 export const FORMAT = 4;
 
-/** `serve` also reads the tables of the previous release, so that it can be upgraded before `ingest` migrates them. */
-export const OLDEST_READABLE_FORMAT = 3;
-
 /** A restore in place took the number `sequence`, and returned the book to the state after command `toSequence`. */
 export interface Restore {
   readonly sequence: number;

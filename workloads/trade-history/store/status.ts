@@ -1,7 +1,7 @@
 import { checkFormat } from './database.ts';
 import type { Gap } from './gaps.ts';
 import type { Query } from './query.ts';
-import { lastFillOf, OLDEST_READABLE_FORMAT, type Restore, type Rows, type State, type Stop } from './schema.ts';
+import { lastFillOf, type Restore, type Rows, type State, type Stop } from './schema.ts';
 
 /** The rows of a table up to ID `last`, which are all before `before_ms`, are in the archive. */
 export interface Boundary {
@@ -14,7 +14,6 @@ export interface Boundary {
 /** What all shards together have stored. */
 export interface Status {
   readonly id: string;
-  readonly format: number;
   /** The last command whose events are stored, or undefined before a source of account events has been read. */
   readonly sequence: number | undefined;
   /** Every command that the book acknowledged before this time is stored. */
@@ -39,12 +38,11 @@ export async function readStatus(query: Query): Promise<Status> {
        (SELECT coalesce(json_object_agg(name, archived), '{}') FROM history.archived) AS archived
      FROM history.state`,
   );
-  const { id, format, restores, rewinds = 0, gaps, archived } = checkFormat(rows, OLDEST_READABLE_FORMAT);
+  const { id, restores, rewinds, gaps, archived } = checkFormat(rows);
   const least = (of: (state: State) => number): number => Math.min(...rows.map(of));
   const [sequence, lastFillTrade] = [least((one) => one.last_command ?? -1), least((one) => one.last_fill_trade)];
   return {
     id,
-    format,
     sequence: sequence < 0 ? undefined : sequence,
     asOfMs: least(({ as_of_ms }) => as_of_ms),
     tradesAsOfMs: least(({ as_of_ms, last_trade_ms }) => Math.max(as_of_ms, last_trade_ms)),

@@ -16,8 +16,6 @@ export interface Fault {
   readonly answerDelayMs?: number;
   /** The server returns this error and does not execute the request. */
   readonly reject?: KubeApiError;
-  /** @deprecated Use `reject`. */
-  readonly refuse?: KubeApiError;
   /** Breaks the connection before the server receives the request, or after it has executed it. */
   readonly lose?: 'request' | 'answer';
   /** Serves a read from the state at this resourceVersion. */
@@ -43,7 +41,7 @@ export function createModelCluster(model: ApiServerModel, options: ModelClusterO
   const closing = new AbortController();
 
   /** Executes a request that has reached the server, and returns its outcome. */
-  function execute(call: TransportRequest, { refuse, reject = refuse, staleVersion }: Fault): Outcome {
+  function execute(call: TransportRequest, { reject, staleVersion }: Fault): Outcome {
     if (closing.signal.aborted) return { error: closing.signal.reason };
     try {
       call.beforeSend?.();
@@ -118,8 +116,7 @@ export function createModelCluster(model: ApiServerModel, options: ModelClusterO
       if (injected.delayMs !== undefined) await pause(clock, injected.delayMs, broken.signal);
       call.beforeSend?.();
       if (injected.lose === 'request') throw new Error('the connection broke before the request was sent');
-      const { refuse, reject = refuse } = injected;
-      if (reject !== undefined) throw reject;
+      if (injected.reject !== undefined) throw injected.reject;
       if (injected.breakAfterMs !== undefined) {
         cancel = clock.setTimer(injected.breakAfterMs, () => broken.abort(new Error('the connection broke')));
       }

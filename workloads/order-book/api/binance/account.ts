@@ -33,7 +33,7 @@ export function addBinanceAccount(
   const { schema, config } = about("get the account's balances and fee rates", [], ['omitZeroBalances']);
   app.get('/account', { schema, config: { ...config, ignoresAccount: true } }, async (request) => {
     const { ledger } = exchange;
-    // Without balances, released versions respond with an empty list, but they have no signed API keys.
+    // Without balances the list is empty. A bot with a signed API key would take that for an account without funds.
     if (!ledger.isOn && request.apiKey !== undefined) throw new CodedError(errors.balancesDisabled);
     const account = ledger.isOn
       ? accountOfRequest(request)

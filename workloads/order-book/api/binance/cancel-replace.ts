@@ -155,7 +155,7 @@ function modeOf(parameters: Parameters): boolean {
   return mode === 'ALLOW_FAILURE';
 }
 
-/** Returns whether the order is canceled even above the rate limit. Released versions accept any value. */
+/** Returns whether the order is canceled even above the rate limit. */
 function isCancelOnly({ orderRateLimitExceededMode: mode }: Parameters, reply: CommandReply): boolean {
   if (mode && mode !== 'CANCEL_ONLY' && mode !== 'DO_NOTHING') reportIgnored(reply, 'orderRateLimitExceededMode');
   return mode === 'CANCEL_ONLY';

@@ -22,7 +22,7 @@ function toMicroseconds(json: string): string {
 
 const isMicroseconds = (unit: unknown): boolean => /^microsecond$/i.test(String(unit));
 
-/** Released versions accept any unit, so an unknown one means milliseconds. */
+/** An unknown unit means milliseconds. */
 function reportUnknownUnit(reply: FastifyReply, name: string, unit: unknown): void {
   if (unit !== undefined && !/^((milli|micro)second)?$/i.test(String(unit))) reportIgnored(reply, name);
 }

@@ -8,7 +8,7 @@ export const POSITION_PATTERN = '^\\d{1,15}([+ ]\\d{1,10})?(@[\\d.]{1,27})?$';
 
 /**
  * Returns the text that ends every position of the current timeline. Until data is lost, the sequence number alone
- * identifies the timeline, so positions keep the form that members of earlier releases accept.
+ * identifies the timeline.
  */
 export function positionSuffix(options: TimelineOptions): string {
   return hasLostData(options) ? `@${timelineOf(options)}` : '';

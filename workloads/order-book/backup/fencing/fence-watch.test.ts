@@ -74,7 +74,7 @@ test('two running books that share a name adopt the record, and a promotion stop
   expect(await checkAll('first')).toEqual(['false', 'false']);
   const { histories } = await rig.archive().ownership.read();
   expect(histories.map(({ epoch }) => epoch).toSorted()).toEqual([1, 2]);
-  // A standby of an earlier release writes only the fence.
+  // The standby has written only the fence.
   await archives[1]?.fence.acquire('standby-request');
   expect(await checkAll('second')).toEqual(['false', 'true']);
 });

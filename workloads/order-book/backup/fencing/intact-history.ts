@@ -26,7 +26,7 @@ async function isIntact(
   if (isRecorded && isClaimed(entry)) return true;
   if (!isRecorded && !hasStandby) return false;
   // A standby recreates its probe and its entry after a loss. They are evidence only beside the writer's claim note, or
-  // if the writer has never claimed the history, as in earlier releases.
+  // if the writer has never claimed the history.
   const note = await archive.fence.notes.claim();
   const wasClaimed = lastCheck?.folders.at(-1) === archive.path && lastCheck.writer?.isClaimed === true;
   return note === 'claimed' || (note === undefined && !wasClaimed);

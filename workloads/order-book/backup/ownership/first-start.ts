@@ -89,7 +89,7 @@ async function describeHistory({ archive }: Link): Promise<NamedHistory> {
   return { folder: archive.path, lastTime: mayBeOutdated ? undefined : (await archive.range())?.toTime };
 }
 
-/** Earlier releases write no record, so without one the time of the last backup decides. */
+/** Without a claim in the record, the time of the last backup decides. */
 async function newestHistory(own: Archive, record: OwnershipRecord): Promise<Archive | undefined> {
   const entry = newestEntry(record);
   const recorded = entry && own.sibling(posix.basename(entry.folder));

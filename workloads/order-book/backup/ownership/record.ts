@@ -15,7 +15,7 @@ export interface OwnershipRecord {
 export interface HistoryEntry {
   /** The directory of the history: `<namespace>/<name>/<uid>`. */
   readonly folder: string;
-  /** Increases with each writer of this name. It is 0 until the writer has claimed the history, which earlier releases never do. */
+  /** Increases with each writer of this name. It is 0 until the writer has claimed the history. */
   readonly epoch: number;
   /** Order IDs up to this one may have been issued, even if the backups of this history end earlier. */
   readonly floor: number;

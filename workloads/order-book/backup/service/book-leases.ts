@@ -96,7 +96,7 @@ export class BookLeases {
     if (isPatchApplied(before, patch)) return before;
     // metav1.MicroTime requires six fractional digits.
     const renewTime = isoOf(clock.now()).replace('Z', '000Z');
-    const annotations = patchAnnotations(before, { ...patch, ...backupReport.write({ readsLedger2At: renewTime }) });
+    const annotations = patchAnnotations(before, patch);
     const spec = { ...lease.spec, holderIdentity: pod, renewTime };
     try {
       await client.replace(

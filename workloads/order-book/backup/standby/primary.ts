@@ -2,7 +2,7 @@ import { CodedError } from '@sluice/kit';
 import { errors } from '../../errors.ts';
 import type { Archive } from '../archive.ts';
 import { LATER_TIMELINE } from '../fencing/fence.ts';
-import { isClaimed, type StandbyEntry } from '../ownership/record.ts';
+import type { StandbyEntry } from '../ownership/record.ts';
 import { type Follower, type Link, successionOf } from '../ownership/succession.ts';
 
 export interface Enrollment extends Follower {
@@ -44,13 +44,8 @@ export async function findPrimary(start: Archive, self: Enrollment, isPromotionR
     open: open.map(({ archive }) => archive),
     unfenced: open.filter(({ fence }) => fence.holder !== self.recoveryId).map(({ archive }) => archive),
     isEnrolled: enrollmentIn(source, self) !== undefined,
-    isConfirmed: last.endsWith !== 'promotion' && (isAcknowledged || (await predatesRecord(last))),
+    isConfirmed: last.endsWith !== 'promotion' && isAcknowledged,
   };
-}
-
-/** A primary of an earlier release cannot acknowledge, and must stay as easy to replace as it was. */
-async function predatesRecord({ archive, entry }: Link): Promise<boolean> {
-  return !isClaimed(entry) && (await archive.fence.notes.claim()) === undefined;
 }
 
 /** Returns the links after the last promotion of another standby. */

@@ -1,6 +1,6 @@
 import { seededRandom } from '@sluice/runtime/testing';
 import { expect, test } from 'vitest';
-import { withCommit } from '../../../../test-harness/stored-formats/source-tree.ts';
+import { PREVIOUS_RELEASE, withCommit } from '../../../../test-harness/stored-formats/source-tree.ts';
 import { LONG_TAG } from '../../../../test-harness/tier.ts';
 import type * as Fingerprints from '../../log/replicated/fingerprint.ts';
 import { fingerprint } from '../../log/replicated/fingerprint.ts';
@@ -15,13 +15,13 @@ import { generator, SYMBOLS, setUp, upgrade } from './testing/ledger-commands.ts
 import { LedgerModel } from './testing/ledger-model.ts';
 
 test(
-  'the code of a20634b1 reaches the same state from the same journal, and its snapshot migrates',
+  'the previous release reaches the same state from the same journal, and its snapshot migrates',
   {
     tags: LONG_TAG,
     timeout: 600_000,
   },
   () =>
-    withCommit({ commit: 'a20634b1' }, async (tree) => {
+    withCommit({ commit: PREVIOUS_RELEASE }, async (tree) => {
       const released = {
         ...(await tree.load<typeof Commands>('workloads/order-book/exchange/command.ts')),
         ...(await tree.load<typeof Snapshots>('workloads/order-book/log/snapshot.ts')),

@@ -95,8 +95,6 @@ export type AdminRequest =
 /** The sidecar's request for a snapshot of the state after the previous message. */
 export interface SnapshotRequest {
   readonly id: number;
-  /** Whether the sidecar accepts `saveHello`. */
-  readonly canSave: boolean;
 }
 
 export interface AdminResponse {
@@ -116,8 +114,6 @@ export const importHello = (bytes: number): Buffer => frame(8, Buffer.from([PROT
 export const hello = (after: number): Buffer => frame(1, Buffer.from([PROTOCOL_VERSION]), u64(after));
 /** Starts a connection that sends snapshot `id`. */
 export const saveHello = (id: number): Buffer => frame(10, Buffer.from([PROTOCOL_VERSION]), u64(id));
-/** Like `saveHello`, for a sidecar from a release that lacks it. */
-export const rebuildHello = (id: number): Buffer => frame(7, Buffer.from([PROTOCOL_VERSION]), u64(id));
 /**
  * Starts a read-only connection, which receives all entries after `after` and then each new entry when it is committed.
  */
@@ -191,7 +187,7 @@ function decode(kind: number, body: Buffer): SidecarMessage {
     case 6:
       return { kind: 'chunk', content: body };
     case 7:
-      return { kind: 'snapshot', id: number(0), canSave: body.length > 8 && number(1) === 1 };
+      return { kind: 'snapshot', id: number(0) };
     case 8:
       return { ...json<Role>(body), kind: 'role' };
     case 9:

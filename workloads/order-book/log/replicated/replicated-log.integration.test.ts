@@ -10,7 +10,6 @@ import { logProgram, startLog } from '../../../../test-harness/servers/replicate
 import { LONG_TAG } from '../../../../test-harness/tier.ts';
 import { createSmallDisk } from '../../testing/small-disk.ts';
 import { messages, saveHello } from './protocol.ts';
-import { sendSnapshot } from './send-snapshot.ts';
 import { join, leaderOf, Member, startMembers } from './testing/member.ts';
 import { until } from './testing/until.ts';
 
@@ -98,7 +97,7 @@ test('all members apply the same batches in the same order, and only the leader 
 });
 
 test('a new leader is elected as soon as the leader process exits, well before the heartbeat timeout', async () => {
-  const [first, ...others] = await start({ flags: ['--silence', '10m'] }, { flags: [] });
+  const [first, ...others] = await start({ flags: ['--heartbeat-timeout', '10m'] }, { flags: [] });
   await first.server.kill();
   expect(others).toContain(await leaderOf(others));
 });
@@ -118,16 +117,6 @@ test('a partial snapshot from an order book process that was killed is discarded
   expect(await first.log.ask({ do: 'status' })).toMatchObject({ snapshot: 0 });
 });
 
-test('the sidecar still accepts a snapshot over the `rebuild` connection of an earlier release', async () => {
-  const [first] = await start();
-  await first.write('one');
-  const { epoch, lastSequence } = first.log;
-  const [request, content] = [{ id: 1, canSave: false }, Buffer.from('["one"]')];
-  first.notebook.snapshot = () => sendSnapshot(connect(first.server.socket), request, { epoch, lastSequence }, content);
-  await first.log.ask({ do: 'snapshot' });
-  expect((await first.log.ask({ do: 'status' }))?.snapshot).toBeGreaterThan(0);
-});
-
 test('a leader that new connections cannot reach keeps leading while its heartbeats arrive', async () => {
   const port = await fullPort();
   const [first, second] = await start({}, { flags: ['--advertise', `127.0.0.1:${port}`] });
@@ -144,7 +133,7 @@ test('a leader that new connections cannot reach keeps leading while its heartbe
 });
 
 test('vote requests reach a restarted member at its current address', { tags: LONG_TAG }, async () => {
-  const [first, second, third] = await start({ flags: ['--silence', '10m'] }, { flags: [] });
+  const [first, second, third] = await start({ flags: ['--heartbeat-timeout', '10m'] }, { flags: [] });
   // Make the second member the leader temporarily, so that it has pooled connections to the third.
   for (const [from, to] of [
     [first, second],
@@ -173,7 +162,7 @@ test('a member that was unavailable counts as caught up once it has all committe
 test('when the leader crashes, a member with the complete log is elected instead of one that is still catching up', {
   tags: LONG_TAG,
 }, async () => {
-  const [first, second, third] = await start({ flags: ['--silence', '10m'] }, { flags: [] });
+  const [first, second, third] = await start({ flags: ['--heartbeat-timeout', '10m'] }, { flags: [] });
   await miss(second, first, 400);
   await until('the second copies', async () => {
     const status = await second.log.ask({ do: 'status' }).catch(() => undefined);

@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream';
 import { CodedError } from '@sluice/kit/coded-error';
 import { errors } from '../../errors.ts';
 import type { Position } from './position.ts';
-import { messages, rebuildHello, type SnapshotRequest, saveHello, snapshotChunk } from './protocol.ts';
+import { messages, type SnapshotRequest, saveHello, snapshotChunk } from './protocol.ts';
 import { encodePosition } from './snapshot-content.ts';
 
 /** A snapshot is written to the socket in chunks of this size. */
@@ -15,13 +15,12 @@ const CHUNK_BYTES = 256 << 10;
  */
 export async function sendSnapshot(
   socket: Duplex,
-  { id, canSave }: SnapshotRequest,
+  { id }: SnapshotRequest,
   position: Position,
   content: Uint8Array,
 ): Promise<void> {
-  socket.write(canSave ? saveHello(id) : rebuildHello(id));
+  socket.write(saveHello(id));
   let isSent = false;
-  // After `rebuild`, the sidecar first sends its previous snapshot and its log, which are not needed.
   for await (const message of messages(socket)) {
     if (message.kind === 'error') throw new CodedError(errors.logUnavailable, `${message.message} (${message.code})`);
     if (message.kind !== 'end') continue;

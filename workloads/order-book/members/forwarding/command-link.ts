@@ -5,7 +5,7 @@ import { PeerClock } from './deadline.ts';
 import type { ForwardedRequest, Outcome } from './delivery.ts';
 import { type Call, type FromFollower, type FromLeader, MAX_FRAME_BYTES } from './link-protocol.ts';
 
-/** The minimum interval between connection attempts, which a member of 1.0.0-alpha.4 or earlier always refuses. */
+/** The minimum interval between connection attempts. */
 const RECONNECT_MS = 1_000;
 const PING_TIMEOUT_MS = 2_000;
 

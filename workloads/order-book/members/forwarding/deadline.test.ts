@@ -90,8 +90,7 @@ test('a deadline counts only on the clock of the process that it was computed fo
   peer.observe(leader.read());
   expect(leader.hasExpired(peer.deadline(8_000))).toBe(false);
   expect(restarted.hasExpired(peer.deadline(8_000))).toBe(true);
-  // A member of an earlier release sends no deadline.
-  expect(restarted.hasExpired(undefined)).toBe(false);
+  expect(restarted.hasExpired(undefined)).toBe(true);
 });
 
 test('a time that was delayed on its way makes a deadline earlier, never later', async () => {

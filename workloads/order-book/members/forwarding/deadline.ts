@@ -21,9 +21,8 @@ export class OwnClock {
     return this.prefix + Math.floor(this.clock.monotonic());
   }
 
-  /** A deadline on another clock counts as expired. Members of 1.0.0-alpha.4 or earlier send none. */
+  /** A missing deadline, or one on another clock, counts as expired. */
   hasExpired(deadline: unknown): boolean {
-    if (deadline === undefined) return false;
     const isOwn = typeof deadline === 'string' && deadline.startsWith(this.prefix);
     return !(isOwn && this.clock.monotonic() <= Number(deadline.slice(this.prefix.length)));
   }

@@ -15,19 +15,16 @@ type Format = keyof typeof formats;
 type Failure = keyof typeof errors;
 
 /** Starts a member whose routes fail with `failures`, one after another, and then succeed. */
-function createMember(failures: Failure[], forwarding?: { leads: boolean; port?: number }) {
+function createMember(failures: Failure[], { leads, port = 0 }: { leads: boolean; port?: number }) {
   const log = createLogger('test', 'silent');
   const app = createService({ name: 'a', version: '1', log, registry: createRegistry(), health: createHealth() });
   onTestFinished(() => app.close());
-  if (forwarding !== undefined) {
-    const { leads, port = 0 } = forwarding;
-    new Forwarding(app, {
-      ...{ clock: systemClock, keys, hostOf: () => loopback.host, port },
-      member: () => ({ id: 'book-0.a', leads, leader: 'book-1.a', others: [], isConnected: true }),
-      ...forwardEverything,
-      isRepeatable: ({ url }) => url.endsWith('?repeatable'),
-    });
-  }
+  new Forwarding(app, {
+    ...{ clock: systemClock, keys, hostOf: () => loopback.host, port },
+    member: () => ({ id: 'book-0.a', leads, leader: 'book-1.a', others: [], isConnected: true }),
+    ...forwardEverything,
+    isRepeatable: ({ url }) => url.endsWith('?repeatable'),
+  });
   for (const [format, send] of Object.entries(formats)) {
     app.register(async (scope) => {
       if (send) scope.setErrorHandler((error, request, reply) => send(codedErrorOf(error), request, reply));
@@ -41,8 +38,8 @@ function createMember(failures: Failure[], forwarding?: { leads: boolean; port?:
   return app;
 }
 
-async function sendThroughFollower(path: string, failures: Failure[], isLeaderOlder = false) {
-  const leader = createMember(failures, isLeaderOlder ? undefined : { leads: true });
+async function sendThroughFollower(path: string, failures: Failure[]) {
+  const leader = createMember(failures, { leads: true });
   const { port, stopStep } = await openPeerPort(leader, { ...loopback, registry: createRegistry(), keys });
   onTestFinished(async () => void (await stopStep.run()));
   const response = await fetch(`${await createMember([], { leads: false, port }).listen(loopback)}/${path}`, {
@@ -59,14 +56,11 @@ test.for(everyFormat)('%s: a follower relays the rejection of a fenced or full o
     expect(await sendThroughFollower(format, [failure])).toContain(errors[failure].title);
 });
 
-test.for(everyFormat.flatMap((format) => [[format, false] as const, [format, true] as const]))(
-  '%s: a follower retries only what is safe (the leader is of an older release: %s)',
-  async ([format, isOlder]) => {
-    expect(await sendThroughFollower(format, ['notLeader', 'stopping'], isOlder)).toBe('executed');
-    expect(await sendThroughFollower(`${format}?repeatable`, ['outcomeUnknown'], isOlder)).toBe('executed');
-    expect(await sendThroughFollower(format, ['outcomeUnknown'], isOlder)).toContain('may or may not');
-  },
-);
+test.for(everyFormat)('%s: a follower retries only what is safe', async (format) => {
+  expect(await sendThroughFollower(format, ['notLeader', 'stopping'])).toBe('executed');
+  expect(await sendThroughFollower(`${format}?repeatable`, ['outcomeUnknown'])).toBe('executed');
+  expect(await sendThroughFollower(format, ['outcomeUnknown'])).toContain('may or may not');
+});
 
 test.for(['fenced', 'overloaded', 'rateLimited'] as const)(
   'the outcome stays unknown if the retry is rejected as %s',

@@ -36,16 +36,10 @@ export function deliveryAfter(error: unknown): Delivery | 'final' {
 }
 
 /** Returns undefined if the response is final. */
-export function deliveryOf({ status, headers, body }: LeaderResponse): Delivery | undefined {
+export function deliveryOf({ status, headers }: LeaderResponse): Delivery | undefined {
   if (status !== 503) return undefined;
-  const reported = headers[DELIVERY_HEADER] ?? deliveryOfOlderLeader(String(body));
+  const reported = headers[DELIVERY_HEADER];
   return reported === 'not taken' || reported === 'unknown' ? reported : undefined;
-}
-
-/** A member of 1.0.0-alpha.4 or earlier sends no `DELIVERY_HEADER`, and stays the leader during a rolling update. */
-function deliveryOfOlderLeader(body: string): Delivery | undefined {
-  if (/SLUICE_OUTCOME_UNKNOWN\b|"code":-1007\b/.test(body)) return 'unknown';
-  return /SLUICE_(NOT_LEADER|STOPPING)\b|"code":-10(01|16)\b/.test(body) ? 'not taken' : undefined;
 }
 
 /** Whether the request was rejected before the leader looked for an earlier attempt, which may have been executed. */

@@ -86,7 +86,6 @@ export class Member {
       store: { directory: join(this.directory, 'data') },
       member: {
         gate,
-        allReadLedger2: () => this.agent.allReadLedger2,
         logSocket: this.server.socket,
         onStart: (store) => {
           this.store = store;

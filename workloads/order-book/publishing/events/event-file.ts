@@ -9,7 +9,7 @@ import { numberedFiles } from '../../log/journal/numbered-files.ts';
 import { isBefore, type Position } from './account-event.ts';
 import type { Chunk } from './chunk.ts';
 
-/** A chunk has format 1 unless it needs this one, so that earlier releases can read a book without balances. */
+/** A chunk has format 1 unless it needs this one. */
 export const FORMAT = 2;
 /**
  * An event file is a series of chunks, each after this little-endian header:

@@ -19,7 +19,6 @@ import {
   readStatement,
 } from '../../ledger/entries.ts';
 import { findTransfer, transfersKnownAfterMs } from '../../ledger/transfers.ts';
-import { checkFormat } from '../../store/database.ts';
 import type { Query } from '../../store/query.ts';
 import { originalAccount, storedAccount } from '../../store/schema.ts';
 import { needsCaller, type RouteContext } from '../context.ts';
@@ -83,7 +82,6 @@ export function addLedgerRoutes(app: FastifyInstance, context: RouteContext): vo
     async (request, reply) => {
       const account = requestedAccount(context, request);
       await using history = await snapshot(request, reply, 'account');
-      checkFormat([history.status]);
       const { startTime, endTime } = request.query;
       const isPeriod = (startTime ?? endTime) !== undefined && request.query.cursor === undefined;
       const { entries, ...page } = await readEntries(history, reply, account, { balances: isPeriod, ...request.query });
@@ -106,7 +104,6 @@ export function addLedgerRoutes(app: FastifyInstance, context: RouteContext): vo
     async (request, reply) => {
       const account = requestedAccount(context, request);
       await using history = await snapshot(request, reply, 'account');
-      checkFormat([history.status]);
       const all = { ...request.query, order: 'asc', limit: MAX_CSV_ENTRIES } as const;
       const { startMs, endMs = Number.POSITIVE_INFINITY } = rangeOf(all);
       rejectStalled(history, context.clock.now(), endMs);
@@ -134,7 +131,6 @@ export function addLedgerRoutes(app: FastifyInstance, context: RouteContext): vo
       const { id } = request.params;
       const createdMs = parseCreatedTime(request.query.createdTime, context.clock.now());
       await using history = await snapshot(request, reply, 'account');
-      checkFormat([history.status]);
       const row = await findTransfer(history.query, id);
       if (row === undefined || !mayRead(context, request, originalAccount(row.account))) {
         const error = unknownTransferError(id, createdMs, await transfersKnownAfterMs(history.query));

@@ -7,7 +7,7 @@ import { Notebook } from './notebook.ts';
 import { until } from './until.ts';
 
 /** Sidecar flags that prevent a leadership transfer when the test process is blocked for a few seconds. */
-export const SLOW_BOOK_FLAGS = ['--book-silence', '5s'];
+export const SLOW_BOOK_FLAGS = ['--book-timeout', '5s'];
 
 /** A test member: a Raft sidecar process and the replica connected to it. */
 export class Member {

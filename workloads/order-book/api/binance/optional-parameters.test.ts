@@ -5,8 +5,6 @@ import { expect, onTestFinished, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { type FundedBook, startFundedBook } from './testing/funded-book.ts';
 
-// Release b3a4cdb2 accepted the requests in this file, so they must be served.
-
 type Json = ReturnType<typeof JSON.parse>;
 
 const NOW_MS = Date.parse('2027-01-01T10:00:30Z');

@@ -5,9 +5,6 @@ import { Registry } from 'prom-client';
 import { expect, onTestFinished, test } from 'vitest';
 import { Guest, planCard } from './guests.ts';
 
-// Code written against release a1a18c6 must keep working. The casts build objects without the members that 4a0d689 requires.
-
-/** The example from the operator guide of release a1a18c6. */
 const settings: runtime.PlanSettings = {
   fieldManager: 'example.org/guests',
   finalizer: 'example.org/guests',
@@ -71,31 +68,7 @@ test('PlanSettings without adoptAnnotation use sluice.dev/adopt-by', async () =>
   expect(model.peek(runtime.ConfigMap, key)?.data).toEqual({ card: 'Hello, Ann!' });
 });
 
-test('a controller whose sources have no labels, optional or indexes runs', async () => {
-  const { clock, model, client, start } = setUp();
-  const sources = guests.sources.map(
-    ({ labels: _, optional: __, indexes: ___, ...source }) => source as runtime.Source,
-  );
-  start({ ...guests, sources });
-  await client.create(Guest, ann);
-  await clock.advance(10_000);
-  expect(model.peek(runtime.ConfigMap, key)?.data).toEqual({ card: 'Hello, Ann!' });
-});
-
-test('executePlan works with a context that has no repair log', async () => {
-  const { clock, model, client, start } = setUp();
-  start({
-    ...guests,
-    reconcile: (name, { repairs: _, ...ctx }) => guests.reconcile(name, ctx as runtime.ReconcileContext),
-  });
-  await client.create(Guest, ann);
-  await clock.advance(10_000);
-  await client.mergePatch(Guest, key, { spec: { name: 'Anne' } });
-  await clock.advance(10_000);
-  expect(model.peek(runtime.ConfigMap, key)?.data).toEqual({ card: 'Hello, Anne!' });
-});
-
-test('a fenced write is counted under both metric names', async () => {
+test('a fenced write is counted', async () => {
   const { clock, client, registry, start } = setUp();
   const contexts: runtime.ReconcileContext[] = [];
   start(
@@ -113,11 +86,4 @@ test('a fenced write is counted under both metric names', async () => {
   await expect(write).rejects.toThrow();
   const metrics = await registry.metrics();
   expect(metrics).toContain('leader_election_fenced_writes_total{name="guests"} 1');
-  expect(metrics).toContain('leader_election_refused_writes_total{name="guests"} 1');
-});
-
-test('Fault.refuse fails a request like Fault.reject', async () => {
-  const refuse = new runtime.KubeApiError(403, 'Forbidden', 'denied');
-  const { client } = createModelCluster(setUp().model, { userAgent: 'user', fault: () => ({ refuse }) });
-  await expect(client.create(Guest, ann)).rejects.toBe(refuse);
 });

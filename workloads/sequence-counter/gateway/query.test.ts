@@ -3,8 +3,6 @@ import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
 import { afterAll, expect, it } from 'vitest';
 import { addCounterRoutes } from './routes.ts';
 
-// Release a1a18c6 accepted these requests, so clients may depend on them.
-
 const log = createLogger('test', 'silent');
 const app = createService({ name: 'c', version: '1', log, registry: createRegistry(), health: createHealth() });
 addCounterRoutes(app, {

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { MemoryDisk } from '../log/journal/testing/memory-disk.ts';
 import { as, Gateway, good } from './rest/testing/gateway.ts';
 
-// Release a1a18c6 accepted the requests in this file, so clients may depend on them and they must stay valid.
+// Client libraries and their number formatters spell the same request in different ways.
 
 const gateway = new Gateway();
 const { call } = gateway;
