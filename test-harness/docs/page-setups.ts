@@ -123,17 +123,6 @@ export const pageSetups: Readonly<Record<string, PageSetup>> = {
   },
   'operations/upgrades.md': {
     existing: ['SequenceCounter', 'OrderBook'],
-    specs: {
-      OrderBook: {
-        publish: {
-          type: 'JetStream',
-          addresses: ['tls://nats:4222'],
-          subject: 'trades.spot',
-          credentials: { secretName: 'nats-login' },
-        },
-      },
-    },
-    before: ['kubectl create secret generic nats-login'],
     notRun: { 'helm ': NEEDS_RELEASE, 'catalog:': NEEDS_RELEASE },
   },
 
