@@ -87,7 +87,10 @@ export const placeSchema = Type.Object(
       }),
     ),
   },
-  closed,
+  {
+    ...closed,
+    examples: [{ symbol: 'BTC-EUR', side: 'buy', price: '100.00', quantity: '0.5', clientOrderId: 'my-1' }],
+  },
 );
 export type PlaceBody = Type.Static<typeof placeSchema>;
 /** An order from any protocol. A GTD order may have a duration in `lifetime` instead of an `expiresTime`. */

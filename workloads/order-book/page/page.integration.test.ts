@@ -10,6 +10,7 @@ import { auth, bearer } from '../api/rest/testing/tokens.ts';
 import { BookProcess } from '../testing/book-process.ts';
 
 const symbols = [{ name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.0001' }];
+const twoSymbols = [...symbols, { ...symbols[0], name: 'ETH-EUR' }];
 const balances = {
   assets: [
     { name: 'BTC', decimals: 8 },
@@ -159,7 +160,7 @@ test('an order whose response was lost is placed once, and the page recovers fro
 });
 
 test('an order that was rejected during a halt is placed afterward, and only once', async () => {
-  const { book, page } = await openBook({ auth, symbols: [...symbols, { ...symbols[0], name: 'ETH-EUR' }] });
+  const { book, page } = await openBook({ auth, symbols: twoSymbols });
   const account = textOf(page, 'Account');
   const alice = bearer({ sub: 'alice', exp: IN_AN_HOUR });
   await signIn(page, alice.authorization);
@@ -183,6 +184,109 @@ test('an order that was rejected during a halt is placed afterward, and only onc
   expect(await (await fetch(`${book.url}/v1/orders`, { headers: alice })).json()).toMatchObject({
     orders: { length: 1 },
   });
+});
+
+test('while an order waits for its response, the form says so and accepts no other order', async () => {
+  const { book, page } = await openBook();
+  const account = textOf(page, 'Account');
+  const response = Promise.withResolvers<void>();
+  await page.route('**/v1/orders', (route) => response.promise.then(() => route.continue()), { times: 1 });
+  const place = await fillOrder(page, 'Buy', '100', '1');
+  await page.getByLabel('Quantity').press('Enter');
+  await expect.poll(account).toContain('Waiting for the order book');
+  for (const control of [place, ...['Quantity', 'Name', 'Symbol'].map((label) => page.getByLabel(label))]) {
+    expect(await control.isDisabled()).toBe(true);
+  }
+
+  response.resolve();
+  await expect.poll(account).toContain('is open');
+  expect(await page.locator(':focus').getAttribute('id')).toBe('quantity');
+  await (await fillOrder(page, 'Buy', '99', '2')).click();
+  await expect.poll(() => book.get('/v1/status')).toMatchObject({ openOrders: 2 });
+});
+
+test('an unconfirmed order is placed once in another spelling, after other orders and after a reload', async () => {
+  const { book, page } = await openBook();
+  const account = textOf(page, 'Account');
+  const submit = async (price: string, quantity: string, outcome: string): Promise<void> => {
+    await (await fillOrder(page, 'Buy', price, quantity)).click();
+    await expect.poll(account).toContain(outcome);
+  };
+  await page.route('**/v1/orders', (route) => route.fetch().then(() => route.abort()), { times: 1 });
+  await submit('22', '0.5', 'Submit the same order again');
+  await submit('21', '1', 'Traded 0.0000 of 1.0000');
+  await page.getByLabel('Name').fill('another');
+  await submit('22', '0.5', 'Traded 0.0000 of 0.5000');
+  await page.getByLabel('Name').fill('default');
+  await page.reload();
+  await submit('022.00', '.50', 'Traded 0.0000 of 0.5000');
+  expect((await book.get('/v1/orders'))?.orders).toHaveLength(2);
+  expect(await account()).toContain('An earlier attempt placed this order');
+
+  await (await fillOrder(page, 'Buy', '22', '0.5')).click();
+  await expect.poll(async () => (await book.get('/v1/orders'))?.orders).toHaveLength(3);
+});
+
+test('during an outage, another account or symbol has empty panels', async () => {
+  const { book, page } = await openBook({ symbols: twoSymbols });
+  const main = () => page.getByRole('main').innerText();
+  await administer(book, 'POST /v1/orders', { symbol: 'BTC-EUR', side: 'sell', price: '123', quantity: '2' });
+  await administer(book, 'POST /v1/orders', { symbol: 'BTC-EUR', side: 'buy', price: '123', quantity: '1' });
+  await expect.poll(main).toMatch(/last price 123.*Cancel/s);
+  await book.end('SIGKILL');
+  await page.getByText('This page is out of date').waitFor();
+
+  await page.getByLabel('Name').fill('another');
+  expect(await textOf(page, 'Account')()).not.toMatch(/123|does not track balances/);
+  await page.getByLabel('Symbol').selectOption('ETH-EUR');
+  expect(await main()).not.toContain('123');
+  expect(await page.getByText('Trading', { exact: true }).isVisible()).toBe(false);
+});
+
+test('the account and the symbol stay after a reload and after a visit to the API reference', async () => {
+  const { page } = await openBook({ symbols: twoSymbols });
+  const selection = () => Promise.all(['Name', 'Symbol'].map((label) => page.getByLabel(label).inputValue()));
+  await page.getByLabel('Name').fill('alice');
+  await page.getByLabel('Symbol').selectOption('ETH-EUR');
+  await page.reload();
+  await expect.poll(selection).toEqual(['alice', 'ETH-EUR']);
+  await page.getByRole('link', { name: 'API reference' }).click();
+  await page.getByRole('link', { name: 'Order book' }).click();
+  await expect.poll(selection).toEqual(['alice', 'ETH-EUR']);
+});
+
+test('an amount may start or end with its decimal point', async () => {
+  const { page } = await openBook();
+  await (await fillOrder(page, 'Buy', '100.', '.5')).click();
+  await expect.poll(textOf(page, 'Account')).toContain('Buy 100.00 0.5000 Cancel');
+});
+
+test('on a phone, an outage is visible at the bottom of the page', async () => {
+  const { book, page } = await openBook();
+  await page.setViewportSize({ width: 390, height: 400 });
+  await page.getByText('There are no trades').waitFor();
+  await book.end('SIGKILL');
+  await page.getByRole('alert').waitFor();
+  await page.getByText('There are no trades').scrollIntoViewIfNeeded();
+  expect(await page.evaluate('scrollY')).toBeGreaterThan(200);
+  expect((await page.getByRole('alert').boundingBox())?.y).toBe(0);
+});
+
+test('on a phone, the API reference breaks no field name, and its example order can be placed', async () => {
+  const { book, page } = await openBook();
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.getByRole('link', { name: 'API reference' }).click();
+  await page.getByText('Place an order', { exact: true }).first().click();
+  const operation = page.locator('details[open]').first();
+  await operation.getByText('201', { exact: true }).click();
+  const names = await operation.locator('td code:visible').evaluateAll((all) => {
+    return all.map((name) => ({ name: name.textContent, lines: name.getClientRects().length }));
+  });
+  expect(names).toContainEqual({ name: 'displayQuantity', lines: 1 });
+  expect(names.filter(({ lines }) => lines > 1)).toEqual([]);
+
+  await administer(book, 'POST /v1/orders', JSON.parse(await operation.locator('pre').innerText()));
+  expect(await book.get('/v1/status')).toMatchObject({ openOrders: 1 });
 });
 
 test('at 390 px, the order form is on the first screen, and an amount with 18 decimals is on one line', async () => {

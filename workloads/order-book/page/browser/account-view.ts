@@ -1,4 +1,4 @@
-import type { Balance, Order } from './api.ts';
+import { accountOf, type Balance, type Order } from './api.ts';
 import { byId, element, note, row, show, showNotice, table } from './elements.ts';
 
 export const ORDER_ROWS = 100;
@@ -35,9 +35,9 @@ export function showBalances(balances: readonly Balance[] | undefined): void {
   show('balances', table(['Asset', 'Available', 'Held'], rows, 'This order book does not track balances.'));
 }
 
-/** Shows why the account cannot be read, and removes the data of the previous account. */
-export function showAccountProblem(message: string): void {
-  showNotice('account-problem', message);
+/** Removes the data of the previous account, and shows `problem` if that is why the account cannot be read. */
+export function clearAccount(problem?: string): void {
+  showNotice('account-problem', problem);
   show('orders');
   show('balances');
 }
@@ -49,22 +49,36 @@ export function showSignIn(token: string | undefined): void {
   byId('token-field').hidden = token !== undefined;
   byId('sign-in').hidden = token !== undefined;
   byId('sign-out').hidden = token === undefined;
-  showNotice('subject', token === undefined ? undefined : `Signed in as ${subjectOf(token)}`);
+  showNotice('subject', token === undefined ? undefined : `Signed in as ${accountOf({ token })}`);
 }
 
-function subjectOf(token: string): string {
-  const claims = atob((token.split('.')[1] ?? '').replaceAll('-', '+').replaceAll('_', '/'));
-  return JSON.parse(new TextDecoder().decode(Uint8Array.from(claims, (byte) => byte.charCodeAt(0)))).sub;
+/** Disables the controls that describe an order until `placing` settles, so that its outcome belongs to what they show. */
+export async function showWaitingFor(placing: Promise<void>): Promise<void> {
+  const focused = document.activeElement as HTMLElement;
+  const controls = document.querySelectorAll<HTMLFieldSetElement | HTMLSelectElement>('fieldset, #symbol');
+  for (const control of controls) control.disabled = true;
+  showOutcome('busy', 'Waiting for the order book…');
+  try {
+    await placing;
+  } finally {
+    for (const control of controls) control.disabled = false;
+    // A control loses the focus when it is disabled.
+    if (document.activeElement === document.body) focused.focus({ preventScroll: true });
+  }
 }
 
-export function showOutcome(tone: 'good' | 'bad', message: string): void {
+export function showOutcome(tone: 'good' | 'busy' | 'bad', message: string): void {
   byId('outcome').className = `notice ${tone}`;
   showNotice('outcome', message);
 }
 
-export function showOrderOutcome({ id, status, reason, filled, quantity }: Order): void {
+export function showOrderOutcome({ id, status, reason, filled, quantity }: Order, wasPlacedBefore = false): void {
   const state = { open: 'is open', filled: 'is filled', cancelled: 'was canceled', rejected: 'was rejected' }[status];
   const words = reason?.replace(/(?<=[a-z])[A-Z]/g, ' $&').toLowerCase();
   const cause = words === undefined || reason === 'ByRequest' ? '' : ` (${words})`;
-  showOutcome(cause === '' ? 'good' : 'bad', `Order ${id} ${state}${cause}. Traded ${filled} of ${quantity}.`);
+  const repetition = wasPlacedBefore ? 'An earlier attempt placed this order. ' : '';
+  showOutcome(
+    cause === '' ? 'good' : 'bad',
+    `${repetition}Order ${id} ${state}${cause}. Traded ${filled} of ${quantity}.`,
+  );
 }

@@ -46,6 +46,17 @@ export interface Balance {
 /** A bearer token or, for an order book without authentication, an account name. */
 export type Identity = { readonly token: string } | { readonly account: string };
 
+/** Returns the account that `identity` claims to be. A malformed token has none, and the order book rejects it. */
+export function accountOf(identity: Identity): string {
+  if ('account' in identity) return identity.account;
+  try {
+    const claims = atob((identity.token.split('.')[1] ?? '').replaceAll('-', '+').replaceAll('_', '/'));
+    return JSON.parse(new TextDecoder().decode(Uint8Array.from(claims, (byte) => byte.charCodeAt(0)))).sub;
+  } catch {
+    return '';
+  }
+}
+
 export class RequestError extends Error {
   /** The HTTP status, or 0 if there was no response. */
   readonly status: number;
@@ -60,6 +71,16 @@ export class RequestError extends Error {
 
 /** Resolves to the body of a successful response. Rejects with a RequestError. */
 export async function request<T>(method: string, path: string, identity?: Identity, body?: object): Promise<T> {
+  return (await send<T>(method, path, identity, body)).content;
+}
+
+/** Like `request`, but also returns the HTTP status. */
+export async function send<T>(
+  method: string,
+  path: string,
+  identity?: Identity,
+  body?: object,
+): Promise<{ readonly status: number; readonly content: T }> {
   const response = await fetch(path, {
     method,
     headers: { ...identityHeader(identity), ...(body !== undefined && { 'content-type': 'application/json' }) },
@@ -70,7 +91,7 @@ export async function request<T>(method: string, path: string, identity?: Identi
     throw new RequestError('The order book does not respond.');
   });
   const content = await response.json().catch(() => undefined);
-  if (response.ok && content !== undefined) return content as T;
+  if (response.ok && content !== undefined) return { status: response.status, content };
   if (response.ok) throw new RequestError('The response of the order book is incomplete.');
   const message = content?.detail ?? `The request failed with HTTP status ${response.status}.`;
   throw new RequestError(message, response.status, content?.code);

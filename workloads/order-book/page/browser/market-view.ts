@@ -20,6 +20,13 @@ export function showSymbols(symbols: readonly SymbolState[], selected: SymbolSta
   byId<HTMLInputElement>('quantity').placeholder = `multiple of ${selected.lotSize}`;
 }
 
+/** Removes everything that describes the previous symbol. */
+export function clearMarket(): void {
+  for (const id of ['depth', 'trades', 'last-price', 'chart']) show(id);
+  for (const id of ['price', 'quantity']) byId<HTMLInputElement>(id).placeholder = '';
+  byId('phase').hidden = true;
+}
+
 /** Shows the asks above the bids, so that the best prices meet in the middle. */
 export function showDepth({ bids, asks }: Depth): void {
   const largest = Math.max(...[...bids, ...asks].map(([, quantity]) => Number(quantity)));

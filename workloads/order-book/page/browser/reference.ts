@@ -11,6 +11,7 @@ interface Schema {
   readonly items?: Schema | false;
   readonly properties?: Readonly<Record<string, Schema>>;
   readonly required?: readonly string[];
+  readonly examples?: readonly object[];
 }
 
 interface Body {
@@ -44,7 +45,7 @@ function typeOf(schema: Schema): string {
 }
 
 function fieldRow(name: string, schema: Schema, isRequired: boolean): HTMLElement {
-  return row([element('code', '', name), typeOf(schema), isRequired ? 'yes' : '', schema.description ?? '']);
+  return row([element('code', '', name), typeOf(schema), isRequired ? 'required' : '', schema.description ?? '']);
 }
 
 function fieldRows({ properties = {}, required = [], items }: Schema, path = ''): HTMLElement[] {
@@ -57,6 +58,13 @@ function fieldRows({ properties = {}, required = [], items }: Schema, path = '')
 
 function bodyRows(body: Body | undefined): HTMLElement[] {
   return fieldRows(body?.content?.['application/json']?.schema ?? {});
+}
+
+function exampleBlocks(body: Body | undefined): HTMLElement[] {
+  return (body?.content?.['application/json']?.schema.examples ?? []).flatMap((example) => [
+    element('p', '', 'Example:'),
+    element('pre', '', element('code', '', JSON.stringify(example, null, 2))),
+  ]);
 }
 
 /** Renders text in backticks as code. */
@@ -97,6 +105,7 @@ function operationDetails(method: string, path: string, operation: Operation): H
   const details = element('details', '', title, element('h3', '', 'Request'));
   if (scopes.length > 0) details.append(prose(`Requires a token with the scope \`${scopes.join(' ')}\`.`));
   details.append(
+    ...exampleBlocks(requestBody),
     table(HEADINGS, [...fields, ...bodyRows(requestBody)], 'No parameters.'),
     element('h3', '', 'Responses'),
   );

@@ -1,14 +1,16 @@
 // The script of the trading page. It polls, because a browser cannot send a bearer token with a WebSocket upgrade.
 import {
+  clearAccount,
   ORDER_ROWS,
-  showAccountProblem,
   showBalances,
   showOrderOutcome,
   showOrders,
   showOutcome,
   showSignIn,
+  showWaitingFor,
 } from './account-view.ts';
 import {
+  accountOf,
   type Balance,
   type Depth,
   type Identity,
@@ -16,10 +18,12 @@ import {
   type RequestError,
   request,
   type SymbolState,
+  send,
   type Trade,
 } from './api.ts';
-import { byId, showNotice } from './elements.ts';
-import { showDepth, showSymbols, showTrades } from './market-view.ts';
+import { byId, show, showNotice } from './elements.ts';
+import { clearMarket, showDepth, showSymbols, showTrades } from './market-view.ts';
+import { canonicalDecimal, startAttempt } from './unconfirmed-orders.ts';
 
 const REFRESH_MS = 1_000;
 const DEPTH_LEVELS = 10;
@@ -33,9 +37,6 @@ let isSecured = false;
 let token: string | undefined;
 /** Counts refreshes, so that a slow response cannot overwrite the result of a later one. */
 let latestRefresh = 0;
-let isPlacing = false;
-/** An order whose outcome is unknown. If it is submitted again, it keeps its client order ID and is placed only once. */
-let unconfirmed: { readonly terms: string; readonly clientOrderId: string } | undefined;
 
 function identity(): Identity | undefined {
   if (!isSecured) return { account: field('account').value.trim() };
@@ -46,13 +47,13 @@ function askForToken(message: string): void {
   isSecured = true;
   token = undefined;
   showSignIn(undefined);
-  showAccountProblem(message);
+  clearAccount(message);
 }
 
 async function readMarket() {
   const viewer = token === undefined ? undefined : { token };
   const { symbols } = await request<{ symbols: SymbolState[] }>('GET', 'v1/symbols', viewer);
-  const chosen = symbols.find(({ name }) => name === field('symbol').value);
+  const chosen = symbols.find(({ name }) => name === (field('symbol').value || sessionStorage.getItem('symbol')));
   const symbol = chosen ?? symbols.find(({ trading }) => trading) ?? symbols[0];
   if (symbol === undefined) throw new Error('The order book has no symbols yet.');
   const query = `symbol=${encodeURIComponent(symbol.name)}`;
@@ -79,7 +80,10 @@ async function refresh(): Promise<void> {
   const market = await readMarket().catch((error: RequestError) => error);
   if (current !== latestRefresh) return;
   if (market instanceof Error) {
-    if (market.status === 401) reportUnauthenticated(market);
+    if (market.status === 401) {
+      reportUnauthenticated(market);
+      clearMarket();
+    }
     showNotice(
       'market-problem',
       market.status === 401 ? 'Sign in to see market data.' : `${market.message} This page is out of date.`,
@@ -97,7 +101,7 @@ async function refresh(): Promise<void> {
   if (current !== latestRefresh) return;
   if (account instanceof Error) {
     if (account.status === 401) reportUnauthenticated(account);
-    else showAccountProblem(account.message);
+    else clearAccount(account.message);
     return;
   }
   if (token !== undefined) showSignIn(token);
@@ -111,37 +115,33 @@ function reportUnauthenticated({ message }: RequestError): void {
   else if (!isSecured) askForToken(TOKEN_REQUIRED);
 }
 
-async function placeOrder(): Promise<void> {
-  const owner = identity();
-  if (owner === undefined) return showOutcome('bad', TOKEN_REQUIRED);
+async function placeOrder(owner: Identity): Promise<void> {
   const value = (id: string): string => field(id).value.trim();
   const order = {
     symbol: value('symbol'),
     side: value('side'),
     type: value('type'),
-    quantity: value('quantity'),
-    ...(value('type') === 'limit' && { price: value('price') }),
+    quantity: canonicalDecimal(value('quantity')),
+    ...(value('type') === 'limit' && { price: canonicalDecimal(value('price')) }),
   };
-  const terms = JSON.stringify(order);
-  if (unconfirmed?.terms !== terms)
-    unconfirmed = { terms, clientOrderId: `page-${crypto.getRandomValues(new BigUint64Array(1))[0]}` };
+  const { clientOrderId, confirm } = startAttempt(accountOf(owner), order);
   try {
-    showOrderOutcome(
-      await request<Order>('POST', 'v1/orders', owner, { ...order, clientOrderId: unconfirmed.clientOrderId }),
-    );
-    unconfirmed = undefined;
+    const { status, content } = await send<Order>('POST', 'v1/orders', owner, { ...order, clientOrderId });
+    confirm();
+    showOrderOutcome(content, status === 200);
     // The field is required, so pressing Enter again places no second order.
     field('quantity').value = '';
   } catch (error) {
     const { status, message } = error as RequestError;
-    const isUnknown = status < 400 || status >= 500;
+    const isUnknown = status < 400 || status === 408 || status >= 500;
     // A rejected order uses up its ID. After 401 or 429, an earlier attempt may still have been placed.
-    if (!isUnknown && status !== 401 && status !== 429) unconfirmed = undefined;
+    if (!isUnknown && status !== 401 && status !== 429) confirm();
     showOutcome('bad', isUnknown ? `${message} Submit the same order again: it is placed only once.` : message);
   }
 }
 
 async function cancelOrder(id: string): Promise<void> {
+  showOutcome('busy', `Canceling order ${id}…`);
   await request<Order>('DELETE', `v1/orders/${encodeURIComponent(id)}`, identity()).then(
     showOrderOutcome,
     ({ message }: RequestError) => showOutcome('bad', message),
@@ -159,15 +159,13 @@ async function poll(): Promise<void> {
 
 byId('order').onsubmit = async (event) => {
   event.preventDefault();
-  // The second click of a double click can arrive before or after the response to the first.
-  if (isPlacing) return;
-  isPlacing = true;
-  await placeOrder().finally(() => {
-    isPlacing = false;
-  });
+  const owner = identity();
+  if (owner === undefined) return showOutcome('bad', TOKEN_REQUIRED);
+  await showWaitingFor(placeOrder(owner));
   await refresh();
 };
 byId('place').onclick = (event) => {
+  // The second click of a double click can arrive after the response to the first.
   if (event.detail > 1) event.preventDefault();
 };
 byId('identity').onsubmit = (event) => {
@@ -189,12 +187,18 @@ byId('sign-out').onclick = () => {
   void refresh();
 };
 byId('account').oninput = () => {
+  sessionStorage.setItem('account', field('account').value);
+  clearAccount();
   showNotice('outcome', undefined);
   void refresh();
 };
 byId('symbol').onchange = () => {
+  sessionStorage.setItem('symbol', field('symbol').value);
+  clearMarket();
+  show('orders');
   for (const id of ['price', 'quantity']) field(id).value = '';
   showNotice('outcome', undefined);
   void refresh();
 };
+field('account').value = sessionStorage.getItem('account') ?? field('account').value;
 void refresh().finally(() => setTimeout(poll, REFRESH_MS));
