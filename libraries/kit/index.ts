@@ -42,7 +42,7 @@ export { createService, isWebSocket, type ServiceLimits, type ServiceOptions } f
 export { authMetrics, certificateMetrics, serviceMetrics } from './metrics.ts';
 export { parseYaml, unambiguousNumber, type YamlOptions } from './parse-yaml.ts';
 export { printable, runProgram, UsageError } from './program.ts';
-export { redisEvictionPolicy } from './redis-eviction.ts';
+export { redisClientOptions, redisEvictionPolicy } from './redis.ts';
 export { createShutdown, installShutdown, type Shutdown, type ShutdownStep } from './shutdown.ts';
 export { readTextFile } from './text-file.ts';
 export {

@@ -53,3 +53,13 @@ function answersPing(host: string, port: number): Promise<boolean> {
     socket.once('data', (answer) => settle(answer.toString().startsWith('+PONG')));
   });
 }
+
+/** Servers that a client with its default options cannot use. Each function starts one. */
+export const unusualRedisServers = {
+  'an IPv6 address': async (): Promise<Pick<BrokerServer, 'url' | 'stop'>> => {
+    const { url, stop } = await startRedis([], '::1');
+    return { url: url.replace('::1', '[::1]'), stop };
+  },
+  'a server without HELLO and CLIENT': () =>
+    startRedis(['HELLO', 'CLIENT'].flatMap((command) => ['--rename-command', command, ''])),
+};

@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { startRedis } from '../../../test-harness/servers/redis.ts';
+import { startRedis, unusualRedisServers } from '../../../test-harness/servers/redis.ts';
 import { readMessages, withRedis } from './testing/consumer.ts';
 import { type BookOptions, BookRig } from './testing/rig.ts';
 
@@ -18,6 +18,18 @@ describe.each(['trades', 'account events'] as const)('%s', (content) => {
     await first.abandon();
     return { url, startBook, send: (...words: string[]) => withRedis(url, (send) => send(words)) };
   }
+
+  test.for(Object.entries(unusualRedisServers))('publishing starts and continues with %s', async ([, start]) => {
+    const { url, stop } = await start();
+    onTestFinished(stop);
+    for (const trades of [2, 3]) {
+      const book = new BookRig({ url, subject: 'stream', content, segmentBytes: 1 << 20, trades });
+      onTestFinished(() => book.remove());
+      await (await book.start()).published();
+      expect(book.codes).toEqual(['ok']);
+      await book.abandon();
+    }
+  });
 
   test('a stream whose entries were deleted continues after its last ID', async () => {
     const { url, startBook, send } = await setUp(10);

@@ -1,5 +1,5 @@
 import { createClient } from '@redis/client';
-import { clientTlsOptions, redisEvictionPolicy } from '@sluice/kit';
+import { clientTlsOptions, redisClientOptions, redisEvictionPolicy } from '@sluice/kit';
 import {
   BROKER_TIMEOUT_MS,
   type BrokerAccess,
@@ -49,9 +49,11 @@ return 1`;
 
 type Send = (words: string[]) => Promise<unknown>;
 
+type Entry = readonly [id: string, fields: readonly [name: string, text: string]];
+
 interface StreamInfo {
-  readonly 'last-generated-id': string;
-  readonly 'last-entry': readonly [id: string, fields: readonly [name: string, text: string]] | null;
+  readonly lastId: string;
+  readonly lastEntry: Entry | null;
 }
 
 export async function connectRedis(options: BrokerOptions, signal: AbortSignal): Promise<BrokerSession> {
@@ -73,22 +75,16 @@ export async function connectRedis(options: BrokerOptions, signal: AbortSignal):
   }
 }
 
-export function clientOptions(options: BrokerAccess): Parameters<typeof createClient>[0] {
+export function clientOptions(options: BrokerAccess) {
   const { url, ca, clientCertificate } = options;
   const login = loginOf(options);
   const address = new URL(url);
   address.username = '';
   address.password = '';
+  const tls = url.protocol === 'rediss:' ? clientTlsOptions(url, ca, clientCertificate) : undefined;
   return {
-    url: address.href,
-    name: 'sluice-orderbook',
+    ...redisClientOptions({ url: address.href, connectTimeoutMs: BROKER_TIMEOUT_MS, tls }),
     ...(login !== undefined && { password: login.password, ...(login.user !== '' && { username: login.user }) }),
-    // Each session starts by reading the state of the stream, so the client must not reconnect by itself.
-    socket: {
-      reconnectStrategy: false,
-      connectTimeout: BROKER_TIMEOUT_MS,
-      ...(url.protocol === 'rediss:' && { tls: true, ...clientTlsOptions(url, ca, clientCertificate) }),
-    },
   };
 }
 
@@ -104,8 +100,8 @@ async function openStream(
   const { subject, content, maxTrades, maxBytes } = options;
   const hasTrades = content === 'trades';
   const exists = (await send(['EXISTS', subject])) === 1;
-  const info = exists ? ((await send(['XINFO', 'STREAM', subject])) as StreamInfo) : undefined;
-  let lastId = info?.['last-generated-id'] ?? '0-0';
+  const info = exists ? await readStreamInfo(send, subject) : undefined;
+  let lastId = info?.lastId ?? '0-0';
   const run = (script: string, id: string, entries: readonly string[] = []): Promise<unknown> => {
     const parameters = [lastId, id, `${hasTrades ? maxTrades : maxBytes}`, ...entries];
     lastId = id;
@@ -139,9 +135,16 @@ async function openStream(
   };
 }
 
+async function readStreamInfo(send: Send, key: string): Promise<StreamInfo> {
+  // Names and values alternate in the reply.
+  const reply = (await send(['XINFO', 'STREAM', key])) as unknown[];
+  const field = (name: string): unknown => reply[reply.indexOf(name) + 1];
+  return { lastId: field('last-generated-id') as string, lastEntry: field('last-entry') as Entry | null };
+}
+
 /** Redis keeps the last ID of a stream even if its entries are deleted. */
 function endOf(info: StreamInfo, { subject, content }: BrokerOptions): BrokerSession['end'] {
-  const { 'last-generated-id': id, 'last-entry': entry } = info;
+  const { lastId: id, lastEntry: entry } = info;
   if (content === 'trades' && !id.endsWith('-0')) throw foreignStream(`stream ${subject}`, content);
   if (entry?.[0] !== id) return Number.parseInt(id, 10);
   const [, text] = entry[1];

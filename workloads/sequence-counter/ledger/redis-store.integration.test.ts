@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { createAuthority, issueCertificate } from '../../../test-harness/servers/certificate-authority.ts';
-import { startMutualTlsRedis, startRedis } from '../../../test-harness/servers/redis.ts';
+import { startMutualTlsRedis, startRedis, unusualRedisServers } from '../../../test-harness/servers/redis.ts';
 import { startSniRouter } from '../../../test-harness/servers/sni-router.ts';
 import { CLOSED_FORMAT, type LedgerRecord } from '../core/record.ts';
 import { recordingLog } from '../testing/recording-log.ts';
@@ -58,6 +58,14 @@ test('a ledger in Redis works with a client certificate behind SNI routing', asy
   // and works only directly.
   await expect(open(`rediss://127.0.0.1:${router.port}`, keys).store.read(never)).rejects.toThrow();
   expect(await open(`rediss://127.0.0.1:${redis.tlsPort}`, keys).store.read(never)).toBeUndefined();
+});
+
+test.for(Object.entries(unusualRedisServers))('a ledger in Redis works with %s', async ([, start]) => {
+  const server = await start();
+  onTestFinished(server.stop);
+  const { store } = open(server.url, {});
+  await store.make(record, never);
+  expect((await store.read(never))?.record).toEqual(record);
 });
 
 test.for<[string, Record<string, string>, string]>([

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { createClient } from '@redis/client';
-import { clientCertificateProblem, clientTlsOptions, redisEvictionPolicy } from '@sluice/kit';
+import { clientCertificateProblem, clientTlsOptions, redisClientOptions, redisEvictionPolicy } from '@sluice/kit';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { type ExternalLedgerStore, LedgerConflict } from './ledger.ts';
 import { recordFrom, recordText } from './record-json.ts';
@@ -90,15 +90,13 @@ async function connect(address: string, options: RedisStoreOptions) {
   }
   const tls = address.startsWith('rediss:') ? await readTls(address, options) : undefined;
   const client = createClient({
-    url: address,
-    name: 'sluice-counter',
+    ...redisClientOptions({
+      url: address,
+      connectTimeoutMs: TIMEOUT_MS,
+      socketTimeoutMs: TIMEOUT_MS,
+      tls: tls?.options,
+    }),
     disableOfflineQueue: true,
-    socket: {
-      reconnectStrategy: false,
-      connectTimeout: TIMEOUT_MS,
-      socketTimeout: TIMEOUT_MS,
-      ...(tls !== undefined && { tls: true, ...tls.options }),
-    },
   });
   // Ignore error events, because pending commands reject with the same error.
   client.on('error', () => undefined);

@@ -40,7 +40,7 @@ export class Redis {
   }
 
   private async open(): Promise<Session> {
-    const client = createClient({ ...redisOptions(await readAccess(this.endpoint)), name: 'sluice-history' });
+    const client = createClient(redisOptions(await readAccess(this.endpoint)));
     // The failing command reports the same error.
     client.on('error', () => undefined);
     let connected: Promise<unknown> | undefined;
