@@ -79,7 +79,7 @@ test('shows rollouts, members, backups and counters, follows changes, and keeps 
   expect(await card('spot')).toMatch(/Degraded BrokerUnreachable.*spot-2 Follower 1,234/);
   expect(await card('spot')).toMatch(/2026-01-01T00:00:00Z to 2026-01-31T12:00:00Z.*1 to 48,210.*2 not restorable/);
   expect(await card('invoices')).toContain('default invoices-1 1,000 Unlimited');
-  expect(await card('new')).toContain('Unknown');
+  expect(await card('new')).toMatch(/Starting|Unknown/);
 
   const markup = '"><b id="markup">bold</b>&amp;';
   const conditions = [condition('Published', 'False', 'BrokerUnreachable', markup)];

@@ -34,8 +34,18 @@ const namesIn = (markup: string): string[] => markup.match(/[\w-]+(?=<\/h3>)/g) 
 
 test('a large fleet shows its problems first, and the filter finds the rest', () => {
   expect(namesIn(page('')).slice(0, 2)).toEqual(['last', 'counter-0']);
-  expect(page('')).toContain('951 more not shown');
+  expect(page('')).toContain('950 more not shown');
   expect(namesIn(page(' Shop/Counter-999 '))).toEqual(['counter-999']);
+});
+
+test('a problem comes before the healthy resources of other kinds', () => {
+  const sections = [
+    { kind: 'OrderBook', entries: [entry('spot'), entry('futures')] },
+    { kind, entries: [entry('orders'), entry('invoices', [problem('UnknownVersion', '', advice(''))])] },
+  ] as const;
+  const markup = `${renderPage({ snapshot: { readAtMs: 0, sections, notChecked: [] } }, options)}`;
+  expect(namesIn(markup)).toEqual(['invoices', 'spot', 'futures', 'orders']);
+  expect(markup).toContain('2 found, 1 listed under Problems');
 });
 
 test('a suggested command selects the cluster that the page shows', () => {

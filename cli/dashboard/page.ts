@@ -6,12 +6,13 @@ import { badge, type Tone } from './elements.ts';
 import { type Content, type Html, html } from './html.ts';
 import type { Entry, Reading, Section } from './snapshot.ts';
 
-const MAX_CARDS_PER_KIND = 50;
+const MAX_CARDS_PER_SECTION = 50;
 /** Causes come first, and an outage has many findings that follow from them. */
 const MAX_FINDINGS = 2;
 
 const tones: Readonly<Record<State, Tone>> = {
   Ready: 'good',
+  Starting: 'busy',
   Progressing: 'busy',
   Hibernated: 'idle',
   Standby: 'idle',
@@ -34,7 +35,8 @@ export interface PageOptions {
 
 export function renderPage(reading: Reading, options: PageOptions): Html {
   const { context, namespace, filter, nowMs } = options;
-  const { sections = [], notChecked = [] } = reading.snapshot ?? {};
+  const { sections: all = [], notChecked = [] } = reading.snapshot ?? {};
+  const sections = all.map((section) => applyFilter(section, filter));
   return html`<!doctype html>
 <html lang="en">
 <head>
@@ -58,6 +60,7 @@ export function renderPage(reading: Reading, options: PageOptions): Html {
     <p id="disconnected" class="notice bad" role="alert" hidden>This page is out of date. Check that "kubectl sluice dashboard" is still running.</p>
     <div id="resources">
       ${outageNotice(reading, nowMs)}
+      ${renderProblems(sections, options)}
       ${sections.map((section) => renderSection(section, options))}
       ${notChecked.length > 0 && html`<p class="muted">Not checked: ${notChecked.join(', ')}.</p>`}
     </div>
@@ -73,32 +76,51 @@ function outageNotice({ snapshot, failure }: Reading, nowMs: number): Content {
   return html`<p id="outage" class="notice bad"><span role="alert">Cannot read the cluster: ${failure}.</span> ${age}</p>`;
 }
 
+function applyFilter(section: Section, filter: string): Section {
+  const text = filter.trim().toLowerCase();
+  const entries = section.entries.filter(({ assessment: { namespace, name } }) =>
+    `${namespace}/${name}`.includes(text),
+  );
+  return { ...section, entries };
+}
+
+function renderProblems(sections: readonly Section[], options: PageOptions): Content {
+  const problems = sections.flatMap(({ entries }) => entries).filter(({ assessment }) => hasProblem(assessment));
+  if (problems.length === 0) return undefined;
+  const count = problems.length === 1 ? '1 resource' : `${problems.length} resources`;
+  return html`<section><h2>Problems <small>${count}</small></h2>${renderCards(problems, options)}</section>`;
+}
+
 function renderSection({ kind, entries, forbidden }: Section, options: PageOptions): Html {
   if (forbidden !== undefined) {
     const hint = options.namespace === '' && ' Try --namespace instead of --all-namespaces.';
     return html`<section><h2>${kind}s</h2><p class="notice idle">Permission denied: ${forbidden}.${hint}</p></section>`;
   }
-  const filter = options.filter.trim().toLowerCase();
-  const matching = entries.filter(({ assessment: { namespace, name } }) => `${namespace}/${name}`.includes(filter));
-  const problems = matching.filter(({ assessment }) => hasProblem(assessment)).length;
-  const shown = matching.toSorted((a, b) => urgency(b) - urgency(a)).slice(0, MAX_CARDS_PER_KIND);
-  const omitted = matching.length - shown.length;
+  const others = entries.filter(({ assessment }) => !hasProblem(assessment));
+  const problems = entries.length - others.length;
+  const count = `${entries.length || 'None'} ${options.filter.trim() ? 'matching' : 'found'}`;
   return html`<section>
-    <h2>${kind}s <small>${matching.length || 'None'} ${filter ? 'matching' : 'found'}${problems > 0 && `, ${problems} with problems`}</small></h2>
-    <div class="cards">${shown.map((entry) => renderCard(entry, options))}</div>
-    ${omitted > 0 && html`<p class="muted">${omitted} more not shown. Use the filter to find them.</p>`}
+    <h2>${kind}s <small>${count}${problems > 0 && `, ${problems} listed under Problems`}</small></h2>
+    ${renderCards(others, options)}
   </section>`;
 }
 
-function urgency({ assessment }: Entry): number {
-  return hasProblem(assessment) ? 2 : Number(assessment.state === 'Progressing');
+function renderCards(entries: readonly Entry[], options: PageOptions): Html {
+  const shown = entries.toSorted((a, b) => urgency(b) - urgency(a)).slice(0, MAX_CARDS_PER_SECTION);
+  const omitted = entries.length - shown.length;
+  return html`<div class="cards">${shown.map((entry) => renderCard(entry, options))}</div>
+    ${omitted > 0 && html`<p class="muted">${omitted} more not shown. Use the filter to find them.</p>`}`;
+}
+
+function urgency({ assessment: { state } }: Entry): number {
+  return state === 'Unavailable' ? 2 : Number(tones[state] === 'busy');
 }
 
 function renderCard({ resource, assessment }: Entry, { clusterFlags, nowMs }: PageOptions): Html {
   const { kind, namespace, name, state, findings } = assessment;
   const others = new Set(findings.slice(MAX_FINDINGS).map(({ reason }) => reason));
   return html`<article aria-label="${kind} ${namespace}/${name}">
-    <header><h3><span>${namespace}/</span>${name}</h3>${badge(tones[state], state)}</header>
+    <header><h3><span>${namespace}/</span>${name}</h3>${hasProblem(assessment) && html`<span class="muted">${kind}</span>`}${badge(tones[state], state)}</header>
     ${findings.slice(0, MAX_FINDINGS).map((finding) => renderFinding(withFlags(finding, clusterFlags)))}
     ${others.size > 0 && html`<p class="muted">Also reported: ${[...others].join(', ')}.</p>`}
     ${details(resource, nowMs)}

@@ -18,6 +18,7 @@ export function fleetTable(items: readonly Assessment[], onlyProblems: boolean):
 
 function stateText({ state, findings }: Assessment): string {
   const [first, ...rest] = findings.filter(isProblem);
+  if (state === 'Starting') return 'starting';
   if (first === undefined) return state === 'Ready' ? 'ready' : `ready (${state.toLowerCase()})`;
   const others = [...new Set(rest.map(({ reason }) => reason))];
   return `${first.reason}: ${first.message}${others.length === 0 ? '' : ` (also ${others.join(', ')})`}`;

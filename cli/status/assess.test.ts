@@ -235,6 +235,43 @@ describe('pods', () => {
   });
 });
 
+describe('a start', () => {
+  const unbound = unscheduled('0/1 nodes are available: pod has unbound immediate PersistentVolumeClaims.');
+  const claim = (phase: string, minutes: number) => ({
+    metadata: { name: 'data-spot-0', uid: 'claim', creationTimestamp: ago(minutes) },
+    status: { phase },
+  });
+
+  function assessStart(minutes: number, podStatus: object, phase = 'Pending', more: object = {}): Assessment {
+    const metadata = { creationTimestamp: ago(minutes) };
+    const status = { conditions: [condition('Ready', 'False', 'Unschedulable')], readyReplicas: 0 };
+    const pods = [member(0, podStatus, metadata)];
+    return assessState('OrderBook: ready', { metadata, status }, { pods, claims: [claim(phase, minutes)], ...more });
+  }
+
+  test.for(['AppDeployment', 'SequenceCounter', 'OrderBook'])('a new %s is starting', (kind) => {
+    const assessment = assessState(`${kind}: just created`, { metadata: { creationTimestamp: ago(0.1) } });
+    expect(verdict(assessment)).toBe('Starting (Starting)');
+    expect(fleetTable([assessment], false)).toMatch(/0 with problems.* starting$/s);
+  });
+
+  test.for<[string, object, string]>([
+    ['is being provisioned', unbound, 'Pending'],
+    ['has just been bound', unbound, 'Bound'],
+    ['is not known to the scheduler yet', unscheduled('persistentvolumeclaim "data-spot-0" not found'), 'Pending'],
+  ])('a new book whose volume %s is starting', ([, status, phase]) => {
+    expect(verdict(assessStart(0.1, status, phase))).toBe('Starting (Starting) (WaitingForVolume)');
+  });
+
+  test('a failure is reported at once, and a slow start after a minute', () => {
+    const failed = warned('ProvisioningFailed', 'storageclass "fast" not found', 'claim');
+    expect(verdict(assessStart(0.1, unbound, 'Pending', failed))).toMatch(/^Unavailable VolumePending/);
+    expect(verdict(assessStart(0.1, unscheduled('Insufficient cpu')))).toMatch(/^Unavailable Unschedulable/);
+    expect(verdict(assessStart(0.1, waiting('ErrImagePull'), 'Bound'))).toMatch(/^Unavailable ImagePullBackOff/);
+    expect(verdict(assessStart(1.1, unbound))).toMatch(/^Unavailable VolumePending/);
+  });
+});
+
 describe('risks', () => {
   test.for([
     ['101', false, 'Ready'],

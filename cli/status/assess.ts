@@ -15,14 +15,16 @@ import { adviceFor } from './checks/next-steps.ts';
 import { podFindings } from './checks/pods.ts';
 import { riskFindings } from './checks/risks.ts';
 import { operatorOutage, stalenessFinding } from './checks/staleness.ts';
+import { isNew, startupReasons } from './checks/startup.ts';
 import { type Details, detailsOf, type PodSummary, summarizePod, versionOf } from './details.ts';
 import { advice, type Finding, isProblem, notice, problem, withFlags } from './finding.ts';
 import type { Observed, Surroundings } from './observed.ts';
 
 const MAX_WARNINGS = 5;
+const schedulingReasons = ['Unschedulable', 'SchedulerError'];
 
 export type State =
-  'Ready' | 'Progressing' | 'Hibernated' | 'Standby' | 'Expired' | 'Degraded' | 'Unavailable' | 'Unknown';
+  'Ready' | 'Starting' | 'Progressing' | 'Hibernated' | 'Standby' | 'Expired' | 'Degraded' | 'Unavailable' | 'Unknown';
 
 export interface Assessment {
   readonly kind: string;
@@ -50,18 +52,30 @@ export function assess(input: Observed): Assessment {
   const { namespace = '', name, uid } = resource.metadata;
   const explanation = explain(observed);
   const { causes, staleness, symptoms, notices } = explanation;
+  const findings = arrange([...causes, staleness, ...symptoms, ...notices], namespace);
+  const starting = isStarting(observed, findings);
   const ready = resource.kind === 'Backup' ? undefined : `${readyPods(observed)} of ${desiredPods(resource)}`;
   return {
     kind: resource.kind,
     namespace,
     name,
     version: versionOf(resource),
-    state: stateOf(observed, explanation),
-    findings: arrange([...causes, staleness, ...symptoms, ...notices], namespace),
+    state: starting ? 'Starting' : stateOf(observed, explanation),
+    findings: starting ? [startingNotice, ...findings.filter((finding) => !isProblem(finding))] : findings,
     details: { readyPods: ready, ...detailsOf(resource) },
     pods: pods.map((pod) => summarizePod(pod, resource)),
     warnings: latestWarnings(events.filter(({ involvedObject }) => involvedObject.uid === uid)),
   };
+}
+
+const startingNotice = notice('Starting', 'The resource was just created, and is not ready yet.');
+
+/** Reports whether a new resource has no other problems than those of every start. */
+function isStarting({ resource, nowMs }: Observed, findings: readonly Finding[]): boolean {
+  const problems = findings.filter(isProblem);
+  return (
+    isNew(resource, nowMs) && problems.length > 0 && problems.every(({ reason }) => startupReasons.includes(reason))
+  );
 }
 
 /** `events` must be sorted with the newest first. */
@@ -88,10 +102,16 @@ function explain(observed: Observed): Explanation {
     reason === 'ProbeFailing' ? 'probes' : 'failures',
   );
   const hasFailedPod = failures.some(isProblem);
+  // The operator reports a pod that waits for its volume as unschedulable, which is then only a symptom.
+  const awaitsVolume = failures.some(({ reason }) => reason === 'WaitingForVolume');
+  const { scheduling = [], podConditions = [] } = Object.groupBy(conditions.pod, ({ reason }) =>
+    awaitsVolume && schedulingReasons.includes(reason) ? 'scheduling' : 'podConditions',
+  );
+  const unscheduled = scheduling.map(() => tooFewReady(resource, 'Not all pods have started.'));
   const outage = [
     ...conditions.root,
     ...failures.map((finding) => withRollback(observed, finding)),
-    ...(hasFailedPod ? [] : conditions.pod),
+    ...(hasFailedPod ? [] : podConditions),
     rejectedPodFinding(observed),
     quorumFinding(observed),
     ...probes,
@@ -100,7 +120,7 @@ function explain(observed: Observed): Explanation {
   return {
     causes: [...outage, ...conditions.feature, ...riskFindings(observed)],
     staleness: stalenessFinding(observed),
-    symptoms: outage.some(isProblem) ? [] : [...conditions.symptom, ...unreportedOutage(observed)],
+    symptoms: outage.some(isProblem) ? [] : [...conditions.symptom, ...unscheduled, ...unreportedOutage(observed)],
     notices: [
       // Do not advise waiting for a rollout whose pods fail.
       ...conditions.notice.filter(
@@ -126,7 +146,11 @@ function withRollback({ resource }: Observed, finding: Finding): Finding {
 function unreportedOutage(observed: Observed): Finding[] {
   const { resource } = observed;
   if (conditionOf(resource, 'Ready')?.status !== 'True' || !isUnavailable(observed)) return [];
-  return [problem('TooFewReady', 'No pod is ready.', adviceFor(resource, { type: 'Ready', reason: 'TooFewReady' }))];
+  return [tooFewReady(resource, 'No pod is ready.')];
+}
+
+function tooFewReady(resource: Observed['resource'], message: string): Finding {
+  return problem('TooFewReady', message, adviceFor(resource, { type: 'Ready', reason: 'TooFewReady' }));
 }
 
 function stateOf(observed: Observed, { causes, staleness, symptoms }: Explanation): State {

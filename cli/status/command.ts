@@ -32,7 +32,10 @@ export function addStatusCommand({ program, action }: Plugin): void {
     .addOption(allNamespacesOption())
     .addOption(watchOption())
     .addOption(outputOption())
-    .addHelpText('after', '\nExits with 1 if it finds a problem, and with 0 otherwise.')
+    .addHelpText(
+      'after',
+      '\nExits with 1 if it finds a problem or a resource that is still starting, and with 0 otherwise.',
+    )
     .action(
       action((session, resource: string | undefined, name: string | undefined, flags: ViewFlags) => {
         const argument = name === undefined ? resource : `${resource}/${name}`;
@@ -47,7 +50,7 @@ async function readStatus(session: Session, argument: string | undefined, flags:
   return {
     data: isList ? { items, notChecked } : { ...items[0], notChecked },
     text: renderAssessments({ items, notChecked }, session.clock.now()),
-    exitCode: items.some(hasProblem) ? EXIT_FAILURE : 0,
+    exitCode: items.some((item) => hasProblem(item) || item.state === 'Starting') ? EXIT_FAILURE : 0,
   };
 }
 

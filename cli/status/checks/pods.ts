@@ -4,9 +4,8 @@ import { containersOf, isServing, podCondition } from '../../inventory/pods.ts';
 import { advice, type Finding, isProblem, notice, problem } from '../finding.ts';
 import type { Surroundings } from '../observed.ts';
 import { containerFinding, type PodEvidence, startFailure } from './containers.ts';
+import { isNew, STARTUP_MS } from './startup.ts';
 
-/** Readiness probes are expected to fail for this long after a pod has started. */
-const STARTUP_MS = 60_000;
 const MAX_NAMED_PODS = 3;
 
 type Evidence = PodEvidence & Surroundings;
@@ -17,6 +16,7 @@ const checks: readonly ((evidence: Evidence) => Finding | undefined)[] = [
   nodeUnreachable,
   claimMissing,
   volumePending,
+  awaitsVolume,
   unschedulable,
   containerFails,
   setupFails,
@@ -89,10 +89,11 @@ function isMarkedByNodeController(pod: Pod): boolean {
   return areContainersReady && ready?.status === 'False' && ready.reason !== 'ReadinessGatesNotReady';
 }
 
-function claimMissing({ pod }: Evidence): Finding | undefined {
+function claimMissing({ pod, claims }: Evidence): Finding | undefined {
   const scheduling = podCondition(pod, 'PodScheduled')?.message ?? '';
   const claim = /persistentvolumeclaim "([^"]+)" not found/.exec(scheduling)?.[1];
-  if (claim === undefined) return undefined;
+  // The scheduler can see a pod before it sees the claim that was created with it.
+  if (claim === undefined || claims.some(({ metadata }) => metadata.name === claim)) return undefined;
   return problem(
     'ClaimMissing',
     `Pod ${pod.metadata.name} needs PersistentVolumeClaim ${claim}, which does not exist.`,
@@ -111,13 +112,20 @@ function volumePending(evidence: Evidence): Finding | undefined {
   // A claim that waits for its first consumer is also pending if the pod is unschedulable for another reason.
   const isCause =
     scheduling === undefined ? nowMs - Date.parse(creationTimestamp) > STARTUP_MS : /volume/i.test(scheduling);
-  if (failure === undefined && !isCause) return undefined;
+  if (failure === undefined && (!isCause || isNew(claim, nowMs))) return undefined;
   const cause = failure ?? scheduling ?? 'no volume has been provisioned.';
   return problem(
     'VolumePending',
     `PersistentVolumeClaim ${name} (StorageClass: ${claim.spec?.storageClassName || 'none'}) of pod ${pod.metadata.name} is not bound: ${cause}`,
     advice('Check that the StorageClass exists and that its provisioner is running.', `kubectl describe pvc ${name}`),
   );
+}
+
+/** The scheduler rejects a new pod until it has seen that its claims are bound. */
+function awaitsVolume({ pod, nowMs }: Evidence): Finding | undefined {
+  const scheduling = podCondition(pod, 'PodScheduled')?.message ?? '';
+  if (!isNew(pod, nowMs) || !/PersistentVolumeClaim|VolumeBinding/i.test(scheduling)) return undefined;
+  return notice('WaitingForVolume', `Pod ${pod.metadata.name} is waiting for its volume.`);
 }
 
 function unschedulable({ pod }: Evidence): Finding | undefined {
