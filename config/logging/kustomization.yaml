@@ -18,4 +18,5 @@ configMapGenerator:
       - EXCLUDED_NAMESPACES=kube-system|sluice-logging
 images:
   - name: balabit/syslog-ng
-    newTag: 3.38.1
+    # The image must exist for both amd64 and arm64, which those of 3.x do not.
+    newTag: 4.12.0

@@ -9,10 +9,17 @@ variables:
 
 test:
   stage: test
+  # Replace this image with one that has your application's toolchain.
+  image: node:24
   script: make test
 
 build:
   stage: build
+  image: docker:28.5.1-cli
+  # A self-managed runner must be privileged and share /certs/client with the service, as those of GitLab.com do.
+  services: [docker:28.5.1-dind]
+  variables:
+    DOCKER_TLS_CERTDIR: /certs
   rules:
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
   script:
@@ -22,6 +29,10 @@ build:
 
 deploy:
   stage: deploy
+  # The job needs a shell, which registry.k8s.io/kubectl lacks. Choose the minor version of your cluster.
+  image:
+    name: alpine/kubectl:1.34.2
+    entrypoint: [""]
   rules:
     - if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH
   # Define KUBECONFIG as a file-type CI/CD variable, for a ServiceAccount that can only read and write AppDeployments in this namespace.

@@ -59,6 +59,14 @@ function archived(category: string): Record<string, unknown>[] {
   return files.flatMap((file) => parse(readFileSync(file, 'utf8').trimEnd().split('\n')));
 }
 
+test('the collector’s image is of a release that supports arm64, and matches its configuration', () => {
+  const read = (name: string) => readFileSync(resolve(import.meta.dirname, '../../config/logging', name), 'utf8');
+  const [, major, minor] = /newTag: (\d+)\.(\d+)\.\d+/.exec(read('kustomization.yaml')) ?? [];
+  // Every release since 4.9 has an image for arm64.
+  expect(Number(major) * 100 + Number(minor)).toBeGreaterThanOrEqual(409);
+  expect(read('syslog-ng.conf')).toContain(`@version: ${major}.${minor}\n`);
+});
+
 test('the collector archives every line unchanged and follows rotation', {
   tags: LONG_TAG,
   timeout: 600_000,

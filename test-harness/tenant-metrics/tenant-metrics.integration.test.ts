@@ -103,7 +103,9 @@ describe('through nginx, prom-label-proxy and Prometheus', { tags: LONG_TAG }, (
       writeFileSync(join(directory, 'htpasswd'), [OWN, OTHER].map((user) => `${user}:${hashOf(user)}`).join(''));
       const config = read('tenant-metrics/nginx.conf')
         .replaceAll(/\/tmp\/|\/etc\/tenant-metrics\//g, `${directory}/`)
-        .replaceAll(/listen 8080|:8081/g, (text) => (text === ':8081' ? `:${proxyPort}` : `listen 127.0.0.1:${port}`));
+        .replaceAll(':8081', `:${proxyPort}`)
+        .replace('listen 8080', `listen 127.0.0.1:${port}`)
+        .replace('listen [::]:8080', `listen [::1]:${port}`);
       writeFileSync(join(directory, 'nginx.conf'), config);
       // If the test runs as root, the workers do not.
       chmodSync(directory, 0o755);
@@ -195,6 +197,10 @@ describe('through nginx, prom-label-proxy and Prometheus', { tags: LONG_TAG }, (
     body.set('query', 'sluice_resource_info');
     const multipart = await fetch(`${urls.customers}/api/v1/query`, { method: 'POST', headers, body });
     expect(await multipart.text()).not.toContain('globex');
+  });
+
+  test('nginx also listens on IPv6', async () => {
+    expect(String(await query(urls.customers.replace('127.0.0.1', '[::1]'), 'sluice_resource_info'))).toContain(OWN);
   });
 
   test('a wrong password and the APIs without a namespace are refused', async () => {

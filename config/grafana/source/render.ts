@@ -29,7 +29,7 @@ function matchersOf(labels: readonly TargetLabel[]): Scope['matchers'] {
   return Object.fromEntries(labels.map((label) => [label, `=~"$${label}"`]));
 }
 
-/** Renders the dashboard in the format that Grafana 12 and later import and provision. */
+/** Renders the dashboard for Grafana 12.1 and later. Version 12.0 ignores the `target` of a Prometheus annotation. */
 export function renderDashboard(definition: DashboardDefinition): Dashboard {
   const scope = grafanaScope(definition);
   const builder = new DashboardBuilder(definition.title)

@@ -16,3 +16,12 @@ test('the GitHub pipeline names a valid image for an owner with capital letters'
   });
   expect(readFileSync(env.GITHUB_ENV, 'utf8')).toBe('IMAGE=ghcr.io/acme-corp/shop\n');
 });
+
+test('each job of the GitLab pipeline names an image that has its tools', () => {
+  const jobs = parse(readFileSync(join(root, 'docs/pipelines/gitlab-ci.yml'), 'utf8'));
+  expect(jobs.test.image).toMatch(/:\d/);
+  expect(jobs.build.image).toMatch(/^docker:[\d.]+-cli$/);
+  expect(jobs.build.services).toEqual([jobs.build.image.replace('-cli', '-dind')]);
+  // The runner passes its script to the image's entrypoint, which is kubectl itself.
+  expect(jobs.deploy.image).toEqual({ name: expect.stringMatching(/kubectl:[\d.]+$/), entrypoint: [''] });
+});
