@@ -117,6 +117,17 @@ test('has no accessibility violations in either color scheme, and fits a narrow 
   }
 });
 
+test('on a phone, no table is cut off', async () => {
+  const { page, card } = await openDashboard();
+  await page.setViewportSize({ width: 390, height: 844 });
+  await card('shop');
+  const hiddenWidths = await page
+    .getByRole('group')
+    .evaluateAll((tables) => tables.map(({ scrollWidth, clientWidth }) => scrollWidth - clientWidth));
+  // Members, revisions, draining pods and counters.
+  expect(hiddenWidths).toEqual([0, 0, 0, 0]);
+});
+
 test('keeps the last state during an API outage, recovers, and reports that the command has exited', async () => {
   const { page, card, proxy, interrupt, exited } = await openDashboard();
   await card('spot');

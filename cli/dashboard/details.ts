@@ -2,7 +2,7 @@ import type { AppDeployment, AppDeploymentStatus, OrderBook, SequenceCounter } f
 import type { SluiceResource } from '../inventory/resources.ts';
 import { formatAge, formatDuration } from '../plugin/duration.ts';
 import { badge, facts, groupDigits, percentBar, table } from './elements.ts';
-import type { Content } from './html.ts';
+import { type Content, html } from './html.ts';
 
 /** Renders the part of a card that is specific to the kind of its resource. */
 export function details(resource: SluiceResource, nowMs: number): Content {
@@ -68,7 +68,7 @@ function bookDetails({ spec, status = {} }: OrderBook, nowMs: number): Content {
     return [name, state, groupDigits(lag), node, percentBar(diskUsed)];
   });
   const restorable = backup && {
-    'Restorable range': `${backup.firstTime} to ${backup.lastTime}`,
+    'Restorable range': html`<time>${backup.firstTime}</time> to <time>${backup.lastTime}</time>`,
     'Restorable sequences': `${groupDigits(backup.firstSequence)} to ${groupDigits(backup.lastSequence)}`,
     Gaps: backup.gaps ? badge('bad', `${backup.gaps} not restorable`) : undefined,
   };

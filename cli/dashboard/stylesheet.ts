@@ -50,4 +50,10 @@ progress { overflow: hidden; border-radius: 1rem; background: var(--line); }
 ::-webkit-progress-bar { background: none; }
 ::-webkit-progress-value { background: var(--busy); }
 ::-moz-progress-bar { background: var(--busy); }
+time, .badge { white-space: nowrap; }
+/* A number that is cut off is misread, so the tables must fit a phone. */
+@media (width < 36rem) {
+  th, td { padding-right: 0.5rem; white-space: normal; }
+  progress { display: none; }
+}
 `;
