@@ -38,18 +38,19 @@ test.each([
   ['kind: A\nspec: *missing\n', /in.yaml, line 2: invalid YAML: .*missing/],
   ['{"kind": "A"}\n{"kind": "B"}\n{"kind" "C"}', /in.yaml, line 3: invalid YAML/],
   ['kind: Service\nspec:\n\u00a0\u00a0type: NodePort', /in.yaml, line 3: .*no-break space/],
+  ['kind: A\nspec:\n  args: [\n  x]', /in.yaml, line 4: .*sufficiently indented/],
   [Buffer.from('kind: é', 'latin1'), /in.yaml is not valid UTF-8/],
 ])('rejects %j', (text, message) => {
   expect(() => read(text)).toThrow(message);
 });
 
 test.each([
-  ['{ replicas:3 }', 'Write "replicas: 3"'],
-  ['{ limits: { cpu: 0,5 } }', 'the comma in "0,5" ends the value'],
-  ['{ env: [{ name: HOSTS, value: a,b }] }', 'Put the whole value in quotes'],
-  ['{ selector: { app:web } }', 'Write "app: web"'],
-])('a typo inside braces is refused with its line: %s', (spec, message) => {
-  expect(() => read(`kind: Deployment\nspec: ${spec}`)).toThrow(new RegExp(`in.yaml, line 2: .*${message}`));
+  ['{ replicas:3 }', 'replicas:3'],
+  ['{ limits: { cpu: 0,5 } }', '5'],
+  ['{ env: [{ name: HOSTS, value: a,b }] }', 'b'],
+  ['{ selector: { app:web } }', 'app:web'],
+])('a typo inside braces is refused with its line: %s', (spec, key) => {
+  expect(() => read(`kind: Deployment\nspec: ${spec}`)).toThrow(`in.yaml, line 2: "${key}" is read as a field without`);
 });
 
 test('a key without a colon is accepted as a label, and in an object that no command reads', () => {
@@ -84,7 +85,7 @@ test.each([
   expect(formatManifest({ text })).toBe(`---\ntext: ${written}\n`);
 });
 
-test('an object at the nesting limit can be read and written', () => {
+test('a deeply nested object can be read and written', () => {
   const objects = read(`kind: A\nspec: ${'{ a: '.repeat(398)}1${' }'.repeat(398)}`);
   expect(read(objects.map(formatManifest).join(''))).toEqual(objects);
 });

@@ -1,4 +1,5 @@
 /** Reads and writes Kubernetes manifests with the YAML rules of kubectl. */
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { keyTypo, readDocuments, YamlError } from '@sluice/kit/yaml';
 import { type Document, isMap, isPair, isScalar, visit } from 'yaml';
 import { DeployError } from '../errors.ts';
@@ -46,9 +47,8 @@ export function parseDocuments(bytes: Uint8Array, source: string): ManifestDocum
 }
 
 function documentsIn(text: string): ManifestDocument[] {
-  // `stringKeys` rejects an unrendered `{{ value }}`, which is a map whose key is a map.
-  const documents = readDocuments(text, { customTags: (tags) => [...kubectlScalars, ...tags], stringKeys: true });
-  return Array.from(documents, (document) => {
+  const documents = readDocuments(text, { customTags: (tags) => [...kubectlScalars, ...tags], uniqueKeys: false });
+  return documents.map((document) => {
     rejectJoinedObjects(document, text);
     const value = toKubectlValue(document);
     if (objectsIn(value).some(({ kind }) => INTERPRETED_KIND.test(kind))) rejectTypos(document, text);
@@ -74,10 +74,10 @@ function rejectJoinedObjects({ contents }: Document, text: string): void {
 function rejectTypos(document: Document, text: string): void {
   visit(document, {
     Pair(_, pair, path) {
-      const [field, map] = path.slice(-2);
-      if (!isMap(map) || !isScalar(pair.key)) return;
+      const field = path.at(-2);
+      if (!isScalar(pair.key)) return;
       const isLabel = isPair(field) && stringMaps.includes(String(field.key)) && /^[\w./-]+$/.test(String(pair.key));
-      const typo = isLabel ? undefined : keyTypo(pair, map);
+      const typo = isLabel ? undefined : keyTypo(pair);
       if (typo !== undefined) throw new YamlError(text, pair.key.range?.[0] ?? 0, typo);
     },
   });
@@ -85,8 +85,7 @@ function rejectTypos(document: Document, text: string): void {
 
 /** Decodes UTF-8, or UTF-16 with a byte order mark, which is what `>` writes in Windows PowerShell. */
 function decode(bytes: Uint8Array, source: string): string {
-  const mark = Buffer.from(bytes.subarray(0, 2)).toString('hex');
-  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[mark] ?? 'utf-8';
+  const encoding = getBOMEncoding(bytes) ?? 'utf-8';
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes).replaceAll(/\r\n?/g, '\n');
   } catch {

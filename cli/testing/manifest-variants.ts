@@ -10,8 +10,8 @@ const WORDS = [
 /** kubectl also reads a sign after `0b`, which is not worth imitating. */
 const numeral = fc.stringMatching(/^[-+]?\.?[0-9][0-9_.xXoObBe+-]{0,3}$/).filter((text) => !/b_?[-+]/.test(text));
 const plain = fc.oneof(oneOf(...WORDS), numeral);
-/** A line break and any indentation, which kubectl ignores inside brackets and quotes. */
-const lineBreak = fc.nat(6).map((spaces) => `\n${' '.repeat(spaces)}`);
+/** A line break inside brackets or quotes, and an indentation that is deeper than that of any key. */
+const lineBreak = fc.nat(6).map((spaces) => `\n${' '.repeat(10 + spaces)}`);
 const gap = fc.oneof(
   oneOf('', ' '),
   lineBreak,
@@ -25,7 +25,7 @@ function quoted(quote: string, ...escapes: string[]): fc.Arbitrary<string> {
 
 const scalar = fc.oneof(
   plain,
-  quoted('"', '\\"', '\\n', '\\t', '\\u00e9', '\\\n z', "'"),
+  quoted('"', '\\"', '\\n', '\\t', '\\u00e9', `\\\n${' '.repeat(10)}z`, "'"),
   quoted("'", "''", '"', '\\'),
 );
 

@@ -5,8 +5,17 @@ export {
   type TokenVerifier,
   type TokenVerifierOptions,
 } from './auth/auth.ts';
-export { type AuthConfig, parseAuthConfig } from './auth/auth-config.ts';
+export {
+  type AuthConfig,
+  authConfigOf,
+  authSchema,
+  OPTIONAL_AUTH_FIELDS,
+  parseAuthConfig,
+  parseAuthFile,
+} from './auth/auth-config.ts';
 export { CodedError, type CodedErrorOptions, defineErrors, type ErrorDefinition } from './coded-error.ts';
+export { checkSchema } from './config/check-schema.ts';
+export { parseConfig } from './config/parse-config.ts';
 export { createdDirectories } from './created-directories.ts';
 export { awaitEndpointRemoval } from './endpoint-removal.ts';
 export { serviceErrors } from './errors.ts';
@@ -40,7 +49,6 @@ export { createProblemLog } from './http/problem-log.ts';
 export { createRateLimit, type RateLimit } from './http/rate-limit.ts';
 export { createService, isWebSocket, type ServiceLimits, type ServiceOptions } from './http/service.ts';
 export { authMetrics, certificateMetrics, serviceMetrics } from './metrics.ts';
-export { parseYaml, unambiguousNumber, type YamlOptions } from './parse-yaml.ts';
 export { printable, runProgram, UsageError } from './program.ts';
 export { redisClientOptions, redisEvictionPolicy } from './redis.ts';
 export { createShutdown, installShutdown, type Shutdown, type ShutdownStep } from './shutdown.ts';

@@ -418,6 +418,7 @@ const status = object('Most recently observed state of the OrderBook.', {
   ),
 });
 
+export { spec as orderBookSpec };
 export type OrderBookSpec = Static<typeof spec>;
 export type OrderBookStatus = Static<typeof status>;
 export type OrderBookSymbol = OrderBookSpec['symbols'][number];

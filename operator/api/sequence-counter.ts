@@ -467,6 +467,7 @@ const status = object('Most recently observed state of the SequenceCounter.', {
   ),
 });
 
+export { spec as sequenceCounterSpec };
 export type SequenceCounterSpec = Static<typeof spec>;
 export type SequenceCounterStatus = Static<typeof status>;
 export type SequenceCounterEntry = SequenceCounterSpec['counters'][number];

@@ -1,11 +1,9 @@
-import type { AuthSettings } from './program.ts';
-
 /** The environment variable that enables the order book's web page. */
 export const WEB_PAGE_VARIABLE = 'SLUICE_WEB_PAGE';
 
 /** The environment variables that an order book reads in addition to the common `variables`. */
 export const bookVariables = {
-  /** Path of the configuration file. See `BookSettings`. */
+  /** Path of the configuration file, which has fields of an OrderBook's spec. */
   symbols: 'SLUICE_SYMBOLS',
   /** Name of the Lease on which the leader reports its state. See `reportKeys`. */
   lease: 'SLUICE_LEASE',
@@ -64,63 +62,6 @@ export const LOG_PORT = 7400;
  * pins (key fingerprints) of all members, one per line.
  */
 export const keyFiles = { certificate: 'tls.crt', key: 'tls.key', pins: 'pins' } as const;
-
-/** Risk limits as decimal strings. An unset field means no limit. */
-export interface RiskSettings {
-  readonly maxQuantity?: string;
-  readonly maxNotional?: string;
-  readonly maxOpenNotional?: string;
-  /** A percentage, such as `5%`. */
-  readonly maxPriceDistance?: string;
-}
-
-/** Fee rates as percentages from 0% to 10% with at most four decimal places, such as `0.1%`. */
-export interface FeeSettings {
-  readonly maker: string;
-  readonly taker: string;
-}
-
-export interface SymbolSettings {
-  readonly name: string;
-  readonly tickSize: string;
-  readonly lotSize: string;
-  readonly risk?: RiskSettings;
-  /** The remaining fields require `balances`. The assets default to the two parts of the name. */
-  readonly baseAsset?: string;
-  readonly quoteAsset?: string;
-  readonly fees?: FeeSettings;
-  readonly minQuantity?: string;
-  readonly minNotional?: string;
-}
-
-export interface BalanceSettings {
-  /** `decimals`, from 0 to 18, is the number of decimal places of the asset's transfers and fees. */
-  readonly assets: readonly { readonly name: string; readonly decimals: number }[];
-  /** The account that receives the fees. Defaults to `fees`. */
-  readonly feeAccount?: string;
-  /** Whether a transfer without `createdTime` counts as new once the order book has forgotten transfer IDs. */
-  readonly acceptUndatedTransfers?: boolean;
-}
-
-export interface AccountSettings {
-  readonly name: string;
-  readonly maxOrders?: number;
-  readonly ordersPerSecond?: number;
-  readonly risk?: readonly ({ readonly symbol: string } & RiskSettings)[];
-  /** Overrides the fees of one symbol, or of all symbols if `symbol` is absent. */
-  readonly fees?: readonly ({ readonly symbol?: string } & FeeSettings)[];
-}
-
-/** The configuration file of an order book, in YAML or JSON. An unknown field prevents startup. */
-export interface BookSettings {
-  readonly symbols: readonly SymbolSettings[];
-  /** The names of former symbols whose open orders are canceled. */
-  readonly delistedSymbols?: readonly string[];
-  readonly limits?: { readonly maxOrdersPerAccount?: number; readonly ordersPerSecondPerAccount?: number };
-  readonly accounts?: readonly AccountSettings[];
-  readonly auth?: AuthSettings;
-  readonly balances?: BalanceSettings;
-}
 
 /**
  * Annotations on the leader Lease, with which the leader reports its state. The Lease holder is the pod that accepts

@@ -27,6 +27,7 @@ const kind = folder(
 );
 /** The imports that are allowed for the order book's folders that are layered above its replicated log. */
 const book = [
+  contract,
   runtime,
   kit,
   'workloads/order-book/rejections.ts',
@@ -106,6 +107,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   ),
   'operator/api': folder(
     'The API schemas are the source of the types, CRDs and reference pages, and contain no controller logic.',
+    contract,
     runtime,
   ),
   [drain]: folder(
@@ -194,9 +196,10 @@ export const folders: Readonly<Record<string, Folder>> = {
     './gateway',
   ),
   'workloads/sequence-counter': folder(
-    'The entry point of the counter parses flags and composes its layers.',
+    'The entry point of the counter parses flags and composes its layers. Its files use the schema of the API.',
     contract,
     runtime,
+    api,
     kit,
   ),
   'workloads/order-book/matching': folder(
@@ -222,6 +225,7 @@ export const folders: Readonly<Record<string, Folder>> = {
   'workloads/order-book/metrics.ts': folder('Metrics that all layers of the order book share.', runtime, kit),
   'workloads/order-book/exchange': folder(
     'The state of all symbols and accounts is a deterministic function of the commands, so this layer performs no I/O.',
+    contract,
     './later-version.ts',
     './matching',
     './rejections.ts',
@@ -259,7 +263,6 @@ export const folders: Readonly<Record<string, Folder>> = {
   ),
   'workloads/order-book/publishing': folder(
     'Publishes trades and account events to a broker asynchronously, and does not depend on the client protocols.',
-    contract,
     ...book,
     './api/rest/views.ts',
     './later-version.ts',
@@ -297,9 +300,10 @@ export const folders: Readonly<Record<string, Folder>> = {
     './backup',
   ),
   'workloads/order-book': folder(
-    'The entry point of the order book parses flags and composes its layers.',
+    'The entry point of the order book parses flags and composes its layers. Its files use the schema of the API.',
     contract,
     runtime,
+    api,
     kit,
   ),
   'workloads/trade-history': folder(
@@ -375,9 +379,7 @@ export const testsMayAlso: Readonly<Record<string, readonly string[]>> = {
   // The lifecycle simulation runs the controller together with the real replicas.
   'operator/controllers/sequence-counter': [kit, 'workloads/sequence-counter'],
   // These tests run a real order book.
-  'workloads/trade-history': ['workloads/order-book'],
-  // The fault campaigns restore a SequenceCounter object.
-  'workloads/sequence-counter': [api],
+  'workloads/trade-history': [api, 'workloads/order-book'],
   // The client is tested against a real order book.
   'libraries/order-book-client': ['workloads/order-book'],
   // The commands are tested together with the controllers and workloads that handle them.

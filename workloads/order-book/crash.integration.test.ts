@@ -90,14 +90,14 @@ it('a port in use causes a one-line error and exit code 1, and creates no data d
 }, 30_000);
 
 it.each([
-  ['symbols: []', 'symbols must be a list of 1 to 256'],
+  ['symbols: []', 'symbols must NOT have fewer than 1 items'],
   ['symbols: [{name: A, tickSize: -0.01, lotSize: "1"}]', 'symbols[0].tickSize must be a positive decimal number'],
   ['symbols: [{name: a, tickSize: "1", lotSize: "1"}]', 'symbols[0].name must be'],
   [
     'symbols: [{name: A, tickSize: "1", lotSize: "1"}, {name: A, tickSize: "1", lotSize: "1"}]',
-    'symbol A is listed twice',
+    'symbols[1].name A is listed twice',
   ],
-  ['symbols: [{name: A, tickSize: "1", lotSize: "1", fee: 1}]', 'symbols[0] has the unknown field "fee"'],
+  ['symbols: [{name: A, tickSize: "1", lotSize: "1", fee: 1}]', 'symbols[0].fee is an unknown field'],
   ['symbols: [{name: A, tickSize: "0", lotSize: "1"}]', 'symbols[0].tickSize must be'],
   [
     'symbols: [{name: A, tickSize: "1", lotSize: "1"}]\nlimits: {maxOrdersPerAccount: 0}',

@@ -27,14 +27,10 @@ test('counter values are parsed as bigint, and durations as milliseconds', async
 });
 
 test.each([
-  ['a list', [], 'the configuration is invalid: must be object'],
-  ['a field missing', { ...good, name: undefined }, "the configuration is invalid: must have required property 'name'"],
-  ['an unknown ordering', { ...good, ordering: 'Loose' }, '/ordering is invalid: must be equal to one of the allowed'],
-  [
-    'a step of 0',
-    { ...good, counters: [{ name: 'a', start: 1, step: 0 }] },
-    '/counters/0/step is invalid: must be >= 1',
-  ],
+  ['a list', [], 'the file must be object'],
+  ['a field missing', { ...good, name: undefined }, 'name is required'],
+  ['an unknown ordering', { ...good, ordering: 'Loose' }, 'ordering must be Unique or Strict'],
+  ['a step of 0', { ...good, counters: [{ name: 'a', start: 1, step: 0 }] }, 'counters[0].step must be >= 1'],
 ])('%s is rejected with the path of the invalid field', async (_case, config, message) => {
   await expect(read(config)).rejects.toThrow(message);
 });

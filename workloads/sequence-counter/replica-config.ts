@@ -1,58 +1,25 @@
 import { readFile } from 'node:fs/promises';
+import { sequenceCounterSpec } from '@sluice/api';
 import type { CounterSettings, StoreSettings } from '@sluice/contract';
-import { type AuthConfig, parseAuthConfig, UsageError } from '@sluice/kit';
-import { Ajv } from 'ajv';
+import { type AuthConfig, checkSchema, parseAuthConfig, UsageError } from '@sluice/kit';
 import * as Type from 'typebox';
 import type { CounterConfig } from './core/record.ts';
 
-const callers = Type.Optional(Type.Array(Type.String({ minLength: 1, maxLength: 256 }), { minItems: 1 }));
+const spec = sequenceCounterSpec.properties;
+const { min: _min, ...counterFields } = spec.counters.items.properties;
+const counter = Type.Object({
+  ...counterFields,
+  cycle: Type.Optional(Type.Object({ min: Type.Integer({ minimum: 0 }) })),
+});
 
-/** The schema of `series` in a counter, which a manifest shares with the configuration file. */
-export const seriesSchema = Type.Object(
-  {
-    parts: Type.Array(
-      Type.Object(
-        {
-          name: Type.String({ pattern: '^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$' }),
-          claim: Type.Optional(Type.String({ minLength: 1, maxLength: 256 })),
-        },
-        { additionalProperties: false },
-      ),
-      { minItems: 1, maxItems: 4 },
-    ),
-  },
-  { additionalProperties: false },
-);
-
-const fields: Record<keyof CounterSettings, Type.TSchema> = {
-  name: Type.String({ minLength: 1, maxLength: 253 }),
-  ordering: Type.Enum(['Unique', 'Strict', 'Confirmed', 'Gapless']),
-  counters: Type.Array(
-    Type.Object({
-      name: Type.String({ minLength: 1, maxLength: 63 }),
-      start: Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER }),
-      step: Type.Integer({ minimum: 1, maximum: 1_000_000 }),
-      max: Type.Optional(Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER })),
-      cycle: Type.Optional(Type.Object({ min: Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER }) })),
-      format: Type.Optional(
-        Type.Object({
-          prefix: Type.String({ maxLength: 32 }),
-          suffix: Type.Optional(Type.String({ maxLength: 32 })),
-          padding: Type.Integer({ minimum: 0, maximum: 20 }),
-          encoding: Type.Enum(['Decimal', 'Crockford32']),
-        }),
-      ),
-      subjects: callers,
-      readers: callers,
-      administrators: callers,
-      series: Type.Optional(seriesSchema),
-    }),
-    { minItems: 1, maxItems: 32 },
-  ),
-  leaseDurationSeconds: Type.Integer({ minimum: 2, maximum: 60 }),
-  outageBudgetSeconds: Type.Integer({ minimum: 0, maximum: 86_400 }),
+const schema = Type.Object({
+  name: Type.String({ minLength: 1 }),
+  ordering: spec.ordering,
+  counters: Type.Array(counter, { minItems: 1 }),
+  leaseDurationSeconds: spec.leaseDurationSeconds,
+  outageBudgetSeconds: spec.outageBudgetSeconds,
   auth: Type.Optional(Type.Unknown()),
-  numbersPerSecondPerSubject: Type.Optional(Type.Integer({ minimum: 1, maximum: 1_000_000 })),
+  numbersPerSecondPerSubject: spec.limits.properties.numbersPerSecondPerSubject,
   store: Type.Optional(
     Type.Object({
       type: Type.Enum(['Postgres', 'Redis', 'Etcd']),
@@ -63,7 +30,7 @@ const fields: Record<keyof CounterSettings, Type.TSchema> = {
       table: Type.Optional(Type.String({ pattern: '^[a-z_][a-z0-9_]{0,62}$' })),
     }),
   ),
-};
+});
 
 /** The configuration that the operator passes to the replicas in a ConfigMap. */
 export interface ReplicaConfig {
@@ -89,28 +56,14 @@ export async function readReplicaConfig(file: string): Promise<ReplicaConfig> {
 
 /** Exported for tests. Throws an Error that names the first invalid field. */
 export function parseReplicaConfig(text: string): ReplicaConfig {
-  const value: unknown = JSON.parse(text);
-  const isConfig = new Ajv().compile<CounterSettings>(Type.Object(fields));
-  if (!isConfig(value)) {
-    const [first] = isConfig.errors ?? [];
-    throw new Error(`${first?.instancePath || 'the configuration'} is invalid: ${first?.message}`);
-  }
-  const {
-    name,
-    ordering,
-    counters,
-    leaseDurationSeconds,
-    outageBudgetSeconds,
-    auth,
-    store,
-    numbersPerSecondPerSubject,
-  } = value;
+  const settings = checkSchema(JSON.parse(text), schema);
+  const { name, ordering, counters, auth, store, numbersPerSecondPerSubject } = settings;
   return {
     name,
     ordering,
     counters: counters.map(counterConfigOf),
-    leaseMs: leaseDurationSeconds * 1000,
-    outageBudgetSeconds,
+    leaseMs: settings.leaseDurationSeconds * 1000,
+    outageBudgetSeconds: settings.outageBudgetSeconds,
     auth: auth === undefined ? undefined : parseAuthConfig(auth),
     numbersPerSecondPerSubject,
     store,

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseYaml } from '../parse-yaml.ts';
-import { parseAuthConfig } from './auth-config.ts';
+import { parseAuthConfig, parseAuthFile } from './auth-config.ts';
 
 const jwt = { issuer: 'https://login.example.com', audience: 'spot' };
 const revoking = (issuedBefore: string) => parseAuthConfig({ jwt: { ...jwt, revoked: { issuedBefore } } });
@@ -26,24 +25,31 @@ test.for([
   expect(revoking(time).jwt.revoked?.issuedBefore).toBe(time);
 });
 
-test.for([
-  ['jwksUrl', 'jwksURL'],
-  ['jwks_uri', 'jwksURL'],
-  ['JWKS', 'jwks'],
-  ['caBundle', 'ca'],
-])('%s in auth.jwt is refused as a likely typo of %s', ([typo = '', field]) => {
-  expect(() => parseAuthConfig({ jwt: { ...jwt, [typo]: 'x' } })).toThrow(`"${typo}": use auth.jwt.${field}`);
+test.for(['jwksUrl', 'jwks_uri', 'JWKS', 'caBundle'])('%s in auth.jwt is refused as a typo', (typo) => {
+  expect(() => parseAuthConfig({ jwt: { ...jwt, [typo]: 'x' } })).toThrow(`auth.jwt.${typo} is an unknown field`);
 });
 
+const jwtFile = 'jwt:\n  issuer: https://a.example\n  audience: b\n';
+
 test.for([
-  ['auth:\n  jwt: { issuer: "https://a.example", audience: b }', 'nested in a further "auth:"'],
-  ['allowAnonymous: yes', 'allowAnonymous must be true or false, not "yes"'],
-  ['issuer: https://a.example\naudience: b', 'must be nested in auth.jwt'],
-])('the auth file %j is refused with its cause', ([text = '', cause]) => {
-  expect(() => parseAuthConfig(parseYaml(text))).toThrow(cause);
+  ['auth:\n  jwt: { issuer: "https://a.example", audience: b }', 'line 1: jwt is required'],
+  ['allowAnonymous: true', 'line 1: jwt is required'],
+  [`${jwtFile}revoked: { ids: [a] }`, 'line 4: revoked is an unknown field'],
+  [`${jwtFile}  revoked:\n    issuedBefore: ~`, 'line 5: jwt.revoked.issuedBefore must be given a value'],
+  [`${jwtFile}  jwksURL: http://a.example`, 'line 4: jwt.jwksURL must be an https URL'],
+])('the auth file %j is refused with its line and cause', ([text = '', cause]) => {
+  expect(() => parseAuthFile(text)).toThrow(cause);
+});
+
+test('empty revocations and null members of a key are ignored', () => {
+  expect(parseAuthFile(`${jwtFile}  revoked:\n  jwks: { keys: [{ kid: 1, alg: null }] }`).jwt).toStrictEqual({
+    issuer: 'https://a.example',
+    audience: 'b',
+    jwks: { keys: [{ kid: '1' }] },
+  });
 });
 
 test('the line break that ends a block scalar is not part of an issuer, an audience or a revoked ID', () => {
   const file = `jwt:\n  issuer: |\n    ${jwt.issuer}\n  audience: >\n    spot\n  revoked:\n    ids:\n      - |\n        gone\n`;
-  expect(parseAuthConfig(parseYaml(file))).toEqual({ jwt: { ...jwt, revoked: { ids: ['gone'] } } });
+  expect(parseAuthFile(file)).toEqual({ jwt: { ...jwt, revoked: { ids: ['gone'] } } });
 });

@@ -1,5 +1,8 @@
-import type { AuthSettings } from '@sluice/contract';
+import { type AuthSettings, FieldError } from '@sluice/contract';
 import type { JSONWebKeySet } from 'jose';
+import * as Type from 'typebox';
+import { checkSchema } from '../config/check-schema.ts';
+import { parseConfig } from '../config/parse-config.ts';
 import { isCaBundle } from '../tls/client-tls.ts';
 
 /**
@@ -27,64 +30,58 @@ export interface AuthConfig {
   );
 }
 
-/** Parses `spec.auth` as it arrives in a program's configuration. Throws an Error whose message names the field. */
-export function parseAuthConfig(value: unknown): AuthConfig {
-  const auth = object(value, 'auth');
-  if (auth.jwt === undefined) throw new Error(missingJwtProblem(auth));
-  const jwt = object(auth.jwt, 'auth.jwt');
-  rejectMisspelledField(jwt);
-  rejectStrayRevocation(auth, 'auth', (key) => REVOCATION.test(key));
-  rejectStrayRevocation(jwt, 'auth.jwt', (key) => key !== 'revoked' && REVOCATION.test(key));
-  const issuer = line(jwt.issuer, 'auth.jwt.issuer');
-  const audience = line(jwt.audience, 'auth.jwt.audience');
-  const common = { issuer, audience, ...(jwt.revoked !== undefined && { revoked: parseRevoked(jwt.revoked) }) };
-  if (jwt.jwks !== undefined) {
-    if (jwt.ca !== undefined)
-      throw new Error('auth.jwt.ca cannot be used with auth.jwt.jwks: inline keys are not fetched');
-    return { jwt: { ...common, jwks: parseJwks(jwt.jwks) } };
-  }
-  if (jwt.jwksURL !== undefined) {
-    const jwksURL = checkJwksUrl(line(jwt.jwksURL, 'auth.jwt.jwksURL'));
-    return { jwt: { ...common, jwksURL, ...parseCa(jwt.ca, jwksURL) } };
-  }
-  checkJwksUrl(issuer, 'without jwksURL or jwks, auth.jwt.issuer');
-  if (jwt.ca !== undefined && THIS_CLUSTER.test(issuer)) {
-    throw new Error(
-      `auth.jwt.ca cannot be used with the issuer ${issuer}, which is verified with the CA of the cluster`,
-    );
-  }
-  return { jwt: { ...common, ...parseCa(jwt.ca, issuer) } };
+const text = Type.String({ minLength: 1 });
+const jwtSchema = Type.Object({
+  issuer: text,
+  audience: text,
+  jwksURL: Type.Optional(text),
+  ca: Type.Optional(text),
+  jwks: Type.Optional(Type.Unknown()),
+  revoked: Type.Optional(Type.Object({ ids: Type.Optional(Type.Array(text)), issuedBefore: Type.Optional(text) })),
+});
+
+/** The `auth` section of a configuration file. Unlike in a cluster, the issuer may be on loopback. */
+export const authSchema = Type.Object({ jwt: Type.Optional(jwtSchema), allowAnonymous: Type.Optional(Type.Boolean()) });
+
+/** Returns undefined if the section admits anonymous callers. Throws a FieldError. */
+export function authConfigOf(auth: Type.Static<typeof authSchema>, path = 'auth'): AuthConfig | undefined {
+  if (auth.jwt !== undefined) return jwtConfigOf(auth.jwt, `${path}.jwt`);
+  if (auth.allowAnonymous) return undefined;
+  throw new FieldError(`${path}.jwt`, 'is required, unless allowAnonymous is true');
 }
 
-function missingJwtProblem({ auth, allowAnonymous, issuer }: Record<string, unknown>): string {
-  if (auth !== undefined)
-    return 'the settings are nested in a further "auth:": remove that line, and start with "jwt:"';
-  if (issuer !== undefined) return 'issuer and audience must be nested in auth.jwt';
-  if (allowAnonymous !== undefined && typeof allowAnonymous !== 'boolean')
-    return `auth.allowAnonymous must be true or false, not ${JSON.stringify(allowAnonymous)}`;
-  if (allowAnonymous === true)
-    return 'auth.allowAnonymous is not accepted here: set auth.jwt, or remove the other settings';
-  return 'auth.jwt must be an object';
+const settingsSchema = Type.Object({ auth: Type.Object({ jwt: jwtSchema }) });
+
+/** Validates authentication settings from flags or from the operator. Throws a FieldError. */
+export function parseAuthConfig(auth: unknown): AuthConfig {
+  return jwtConfigOf(checkSchema({ auth }, settingsSchema).auth.jwt, 'auth.jwt');
 }
 
-/** The fields whose absence is valid, by the pattern of their likely misspellings. */
-const MISSPELLINGS = { jwksURL: /^jwks?[-_]?ur[il]$/i, jwks: /^jwks?$/i, ca: /^ca([-_]?(cert|bundle|file)s?)?$/i };
+/** Parses a file that has the content of an `auth` section with `jwt`. */
+export function parseAuthFile(content: string): AuthConfig {
+  const schema = Type.Object({ ...authSchema.properties, jwt: jwtSchema });
+  const convert = ({ jwt }: Type.Static<typeof schema>) => jwtConfigOf(jwt, 'jwt');
+  return parseConfig(content, { schema, optionalFields: OPTIONAL_AUTH_FIELDS, convert });
+}
 
-function rejectMisspelledField(jwt: object): void {
-  for (const [field, pattern] of Object.entries(MISSPELLINGS)) {
-    const stray = Object.keys(jwt).find((key) => key !== field && pattern.test(key));
-    if (stray !== undefined) throw new Error(`auth.jwt has the unknown field "${stray}": use auth.jwt.${field}`);
+function jwtConfigOf(jwt: Type.Static<typeof jwtSchema>, path: string): AuthConfig {
+  const { ca, jwks, revoked } = jwt;
+  const issuer = line(jwt.issuer);
+  const common = { issuer, audience: line(jwt.audience), ...(revoked && { revoked: revokedOf(revoked, path) }) };
+  const invalidCa = (problem: string) => new FieldError(`${path}.ca`, problem);
+  if (jwks !== undefined) {
+    if (ca !== undefined) throw invalidCa(`cannot be used with ${path}.jwks: inline keys are not fetched`);
+    return { jwt: { ...common, jwks: parseJwks(jwks, `${path}.jwks`) } };
   }
-}
-
-/** Validates `auth.jwt.ca`. `url` is the URL of the server that the CA certificates must verify. */
-function parseCa(value: unknown, url: string): { readonly ca?: string } {
-  if (value === undefined) return {};
-  const ca = text(value, 'auth.jwt.ca');
-  if (!isCaBundle(ca))
-    throw new Error('auth.jwt.ca must be one or more PEM-encoded certificates, without a private key');
-  if (new URL(url).protocol !== 'https:') throw new Error(`auth.jwt.ca requires an https URL, not "${url}"`);
-  return { ca };
+  const jwksURL = jwt.jwksURL && line(jwt.jwksURL);
+  const url = jwksURL ? checkJwksUrl(jwksURL, `${path}.jwksURL`) : checkJwksUrl(issuer, `${path}.issuer`);
+  const fetched = { ...common, ...(jwksURL && { jwksURL }) };
+  if (ca === undefined) return { jwt: fetched };
+  if (!jwksURL && THIS_CLUSTER.test(issuer))
+    throw invalidCa(`cannot be used with the issuer ${issuer}, which is verified with the CA of the cluster`);
+  if (!isCaBundle(ca)) throw invalidCa('must be one or more PEM-encoded certificates, without a private key');
+  if (new URL(url).protocol !== 'https:') throw invalidCa(`requires an https URL, not "${url}"`);
+  return { jwt: { ...fetched, ca } };
 }
 
 /**
@@ -96,34 +93,14 @@ export function checkJwksUrl(url: string, name = 'auth.jwt.jwksURL'): string {
   const isClusterLocal =
     /(\.svc|\.svc\.cluster\.local)$/.test(hostname) || ['127.0.0.1', 'localhost', '[::1]'].includes(hostname);
   if (protocol === 'https:' || (protocol === 'http:' && isClusterLocal)) return url;
-  throw new Error(`${name} must be an https URL, or http to a *.svc host of this cluster, not "${url}"`);
+  throw new FieldError(name, `must be an https URL, or http to a *.svc host of this cluster, not "${url}"`);
 }
 
-const REVOCATION = /^(revo|(id|jti)s?$|issued)/i;
-
-/**
- * Unknown fields are ignored, because a later operator may add some. A misspelled or misplaced revocation is not,
- * because it would leave the revoked tokens valid.
- */
-function rejectStrayRevocation(fields: object, name: string, isStray: (key: string) => boolean): void {
-  const stray = Object.keys(fields).find(isStray);
-  if (stray === undefined) return;
-  throw new Error(
-    `${name} has the unknown field "${stray}": use auth.jwt.revoked.ids or auth.jwt.revoked.issuedBefore`,
-  );
-}
-
-function parseRevoked(value: unknown): Revoked {
-  const revoked = object(value, 'auth.jwt.revoked');
-  rejectStrayRevocation(revoked, 'auth.jwt.revoked', (key) => key !== 'ids' && key !== 'issuedBefore');
-  const { ids = [], issuedBefore } = revoked;
-  if (!Array.isArray(ids)) throw new Error('auth.jwt.revoked.ids must be a list');
-  const byId = { ids: ids.map((id) => line(id, 'each of auth.jwt.revoked.ids')) };
-  if (issuedBefore === undefined) return byId;
-  if (typeof issuedBefore === 'string' && isUnambiguousTime(issuedBefore)) return { ...byId, issuedBefore };
-  throw new Error(
-    `auth.jwt.revoked.issuedBefore must be an RFC 3339 timestamp of an existing day and with a time zone, such as 2026-12-24T18:00:00Z, not ${JSON.stringify(issuedBefore)}`,
-  );
+function revokedOf({ ids = [], issuedBefore }: Revoked, path: string): Revoked {
+  if (issuedBefore === undefined) return { ids: ids.map(line) };
+  if (isUnambiguousTime(issuedBefore)) return { ids: ids.map(line), issuedBefore };
+  const problem = `must be an RFC 3339 timestamp of an existing day and with a time zone, such as 2026-12-24T18:00:00Z, not "${issuedBefore}"`;
+  throw new FieldError(`${path}.revoked.issuedBefore`, problem);
 }
 
 const TIME_ZONE = /(?<=:\d\d(\.\d+)?) ?(Z|(UTC|GMT)?[+-]\d\d(:?\d\d)?|UTC|GMT)$/i;
@@ -137,24 +114,15 @@ function isUnambiguousTime(text: string): boolean {
   return new Date(text.replace(TIME_ZONE, 'Z')).getUTCDate() === Number(day);
 }
 
-function parseJwks(value: unknown): JSONWebKeySet {
-  const parsed: unknown = typeof value === 'string' ? JSON.parse(value) : value;
-  const { keys } = object(parsed, 'auth.jwt.jwks');
-  if (!Array.isArray(keys) || keys.length === 0) throw new Error('auth.jwt.jwks must have a non-empty list "keys"');
+/** Accepts a key set as an object or as JSON text. Null members are dropped, because they would make a key unusable. */
+function parseJwks(value: unknown, path: string): JSONWebKeySet {
+  const json = typeof value === 'string' ? value : JSON.stringify(value);
+  const keys: unknown = JSON.parse(json, (_, member) => member ?? undefined)?.keys;
+  if (!Array.isArray(keys) || keys.length === 0) throw new FieldError(path, 'must have a non-empty list "keys"');
   return { keys };
 }
 
-function object(value: unknown, name: string): Record<string, unknown> {
-  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Record<string, unknown>;
-  throw new Error(`${name} must be an object`);
-}
-
-function text(value: unknown, name: string): string {
-  if (typeof value === 'string' && value !== '') return value;
-  throw new Error(`${name} must be a non-empty string`);
-}
-
 /** A YAML block scalar ends in a line break, which is not part of the value that the user meant. */
-function line(value: unknown, name: string): string {
-  return text(typeof value === 'string' ? value.replace(/[\r\n]+$/, '') : value, name);
+function line(value: string): string {
+  return value.replace(/[\r\n]+$/, '');
 }

@@ -408,17 +408,17 @@ describe('the authentication configuration', () => {
   });
 
   it.each([
-    [{ jwt: { issuer, audience, revoke: { ids: ['a'] } } }, 'auth.jwt has the unknown field "revoke"'],
-    [{ jwt: { issuer, audience, ids: ['a'] } }, 'auth.jwt has the unknown field "ids"'],
-    [{ jwt: { issuer, audience, revoked: { id: ['a'] } } }, 'auth.jwt.revoked has the unknown field "id"'],
-    [{ jwt: { issuer, audience, revoked: { subjects: ['a'] } } }, 'auth.jwt.revoked has the unknown field "subjects"'],
-    [{ jwt: { issuer, audience }, revoked: { ids: ['a'] } }, 'auth has the unknown field "revoked"'],
+    [{ jwt: { issuer, audience, revoke: { ids: ['a'] } } }, 'auth.jwt.revoke is an unknown field'],
+    [{ jwt: { issuer, audience, ids: ['a'] } }, 'auth.jwt.ids is an unknown field'],
+    [{ jwt: { issuer, audience, revoked: { id: ['a'] } } }, 'auth.jwt.revoked.id is an unknown field'],
+    [{ jwt: { issuer, audience, revoked: { subjects: ['a'] } } }, 'auth.jwt.revoked.subjects is an unknown field'],
+    [{ jwt: { issuer, audience }, revoked: { ids: ['a'] } }, 'auth.revoked is an unknown field'],
   ])('refuses a revocation that it would ignore (%#)', (auth, message) => {
     expect(() => parseAuthConfig(auth)).toThrow(message);
   });
 
   it('names the invalid field', () => {
-    expect(() => parseAuthConfig({})).toThrow('auth.jwt must be an object');
+    expect(() => parseAuthConfig({})).toThrow('auth.jwt is required');
     expect(() => parseAuthConfig({ jwt: { issuer } })).toThrow('auth.jwt.audience');
     expect(() => parseAuthConfig({ jwt: { issuer, audience, jwks: { keys: [] } } })).toThrow('auth.jwt.jwks');
     expect(() => parseAuthConfig({ jwt: { issuer: 'shop', audience } })).toThrow('auth.jwt.issuer must be an https');

@@ -1,3 +1,3 @@
-export { type ReadOptions, readDocuments } from './read-documents.ts';
-export { keyTypo, pastedTextTypo } from './typos.ts';
+export { readDocuments } from './read-documents.ts';
+export { keyTypo, scalarTypo } from './typos.ts';
 export { YamlError } from './yaml-error.ts';

@@ -29,7 +29,7 @@ describe('the rejection names an invalid limit', () => {
     [
       'an unknown symbol',
       { accounts: [{ name: 'a' }, { name: 'b', risk: [{ symbol: 'ETH-EUR' }] }] },
-      'spec.accounts[1].risk[0].symbol ETH-EUR is not listed in spec.symbols',
+      'spec.accounts[1].risk[0].symbol ETH-EUR is not listed in symbols',
     ],
   ])('%s', (_name, spec, message) => {
     const rejection = limitsRejection(bookOf(spec));
@@ -72,7 +72,7 @@ it('the operator accepts exactly the limits that the program starts with', () =>
       };
       const book = bookOf(spec);
       if (limitsRejection(book) === undefined) parseSymbols(configText(book));
-      else expect(() => parseSymbols(configText(book))).toThrow('at least 1 and less than 2^53 times its unit');
+      else expect(() => parseSymbols(configText(book))).toThrow('and less than 2^53 ×');
     }),
     { numRuns: 2_000 },
   );

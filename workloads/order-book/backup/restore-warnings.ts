@@ -1,4 +1,4 @@
-import { decimalText } from '../exchange/decimal.ts';
+import { decimalText } from '@sluice/contract';
 import type { Exchange } from '../exchange/exchange.ts';
 import { TRANSFER_IDS_KEPT } from '../exchange/ledger/transfer-ids.ts';
 import { TRANSFERS_KEPT } from '../exchange/ledger/transfers.ts';

@@ -1,6 +1,7 @@
+import { decimalText } from '@sluice/contract';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { DecimalStep, decimalText } from './decimal.ts';
+import { DecimalStep } from './decimal.ts';
 
 describe('parsing decimal strings', () => {
   it.each([

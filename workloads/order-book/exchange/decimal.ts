@@ -1,4 +1,5 @@
-const NUMBER = /^(0|[1-9]\d*)(?:\.(\d+))?$/;
+import { DECIMAL, decimalPlaces, decimalText, decimalUnits, wholeUnits } from '@sluice/contract';
+
 /**
  * The maximum length of a decimal string. A longer one cannot represent a value in range, and the limit keeps the
  * BigInt arithmetic cheap.
@@ -26,11 +27,10 @@ export class DecimalStep {
 
   /** Throws if `text` is not a positive decimal number. */
   constructor(text: string) {
-    const parsed = text.length <= MAX_LENGTH ? NUMBER.exec(text) : null;
-    if (parsed === null) throw new Error(`"${text}" is not a positive decimal number such as "0.01"`);
+    if (!isDecimal(text)) throw new Error(`"${text}" is not a positive decimal number such as "0.01"`);
     this.text = text;
-    this.scale = parsed[2]?.length ?? 0;
-    this.units = BigInt((parsed[1] ?? '') + (parsed[2] ?? ''));
+    this.scale = decimalPlaces(text);
+    this.units = decimalUnits(text);
     if (this.units === 0n) throw new Error(`"${text}" must be greater than zero`);
     this.unitsAsDouble = Number(this.units);
     this.unitsPerOne = Number(`1e${this.scale}`);
@@ -50,16 +50,14 @@ export class DecimalStep {
   private fitsDouble(text: string): boolean {
     const point = text.indexOf('.');
     const whole = point === -1 ? text.length : point;
-    return whole + this.scale <= DOUBLE_DIGITS && text.length <= whole + 1 + this.scale && NUMBER.test(text);
+    return whole + this.scale <= DOUBLE_DIGITS && text.length <= whole + 1 + this.scale && DECIMAL.test(text);
   }
 
   private parseWithBigInt(text: string, max: number): number | StepsError {
-    const parsed = text.length <= MAX_LENGTH ? NUMBER.exec(text) : null;
-    if (parsed === null) return text.length > MAX_LENGTH && NUMBER.test(text) ? 'outOfRange' : 'malformed';
-    const fraction = (parsed[2] ?? '').replace(/0+$/, '');
-    const units = BigInt((parsed[1] ?? '') + fraction.padEnd(this.scale, '0'));
+    if (!isDecimal(text)) return DECIMAL.test(text) ? 'outOfRange' : 'malformed';
+    const units = wholeUnits(text, this.scale);
     if (units === 0n) return 'zero';
-    if (fraction.length > this.scale || units % this.units !== 0n) return 'offStep';
+    if (units === undefined || units % this.units !== 0n) return 'offStep';
     const steps = units / this.units;
     return steps > BigInt(max) ? 'outOfRange' : Number(steps);
   }
@@ -71,10 +69,8 @@ export class DecimalStep {
   }
 }
 
-/** Formats the non-negative integer `units` with its last `scale` digits after the decimal point. */
-export function decimalText(units: bigint | number, scale: number): string {
-  const digits = units.toString().padStart(scale + 1, '0');
-  return scale === 0 ? digits : `${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
+function isDecimal(text: string): boolean {
+  return text.length <= MAX_LENGTH && DECIMAL.test(text);
 }
 
 /** Converts `traded`, in ticks × lots, to an exact decimal string. */
@@ -84,15 +80,7 @@ export function tradedValue({ tick, lot }: Readonly<Record<'tick' | 'lot', Decim
 
 /** Returns the decimal `text` divided by the product of `steps`, rounded down, or undefined if it is malformed. */
 export function wholeSteps(text: string, steps: readonly DecimalStep[]): number | undefined {
-  const [, whole, part = ''] = (text.length <= MAX_LENGTH ? NUMBER.exec(text) : null) ?? [];
-  if (whole === undefined) return undefined;
-  const numerator = steps.reduce((product, { scale }) => product * 10n ** BigInt(scale), BigInt(whole + part));
-  return Number(numerator / steps.reduce((product, { units }) => product * units, 10n ** BigInt(part.length)));
-}
-
-/** Returns the decimal `text` as a number of 10^-`scale`, or undefined if it is malformed or has more decimal places. */
-export function wholeUnits(text: string, scale: number): bigint | undefined {
-  const [, whole, part = ''] = NUMBER.exec(text) ?? [];
-  if (whole === undefined || /[1-9]/.test(part.slice(scale))) return undefined;
-  return BigInt(whole + part.slice(0, scale).padEnd(scale, '0'));
+  if (!isDecimal(text)) return undefined;
+  const scale = steps.reduce((sum, step) => sum + step.scale, 0);
+  return Number(decimalUnits(text, scale) / steps.reduce((product, { units }) => product * units, 1n));
 }

@@ -28,5 +28,4 @@ export {
   startOf,
 } from '../api/streams/candles/intervals.ts';
 export { errors } from '../errors.ts';
-export { decimalText } from '../exchange/decimal.ts';
 export { laterVersion } from '../later-version.ts';

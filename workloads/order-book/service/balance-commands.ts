@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { BalanceConfig } from '@sluice/api';
 import { CodedError } from '@sluice/kit';
 import { errors } from '../errors.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import { MAX_ASSETS } from '../exchange/ledger/asset.ts';
 import type { LedgerCommand } from '../exchange/ledger/commands.ts';
 import { NO_MINIMUMS } from '../exchange/ledger/minimums.ts';
-import type { BalanceConfig } from './balance-config.ts';
 
 /**
  * Returns the commands that update the assets and fees in the journal to match the file. Throws SLUICE_BALANCES_CHANGED

@@ -37,48 +37,56 @@ accounts:
 
 describe('an invalid file is reported with its first invalid field', () => {
   it.each([
-    ['nothing', '', 'the file must be a map of symbols, limits, accounts, auth, delistedSymbols and balances'],
-    ['no symbols', 'symbols: []', 'symbols must be a list'],
-    ['twice', `symbols: [${btc}, ${btc}]`, 'BTC-EUR is listed twice'],
+    ['nothing', '', 'the file is empty'],
+    ['no symbols', 'symbols: []', 'symbols must NOT have fewer than 1 items'],
+    ['twice', `symbols: [${btc}, ${btc}]`, 'symbols[1].name BTC-EUR is listed twice'],
     [
       'an unknown field',
       'symbols: []\nlimit: 1',
-      'unknown field "limit": the valid fields are symbols, limits, accounts, auth, delistedSymbols and balances',
+      'line 2: limit is an unknown field. The valid fields are symbols, delistedSymbols, limits, accounts, balances, auth',
     ],
     ['a hexadecimal limit', limited('maxQuantity: 0x10'), 'symbols[0].risk.maxQuantity must be a decimal number'],
     ['a negative limit', limited('maxNotional: "-1"'), 'symbols[0].risk.maxNotional'],
     ['zero', limited('maxNotional: "0"'), 'symbols[0].risk.maxNotional'],
-    ['less than a step', limited('maxQuantity: "0.00001"'), 'at least 1 and'],
+    ['less than a step', limited('maxQuantity: "0.00001"'), 'must be at least lotSize'],
     ['beyond 2^53 steps', limited('maxOpenNotional: "999999999999999"'), 'less than 2^53'],
-    ['an exponent', limited('maxQuantity: "1e3"'), 'symbols[0].risk.maxQuantity'],
+    ['a negative exponent form', limited('maxQuantity: -1e3'), 'symbols[0].risk.maxQuantity'],
     ['a distance without a percent sign', limited('maxPriceDistance: "5"'), 'such as "5%"'],
-    ['a zero distance', limited('maxPriceDistance: "0.00%"'), 'such as "5%"'],
-    ['an unknown limit', limited('maxLoss: "5"'), 'unknown field "maxLoss"'],
-    ['a missing space inside braces', limited('maxQuantity:5'), /^line 1: .*Write "maxQuantity: 5"/],
-    ['a decimal comma', 'symbols:\n- { name: A, tickSize: 1, lotSize: 2,5 }', /^line 2: the comma in "2,5"/],
+    ['a zero distance', limited('maxPriceDistance: "0.00%"'), 'must be greater than zero'],
+    ['an unknown limit', limited('maxLoss: "5"'), 'symbols[0].risk.maxLoss is an unknown field'],
+    ['a missing space inside braces', limited('maxQuantity:5'), /^line 1: "maxQuantity:5" .* a colon needs a space/],
+    ['a decimal comma', 'symbols:\n- { name: A, tickSize: 1, lotSize: 2,5 }', /^line 2: "5" .* a comma ends a value/],
     ['an empty limit', limited('maxQuantity: '), 'line 1: symbols[0].risk.maxQuantity must be given a value'],
     ['empty balances', `symbols: [${btc}]\nbalances:`, 'line 2: balances must be given a value'],
-    ['fees for an empty symbol', accounts('[{ name: a, fees: [{ symbol: }] }]'), 'fees[0].symbol must be given'],
-    ['accounts that are not a list', accounts('{}'), 'accounts must be a list'],
+    [
+      'fees for an empty symbol',
+      accounts('[{ name: a, fees: [{ symbol: , maker: 0%, taker: 0% }] }]'),
+      'fees[0].symbol must be given',
+    ],
+    ['accounts that are not a list', accounts('{}'), 'accounts must be array'],
     ['an account without a name', accounts('[{ maxOrders: 1 }]'), 'accounts[0].name'],
-    ['an account twice', accounts('[{ name: a }, { name: a }]'), 'account a is listed twice'],
-    ['a fractional number', accounts('[{ name: a, maxOrders: 1.5 }]'), 'accounts[0].maxOrders must be a whole number'],
-    ['a number in quotes', accounts('[{ name: a, maxOrders: "5" }]'), 'remove the quotes'],
+    ['an account twice', accounts('[{ name: a }, { name: a }]'), 'accounts[1].name a is listed twice'],
+    ['a fractional number', accounts('[{ name: a, maxOrders: 1.5 }]'), 'accounts[0].maxOrders must be integer'],
+    [
+      'a delisted symbol that is listed',
+      `symbols: [${btc}]\ndelistedSymbols: [BTC-EUR]`,
+      'line 2: delistedSymbols has',
+    ],
     ['an unknown symbol', accounts('[{ name: a, risk: [{ symbol: X }] }]'), 'accounts[0].risk[0].symbol'],
     [
       'a symbol twice',
       accounts('[{ name: a, risk: [{ symbol: BTC-EUR }, { symbol: BTC-EUR }] }]'),
-      'accounts[0].risk[1]: symbol BTC-EUR is listed twice',
+      'accounts[0].risk[1].symbol BTC-EUR is listed twice',
     ],
   ])('%s', (_name, text, message) => {
     expect(() => parseSymbols(text)).toThrow(message);
   });
 });
 
-it('a file with 100,000 accounts is refused at the first accounts past the limit', () => {
-  expect(() => parseSymbols(accounts(`\n${'- name: a\n'.repeat(100_000)}`))).toThrow(
-    'line 10004: accounts must be a list of at most 10000 entries',
-  );
+it('a file may have 10,000 accounts with any names', () => {
+  const list = (length: number) => accounts(`[${Array.from({ length }, (_, index) => `{ name: Müller ${index} }`)}]`);
+  expect(parseSymbols(list(10_000)).accounts?.size).toBe(10_000);
+  expect(() => parseSymbols(list(10_001))).toThrow('line 2: accounts must NOT have more than 10000 items');
 });
 
 describe('ordinary YAML', () => {

@@ -1,3 +1,4 @@
+import { decimalPlaces } from '@sluice/contract';
 import type { BookModel, Level, Print } from './model.ts';
 
 export interface Frame {
@@ -86,7 +87,7 @@ function ladder(model: BookModel, width: number, depth: number): Line[] {
 }
 
 function side(levels: readonly Level[], paint: 'bid' | 'ask', largest: number, room: number): Line[] {
-  const digits = Math.max(0, ...levels.map(({ quantity }) => fractionOf(quantity)));
+  const digits = Math.max(0, ...levels.map(({ quantity }) => decimalPlaces(quantity)));
   let sum = 0;
   return levels.map(({ price, quantity }) => {
     sum += Number(quantity);
@@ -105,7 +106,7 @@ function middle(ask: Level | undefined, bid: Level | undefined, last: Print | un
   if (ask === undefined || bid === undefined) return `  ${lastText}   one side is empty`;
   const spread = Number(ask.price) - Number(bid.price);
   const percent = ((200 * spread) / (Number(ask.price) + Number(bid.price))).toFixed(3);
-  return `  ${lastText}   spread ${spread.toFixed(fractionOf(ask.price))} (${percent} %)`;
+  return `  ${lastText}   spread ${spread.toFixed(decimalPlaces(ask.price))} (${percent} %)`;
 }
 
 function prints({ prints: all }: BookModel, rows: number): Line[] {
@@ -142,8 +143,4 @@ function text(line: Line, columns: number, color: boolean): string {
 
 function cell(content: string): string {
   return content.padStart(CELL);
-}
-
-function fractionOf(decimal: string): number {
-  return decimal.split('.')[1]?.length ?? 0;
 }

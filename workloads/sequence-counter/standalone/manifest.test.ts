@@ -8,13 +8,15 @@ test('the sample with every field of the resource is accepted', () => {
 });
 
 test.each([
-  ['counters: []', "the file must have required property 'spec'"],
+  ['counters: []', 'spec is required'],
   ['{ kind: OrderBook, spec: {} }', 'kind must be SequenceCounter'],
-  ['spec: { counters: [{ name: a, strat: 5 }] }', 'spec.counters[0] has the unknown field "strat"'],
+  ['spec: { counters: [{ name: a, strat: 5 }] }', 'spec.counters[0].strat is an unknown field'],
   ['spec: { counters: [{ name: a, start: 9007199254740993 }] }', 'spec.counters[0].start must be <='],
   ['spec: { counters: [{ name: a, start: 001000 }] }', 'Write 1000 or 512'],
-  ['spec: { counters: [{ name: a, start: "5" }] }', 'start must be integer, not the string "5"'],
+  ['spec: { counters: [{ name: a, start: 5k }] }', 'start must be integer, not "5k"'],
   ['spec: { auth: { jwt: } }', 'auth.jwt must be'],
+  ['spec: { auth: { allowAnonymous: false } }', 'spec.auth.jwt is required'],
+  ['spec: { counters: [{ name: A }] }', 'spec.counters[0].name must be lower-case letters'],
   ['spec: { counters: [{ name: a }, { name: a }] }', 'listed twice'],
   ['spec: { counters: [{ name: a, cycle: true }] }', 'cycle requires max'],
   ['spec: { counters: [{ name: a, start: 5, max: 4 }] }', 'start must be at most max'],
@@ -40,18 +42,17 @@ test('a trailing document marker, `cycle: yes` and empty limits mean what they m
 const withCounter = (fields: string) => parseManifest(`spec:\n  counters:\n    - { name: a, ${fields} }`);
 
 test.each([
-  ['start:5000', 'Write "start: 5000"'],
-  ['start=5000', 'Write "start: 5000"'],
-  ['start 5000', 'Write "start: 5000"'],
-  ['start: 10,000', 'the comma in "10,000" ends the value'],
-  ['start: 1,000,000', 'without thousands separators'],
-  ['max: 9, cycle', 'write "cycle: <value>"'],
-  ['format: { prefix: A,B }', 'Put the whole value in quotes'],
-])('a typo inside braces is refused with its line: %s', (fields, message) => {
-  expect(() => withCounter(fields)).toThrow(new RegExp(`^line 3: .*${message}`));
+  ['start:5000', 'start:5000'],
+  ['start=5000', 'start=5000'],
+  ['start 5000', 'start 5000'],
+  ['start: 10,000', '000'],
+  ['max: 9, cycle', 'cycle'],
+  ['format: { prefix: A,B }', 'B'],
+])('a typo inside braces is refused with its line: %s', (fields, key) => {
+  expect(() => withCounter(fields)).toThrow(`line 3: "${key}" is read as a field without a value`);
 });
 
-test.each(['subjects', 'subject', 'max'])('an empty %s does not remove a restriction', (field) => {
+test.each(['subjects', 'max'])('an empty %s does not remove a restriction', (field) => {
   expect(() => withCounter(`${field}: `)).toThrow(`line 3: spec.counters[0].${field} must be given a value`);
 });
 
@@ -65,7 +66,7 @@ test('an empty field that has a default counts as absent', () => {
 });
 
 test.each([
-  ['a Windows-1252 annotation', 'metadata: { annotations: { owner: M\udc80ller } }\nspec: {}'],
+  ['a Windows-1252 annotation', 'metadata: { annotations: { owner: M\ufffdller } }\nspec: {}'],
   ['an octal file mode', 'spec: { pod: { volumes: [{ secret: { defaultMode: 0440 } }] } }'],
   ['empty metadata and a stray key', 'metadata: { creationTimestamp: null, labels: { a:b } }\nspec: {}\nstatus:'],
 ])('a field that only a cluster uses may have %s', (_, text) => {

@@ -15,8 +15,7 @@ import {
   integer,
   listenHost,
   openServerCertificate,
-  parseAuthConfig,
-  parseYaml,
+  parseAuthFile,
   readTextFile,
   UsageError,
   withScheme,
@@ -106,7 +105,7 @@ async function authOf(flags: ServeFlags): Promise<AuthConfig | undefined> {
     throw new UsageError('specify --auth-issuer and --auth-audience, --auth-file, or --allow-anonymous');
   const text = await readTextFile(flags.authFile);
   try {
-    return parseAuthConfig(parseYaml(text));
+    return parseAuthFile(text);
   } catch (error) {
     throw new UsageError(`--auth-file ${flags.authFile}: ${(error as Error).message}`);
   }

@@ -14,11 +14,11 @@ const valid = { symbols: [btc], ...assets({ BTC: 4, EUR: 6, USD: 6 }) };
 
 test.each([
   [{ symbols: [{ ...btc, minQuantity: '214749' }] }, 'minQuantity 214749 must be less than 2^31 × lotSize'],
-  [{ symbols: [{ ...btc, minNotional: '5' }], balances: undefined }, 'spec.symbols[0] require spec.balances'],
-  [assets({ BTC: 4, USD: 6 }), 'spec.symbols[0].quoteAsset EUR is not listed in spec.balances.assets'],
+  [{ symbols: [{ ...btc, minNotional: '5' }], balances: undefined }, 'spec.symbols[0].minNotional requires balances'],
+  [assets({ BTC: 4, USD: 6 }), 'spec.symbols[0].quoteAsset EUR is not listed in balances.assets'],
   [{ symbols: [{ ...btc, name: 'BTCEUR' }] }, 'spec.symbols[0].baseAsset is required'],
   [{ symbols: [{ ...btc, baseAsset: 'EUR' }] }, 'has EUR as both baseAsset and quoteAsset'],
-  [{ accounts: [{ name: 'a', fees: [{ symbol: 'X', ...fees }] }] }, 'fees[0].symbol X is not listed in spec.symbols'],
+  [{ accounts: [{ name: 'a', fees: [{ symbol: 'X', ...fees }] }] }, 'fees[0].symbol X is not listed in symbols'],
   [{ accounts: [{ name: 'a', fees: [fees, fees] }] }, 'fees[1] repeats the fees for all symbols'],
 ])('the rejection names what prevents startup: %#', (change: object, message) => {
   const book = bookWith({ ...valid, ...change });

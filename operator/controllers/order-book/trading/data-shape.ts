@@ -1,6 +1,5 @@
-import type { OrderBook } from '@sluice/api';
+import { assetsOf, type OrderBook } from '@sluice/api';
 import type { DataShape } from '@sluice/contract';
-import { assetsOf } from './balances.ts';
 
 /** Returns the settings that a standby or a trial restore compares with the backups. */
 export function dataShapeOf({ spec: { symbols, balances } }: OrderBook): DataShape {

@@ -1,7 +1,7 @@
 import { MAX_RECORDED_SYMBOLS, type OrderBook, type SymbolsStatus } from '@sluice/api';
+import { decimalUnits } from '@sluice/contract';
 import { readFaults } from '../../children/degraded.ts';
 import type { Rejection } from '../../framework/acceptance.ts';
-import { units } from '../limits.ts';
 import { podFailureOf } from '../members/members.ts';
 import type { Effective, EffectiveBook } from '../observed.ts';
 import { isCommitted } from '../transition/state.ts';
@@ -17,7 +17,7 @@ export function symbolsRejection(book: EffectiveBook): Rejection | undefined {
   for (const [index, symbol] of book.spec.symbols.entries()) {
     for (const field of ['tickSize', 'lotSize'] as const) {
       const inEffect = recorded.find(({ name }) => name === symbol.name)?.[field];
-      if (inEffect === undefined || units(inEffect, 9) === units(symbol[field], 9)) continue;
+      if (inEffect === undefined || decimalUnits(inEffect, 9) === decimalUnits(symbol[field], 9)) continue;
       const message = `spec.symbols[${index}].${field} of ${symbol.name} cannot change from ${inEffect} to ${symbol[field]}, because the journal stores its orders in these units. Set it to "${inEffect}", or use a new symbol name. The last accepted spec stays in effect.`;
       return { reason: 'SymbolChanged', message };
     }

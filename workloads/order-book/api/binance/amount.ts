@@ -1,3 +1,4 @@
+import { decimalPlaces } from '@sluice/contract';
 import type { DecimalStep } from '../../exchange/decimal.ts';
 
 /**
@@ -12,6 +13,6 @@ export function amountText(step: DecimalStep, steps: number): string {
 }
 
 /** Like `amountText`, for a decimal string that has `scale` decimal places. */
-export function padAmount(text: string, scale = text.split('.')[1]?.length ?? 0): string {
+export function padAmount(text: string, scale = decimalPlaces(text)): string {
   return `${text}${scale === 0 ? '.' : ''}${'0'.repeat(Math.max(0, DECIMALS - scale))}`;
 }

@@ -1,5 +1,6 @@
+import { decimalText } from '@sluice/contract';
 import type { FastifyRequest } from 'fastify';
-import { decimalText, tradedValue } from '../../exchange/decimal.ts';
+import { tradedValue } from '../../exchange/decimal.ts';
 import { type Market, TRADES_KEPT } from '../../exchange/market.ts';
 import type { Trade } from '../../exchange/trade.ts';
 import { averagePriceText, type Candle, emptyCandle, quotientText } from '../streams/candles/candle.ts';

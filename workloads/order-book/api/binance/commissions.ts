@@ -1,4 +1,4 @@
-import { decimalText } from '../../exchange/decimal.ts';
+import { decimalText } from '@sluice/contract';
 import { padAmount } from './amount.ts';
 
 /** Fee rates in parts per million. */

@@ -1,3 +1,4 @@
+import { decimalPlaces } from '@sluice/contract';
 import { NO_LIMITS, type RiskLimits } from '../../exchange/command.ts';
 import { tradedValue } from '../../exchange/decimal.ts';
 import { MAX_PORTIONS_PER_ORDER } from '../../exchange/deferred-work.ts';
@@ -62,7 +63,7 @@ export function symbolView(market: Market, isListed: boolean, limits = NO_LIMITS
 /** Returns the decimals of the amounts that the symbol trades, or those of `size` in a book without balances. */
 function precisionOf(increment: Increment | undefined, size: string): number {
   const text = increment?.asset.format(increment.amount) ?? size;
-  return Math.min(MAX_PRECISION, text.split('.')[1]?.length ?? 0);
+  return Math.min(MAX_PRECISION, decimalPlaces(text));
 }
 
 function filtersOf(market: Market, { maxQuantity, maxNotional, maxDistance }: RiskLimits): object[] {

@@ -1,4 +1,4 @@
-import { decimalText } from '../../exchange/decimal.ts';
+import { addDecimals, multiplyDecimals } from '@sluice/contract';
 import type { Order } from '../../exchange/order.ts';
 import { feeOf } from '../../exchange/trade.ts';
 import { BUY } from '../../matching/book.ts';
@@ -12,16 +12,8 @@ export function fillFeesOf({ id, market, side, filled }: Order): string | undefi
   const trades = market.tradesOf(id);
   if (trades.reduce((lots, { quantity }) => lots + quantity, 0) < filled) return undefined;
   const values = trades.map((trade) => {
-    const fee = parseDecimal(feeOf(market, trade, id)?.fee ?? '0');
-    const price = parseDecimal(side === BUY ? market.tick.format(trade.price) : '1');
-    return { units: fee.units * price.units, scale: fee.scale + price.scale };
+    const fee = feeOf(market, trade, id)?.fee ?? '0';
+    return side === BUY ? multiplyDecimals(fee, market.tick.format(trade.price)) : fee;
   });
-  const scale = Math.max(...values.map((value) => value.scale));
-  const total = values.reduce((sum, value) => sum + value.units * 10n ** BigInt(scale - value.scale), 0n);
-  return decimalText(total, scale);
-}
-
-function parseDecimal(text: string): { readonly units: bigint; readonly scale: number } {
-  const [whole = '', fraction = ''] = text.split('.');
-  return { units: BigInt(whole + fraction), scale: fraction.length };
+  return values.reduce(addDecimals);
 }

@@ -26,7 +26,7 @@ export interface AdminRoutesOptions {
   readonly exchange: Exchange;
   readonly sequencer: Sequencer;
   readonly secured: boolean;
-  /** See `BalanceSettings.acceptUndatedTransfers`. */
+  /** See `balances.acceptUndatedTransfers`. */
   readonly acceptsUndatedTransfers?: boolean | undefined;
 }
 

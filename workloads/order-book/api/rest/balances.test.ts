@@ -202,23 +202,20 @@ test('enabling balances cancels the open orders once, and the assets cannot be c
 
 test.each([
   [{ balances: undefined }, 'symbols[0].fees requires balances'],
-  [{ symbols: [{ ...symbols[0], minNotional: '5 EUR' }] }, 'symbols[0].minNotional must be a positive decimal number'],
+  [{ symbols: [{ ...symbols[0], minNotional: '5 EUR' }] }, 'symbols[0].minNotional must be a decimal number'],
   [
     { balances: { assets: [assets[0], { name: 'USD', decimals: 6 }] } },
-    'quoteAsset must name an asset in balances.assets, which lacks EUR',
+    'quoteAsset EUR is not listed in balances.assets',
   ],
-  [{ balances: { assets: [assets[0], assets[0]] } }, 'asset BTC is listed twice'],
-  [
-    { balances: { assets: [assets[0], { name: 'EUR', decimals: 19 }] } },
-    'decimals must be a whole number from 0 to 18',
-  ],
-  [{ symbols: [{ ...symbols[0], name: 'BTCEUR' }] }, 'symbols[0].baseAsset must name an asset'],
-  [{ symbols: [{ ...symbols[0], quoteAsset: 'BTC' }] }, 'baseAsset and quoteAsset must differ'],
+  [{ balances: { assets: [assets[0], assets[0]] } }, 'assets[1].name BTC is listed twice'],
+  [{ balances: { assets: [assets[0], { name: 'EUR', decimals: 19 }] } }, 'decimals must be <= 18'],
+  [{ symbols: [{ ...symbols[0], name: 'BTCEUR' }] }, 'symbols[0].baseAsset is required'],
+  [{ symbols: [{ ...symbols[0], quoteAsset: 'BTC' }] }, 'has BTC as both baseAsset and quoteAsset'],
   [{ symbols: [{ ...symbols[0], fees: { maker: 0.001, taker: '1%' } }] }, 'fees.maker must be a percentage'],
   [{ symbols: [{ ...symbols[0], fees: { maker: '0%', taker: '10.0001%' } }] }, 'fees.taker must be a percentage'],
   [
     { accounts: [{ name: 'a', fees: [{ symbol: 'X', maker: '0%', taker: '0%' }] }] },
-    'fees[0].symbol must be the name of a symbol',
+    'fees[0].symbol X is not listed in symbols',
   ],
 ])('the symbols file is refused with its cause: %j', (more, message) => {
   expect(() => settings(more)).toThrow(message);

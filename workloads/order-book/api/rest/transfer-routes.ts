@@ -1,10 +1,10 @@
+import { wholeUnits } from '@sluice/contract';
 import { CodedError, serviceErrors } from '@sluice/kit';
 import type { FastifyInstance } from 'fastify';
 import * as Type from 'typebox';
 import { commaAdvice, parseTime } from '../../admission/order-request.ts';
 import { ledgerOf } from '../../admission/rejections.ts';
 import { errors } from '../../errors.ts';
-import { wholeUnits } from '../../exchange/decimal.ts';
 import type { Exchange } from '../../exchange/exchange.ts';
 import type { Asset } from '../../exchange/ledger/asset.ts';
 import { isWideTransfer, type TransferCommand } from '../../exchange/ledger/commands.ts';

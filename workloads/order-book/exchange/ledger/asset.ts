@@ -1,4 +1,5 @@
-import { type DecimalStep, decimalText } from '../decimal.ts';
+import { decimalText } from '@sluice/contract';
+import type { DecimalStep } from '../decimal.ts';
 
 /**
  * Balances, trades and fees are whole numbers of 10^-18 in every asset. A tick size and a lot size each have at most

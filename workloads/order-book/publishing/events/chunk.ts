@@ -1,7 +1,8 @@
+import { decimalText } from '@sluice/contract';
 import { orderView, type ViewedOrder } from '../../api/rest/views.ts';
 import { ByteReader } from '../../exchange/bytes.ts';
 import { readExtraTerms, type SymbolConfig } from '../../exchange/command.ts';
-import { DecimalStep, decimalText, tradedValue } from '../../exchange/decimal.ts';
+import { DecimalStep, tradedValue } from '../../exchange/decimal.ts';
 import { hasQuoteLeft } from '../../exchange/order.ts';
 import { STATUSES } from '../../exchange/record.ts';
 import { clientIdText } from '../../exchange/storage/client-ids.ts';

@@ -1,10 +1,10 @@
+import { multiplyDecimals } from '@sluice/contract';
 import { padAmount as amount, assetsOf, binanceName } from '@sluice/order-book/api';
 import type { Summary, Ticker } from '../../store/candles.ts';
-import { multiply } from '../../store/decimal.ts';
 import type { FillRow, TradeRow } from '../../store/schema.ts';
 
 function executionView({ sequence, price, quantity, time_ms }: TradeRow | FillRow): object {
-  const quoteQty = amount(multiply(price, quantity));
+  const quoteQty = amount(multiplyDecimals(price, quantity));
   return { id: sequence, price: amount(price), qty: amount(quantity), quoteQty, time: time_ms, isBestMatch: true };
 }
 

@@ -1,6 +1,6 @@
+import { multiplyDecimals, subtractDecimals } from '@sluice/contract';
 import * as Type from 'typebox';
 import type { Summary, Ticker } from '../../store/candles.ts';
-import { multiply, subtract } from '../../store/decimal.ts';
 import type { Position } from '../../store/positions.ts';
 import { type FillRow, type TradeRow, tradeOfFill } from '../../store/schema.ts';
 import type { Status } from '../../store/status.ts';
@@ -33,7 +33,7 @@ function executionView(
   number: number,
   { symbol, sequence, price, quantity, time_ms }: TradeRow | FillRow,
 ): Record<keyof typeof execution, string> {
-  const value = multiply(price, quantity);
+  const value = multiplyDecimals(price, quantity);
   return { number: `${number}`, symbol, sequence: `${sequence}`, price, quantity, value, time: timeOf(time_ms) };
 }
 
@@ -78,7 +78,14 @@ export function positionView({
   bought_value,
   sold_value,
 }: Position): Type.Static<typeof positionSchema> {
-  return { symbol, quantity: subtract(bought, sold), bought, sold, boughtValue: bought_value, soldValue: sold_value };
+  return {
+    symbol,
+    quantity: subtractDecimals(bought, sold),
+    bought,
+    sold,
+    boughtValue: bought_value,
+    soldValue: sold_value,
+  };
 }
 
 export const candleSchema = Type.Object({

@@ -1,4 +1,5 @@
-import { type DecimalStep, decimalText } from '../../../exchange/decimal.ts';
+import { decimalText } from '@sluice/contract';
+import type { DecimalStep } from '../../../exchange/decimal.ts';
 import type { Trade } from '../../../exchange/trade.ts';
 import { BUY } from '../../../matching/book.ts';
 

@@ -1,3 +1,4 @@
+import { decimalUnits } from '@sluice/contract';
 import type { Market } from '../../../exchange/market.ts';
 import type { Trade } from '../../../exchange/trade.ts';
 import { RecentCandles } from './recent-candles.ts';
@@ -34,9 +35,9 @@ export function joinCandles(market: Market, history: HistoryCandles, tail: Tail)
     return `is behind the order book, at trade ${last} of ${market.tradeSequence}`;
 
   const candles = new RecentCandles(Number.NEGATIVE_INFINITY);
-  const price = (text: string): number => Number(unitsOf(text, tick.scale) / tick.units);
-  const volume = (text: string): bigint => unitsOf(text, lot.scale) / lot.units;
-  const value = (text: string): bigint => unitsOf(text, tick.scale + lot.scale) / (tick.units * lot.units);
+  const price = (text: string): number => Number(decimalUnits(text, tick.scale) / tick.units);
+  const volume = (text: string): bigint => decimalUnits(text, lot.scale) / lot.units;
+  const value = (text: string): bigint => decimalUnits(text, tick.scale + lot.scale) / (tick.units * lot.units);
   for (const one of history.candles) {
     const [startMs, endMs] = [Date.parse(one.startTime), Date.parse(one.endTime)];
     const close = price(one.close);
@@ -60,10 +61,4 @@ export function joinCandles(market: Market, history: HistoryCandles, tail: Tail)
   }
   for (const trade of tail.trades) if (trade.sequence > last) candles.add(trade);
   return candles;
-}
-
-/** Parses a decimal string as a multiple of 10^-`scale`. */
-function unitsOf(text: string, scale: number): bigint {
-  const [whole = '', fraction = ''] = text.split('.');
-  return BigInt(whole + fraction.padEnd(scale, '0').slice(0, scale));
 }

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { BookSettings } from '@sluice/contract';
+import type { TradingSettings } from '@sluice/api';
 import { eventually } from '@sluice/runtime/clock';
 import { freePorts } from '../../../../../test-harness/control-plane/free-ports.ts';
 import { startNats } from '../../../../../test-harness/servers/nats.ts';
@@ -17,7 +17,7 @@ import { Service } from './service.ts';
 
 export const patience = { limitMs: 300_000, everyMs: 100 } as const;
 
-const settings: BookSettings = {
+const settings: TradingSettings & { auth: typeof auth } = {
   symbols: [{ name: 'BTC-EUR', tickSize: '1', lotSize: '0.00000001', fees: { maker: '0.075%', taker: '0.21%' } }],
   balances: { assets: ['BTC', 'EUR'].map((name) => ({ name, decimals: 8 })) },
   auth,
