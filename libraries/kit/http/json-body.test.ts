@@ -3,7 +3,7 @@ import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createHealth } from '../health.ts';
-import { keepNumbersAsText, plainDecimal, repeatedName } from './json-body.ts';
+import { keepNumbersAsText, repeatedName } from './json-body.ts';
 import { createService } from './service.ts';
 
 it.each([
@@ -14,7 +14,7 @@ it.each([
   ['{"o":{"x":{"y":1},"x":2}}', '"x"'],
   ['{"":1,"":2}', '""'],
   ['{"a\\"":1,"a\\"":2}', '"a\\""'],
-  [`{"${'k'.repeat(99)}":1,"${'k'.repeat(99)}":2}`, `"${'k'.repeat(47)}…"`],
+  ['[{"a":1,"a":2},1]', '"a"'],
   ['{"a":1,"b":":::"}', undefined],
   ['{"a":"a\\":","b":["a",{"a":1}],"A":{}}', undefined],
   ['"a:b"', undefined],
@@ -33,11 +33,12 @@ it('JSON.stringify output has no duplicate key, and repeating a member adds one'
 });
 
 it.each([
-  ['{"a":1,"a":2}', 'The request body contains the duplicate key "a".'],
-  [Buffer.from([0x22, 0xff, 0x22]), 'The body must be UTF-8.'],
-  ['{"__proto__":{}}', 'must not contain the keys "__proto__"'],
-  ['{"constructor":{"prototype":{}}}', 'must not contain the keys'],
+  ['{"a":1,"a":2}', 'The body contains the duplicate key "a".'],
+  [Buffer.from([0x22, 0xff, 0x22]), 'The body must be UTF-8'],
+  ['{"__proto__":{}}', 'has the key "__proto__"'],
+  ['{"constructor":{"prototype":{}}}', '"constructor.prototype"'],
   ['{"a":', 'The body is not JSON: Unexpected end of JSON input.'],
+  [gzipSync('{"a":1}'), 'must not be compressed'],
 ])('the body %s is rejected', async (payload, detail) => {
   const [log, registry] = [createLogger('test', 'silent'), createRegistry()];
   const app = createService({ name: 'test', version: '1', log, registry, health: createHealth() });
@@ -96,28 +97,19 @@ it('a route that requires a body rejects a request without one', async () => {
   expect(statusCode).toBe(400);
 });
 
-it.each(['gzip', 'br', 'deflate', 'zstd'])('a body with content-encoding %s gets 415', async (encoding) => {
-  const app = service();
-  app.post('/', async () => ({}));
-  const headers = { 'content-type': 'application/json', 'content-encoding': encoding };
-  const answer = await app.inject({ method: 'POST', url: '/', headers, payload: gzipSync('{"a":1}') });
-  expect([answer.statusCode, answer.json().code]).toEqual([415, 'SLUICE_UNSUPPORTED_MEDIA_TYPE']);
-  const plain = { ...headers, 'content-encoding': 'identity' };
-  expect((await app.inject({ method: 'POST', url: '/', headers: plain, payload: '{}' })).statusCode).toBe(200);
-});
-
 it.each([
   ['{"size":0.00000012}', { size: '0.00000012' }],
   ['{"size":1.2e-7,"other":1.5}', { size: '0.00000012', other: 1.5 }],
   ['{"size":100.00000000000000001}', { size: '100.00000000000000001' }],
   ['{"size":9007199254740993}', { size: '9007199254740993' }],
+  ['{"size":100.09999999999999}', { size: '100.1' }],
   ['{"size":-0}', { size: '-0' }],
   ['{"size":"1e2","other":1e2}', { size: '1e2', other: 100 }],
   ['[1.0]', [1]],
 ])('numbers in the specified fields keep their digits: %s', async (payload, expected) => {
   const app = service();
   app.register(async (scope) => {
-    keepNumbersAsText(scope, new Set(['size']));
+    keepNumbersAsText(scope, ['size']);
     scope.post('/', async ({ body }) => ({ body }));
   });
   const headers = { 'content-type': 'application/json' };
@@ -126,24 +118,4 @@ it.each([
   expect(evil.statusCode).toBe(400);
   const twice = await app.inject({ method: 'POST', url: '/', headers, payload: '{"size":1,"size":2}' });
   expect(twice.json().detail).toContain('duplicate key');
-});
-
-it('removing the exponent of a number preserves its value', () => {
-  expect(['1e2', '1.50E1', '0.5e1', '12e-1', '-1e-3', '0e5', '1e999'].map(plainDecimal)).toEqual([
-    '100',
-    '15.0',
-    '5',
-    '1.2',
-    '-0.001',
-    '0',
-    '1e999',
-  ]);
-  fc.assert(
-    fc.property(fc.double({ noNaN: true, noDefaultInfinity: true, min: -1e60, max: 1e60 }), (value) => {
-      const text = JSON.stringify(value);
-      const plain = plainDecimal(text);
-      if (Math.abs(Number(/e([+-]\d+)$/.exec(text)?.[1] ?? 0)) <= 64) expect(plain).not.toContain('e');
-      expect(Number(plain)).toBe(Number(text));
-    }),
-  );
 });

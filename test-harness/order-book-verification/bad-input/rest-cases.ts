@@ -269,7 +269,7 @@ const requests: readonly (readonly [string, string, unknown, number, string, str
   ['GET', '/v2/orders', undefined, 404, 'SLUICE_NOT_FOUND', '/openapi.json'],
   ['PUT', '/v1/orders', good, 404, 'SLUICE_NOT_FOUND', '/openapi.json'],
   ['POST', '/v1/orders', '<order/>', 415, 'SLUICE_UNSUPPORTED_MEDIA_TYPE', '', { 'content-type': 'application/xml' }],
-  ['POST', '/v1/orders', gzipSync(JSON.stringify(good)), 415, 'SLUICE_UNSUPPORTED_MEDIA_TYPE', 'gzip', GZIP],
+  ['POST', '/v1/orders', gzipSync(JSON.stringify(good)), 400, 'SLUICE_INVALID_REQUEST', 'compressed', GZIP],
   ['POST', '/v1/orders', 'symbol=BTC-EUR', 415, 'SLUICE_UNSUPPORTED_MEDIA_TYPE', '', { 'content-type': 'text/csv' }],
   ...['', '-x', 'a b', 'x'.repeat(65), 'a,b', '__proto__'].map(
     (account) =>

@@ -22,7 +22,7 @@ export interface CoinbaseOrdersOptions {
 
 /** Clients send amounts as strings or JSON numbers. A number reaches the handler as its original text. */
 const amount = Type.Union([Type.String({ maxLength: 256 }), Type.Number()]);
-const AMOUNTS: ReadonlySet<string> = new Set(['price', 'size', 'stop_price']);
+const AMOUNTS = ['price', 'size', 'stop_price'];
 const text = Type.String({ maxLength: 256 });
 const orderSchema = Type.Object({
   product_id: text,
