@@ -31,7 +31,7 @@ test('one helm install gives an order book whose trade is in the history and rec
     const kubectl = (...args: string[]) => cluster.kubectl('-n', namespace, ...args);
     await Promise.all([startBroker(cluster, namespace), createBrokerSecret(cluster, namespace)]);
     const credentials = {
-      POSTGRES_URL: `${postgres.url}/postgres?user=sluice`,
+      POSTGRES_URL: `${postgres.url}/postgres?user=sluice&sslmode=disable`,
       CLIENT_SECRET: oauthClient.secret,
       BROKER_USER: login.user,
       BROKER_PASSWORD: login.pass,

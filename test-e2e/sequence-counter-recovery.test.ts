@@ -28,7 +28,7 @@ beforeAll(async () => {
 async function startDatabase(): Promise<string> {
   const database = await startPostgres(await hostAddress());
   onTestFinished(() => database.stop());
-  return `${database.url}/postgres?user=sluice`;
+  return `${database.url}/postgres?user=sluice&sslmode=disable`;
 }
 
 /** Creates the Secret `db`, a node port and the counter, and waits until the node port leads to it. */

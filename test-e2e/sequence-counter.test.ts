@@ -268,7 +268,7 @@ test('Gapless: no number is missing after two pods and the database are killed',
   const database = await startPostgres(await hostAddress());
   try {
     await withNamespace(cluster, async (namespace) => {
-      const login = `--from-literal=${STORE_KEY}=${database.url}/postgres?user=sluice`;
+      const login = `--from-literal=${STORE_KEY}=${database.url}/postgres?user=sluice&sslmode=disable`;
       await cluster.kubectl('create', 'secret', 'generic', 'numbers-db', login, '-n', namespace);
       const postgres = { secretName: 'numbers-db' } as const;
       await create(namespace, { ordering: 'Gapless', store: { type: 'Postgres', postgres } } as object);

@@ -118,7 +118,7 @@ async function openLedger(
   const copy = openStateDirectory(stateDir, process.env, log);
   if ('folder' in store) return openInFolder(store, counters, copy, log);
   const database = new DatabaseLocation(store, copy);
-  const opened = await openPostgresLedger({ ...store, counters, log, beforeCreate: () => database.rejectIfUsed() });
+  const opened = await openPostgresLedger({ ...store, counters, beforeCreate: () => database.rejectIfUsed() });
   const ledger = new GuardedLedger({ store: opened, copy, log, newNonce: randomUUID });
   const { id } = await firstRead(ledger);
   database.remember(id);

@@ -16,7 +16,7 @@ import { startActivityReporter } from './activity-reporter.ts';
 import { type Identity, identityText } from './core/identity.ts';
 import { type CounterService, createCounterService } from './counter-service.ts';
 import { createPostgresRegister } from './gapless/postgres-register.ts';
-import { addressIn, openStore } from './ledger/stores.ts';
+import { postgresUrlIn, openStore } from './ledger/stores.ts';
 import { type ReplicaConfig, readReplicaConfig } from './replica-config.ts';
 import { assembleReplica } from './replica-source.ts';
 import { startPeers } from './stream/peers.ts';
@@ -62,7 +62,7 @@ export async function startReplica(options: ReplicaOptions): Promise<void> {
     newNonce: () => paddedValue(randomBytes(8).readBigUInt64BE()),
     openStore: (store) => openStore(store, { log, onCompactionCheck }),
     openRegister: ({ folder, table = '' }, key) =>
-      createPostgresRegister({ url: () => addressIn(folder), table, name: key, counters, log }),
+      createPostgresRegister({ url: () => postgresUrlIn(folder), table, name: key, counters, log }),
     startPeers: () => startPeers({ ...shared, identity, counters, leaseMs, host, port: options.peerPort, podIp }),
   });
   const { peers } = parts;

@@ -1,3 +1,4 @@
+import { type Logger } from '@sluice/runtime/telemetry';
 import type { QueryResult, QueryResultRow } from 'pg';
 import type { CounterConfig, LedgerRecord } from '../core/record.ts';
 import type { PostgresStoreOptions } from '../ledger/postgres-ledger.ts';
@@ -37,6 +38,7 @@ export interface PostgresRegisterOptions extends Omit<PostgresStoreOptions, 'nam
   /** The key of the ledger, or a function that returns it if it can change. */
   readonly name: string | (() => string);
   readonly counters: readonly CounterConfig[];
+  readonly log?: Logger | undefined;
 }
 
 /** The ledger after the last transaction of this process. */
@@ -78,7 +80,7 @@ export function createPostgresRegister(options: PostgresRegisterOptions): Number
   const { numbers, series } = currentSql();
   const families = new Set(counters.filter((counter) => counter.series !== undefined).map((counter) => counter.name));
   const tables = families.size > 0 ? [table, numbers, series] : [table, numbers];
-  const pool = new PostgresPool(url, log);
+  const pool = new PostgresPool(url);
   let cached: CachedLedger | undefined;
   let upgradeFailedAt: Date | undefined;
 

@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto';
 import { CodedError } from '@sluice/kit';
-import type { Logger } from '@sluice/runtime/telemetry';
 import type { QueryResultRow } from 'pg';
 import { type CounterConfig, emptyRecord, type LedgerRecord } from '../core/record.ts';
 import type { LedgerSnapshot } from '../core/regression-check.ts';
@@ -17,8 +16,6 @@ export interface PostgresStoreOptions {
   readonly table: string;
   /** The name of the ledger's row. */
   readonly name: string;
-  /** Receives warnings about the URL. */
-  readonly log?: Logger | undefined;
 }
 
 interface Row {
@@ -31,8 +28,8 @@ interface Row {
  * A ledger in a PostgreSQL row, for any number of processes. A write succeeds once the server and its synchronous standbys
  * have flushed it to disk.
  */
-export function createPostgresStore({ url, table, name, log }: PostgresStoreOptions): ExternalLedgerStore {
-  const pool = new PostgresPool(url, log);
+export function createPostgresStore({ url, table, name }: PostgresStoreOptions): ExternalLedgerStore {
+  const pool = new PostgresPool(url);
   /**
    * The ledger version that this process's last write produces, or undefined once that write is known to be durable.
    */
@@ -120,7 +117,6 @@ export interface PostgresLedgerOptions {
   readonly initial?: LedgerRecord;
   /** Called before a missing ledger is created. It can throw a CodedError to prevent that. */
   readonly beforeCreate?: () => void;
-  readonly log?: Logger;
 }
 
 /**
@@ -128,8 +124,8 @@ export interface PostgresLedgerOptions {
  * ledger's existence contradicts `isNew`.
  */
 export async function openPostgresLedger(options: PostgresLedgerOptions): Promise<Ledger> {
-  const { url, name, counters, isNew, initial = emptyRecord(counters, 0), log } = options;
-  const store = createPostgresStore({ url: async () => url, table: STANDALONE_TABLE, name, log });
+  const { url, name, counters, isNew, initial = emptyRecord(counters, 0) } = options;
+  const store = createPostgresStore({ url: async () => url, table: STANDALONE_TABLE, name });
   const { signal } = new AbortController();
   try {
     if ((await store.read(signal)) === undefined) {

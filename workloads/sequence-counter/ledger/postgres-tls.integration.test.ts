@@ -1,5 +1,6 @@
+import { openStore } from './stores.ts';
 import { spawnSync } from 'node:child_process';
-import { copyFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
@@ -7,8 +8,6 @@ import { certificateFolder } from '../../../libraries/kit/testing/certificates.t
 import { postgresProgram, startPostgres, writeServerFile } from '../../../test-harness/servers/postgres.ts';
 import type { BrokerServer } from '../../../test-harness/servers/server.ts';
 import { configure, rowsOf } from '../testing/postgres.ts';
-import { recordingLog } from '../testing/recording-log.ts';
-import { createPostgresStore } from './postgres-ledger.ts';
 import { PostgresPool } from './postgres-pool.ts';
 import { execute } from './postgres-transaction.ts';
 
@@ -58,9 +57,14 @@ async function expectLikePsql([authority = '', query = '', expected]: readonly s
 describe('a server without TLS', () => {
   test.for([
     ['sluice@127.0.0.1', '', 'plaintext'],
-    ['sluice@127.0.0.1', 'sslmode=prefer', 'plaintext'],
     ['sluice@127.0.0.1', 'sslmode=require', 'refused'],
   ])('%s with "%s" is %s, as with psql', expectLikePsql);
+
+  test.for(['prefer', 'allow'])('sslmode=%s does not fall back to plaintext, and names the remedy', async (mode) => {
+    const pool = new PostgresPool(async () => urlFor('sluice@127.0.0.1', `sslmode=${mode}`));
+    onTestFinished(() => pool.close());
+    await expect(pool.connect()).rejects.toThrow(/does not support SSL.*sslmode=disable/);
+  });
 });
 
 describe('a server with a self-signed certificate', () => {
@@ -80,13 +84,10 @@ describe('a server with a self-signed certificate', () => {
   });
 
   test.for([
-    ['sluice@127.0.0.1', '', 'tls'],
     ['sluice@127.0.0.1', 'sslmode=disable', 'plaintext'],
     ['encrypted@127.0.0.1', 'sslmode=disable', 'refused'],
-    ['sluice@127.0.0.1', 'sslmode=allow', 'plaintext'],
     ['encrypted@127.0.0.1', 'sslmode=allow', 'tls'],
     ['sluice@127.0.0.1', 'sslmode=prefer', 'tls'],
-    ['unencrypted@127.0.0.1', 'sslmode=prefer', 'plaintext'],
     ['sluice@127.0.0.1', 'sslmode=require', 'tls'],
     ['unencrypted@127.0.0.1', 'sslmode=require', 'refused'],
     ['sluice@localhost', 'sslmode=require&sslrootcert=<server>/tls.crt', 'tls'],
@@ -101,14 +102,23 @@ describe('a server with a self-signed certificate', () => {
     ['client@127.0.0.1', 'sslmode=require&sslcert=<client>/tls.crt&sslkey=<client>/tls.key', 'tls'],
   ])('%s with "%s" is %s, as with psql', expectLikePsql);
 
-  test('sslmode=require connects and announces once that it does not verify the server', async () => {
-    const [log, lines] = recordingLog();
-    const url = async () => urlFor('sluice:secret@127.0.0.1', 'sslmode=require');
-    const store = createPostgresStore({ url, table: 'ledgers', name: 'a', log });
+  test("the ca.crt of a store's Secret is used, although the URL does not name it", async () => {
+    const secret = mkdtempSync(join(folder, 'secret-'));
+    writeFileSync(join(secret, 'url'), `postgres://encrypted@127.0.0.1:${server.port}/postgres`);
+    const store = openStore({ type: 'Postgres', place: '', folder: secret, ledger: 'a', table: 'ledgers' });
     onTestFinished(() => store.close());
-    for (const _call of [1, 2]) expect(await store.read(new AbortController().signal)).toBeUndefined();
-    expect(lines).toEqual([expect.stringContaining('sslmode=require does not verify the certificate')]);
-    expect(lines.join()).not.toContain('secret');
+    const read = () => store.read(new AbortController().signal);
+    copyFileSync(pairs.path('other', 'tls.crt'), join(secret, 'ca.crt'));
+    await expect(read()).rejects.toThrow(/self-signed.*ca\.crt/);
+    copyFileSync(pairs.path('server', 'tls.crt'), join(secret, 'ca.crt'));
+    expect(await read()).toBeUndefined();
+  });
+
+  test('a pool with a client certificate is kept while its connections are busy', async () => {
+    const url = urlFor('client@127.0.0.1', 'sslmode=require&sslcert=<client>/tls.crt&sslkey=<client>/tls.key');
+    const pool = new PostgresPool(async () => url);
+    onTestFinished(() => pool.close());
+    expect(await Promise.all([1, 2, 3, 4].map(() => transportOf(pool)))).toEqual(['tls', 'tls', 'tls', 'tls']);
   });
 
   test('a replaced root certificate applies without a restart', async () => {

@@ -25,7 +25,7 @@ export function openStore(
   };
   switch (type) {
     case 'Postgres':
-      return createPostgresStore({ url, table, name, log: reporting.log });
+      return createPostgresStore({ url: () => postgresUrlIn(folder), table, name });
     case 'Redis':
       return createRedisStore({
         url,
@@ -45,8 +45,15 @@ async function textIn(folder: string, file: string): Promise<string | undefined>
 }
 
 /** Reads the store's URL from the folder of its Secret. */
-export async function addressIn(folder: string): Promise<string> {
+async function addressIn(folder: string): Promise<string> {
   const address = await textIn(folder, 'url');
   if (address === undefined) throw new Error('The Secret of the ledger store does not exist or has no connection URL.');
   return address;
+}
+
+/** Reads a PostgreSQL URL, which trusts the Secret's CA unless it names another. */
+export async function postgresUrlIn(folder: string): Promise<string> {
+  const [url, ca] = await Promise.all([addressIn(folder), textIn(folder, 'ca.crt')]);
+  if (ca === undefined || /[?&]sslrootcert=/.test(url)) return url;
+  return `${url}${url.includes('?') ? '&' : '?'}sslrootcert=${encodeURIComponent(join(folder, 'ca.crt'))}`;
 }

@@ -49,7 +49,7 @@ export async function runAdvance(options: AdvanceOptions): Promise<void> {
   const ledger =
     'folder' in store
       ? openFileLedger(store.folder, counters, initial)
-      : await openPostgresLedger({ ...store, counters, initial, log });
+      : await openPostgresLedger({ ...store, counters, initial });
   try {
     if (!isCreated) await advanceLedger(ledger, copy, earlier, targets);
     const { id, record } = await readExisting(ledger);

@@ -57,7 +57,7 @@ export class Database {
       application_name: 'sluice-history',
       types: parsers,
     };
-    this.pool = new PostgresPool(url, log, options);
+    this.pool = new PostgresPool(url, options);
     this.schema = escapeIdentifier(schema);
     this.timeoutMs = timeoutMs;
     this.shard = shard;
