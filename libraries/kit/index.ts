@@ -39,6 +39,7 @@ export { createHealth, type Health, type HealthCheck } from './health.ts';
 export { type AccessFields, AccessLog } from './http/access-log.ts';
 export { type AdminServer, createAdminServer } from './http/admin.ts';
 export { adminSocketOption, isOverAdminSocket, openAdminSocket } from './http/admin-socket.ts';
+export { createHttpClient, type HttpResponse, type SendRequest } from './http/client.ts';
 export { closeService } from './http/close-service.ts';
 export { reportIgnored } from './http/ignored.ts';
 export { keepNumbersAsText } from './http/json-body.ts';

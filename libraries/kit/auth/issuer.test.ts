@@ -43,7 +43,7 @@ test.each<[string, Describe, string]>([
   ['has them sent in clear', says(undefined, 'http://keys.example'), 'must be an https URL'],
   ['responds with null', (response) => response.end('null'), 'names an issuer other than'],
   ['redirects', (response) => response.writeHead(302, { location: '/else' }).end(), 'status 302'],
-  ['sends an oversized response', (response) => response.end(' '.repeat(300_000)), 'more than 262144 bytes'],
+  ['sends an oversized response', (response) => response.end(' '.repeat(300_000)), 'exceeded max size'],
   ['never finishes its response', (response) => response.write('{'), 'timeout'],
 ])('no keys are accepted from an issuer that %s', async (_name, describe, part) => {
   await expect(keysOf({ issuer: await startIssuer(describe) })()).rejects.toThrow(part);

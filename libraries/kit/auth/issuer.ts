@@ -1,5 +1,4 @@
-import { get as getHttp, type IncomingMessage } from 'node:http';
-import { get as getHttps } from 'node:https';
+import { createHttpClient } from '../http/client.ts';
 import { type Cluster, connectInCluster } from '@sluice/runtime/kube';
 import { checkJwksUrl, THIS_CLUSTER_IN_ANY_DOMAIN } from './auth-config.ts';
 
@@ -54,42 +53,17 @@ async function discover(issuer: string, ca: string | undefined): Promise<string>
 }
 
 async function fetchDocument(url: string, ca: string | undefined): Promise<string> {
-  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  const { origin, pathname, search } = new URL(url);
+  // As in Kubernetes, an intermediate CA is trusted without its root.
+  const connect = ca === undefined ? {} : { ca, allowPartialTrustChain: true };
+  const send = createHttpClient({ timeoutMs: TIMEOUT_MS, maxResponseBytes: MAX_DOCUMENT_BYTES, connect });
   try {
-    return await readBody(await request(url, ca, signal));
+    const { status, text } = await send({ origin, path: pathname + search, headers: HEADERS });
+    if (status >= 300) throw new Error(`the response has status ${status}`);
+    return text;
   } catch (error) {
     const { code = '', message } = error as NodeJS.ErrnoException;
-    const reason = signal.aborted ? `timeout after ${TIMEOUT_MS / 1_000} s` : message || code;
     const remedy = UNTRUSTED.test(code) ? ". Put the issuer's CA certificate in auth.jwt.ca or --auth-ca" : '';
-    throw new Error(`Cannot fetch ${url}: ${reason}${remedy}`, { cause: error });
+    throw new Error(`Cannot fetch ${url}: ${message || code}${remedy}`, { cause: error });
   }
-}
-
-/**
- * Sends a GET request without following redirects. It does not use the global `fetch`, which accepts no custom CA
- * certificates.
- */
-function request(url: string, ca: string | undefined, signal: AbortSignal): Promise<IncomingMessage> {
-  const get = new URL(url).protocol === 'https:' ? getHttps : getHttp;
-  // As in Kubernetes, an intermediate CA is trusted without its root.
-  const trust = ca === undefined ? {} : { ca, allowPartialTrustChain: true };
-  return new Promise((resolve, reject) =>
-    get(url, { headers: HEADERS, signal, ...trust }, resolve).on('error', reject),
-  );
-}
-
-async function readBody(response: IncomingMessage): Promise<string> {
-  const { statusCode = 0 } = response;
-  if (statusCode < 200 || statusCode >= 300) {
-    response.destroy();
-    throw new Error(`the response has status ${statusCode}`);
-  }
-  const chunks: Buffer[] = [];
-  let length = 0;
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    length += chunk.length;
-    if (length > MAX_DOCUMENT_BYTES) throw new Error(`the response has more than ${MAX_DOCUMENT_BYTES} bytes`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString('utf8');
 }

@@ -1,5 +1,7 @@
-import { createHash, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
+import { createHash, generateKeyPairSync, type KeyObject, sign, X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
+import { AsnConvert } from '@peculiar/asn1-schema';
+import * as x509 from '@peculiar/asn1-x509';
 
 /** The TLS key of one process. It exists only in memory, and peers identify it by its pin. */
 export interface ProcessKey {
@@ -11,17 +13,31 @@ export interface ProcessKey {
   readonly pin: string;
 }
 
+const ECDSA_WITH_SHA256 = '1.2.840.10045.4.3.2';
+const COMMON_NAME = '2.5.4.3';
+
 /** Generates a key and a self-signed certificate. Peers pin the key, so no CA or Secret is needed. */
 export function createProcessKey(podName: string): ProcessKey {
   const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-  const spki = publicKey.export({ type: 'spki', format: 'der' });
-  const body = certificateBody(podName, spki);
-  const signature = sign('sha256', body, privateKey);
-  const der = sequence(body, ecdsaWithSha256, tagged(0x03, Buffer.of(0), signature));
-  const lines = der.toString('base64').match(/.{1,64}/g) ?? [];
+  const value = new x509.AttributeValue({ utf8String: podName.slice(0, 64) });
+  const name = new x509.Name([new x509.RelativeDistinguishedName([new x509.AttributeTypeAndValue({ type: COMMON_NAME, value })])]);
+  const signatureAlgorithm = new x509.AlgorithmIdentifier({ algorithm: ECDSA_WITH_SHA256 });
+  const tbsCertificate = new x509.TBSCertificate({
+    version: x509.Version.v3,
+    serialNumber: Uint8Array.of(1).buffer,
+    signature: signatureAlgorithm,
+    issuer: name,
+    subject: name,
+    // Peers never check the validity. They compare the pin, which is published for the lifetime of the process.
+    validity: new x509.Validity({ notBefore: new Date('2020-01-01'), notAfter: new Date('9999-12-31') }),
+    subjectPublicKeyInfo: AsnConvert.parse(publicKey.export({ type: 'spki', format: 'der' }), x509.SubjectPublicKeyInfo),
+  });
+  const signature = sign('sha256', Buffer.from(AsnConvert.serialize(tbsCertificate)), privateKey);
+  const signatureValue = Uint8Array.from(signature).buffer;
+  const der = AsnConvert.serialize(new x509.Certificate({ tbsCertificate, signatureAlgorithm, signatureValue }));
   return {
     key: privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
-    certificate: `-----BEGIN CERTIFICATE-----\n${lines.join('\n')}\n-----END CERTIFICATE-----\n`,
+    certificate: new X509Certificate(Buffer.from(der)).toString(),
     pin: pinOf(publicKey),
   };
 }
@@ -36,37 +52,3 @@ export function pinOfPeer(socket: TLSSocket): string | undefined {
   const certificate = socket.getPeerX509Certificate();
   return certificate && pinOf(certificate.publicKey);
 }
-
-/** Builds a minimal TBSCertificate (RFC 5280, section 4.1). */
-function certificateBody(podName: string, spki: Buffer): Buffer {
-  const version3 = tagged(0xa0, tagged(0x02, Buffer.of(2)));
-  const serial = tagged(0x02, Buffer.of(1));
-  const commonName = sequence(objectId('550403'), tagged(0x0c, Buffer.from(podName.slice(0, 64))));
-  const name = sequence(tagged(0x31, commonName));
-  // The validity period is never checked. Peers compare the pin, which is published in the Kubernetes API for the
-  // lifetime of the process.
-  const always = sequence(generalizedTime('20200101000000Z'), generalizedTime('99991231235959Z'));
-  return sequence(version3, serial, ecdsaWithSha256, name, always, name, spki);
-}
-
-/** Encodes a DER value as its tag, length and content. */
-function tagged(tag: number, ...parts: readonly Buffer[]): Buffer {
-  const content = Buffer.concat(parts);
-  const { length } = content;
-  const size = length < 0x80 ? [length] : length < 0x100 ? [0x81, length] : [0x82, length >> 8, length & 0xff];
-  return Buffer.concat([Buffer.of(tag, ...size), content]);
-}
-
-function sequence(...parts: readonly Buffer[]): Buffer {
-  return tagged(0x30, ...parts);
-}
-
-function objectId(hex: string): Buffer {
-  return tagged(0x06, Buffer.from(hex, 'hex'));
-}
-
-function generalizedTime(text: string): Buffer {
-  return tagged(0x18, Buffer.from(text));
-}
-
-const ecdsaWithSha256 = sequence(objectId('2a8648ce3d040302'));

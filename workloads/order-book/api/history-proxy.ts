@@ -1,7 +1,5 @@
-import { Agent, type IncomingHttpHeaders, type IncomingMessage, request as send } from 'node:http';
-import { Agent as TlsAgent } from 'node:https';
-import { text } from 'node:stream/consumers';
-import { CodedError, clientTlsOptions } from '@sluice/kit';
+import type { IncomingHttpHeaders } from 'node:http';
+import { CodedError, createHttpClient, type HttpResponse, type SendRequest } from '@sluice/kit';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { accountOfCaller } from '../admission/account.ts';
 import { errors } from '../errors.ts';
@@ -30,12 +28,6 @@ export interface Forwarding {
   readonly edit?: (body: string) => string;
 }
 
-interface HistoryResponse {
-  readonly status: number;
-  readonly headers: IncomingHttpHeaders;
-  readonly body: string;
-}
-
 /** Names the authenticated caller, percent-encoded, to a history without authentication. */
 export const SUBJECT_HEADER = 'sluice-subject';
 /** Reports to such a history that the caller has the administrator's scope. */
@@ -61,7 +53,7 @@ const RESPONSE_HEADER = /^(sluice-.*|content-type|cache-control|retry-after|www-
 /** Forwards reads to the trade history, so that clients need only the address of the order book. */
 export class HistoryProxy {
   private readonly url: URL;
-  private readonly agent: Agent;
+  private readonly send: SendRequest;
   private readonly exchange: Exchange;
   private readonly tokens: HistoryTokens | undefined;
   private readonly inFlight = { anonymous: 0, authenticated: 0 };
@@ -70,10 +62,7 @@ export class HistoryProxy {
     this.tokens = tokens;
     this.url = url;
     this.exchange = exchange;
-    this.agent =
-      url.protocol === 'https:'
-        ? new TlsAgent({ keepAlive: true, ...clientTlsOptions(url, ca, undefined) })
-        : new Agent({ keepAlive: true });
+    this.send = createHttpClient({ timeoutMs: TIMEOUT_MS, connect: ca === undefined ? {} : { ca } });
   }
 
   /** Whether the book has evicted closed orders, so that only the history can tell whether an order exists. */
@@ -83,13 +72,13 @@ export class HistoryProxy {
 
   /** Sends the history's response. Rejects with SLUICE_HISTORY_UNREACHABLE. */
   async forward(request: FastifyRequest, reply: FastifyReply, forwarding: Forwarding = {}): Promise<FastifyReply> {
-    const { status, headers, body } = await this.fetch(request, forwarding);
+    const { status, headers, text } = await this.fetch(request, forwarding);
     reply.headers(Object.fromEntries(Object.entries(headers).filter(([name]) => RESPONSE_HEADER.test(name))));
-    return reply.code(status).send(body);
+    return reply.code(status).send((status === 200 && forwarding.edit?.(text)) || text);
   }
 
   /** Reads `path` with the credentials of `request`. Rejects with SLUICE_HISTORY_UNREACHABLE. */
-  read(request: FastifyRequest, path: string): Promise<HistoryResponse> {
+  read(request: FastifyRequest, path: string): Promise<HttpResponse> {
     return this.fetch(request, { path });
   }
 
@@ -98,20 +87,13 @@ export class HistoryProxy {
     return this.forward(request, reply, { path, headers: { [MIN_SEQUENCE_HEADER]: `${this.exchange.sequence}` } });
   }
 
-  close(): void {
-    this.agent.destroy();
-  }
-
-  private async fetch(request: FastifyRequest, forwarding: Forwarding): Promise<HistoryResponse> {
+  private async fetch(request: FastifyRequest, forwarding: Forwarding): Promise<HttpResponse> {
     const callerHeaders = this.callerHeaders(request);
     const kind = request.caller === undefined ? 'anonymous' : 'authenticated';
     this.inFlight[kind]++;
     try {
       if (this.inFlight[kind] > MAX_IN_FLIGHT) throw new Error(`${MAX_IN_FLIGHT} requests are already in flight`);
-      const response = await this.get(request, { ...forwarding, headers: { ...forwarding.headers, ...callerHeaders } });
-      const { statusCode: status = 502, headers } = response;
-      const body = await text(response);
-      return { status, headers, body: (status === 200 && forwarding.edit?.(body)) || body };
+      return await this.get(request, { ...forwarding, headers: { ...forwarding.headers, ...callerHeaders } });
     } catch (cause) {
       throw new CodedError(errors.historyUnreachable, 'The trade history did not respond. Try again later.', { cause });
     } finally {
@@ -137,22 +119,18 @@ export class HistoryProxy {
     return headers;
   }
 
-  private get(request: FastifyRequest, forwarding: Forwarding): Promise<IncomingMessage> {
+  private get(request: FastifyRequest, forwarding: Forwarding): Promise<HttpResponse> {
     const given = Object.entries(request.headers).filter(([name]) => REQUEST_HEADERS.includes(name));
     const own: IncomingHttpHeaders = { ...forwarding.headers, ...symbolsHeader(forwarding) };
     // A client of the admin socket has no address.
     if (request.ip !== undefined) own['x-forwarded-for'] = request.ip;
     const url = forwarding.path ?? request.url;
     const path = request.apiKey !== undefined && isBinanceRoute(request) ? unsignedUrl(url) : url;
-    const options = { agent: this.agent, path, headers: { ...Object.fromEntries(given), ...own } };
-    return new Promise((resolve, reject) => {
-      const sent = send(this.url, { ...options, signal: AbortSignal.timeout(TIMEOUT_MS) }, resolve);
-      sent.on('error', (error: NodeJS.ErrnoException) => {
-        // The history may have closed an idle connection just as it was reused.
-        if (sent.reusedSocket && error.code === 'ECONNRESET') resolve(this.get(request, forwarding));
-        else reject(error);
-      });
-      sent.end();
+    const options = { origin: this.url.origin, path, headers: { ...Object.fromEntries(given), ...own } };
+    return this.send(options).catch((error: NodeJS.ErrnoException) => {
+      // The history may have closed an idle connection just as it was reused.
+      if (error.code === 'ECONNRESET' || error.code === 'UND_ERR_SOCKET') return this.send(options);
+      throw error;
     });
   }
 }

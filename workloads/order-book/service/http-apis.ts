@@ -95,7 +95,6 @@ export function createHttpApis(options: HttpApisOptions, admission: Admission): 
   const tokens = keys && new HistoryTokens(keys, clock);
   tokens?.servePublicKey(app);
   const history = options.history && new HistoryProxy(options.history, exchange, tokens);
-  app.addHook('onClose', async () => history?.close());
 
   awaitPendingCommands(app, sequencer);
   // A client of an unreplicated book needs sequence numbers only to wait for the trade history.

@@ -1,5 +1,4 @@
-import { request as requestHttp } from 'node:http';
-import { request as requestHttps } from 'node:https';
+import { createHttpClient, type SendRequest } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { ENDPOINT_SYNTAX, type EtcdCredentials, type EtcdEndpoints, parseEtcdEndpoints } from './etcd-endpoints.ts';
@@ -52,11 +51,12 @@ const TIMEOUT_MS = 5_000;
  * second and a third member within the one second that a lease renewal may take.
  */
 const NEXT_MEMBER_MS = 200;
-const MAX_RESPONSE_LENGTH = 1_000_000;
+const MAX_RESPONSE_BYTES = 1_000_000;
 
-/** The client's endpoints and login state for one value of the etcd URL. */
+/** The client's endpoints and login state for one value of the etcd URL and the certificates. */
 interface Session extends EtcdEndpoints {
-  readonly url: string;
+  readonly key: string;
+  readonly send: SendRequest;
   /** The index of the member that responded last. */
   preferred: number;
   /** The Authorization header. Empty while etcd has authentication disabled, and undefined before the first login. */
@@ -65,7 +65,7 @@ interface Session extends EtcdEndpoints {
 
 interface Target {
   readonly origin: string;
-  readonly certificates: EtcdCertificates;
+  readonly send: SendRequest;
   readonly signal: AbortSignal;
 }
 
@@ -83,9 +83,8 @@ export class EtcdClient {
    * and the first successful response wins. The request must therefore be a read or a compare-and-swap.
    */
   async call<T>(path: string, body: object, signal: AbortSignal): Promise<EtcdResponse<T>> {
-    const session = this.sessionFor(await this.options.url());
-    const certificates = await this.options.certificates();
-    const { origins, preferred } = session;
+    const session = this.sessionFor(await this.options.url(), await this.options.certificates());
+    const { origins, preferred, send } = session;
     const finished = new AbortController();
     const abort = (): void => finished.abort(signal.reason);
     signal.throwIfAborted();
@@ -94,7 +93,7 @@ export class EtcdClient {
 
     const attempt = async (offset: number): Promise<EtcdResponse<T>> => {
       const index = (preferred + offset) % origins.length;
-      const target = { origin: origins[index] ?? '', certificates, signal: finished.signal };
+      const target = { origin: origins[index] ?? '', send, signal: finished.signal };
       maybeReceived += 1;
       try {
         const response = await postAuthenticated<T>(session, target, path, body);
@@ -113,9 +112,11 @@ export class EtcdClient {
     }
   }
 
-  private sessionFor(url: string): Session {
-    if (this.session?.url === url) return this.session;
-    this.session = { ...parseEtcdEndpoints(url), url, preferred: 0, authorization: undefined };
+  private sessionFor(url: string, connect: EtcdCertificates): Session {
+    const key = JSON.stringify([url, connect]);
+    if (this.session?.key === key) return this.session;
+    const send = createHttpClient({ timeoutMs: TIMEOUT_MS, maxResponseBytes: MAX_RESPONSE_BYTES, connect });
+    this.session = { ...parseEtcdEndpoints(url), key, send, preferred: 0, authorization: undefined };
     const { invalid } = this.session;
     if (invalid > 0) this.options.log?.warn(`Ignoring ${invalid} invalid entries of the etcd URL. ${ENDPOINT_SYNTAX}`);
     return this.session;
@@ -185,26 +186,10 @@ async function logIn(target: Target, credentials: EtcdCredentials): Promise<stri
 }
 
 async function post<T>(target: Target, path: string, body: object, authorization: string): Promise<T> {
-  const { origin, certificates, signal } = target;
-  const isSecure = origin.startsWith('https:');
+  const { origin, send, signal } = target;
   const headers = authorization === '' ? {} : { authorization };
-  const options = { method: 'POST', headers, signal, timeout: TIMEOUT_MS, ...(isSecure && certificates) };
-  const responseText = await new Promise<string>((resolve, reject) => {
-    const request = (isSecure ? requestHttps : requestHttp)(new URL(path, origin), options, (response) => {
-      let text = '';
-      response.setEncoding('utf8').on('data', (chunk: string) => {
-        text += chunk;
-        if (text.length <= MAX_RESPONSE_LENGTH) return;
-        request.destroy(new Error(`The response of etcd at ${origin} exceeds ${MAX_RESPONSE_LENGTH} characters.`));
-      });
-      response.on('error', reject).on('end', () => {
-        const needsBasicAuth = /^basic\b/i.test(response.headers['www-authenticate'] ?? '');
-        if (response.statusCode === 200) resolve(text);
-        else reject(new EtcdError(origin, response.statusCode, text, needsBasicAuth));
-      });
-    });
-    request.on('timeout', () => request.destroy(new Error(`etcd at ${origin} did not respond in ${TIMEOUT_MS} ms.`)));
-    request.on('error', reject).end(JSON.stringify(body));
-  });
-  return JSON.parse(responseText) as T;
+  const response = await send({ origin, path, method: 'POST', headers, body: JSON.stringify(body), signal });
+  if (response.status === 200) return JSON.parse(response.text) as T;
+  const needsBasicAuth = /^basic\b/i.test(`${response.headers['www-authenticate']}`);
+  throw new EtcdError(origin, response.status, response.text, needsBasicAuth);
 }

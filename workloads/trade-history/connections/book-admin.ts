@@ -1,8 +1,4 @@
-import { once } from 'node:events';
-import { type IncomingMessage, request } from 'node:http';
-import { Agent } from 'node:https';
-import { json } from 'node:stream/consumers';
-import { CodedError, clientTlsOptions, readTextFile } from '@sluice/kit';
+import { CodedError, createHttpClient, readTextFile } from '@sluice/kit';
 import { historyErrors } from '../errors.ts';
 
 /** The response of `GET /v1/accounts`. */
@@ -40,10 +36,20 @@ const TIMEOUT_MS = 120_000;
 /** The statuses that concern one transfer, rather than the connection, the credentials or the order book. */
 const REFUSALS = [400, 404, 409, 422];
 
-export function connectToBook(address: BookAddress): BookAdmin {
+export function connectToBook({ url: { origin }, socketPath, tokenFile, ca }: BookAddress): BookAdmin {
+  const connect = { ...(socketPath !== undefined && { socketPath }), ...(ca !== undefined && { ca }) };
+  const send = createHttpClient({ timeoutMs: TIMEOUT_MS, connect });
+  const exchange = async (path: string, content?: object): Promise<BookResponse> => {
+    const headers: Record<string, string> = {};
+    if (tokenFile !== undefined) headers.authorization = `Bearer ${(await readTextFile(tokenFile)).trim()}`;
+    if (content !== undefined) headers['content-type'] = 'application/json';
+    const method = content === undefined ? 'GET' : 'POST';
+    const { status, text } = await send({ origin, path, method, headers, body: JSON.stringify(content) });
+    return { status, body: JSON.parse(text) };
+  };
   const call = async (path: string, content?: object): Promise<BookResponse> => {
-    const failure = `The request for ${path} to the order book at ${address.socketPath ?? address.url.origin} failed`;
-    const response = await send(address, path, content).catch((cause: Error) => {
+    const failure = `The request for ${path} to the order book at ${socketPath ?? origin} failed`;
+    const response = await exchange(path, content).catch((cause: Error) => {
       throw new CodedError(historyErrors.unavailable, failure, { cause });
     });
     if (response.status < 300 || (content !== undefined && REFUSALS.includes(response.status))) return response;
@@ -60,24 +66,4 @@ export function connectToBook(address: BookAddress): BookAdmin {
 
 function reasonOf({ status, body }: BookResponse): string {
   return body.code === undefined ? `status ${status}.` : `${body.code}: ${body.detail}`;
-}
-
-async function send(
-  { url, socketPath, tokenFile, ca }: BookAddress,
-  path: string,
-  content?: object,
-): Promise<BookResponse> {
-  const headers: Record<string, string> = {};
-  if (tokenFile !== undefined) headers.authorization = `Bearer ${(await readTextFile(tokenFile)).trim()}`;
-  if (content !== undefined) headers['content-type'] = 'application/json';
-  const sent = request(new URL(path, url), {
-    method: content === undefined ? 'GET' : 'POST',
-    agent: url.protocol === 'https:' && new Agent(clientTlsOptions(url, ca, undefined)),
-    signal: AbortSignal.timeout(TIMEOUT_MS),
-    socketPath,
-    headers,
-  });
-  const [response] = (await once(sent.end(JSON.stringify(content)), 'response')) as [IncomingMessage];
-  sent.on('error', (error) => response.destroy(error));
-  return { status: response.statusCode ?? 0, body: (await json(response)) as BookResponse['body'] };
 }

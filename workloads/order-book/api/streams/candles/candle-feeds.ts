@@ -1,4 +1,4 @@
-import { CodedError } from '@sluice/kit';
+import { CodedError, type HttpResponse } from '@sluice/kit';
 import { type Clock, pause } from '@sluice/runtime/clock';
 import type { FastifyRequest } from 'fastify';
 import { errors } from '../../../errors.ts';
@@ -135,10 +135,10 @@ export class CandleFeed implements Topic {
 }
 
 /** Returns undefined if the request is worth repeating. */
-function parse({ status, body }: { readonly status: number; readonly body: string }): HistoryCandles | undefined {
-  if (status === 429 || body.includes(errors.unknownSymbol.code)) return undefined;
+function parse({ status, text }: HttpResponse): HistoryCandles | undefined {
+  if (status === 429 || text.includes(errors.unknownSymbol.code)) return undefined;
   if (status !== 200) throw unavailable(`responded with status ${status}`);
-  const stored: HistoryCandles = JSON.parse(body);
+  const stored: HistoryCandles = JSON.parse(text);
   if (stored.stopped !== undefined) throw unavailable(`has stopped with ${stored.stopped}`);
   return stored;
 }
