@@ -31,5 +31,10 @@ test('arithmetic keeps digits that a double would lose', () => {
 });
 
 test('an amount is not rounded to whole units', () => {
-  expect(['1.250', '1.251', '1,25', '-1'].map((text) => wholeUnits(text, 2))).toEqual([125n, undefined, undefined, undefined]);
+  expect(['1.250', '1.251', '1,25', '-1'].map((text) => wholeUnits(text, 2))).toEqual([
+    125n,
+    undefined,
+    undefined,
+    undefined,
+  ]);
 });

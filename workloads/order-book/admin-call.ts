@@ -1,4 +1,4 @@
-import { adminSocketOption, createCommand, UsageError, createHttpClient } from '@sluice/kit';
+import { adminSocketOption, createCommand, createHttpClient, UsageError } from '@sluice/kit';
 
 const RESPONSE_TIMEOUT_MS = 30_000;
 

@@ -16,7 +16,7 @@ import { startActivityReporter } from './activity-reporter.ts';
 import { type Identity, identityText } from './core/identity.ts';
 import { type CounterService, createCounterService } from './counter-service.ts';
 import { createPostgresRegister } from './gapless/postgres-register.ts';
-import { postgresUrlIn, openStore } from './ledger/stores.ts';
+import { openStore, postgresUrlIn } from './ledger/stores.ts';
 import { type ReplicaConfig, readReplicaConfig } from './replica-config.ts';
 import { assembleReplica } from './replica-source.ts';
 import { startPeers } from './stream/peers.ts';

@@ -1,5 +1,5 @@
-import { createHttpClient } from '../http/client.ts';
 import { type Cluster, connectInCluster } from '@sluice/runtime/kube';
+import { createHttpClient } from '../http/client.ts';
 import { checkJwksUrl, THIS_CLUSTER_IN_ANY_DOMAIN } from './auth-config.ts';
 
 /** Resolves to the text of the issuer's current JSON Web Key Set. Rejects if it cannot be fetched. */

@@ -1,6 +1,6 @@
-import { isRecord } from '@sluice/runtime/kube';
 import { isUtf8 } from 'node:buffer';
 import { withoutExponent } from '@sluice/contract';
+import { isRecord } from '@sluice/runtime/kube';
 import type { FastifyInstance } from 'fastify';
 import { CodedError } from '../coded-error.ts';
 import { serviceErrors } from '../errors.ts';

@@ -20,7 +20,9 @@ const COMMON_NAME = '2.5.4.3';
 export function createProcessKey(podName: string): ProcessKey {
   const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const value = new x509.AttributeValue({ utf8String: podName.slice(0, 64) });
-  const name = new x509.Name([new x509.RelativeDistinguishedName([new x509.AttributeTypeAndValue({ type: COMMON_NAME, value })])]);
+  const name = new x509.Name([
+    new x509.RelativeDistinguishedName([new x509.AttributeTypeAndValue({ type: COMMON_NAME, value })]),
+  ]);
   const signatureAlgorithm = new x509.AlgorithmIdentifier({ algorithm: ECDSA_WITH_SHA256 });
   const tbsCertificate = new x509.TBSCertificate({
     version: x509.Version.v3,
@@ -30,7 +32,10 @@ export function createProcessKey(podName: string): ProcessKey {
     subject: name,
     // Peers never check the validity. They compare the pin, which is published for the lifetime of the process.
     validity: new x509.Validity({ notBefore: new Date('2020-01-01'), notAfter: new Date('9999-12-31') }),
-    subjectPublicKeyInfo: AsnConvert.parse(publicKey.export({ type: 'spki', format: 'der' }), x509.SubjectPublicKeyInfo),
+    subjectPublicKeyInfo: AsnConvert.parse(
+      publicKey.export({ type: 'spki', format: 'der' }),
+      x509.SubjectPublicKeyInfo,
+    ),
   });
   const signature = sign('sha256', Buffer.from(AsnConvert.serialize(tbsCertificate)), privateKey);
   const signatureValue = Uint8Array.from(signature).buffer;

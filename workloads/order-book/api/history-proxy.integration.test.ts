@@ -25,7 +25,7 @@ async function forwardingBook(ca: string | undefined) {
     { url: new URL(await history.listen({ host: '127.0.0.1', port: 0 })), ca },
     new Exchange(),
   );
-  onTestFinished(() => Promise.all([proxy.close(), history.close()]).then(() => undefined));
+  onTestFinished(() => history.close());
   book.get('/*', (request, reply) => proxy.forward(request, reply));
   return book;
 }

@@ -1,4 +1,4 @@
-import { type Logger } from '@sluice/runtime/telemetry';
+import type { Logger } from '@sluice/runtime/telemetry';
 import type { QueryResult, QueryResultRow } from 'pg';
 import type { CounterConfig, LedgerRecord } from '../core/record.ts';
 import type { PostgresStoreOptions } from '../ledger/postgres-ledger.ts';

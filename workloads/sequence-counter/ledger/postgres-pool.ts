@@ -54,7 +54,13 @@ export class PostgresPool {
     if (same !== undefined && JSON.stringify(same.settings.ssl) === JSON.stringify(ssl)) return same;
     this.close();
     // node-postgres hides the key of the options that it is given, which would defeat the comparison above.
-    const pool = new Pool({ connectionString, ssl: ssl && { ...ssl }, sslnegotiation, connectionTimeoutMillis: TIMEOUT_MS, ...this.options });
+    const pool = new Pool({
+      connectionString,
+      ssl: ssl && { ...ssl },
+      sslnegotiation,
+      connectionTimeoutMillis: TIMEOUT_MS,
+      ...this.options,
+    });
     // The pool discards an idle connection that fails, and the next call opens another one.
     pool.on('error', () => undefined);
     this.current = { url, settings, pool };

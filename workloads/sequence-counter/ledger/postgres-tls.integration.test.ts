@@ -1,4 +1,3 @@
-import { openStore } from './stores.ts';
 import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,6 +9,7 @@ import type { BrokerServer } from '../../../test-harness/servers/server.ts';
 import { configure, rowsOf } from '../testing/postgres.ts';
 import { PostgresPool } from './postgres-pool.ts';
 import { execute } from './postgres-transaction.ts';
+import { openStore } from './stores.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'sluice-postgres-tls-'));
 const pairs = certificateFolder(folder);

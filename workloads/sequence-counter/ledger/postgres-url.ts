@@ -37,13 +37,17 @@ export function parsePostgresUrl(url: string, env: NodeJS.ProcessEnv): PostgresS
   const unsupported = ['sslcrldir', 'sslcertmode', 'sslsni'].find((name) => query.has(name));
   if (unsupported !== undefined) throw invalidUrl(`${unsupported} is not supported. Remove it.`);
   const mode = modeOf(query, parse(connectionString).host || env.PGHOST || 'localhost');
-  return { connectionString, ssl: mode !== 'disable' && tlsOptionsOf(mode, query), sslnegotiation: query.get('sslnegotiation') === 'direct' ? 'direct' : undefined,
-verifyDurability: durability === 'true' };
+  return {
+    connectionString,
+    ssl: mode !== 'disable' && tlsOptionsOf(mode, query),
+    sslnegotiation: query.get('sslnegotiation') === 'direct' ? 'direct' : undefined,
+    verifyDurability: durability === 'true',
+  };
 }
 
 function modeOf(query: URLSearchParams, host: string): string {
   const isLocal = isLoopback(host) || host.startsWith('/');
-  const hasTlsParameter = query.keys().some((name) => name.startsWith('ssl'));
+  const hasTlsParameter = [...query.keys()].some((name) => name.startsWith('ssl'));
   const mode = query.get('sslmode') || (isLocal && !hasTlsParameter ? 'disable' : 'verify-full');
   if (mode === 'disable' || mode === 'verify-full') return mode;
   if (!['allow', 'prefer', 'require', 'verify-ca'].includes(mode))

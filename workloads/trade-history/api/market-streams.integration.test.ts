@@ -23,7 +23,7 @@ function trades(count: number, fromMs: number, toMs: number, random = seededRand
 function streamsOf(rig: HistoryRig, { exchange } = rig.book) {
   const read = async (_request: unknown, path: string) => {
     const { statusCode: status, body } = await rig.request(path);
-    return { status, body, headers: {} };
+    return { status, text: body, headers: {} };
   };
   return new StreamRig(rig.clock, exchange, { read });
 }
