@@ -82,6 +82,7 @@ function migrationSteps({ deployment, object: { metadata }, adoptsService }: Con
     '  To migrate, apply the AppDeployment and then run:',
     ...(adoptsService ? [`${kubectl} annotate service ${name} sluice.dev/adopt-by=AppDeployment/${name}`] : []),
     `${kubectl} wait appd/${name} --for condition=Ready --timeout=5m`,
-    `${kubectl} delete deployment ${deployment}${adoptsService ? '   # after its connections have closed' : ''}`,
+    ...(adoptsService ? ["  After the Deployment's connections have closed, run:"] : []),
+    `${kubectl} delete deployment ${deployment}`,
   ];
 }

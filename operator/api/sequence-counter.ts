@@ -231,7 +231,7 @@ const store = object(
     postgres: optional(
       object('Stores the ledger in a PostgreSQL table. Required when type is Postgres, and not allowed otherwise.', {
         secretName: objectName(
-          `Name of a Secret in the same namespace that holds the connection URL (postgres://user:password@host/database) in the key ${STORE_KEY}. The URL may lead to PgBouncer in transaction mode. Its sslmode parameter has the same meaning as in libpq.`,
+          `Name of a Secret in the same namespace that holds the connection URL (postgres://user:password@host/database) in the key ${STORE_KEY}. The URL may lead to PgBouncer in transaction mode. The server’s certificate is verified, with the key ca.crt if the Secret has one, unless the URL sets a weaker sslmode such as disable.`,
         ),
         table: textLike(
           'Name of the ledger table. Gapless ordering also uses a table with the suffix _numbers, and for families one with the suffix _series.',

@@ -1,5 +1,5 @@
-import { assetsOf, type BalancesStatus, balanceConfigOf, type OrderBook } from '@sluice/api';
-import { FieldError } from '@sluice/contract';
+import { assetsOf, type BalancesStatus, balanceConfigOf, type OrderBook, type OrderBookSymbol } from '@sluice/api';
+import { FieldError, decimalUnits } from '@sluice/contract';
 import type { Rejection } from '../../framework/acceptance.ts';
 import { fieldRejection } from '../limits.ts';
 import { withFormerSymbols } from './symbols.ts';
@@ -40,4 +40,11 @@ function checkSymbolsInEffect({ spec, status }: OrderBook): void {
       throw new FieldError(`symbols[${index}].${field}`, problem);
     }
   }
+}
+
+export { assetsOf };
+
+/** Returns the smallest amount of each asset that the symbol trades, in units of 10^-18. */
+export function stepsOf({ tickSize, lotSize }: OrderBookSymbol): Record<'baseAsset' | 'quoteAsset', bigint> {
+  return { baseAsset: decimalUnits(lotSize, 18), quoteAsset: decimalUnits(tickSize, 9) * decimalUnits(lotSize, 9) };
 }

@@ -1,5 +1,5 @@
-import { assetsOf, type OrderBook } from '@sluice/api';
-import { decimalUnits } from '@sluice/contract';
+import type { OrderBook } from '@sluice/api';
+import { assetsOf, stepsOf } from './balances.ts';
 
 const FIRST_MAX_DECIMALS = 15;
 
@@ -12,7 +12,7 @@ export function firstLedger2Setting({ spec: { balances, symbols } }: OrderBook):
     if (symbol.minQuantity !== undefined || symbol.minNotional !== undefined) return `the minimums of ${symbol.name}`;
     for (const field of ['baseAsset', 'quoteAsset'] as const) {
       const asset = assetsOf(symbol)[field];
-      const step = decimalUnits(symbol.lotSize, 9) * decimalUnits(field === 'baseAsset' ? '1' : symbol.tickSize, 9);
+      const step = stepsOf(symbol)[field];
       const unit = unitOf.get(asset);
       if (unit !== undefined && (step % unit !== 0n || step / unit > Number.MAX_SAFE_INTEGER))
         return `the tickSize and lotSize of ${symbol.name} with the decimals of ${asset}`;
