@@ -186,7 +186,8 @@ spec:
                           type: string
                           description: Name of a Secret in the same namespace that holds the connection URL
                             (postgres://user:password@host/database) in the key sluice.dev_ledger-url. The URL may lead
-                            to PgBouncer in transaction mode. Its sslmode parameter has the same meaning as in libpq.
+                            to PgBouncer in transaction mode. The server’s certificate is verified, with the key ca.crt
+                            if the Secret has one, unless the URL sets a weaker sslmode such as disable.
                           minLength: 1
                           maxLength: 253
                           x-kubernetes-validations:

@@ -1,7 +1,6 @@
 import { logLevelOption, readTextFile, trueOrFalse, UsageError } from '@sluice/kit';
 import { parseTargetUrl, TARGET_URLS, type TargetFlags } from '@sluice/order-book/backups';
 import { brokerUrlProblem, findPlaintextBroker } from '@sluice/order-book/streams';
-import type { Logger } from '@sluice/runtime/telemetry';
 import { type Command, Option } from 'commander';
 import type { Endpoint } from '../connections/endpoint.ts';
 import { Database, type Shard } from '../store/database.ts';
@@ -39,7 +38,6 @@ export function addDatabaseOptions(command: Command): Command {
 
 export async function openDatabase(
   { database = '', databaseFile, schema }: DatabaseFlags,
-  log: Logger,
   timeoutMs: number,
   shard?: Shard,
 ): Promise<Database> {
@@ -52,7 +50,7 @@ export async function openDatabase(
       '--schema must have 1 to 63 lower-case letters, digits, "_" and "-", and start with a letter or "_"',
     );
   }
-  return new Database({ url, schema, log, timeoutMs, shard });
+  return new Database({ url, schema, timeoutMs, shard });
 }
 
 export interface StreamFlags {

@@ -84,7 +84,7 @@ export function addIngestCommand(program: Command): void {
 async function ingest(flags: IngestFlags): Promise<void> {
   const log = createLogger('trade-history', flags.logLevel);
   const shard = shardOf(flags.shard);
-  const database = await openDatabase(flags, log, QUERY_TIMEOUT_MS, shard);
+  const database = await openDatabase(flags, QUERY_TIMEOUT_MS, shard);
   const [registry, health, stopping] = [createRegistry(), createHealth(), new AbortController()];
   const metrics = createMetrics(historyMetrics, registry);
   const tasks = [...tasksOf(flags, database, log), monitorTask(database, clock, metrics, log)];

@@ -68,8 +68,8 @@ async function serve(flags: ServeFlags, version: string): Promise<void> {
   const log = createLogger('trade-history', flags.logLevel);
   const [registry, health, host] = [createRegistry(), createHealth(), await listenHost(flags.host)];
   const [config, also, tls] = [await authOf(flags), await bookIssuerOf(flags), certificateFromOptions(flags)];
-  const database = await openDatabase(flags, log, QUERY_TIMEOUT_MS);
-  const anonymousDatabase = await openDatabase(flags, log, QUERY_TIMEOUT_MS);
+  const database = await openDatabase(flags, QUERY_TIMEOUT_MS);
+  const anonymousDatabase = await openDatabase(flags, QUERY_TIMEOUT_MS);
   const certificate = tls && (await openServerCertificate({ ...tls, clock, log }));
   await waitForDatabase(() => readStatus(database.query), clock, log);
   const auth = config && createTokenVerifier({ config: config.jwt, also, registry });

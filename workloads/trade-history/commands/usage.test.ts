@@ -2,7 +2,6 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createCommand } from '@sluice/kit';
-import { createLogger } from '@sluice/runtime/telemetry';
 import { expect, onTestFinished, test } from 'vitest';
 import { Database } from '../store/database.ts';
 import { openDatabase } from './flags.ts';
@@ -35,7 +34,7 @@ test.each(['utf8', 'utf16le'] as const)('--database-file accepts %s with a byte 
   const databaseFile = join(folder, 'url');
   await writeFile(databaseFile, '\ufeffpostgres://localhost/history\r\n', encoding);
   const flags = { databaseFile, schema: 'history', logLevel: 'silent' };
-  const database = await openDatabase(flags, createLogger('test', 'silent'), 1_000);
+  const database = await openDatabase(flags, 1_000);
   onTestFinished(() => database.close());
   expect(database).toBeInstanceOf(Database);
 });

@@ -1,5 +1,4 @@
 import { CodedError } from '@sluice/kit';
-import { createLogger } from '@sluice/runtime/telemetry';
 import { type Database, MAINTENANCE_MS } from '../store/database.ts';
 import { describeError } from '../task.ts';
 import { type DatabaseFlags, openDatabase } from './flags.ts';
@@ -12,7 +11,7 @@ export function printProgress(line: string): void {
 
 /** Runs a command whose queries can read whole tables. */
 export async function withDatabase(flags: DatabaseFlags, run: (database: Database) => Promise<void>): Promise<void> {
-  const database = await openDatabase(flags, createLogger('trade-history', flags.logLevel), MAINTENANCE_MS);
+  const database = await openDatabase(flags, MAINTENANCE_MS);
   using _ = setInterval(
     () => printProgress(`Still working after ${Math.round(process.uptime())} s…`),
     PROGRESS_SECONDS * 1_000,

@@ -2,7 +2,6 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { CodedError } from '@sluice/kit';
 import { laterVersion } from '@sluice/order-book/api';
-import type { Logger } from '@sluice/runtime/telemetry';
 import { PostgresPool } from '@sluice/sequence-counter/postgres';
 import { escapeIdentifier, type QueryConfig, TypeOverrides, types } from 'pg';
 import { from as copyFrom } from 'pg-copy-streams';
@@ -28,7 +27,6 @@ export interface Shard {
 export interface DatabaseOptions {
   readonly url: () => Promise<string>;
   readonly schema: string;
-  readonly log: Logger;
   readonly timeoutMs: number;
   readonly shard?: Shard | undefined;
 }
@@ -48,7 +46,7 @@ export class Database {
   private readonly timeoutMs: number;
   private readonly shard: Shard;
 
-  constructor({ url, schema, log, timeoutMs, shard = { index: 0, count: 1 } }: DatabaseOptions) {
+  constructor({ url, schema, timeoutMs, shard = { index: 0, count: 1 } }: DatabaseOptions) {
     // The order book keeps all IDs and times below 2^53.
     const parsers = new TypeOverrides();
     parsers.setTypeParser(types.builtins.INT8, Number);

@@ -39,7 +39,7 @@ export class HistoryRig {
   private app: FastifyInstance | undefined;
 
   constructor(databaseUrl: string, redisUrl: string, schema = `h-${randomUUID()}`) {
-    this.connect = (timeoutMs, shard) => new Database({ url: async () => databaseUrl, schema, log, timeoutMs, shard });
+    this.connect = (timeoutMs, shard) => new Database({ url: async () => databaseUrl, schema, timeoutMs, shard });
     this.database = this.connect(60_000);
     this.redisUrl = redisUrl;
     this.redis = new Redis({ url: redisUrl }, systemClock);

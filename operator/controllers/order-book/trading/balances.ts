@@ -1,5 +1,5 @@
 import { assetsOf, type BalancesStatus, balanceConfigOf, type OrderBook, type OrderBookSymbol } from '@sluice/api';
-import { FieldError, decimalUnits } from '@sluice/contract';
+import { decimalUnits, FieldError } from '@sluice/contract';
 import type { Rejection } from '../../framework/acceptance.ts';
 import { fieldRejection } from '../limits.ts';
 import { withFormerSymbols } from './symbols.ts';
