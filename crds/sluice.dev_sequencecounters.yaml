@@ -713,8 +713,7 @@ spec:
                         namespace that have the label client.sluice.dev/<name>: "true" and to the peers listed in
                         clients; the metrics port is open to pods in any namespace that have the label
                         metrics.sluice.dev/scraper: "true"; and peer ports are open to the pods of this resource. With
-                        Disabled, no NetworkPolicy is created. Defaults to Managed, except that a resource created by an
-                        operator version without NetworkPolicy support stays unrestricted until this field is set.'
+                        Disabled, no NetworkPolicy is created. Defaults to Managed.'
                       enum:
                         - Managed
                         - Disabled

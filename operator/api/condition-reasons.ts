@@ -72,6 +72,12 @@ export const conditionReasons: readonly ConditionReasons[] = [
       ['UnsupportedVersion', 'False', 'The version is older than the release before the operator’s.', 'warning'],
       ['AuthenticationRequired', 'False', '`spec.auth` is missing.', 'warning'],
       [
+        'NetworkPolicyModeRequired',
+        'False',
+        'The pods run without a NetworkPolicy. Set `spec.networkPolicy.mode`.',
+        'warning',
+      ],
+      [
         'LedgerInOtherStore',
         'False',
         'SequenceCounter: a `Gapless` counter found its retained ledger in another store.',
@@ -87,7 +93,6 @@ export const conditionReasons: readonly ConditionReasons[] = [
       ['InvalidLimit', 'False', 'OrderBook: a risk limit is invalid for its symbol.', 'warning'],
       ['SymbolChanged', 'False', 'OrderBook: a tick or lot size differs from the one in effect.', 'warning'],
       ['InvalidBalances', 'False', 'OrderBook: an asset or a fee does not fit its symbol.', 'warning'],
-      ['UnsupportedByImage', 'False', 'OrderBook: the image does not support balances or API keys.', 'warning'],
       ['TooLarge', 'False', 'OrderBook: the symbols and accounts do not fit into a ConfigMap.', 'warning'],
       ['InvalidSchedule', 'False', 'OrderBook: `spec.backup.schedule` never fires.', 'warning'],
       [
@@ -238,7 +243,6 @@ export const conditionReasons: readonly ConditionReasons[] = [
       ['Managed', 'True', 'The NetworkPolicy exists.', 'ok'],
       ['NotMade', 'Unknown', 'The NetworkPolicy will be created when the spec is accepted.', 'info'],
       ['Disabled', 'False', '`spec.networkPolicy.mode` is `Disabled`.', 'info'],
-      ['Undecided', 'False', 'The resource predates NetworkPolicy support. Set `spec.networkPolicy.mode`.', 'warning'],
     ],
   },
   {
@@ -514,8 +518,6 @@ export const conditionReasons: readonly ConditionReasons[] = [
     reasons: [
       ['TLS', 'True', 'The connection to the broker uses TLS.', 'ok'],
       ['PlaintextAllowed', 'False', 'An address has no TLS, which `allowPlaintext` permits.', 'info'],
-      ['PlaintextNotAllowed', 'False', 'An address has no TLS, and `allowPlaintext` is not set.', 'warning'],
-      ['ConsentRequired', 'False', 'A broker Secret must use the required key names.', 'warning'],
     ],
   },
   {

@@ -35,9 +35,8 @@ export const CREDENTIALS_KEY = 'sluice.dev_broker-credentials';
 export const CA_KEY = 'ca.crt';
 
 /**
- * Returns the schema of a Secret reference. Its `key` field is deprecated: the previous version allowed any key. A
- * stored reference may keep its key while it is unchanged, but a new one may not set it, except as `alsoAllowed`
- * permits.
+ * Returns the schema of a Secret reference. A new reference may not set `key`, except as `alsoAllowed` permits. The field
+ * stays in the schema so that the operator can reject a stored one, instead of silently reading another key.
  */
 function secretOf(description: string, key: string, alsoAllowed: string) {
   return object(

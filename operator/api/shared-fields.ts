@@ -112,8 +112,8 @@ export const AUTH_WAYS =
   '"auth: {jwt: {issuer: …, audience: …, jwksURL: …}}" to require tokens, or "auth: {allowAnonymous: true}" to allow any client that can reach the Service';
 
 /**
- * Requires `auth`, so that anonymous access is always explicit. An object that an earlier version stored without `auth`
- * can still be updated.
+ * Requires `auth`, so that anonymous access is always explicit. A stored object without `auth` can still be updated
+ * and deleted, and the operator rejects it.
  */
 export const authRequired: Rule = {
   rule: 'has(self.auth) || (oldSelf.hasValue() && !has(oldSelf.value().auth))',
@@ -306,7 +306,7 @@ export function networkPolicy() {
     {
       mode: optional(
         choice(
-          'Whether the operator creates a NetworkPolicy. With Managed, client ports are open to pods in the same namespace that have the label client.sluice.dev/<name>: "true" and to the peers listed in clients; the metrics port is open to pods in any namespace that have the label metrics.sluice.dev/scraper: "true"; and peer ports are open to the pods of this resource. With Disabled, no NetworkPolicy is created. Defaults to Managed, except that a resource created by an operator version without NetworkPolicy support stays unrestricted until this field is set.',
+          'Whether the operator creates a NetworkPolicy. With Managed, client ports are open to pods in the same namespace that have the label client.sluice.dev/<name>: "true" and to the peers listed in clients; the metrics port is open to pods in any namespace that have the label metrics.sluice.dev/scraper: "true"; and peer ports are open to the pods of this resource. With Disabled, no NetworkPolicy is created. Defaults to Managed.',
           ['Managed', 'Disabled'],
         ),
       ),

@@ -4,9 +4,3 @@ export const apiKeyVariables = {
   secret: 'SLUICE_API_KEY_SECRET',
   publicMarketData: 'SLUICE_PUBLIC_MARKET_DATA',
 } as const;
-
-/**
- * An annotation with the value `true`. On the leader Lease, the leader reports with it that its image supports balances,
- * API keys and public market data. On the pod template, the operator records that it has passed on one of these settings.
- */
-export const TRADING_ACCOUNTS_ANNOTATION = 'sluice.dev/trading-accounts';

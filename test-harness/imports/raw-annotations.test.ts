@@ -6,8 +6,7 @@ import { readProductSources } from './product-sources.ts';
 /** The contract defines the keys. The other kinds use `PIN_KEY` and `sluice.dev/version` on their own objects. */
 const EXEMPT = ['operator/contract/', 'operator/controllers/app-deployment/', 'workloads/sequence-counter/'];
 
-const KEY_TABLE =
-  /\b(?:(?:report|quorum|fence|standby|transition|dataLoss|backup|bookRequest)Keys|PIN_KEY|TRADING_ACCOUNTS_ANNOTATION)\b/g;
+const KEY_TABLE = /\b(?:(?:report|quorum|fence|standby|transition|dataLoss|backup|bookRequest)Keys|PIN_KEY)\b/g;
 /** `keyOf` as an index or a computed property. In a message, it is allowed. */
 const KEY_AS_PROPERTY = /\[\w+\.keyOf\([^)]*\)\]/g;
 const COMMENT = /\/\*[\s\S]*?\*\/|^\s*\/\/.*$/gm;

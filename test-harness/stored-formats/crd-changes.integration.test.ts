@@ -11,7 +11,10 @@ import { PREVIOUS_RELEASE, workingTree } from './source-tree.ts';
  * The deliberate changes since the previous release, as the test prints them. Each gives the reason why stored resources
  * stay valid, or the upgrade step. A release empties the table.
  */
-const declared: Readonly<Record<string, string>> = {};
+const declared: Readonly<Record<string, string>> = {
+  'OrderBook.spec.version: default': 'Stored resources have the default of the release that created them.',
+  'SequenceCounter.spec.version: default': 'Stored resources have the default of the release that created them.',
+};
 
 const schemaIn = (crd: string): Schema => parse(crd).spec.versions[0].schema.openAPIV3Schema;
 

@@ -18,14 +18,8 @@
       {{- $labels := .metadata.labels | default dict }}
       {{- $kind := get $kinds (get $labels "app.kubernetes.io/name") }}
       {{- if and $kind (eq (get $labels "app.kubernetes.io/managed-by") "sluice") }}
-        {{- /* Admission may rewrite the image or insert a sidecar, so prefer the image that the operator requested. */}}
+        {{- /* Admission may rewrite the image in the template. A backup pod has no record, and runs the image of its book. */}}
         {{- $image := dig "annotations" "sluice.dev/image" "" .metadata }}
-        {{- range .spec.template.spec.containers }}
-          {{- if and (not $image) (eq .name (get $labels "app.kubernetes.io/name")) }}
-            {{- $image = .image }}
-          {{- end }}
-        {{- end }}
-        {{- /* A backup pod has no such container, and runs the image of its order book. */}}
         {{- if and $image (not (has $image (values (get $catalog $kind)))) }}
           {{- $affected = append $affected (printf "%s/%s runs %s, which is not in catalog.%s" .metadata.namespace .metadata.name $image $kind) }}
         {{- end }}

@@ -33,7 +33,7 @@ test('the image check ignores rewritten images and injected sidecars', {
   const { kubectl, file, install } = await emptyCluster('sluice-system');
   const items = [
     statefulSet('rewritten', `${image}@sha256:${'a'.repeat(64)}`, { 'sluice.dev/image': image }),
-    statefulSet('injected', image, {}),
+    statefulSet('injected', image, { 'sluice.dev/image': image }),
     statefulSet('injected-backup', image, {}, 'backup'),
   ];
   await kubectl('create', '-f', await file('sets.json', { apiVersion: 'v1', kind: 'List', items }));

@@ -1,6 +1,5 @@
 import { bookRequestKeys } from '../order-book.ts';
 import { type HistoryChoice, standbyKeys } from '../standby.ts';
-import { TRADING_ACCOUNTS_ANNOTATION } from '../trading.ts';
 import { type RestoreRequest, transitionKeys } from '../transition.ts';
 import { codec, type FieldType, field } from './codec.ts';
 import * as type from './field-types.ts';
@@ -41,13 +40,6 @@ const presence: FieldType<true> = { decode: () => true, encode: () => '' };
 /** What a user requests on a member's pod. */
 export const podRequests = codec({
   reclone: field(bookRequestKeys.reclone, presence),
-});
-
-/** What the operator records on the members' pod template. */
-export const templateRecords = codec({
-  usesTradingAccounts: field(TRADING_ACCOUNTS_ANNOTATION, type.marker),
-  /** The Raft sidecar requests a share of `spec.cpu`. Without this record, it requests all of it. */
-  hasSidecarCpuShare: field('sluice.dev/sidecar-cpu-share', type.marker),
 });
 
 function restoreRequestIn(value: unknown): RestoreRequest | undefined {

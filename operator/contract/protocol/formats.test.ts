@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { backupDirectives, backupReport } from './backup-lease.ts';
-import { bookRequests, podRequests, templateRecords } from './book-annotations.ts';
+import { bookRequests, podRequests } from './book-annotations.ts';
 import type { Codec } from './codec.ts';
 import { leaderDirectives, leaderReport, leaderRequests } from './leader-lease.ts';
 import { memberReport } from './member-lease.ts';
@@ -34,8 +34,6 @@ describe('the released format of', () => {
     epoch: ['epoch', 3n, '00000000000000000003'],
     version: ['version', '1.0.0', '1.0.0'],
     activeAtMs: ['active-at', timeMs, TIME],
-    supportsLedger2: ['ledger-2', true, 'true'],
-    supportsTradingAccounts: ['trading-accounts', true, 'true'],
     publishState: ['publish-state', 'ok', 'ok'],
     publishMessage: ['publish-sentence', 'No broker.', 'No broker.'],
     publishRisk: ['publish-risk', 'One replica.', 'One replica.'],
@@ -181,10 +179,6 @@ describe('the released format of', () => {
     abandonStandby: ['abandon-standby', '1a2b3c4d', '1a2b3c4d'],
   });
   hasFormats('podRequests', podRequests, { reclone: ['reclone', true, ''] });
-  hasFormats('templateRecords', templateRecords, {
-    usesTradingAccounts: ['trading-accounts', true, 'true'],
-    hasSidecarCpuShare: ['sidecar-cpu-share', true, 'true'],
-  });
 });
 
 it('a member writes the empty string for a value that it does not have', () => {

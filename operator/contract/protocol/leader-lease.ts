@@ -1,7 +1,6 @@
 import { dataLossKeys } from '../data-loss.ts';
 import { bookRequestKeys, quorumKeys, reportKeys } from '../order-book.ts';
 import { fenceKeys, type StandbyReport, standbyKeys } from '../standby.ts';
-import { TRADING_ACCOUNTS_ANNOTATION } from '../trading.ts';
 import { transitionKeys } from '../transition.ts';
 import { codec, type FieldType, field, volatileField } from './codec.ts';
 import * as type from './field-types.ts';
@@ -23,9 +22,6 @@ export const leaderReport = codec({
   epoch: field(reportKeys.epoch, type.paddedDecimal),
   version: field(reportKeys.version, type.version),
   activeAtMs: volatileField(reportKeys.activeAt, type.time),
-  supportsTradingAccounts: field(TRADING_ACCOUNTS_ANNOTATION, type.marker),
-  /** `true` if the leader has an image that supports version 2 of the ledger. */
-  supportsLedger2: field('sluice.dev/ledger-2', type.marker),
   publishState: field(reportKeys.publishState, type.stateCode),
   publishMessage: field(reportKeys.publishSentence, type.message),
   /** Names the settings with which the broker can lose what it has acknowledged. */

@@ -1,16 +1,12 @@
-import v1 from './1.0.0.json' with { type: 'json' };
+import previous from './1.0.0.json' with { type: 'json' };
 
 /**
- * The recorded contract of each version: what the operator wrote for a given spec, and what the workloads reported.
- * Pods keep running when the operator is upgraded, and a new workload may start before that upgrade, so both sides are
- * tested against every version listed here. Each new version gets its own file with its additions.
+ * The contract of the previous release: what its operator wrote for a given spec, and what its workloads reported. Its
+ * pods keep running when the operator is upgraded, so both sides are tested against it.
  */
-export const versions = [{ version: '1.0.0', ...v1 }] as const;
+export const versions = [{ version: '1.0.0', ...previous }] as const;
 
-/** Returns the failure message of a contract test, which explains how to stay compatible with `version`. */
+/** Returns the failure message of a contract test. */
 export function advice(version: string): string {
-  return (
-    `version ${version} writes or expects this, and runs alongside the current version during an upgrade. Keep existing names, add a new name next to` +
-    `the old one, and write a new field only when the spec requests it; operator/contract/testing/${version}.json stays as it is`
-  );
+  return `version ${version} writes or expects this, and runs beside the current version during an upgrade`;
 }

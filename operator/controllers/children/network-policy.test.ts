@@ -2,12 +2,13 @@ import type { NetworkPolicySpec } from '@sluice/api';
 import { type KubeObject, NetworkPolicy } from '@sluice/runtime';
 import { describe, expect, test } from 'vitest';
 import {
+  ISOLATION_ANNOTATION,
   type Isolation,
   isolated,
   isolationOf,
+  isolationRejection,
   networkPolicy,
   obsoletePolicy,
-  withIsolationAnnotation,
 } from './network-policy.ts';
 
 const owner = { apiVersion: 'sluice.dev/v1alpha1', kind: 'OrderBook', name: 'spot', uid: 'book', controller: true };
@@ -24,37 +25,27 @@ function statefulSet(annotations?: Record<string, string>, uid = 'book'): KubeOb
   return { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata };
 }
 
-const marked = (isolation: Isolation) => statefulSet(withIsolationAnnotation(isolation, { name: 'spot' }).annotations);
+const marked = (isolation: Isolation) => statefulSet({ [ISOLATION_ANNOTATION]: isolation });
 
 describe('the isolation mode', () => {
-  test.each<[string, NetworkPolicySpec | undefined, KubeObject | undefined, Isolation]>([
+  test.each<[string, NetworkPolicySpec | undefined, KubeObject | undefined, string]>([
     ['a new resource', undefined, undefined, 'Managed'],
     ['a new resource that lists clients', { clients: [{ podSelector: {} }] }, undefined, 'Managed'],
-    ['a resource created before NetworkPolicy support', undefined, statefulSet(), 'Undecided'],
+    ['a resource whose pods have never had a mode', undefined, statefulSet(), 'NetworkPolicyModeRequired'],
     ['such a resource with mode Managed', { mode: 'Managed' }, statefulSet(), 'Managed'],
     ['such a resource with mode Disabled', { mode: 'Disabled' }, statefulSet(), 'Disabled'],
     ['a previously managed resource without a mode', undefined, marked('Managed'), 'Managed'],
     ['a previously unrestricted resource whose mode is removed', undefined, marked('Disabled'), 'Managed'],
     ['a resource with a foreign StatefulSet of its name', undefined, statefulSet(undefined, 'other'), 'Managed'],
   ])('%s', (_name, spec, observed, expected) => {
-    expect(isolationOf(primary(spec), observed)).toBe(expected);
+    expect(isolationRejection(primary(spec), observed)?.reason ?? isolationOf(primary(spec))).toBe(expected);
   });
 
-  test('an Undecided StatefulSet is not annotated, because the annotation would count as a decision', () => {
-    expect(withIsolationAnnotation('Undecided', { name: 'spot' })).toEqual({ name: 'spot' });
-    expect(withIsolationAnnotation('Disabled', { name: 'spot' }).annotations).toEqual({
-      'sluice.dev/network-policy': 'Disabled',
-    });
-  });
-
-  test('the condition names the allowed clients, and the setting that an older resource needs', () => {
+  test('the condition names the allowed clients', () => {
     expect(isolated('Managed', 'spot', true)).toMatchObject({ status: 'True', reason: 'Managed' });
     expect(isolated('Managed', 'spot', true).message).toContain('client.sluice.dev/spot: "true"');
     expect(isolated('Managed', 'spot', false)).toMatchObject({ status: 'Unknown', reason: 'NotMade' });
     expect(isolated('Disabled', 'spot', false)).toMatchObject({ status: 'False', reason: 'Disabled' });
-    expect(isolated('Undecided', 'spot', true).message).toContain(
-      'set spec.networkPolicy.mode to Managed, or set it to Disabled',
-    );
   });
 });
 
@@ -95,6 +86,6 @@ describe('an obsolete NetworkPolicy', () => {
     expect(obsoletePolicy('Disabled', primary(), mine)).toEqual([{ resource: NetworkPolicy, object: mine }]);
     expect(obsoletePolicy('Managed', primary(), mine)).toEqual([]);
     expect(obsoletePolicy('Disabled', primary(), policy('somebody else'))).toEqual([]);
-    expect(obsoletePolicy('Undecided', primary(), undefined)).toEqual([]);
+    expect(obsoletePolicy('Disabled', primary(), undefined)).toEqual([]);
   });
 });

@@ -10,33 +10,24 @@ import {
   type PlannedDelete,
 } from '@sluice/runtime';
 
-/**
- * StatefulSet annotation that marks a resource as created or configured under an operator that manages NetworkPolicies.
- * A StatefulSet without it has been unrestricted, and an operator upgrade must not block its clients.
- */
-const ISOLATION_ANNOTATION = 'sluice.dev/network-policy';
+/** StatefulSet annotation that records the NetworkPolicy mode. The pods of a StatefulSet without it are unrestricted. */
+export const ISOLATION_ANNOTATION = 'sluice.dev/network-policy';
 
-/**
- * The NetworkPolicy mode. `Undecided` means that an older operator created the workload without a NetworkPolicy. Its
- * ingress stays unrestricted until the spec sets a mode.
- */
-export type Isolation = 'Managed' | 'Disabled' | 'Undecided';
+/** The NetworkPolicy mode. */
+export type Isolation = 'Managed' | 'Disabled';
 
-export function isolationOf(
-  primary: KubeObject & { readonly spec: { readonly networkPolicy?: NetworkPolicySpec } },
-  statefulSet: KubeObject | undefined,
-): Isolation {
-  const { mode } = primary.spec.networkPolicy ?? {};
-  if (mode !== undefined) return mode;
-  const isOurs = statefulSet !== undefined && isOwn(primary, statefulSet);
-  const known = statefulSet?.metadata.annotations?.[ISOLATION_ANNOTATION] !== undefined;
-  return isOurs && !known ? 'Undecided' : 'Managed';
+type Primary = KubeObject & { readonly spec: { readonly networkPolicy?: NetworkPolicySpec } };
+
+export function isolationOf({ spec }: Primary): Isolation {
+  return spec.networkPolicy?.mode ?? 'Managed';
 }
 
-/** Adds `ISOLATION_ANNOTATION` to StatefulSet metadata. Never use it on the pod template, as that restarts the pods. */
-export function withIsolationAnnotation(isolation: Isolation, metadata: ObjectMeta): ObjectMeta {
-  if (isolation === 'Undecided') return metadata;
-  return { ...metadata, annotations: { ...metadata.annotations, [ISOLATION_ANNOTATION]: isolation } };
+/** Rejects the default mode for pods that have never had a mode, because it would cut off their clients. */
+export function isolationRejection(primary: Primary, statefulSet: KubeObject | undefined) {
+  const mode = primary.spec.networkPolicy?.mode ?? statefulSet?.metadata.annotations?.[ISOLATION_ANNOTATION];
+  if (mode !== undefined || statefulSet === undefined || !isOwn(primary, statefulSet)) return undefined;
+  const message = `The pods run without a NetworkPolicy. Label the client pods ${clientLabel(primary.metadata.name)}: "true" and set spec.networkPolicy.mode to Managed, or set it to Disabled to keep ingress unrestricted.`;
+  return { reason: 'NetworkPolicyModeRequired', message };
 }
 
 export interface Isolated {
@@ -120,14 +111,7 @@ export function isolated(isolation: Isolation, name: string, exists: boolean): C
     const message = `Client ports are open to pods with the label ${label} and to spec.networkPolicy.clients. This takes effect only if the cluster enforces NetworkPolicies.`;
     return { type, status: 'True', reason: 'Managed', message };
   }
-  const open =
+  const message =
     'The operator does not restrict ingress: any pod can reach every port unless another NetworkPolicy blocks it.';
-  if (isolation === 'Disabled') return { type, status: 'False', reason: 'Disabled', message: open };
-  const how = `Label the client pods ${label} and set spec.networkPolicy.mode to Managed, or set it to Disabled to keep ingress unrestricted.`;
-  return {
-    type,
-    status: 'False',
-    reason: 'Undecided',
-    message: `${open} This resource was created by an operator version without NetworkPolicy support. ${how}`,
-  };
+  return { type, status: 'False', reason: 'Disabled', message };
 }

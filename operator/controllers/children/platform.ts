@@ -18,16 +18,11 @@ export interface Platform {
 /** The settings of the installation as one pod template has them. */
 export interface TemplatePlatform {
   readonly podSecurityIds: PodSecurityIds;
-  /** The pull secrets of the installation that an earlier operator version listed in the template. */
-  readonly listedSecrets: Secrets;
   /** A digest of the installation's pull secrets. If set, the pods get all pull secrets from their ServiceAccount. */
   readonly accountSecrets: string | undefined;
 }
 
-/**
- * Pod template annotation that holds a digest of the pod settings. A template without it was written by an operator
- * version with other defaults. It keeps those defaults until a change replaces its pods anyway.
- */
+/** Pod template annotation that holds a digest of the pod settings. */
 const SETTINGS_ANNOTATION = 'sluice.dev/pod-settings';
 const SECRETS_ANNOTATION = 'sluice.dev/pull-secrets';
 
@@ -41,12 +36,9 @@ export function templatePlatform(
   { imagePullSecrets = [], podSecurityIds = 'fixed' }: Platform = {},
   isUnchanged = false,
 ): TemplatePlatform {
-  const current = { podSecurityIds, listedSecrets: [], accountSecrets: secretsDigest(imagePullSecrets) };
-  const applied = isUnchanged ? appliedPlatform(live, settings) : undefined;
-  if (applied === undefined) return current;
-  const appliedSecrets = applied.accountSecrets ?? secretsDigest(applied.listedSecrets);
-  const isCurrent = applied.podSecurityIds === podSecurityIds && appliedSecrets === current.accountSecrets;
-  return isCurrent || (live?.status?.readyReplicas ?? 0) > 0 ? applied : current;
+  const current = { podSecurityIds, accountSecrets: secretsDigest(imagePullSecrets) };
+  const keepsApplied = isUnchanged && (live?.status?.readyReplicas ?? 0) > 0;
+  return (keepsApplied ? appliedPlatform(live, settings) : undefined) ?? current;
 }
 
 /** Returns the pull secrets for the pods' ServiceAccount. Pods use them only if their template lists none. */
@@ -57,11 +49,8 @@ export function accountPullSecrets(
   return imagePullSecrets.length === 0 ? [] : distinct(imagePullSecrets, settings?.imagePullSecrets);
 }
 
-export function templatePullSecrets(
-  settings: PodSettings,
-  { listedSecrets, accountSecrets }: TemplatePlatform,
-): Secrets {
-  return accountSecrets === undefined ? distinct(listedSecrets, settings.imagePullSecrets) : [];
+export function templatePullSecrets(settings: PodSettings, { accountSecrets }: TemplatePlatform): Secrets {
+  return accountSecrets === undefined ? distinct(settings.imagePullSecrets) : [];
 }
 
 /** Reports whether the StatefulSet's template was built from these pod settings. */
@@ -69,12 +58,7 @@ export function hasPodSettings(live: StatefulSet | undefined, settings: PodSetti
   return appliedPlatform(live, settings) !== undefined;
 }
 
-/** Reports whether an operator version without pod settings wrote the StatefulSet's template. */
-export function hasEarlierDefaults(live: StatefulSet | undefined): boolean {
-  return live !== undefined && live.spec?.template.metadata?.annotations?.[SETTINGS_ANNOTATION] === undefined;
-}
-
-/** Returns the annotations that mark a template as having these settings and the current defaults. */
+/** Returns the annotations that mark a template as having these settings. */
 export function settingsAnnotations(
   settings: PodSettings | undefined,
   platform: TemplatePlatform,
@@ -85,42 +69,26 @@ export function settingsAnnotations(
   };
 }
 
-/** Reports whether a template from before pod settings existed is what `platform` describes. */
-export function isDefaultPlatform({ podSecurityIds, accountSecrets }: TemplatePlatform): boolean {
-  return podSecurityIds === 'fixed' && accountSecrets === undefined;
-}
-
 /** Finds the platform settings that, together with `settings`, give the template's digest. */
 function appliedPlatform(
   live: StatefulSet | undefined,
   settings: PodSettings | undefined,
 ): TemplatePlatform | undefined {
-  const { metadata, spec } = live?.spec?.template ?? {};
-  const applied = metadata?.annotations?.[SETTINGS_ANNOTATION] ?? settingsDigest({}, templatePlatform(undefined, {}));
-  const accountSecrets = metadata?.annotations?.[SECRETS_ANNOTATION];
-  // The installation's secrets come first in the template's list, unless admission has put others before them.
-  const listed = (spec?.imagePullSecrets ?? []).map(({ name = '' }) => ({ name }));
-  return [
-    [],
-    ...listed.flatMap((_, first) => listed.slice(first).map((_, last) => listed.slice(first, first + last + 1))),
-  ]
-    .flatMap((listedSecrets) =>
-      (['fixed', 'platform'] as const).map((podSecurityIds) => ({ podSecurityIds, listedSecrets, accountSecrets })),
-    )
-    .find((platform) => settingsDigest(settings, platform) === applied);
+  const annotations = live?.spec?.template.metadata?.annotations ?? {};
+  return (['fixed', 'platform'] as const)
+    .map((podSecurityIds) => ({ podSecurityIds, accountSecrets: annotations[SECRETS_ANNOTATION] }))
+    .find((platform) => settingsDigest(settings, platform) === annotations[SETTINGS_ANNOTATION]);
 }
 
-function settingsDigest(
-  settings: PodSettings | undefined,
-  { listedSecrets, podSecurityIds }: TemplatePlatform,
-): string {
-  return digest(canonicalJson([settings ?? {}, listedSecrets, podSecurityIds]));
+/** The digest is part of the pod template, so a change to its input format, even the empty list, replaces every pod. */
+function settingsDigest(settings: PodSettings | undefined, { podSecurityIds }: TemplatePlatform): string {
+  return digest(canonicalJson([settings ?? {}, [], podSecurityIds]));
 }
 
 function secretsDigest(secrets: Secrets): string | undefined {
   return secrets.length === 0 ? undefined : digest(canonicalJson(secrets));
 }
 
-function distinct(first: Secrets, second: Secrets = []): Secrets {
+function distinct(first: Secrets = [], second: Secrets = []): Secrets {
   return [...new Set([...first, ...second].map(({ name }) => name))].map((name) => ({ name }));
 }

@@ -1,5 +1,5 @@
 import { AUTH_WAYS, type Auth, PREVIOUS_RELEASE, RELEASE } from '@sluice/api';
-import { type Condition, type ConditionInput, isOwn, type KubeObject } from '@sluice/runtime';
+import type { ConditionInput } from '@sluice/runtime';
 import { lt, valid } from 'semver';
 
 /** The reason why a spec cannot be applied. The last accepted spec keeps running. */
@@ -14,66 +14,26 @@ export function accepted(rejection: Rejection | undefined): ConditionInput {
   return { type: 'Accepted', status: 'True', reason: 'Valid', message: 'Spec accepted.' };
 }
 
-/** Whether spec.auth either configures JWT authentication or explicitly allows anonymous access. */
-export function specifiesAuth(auth: Auth | undefined): boolean {
-  return auth?.jwt !== undefined || auth?.allowAnonymous === true;
-}
-
-/**
- * Whether `statefulSet` may keep running without authentication because an older operator, which did not require
- * spec.auth, created it. A workload that has required tokens is never opened up by removing spec.auth.
- */
-export function keepsAnonymousAccess(primary: Primary, statefulSet: KubeObject | undefined): boolean {
-  const isOurs = statefulSet !== undefined && isOwn(primary, statefulSet);
-  return isOurs && tokenRequirement(primary) === undefined;
-}
-
-type Primary = KubeObject & {
-  readonly spec: { readonly auth?: Auth };
-  readonly status?: { readonly conditions?: readonly Condition[] };
+const AUTH_REQUIRED: Rejection = {
+  reason: 'AuthenticationRequired',
+  message: `spec.auth is required: add ${AUTH_WAYS}.`,
 };
 
-/** Returns the recorded Authenticated condition if it says that clients need a token. */
-function tokenRequirement({ status }: Primary): Condition | undefined {
-  return status?.conditions?.find((condition) => condition.type === 'Authenticated' && condition.status === 'True');
+/** Rejects a stored spec without spec.auth, because anonymous access must be explicit. */
+export function authRejection(auth: Auth | undefined): Rejection | undefined {
+  return auth?.jwt !== undefined || auth?.allowAnonymous === true ? undefined : AUTH_REQUIRED;
 }
 
-/** Rejects a spec without spec.auth unless `open` (see `keepsAnonymousAccess`), because anonymous access must be explicit. */
-export function authRejection(auth: Auth | undefined, open: boolean): Rejection | undefined {
-  if (specifiesAuth(auth) || open) return undefined;
-  return { reason: 'AuthenticationRequired', message: `spec.auth is required: add ${AUTH_WAYS}.` };
-}
-
-/** Builds the Authenticated condition. For `open`, see `keepsAnonymousAccess`. `anonymousAccess` describes what anonymous clients can do. */
-export function authenticated(primary: Primary, open: boolean, anonymousAccess: string): ConditionInput {
-  const { auth } = primary.spec;
+/** Builds the Authenticated condition. `anonymousAccess` describes what anonymous clients can do. */
+export function authenticated(auth: Auth | undefined, anonymousAccess: string): ConditionInput {
   const type = 'Authenticated';
-  const no = (reason: string, message: string): ConditionInput => ({ type, status: 'False', reason, message });
   if (auth?.jwt !== undefined) {
-    const { issuer, audience } = auth.jwt;
-    return {
-      type,
-      status: 'True',
-      reason: 'JWT',
-      message: `Clients must present a token from issuer ${issuer} with audience ${audience}.`,
-    };
+    const message = `Clients must present a token from issuer ${auth.jwt.issuer} with audience ${auth.jwt.audience}.`;
+    return { type, status: 'True', reason: 'JWT', message };
   }
-  if (auth?.allowAnonymous === true) {
-    return no(
-      'AnonymousAllowed',
-      `Anonymous access is allowed: any client that can reach the Service can ${anonymousAccess}.`,
-    );
-  }
-  // The spec is rejected and the pods still require tokens. The next reconcile relies on this condition to know that.
-  const recorded = tokenRequirement(primary);
-  if (recorded !== undefined) return { type, status: 'True', reason: recorded.reason, message: recorded.message };
-  const required = `spec.auth is required: add ${AUTH_WAYS}.`;
-  if (!open) return no('AuthenticationRequired', required);
-  const kept = `Anonymous access is still allowed because an earlier operator version created this resource: any client that can reach the Service can ${anonymousAccess}.`;
-  return no(
-    'AuthenticationRequired',
-    `${kept} ${required} Until then, the pods keep their current image and are not restarted.`,
-  );
+  if (auth?.allowAnonymous !== true) return { type, status: 'False', ...AUTH_REQUIRED };
+  const message = `Anonymous access is allowed: any client that can reach the Service can ${anonymousAccess}.`;
+  return { type, status: 'False', reason: 'AnonymousAllowed', message };
 }
 
 /** Rejects a version that is older than the previous release, or has no image in the catalog. */

@@ -16,12 +16,7 @@ const book = (spec: Partial<OrderBook['spec']>): OrderBook => ({
 const running = (image: string): StatefulSet => ({
   apiVersion: 'apps/v1',
   kind: 'StatefulSet',
-  metadata: { name: 'spot' },
-  spec: {
-    serviceName: '',
-    selector: {},
-    template: { spec: { containers: [{ name: 'order-book', image }] } },
-  },
+  metadata: { name: 'spot', annotations: { 'sluice.dev/image': image } },
 });
 const window = { days: ['Sat' as const, 'Sun' as const], startTime: '02:00', durationSeconds: 7_200, timeZone: 'UTC' };
 const maintenance = { windows: [window] };

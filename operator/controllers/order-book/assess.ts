@@ -4,16 +4,8 @@ import type { ConditionInput } from '@sluice/runtime';
 import { hasPolicy, isolationOf } from '../children/network-policy.ts';
 import { hasPodSettings } from '../children/platform.ts';
 import { isUpdating } from '../children/stateful-set-update.ts';
-import {
-  accepted,
-  authRejection,
-  keepsAnonymousAccess,
-  type Rejection,
-  specifiesAuth,
-  versionRejection,
-} from '../framework/acceptance.ts';
-import { channelRejection } from '../framework/release-channel.ts';
-import { imageFor } from '../framework/stateful-kind.ts';
+import { accepted, type Rejection } from '../framework/acceptance.ts';
+import { statefulRejection } from '../framework/stateful-kind.ts';
 import { scheduleRejection } from './backup/backup-pod.ts';
 import { backupSummary } from './backup/backup-status.ts';
 import { lostHistory } from './backup/ownership.ts';
@@ -35,9 +27,8 @@ import { assessNodes } from './nodes/suspects.ts';
 import { matchesSpec } from './objects.ts';
 import type { Effective } from './observed.ts';
 import { published } from './publishing/publishing.ts';
-import { outdatedPublish, publishRejection } from './publishing/secret-keys.ts';
+import { publishRejection } from './publishing/secret-keys.ts';
 import { balancesRejection } from './trading/balances.ts';
-import { supportRejection } from './trading/support.ts';
 import { symbolsRejection } from './trading/symbols.ts';
 import { advance } from './transition/advance.ts';
 import { volumeSized } from './volumes/condition.ts';
@@ -53,9 +44,7 @@ export function assess(observed: Effective, nowMs: number, rejection?: Rejection
 
 function factsOf(observed: Effective, nowMs: number, earlierRejection: Rejection | undefined): Facts {
   const { book, statefulSet, pods, images } = observed;
-  const isOpen = keepsAnonymousAccess(book, statefulSet);
-  const isHeld = !specifiesAuth(book.spec.auth) || outdatedPublish(book) !== undefined;
-  const image = imageFor(book, statefulSet, images, isHeld);
+  const image = images[book.spec.version];
   const report = readReport(observed.lease);
   const leader = leaderOf(pods, report);
   const isCurrent = matchesSpec(book, image, statefulSet) && hasPodSettings(statefulSet, book.spec.pod);
@@ -64,12 +53,7 @@ function factsOf(observed: Effective, nowMs: number, earlierRejection: Rejection
   const currentReport = complete && leader !== undefined ? report : undefined;
   const throttled = throttledStatus(observed, report, published(book, currentReport));
   const recovery = assessRecovery(observed, report);
-  const rejection =
-    earlierRejection ??
-    rejectionOf(observed, image, isOpen) ??
-    targetChangeRejection(observed) ??
-    supportRejection(observed, currentReport !== undefined) ??
-    recovery.rejection;
+  const rejection = earlierRejection ?? rejectionOf(observed) ?? targetChangeRejection(observed) ?? recovery.rejection;
   const data = assessData(observed);
   const fence = fenced(observed, data.stop !== undefined);
   const failedCheck = (operation: BookOperation): PreflightCheck | undefined =>
@@ -90,8 +74,7 @@ function factsOf(observed: Effective, nowMs: number, earlierRejection: Rejection
     transition.explanation?.reason === 'DemotionWaits';
   return {
     rejection,
-    isOpen,
-    isolation: isolationOf(book, statefulSet),
+    isolation: isolationOf(book),
     hasPolicy: hasPolicy(book, observed.networkPolicy),
     image,
     report,
@@ -141,19 +124,13 @@ function firstFailedCheck(
   return failed.find(({ needsUser }) => needsUser) ?? failed[0];
 }
 
-function rejectionOf(
-  { book, written, statefulSet, images }: Effective,
-  image: string | undefined,
-  isOpen: boolean,
-): Rejection | undefined {
+function rejectionOf({ book, written, statefulSet, images }: Effective): Rejection | undefined {
   return (
-    channelRejection(book, images) ??
-    versionRejection(book.spec.version, images) ??
+    statefulRejection(book, statefulSet, images) ??
     symbolsRejection(book) ??
     limitsRejection(written) ??
     balancesRejection(written) ??
     scheduleRejection(book) ??
-    authRejection(book.spec.auth, isOpen) ??
-    publishRejection(book, statefulSet, image)
+    publishRejection(book)
   );
 }

@@ -3,7 +3,6 @@ import { ordinalOf } from '@sluice/contract';
 import { type ChannelState, DATA_VERSION_ANNOTATION, followChannel } from '../framework/release-channel.ts';
 import { recordedStatus } from './lifecycle/records.ts';
 import type { Effective, Observed } from './observed.ts';
-import { mustDeferSettings, specWithoutTradingAccounts } from './trading/support.ts';
 import { type BookState, decodeState, isCommitted } from './transition/state.ts';
 import { grownSize } from './volumes/growth.ts';
 
@@ -24,12 +23,11 @@ export function effectiveOf(observed: Observed, nowMs: number): Effective {
   const channelState = channelStateOf(own, bootstrap !== undefined, nowMs);
   const version = channelState?.version ?? written.spec.version;
   const storage = { ...written.spec.storage, size: grownSize(own) };
-  const hasDeferredSettings = mustDeferSettings(own, version);
-  const { bootstrap: _, ...settings } = hasDeferredSettings ? specWithoutTradingAccounts(written.spec) : written.spec;
+  const { bootstrap: _, ...settings } = written.spec;
   const spec = { ...settings, version, storage, ...(bootstrap && { bootstrap }) };
 
   const book = { ...written, spec, ...(status && { status }), state };
-  return { ...own, book, written, channelState, hasDeferredSettings };
+  return { ...own, book, written, channelState };
 }
 
 /** The position of an order book is deleted with its volumes. */

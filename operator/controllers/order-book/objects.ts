@@ -9,7 +9,6 @@ import {
   PEER_PORT,
   paths,
   SERVICE_PORT,
-  templateRecords,
   variables,
 } from '@sluice/contract';
 import {
@@ -22,12 +21,10 @@ import {
 import { certificateParts } from '../children/certificate.ts';
 import type { ContainerResources } from '../children/container-resources.ts';
 import { emptyLease, leaseRule, podIdentity, readLeases } from '../children/identity.ts';
-import { type Isolation, networkPolicy, withIsolationAnnotation } from '../children/network-policy.ts';
+import { ISOLATION_ANNOTATION, isolationOf, networkPolicy } from '../children/network-policy.ts';
 import {
   accountPullSecrets,
-  hasEarlierDefaults,
   hasPodSettings,
-  isDefaultPlatform,
   type Platform,
   settingsAnnotations,
   type TemplatePlatform,
@@ -36,7 +33,7 @@ import {
 import { fromField, restrictedContainer, restrictedPod, USER } from '../children/pod-security.ts';
 import { evictableVolumes, type PodTemplate, withPodSettings } from '../children/pod-settings.ts';
 import { CONFIG_ANNOTATION, configMap, httpService, peerPort } from '../children/service.ts';
-import { requestedImage, withRequestedImage } from '../children/workload-container.ts';
+import { IMAGE_ANNOTATION, requestedImage } from '../children/workload-container.ts';
 import { type BackupInput, backupChildren, backupPods } from './backup/backup-pod.ts';
 import { roleAnnotation, withIdentityLabel, withRole } from './backup/backup-target.ts';
 import { type RecoverySource, recoverParts } from './backup/recover-container.ts';
@@ -54,7 +51,8 @@ import { readServiceSelector } from './members/roles.ts';
 import { antiAffinityOf, spreadOf } from './members/spread.ts';
 import { bookChild, bookLabels, claimName, leaseName } from './names.ts';
 import type { EffectiveBook } from './observed.ts';
-import { hasSidecarCpuShare, memberResources } from './resources.ts';
+import { previousReleaseAnnotations } from './previous-release.ts';
+import { memberResources } from './resources.ts';
 import {
   adminSocketVariable,
   apiKeysVolume,
@@ -62,12 +60,10 @@ import {
   containerPorts,
   environment,
   extraPorts,
-  opensAdminSocket,
   secretsVolume,
   settingsDigest,
   socketFolder,
 } from './settings.ts';
-import { usesTradingAccounts } from './trading/support.ts';
 import { TEMPLATE_ANNOTATION, type TemplateStorage } from './volumes/claims.ts';
 
 const CONFIG_FOLDER = '/etc/sluice';
@@ -85,10 +81,6 @@ export interface ChildrenInput {
   readonly templateStorage: TemplateStorage;
   /** The name of the pod that accepts orders. */
   readonly leader: string;
-  /** Further labels that the main Service selects on. */
-  readonly roleSelector?: Readonly<Record<string, string>>;
-  readonly isolation: Isolation;
-  readonly hasAdminSocket: boolean;
   readonly size: Size;
   readonly isReplicated: boolean;
   readonly backup: Pick<BackupInput, 'live' | 'isPaused' | 'timeline' | 'requests' | 'annotations'>;
@@ -105,6 +97,7 @@ export function childrenOf(book: EffectiveBook, input: ChildrenInput): PlannedAp
   const { name } = book.metadata;
   const { tls, backup, service, serviceAccount } = book.spec;
   const selector = bookLabels(name);
+  const isIsolated = isolationOf(book) === 'Managed';
   const leader = bookChild(book, leaseName(name));
   const members = input.isReplicated ? memberLeases(name, input.size.pods) : [];
   const annotations = { ...(input.isReplicated && wantedMembers(book, input.size)), ...input.leaseAnnotations };
@@ -120,11 +113,7 @@ export function childrenOf(book: EffectiveBook, input: ChildrenInput): PlannedAp
       podIdentity(bookChild(book, name), rules, serviceAccount, accountPullSecrets(book.spec.pod, input.platform)),
       input.recovery?.place,
     ),
-    httpService(
-      bookChild(book, name),
-      { selector: { ...selector, ...input.roleSelector } },
-      { tls, more: extraPorts(book), settings: service },
-    ),
+    httpService(bookChild(book, name), { selector }, { tls, more: extraPorts(book), settings: service }),
     httpService(
       bookChild(book, leaseName(name)),
       { selector: { ...selector, 'statefulset.kubernetes.io/pod-name': input.leader } },
@@ -145,15 +134,13 @@ export function childrenOf(book: EffectiveBook, input: ChildrenInput): PlannedAp
           disruptionBudget(book),
         ]
       : []),
-    ...(input.isolation === 'Managed'
-      ? [networkPolicyOf(book, input.isReplicated ? peerPorts : [], input.platform)]
-      : []),
+    ...(isIsolated ? [networkPolicyOf(book, input.isReplicated ? peerPorts : [], input.platform)] : []),
     ...backupChildren(book, {
       image: input.image,
       platform: input.platform,
       templatePlatform: platformOf(book, input),
       leases: [leaseName(name), ...members],
-      isIsolated: input.isolation === 'Managed',
+      isIsolated,
       ...input.backup,
     }),
     statefulSet(book, input),
@@ -199,44 +186,29 @@ export function matchesSpec(book: OrderBook, image: string | undefined, stateful
 }
 
 /**
- * Reports whether the pod should open the admin socket, the only administrative access to an order book without token
- * authentication. A running pod that lacks the socket gets it with the next change that replaces the pod anyway.
- */
-export function adminSocketWanted(book: OrderBook, image: string, statefulSet: StatefulSet | undefined): boolean {
-  if (book.spec.auth?.allowAnonymous !== true) return false;
-  return opensAdminSocket(statefulSet) || !matchesSpec(book, image, statefulSet);
-}
-
-/**
  * The update strategy with which the operator replaces the members itself; see members/rolling-update.ts. `rollingUpdate` is null so
  * that server-side apply removes the settings of a previous strategy.
  */
 const onDeleteStrategy = { type: 'OnDelete', rollingUpdate: null } as unknown as { type: string };
 
 function statefulSet(book: EffectiveBook, input: ChildrenInput): PlannedApply {
-  const { templateStorage, isolation, size, awaitedHistory } = input;
+  const { templateStorage, size, awaitedHistory } = input;
   const { name } = book.metadata;
   const { deletionPolicy } = book.spec;
   const { requested } = templateStorage;
-  const records = {
+  const annotations = {
+    [ISOLATION_ANNOTATION]: isolationOf(book),
+    [IMAGE_ANNOTATION]: input.image,
     ...lifecycleRecord(book),
     // `lostLeases` restores the leader Lease from this copy.
     ...(book.spec.backup !== undefined && wantedMembers(book, size)),
     ...claimRecords.write({ awaitedHistory }),
     ...(requested !== undefined && { [TEMPLATE_ANNOTATION]: requested }),
   };
-  const metadata = withRequestedImage(
-    withIsolationAnnotation(isolation, bookChild(book, name)),
-    input.image,
-    input.live,
-  );
   const object: StatefulSet = {
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
-    metadata:
-      Object.keys(records).length === 0
-        ? metadata
-        : { ...metadata, annotations: { ...metadata.annotations, ...records } },
+    metadata: { ...bookChild(book, name), annotations },
     spec: {
       replicas: size.pods,
       serviceName: `${name}-members`,
@@ -295,27 +267,27 @@ function platformOf(book: EffectiveBook, input: ChildrenInput): TemplatePlatform
 function podTemplate(book: EffectiveBook, input: ChildrenInput): PodTemplate {
   const { pod } = book.spec;
   const platform = platformOf(book, input);
-  // The pods keep the defaults of an earlier operator version until another change replaces them.
-  const isEarlier = hasEarlierDefaults(input.live) && isUnchanged(book, input) && isDefaultPlatform(platform);
-  const spec = podSpec(book, input, isEarlier);
+  const spec = podSpec(book, input);
   const annotations = {
     // The digest makes a configuration change replace the pods.
     [CONFIG_ANNOTATION]: settingsDigest(book),
     ...roleAnnotation(input.recovery?.place),
-    ...(usesTradingAccounts(book) && templateRecords.write({ usesTradingAccounts: true })),
-    ...(input.isReplicated && hasSidecarCpuShare(input.live) && templateRecords.write({ hasSidecarCpuShare: true })),
-    ...(!isEarlier && { ...settingsAnnotations(pod, platform), ...evictableVolumes(spec) }),
+    ...previousReleaseAnnotations(book, input),
+    ...settingsAnnotations(pod, platform),
+    ...evictableVolumes(spec),
   };
   const labels = bookLabels(book.metadata.name);
   const template = withPodSettings({ metadata: { labels, annotations }, spec }, pod, platform);
   return withIdentityLabel(template, input.recovery?.place);
 }
 
-function podSpec(book: EffectiveBook, input: ChildrenInput, isEarlier: boolean): PodSpec {
-  const { image, hasAdminSocket, isReplicated } = input;
+function podSpec(book: EffectiveBook, input: ChildrenInput): PodSpec {
+  const { image, isReplicated } = input;
+  // The socket is the only administrative access to an order book without token authentication.
+  const hasAdminSocket = book.spec.auth?.allowAnonymous === true;
   const { name } = book.metadata;
   const data = { name: 'data', mountPath: DATA_FOLDER };
-  const resources = memberResources(book, input.live, isEarlier);
+  const resources = memberResources(book, input.live);
   const recovery =
     input.recovery &&
     recoverParts(book, input.recovery, { image, dataFolder: BOOK_FOLDER, mount: data, resources: resources.book });
@@ -334,7 +306,7 @@ function podSpec(book: EffectiveBook, input: ChildrenInput, isEarlier: boolean):
     ...(recovery === undefined ? [] : [recovery.container]),
     ...(isReplicated ? [logContainer(book, image, logMounts, resources.sidecar)] : []),
   ];
-  const affinity = { ...recovery?.affinity, ...(isReplicated && !isEarlier && antiAffinityOf(book)) };
+  const affinity = { ...recovery?.affinity, ...(isReplicated && antiAffinityOf(book)) };
   return {
     serviceAccountName: name,
     automountServiceAccountToken: true,

@@ -42,8 +42,6 @@ export interface Effective extends Observed {
   readonly written: OrderBook;
   /** The state of the release channel. Undefined if the version comes from `spec.version`. */
   readonly channelState: ChannelState | undefined;
-  /** Whether the effective spec lacks settings that must wait for an upgrade. */
-  readonly hasDeferredSettings: boolean;
 }
 
 /** An OrderBook with the spec that its pods must run now, and the status that applies to their data. */

@@ -98,7 +98,6 @@ async function publish({ version, epoch, sequence, publishing }: Report): Promis
   const padded = (value: number): string => String(value).padStart(20, '0');
   const annotations = {
     'sluice.dev/version': version,
-    'sluice.dev/trading-accounts': 'true',
     'sluice.dev/epoch': padded(epoch),
     'sluice.dev/sequence': padded(sequence),
     ...(publishing !== undefined && {

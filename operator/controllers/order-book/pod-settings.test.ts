@@ -1,9 +1,6 @@
-import { readFileSync } from 'node:fs';
-import type { OrderBook, OrderBookSpec } from '@sluice/api';
-import { quorumKeys } from '@sluice/contract';
-import { canonicalJson, type Pod, type Service, type ServiceAccount, type StatefulSet } from '@sluice/runtime';
+import type { OrderBookSpec } from '@sluice/api';
+import type { Pod, Service, ServiceAccount, StatefulSet } from '@sluice/runtime';
 import { describe, expect, test } from 'vitest';
-import { digest } from '../children/service.ts';
 import { bookLabels } from './names.ts';
 import type { Observed } from './observed.ts';
 import { backup, bookWith, createdSet, leaderLease, observedWith, planned } from './testing/plans.ts';
@@ -94,18 +91,6 @@ describe('a change to the operator’s pull secrets and user IDs', () => {
     expect(member).toEqual(childrenWith(spec, { platform }).member);
     expect(member).not.toEqual(before.member);
   });
-
-  test('leaves the template of a release that listed the secrets in it', () => {
-    const pod = { imagePullSecrets: [{ name: 'team' }] };
-    const statefulSet = structuredClone(childrenWith({ pod }).find('StatefulSet', 'spot')) as Required<StatefulSet>;
-    const { metadata, spec } = statefulSet.spec.template;
-    Object.assign(metadata?.annotations ?? {}, {
-      'sluice.dev/pod-settings': digest(canonicalJson([pod, [{ name: 'old' }], 'fixed'])),
-    });
-    Object.assign(spec ?? {}, { imagePullSecrets: [{ name: 'old' }, { name: 'team' }] });
-    const unchanged = { imagePullSecrets: [{ name: 'old' }] };
-    expect(childrenWith({ pod }, { platform: unchanged, statefulSet }).member).toEqual(statefulSet.spec.template);
-  });
 });
 
 describe('OpenShift restricted-v2', () => {
@@ -157,13 +142,16 @@ describe('resources', () => {
     expect([sidecarCpuOf({ cpu }), sidecarCpuOf({ cpu }, { statefulSet })]).toEqual([request, request]);
   });
 
-  test('the Raft sidecar of an earlier operator version keeps requesting all of spec.cpu', () => {
+  test('a Raft sidecar that requests all of spec.cpu keeps doing so until its image changes', () => {
     const statefulSet = structuredClone(childrenWith({}).find('StatefulSet', 'spot')) as Required<StatefulSet>;
     const { metadata, spec } = statefulSet.spec.template;
     delete metadata?.annotations?.['sluice.dev/sidecar-cpu-share'];
     Object.assign(spec?.initContainers?.[0]?.resources?.requests ?? {}, { cpu: '100m' });
     expect(childrenWith({}, { statefulSet }).member).toEqual(statefulSet.spec.template);
     expect(sidecarCpuOf({ cpu: '2' }, { statefulSet })).toBe('2');
+    const upgraded = childrenWith({ cpu: '2', version: '1.1.0' }, { statefulSet });
+    expect(upgraded.member).toEqual(childrenWith({ cpu: '2', version: '1.1.0' }).member);
+    expect(sidecarCpuOf({ cpu: '2', version: '1.1.0' }, { statefulSet })).toBe('400m');
   });
 
   test('a default yields to a value that contradicts it', () => {
@@ -297,39 +285,4 @@ test('a book is not Ready until its pods have the changed settings', () => {
     planned(observedWith(bookWith(spec), { statefulSet, pods, lease: leaderLease(1) })).condition('Ready')?.reason;
   expect(ready({})).toBe('LeaderServes');
   expect(ready({ pod: { priorityClassName: 'trading' } })).toBe('Progressing');
-});
-
-describe('a replicated book with backups that release 4a0d689 created', () => {
-  const before = JSON.parse(
-    readFileSync(new URL('../testing/previous-release/4a0d689.json', import.meta.url), 'utf8'),
-  ) as { readonly book: OrderBook; readonly members: StatefulSet; readonly backup: StatefulSet };
-  const lease = leaderLease(1, { [quorumKeys.members]: 'spot-0,spot-1,spot-2' });
-  const upgraded = (spec: Partial<OrderBookSpec>, more: Partial<Observed> = {}) => {
-    const book = { ...before.book, spec: { ...before.book.spec, ...spec } };
-    const { find } = planned(observedWith(book, { statefulSet: before.members, lease, ...more }));
-    return { members: find<StatefulSet>('StatefulSet', 'spot'), backup: find('StatefulSet', 'spot-backup') };
-  };
-
-  test('is not restarted by an operator upgrade', () => {
-    // These annotations of the StatefulSet itself let the operator recreate a lost Lease. They do not reach the pods.
-    const added = { 'sluice.dev/backup': 'spot-backup', 'sluice.dev/members': '3' };
-    const metadata = { ...before.members.metadata, annotations: { ...before.members.metadata.annotations, ...added } };
-    const unchanged = { members: { ...before.members, metadata }, backup: before.backup };
-    expect(upgraded({})).toEqual(unchanged);
-    expect(upgraded({ pod: {} }, { platform: { imagePullSecrets: [], podSecurityIds: 'fixed' } })).toEqual(unchanged);
-    expect(upgraded({ replicas: 5 }).members?.spec?.template).toEqual(before.members.spec?.template);
-  });
-
-  test.for<[string, Partial<OrderBookSpec>]>([
-    ['version', { version: '1.1.0' }],
-    ['configuration', { limits: { ...before.book.spec.limits, maxPending: 7 } }],
-    ['pod settings', { pod: { labels: { team: 'risk' } } }],
-  ])('gets the current defaults with a change of its %s, and keeps them after a revert', ([_what, change]) => {
-    const { members } = upgraded(change);
-    const reverted = upgraded({}, { statefulSet: members }).members;
-    for (const set of [members, reverted]) {
-      expect(set?.spec?.template.spec?.containers[0]?.resources?.requests).toEqual({ cpu: '100m', memory: '251Mi' });
-      expect(set?.spec?.template.spec?.affinity?.podAntiAffinity).toBeDefined();
-    }
-  });
 });

@@ -1,8 +1,7 @@
 import type { OrderBook } from '@sluice/api';
-import { templateRecords } from '@sluice/contract';
 import { quantityValue, type StatefulSet } from '@sluice/runtime';
 import { type ContainerResources, containerResources } from '../children/container-resources.ts';
-import { hasRaftSidecar } from './members/replication.ts';
+import { hasFullSidecarCpu } from './previous-release.ts';
 import { memoryLimit } from './settings.ts';
 
 // The resources of the containers of an OrderBook. docs/order-book/resources.md lists the defaults.
@@ -25,30 +24,15 @@ const BYTES_PER_ORDER = 512;
 const BOOK_CPU_PER_SIDECAR_CPU = 5;
 const LOW_RATE_MILLICORES = 50;
 
-/**
- * Reports whether the sidecar requests only a share of `spec.cpu`. One that an earlier operator version created keeps
- * its request for good: a change would replace the pods, and a LimitRange might reject the new ones.
- */
-export function hasSidecarCpuShare(live: StatefulSet | undefined): boolean {
-  return !hasRaftSidecar(live) || templateRecords.read(live?.spec?.template).hasSidecarCpuShare === true;
-}
-
 function sidecarCpu(bookCpu: string): string {
   const millicores = Math.round((quantityValue(bookCpu) ?? 0) * 1000);
   const needed = Math.max(LOW_RATE_MILLICORES, Math.ceil(millicores / BOOK_CPU_PER_SIDECAR_CPU));
   return `${Math.min(millicores, needed)}m`;
 }
 
-/** With `keepsEarlierDefaults`, the requests are those of operator versions without pod settings. */
-export function memberResources(
-  book: OrderBook,
-  live: StatefulSet | undefined,
-  keepsEarlierDefaults: boolean,
-): MemberResources {
-  const { cpu = keepsEarlierDefaults ? '50m' : '100m', limits, pod } = book.spec;
-  const memoryMib = keepsEarlierDefaults
-    ? 96
-    : BASE_MIB + Math.ceil((limits.maxOpenOrders * BYTES_PER_ORDER) / 2 ** 20);
+export function memberResources(book: OrderBook, live: StatefulSet | undefined): MemberResources {
+  const { cpu = '100m', limits, pod } = book.spec;
+  const memoryMib = BASE_MIB + Math.ceil((limits.maxOpenOrders * BYTES_PER_ORDER) / 2 ** 20);
   return {
     book: containerResources(
       { requests: { cpu, memory: `${memoryMib}Mi` }, limits: { memory: memoryLimit(book) } },
@@ -56,7 +40,7 @@ export function memberResources(
     ),
     sidecar: containerResources(
       {
-        requests: { cpu: hasSidecarCpuShare(live) ? sidecarCpu(cpu) : cpu, memory: '64Mi' },
+        requests: { cpu: hasFullSidecarCpu(book, live) ? cpu : sidecarCpu(cpu), memory: '64Mi' },
         limits: { memory: '512Mi' },
       },
       pod?.sidecarResources,

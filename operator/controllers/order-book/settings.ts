@@ -16,7 +16,6 @@ import type { StatefulSet } from '@sluice/runtime';
 import { certificateParts } from '../children/certificate.ts';
 import { digest } from '../children/service.ts';
 import { tracingEnvironment } from '../children/tracing.ts';
-import { workloadContainer } from '../children/workload-container.ts';
 import { quantityBytes } from './quantity.ts';
 
 // Translates an OrderBook's spec into the configuration file, environment variables and Secret mounts of its process.
@@ -81,7 +80,7 @@ export function environment(book: OrderBook) {
 }
 
 /**
- * Reports whether `publish` has `addresses`. The field is required, but objects stored under the first schema lack it.
+ * Reports whether `publish` has `addresses`. The field is required, but a stored object may lack it.
  */
 export function hasAddresses(publish: Publish | undefined): publish is Publish {
   return publish?.addresses !== undefined;
@@ -137,7 +136,7 @@ interface SecretSource {
 function secretSources({ spec: { publish } }: OrderBook): readonly SecretSource[] {
   const { credentials, ca, clientCertificate } = publish ?? {};
   const single = (secret: typeof credentials, key: string, file: string): SecretSource[] =>
-    secret === undefined ? [] : [{ secretName: secret.secretName, files: [{ key: secret.key ?? key, file }] }];
+    secret === undefined ? [] : [{ secretName: secret.secretName, files: [{ key, file }] }];
   const certificateFiles = (['certificate', 'key', 'marker'] as const).map((part) => ({
     key: clientCertificateKeys[part],
     file: secretFiles[part],
@@ -184,11 +183,6 @@ export function apiKeysVolume({ spec: { apiKeys } }: OrderBook) {
 
 const SOCKET_FOLDER = '/run/sluice';
 
-/** Whether the running program opens an admin socket. */
-export function opensAdminSocket(statefulSet: StatefulSet | undefined): boolean {
-  return workloadContainer(statefulSet)?.env?.some(({ name }) => name === variables.adminSocket) === true;
-}
-
 /** Enables the admin socket of an OrderBook without token authentication. Access to it requires `kubectl exec`. */
 export const adminSocketVariable = { name: variables.adminSocket, value: `${SOCKET_FOLDER}/admin.sock` } as const;
 
@@ -200,8 +194,7 @@ export const socketFolder = {
 
 /**
  * Returns a digest of the configuration file, environment, Secret references and TLS settings. A StatefulSet with a
- * different digest is out of date. The admin socket is excluded, so that an OrderBook created by the previous operator
- * version gets it only with its next change.
+ * different digest is out of date.
  */
 export function settingsDigest(book: OrderBook): string {
   const { tls, apiKeys } = book.spec;

@@ -28,7 +28,6 @@ import { encodeState, isCommitted } from './transition/state.ts';
 import { smallestSize } from './volumes/claims.ts';
 import { volumeSized } from './volumes/condition.ts';
 
-const publishingConditions = ['Published', 'PublishingSecure'];
 /** A pod that fails or cannot be scheduled is not stalled, because Kubernetes retries it. */
 const notReadyReasons = {
   stalled: [
@@ -145,7 +144,8 @@ function conditionsOf(observed: Effective, model: Model, backups: BackupSummary,
   const current = new Set(all.map(({ type }) => type));
   const { publish } = book.spec;
   const removable = [
-    ...(publish === undefined ? publishingConditions : []),
+    ...(publish === undefined ? ['Published'] : []),
+    'PublishingSecure',
     'PublishingDurable',
     'Hibernated',
     'RequestUnfulfilled',

@@ -22,7 +22,7 @@ export function idleStateOf({ counter, members }: Observed, model: Model, nowMs:
     const lease = members.find(({ metadata }) => metadata.name === name);
     const [sinceMs, reportedMs] = [timeIn(lease, activityKeys.since), timeIn(lease, activityKeys.reported)];
     if (sinceMs === undefined || reportedMs === undefined || nowMs - reportedMs >= ACTIVITY_EXPIRY_MS) {
-      const message = `Activity is unknown because replica ${name} does not report it. The replica is not running, cannot reach the API server, or runs an older image.`;
+      const message = `Activity is unknown because replica ${name} does not report it. The replica is not running or cannot reach the API server.`;
       return unreportedIdleState(last, message);
     }
     starts.push(sinceMs);

@@ -3,15 +3,9 @@ import type { ConditionInput, Lease } from '@sluice/runtime';
 import { degraded } from '../children/degraded.ts';
 import { type Exposure, exposureBefore, exposureOf } from '../children/exposure.ts';
 import { hasPolicy, isolationOf } from '../children/network-policy.ts';
-import {
-  authRejection,
-  keepsAnonymousAccess,
-  type Rejection,
-  specifiesAuth,
-  versionRejection,
-} from '../framework/acceptance.ts';
-import { type ChannelState, channelRejection, followChannel } from '../framework/release-channel.ts';
-import { imageFor, type StatefulModel, unchangedVersion } from '../framework/stateful-kind.ts';
+import type { Rejection } from '../framework/acceptance.ts';
+import { type ChannelState, followChannel } from '../framework/release-channel.ts';
+import { type StatefulModel, statefulRejection, unchangedVersion } from '../framework/stateful-kind.ts';
 import { type Advance, readAdvance } from './advance.ts';
 import { isBound, storeKeyOf } from './binding.ts';
 import { fixedSettingsRejection } from './fixed-settings.ts';
@@ -60,9 +54,7 @@ export interface Model extends StatefulModel {
  */
 export function assess(observed: Observed, nowMs: number, earlierRejection?: Rejection): Model {
   const { counter, ledger, members, statefulSet } = observed;
-  const isOpen = keepsAnonymousAccess(counter, statefulSet);
-  const isHeld = isOpen && !specifiesAuth(counter.spec.auth);
-  const image = imageFor(counter, statefulSet, observed.images, isHeld);
+  const image = observed.images[counter.spec.version];
   const regression = findRegression(observed);
   const placement = placementOf(counter, ledger);
   const storeKey = storeKeyOf(counter, ledger);
@@ -72,15 +64,14 @@ export function assess(observed: Observed, nowMs: number, earlierRejection?: Rej
   const isRolledOut = rollout.complete && rollout.replicas > 0;
   const rejection =
     earlierRejection ??
-    rejectionOf(observed, isOpen) ??
+    statefulRejection(counter, statefulSet, observed.images) ??
     formatRejection(observed) ??
     retainedSettingsRejection(observed, placement) ??
     gaplessRejection(observed, placement);
   return {
     rejection,
     exposure: rejection === undefined ? exposureOf({ ...observed, primary: counter, nowMs }) : exposureBefore(counter),
-    isOpen,
-    isolation: isolationOf(counter, statefulSet),
+    isolation: isolationOf(counter),
     hasPolicy: hasPolicy(counter, observed.networkPolicy),
     image,
     ledger: ledger === undefined ? undefined : readLedger(ledger),
@@ -98,13 +89,6 @@ export function assess(observed: Observed, nowMs: number, earlierRejection?: Rej
     members: membersInUse(observed),
     degraded: degraded(current.map((lease) => [lease.metadata.name, lease])),
   };
-}
-
-function rejectionOf({ counter, images }: Observed, isOpen: boolean): Rejection | undefined {
-  const { spec } = counter;
-  return (
-    channelRejection(counter, images) ?? versionRejection(spec.version, images) ?? authRejection(spec.auth, isOpen)
-  );
 }
 
 function formatRejection({ counter }: Observed): Rejection | undefined {

@@ -14,12 +14,10 @@ import { type PlannedApply, PodDisruptionBudget, StatefulSet } from '@sluice/run
 import { type CertificateParts, certificateParts } from '../children/certificate.ts';
 import { type ContainerResources, containerResources } from '../children/container-resources.ts';
 import { emptyLease, leaseRule, podIdentity } from '../children/identity.ts';
-import { type Isolation, networkPolicy, withIsolationAnnotation } from '../children/network-policy.ts';
+import { ISOLATION_ANNOTATION, isolationOf, networkPolicy } from '../children/network-policy.ts';
 import {
   accountPullSecrets,
-  hasEarlierDefaults,
   hasPodSettings,
-  isDefaultPlatform,
   type Platform,
   settingsAnnotations,
   templatePlatform,
@@ -30,7 +28,7 @@ import { desiredRoutes, type ObservedRoutes } from '../children/routes.ts';
 import { CONFIG_ANNOTATION, configMap, digest, httpService, peerPort } from '../children/service.ts';
 import { isUpdating } from '../children/stateful-set-update.ts';
 import { tracingEnvironment } from '../children/tracing.ts';
-import { requestedImage, withRequestedImage } from '../children/workload-container.ts';
+import { IMAGE_ANNOTATION, requestedImage } from '../children/workload-container.ts';
 import { counterChild, counterLabels } from './names.ts';
 import { storeSettings, storeVolume } from './placement.ts';
 
@@ -111,7 +109,6 @@ export interface ChildrenInput extends StoreInput {
   readonly live?: StatefulSet | undefined;
   /** The current or the desired number of replicas, whichever is larger. A terminating pod still uses its Lease. */
   readonly members: number;
-  readonly isolation: Isolation;
 }
 
 /**
@@ -119,7 +116,7 @@ export interface ChildrenInput extends StoreInput {
  * pod is reachable before the policy exists.
  */
 export function childrenOf(counter: SequenceCounter, input: ChildrenInput): PlannedApply[] {
-  const { members, isolation } = input;
+  const { members } = input;
   const { name } = counter.metadata;
   const { tls, service, serviceAccount } = counter.spec;
   const selector = counterLabels(name);
@@ -141,7 +138,7 @@ export function childrenOf(counter: SequenceCounter, input: ChildrenInput): Plan
       { tls, more: [peerPort('peers', PEER_PORT)] },
     ),
     disruptionBudget(counter),
-    ...(isolation === 'Managed' ? [networkPolicyOf(counter, input.platform)] : []),
+    ...(isolationOf(counter) === 'Managed' ? [networkPolicyOf(counter, input.platform)] : []),
     statefulSet(counter, input),
   ];
 }
@@ -194,17 +191,13 @@ export function stoppedStatefulSet(counter: SequenceCounter, input: ChildrenInpu
 }
 
 function statefulSet(counter: SequenceCounter, input: ChildrenInput): PlannedApply {
-  const { isolation } = input;
   const { name } = counter.metadata;
   const { replicas } = counter.spec;
+  const annotations = { [ISOLATION_ANNOTATION]: isolationOf(counter), [IMAGE_ANNOTATION]: input.image };
   const object: StatefulSet = {
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
-    metadata: withRequestedImage(
-      withIsolationAnnotation(isolation, counterChild(counter, name)),
-      input.image,
-      input.live,
-    ),
+    metadata: { ...counterChild(counter, name), annotations },
     spec: {
       replicas,
       serviceName: `${name}-peers`,
@@ -224,15 +217,13 @@ function podTemplate(counter: SequenceCounter, input: ChildrenInput): PodTemplat
   const { pod } = counter.spec;
   const isUnchanged = hasCurrentTemplate(counter, live, input);
   const platform = templatePlatform(live, pod, input.platform, isUnchanged);
-  // The pods keep the defaults of an earlier operator version until another change replaces them.
-  const isEarlier = hasEarlierDefaults(live) && isUnchanged && isDefaultPlatform(platform);
-  const requests = isEarlier ? { cpu: '30m', memory: '80Mi' } : { cpu: '100m', memory: '128Mi' };
-  const resources = containerResources({ requests, limits: { memory: '256Mi' } }, pod?.resources);
+  const defaults = { requests: { cpu: '100m', memory: '128Mi' }, limits: { memory: '256Mi' } };
+  const resources = containerResources(defaults, pod?.resources);
   const annotations = {
     // A configuration change triggers a rolling update, in which each pod hands over the ledger gracefully.
     [CONFIG_ANNOTATION]: configDigest(counter, input),
     ...interruptionAnnotation(counter, input),
-    ...(!isEarlier && settingsAnnotations(pod, platform)),
+    ...settingsAnnotations(pod, platform),
   };
   const metadata = { labels: counterLabels(counter.metadata.name), annotations };
   return withPodSettings({ metadata, spec: podSpec(counter, input, resources) }, pod, platform);

@@ -94,10 +94,11 @@ function statefulSetWith(ready: number, replicas = 3, counter = counterWith({ re
   const result = plan(observedWith(counter, { ledger: ledgerAt(1n) }), now);
   const planned = result.apply.find(({ object }) => object.kind === 'StatefulSet');
   const spec = (planned?.object as StatefulSet | undefined)?.spec;
+  const annotations = planned?.object.metadata.annotations ?? {};
   return {
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
-    metadata: { name: 'invoices', namespace: 'shop', generation: 2 },
+    metadata: { name: 'invoices', namespace: 'shop', generation: 2, annotations },
     ...(spec && { spec }),
     status: { observedGeneration: 2, replicas, readyReplicas: ready, updatedReplicas: replicas },
   };

@@ -119,8 +119,8 @@ function wanted(observed: Observed, model: Model): PlannedApply[] {
 }
 
 function childrenInput({ statefulSet, platform }: Observed, model: Model, image: string): ChildrenInput {
-  const { members, isolation, placement, storeKey } = model;
-  return { image, platform, live: statefulSet, members, isolation, externalStore: placement.externalStore, storeKey };
+  const { members, placement, storeKey } = model;
+  return { image, platform, live: statefulSet, members, externalStore: placement.externalStore, storeKey };
 }
 
 /**

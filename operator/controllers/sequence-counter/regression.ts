@@ -19,8 +19,8 @@ export interface Regression {
     | 'LedgerUnreachable';
   readonly message: string;
   /**
-   * Whether the StatefulSet must be scaled to zero, because replicas of earlier releases cannot be stopped through the
-   * status.
+   * Whether the StatefulSet must be scaled to zero. After a restore, its template and the status that its replicas
+   * check are as old as the backup.
    */
   readonly stopsPods?: true;
   /** Whether replicas found it in the external store. They find it again as long as the Lease has the highest marks. */

@@ -1,5 +1,5 @@
 import { OrderBook, PREVIOUS_RELEASE, RELEASE, SequenceCounter, supportedReleases } from '@sluice/api';
-import { ConfigMap, type KubeObject, keyOf, Lease, type Resource, StatefulSet } from '@sluice/runtime';
+import { ConfigMap, type KubeObject, keyOf, Lease, NetworkPolicy, type Resource, StatefulSet } from '@sluice/runtime';
 import { describe, expect, test } from 'vitest';
 import { installation, type Recording, readRecordings } from './previous-release/installation.ts';
 
@@ -79,4 +79,57 @@ describe.for([OrderBook, SequenceCounter] as Resource[])('a $kind', (kind) => {
       expect(imageIn(cluster)).toBeUndefined();
     },
   );
+});
+
+describe('a stored resource that lacks a required decision', () => {
+  type Spec = Record<string, unknown> & { publish?: object };
+  const broker = { type: 'JetStream', addresses: ['tls://nats:4222'], subject: 'trades' };
+  const auth = { allowAnonymous: true };
+
+  /** Returns a recording with a changed spec. `isUnrestricted` removes the NetworkPolicy mode from its StatefulSet. */
+  function stored(kind: string, change: Spec, isUnrestricted: boolean): Recording {
+    const isMatch = ({ resource }: Recording) => resource.kind === kind && resource.metadata.name === 'fleet-member';
+    const { resource, children } = readRecordings().find(isMatch) as Recording;
+    if (isUnrestricted) for (const { metadata } of children) delete metadata.annotations?.['sluice.dev/network-policy'];
+    return { resource: { ...resource, spec: JSON.parse(JSON.stringify({ ...resource.spec, ...change })) }, children };
+  }
+
+  test.for<[string, string, Spec, Spec]>([
+    ['OrderBook', 'AuthenticationRequired', { auth: undefined }, { auth }],
+    ['SequenceCounter', 'AuthenticationRequired', { auth: undefined }, { auth }],
+    ['OrderBook', 'NetworkPolicyModeRequired', {}, { networkPolicy: { mode: 'Managed' } }],
+    ['SequenceCounter', 'NetworkPolicyModeRequired', {}, { networkPolicy: { mode: 'Managed' } }],
+    [
+      'OrderBook',
+      'ConsentRequired',
+      { publish: { ...broker, credentials: { secretName: 'broker', key: 'password' } } },
+      { publish: { credentials: { key: null } } },
+    ],
+    [
+      'OrderBook',
+      'ConsentRequired',
+      { publish: { ...broker, ca: { secretName: 'broker', key: 'root.pem' } } },
+      { publish: { ca: { key: null } } },
+    ],
+    [
+      'OrderBook',
+      'PlaintextNotAllowed',
+      { publish: { ...broker, addresses: ['nats://nats:4222'] } },
+      { publish: { allowPlaintext: true } },
+    ],
+  ])('%s: is rejected with %s and left running until its remedy is applied', async ([kind, reason, change, remedy]) => {
+    const recording = stored(kind, change, reason === 'NetworkPolicyModeRequired');
+    const { resource, children } = recording;
+    const { model, client, reconcile } = await upgradeOperator(recording);
+    const accepted = () =>
+      model.peek(resourceOf(resource), keyOf(resource))?.status?.conditions?.find(({ type }) => type === 'Accepted');
+    expect(accepted()).toMatchObject({ status: 'False', reason });
+    expect(podInputs([...model.objects(StatefulSet), ...model.objects(ConfigMap)])).toEqual(podInputs(children));
+    expect(model.objects(NetworkPolicy)).toEqual([]);
+
+    await client.mergePatch(resourceOf(resource), keyOf(resource), { spec: remedy });
+    await reconcile();
+    expect(accepted()).toMatchObject({ status: 'True' });
+    expect(model.objects(NetworkPolicy)).toHaveLength(1);
+  });
 });

@@ -12,7 +12,6 @@ import { STEADY } from '../order-book/transition/state.ts';
 import { readLedger } from '../sequence-counter/ledger.ts';
 import { childrenOf as childrenOfCounter } from '../sequence-counter/objects.ts';
 
-const isolation = 'Managed';
 const resource = (name: string, spec: object): KubeObject & { spec: object } => ({
   apiVersion: 'sluice.dev/v1alpha1',
   kind: '',
@@ -47,15 +46,18 @@ describe.for(versions)('programs of $version', ({ version, orderBook, sequenceCo
   const book = resource('spot', orderBook.spec) as OrderBook;
 
   test('a book gets only settings that it knows', () => {
-    const settings = { image: '', templateStorage: { size: '2Gi' }, leader: 'spot-0', isolation } as const;
-    const input = { ...settings, hasAdminSocket: true, size: { members: 1, pods: 1 }, isReplicated: false };
+    const settings = { image: '', templateStorage: { size: '2Gi' }, leader: 'spot-0' } as const;
+    const input = { ...settings, size: { members: 1, pods: 1 }, isReplicated: false };
     const beside = {
       backup: { live: undefined, isPaused: false, timeline: 1, requests: [] },
       recovery: undefined,
       leaseAnnotations: {},
     };
     const { environment, probes, file } = written(childrenOfBook({ ...book, state: STEADY }, { ...input, ...beside }));
-    expect(environment, advice(version)).toMatchObject(orderBook.environment);
+    // Only an order book without tokens gets the admin socket.
+    const anonymous = { ...book, spec: { ...book.spec, auth: { allowAnonymous: true } }, state: STEADY };
+    const { SLUICE_ADMIN_SOCKET } = written(childrenOfBook(anonymous, { ...input, ...beside })).environment;
+    expect({ ...environment, SLUICE_ADMIN_SOCKET }, advice(version)).toMatchObject(orderBook.environment);
     expect(probes, advice(version)).toEqual(orderBook.probes);
     // The match is exact, because an order book refuses to start with an unknown field.
     expect(file, advice(version)).toEqual(orderBook.file);
@@ -75,7 +77,7 @@ describe.for(versions)('programs of $version', ({ version, orderBook, sequenceCo
   test('a counter replica gets only settings that it knows', () => {
     const counter = resource('numbers', sequenceCounter.spec) as SequenceCounter;
     const { environment, probes, file } = written(
-      childrenOfCounter(counter, { image: '', members: 3, isolation, externalStore: undefined, storeKey: '' }),
+      childrenOfCounter(counter, { image: '', members: 3, externalStore: undefined, storeKey: '' }),
     );
     expect(environment, advice(version)).toMatchObject(sequenceCounter.environment);
     expect(probes, advice(version)).toEqual(sequenceCounter.probes);

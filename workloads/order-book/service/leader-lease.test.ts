@@ -75,7 +75,6 @@ it('reports the log position, and preserves the annotations of other writers', a
         'sluice.dev/sequence': '00000000000000000007',
         'sluice.dev/epoch': '00000000000000000003',
         'sluice.dev/version': '1.0.0',
-        'sluice.dev/trading-accounts': 'true',
       },
     },
     spec: {

@@ -110,8 +110,6 @@ export class LeaderLease {
       epoch: BigInt(epoch),
       version,
       ...(uid !== undefined && { leaseUid: uid }),
-      supportsTradingAccounts: true,
-      supportsLedger2: true,
       activeAtMs: this.active?.atMs ?? nowMs,
       ...(isLossAccepted(annotations) && { timeline: currentTimeline(annotations) }),
       ...(volume !== undefined && { volumeBytes: volume.bytes, diskUsed: Math.round(100 * volume.used) }),

@@ -8,6 +8,7 @@ import {
   requeueAfter,
   type StatefulSet,
 } from '@sluice/runtime';
+import { IMAGE_ANNOTATION } from '../../children/workload-container.ts';
 import { createFleet, type Upgradable } from '../../framework/fleet-permit.ts';
 import { followChannel } from '../../framework/release-channel.ts';
 import { type Member, NEW_VERSION, OLD_VERSION } from './population.ts';
@@ -33,8 +34,8 @@ export function standInController(kind: Member['kind'], pods: Pods): Controller 
     const primary = ctx.cache.get(resource, key);
     if (primary === undefined) return done();
     const isUpgraded = pods.readyTimeOf(key.name) !== undefined;
-    const containers = [{ name: 'main', image: images[isUpgraded ? NEW_VERSION : OLD_VERSION] }];
-    const statefulSet = { metadata: { name: key.name }, spec: { template: { spec: { containers } } } } as StatefulSet;
+    const annotations = { [IMAGE_ANNOTATION]: images[isUpgraded ? NEW_VERSION : OLD_VERSION] };
+    const statefulSet: StatefulSet = { apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { ...key, annotations } };
     const fleet = await upgrades.observe(ctx, primary);
     const selectedVersion = followChannel(primary, { statefulSet, images, fleet }, ctx.nowMs)?.version;
     const version = selectedVersion ?? primary.spec.version;

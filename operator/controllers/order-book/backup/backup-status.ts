@@ -116,9 +116,7 @@ function archiveBehind(
 
 function verified(report: BackupReport | undefined): ConditionInput {
   const type = 'BackupVerified';
-  // Earlier backup programs have no separate verification state, and report a failed comparison in their main state.
-  const problem =
-    report?.verifyProblem ?? (report?.problem?.code === backupErrors.differs ? report.problem : undefined);
+  const problem = report?.verifyProblem;
   if (problem !== undefined) {
     return {
       type,

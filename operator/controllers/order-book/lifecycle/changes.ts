@@ -7,10 +7,10 @@ import { recoveryTarget } from '../backup/recovery.ts';
 import { formerTargetOf } from '../backup/target-change.ts';
 import type { BookPlan } from '../effects.ts';
 import { sizeOf } from '../members/replication.ts';
-import { mainServiceSelector, roleLabels } from '../members/roles.ts';
-import { nextReplacement, type RollingStep, rollingStep } from '../members/rolling-update.ts';
+import { roleLabels } from '../members/roles.ts';
+import { nextReplacement, rollingStep } from '../members/rolling-update.ts';
 import type { Model } from '../model.ts';
-import { adminSocketWanted, type ChildrenInput, childrenOf } from '../objects.ts';
+import { type ChildrenInput, childrenOf } from '../objects.ts';
 import type { Effective } from '../observed.ts';
 import { obsoleteData, requestSnapshot, transitionAnnotations } from '../transition/apply.ts';
 import { changedClaims, templateStorage } from '../volumes/claims.ts';
@@ -42,7 +42,7 @@ export function converge(observed: Effective, model: Model, nowMs: number, pods:
   const leader = model.report?.holder ?? '';
   const controlled = withControlledPods(observed);
   const rolling = model.isReplicated ? rollingStep(controlled, leader, nowMs) : undefined;
-  const input = childrenInput(observed, model, pods, rolling);
+  const input = childrenInput(observed, model, pods);
   const recreation = recreateStatefulSet(observed, input);
   if (recreation !== undefined) return recreation;
   const hasRoles = model.isReplicated && statefulSet !== undefined;
@@ -57,7 +57,7 @@ export function converge(observed: Effective, model: Model, nowMs: number, pods:
     before: [],
     apply: [
       ...childrenOf(book, input),
-      ...(hasRoles ? roleLabels(statefulSet, controlled.pods, leader, rolling?.withdrawal) : []),
+      ...(hasRoles ? roleLabels(statefulSet, controlled.pods, leader) : []),
       ...changedClaims(observed, model.claimRecords),
     ],
     delete: repairs.length > 0 ? repairs : unwanted(),
@@ -68,7 +68,7 @@ export function converge(observed: Effective, model: Model, nowMs: number, pods:
 
 /** Stops all pods, and then deletes their claims and Leases, which must not be applied again meanwhile. */
 export function deleteVolumes(observed: Effective, model: Model): Changes {
-  const input = childrenInput(observed, model, 'stopped', undefined);
+  const input = childrenInput(observed, model, 'stopped');
   const apply = childrenOf(observed.book, input).filter(({ resource }) => resource.kind === StatefulSet.kind);
   return recreateStatefulSet(observed, input) ?? { ...NO_CHANGES, apply, delete: obsoleteData(observed) };
 }
@@ -92,9 +92,9 @@ function withControlledPods(observed: Effective): Effective {
   return { ...observed, pods: observed.pods.filter((pod) => uid !== undefined && controllerOf(pod)?.uid === uid) };
 }
 
-function childrenInput(observed: Effective, model: Model, pods: Pods, rolling: RollingStep | undefined): ChildrenInput {
+function childrenInput(observed: Effective, model: Model, pods: Pods): ChildrenInput {
   // A spec without an image is rejected, and then nothing is applied.
-  const { image = '', report, isolation, isReplicated, recovery, standby, nodes, data } = model;
+  const { image = '', report, isReplicated, recovery, standby, nodes, data } = model;
   const { book, statefulSet, backup, source, claimHolder, platform } = observed;
   const annotations = transitionAnnotations(book);
   const size = recovery.isRunning ? singleMember : sizeOf(observed);
@@ -105,10 +105,7 @@ function childrenInput(observed: Effective, model: Model, pods: Pods, rolling: R
     platform,
     live: statefulSet,
     leader: report === undefined || report.holder === '' ? memberName(book.metadata.name, 0) : report.holder,
-    roleSelector: mainServiceSelector(rolling?.withdrawal),
     templateStorage: templateStorage(book, statefulSet),
-    isolation,
-    hasAdminSocket: adminSocketWanted(book, image, statefulSet),
     size: pods === 'stopped' ? { ...size, pods: 0 } : size,
     isReplicated,
     backup: {

@@ -1,12 +1,11 @@
 import { memberName } from '@sluice/contract';
 import { controllerOf, type Pod, StatefulSet } from '@sluice/runtime';
-import { isolationOf } from '../../children/network-policy.ts';
 import { requestedImage } from '../../children/workload-container.ts';
 import { isOrphaning } from '../../framework/orphaning.ts';
 import type { BookPlan } from '../effects.ts';
 import { isReplicated, sizeOf } from '../members/replication.ts';
 import type { Model } from '../model.ts';
-import { adminSocketWanted, childrenOf } from '../objects.ts';
+import { childrenOf } from '../objects.ts';
 import type { Effective } from '../observed.ts';
 import { isIrrevocable } from '../transition/state.ts';
 import { templateStorage, unrecordedClaims } from '../volumes/claims.ts';
@@ -73,8 +72,6 @@ export function finalize(observed: Effective, { claimRecords }: Model): BookPlan
     live: statefulSet,
     leader: memberName(book.metadata.name, 0),
     templateStorage: templateStorage(book, statefulSet),
-    isolation: isolationOf(book, statefulSet),
-    hasAdminSocket: adminSocketWanted(book, image, statefulSet),
     size,
     isReplicated: isReplicated(observed),
     backup: { live: backup.statefulSet, isPaused: true, timeline: 1, requests: [] },

@@ -4,7 +4,6 @@ import { isRecovering, withMissingBackupsRemedy } from '../backup/recovery.ts';
 import { isServing, podFailureOf } from '../members/members.ts';
 import type { Facts } from '../model.ts';
 import type { Effective, Observed } from '../observed.ts';
-import { DEFERRED_MESSAGE } from '../trading/support.ts';
 import type { Explanation } from './explanation.ts';
 
 // What the pods and the leader's report say about an order book that no request or safety stop affects.
@@ -42,10 +41,9 @@ export function volumeFull(_: Observed, { leader, report }: Facts): Explanation 
 
 /** Returns the reason `LeaderServes` if the order book runs the current spec and version, and has a leader. */
 export function serving(observed: Effective, { complete, leader, report }: Facts): Explanation {
-  const { book, pods, hasDeferredSettings } = observed;
+  const { book, pods } = observed;
   if (pods.filter(isServing).length < book.spec.replicas || !complete) return pendingMembers(observed);
   if (leader === undefined) return { reason: 'NoLeader', message: 'Waiting for a member to become the leader.' };
-  if (hasDeferredSettings) return { reason: 'Progressing', message: DEFERRED_MESSAGE };
   const { name } = leader.metadata;
   if (report?.version !== book.spec.version) {
     const message = `Leader ${name} still reports version ${report?.version} instead of ${book.spec.version}.`;

@@ -7,7 +7,6 @@ import { bookLabels, claimName } from '../names.ts';
 import type { Effective } from '../observed.ts';
 import { nextToReplace } from '../volumes/replacement.ts';
 import { isServing, podFailureOf } from './members.ts';
-import { type Withdrawal, withdrawalOf } from './withdrawal.ts';
 
 // The operator replaces the members of a replicated OrderBook one at a time, in an order that a StatefulSet cannot
 // express.
@@ -67,7 +66,6 @@ export interface RollingStep {
   readonly next: Pod | undefined;
   /** How long its deletion must still wait, or undefined if not at all. */
   readonly delayMs: number | undefined;
-  readonly withdrawal: Withdrawal | undefined;
 }
 
 export function rollingStep(observed: Effective, leader: string, nowMs: number): RollingStep {
@@ -76,11 +74,10 @@ export function rollingStep(observed: Effective, leader: string, nowMs: number):
     statefulSet !== undefined && pods.length >= (statefulSet.spec?.replicas ?? 0) && pods.every(isServing);
   const outdated = isHealthy ? outdatedPods(statefulSet, pods) : [];
   const next = outdated.find(({ metadata }) => metadata.name !== leader) ?? outdated[0];
-  const withdrawal = withdrawalOf(observed, next, leader, nowMs);
   const delays = pods
     .map((pod) => (readySinceMs(pod) ?? Number.NEGATIVE_INFINITY) + MIN_READY_MS - nowMs)
     // A node whose clock is far ahead must not block the update.
     .filter((delayMs) => delayMs <= 2 * MIN_READY_MS);
-  const delayMs = Math.max(withdrawal?.leftMs ?? 0, ...delays);
-  return { next, withdrawal, delayMs: next !== undefined && delayMs > 0 ? delayMs : undefined };
+  const delayMs = Math.max(0, ...delays);
+  return { next, delayMs: next !== undefined && delayMs > 0 ? delayMs : undefined };
 }

@@ -74,7 +74,7 @@ function nextToRestart(observed: Effective, statefulSet: StatefulSet, leader: st
   if (pods.some(({ metadata }) => metadata.deletionTimestamp !== undefined)) return undefined;
   const waiting = pods.filter((pod) => {
     const claim = claimOfPod(claims, pod.metadata.name);
-    // A resize that an earlier operator version requested must not make the upgrade restart a pod.
+    // Only a resize that the operator requested restarts a pod.
     const sinceMs = claim && claimRecords.read(claim).isResized ? resizePendingSinceMs(claim) : undefined;
     return sinceMs !== undefined && createdMs(pod) <= sinceMs && nowMs - sinceMs >= ONLINE_RESIZE_MS;
   });

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import { bookVariables, paddedValue, reportKeys, TRADING_ACCOUNTS_ANNOTATION } from '@sluice/contract';
+import { bookVariables, paddedValue, reportKeys } from '@sluice/contract';
 import { Lease, PersistentVolumeClaim, Pod, rfc3339 } from '@sluice/runtime';
 import type { Part, PartInput } from './part.ts';
 import { isReady } from './pod-state.ts';
@@ -55,7 +55,6 @@ export function bookPrograms(versions: Readonly<Record<string, string>>) {
         [reportKeys.epoch]: paddedValue(epoch),
         [reportKeys.sequence]: paddedValue(journals.get(claim) ?? 0n),
         [reportKeys.version]: Object.entries(versions).find(([image]) => runsImage(pod, image))?.[1] ?? '',
-        [TRADING_ACCOUNTS_ANNOTATION]: 'true',
         ...(publishes(pod) && { [publishState]: 'ok', [tradesWaiting]: paddedValue(0n) }),
       };
       const renewTime = rfc3339(stage.clock.now()).replace(/(\.\d+)?Z$/, '.000000Z');
