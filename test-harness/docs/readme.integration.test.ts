@@ -13,7 +13,7 @@ test('npm start, as the README and the quick start give it, leads to the trade t
     .filter(({ section }) => section === 'Run without a cluster')
     .map(({ text }) => text);
   expect(start).toBe('npm start');
-  expect(readSnippets('../README.md').map(({ text }) => text.split(/ +#/)[0])).toContain(start);
+  expect(readSnippets('../README.md').map(({ text }) => text)).toContain(start);
 
   const parent = await mkdtemp(join(tmpdir(), 'sluice-readme-'));
   onTestFinished(() => rm(parent, { recursive: true }));

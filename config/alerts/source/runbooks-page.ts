@@ -28,13 +28,11 @@ function shell(command: string): string {
 function section(alert: Alert, all: readonly Alert[]): string[] {
   const { symptom, diagnosis, remedy } = alert.runbook;
   const first = all.find(({ runbook }) => runbook.remedy === remedy) ?? alert;
-  const commands = diagnosis.flatMap(({ text, command }) => (command === undefined ? [] : [`# ${text}`, command]));
   return [
     `## ${alert.name}`,
     `**Symptom:** ${symptom}`,
     '**Diagnosis:**',
-    shell(commands.join('\n')),
-    ...diagnosis.filter(({ command }) => command === undefined).map(({ text }) => `${text}.`),
+    diagnosis.map(listItem).join('\n'),
     ...(first === alert ? ['**Remedy:**', remedy.map(listItem).join('\n')] : [`**Remedy:** See ${link(first)}.`]),
   ];
 }

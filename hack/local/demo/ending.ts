@@ -4,31 +4,39 @@ import { AUDIENCE, DEMO_NAMESPACE, urls } from './endpoints.ts';
 
 const host = (url: string): string => url.replace('http://', '');
 
-/** Returns the commands to try after the demo, and to clean up. Each command can be pasted into a shell that has curl. */
+/**
+ * Returns the commands to try after the demo, and to clean up. Each indented line can be pasted into a shell that has
+ * curl. None has a comment, which zsh would pass to the command as arguments.
+ */
 export function addresses(): string[] {
   const json = "-H 'content-type: application/json'";
   return [
-    'Try it:',
-    `  curl -s ${host(urls.goApp)}/          # the Go app; ${host(urls.nodeApp)} is the Node.js app; /events is a stream`,
+    `Call the Go app. ${host(urls.nodeApp)} is the Node.js app, and /events is a stream:`,
+    `  curl -s ${host(urls.goApp)}/`,
+    'Place an order, and read the order book:',
     `  curl -s ${host(urls.orderBook)}/v1/orders ${json} -d '{"symbol":"BTC-EUR","side":"buy","price":"50010.00","quantity":"0.0010"}'`,
     `  curl -s '${host(urls.orderBook)}/v1/depth?symbol=BTC-EUR'`,
+    'Take a number:',
     `  TOKEN=$(curl -s -X POST ${host(urls.issuer)}/token ${json} -d '{"subject":"me","audience":"${AUDIENCE}"}' | cut -d'"' -f4)`,
     `  curl -s -X POST ${host(urls.counter)}/v1/next -H "authorization: Bearer $TOKEN"`,
-    '  eval "$(make -s kind-env)"     # point kubectl and docker at this cluster',
+    'Point kubectl and docker at this cluster, inspect the order book, and roll out a version:',
+    '  eval "$(make -s kind-env)"',
     `  ./kubectl-sluice status spot -n ${DEMO_NAMESPACE}`,
     `  ./deploy-apps go-app --version 3.0.0 --namespace ${DEMO_NAMESPACE}`,
-    'Clean up:',
-    '  make demo-clean                # delete the demo, but keep the cluster and the operator',
-    '  make kind-down                 # delete the cluster',
+    'Delete the demo, but keep the cluster and the operator:',
+    '  make demo-clean',
+    'Delete the cluster:',
+    '  make kind-down',
   ];
 }
 
 /** Returns the commands that query Prometheus and Alertmanager. */
 export function monitoringAddresses(): string[] {
   return [
-    'Query it:',
-    `  curl -s '${host(urls.prometheus)}/api/v1/query?query=sluice_resource_condition'     # Prometheus`,
-    `  kubectl get --raw /api/v1/namespaces/${MONITORING_NAMESPACE}/services/alertmanager:http/proxy/api/v2/alerts     # firing alerts`,
+    'Query Prometheus:',
+    `  curl -s '${host(urls.prometheus)}/api/v1/query?query=sluice_resource_condition'`,
+    'List the firing alerts:',
+    `  kubectl get --raw /api/v1/namespaces/${MONITORING_NAMESPACE}/services/alertmanager:http/proxy/api/v2/alerts`,
   ];
 }
 

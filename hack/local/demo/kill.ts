@@ -14,7 +14,7 @@ export async function killCommand({ client }: Demo, pod: string): Promise<Kill> 
   const { node, id } = await containerOf(client, key, undefined);
   const args = ['exec', node, 'ctr', '-n', 'k8s.io', 'tasks', 'kill', '-s', 'KILL', id];
   return {
-    text: `docker ${args.join(' ')}   # ${pod}`,
+    text: `docker ${args.join(' ')}`,
     run: () => onEngine(...args).then(() => ''),
     async hasRestarted() {
       const [container] = (await client.get(Pod, key))?.status?.containerStatuses ?? [];
