@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { imageSources } from '../../hack/build/images/sources.ts';
-import { startMembers } from '../../workloads/order-book/log/replicated/testing/member.ts';
+import { startLog } from '../../test-harness/servers/replicated-log.ts';
+import { Member, startMembers } from '../../workloads/order-book/log/replicated/testing/member.ts';
 import { until } from '../../workloads/order-book/log/replicated/testing/until.ts';
 import { BookProcess, type BookProcessOptions } from '../../workloads/order-book/testing/book-process.ts';
 import type { Figures } from '../load/recorder.ts';
@@ -17,7 +18,9 @@ import { firstLine, pinned } from './one-core.ts';
 const WARM_UP_RATE = 300_000;
 
 export interface Server {
+  /** The port of the binary protocol. */
   readonly port: number;
+  readonly restPort: number;
   stop(): Promise<void>;
 }
 
@@ -32,14 +35,26 @@ const flags = ['--max-pending', '20000', '--max-open-orders', '2000000'];
 /** Disables snapshots. Otherwise the speed of the machine would decide whether a run includes one. */
 export const NO_SNAPSHOTS = ['--snapshot-every', '1000000000'];
 
+/** Starts a standalone order book, which has a file journal. */
 export async function startAlone(more: readonly string[]): Promise<Server> {
   const book = new BookProcess({ ...real, binary: true, flags: [...flags, ...more] });
   await book.start();
-  return { port: book.ports.binary, stop: () => book.remove() };
+  return { port: book.ports.binary, restPort: book.ports.rest, stop: () => book.remove() };
+}
+
+/** Starts one member with its Raft sidecar, as the operator does. */
+export async function startOne(more: readonly string[]): Promise<Server> {
+  const member = new Member(await startLog({ name: 'book-0' }));
+  await member.id();
+  await member.log.ask({ do: 'bootstrap' });
+  return startBooks([member], more, real);
 }
 
 export async function startThree(more: readonly string[], { program = real } = {}): Promise<Server> {
-  const members = await startMembers();
+  return startBooks(await startMembers(), more, program);
+}
+
+async function startBooks(members: readonly Member[], more: readonly string[], program: typeof real): Promise<Server> {
   await Promise.all(members.map(({ log }) => log.close()));
   const books = members.map(({ server }) => {
     return new BookProcess({ ...program, binary: true, flags: [...flags, ...more, '--log-socket', server.socket] });
@@ -57,7 +72,7 @@ export async function startThree(more: readonly string[], { program = real } = {
     await Promise.all(books.map((book) => book.remove()));
     await Promise.all(members.map(({ server }) => server.stop()));
   };
-  return { port: leader.ports.binary, stop };
+  return { port: leader.ports.binary, restPort: leader.ports.rest, stop };
 }
 
 let loads = 0;

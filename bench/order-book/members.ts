@@ -1,14 +1,25 @@
-/** `make bench-members`: compares the binary port of three members with that of one, and with replicated logs alone. */
+/** `make bench-members`: compares three members with one and with replicated logs alone, and one with a file journal. */
 import { join } from 'node:path';
 import { RECORD_BYTES } from '../../workloads/order-book/exchange/record.ts';
 import { recordFigures } from '../figures/record.ts';
 import type { Figures } from '../load/recorder.ts';
-import { NO_SNAPSHOTS, programOf, runLoad, type Server, startAlone, startThree, warmUp } from './binary-servers.ts';
+import {
+  NO_SNAPSHOTS,
+  programOf,
+  runLoad,
+  type Server,
+  startAlone,
+  startOne,
+  startThree,
+  warmUp,
+} from './binary-servers.ts';
 import { closedLoop, withLog } from './log/flows.ts';
 import { jetStreamLog } from './log/jetstream-log.ts';
 import type { Engine } from './log/log-under-test.ts';
 import { raftLog } from './log/raft-log.ts';
+import { runBeside } from './pinned-book.ts';
 import { conditionsLine, trialsTable } from './report.ts';
+import type { RestLoad } from './rest/rest-orders.ts';
 
 const rounds = Number(process.env.ROUNDS || 3);
 const seconds = Number(process.env.SECONDS || 4);
@@ -19,6 +30,14 @@ async function measureBook(starting: Promise<Server>, rate = 0): Promise<Figures
   const server = await starting;
   await warmUp(server, rate);
   const figures = await runLoad(server, rate, seconds);
+  await server.stop();
+  return figures;
+}
+
+async function measureRest(starting: Promise<Server>): Promise<Figures> {
+  const server = await starting;
+  const load: RestLoad = { port: server.restPort, mix: 'orders', rate: 0, connections: 64, seconds, seed: 1 };
+  const figures = await runBeside<Figures>('rest/rest-load.ts', load);
   await server.stop();
   return figures;
 }
@@ -34,7 +53,10 @@ function measureLog(engine: Engine): Promise<Figures> {
 }
 
 const setups = {
-  'one member': () => measureBook(startAlone(NO_SNAPSHOTS)).then(unlessFull),
+  'file journal': () => measureBook(startAlone(NO_SNAPSHOTS)).then(unlessFull),
+  'one member': () => measureBook(startOne(NO_SNAPSHOTS)).then(unlessFull),
+  'file journal, REST': () => measureRest(startAlone(NO_SNAPSHOTS)),
+  'one member, REST': () => measureRest(startOne(NO_SNAPSHOTS)),
   'three members': () => measureBook(startThree(NO_SNAPSHOTS)).then(unlessFull),
   'three members without matching': () => measureBook(startThree(NO_SNAPSHOTS, { program: withoutEngine })),
   'NATS JetStream alone': () => measureLog(jetStreamLog),
@@ -42,7 +64,8 @@ const setups = {
   'three members at 10,000/s': () => measureBook(startThree(NO_SNAPSHOTS), 10_000),
 };
 type Setup = keyof typeof setups;
-const names = Object.keys(setups) as Setup[];
+const only = process.env.ONLY?.split(',') ?? [''];
+const names = (Object.keys(setups) as Setup[]).filter((name) => only.some((start) => name.startsWith(start)));
 
 const conditions = await conditionsLine();
 const trials: (Figures & { readonly setup: Setup })[] = [];
