@@ -1,23 +1,21 @@
+import { PREVIOUS_RELEASE, RELEASE } from '@sluice/api';
 import { expect } from 'vitest';
 import { during } from '../../cli/screen/screen.ts';
 import { helmPath } from '../../hack/build/chart/helm.ts';
 import { installOperator, operatorImages } from '../../hack/local/deploy/operator.ts';
 import { uninstallOperator } from '../../hack/local/deploy/uninstall.ts';
 import { drill } from '../fixtures/drill.ts';
-import { choiceVariable } from '../fixtures/variables.ts';
 import { startExchange, upgradeHistory } from './operator-upgrade/exchange.ts';
 import { createStandby, startExternalStores, waitForStandby } from './operator-upgrade/external-stores.ts';
-import { installRelease, migrateToChart, releases, upgradeCatalog } from './operator-upgrade/installation.ts';
+import { installRelease, migrateToChart, withPreviousRelease } from './operator-upgrade/installation.ts';
 import { type RequestCounts, startLoad } from './operator-upgrade/load.ts';
 import { restartedPods } from './operator-upgrade/restarts.ts';
+import { failOverPinned, runningVersions, upgradeFleet } from './operator-upgrade/versions.ts';
 import { NAMESPACE, Workloads } from './operator-upgrade/workloads.ts';
 
-const release = choiceVariable('RELEASE', Object.keys(releases) as (keyof typeof releases)[]);
-const hasStandby = release === '7d3b1b02';
-const hasBalances = hasStandby || release === 'a20634b1';
-const WARM_UP_ORDERS = 200;
+const WARM_UP_ORDERS = 100;
 /** The load continues for this many orders after each phase, so that delayed effects are counted. */
-const SETTLING_ORDERS = 600;
+const SETTLING_ORDERS = 300;
 
 function between(start: RequestCounts, end: RequestCounts): Omit<RequestCounts, 'failures'> {
   return { requests: end.requests - start.requests, failed: end.failed - start.failed };
@@ -34,20 +32,16 @@ drill('an upgrade of the operator restarts no pod and fails no request', ['opera
     });
   await uninstall();
   await during(screen, 'Helm', (step) => helmPath((line) => step.update(line)));
-  const historyImage = await during(screen, `release ${release}`, () => installRelease(release, hasBalances));
-  await kubectl('create', 'namespace', NAMESPACE);
-  const stores = hasStandby ? await startExternalStores(context) : undefined;
-  const changes = { shop: { image: images['go-app'] }, spot: hasBalances ? {} : { balances: undefined } };
-  await during(screen, 'workloads', () => workloads.create({ ...changes, ...stores?.changes }));
-  if (hasBalances) {
+  const bot = await withPreviousRelease(async (tree) => {
+    const historyImage = await during(screen, `release ${PREVIOUS_RELEASE}`, () => installRelease(tree));
+    await kubectl('create', 'namespace', NAMESPACE);
+    const { bucket, changes } = await startExternalStores(context);
+    await during(screen, 'workloads', () => workloads.create({ ...changes, shop: { image: images['go-app'] } }));
     await workloads.fund();
     await workloads.deposit('before', '9000000000');
-  }
-  if (stores !== undefined) await during(screen, 'standby', () => createStandby(context, stores.bucket));
-  const bot =
-    historyImage === undefined
-      ? undefined
-      : await during(screen, 'exchange', () => startExchange(context, historyImage));
+    await during(screen, 'standby', () => createStandby(context, bucket));
+    return during(screen, 'exchange', () => startExchange(context, tree, historyImage));
+  });
   await workloads.waitUntilReady();
   const load = await during(screen, 'clients', () => startLoad(client, kubectl, images['node-app'], bot));
   const atStart = await during(screen, 'warm-up', () => load.countsAfter(WARM_UP_ORDERS));
@@ -60,33 +54,47 @@ drill('an upgrade of the operator restarts no pod and fails no request', ['opera
   });
   const restarted = restartedPods(pods, await workloads.pods());
 
-  if (hasBalances) await during(screen, 'history upgrade', () => upgradeHistory(context));
-  const atEnd = await during(screen, 'workload upgrade', async () => {
-    await upgradeCatalog(images);
-    await workloads.waitForImages(images);
-    if (hasBalances) {
-      // Only the upgraded ledger can hold this total.
-      await workloads.deposit('after', '10000000000');
-      expect(await workloads.deposit('before', '9000000000')).toBe(19e9);
-    }
+  await during(screen, 'history upgrade', () => upgradeHistory(context));
+  const afterWorkloads = await during(screen, 'workload upgrade', async (step) => {
+    await upgradeFleet(context, step);
+    await workloads.waitUntilReady();
+    // The upgraded book recognizes the earlier deposit, and does not credit it again.
+    await workloads.deposit('after', '10000000000');
+    expect(await workloads.deposit('before', '9000000000')).toBe(19e9);
     await workloads.rollOutApp();
     await workloads.backUp();
-    if (hasStandby) await waitForStandby(context);
+    await waitForStandby(context);
+    await failOverPinned(context, 'delete');
     return load.countsAfter(SETTLING_ORDERS);
   });
+  const atEnd = await during(screen, 'crash of the pinned leaders', async () => {
+    await failOverPinned(context, 'kill');
+    return load.countsAfter(SETTLING_ORDERS);
+  });
+  const versions = await runningVersions(context);
   const violations = await during(screen, 'verification', () => load.finish());
 
-  const operator = { pods: pods.length, restarts: restarted.length, ...between(atStart, afterOperator) };
   context.report({
-    release,
-    operator,
-    workloads: between(afterOperator, atEnd),
+    release: PREVIOUS_RELEASE,
+    operator: { pods: pods.length, restarts: restarted.length, ...between(atStart, afterOperator) },
+    workloads: between(afterOperator, afterWorkloads),
+    crash: between(afterWorkloads, atEnd),
     failures: atEnd.failures,
     ...violations,
   });
   expect(restarted).toEqual([]);
-  const { failed } = between(atStart, atEnd);
-  expect({ failed, ...violations }, atEnd.failures.join('\n')).toEqual({
+  expect(versions).toEqual({
+    spot: [RELEASE],
+    futures: [RELEASE],
+    single: [RELEASE],
+    invoices: [RELEASE],
+    tickets: [RELEASE],
+    exchange: [PREVIOUS_RELEASE],
+    'pinned-book': [PREVIOUS_RELEASE],
+    'pinned-numbers': [PREVIOUS_RELEASE],
+  });
+  const { failed } = between(atStart, afterWorkloads);
+  expect({ failed, ...violations }, afterWorkloads.failures.join('\n')).toEqual({
     failed: 0,
     lost: 0,
     duplicates: 0,

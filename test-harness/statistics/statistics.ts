@@ -43,3 +43,7 @@ export function gap<Time extends string>(
   );
   return { p50, p99 };
 }
+
+export function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}

@@ -4,6 +4,7 @@ import { during, type Step } from '../../../cli/screen/screen.ts';
 import { buildImages, defaultVersion } from '../../../hack/build/images/build.ts';
 import { loadImages } from '../../../hack/local/cluster/env.ts';
 import { installOperator, operatorImages } from '../../../hack/local/deploy/operator.ts';
+import { sum } from '../../../test-harness/statistics/statistics.ts';
 import type { Drill } from '../../fixtures/drill.ts';
 import { finishNumberFlow, type NumberFlow, startNumberFlow } from '../../fixtures/number-flow.ts';
 import { finishOrderFlow, type OrderFlow, startOrderFlow } from '../../fixtures/order-flow.ts';
@@ -164,8 +165,4 @@ export class Fleet {
   private async deleteUpgrade(): Promise<void> {
     await this.drill.kubectl('delete', 'fleetupgrade', UPGRADE.name, '--ignore-not-found');
   }
-}
-
-function sum(counts: readonly number[]): number {
-  return counts.reduce((total, count) => total + count, 0);
 }

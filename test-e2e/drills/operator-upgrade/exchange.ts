@@ -1,3 +1,4 @@
+import { RELEASE } from '@sluice/api';
 import { eventually } from '@sluice/runtime';
 import { type ClientPod, startClientPod } from '../../fixtures/client-pod.ts';
 import type { TradeLine } from '../../fixtures/clients/signed-trades.ts';
@@ -10,11 +11,18 @@ const SECTIONS = ['Create a token issuer', 'Create the Secrets', 'Deploy the exc
 /** Shorter than the drain deadline, for which the order book's pooled connections must not hold a pod. */
 const ROLLOUT_PATIENCE = { limitMs: 240_000, everyMs: 2_000 };
 
-/** Deploys the tutorial's order book with balances, API keys and a trade history, and starts a bot that uses all three. */
-export async function startExchange(drill: Drill, historyImage: string): Promise<ClientPod<TradeLine>> {
+/**
+ * Deploys an order book with balances, API keys and a trade history, as the tutorial of the release in `tree` does, and
+ * starts a bot that uses all three.
+ */
+export async function startExchange(drill: Drill, tree: string, historyImage: string): Promise<ClientPod<TradeLine>> {
   const { client, kubectl, images } = drill;
-  const shell = await startTutorialShell({ ...drill, images: { ...images, 'trade-history': historyImage } }, NAMESPACE);
-  const commands = readCommands(TUTORIAL);
+  const shell = await startTutorialShell(
+    { ...drill, images: { ...images, 'trade-history': historyImage } },
+    NAMESPACE,
+    tree,
+  );
+  const commands = readCommands(TUTORIAL, tree);
   const script = [
     ...SECTIONS.map((heading) => commands.get(heading)),
     'for account in maker bot; do kubectl sluice book create-key exchange $account --token-file "$admin"; done',
@@ -30,16 +38,15 @@ export async function startExchange(drill: Drill, historyImage: string): Promise
     program: 'test-e2e/fixtures/clients/signed-trades.ts',
     env: { BOOK: 'http://exchange:8080', SELLER, BUYER },
     labels: { 'client.sluice.dev/exchange': 'true' },
-    // The other three clients request nearly all of the node's CPU.
     cpu: '10m',
   });
 }
 
-/** Follows "Trade history tables" in docs/operations/upgrades.md. */
+/** Rolls out this release's trade history: the servers first, and then the process that writes the tables. */
 export async function upgradeHistory({ kubectl, images }: Drill): Promise<void> {
   const image = images['trade-history'];
   for (const name of ['history', 'history-ingest']) {
-    const patch = JSON.stringify({ spec: { version: '2.0.0', image } });
+    const patch = JSON.stringify({ spec: { version: RELEASE, image } });
     await kubectl('-n', NAMESPACE, 'patch', 'appd', name, '--type=merge', `--patch=${patch}`);
     await eventually(`the old pods of ${name} are gone`, ROLLOUT_PATIENCE, async () => {
       const pods = ['pods', `--selector=app.kubernetes.io/instance=${name}`];

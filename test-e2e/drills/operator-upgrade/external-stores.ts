@@ -1,10 +1,9 @@
 import { OrderBook, type OrderBookSpec } from '@sluice/api';
 import { eventually } from '@sluice/runtime';
-import { hostAddress } from '../../../hack/local/cluster/env.ts';
-import { startPostgres } from '../../../test-harness/servers/postgres.ts';
 import { applyBook } from '../../fixtures/book.ts';
 import { type Bucket, startBucket } from '../../fixtures/bucket.ts';
 import type { Drill } from '../../fixtures/drill.ts';
+import { startPostgresPod } from '../../fixtures/postgres-pod.ts';
 import { NAMESPACE, type SpecChanges, STANDBY_NAMESPACE } from './workloads.ts';
 
 const standby = { namespace: STANDBY_NAMESPACE, name: 'spot' };
@@ -16,11 +15,11 @@ export interface ExternalStores {
 }
 
 /** Starts the stores, and creates their Secrets in the existing namespace of the workloads. */
-export async function startExternalStores({ kubectl, cleanUp }: Drill): Promise<ExternalStores> {
+export async function startExternalStores(drill: Drill): Promise<ExternalStores> {
+  const { kubectl, cleanUp } = drill;
   const bucket = cleanUp.adopt(await startBucket(), (started) => started.stop());
-  const postgres = cleanUp.adopt(await startPostgres(await hostAddress()), (started) => started.stop());
   await bucket.createSecret(kubectl, NAMESPACE);
-  const url = `--from-literal=sluice.dev_ledger-url=${postgres.url}/postgres?user=sluice`;
+  const url = `--from-literal=sluice.dev_ledger-url=${await startPostgresPod(drill, NAMESPACE)}`;
   await kubectl('-n', NAMESPACE, 'create', 'secret', 'generic', 'numbers-db', url);
   const spot = { backup: { schedule: '0 * * * *', ...bucket.place } };
   const invoices = { store: { type: 'Postgres', postgres: { secretName: 'numbers-db' } } };
@@ -34,8 +33,16 @@ export async function createStandby(drill: Drill, bucket: Bucket): Promise<void>
   await kubectl('create', 'namespace', STANDBY_NAMESPACE);
   await bucket.createSecret(kubectl, STANDBY_NAMESPACE);
   const source = { orderBookName: 'spot', namespace: NAMESPACE, uid: primary.metadata.uid, ...bucket.place };
-  const { replicas, symbols, balances, backup } = primary.spec;
-  const spec = { replicas, symbols, balances, backup, bootstrap: { recovery: { ...source, standby: true } } };
+  const { channel, upgrade, replicas, symbols, balances, backup } = primary.spec;
+  const spec = {
+    channel,
+    upgrade,
+    replicas,
+    symbols,
+    balances,
+    backup,
+    bootstrap: { recovery: { ...source, standby: true } },
+  };
   await applyBook(client, standby, spec as Partial<OrderBookSpec>);
   await waitForStandby(drill);
 }

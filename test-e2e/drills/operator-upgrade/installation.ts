@@ -14,35 +14,26 @@ import {
   removeOldCatalogs,
 } from '../../../hack/local/deploy/operator.ts';
 import { splitRef } from '../../../hack/local/deploy/overlay.ts';
-import { withCommit } from '../../../test-harness/stored-formats/source-tree.ts';
+import { PREVIOUS_RELEASE, withCommit } from '../../../test-harness/stored-formats/source-tree.ts';
 
-/** The commits of the releases that the drill can start from, newest first, and the folder of each one's `make deploy`. */
-export const releases = {
-  '7d3b1b02': 'hack/local/deploy',
-  a20634b1: 'hack/local/deploy',
-  b3a4cdb2: 'hack/local/deploy',
-  '4a0d689': 'hack/deploy',
-} as const;
+/** Runs `use` with the root folder of the previous release's code and packages, which requires the Git history. */
+export function withPreviousRelease<T>(use: (tree: string) => Promise<T>): Promise<T> {
+  return withCommit({ commit: PREVIOUS_RELEASE, hasOwnPackages: true }, ({ root }) => use(root));
+}
 
-/**
- * Builds and installs a release with its own code and packages, which requires the Git history. If `needsHistory` is set,
- * it also loads the release's trade history into the cluster, and returns the image's name.
- */
-export function installRelease(commit: keyof typeof releases, needsHistory: boolean): Promise<string | undefined> {
+/** Builds and installs the release in `tree`. Also loads its trade history into the cluster, and returns that image. */
+export async function installRelease(tree: string): Promise<string> {
   // A release's `make deploy` would first reconfigure the cluster as that release expects it.
   const install = `
-    import { kubectlFor } from './${releases[commit]}/kubectl.ts';
-    import { installOperator, operatorImages } from './${releases[commit]}/operator.ts';
+    import { kubectlFor } from './hack/local/deploy/kubectl.ts';
+    import { installOperator, operatorImages } from './hack/local/deploy/operator.ts';
     const step = { update() {} };
     await installOperator(kubectlFor('${CONTEXT}'), await operatorImages(step, { load: true }), step);`;
-  return withCommit({ commit, hasOwnPackages: true }, async ({ root: cwd }) => {
-    await run(process.execPath, ['--input-type=module', '--eval', install], { cwd });
-    if (!needsHistory) return undefined;
-    const output = await run(process.execPath, ['hack/build/images/main.ts', 'build', 'trade-history'], { cwd });
-    const image = output.trim().split('\n').at(-1) ?? '';
-    await loadImages([image]);
-    return image;
-  });
+  await run(process.execPath, ['--input-type=module', '--eval', install], { cwd: tree });
+  const output = await run(process.execPath, ['hack/build/images/main.ts', 'build', 'trade-history'], { cwd: tree });
+  const image = output.trim().split('\n').at(-1) ?? '';
+  await loadImages([image]);
+  return image;
 }
 
 /** Follows "Migrate from kustomize to Helm" in docs/operations/upgrades.md, and waits until the old pods are gone. */
@@ -50,9 +41,14 @@ export async function migrateToChart(kubectl: Kubectl, images: OperatorRefs): Pr
   const get = (...args: string[]): Promise<string> => kubectl('-n', OPERATOR_NAMESPACE, 'get', ...args);
   const text = await get('configmap', await catalogInUse(kubectl), '-o=jsonpath={.data.catalog\\.yaml}');
   const { orderBook, sequenceCounter } = parse(text) as ImageCatalog;
-  await applyChart(['install', '--take-ownership', '--force-conflicts'], {
+  const added = imageCatalog(images);
+  await installChart({
     image: { registry: 'sluice', tag: splitRef(images.operator).newTag },
-    catalog: { drain: images.drain, orderBook, sequenceCounter },
+    catalog: {
+      drain: added.drain,
+      orderBook: { ...orderBook, ...added.orderBook },
+      sequenceCounter: { ...sequenceCounter, ...added.sequenceCounter },
+    },
   });
   // The manual's command uses the current context, which may be another cluster.
   const script = `
@@ -69,13 +65,8 @@ export async function migrateToChart(kubectl: Kubectl, images: OperatorRefs): Pr
   });
 }
 
-/** Maps the version that the workloads run to `images`, which replaces the pods of counters and order books. */
-export function upgradeCatalog(images: OperatorRefs): Promise<void> {
-  const catalog = { ...imageCatalog(images), allowImageChanges: true };
-  return applyChart(['upgrade', '--reset-then-reuse-values'], { catalog });
-}
-
-async function applyChart(command: readonly string[], values: object): Promise<void> {
+async function installChart(values: object): Promise<void> {
+  const command = ['install', '--take-ownership', '--force-conflicts'];
   const target = ['sluice', chartDirectory, '--kube-context', CONTEXT, '--namespace', OPERATOR_NAMESPACE];
   await run(await helmPath(), [...command, ...target, '--values', '-', '--wait', '--timeout', '5m'], {
     env: (await clusterEnv()).env,

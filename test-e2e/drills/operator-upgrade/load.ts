@@ -1,6 +1,7 @@
 import type { KubeClient } from '@sluice/runtime';
 import { exposeAt } from '../../../hack/local/deploy/expose.ts';
 import type { Kubectl } from '../../../hack/local/deploy/kubectl.ts';
+import { sum } from '../../../test-harness/statistics/statistics.ts';
 import { holdConnections } from '../../../workloads/node-app/testing/load/hold-connections.ts';
 import { type ClientPod, finishClientPod } from '../../fixtures/client-pod.ts';
 import type { TradeLine } from '../../fixtures/clients/signed-trades.ts';
@@ -11,8 +12,10 @@ import { finishRequestFlow, startRequestFlow } from '../../fixtures/request-flow
 import { NAMESPACE as namespace } from './workloads.ts';
 
 const STREAMS_PORT = 30085;
-/** Two cores must carry this load, Kubernetes and 17 pods, and still start their replacements. */
-const ORDERS_PER_SECOND = 20;
+const BOOKS = ['spot', 'futures', 'pinned-book'];
+const COUNTERS = ['invoices', 'tickets', 'pinned-numbers'];
+/** For each book. Two cores must carry this load, Kubernetes and 30 pods, and still start their replacements. */
+const ORDERS_PER_SECOND = 10;
 
 /** Cumulative counts over all clients. A request counts as failed even if its retry succeeded. */
 export interface RequestCounts {
@@ -36,17 +39,25 @@ export interface Load {
   finish(): Promise<Violations>;
 }
 
-/** Starts a client pod for each kind, and opens streams to the app. `image` must have Node.js 24. The counts include `bot`. */
+/**
+ * Starts a client pod for each replicated book, each counter and the app, and opens streams to the app. `image` must have
+ * Node.js 24. The counts include `bot`.
+ */
 export async function startLoad(
   client: KubeClient,
   kubectl: Kubectl,
   image: string,
-  bot?: ClientPod<TradeLine>,
+  bot: ClientPod<TradeLine>,
 ): Promise<Load> {
   await exposeAt(client, namespace, 'shop', STREAMS_PORT);
-  const [book, counter, app] = await Promise.all([
-    startOrderFlow(client, kubectl, { namespace, image, book: 'spot', rate: ORDERS_PER_SECOND }),
-    startNumberFlow(client, kubectl, { namespace, image, counter: 'invoices', isLight: true }),
+  const clientOf = (name: string) => ({ namespace, image, pod: { name: `${name}-client`, cpu: '50m' } });
+  const [books, counters, app] = await Promise.all([
+    Promise.all(
+      BOOKS.map((book) => startOrderFlow(client, kubectl, { ...clientOf(book), book, rate: ORDERS_PER_SECOND })),
+    ),
+    Promise.all(
+      COUNTERS.map((counter) => startNumberFlow(client, kubectl, { ...clientOf(counter), counter, isLight: true })),
+    ),
     startRequestFlow(client, kubectl, { namespace, image, urls: ['http://shop:8080'], isLight: true }),
   ]);
   const streams = await holdConnections({
@@ -56,32 +67,36 @@ export async function startLoad(
   });
   return {
     async countsAfter(more) {
-      await waitForResponses(book, more);
-      const [orders, numbers, requests] = await Promise.all([lastLine(book), lastLine(counter), lastLine(app)]);
-      const trades = bot === undefined ? { requests: 0, failed: 0, failures: [] } : await lastLine(bot);
+      await Promise.all(books.map((book) => waitForResponses(book, more)));
+      const orders = await Promise.all(books.map(lastLine));
+      const numbers = await Promise.all(counters.map(lastLine));
+      const requests = await lastLine(app);
+      const counts = [
+        ...orders.map(({ answers, rejected, connectionErrors, failures }, index) => {
+          return { name: BOOKS[index], requests: answers, failed: rejected + connectionErrors, failures };
+        }),
+        ...numbers.map((line, index) => ({ ...line, name: COUNTERS[index], requests: line.answers })),
+        { ...requests, name: 'shop', failures: Object.keys(requests.why) },
+        { ...(await lastLine(bot)), name: 'bot' },
+      ];
       return {
-        requests: orders.answers + numbers.answers + requests.requests + trades.requests,
-        failed: orders.rejected + orders.connectionErrors + numbers.failed + requests.failed + trades.failed,
-        failures: [
-          ...orders.failures.map((failure) => `order book: ${failure}`),
-          ...numbers.failures.map((failure) => `counter: ${failure}`),
-          ...Object.keys(requests.why).map((failure) => `app: ${failure}`),
-          ...trades.failures.map((failure) => `bot: ${failure}`),
-        ],
+        requests: sum(counts.map((one) => one.requests)),
+        failed: sum(counts.map((one) => one.failed)),
+        failures: counts.flatMap(({ name, failures }) => failures.map((failure) => `${name}: ${failure}`)),
       };
     },
     async finish() {
       const [orders, numbers, requests, held] = await Promise.all([
-        finishOrderFlow(book),
-        finishNumberFlow(counter),
+        Promise.all(books.map(finishOrderFlow)),
+        Promise.all(counters.map(finishNumberFlow)),
         finishRequestFlow(app),
         streams.release(),
       ]);
       return {
-        lost: orders.lost,
-        duplicates: orders.doubled + numbers.duplicates,
+        lost: sum(orders.map(({ lost }) => lost)),
+        duplicates: sum(orders.map(({ doubled }) => doubled)) + sum(numbers.map(({ duplicates }) => duplicates)),
         severed: requests.severed + held.broken.length,
-        differences: bot === undefined ? [] : await finishClientPod(bot, (line) => line.differences),
+        differences: await finishClientPod(bot, (line) => line.differences),
       };
     },
   };

@@ -6,7 +6,6 @@ import { parseAllDocuments } from 'yaml';
 import { run } from '../../../hack/local/cluster/command.ts';
 import { CONTEXT, clusterEnv } from '../../../hack/local/cluster/env.ts';
 import type { Kubectl } from '../../../hack/local/deploy/kubectl.ts';
-import type { OperatorRefs } from '../../../hack/local/deploy/operator.ts';
 import { leaderWith } from '../../fixtures/book.ts';
 
 export const NAMESPACE = 'sluice-upgrade';
@@ -14,7 +13,7 @@ export const STANDBY_NAMESPACE = 'sluice-upgrade-standby';
 const RESOURCES = ['appd,seqc,ob', '--all'];
 const patience = { limitMs: 420_000, everyMs: 2_000 };
 
-/** Fields that replace those of workloads.yaml in the spec of the named resource. An undefined one is removed. */
+/** Fields that replace those of workloads.yaml in the spec of the named resource. */
 export type SpecChanges = Readonly<Record<string, object>>;
 
 /** The resources of workloads.yaml on the kind cluster. */
@@ -57,16 +56,6 @@ export class Workloads {
     // A change to the status alone does not trigger a reconcile.
     await this.kubectl('annotate', ...RESOURCES, 'example.com/reconcile=true');
     await this.wait('jsonpath={.status.observedGeneration}=1', ...RESOURCES);
-    await this.waitUntilReady();
-  }
-
-  /** Waits until the counter, the order books and the backup pod are ready on `images`. */
-  async waitForImages(images: OperatorRefs): Promise<void> {
-    const current = [images['order-book'], images['sequence-counter']];
-    await eventually('all pods run the new images', patience, async () => {
-      const pods = (await this.pods()).filter(({ metadata }) => !/^(shop|history|nats)-/.test(metadata.name));
-      return pods.every(({ spec }) => spec?.containers.every(({ image = '' }) => current.includes(image)));
-    });
     await this.waitUntilReady();
   }
 
