@@ -93,8 +93,9 @@ function serving({ client }: Demo, step: Step, { members, version, hasRecovered 
     const { status, metadata } = (await client.get(OrderBook, BOOK)) ?? {};
     const ready = status?.conditions?.find(({ type }) => type === 'Ready');
     const isReady = ready?.status === 'True' && ready.observedGeneration === metadata?.generation;
+    // A new member is ready before it becomes a voter, and cannot take over until then.
     const current = status?.members?.filter(
-      (one) => one.version === version && /Leader|Follower/.test(one.role),
+      (one) => one.version === version && /Leader|Follower/.test(one.role) && one.votes !== false,
     ).length;
     return {
       state: `${current ?? 0} of ${members} members on ${version}, leader ${status?.leader ?? 'none'}`,
