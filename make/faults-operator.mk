@@ -56,7 +56,7 @@ laptop: $(READY) ## Run the README's commands as an unprivileged user of Docker;
 foreign-cluster: $(READY) ## Install a release with Helm on a second, IPv6-only kind cluster with restrictive settings, and use it [KEEP=1]
 	@$(DRILL) $@
 
-operator-upgrade: $(READY) ## Upgrade a release to the Helm chart under load; replaces the operator of the kind cluster [RELEASE=7d3b1b02]
+operator-upgrade: $(READY) ## Upgrade from the previous release under load; replaces the operator of the kind cluster
 	@$(DRILL) $@
 
 busy-nodes: $(READY) ## Count leader changes of a counter and an order book while CPU-bound pods fill every node [MINUTES=5]
