@@ -1,5 +1,4 @@
 import type { StoreType } from './external-stores.ts';
-import type { Revision } from './source-tree.ts';
 import type { Stage } from './writers/book-commands.ts';
 
 export type Format =
@@ -49,11 +48,11 @@ type Recipe =
   | { readonly writer: 'event-outbox' }
   | { readonly writer: 'custom-resources' };
 
-export type Fixture = Recipe &
-  Revision & {
-    /** The format versions in the fixture. A test compares them with the stored bytes. */
-    readonly versions: { readonly [format in Format]?: readonly (number | string)[] };
-  };
+export type Fixture = Recipe & {
+  readonly commit: string;
+  /** The format versions in the fixture. A test compares them with the stored bytes. */
+  readonly versions: { readonly [format in Format]?: readonly (number | string)[] };
+};
 
 const book = (commit: string, stage: Stage, journal: number, snapshot: number, outbox?: number): Fixture => ({
   writer: 'data-directory',
@@ -65,9 +64,8 @@ const book = (commit: string, stage: Stage, journal: number, snapshot: number, o
 /** All fixtures, oldest first for each writer. Add rows, and never remove one. */
 export const catalog: readonly Fixture[] = [
   // The arguments of `book` are the commit, the last input stage, and the format versions of the journal, snapshot and
-  // outbox. The first fixture sets `runtimeCommit` because the operator runtime of its commit imports files that were
-  // committed later. The order book uses only the runtime's clock and logger.
-  { ...book('c0c3d8f', 'limitOrders', 1, 1), runtimeCommit: 'd5816c7' },
+  // outbox.
+  book('c0c3d8f', 'limitOrders', 1, 1),
   book('5ceeaa1', 'advancedOrders', 1, 2),
   // Snapshot version 3 has three layouts: those of 875b2a1, f56c127 and 4e364f2.
   book('875b2a1', 'commandRecords', 1, 3),

@@ -1,10 +1,8 @@
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import * as leaseRecords from '../../workloads/sequence-counter/ledger/lease-record.ts';
 import { fixturesOf } from './catalog.ts';
 import { type ExternalStore, externalStores } from './external-stores.ts';
 import { fileMatching, readFixture } from './fixture-file.ts';
 import { MemoryLease } from './memory-lease.ts';
-import { workingTree } from './source-tree.ts';
 import { endpoint, expectedRecord, expectLedger } from './testing/expected-ledger.ts';
 import { openMovableLedger } from './writers/external-ledger.ts';
 import { signal } from './writers/ledger-inputs.ts';
@@ -21,8 +19,8 @@ describe.for(fixturesOf('external-ledger'))('$name', ({ name, store: type }) => 
 
   async function open(ledgerName: string) {
     const lease = JSON.parse(fileMatching(files, new RegExp(`^${ledgerName}-lease`)).toString());
-    const home = new MemoryLease(leaseRecords, lease);
-    const ledger = await openMovableLedger(workingTree, store, ledgerName, home);
+    const home = new MemoryLease(lease);
+    const ledger = await openMovableLedger(store, ledgerName, home);
     onTestFinished(() => ledger.close());
     return { home, ledger };
   }
@@ -42,7 +40,7 @@ describe.for(fixturesOf('external-ledger'))('$name', ({ name, store: type }) => 
   });
 
   test('an interrupted move is completed from the closed record', async () => {
-    const external = await store.open(workingTree, 'returning');
+    const external = await store.open('returning');
     onTestFinished(() => external.close());
     const closed = { ...expectedRecord, endpoint, moves: 1, formatVersion: 2, successor: 'Lease lease-uid' };
     expect((await external.read(signal))?.record).toEqual(closed);

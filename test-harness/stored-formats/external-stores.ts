@@ -1,23 +1,22 @@
 import { createClient } from '@redis/client';
 import { Client } from 'pg';
 import { run } from '../../hack/local/cluster/command.ts';
-import type * as EtcdStores from '../../workloads/sequence-counter/ledger/etcd-store.ts';
+import { createEtcdStore } from '../../workloads/sequence-counter/ledger/etcd-store.ts';
 import type { ExternalLedgerStore } from '../../workloads/sequence-counter/ledger/ledger.ts';
-import type * as PostgresStores from '../../workloads/sequence-counter/ledger/postgres-ledger.ts';
-import type * as RedisStores from '../../workloads/sequence-counter/ledger/redis-store.ts';
+import { createPostgresStore } from '../../workloads/sequence-counter/ledger/postgres-ledger.ts';
+import { createRedisStore } from '../../workloads/sequence-counter/ledger/redis-store.ts';
 import { startEtcd } from '../servers/etcd.ts';
 import { postgresProgram, startPostgres } from '../servers/postgres.ts';
 import { startRedis } from '../servers/redis.ts';
 import { putKey, readKeys } from './etcd-keys.ts';
 import { jsonFile } from './fixture-file.ts';
-import type { SourceTree } from './source-tree.ts';
-import { COUNTER, TABLE } from './writers/ledger-inputs.ts';
+import { TABLE } from './writers/ledger-inputs.ts';
 
 /** A running database server. `dump` and `restore` use no product code. */
 export interface ExternalStore {
   readonly url: string;
-  /** Opens the ledger `name` with the code of `tree`. */
-  open(tree: SourceTree, name: string): Promise<ExternalLedgerStore>;
+  /** Opens the ledger `name`. */
+  open(name: string): Promise<ExternalLedgerStore>;
   dump(): Promise<Buffer>;
   /** Replaces the stored data with a dump. */
   restore(dump: Buffer): Promise<void>;
@@ -40,8 +39,7 @@ async function startPostgresStore(): Promise<ExternalStore> {
   const url = `${server.url}/postgres?user=sluice`;
   return {
     url,
-    open: async (tree, name) => {
-      const { createPostgresStore } = await tree.load<typeof PostgresStores>(`${COUNTER}/ledger/postgres-ledger.ts`);
+    open: async (name) => {
       return createPostgresStore({ url: async () => url, table: TABLE, name });
     },
     dump: async () => {
@@ -61,8 +59,7 @@ async function startRedisStore(): Promise<ExternalStore> {
   const client = await createClient({ url }).connect();
   return {
     url,
-    open: async (tree, name) => {
-      const { createRedisStore } = await tree.load<typeof RedisStores>(`${COUNTER}/ledger/redis-store.ts`);
+    open: async (name) => {
       return createRedisStore({ url: async () => url, ca: async () => undefined, name });
     },
     dump: async () => {
@@ -87,8 +84,7 @@ async function startEtcdStore(): Promise<ExternalStore> {
   const { url } = server;
   return {
     url,
-    open: async (tree, name) => {
-      const { createEtcdStore } = await tree.load<typeof EtcdStores>(`${COUNTER}/ledger/etcd-store.ts`);
+    open: async (name) => {
       return createEtcdStore({ url: async () => url, certificates: async () => ({}), name });
     },
     dump: async () => jsonFile(Object.fromEntries(await readKeys(url, '/'))),

@@ -8,7 +8,6 @@ import { applyTo, firstOf } from '../../workloads/sequence-counter/testing/regis
 import { fixturesOf } from './catalog.ts';
 import { type ExternalStore, executeSql, externalStores } from './external-stores.ts';
 import { fileMatching, readFixture } from './fixture-file.ts';
-import { workingTree } from './source-tree.ts';
 import { family, familyOperations, openRegister, requests, writeGaplessTable } from './writers/gapless-table.ts';
 import { counters } from './writers/ledger-inputs.ts';
 
@@ -30,7 +29,7 @@ async function open(dump: Buffer): Promise<NumberRegister> {
   await postgres.restore(dump);
   const grants = 'GRANT SELECT, INSERT, UPDATE ON ALL TABLES IN SCHEMA public TO replica';
   await executeSql(postgres.url, grants);
-  const register = await openRegister(workingTree, postgres.url.replace('user=sluice', 'user=replica'));
+  const register = await openRegister(postgres.url.replace('user=sluice', 'user=replica'));
   onTestFinished(() => register.close());
   return register;
 }
@@ -76,7 +75,7 @@ describe.for(fixtures)('$name', ({ dump }) => {
 
   test('is upgraded by its owner, and then repeats old and new responses after a change of format', async () => {
     await postgres.restore(dump);
-    const register = await openRegister(workingTree, postgres.url);
+    const register = await openRegister(postgres.url);
     onTestFinished(() => register.close());
     const takeWith = async (prefix: string | undefined, request: Take) => {
       const format = prefix === undefined ? {} : { format: { prefix, padding: 0, encoding: 'Decimal' } as const };
@@ -97,7 +96,7 @@ describe.for(fixtures)('$name', ({ dump }) => {
 
 test('the series of a family open with their positions and responses', async () => {
   await postgres.restore(newest);
-  const register = await openRegister(workingTree, postgres.url, { counters: [family] });
+  const register = await openRegister(postgres.url, { counters: [family] });
   onTestFinished(() => register.close());
   expect(await register.listSeries('receipts', '', 10)).toEqual([
     { counter: 'receipts', series: '2026', next: 70n, isRetired: true },
@@ -114,7 +113,7 @@ test('the series of a family open with their positions and responses', async () 
 test('a new table equals the first fixture of that version', async () => {
   await postgres.restore(Buffer.alloc(0));
   const lines = (dump: Buffer | undefined): string[] => String(dump).split('\n');
-  const written = lines(fileMatching(await writeGaplessTable(workingTree, postgres), /^dump$/));
+  const written = lines(fileMatching(await writeGaplessTable(postgres), /^dump$/));
   const first = fixtures.find(({ versions }) => versions.gaplessTable?.includes(NUMBERS_TABLE_FORMAT));
   expect(new Set(written)).toEqual(new Set(lines(first?.dump)));
 });

@@ -5,7 +5,6 @@ import { encodeCommand, readCommand } from '../../workloads/order-book/exchange/
 import { encodePosition } from '../../workloads/order-book/log/replicated/snapshot-content.ts';
 import { fixturesOf } from './catalog.ts';
 import { type Files, fileMatching, readFixture } from './fixture-file.ts';
-import { workingTree } from './source-tree.ts';
 import { temporaryDirectory } from './testing/temporary-directory.ts';
 import { writeArmedAccounts } from './writers/armed-accounts.ts';
 import { archiveKeys, keyringOf, writeBackup } from './writers/backup.ts';
@@ -42,7 +41,7 @@ test.for([
   { format: 'outbox', prefix: 'trades-' },
 ])('the $format layout is unchanged', async ({ prefix }) => {
   const { name, stage } = newest(fixturesOf('data-directory'));
-  const written = await writeDataDirectory(workingTree, await temporaryDirectory(), stage);
+  const written = await writeDataDirectory(await temporaryDirectory(), stage);
   expect(hexDumps(written, prefix)).not.toEqual({});
   expect(hexDumps(written, prefix), ADVICE).toEqual(hexDumps(readFixture(name).files, prefix));
 });
@@ -50,7 +49,7 @@ test.for([
 test.for(fixturesOf('funded-book'))(
   'the layout of $name, with balances and API keys, is unchanged',
   async ({ name, snapshot }) => {
-    const written = await writeFundedBook(workingTree, await temporaryDirectory(), snapshot);
+    const written = await writeFundedBook(await temporaryDirectory(), snapshot);
     expect(hexDumps(written), ADVICE).toEqual(hexDumps(readFixture(name).files));
   },
 );
@@ -84,7 +83,7 @@ test('the layout of backup objects is unchanged', async () => {
     return contents;
   };
   const { name, stage } = newest(fixturesOf('backup'));
-  const written = await writeBackup(workingTree, await temporaryDirectory(), stage);
+  const written = await writeBackup(await temporaryDirectory(), stage);
   expect(hexDumps(await opened(written)), ADVICE).toEqual(hexDumps(await opened(readFixture(name).files)));
 });
 
@@ -96,15 +95,15 @@ test('the layout of the head of a Raft snapshot is unchanged', () => {
 test('the layout of a ledger in a Lease is unchanged', async () => {
   const leaseIn = (files: Files): unknown => JSON.parse(fileMatching(files, /^lease\.json$/).toString());
   const { files } = readFixture(newest(fixturesOf('lease-ledger')).name);
-  expect(leaseIn(await writeLeaseLedger(workingTree)), ADVICE).toEqual(leaseIn(files));
+  expect(leaseIn(await writeLeaseLedger()), ADVICE).toEqual(leaseIn(files));
 });
 
 test('the layout of cancel-on-disconnect.json is unchanged', async () => {
-  const written = await writeArmedAccounts(workingTree, await temporaryDirectory());
+  const written = await writeArmedAccounts(await temporaryDirectory());
   expect(written, ADVICE).toEqual(readFixture(newest(fixturesOf('armed-accounts')).name).files);
 });
 
 test('the layout of the timeline file is unchanged', async () => {
-  const written = await writeTimeline(workingTree, await temporaryDirectory());
+  const written = await writeTimeline(await temporaryDirectory());
   expect(written, ADVICE).toEqual(readFixture(newest(fixturesOf('timeline')).name).files);
 });

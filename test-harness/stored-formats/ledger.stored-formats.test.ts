@@ -2,12 +2,10 @@ import { systemClock } from '@sluice/runtime/clock';
 import { expect, test } from 'vitest';
 import { CLOSED_FORMAT } from '../../workloads/sequence-counter/core/record.ts';
 import { openFileLedger } from '../../workloads/sequence-counter/ledger/file-ledger.ts';
-import * as leaseRecords from '../../workloads/sequence-counter/ledger/lease-record.ts';
 import { MovableLedger } from '../../workloads/sequence-counter/ledger/movable-ledger.ts';
 import { fixturesOf } from './catalog.ts';
 import { fileMatching, readFixture } from './fixture-file.ts';
 import { MemoryLease } from './memory-lease.ts';
-import { workingTree } from './source-tree.ts';
 import { endpoint, expectedRecord, expectLedger } from './testing/expected-ledger.ts';
 import { temporaryDirectory } from './testing/temporary-directory.ts';
 import { createLease } from './writers/lease-ledger.ts';
@@ -21,14 +19,14 @@ test.for(fixturesOf('sqlite-ledger'))('$name opens and reserves the next numbers
 
 test.for(fixturesOf('lease-ledger'))('$name opens and reserves the next numbers', async ({ name }) => {
   const lease = JSON.parse(fileMatching(readFixture(name).files, /^lease\.json$/).toString());
-  await expectLedger(new MemoryLease(leaseRecords, lease), { ...expectedRecord, endpoint });
+  await expectLedger(new MemoryLease(lease), { ...expectedRecord, endpoint });
 });
 
 test.for([
   { state: 'open', fields: {} },
   { state: 'closed', fields: { successor: 'external lease-uid' } },
 ])('a move does not rewrite a record of a later format that is $state', async ({ fields }) => {
-  const [home, external] = [await createLease(workingTree), await createLease(workingTree)];
+  const [home, external] = [await createLease(), await createLease()];
   await home.write({ ...expectedRecord, ...fields, formatVersion: CLOSED_FORMAT + 1 });
   await external.write({ ...expectedRecord, formatVersion: CLOSED_FORMAT, successor: 'Lease lease-uid' });
   home.destination = 'external';

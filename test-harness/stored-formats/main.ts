@@ -6,7 +6,7 @@ import { run } from '../../hack/local/cluster/command.ts';
 import { catalog, type Fixture, nameOf } from './catalog.ts';
 import { externalStores } from './external-stores.ts';
 import { FIXTURE_DIRECTORY, type Files, writeFixture } from './fixture-file.ts';
-import { type SourceTree, withCommit, workingTree } from './source-tree.ts';
+import { workingTree } from './source-tree.ts';
 import { writeArchivedHistory } from './writers/archived-history.ts';
 import { writeArmedAccounts } from './writers/armed-accounts.ts';
 import { writeBackup } from './writers/backup.ts';
@@ -32,60 +32,60 @@ import { writeStoppedLedger } from './writers/stopped-ledger.ts';
 import { writeTimeline } from './writers/timeline.ts';
 import { writeTradeHistory } from './writers/trade-history.ts';
 
-// Writes every fixture of the catalog that has no file yet, using the code of its commit.
+// Writes every fixture of the catalog that has no file yet.
 
-async function write(fixture: Fixture, tree: SourceTree, directory: string): Promise<Files> {
+async function write(fixture: Fixture, directory: string): Promise<Files> {
   switch (fixture.writer) {
     case 'data-directory':
-      return writeDataDirectory(tree, directory, fixture.stage);
+      return writeDataDirectory(directory, fixture.stage);
     case 'raft-volume':
-      return writeRaftVolume(tree, directory, fixture.stage);
+      return writeRaftVolume(directory, fixture.stage);
     case 'backup':
-      return writeBackup(tree, directory, fixture.stage);
+      return writeBackup(directory, fixture.stage);
     case 'recovery-record':
-      return writeRecoveryRecord(tree, directory);
+      return writeRecoveryRecord(directory);
     case 'ownership-record':
-      return writeOwnershipRecord(tree, directory);
+      return writeOwnershipRecord(directory);
     case 'promoted-book':
-      return writePromotedBook(tree, directory);
+      return writePromotedBook(directory);
     case 'handover-record':
-      return writeHandoverRecord(tree, directory);
+      return writeHandoverRecord(directory);
     case 'restored-in-place':
-      return writeRestoredInPlace(tree, directory);
+      return writeRestoredInPlace(directory);
     case 'funded-book':
-      return writeFundedBook(tree, directory, fixture.snapshot);
+      return writeFundedBook(directory, fixture.snapshot);
     case 'funded-backup':
-      return writeFundedBackup(tree, directory, fixture.snapshot);
+      return writeFundedBackup(directory, fixture.snapshot);
     case 'funded-raft-volume':
-      return writeFundedRaftVolume(tree, directory, fixture.snapshot);
+      return writeFundedRaftVolume(directory, fixture.snapshot);
     case 'armed-accounts':
-      return writeArmedAccounts(tree, directory);
+      return writeArmedAccounts(directory);
     case 'timeline':
-      return writeTimeline(tree, directory);
+      return writeTimeline(directory);
     case 'parquet-archive':
-      return writeParquetArchive(tree, directory);
+      return writeParquetArchive(directory);
     case 'sqlite-ledger':
-      return writeSqliteLedger(tree, directory);
+      return writeSqliteLedger(directory);
     case 'stopped-ledger':
-      return writeStoppedLedger(tree, directory);
+      return writeStoppedLedger(directory);
     case 'lease-ledger':
-      return writeLeaseLedger(tree);
+      return writeLeaseLedger();
     case 'external-ledger':
-      return writeExternalLedger(tree, fixture.store);
+      return writeExternalLedger(fixture.store);
     case 'gapless-table': {
       const postgres = await externalStores.postgres();
-      return writeGaplessTable(tree, postgres).finally(() => postgres.stop());
+      return writeGaplessTable(postgres).finally(() => postgres.stop());
     }
     case 'trade-history':
-      return writeTradeHistory(tree);
+      return writeTradeHistory();
     case 'archived-history':
-      return writeArchivedHistory(tree);
+      return writeArchivedHistory();
     case 'history-fees':
-      return writeHistoryFees(tree);
+      return writeHistoryFees();
     case 'event-outbox':
-      return writeEventOutbox(tree, directory);
+      return writeEventOutbox(directory);
     case 'custom-resources':
-      return writeCustomResources(tree, directory);
+      return writeCustomResources();
   }
 }
 
@@ -94,9 +94,14 @@ for (const fixture of catalog) {
   const name = nameOf(fixture);
   if (existsSync(join(FIXTURE_DIRECTORY, `${name}.json`))) continue;
   const commit = (await run('git', ['rev-parse', `${fixture.commit}^{commit}`], { cwd })).trim();
+  const changes = await run('git', ['diff', '--name-only', commit, '--', 'operator', 'libraries', 'workloads'], {
+    cwd,
+  });
+  if (changes.trim() !== '')
+    throw new Error(`${name} must be written by the code of its commit, but these files differ:\n${changes}`);
   const directory = await mkdtemp(join(tmpdir(), 'sluice-fixture-'));
   try {
-    const files = await withCommit(fixture, (tree) => write(fixture, tree, directory));
+    const files = await write(fixture, directory);
     const path = await writeFixture(
       name,
       { commit, writer: `test-harness/stored-formats/writers/${fixture.writer}.ts` },

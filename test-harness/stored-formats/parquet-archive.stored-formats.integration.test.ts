@@ -2,7 +2,6 @@ import { expect, test } from 'vitest';
 import { decodeParquet } from '../../workloads/trade-history/archive/parquet.ts';
 import { fixturesOf } from './catalog.ts';
 import { type Files, fileMatching, readFixture } from './fixture-file.ts';
-import { workingTree } from './source-tree.ts';
 import { temporaryDirectory } from './testing/temporary-directory.ts';
 import { writeParquetArchive } from './writers/parquet-archive.ts';
 
@@ -28,7 +27,7 @@ test.for(fixtures)('$name has the documented columns', async ({ name, versions }
 
 test('the working tree writes the paths and rows of the newest Parquet fixture', async () => {
   const { files } = readFixture(fixtures.at(-1)?.name ?? '');
-  const written = await writeParquetArchive(workingTree, await temporaryDirectory());
+  const written = await writeParquetArchive(await temporaryDirectory());
   expect([...written.keys()]).toEqual([...files.keys()]);
   for (const table of ['trades', 'fills', 'orders'])
     expect(await rowsOf(written, table), table).toEqual(await rowsOf(files, table));

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { run } from '../../hack/local/cluster/command.ts';
 
-/** The source code of one version of Sluice. Writers load all product code through it. */
+/** The source code of one version of Sluice. */
 export class SourceTree {
   readonly root: string;
 
@@ -16,18 +16,13 @@ export class SourceTree {
     return existsSync(join(this.root, path));
   }
 
-  /** Imports the first of `paths` that exists. Files have moved over time, so a writer lists every location. */
-  async load<Module>(...paths: string[]): Promise<Module> {
-    const path = paths.find((candidate) => this.has(candidate));
-    if (path === undefined) throw new Error(`${this.root} contains none of: ${paths.join(', ')}`);
+  async load<Module>(path: string): Promise<Module> {
     return (await import(join(this.root, path))) as Module;
   }
 }
 
 export interface Revision {
   readonly commit: string;
-  /** The commit from which `operator/runtime` is extracted, if it is not `commit`. */
-  readonly runtimeCommit?: string;
   /** Whether to install the packages of the commit's lockfile, instead of linking those of the working tree. */
   readonly hasOwnPackages?: boolean;
 }
@@ -39,13 +34,12 @@ export const workingTree = new SourceTree(resolve(import.meta.dirname, '../..'))
 
 /** Extracts `commit` into a temporary directory for the duration of `use`. Requires the Git history. */
 export async function withCommit<T>(
-  { commit, runtimeCommit, hasOwnPackages = false }: Revision,
+  { commit, hasOwnPackages = false }: Revision,
   use: (tree: SourceTree) => Promise<T>,
 ): Promise<T> {
   const root = await mkdtemp(join(tmpdir(), 'sluice-source-'));
   try {
-    await extract(root, commit, '.');
-    if (runtimeCommit !== undefined) await extract(root, runtimeCommit, 'operator/runtime');
+    await extract(root, commit);
     await (hasOwnPackages ? run('npm', ['ci'], { cwd: root }) : linkPackages(root));
     return await use(new SourceTree(root));
   } finally {
@@ -53,9 +47,9 @@ export async function withCommit<T>(
   }
 }
 
-async function extract(root: string, commit: string, path: string): Promise<void> {
+async function extract(root: string, commit: string): Promise<void> {
   const archive = join(root, 'source.tar');
-  await run('git', ['archive', '--output', archive, commit, path], { cwd: workingTree.root });
+  await run('git', ['archive', '--output', archive, commit], { cwd: workingTree.root });
   await run('tar', ['-xf', archive], { cwd: root });
 }
 

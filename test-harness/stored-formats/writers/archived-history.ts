@@ -1,21 +1,15 @@
 import { systemClock } from '@sluice/runtime/clock';
-import type * as Archives from '../../../workloads/trade-history/archive/archive-task.ts';
-import type * as Books from '../../../workloads/trade-history/testing/archived-book.ts';
-import type * as Rigs from '../../../workloads/trade-history/testing/history-rig.ts';
+import { ArchiveTask } from '../../../workloads/trade-history/archive/archive-task.ts';
+import { trade } from '../../../workloads/trade-history/testing/archived-book.ts';
+import { drain, log } from '../../../workloads/trade-history/testing/history-rig.ts';
 import type { Files } from '../fixture-file.ts';
-import type { SourceTree } from '../source-tree.ts';
 import { dumpHistory } from './trade-history.ts';
-
-const HISTORY = 'workloads/trade-history';
 
 /** The times of three trades. The first is archived, and format 1 has not added the last one to the positions. */
 export const TRADE_TIMES = ['2026-01-05T10:00:00Z', '2026-12-01T10:00:00Z', '2026-12-02T10:00:00Z'] as const;
 
-export async function writeArchivedHistory(tree: SourceTree): Promise<Files> {
-  const { drain, log } = await tree.load<typeof Rigs>(`${HISTORY}/testing/history-rig.ts`);
-  const { trade } = await tree.load<typeof Books>(`${HISTORY}/testing/archived-book.ts`);
-  const { ArchiveTask } = await tree.load<typeof Archives>(`${HISTORY}/archive/archive-task.ts`);
-  return dumpHistory(tree, async (rig) => {
+export async function writeArchivedHistory(): Promise<Files> {
+  return dumpHistory(async (rig) => {
     const trades = TRADE_TIMES.map((time) => trade({ time }).map((order) => ({ ...order, clientOrderId: time })));
     await rig.book.append(trades.slice(0, 2).flat());
     await rig.ingest();

@@ -1,17 +1,14 @@
 import { mkdir } from 'node:fs/promises';
-import type * as Clocks from '@sluice/runtime/clock';
-import type * as Telemetry from '@sluice/runtime/telemetry';
-import type * as Archives from '../../../workloads/order-book/backup/archive.ts';
-import type * as Archivers from '../../../workloads/order-book/backup/archiver.ts';
-import type * as FolderTargets from '../../../workloads/order-book/backup/folder-target.ts';
+import { systemClock } from '@sluice/runtime/clock';
+import { createLogger } from '@sluice/runtime/telemetry';
+import { Archive } from '../../../workloads/order-book/backup/archive.ts';
+import { Archiver } from '../../../workloads/order-book/backup/archiver.ts';
+import { FolderTarget } from '../../../workloads/order-book/backup/folder-target.ts';
 import type { Keyring } from '../../../workloads/order-book/backup/seal.ts';
 import { encryptionKey } from '../../../workloads/order-book/backup/seal.ts';
-import type * as BookLogs from '../../../workloads/order-book/backup/testing/book-log.ts';
+import { BookLog } from '../../../workloads/order-book/backup/testing/book-log.ts';
 import { type Files, readDirectory } from '../fixture-file.ts';
-import type { SourceTree } from '../source-tree.ts';
 import { type Input, inputsThrough, orderAfterSnapshot, START_MS, type Stage } from './book-commands.ts';
-
-const BACKUP = 'workloads/order-book/backup';
 
 /** Encryption keys by archive folder. The key protects only the fixtures. */
 export const archiveKeys = { 'plain/': undefined, 'encrypted/': Buffer.alloc(32, 7) } as const;
@@ -25,27 +22,14 @@ export function keyringOf(secret: Uint8Array | undefined): Keyring {
  * Writes a plain and an encrypted backup archive. Each has log objects and two snapshots: one after the first group of
  * input commands, and one after the last.
  */
-export async function writeBackup(
-  tree: SourceTree,
-  directory: string,
-  stage: Stage,
-  more: readonly Input[] = [],
-): Promise<Files> {
-  const { systemClock } = await tree.load<typeof Clocks>('operator/runtime/clock.ts');
-  const { createLogger } = await tree.load<typeof Telemetry>('operator/runtime/telemetry/index.ts');
-  const { Archive } = await tree.load<typeof Archives>(`${BACKUP}/archive.ts`);
-  const { Archiver } = await tree.load<typeof Archivers>(`${BACKUP}/archiver.ts`);
-  const { FolderTarget } = await tree.load<typeof FolderTargets>(`${BACKUP}/folder-target.ts`);
-  const { BookLog } = await tree.load<typeof BookLogs>(`${BACKUP}/testing/book-log.ts`);
+export async function writeBackup(directory: string, stage: Stage, more: readonly Input[] = []): Promise<Files> {
   const firstStage = inputsThrough('limitOrders');
   for (const [folder, key] of Object.entries(archiveKeys)) {
     let nowMs = START_MS + 9;
-    // `Archive` takes the option `key` in the commits that write backup format 1, and `keys` in later ones.
-    const keys = { key: async () => key, keys: async () => keyringOf(key) };
     const archiver = await Archiver.open({
       clock: { ...systemClock, now: () => nowMs },
       log: createLogger('fixture', 'silent'),
-      archive: new Archive({ target: new FolderTarget(directory), folder, ...keys }),
+      archive: new Archive({ target: new FolderTarget(directory), folder, keys: async () => keyringOf(key) }),
       retentionMs: 86_400_000,
       verifies: true,
     });
@@ -69,10 +53,8 @@ export async function writeBackup(
 }
 
 /** Writes a backup to the new folder `directory`, and opens its unencrypted archive for a restore. */
-export async function writePlainArchive(tree: SourceTree, directory: string): Promise<Archives.Archive> {
-  const { Archive } = await tree.load<typeof Archives>(`${BACKUP}/archive.ts`);
-  const { FolderTarget } = await tree.load<typeof FolderTargets>(`${BACKUP}/folder-target.ts`);
+export async function writePlainArchive(directory: string): Promise<Archive> {
   await mkdir(directory);
-  await writeBackup(tree, directory, 'lifetimes');
+  await writeBackup(directory, 'lifetimes');
   return new Archive({ target: new FolderTarget(directory), folder: 'plain/', keys: async () => keyringOf(undefined) });
 }

@@ -1,12 +1,10 @@
 import type { Command } from '../../../workloads/order-book/exchange/command.ts';
-import type * as Exchanges from '../../../workloads/order-book/exchange/exchange.ts';
-import type * as Outboxes from '../../../workloads/order-book/publishing/events/event-outbox.ts';
+import { Exchange } from '../../../workloads/order-book/exchange/exchange.ts';
+import { EventOutbox } from '../../../workloads/order-book/publishing/events/event-outbox.ts';
 import { type Files, readDirectory } from '../fixture-file.ts';
-import type { SourceTree } from '../source-tree.ts';
 import { extra, place, START_MS, stages } from './book-commands.ts';
 import { writeDataDirectory } from './data-directory.ts';
 
-const BOOK = 'workloads/order-book';
 const timeMs = START_MS + 50;
 const key = {
   kind: 'key',
@@ -65,10 +63,8 @@ export function fundedInputsFor(snapshot: number): readonly Command[] {
 }
 
 /** Writes the data directory of a book with balances, fees and API keys, and the account events up to its snapshot. */
-export async function writeFundedBook(tree: SourceTree, directory: string, snapshot: number): Promise<Files> {
-  const { Exchange } = await tree.load<typeof Exchanges>(`${BOOK}/exchange/exchange.ts`);
-  const { EventOutbox } = await tree.load<typeof Outboxes>(`${BOOK}/publishing/events/event-outbox.ts`);
-  const book = await writeDataDirectory(tree, directory, 'limitOrders', fundedInputsFor(snapshot));
+export async function writeFundedBook(directory: string, snapshot: number): Promise<Files> {
+  const book = await writeDataDirectory(directory, 'limitOrders', fundedInputsFor(snapshot));
   const [exchange, outbox] = [new Exchange(), new EventOutbox({ directory, fileBytes: 1 << 20, keepBytes: 0 })];
   exchange.listeners.push(outbox.listen(exchange));
   for (const command of [...stages.limitOrders, ...fundedInputsFor(snapshot)]) exchange.apply(command, 1);

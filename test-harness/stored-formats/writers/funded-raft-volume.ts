@@ -1,9 +1,8 @@
 import type { Files } from '../fixture-file.ts';
-import type { SourceTree } from '../source-tree.ts';
 import { fundedInputsFor } from './funded-book.ts';
 import { writeRaftVolume } from './raft-volume.ts';
 
 /** Writes the Raft volume of a book with balances, fees and API keys. */
-export function writeFundedRaftVolume(tree: SourceTree, directory: string, snapshot: number): Promise<Files> {
-  return writeRaftVolume(tree, directory, 'limitOrders', fundedInputsFor(snapshot));
+export function writeFundedRaftVolume(directory: string, snapshot: number): Promise<Files> {
+  return writeRaftVolume(directory, 'limitOrders', fundedInputsFor(snapshot));
 }

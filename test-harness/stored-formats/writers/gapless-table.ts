@@ -1,14 +1,15 @@
-import type * as Records from '../../../workloads/sequence-counter/core/record.ts';
-import type * as Registers from '../../../workloads/sequence-counter/gapless/postgres-register.ts';
+import { emptyRecord } from '../../../workloads/sequence-counter/core/record.ts';
+import {
+  createPostgresRegister,
+  type PostgresRegisterOptions,
+} from '../../../workloads/sequence-counter/gapless/postgres-register.ts';
 import type { NumberRegister, Operation } from '../../../workloads/sequence-counter/gapless/register.ts';
-import type * as Calls from '../../../workloads/sequence-counter/testing/register-calls.ts';
+import { applyTo } from '../../../workloads/sequence-counter/testing/register-calls.ts';
 import { type ExternalStore, executeSql } from '../external-stores.ts';
 import type { Files } from '../fixture-file.ts';
-import type { SourceTree } from '../source-tree.ts';
-import { COUNTER, counters, signal, TABLE } from './ledger-inputs.ts';
+import { counters, signal, TABLE } from './ledger-inputs.ts';
 
 const LEDGER = 'gapless';
-const FORMAT_3_CALLS = `${COUNTER}/testing/register-calls.ts`;
 
 export const requests = {
   single: { kind: 'take', subject: 'alice', key: 'order-1', counter: 'tickets', count: 1 },
@@ -43,13 +44,11 @@ export const familyOperations = [
 ] as const;
 
 /** Writes a gapless counter into an empty PostgreSQL database: three requests, one used number and one voided number. */
-export async function writeGaplessTable(tree: SourceTree, postgres: ExternalStore): Promise<Files> {
-  const { emptyRecord } = await tree.load<typeof Records>(`${COUNTER}/core/record.ts`);
-  const store = await postgres.open(tree, LEDGER);
+export async function writeGaplessTable(postgres: ExternalStore): Promise<Files> {
+  const store = await postgres.open(LEDGER);
   await store.make(emptyRecord(counters, 0), signal);
   await store.close();
-  if (tree.has(FORMAT_3_CALLS)) await writeOperations(tree, postgres.url);
-  else await writeBeforeFormat3(tree, postgres.url);
+  await writeOperations(postgres.url);
   // Replace the values that differ between runs, so that dumps can be compared.
   await executeSql(
     postgres.url,
@@ -60,36 +59,16 @@ export async function writeGaplessTable(tree: SourceTree, postgres: ExternalStor
 }
 
 export async function openRegister(
-  tree: SourceTree,
   url: string,
-  options: Partial<Registers.PostgresRegisterOptions> = {},
+  options: Partial<PostgresRegisterOptions> = {},
 ): Promise<NumberRegister> {
-  const paths = ['gapless', 'ledger'].map((folder) => `${COUNTER}/${folder}/postgres-register.ts`);
-  const { createPostgresRegister } = await tree.load<typeof Registers>(...paths);
   return createPostgresRegister({ url: async () => url, table: TABLE, name: LEDGER, counters, ...options });
 }
 
-async function writeOperations(tree: SourceTree, url: string): Promise<void> {
-  const { applyTo } = await tree.load<typeof Calls>(FORMAT_3_CALLS);
+async function writeOperations(url: string): Promise<void> {
   const all = [...counters, family];
-  const register = await openRegister(tree, url, { counters: all });
+  const register = await openRegister(url, { counters: all });
   const operations: readonly Operation[] = [...Object.values(requests), ...settlements, ...familyOperations];
   for (const operation of operations) await applyTo(register, all, [operation]);
-  await register.close();
-}
-
-interface EarlierRegister {
-  transact(requests: readonly object[], decide: (state: { record: object; given: object }) => object): Promise<void>;
-  settle(settlement: object): Promise<void>;
-  close(): Promise<void>;
-}
-
-async function writeBeforeFormat3(tree: SourceTree, url: string): Promise<void> {
-  const { assign } = await tree.load<{ assign(...inputs: readonly object[]): object }>(`${COUNTER}/core/assignment.ts`);
-  const register = (await openRegister(tree, url)) as unknown as EarlierRegister;
-  for (const request of Object.values(requests)) {
-    await register.transact([request], ({ record, given }) => ({ write: assign(record, counters, given, [request]) }));
-  }
-  for (const settlement of settlements) await register.settle(settlement);
   await register.close();
 }

@@ -1,10 +1,8 @@
-import type * as Records from '../../../workloads/sequence-counter/core/record.ts';
+import { acquire, type LedgerRecord, release } from '../../../workloads/sequence-counter/core/record.ts';
 import type { LedgerStore } from '../../../workloads/sequence-counter/ledger/ledger.ts';
-import type { SourceTree } from '../source-tree.ts';
 
 // The inputs of all ledger fixtures. Committed fixtures depend on them, so they must not change.
 
-export const COUNTER = 'workloads/sequence-counter';
 export const TABLE = 'sluice_ledger';
 
 const tickets = { name: 'tickets', start: 1n, step: 1n } as const;
@@ -18,13 +16,8 @@ export const { signal } = new AbortController();
  * One replica reserves 1,000 tickets and 50 invoices, and releases the ledger with 21 tickets unused.
  * A second replica takes over and reserves 5 more invoices.
  */
-export async function reserveNumbers(
-  tree: SourceTree,
-  ledger: LedgerStore,
-  afterFirstWrite?: () => Promise<void>,
-): Promise<void> {
-  const { acquire, release } = await tree.load<typeof Records>(`${COUNTER}/core/record.ts`);
-  const update = async (change: (record: Records.LedgerRecord) => Records.LedgerRecord): Promise<void> => {
+export async function reserveNumbers(ledger: LedgerStore, afterFirstWrite?: () => Promise<void>): Promise<void> {
+  const update = async (change: (record: LedgerRecord) => LedgerRecord): Promise<void> => {
     const snapshot = await ledger.read(signal);
     if (snapshot === undefined) throw new Error('The ledger does not exist.');
     await ledger.write(change(snapshot.record), snapshot, signal);

@@ -1,23 +1,15 @@
 import { systemClock } from '@sluice/runtime/clock';
-import type * as FolderTargets from '../../../workloads/order-book/backup/folder-target.ts';
-import type * as Archives from '../../../workloads/trade-history/archive/archive-task.ts';
-import type * as Books from '../../../workloads/trade-history/testing/archived-book.ts';
-import type * as Rigs from '../../../workloads/trade-history/testing/history-rig.ts';
+import { FolderTarget } from '../../../workloads/order-book/backup/folder-target.ts';
+import { ArchiveTask } from '../../../workloads/trade-history/archive/archive-task.ts';
+import { enableFees, trade } from '../../../workloads/trade-history/testing/archived-book.ts';
+import { drain, log } from '../../../workloads/trade-history/testing/history-rig.ts';
 import { type Files, readDirectory } from '../fixture-file.ts';
-import type { SourceTree } from '../source-tree.ts';
 import { dumpHistory } from './trade-history.ts';
 
-const HISTORY = 'workloads/trade-history';
-
-/** Writes the archive of one trade and, if the commit has fees, of a second trade with fees. */
-export async function writeParquetArchive(tree: SourceTree, directory: string): Promise<Files> {
-  const { drain, log } = await tree.load<typeof Rigs>(`${HISTORY}/testing/history-rig.ts`);
-  const books = await tree.load<typeof Books>(`${HISTORY}/testing/archived-book.ts`);
-  const { ArchiveTask } = await tree.load<typeof Archives>(`${HISTORY}/archive/archive-task.ts`);
-  const { FolderTarget } = await tree.load<typeof FolderTargets>('workloads/order-book/backup/folder-target.ts');
-  const withFees = Object.hasOwn(books, 'enableFees') ? [...books.enableFees(), ...books.trade({ euros: 102 })] : [];
-  await dumpHistory(tree, async (rig) => {
-    await rig.book.append([...books.trade(), ...withFees]);
+/** Writes the archive of one trade and of a second trade with fees. */
+export async function writeParquetArchive(directory: string): Promise<Files> {
+  await dumpHistory(async (rig) => {
+    await rig.book.append([...trade(), ...enableFees(), ...trade({ euros: 102 })]);
     await rig.ingest();
     const clock = { ...systemClock, now: () => Date.parse('2027-01-01') };
     const target = new FolderTarget(directory);
