@@ -11,7 +11,7 @@ export const publishErrors = {
   outbox: 'SLUICE_OUTBOX_FAILED',
 } as const;
 
-/** Environment variables for publishing that the first release of the order book does not read. */
+/** Environment variables for account events and for mutual TLS with the broker. */
 export const publishVariables = {
   eventsSubject: 'SLUICE_PUBLISH_EVENTS_SUBJECT',
   /** For mutual TLS. Each holds the path of a file that may appear after the order book has started. */

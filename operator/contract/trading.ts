@@ -1,4 +1,4 @@
-/** Environment variables for API keys, which releases up to 1.0.0-alpha.3 do not read. */
+/** Environment variables for API keys. */
 export const apiKeyVariables = {
   /** Path of the file with the root secret, which may appear after the order book has started. */
   secret: 'SLUICE_API_KEY_SECRET',

@@ -24,7 +24,7 @@ images unless image.tag is set.
 {{- include "sluice.image" (list . (print "operator:" (.Values.image.tag | default .Chart.AppVersion))) -}}
 {{- end }}
 
-{{/* The operator's --catalog file: the images of earlier releases, then those of this release, then .Values.catalog. */}}
+{{/* The operator's --catalog file: the images of the previous release, then those of this release, then .Values.catalog. */}}
 {{- define "sluice.catalog" -}}
 {{- $tag := include "sluice.tag" . -}}
 {{- $released := .Files.Get "files/catalog.yaml" | fromYaml -}}

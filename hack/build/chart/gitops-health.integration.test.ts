@@ -57,7 +57,7 @@ describe('GitOps health', { tags: [LONG_TAG] }, () => {
     expect(verdicts.get('OrderBook: unknown version')?.argoMessage).toContain('spec.version 9.9.9 is not in');
   });
 
-  test('Argo CD waits for a resource that has no status, as under the CRDs of earlier releases', async () => {
+  test('Argo CD waits for a resource that has no status', async () => {
     const app = { apiVersion: 'sluice.dev/v1alpha1', kind: 'AppDeployment', metadata: { name: 'shop', generation: 1 } };
     expect(await assessHealth([app])).toMatchObject([{ argo: 'Progressing' }]);
   });

@@ -15,7 +15,7 @@ async function trade(price: string): Promise<void> {
   await call('POST', '/v1/orders', { ...good, price }, as('taker'));
 }
 
-it('a post-only stop stored by release a1a18c6 can be retried by its client order ID', async () => {
+it('a post-only stop in a stored journal can be retried by its client order ID', async () => {
   const directory = mkdtempSync(join(gateway.folder, 'stored-'));
   cpSync(new URL('./testing/post-only-stop/data', import.meta.url), directory, { recursive: true });
   const stops = provenance.requests.filter(({ account }) => account === 'alice');

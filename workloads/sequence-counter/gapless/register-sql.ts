@@ -91,7 +91,6 @@ export class RegisterSql {
     for (const operation of operations) {
       if (operation.kind === 'update') continue;
       if (operation.key !== undefined) requests.push(this.requestText(operation.subject, operation.key));
-      // Replicas of earlier releases settle a number without locking the ledger.
       if (operation.kind === 'settle')
         byNumber.push(`SELECT * FROM ${this.numbers} WHERE ${this.isRow(operation)} FOR UPDATE`);
     }

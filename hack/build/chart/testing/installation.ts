@@ -95,8 +95,7 @@ export async function emptyCluster(namespace: string, options?: ControlPlaneOpti
       });
       await kubectl('wait', '--for=condition=Established', '--timeout=60s', 'crd', '--all');
       const list = await file('workloads.json', { apiVersion: 'v1', kind: 'List', items });
-      // The counters of earlier releases have no deletionPolicy.
-      await kubectl('create', '--validate=warn', '-f', list);
+      await kubectl('create', '-f', list);
     },
 
     /** Clears the conditions of the resources, and waits until the operator has accepted them again and their pods exist. */

@@ -6,7 +6,7 @@ import { hash } from 'node:crypto';
 import type { FastifyReply, FastifyRequest, RouteOptions } from 'fastify';
 import type { Outcome } from './delivery.ts';
 
-/** Change it with any change that an earlier release cannot ignore, so that members of different releases use HTTP. */
+/** Change it with any change that the previous release cannot ignore, so that members of different releases use HTTP. */
 const VERSION = 1;
 /** The response to the cancellation of all orders lists them. V8's strings have this limit too. */
 export const MAX_FRAME_BYTES = 512 * 1024 * 1024;
