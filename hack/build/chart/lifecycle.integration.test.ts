@@ -3,14 +3,13 @@ import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { withCommit } from '../../../test-harness/stored-formats/source-tree.ts';
-import { LONG_TAG, NEWER_KUBERNETES_TAG } from '../../../test-harness/tier.ts';
+import { PREVIOUS_RELEASE, withCommit } from '../../../test-harness/stored-formats/source-tree.ts';
+import { LONG_TAG } from '../../../test-harness/tier.ts';
 import { defaultVersion } from '../images/build.ts';
 import { chartDirectory, helmPath } from './helm.ts';
 import { emptyCluster, releaseOwnershipCommand, repository } from './testing/installation.ts';
 import { HELM_BUILD_MS, REGISTRY } from './testing/render.ts';
 
-const RELEASE = 'a4c06fa5';
 const SECRET_LIMIT_BYTES = 2 ** 20;
 
 /** Returns a copy of the chart as version 99.0.0, with a change to a CRD. */
@@ -95,15 +94,12 @@ describe('a Helm release', { tags: [LONG_TAG], timeout: 900_000 }, () => {
     }
   });
 
-  // Kubernetes 1.30 rejects the CRDs of that release.
-  test(`takes over a kustomize installation of ${RELEASE} without a change to workloads`, {
-    tags: NEWER_KUBERNETES_TAG,
-  }, async ({ skip }) => {
-    const { status } = spawnSync('git', ['cat-file', '-e', RELEASE], { cwd: repository });
-    skip(status !== 0, `this clone lacks commit ${RELEASE}`);
+  test(`takes over a kustomize installation of ${PREVIOUS_RELEASE} without a change to workloads`, async ({ skip }) => {
+    const { status } = spawnSync('git', ['cat-file', '-e', PREVIOUS_RELEASE], { cwd: repository });
+    skip(status !== 0, `this clone lacks commit ${PREVIOUS_RELEASE}`);
     const cluster = await emptyCluster('sluice-system');
     const { kubectl, field } = cluster;
-    await withCommit({ commit: RELEASE }, async ({ root }) => {
+    await withCommit({ commit: PREVIOUS_RELEASE }, async ({ root }) => {
       await kubectl('apply', '--server-side', '-f', join(root, 'crds'));
       await kubectl('apply', '--server-side', '-k', join(root, 'config/default'));
       await cluster.createWorkloads();
