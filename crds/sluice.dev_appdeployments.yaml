@@ -1275,7 +1275,8 @@ spec:
                   maxLength: 63
                 stableRevision:
                   type: string
-                  description: Hash of the last revision that was rolled out completely. An aborted rollout returns to this revision.
+                  description: Hash of the last revision that was rolled out completely, or that received all traffic before a newer one
+                    was released. An aborted rollout returns to this revision.
                   minLength: 1
                   maxLength: 63
                 completedRevisions:

@@ -604,9 +604,12 @@ const status = object('Most recently observed state of the AppDeployment.', {
   ),
   currentRevision: optional(text('Hash of the revision that the current spec describes.', { max: 63 })),
   stableRevision: optional(
-    text('Hash of the last revision that was rolled out completely. An aborted rollout returns to this revision.', {
-      max: 63,
-    }),
+    text(
+      'Hash of the last revision that was rolled out completely, or that received all traffic before a newer one was released. An aborted rollout returns to this revision.',
+      {
+        max: 63,
+      },
+    ),
   ),
   completedRevisions: optional(
     listOf(

@@ -13,8 +13,9 @@ import { podState } from './pods.ts';
 import { appPorts, type Shared } from './resources/shared-settings.ts';
 import { isInRollbackWindow } from './revisions/history.ts';
 import { isRestartOf } from './revisions/restart.ts';
-import { revisionFor, stableHash } from './revisions/revision-hash.ts';
-import { acceptedRevision, type Revision, revisionsOf, stableRevision } from './revisions/revisions.ts';
+import { revisionFor } from './revisions/revision-hash.ts';
+import { acceptedRevision, type Revision, revisionsOf } from './revisions/revisions.ts';
+import { recordedSuccessor, successionOf } from './revisions/takeover.ts';
 import { pendingAction } from './rollout/actions.ts';
 import { evaluateAnalysis } from './rollout/analysis.ts';
 import { noStep, type Rollout, type StepState, stepStateOf } from './rollout/current-step.ts';
@@ -44,6 +45,9 @@ export interface Model {
   readonly all: readonly Revision[];
   /** The revision that an abort returns to. Undefined if there is none, or if it is the one being rolled out. */
   readonly stable: Revision | undefined;
+  readonly stableHash: string | undefined;
+  /** The revision that took over last, or that a rollback returns to. Clients must not reach an earlier one. */
+  readonly incumbent: Revision | undefined;
   /** The revision of the most recently accepted spec. */
   readonly last: Revision | undefined;
   readonly inForce: SpecInForce;
@@ -86,22 +90,34 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
   const hash = revisionFor(observed.digests, observed.replicaSets);
   const { current, others } = revisionsOf(observed, hash, nowMs);
   const all = [current, ...others];
-  const last = acceptedRevision(all, app);
+  const last = acceptedRevision(all, app.status?.currentRevision ?? recordedSuccessor(app, observed.replicaSets));
   const size = sizeOf(observed, all, last, nowMs);
   const isDeleting = app.metadata.deletionTimestamp !== undefined;
   const rejected = isDeleting ? undefined : (rejection ?? rejectionOf(observed, hash, size));
   const isPaused = rejected !== undefined || app.spec.paused;
   const returnsTo = rejected && rollbackDespite(rejected, app, hash, all);
+  const { stableHash, incumbent } = successionOf(observed, all, hash, isPaused);
+  const hasTakenOver = incumbent === hash;
   const rollout = isPaused
     ? suspendedRollout(app, returnsTo, all, nowMs)
-    : currentRollout(app, hash, all, size.desired, nowMs);
+    : currentRollout(app, hash, all, { desired: size.desired, hasTakenOver }, nowMs);
   // A suspended spec may describe the stable revision while the rollout of another one is still in effect.
   const isRevertSuspended = isPaused && last !== current;
-  const stable = stableRevision(isRevertSuspended ? all : others, app, hash);
-  const beforePods = runsBeforePods(observed, current, others, rollout);
+  const stable = existing(isRevertSuspended ? all : others, stableHash);
+  const beforePods = runsBeforePods(observed, all, hash, incumbent, rollout);
   const stepState =
     returnsTo === undefined
-      ? currentStepState(observed, { current, others, stable, rollout, beforePods, size, isPaused, nowMs })
+      ? currentStepState(observed, {
+          current,
+          others,
+          stable,
+          rollout,
+          beforePods,
+          size,
+          isPaused,
+          hasTakenOver,
+          nowMs,
+        })
       : { ...noStep, rollbackTarget: returnsTo };
   const isAborted = stepState.statusFields.aborted !== undefined;
   // A rollback takes precedence over a pause.
@@ -124,6 +140,8 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
     others,
     all,
     stable,
+    stableHash,
+    incumbent: stepState.rollbackTarget ?? existing(all, incumbent),
     last,
     inForce,
     awaitsAdoption: observed.serviceToAdopt !== undefined && available < Math.max(1, size.desired),
@@ -143,12 +161,17 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
   };
 }
 
+function existing(revisions: readonly Revision[], hash: string | undefined): Revision | undefined {
+  return revisions.find(({ revision, replicaSet }) => revision === hash && replicaSet !== undefined);
+}
+
 function currentStepState(
   observed: Observed,
   now: Pick<Model, 'current' | 'others' | 'rollout' | 'beforePods'> & {
     readonly stable: Revision | undefined;
     readonly size: RolloutLimits;
     readonly isPaused: boolean;
+    readonly hasTakenOver: boolean;
     readonly nowMs: number;
   },
 ): StepState {
@@ -158,7 +181,7 @@ function currentStepState(
   const inSteps = spec.strategy.type !== 'Rolling';
   return stepStateOf({
     ...now,
-    steps: stepsFor(observed, current, now.stable, size),
+    steps: stepsFor(observed, current, now.stable, size, now.hasTakenOver),
     desired: size.desired,
     gateRunsOf: ({ gates, hash }) => runsOf(observed, current.revision, now.rollout, gates, hash),
     action: pendingAction(app, current.revision),
@@ -187,12 +210,17 @@ function stepsFor(
   current: Revision,
   stable: Revision | undefined,
   { desired, maxSurge }: RolloutLimits,
+  hasTakenOver: boolean,
 ): Step[] {
   const { app } = observed;
   if (desired === 0 || isRestartOf(observed, stable) || isInRollbackWindow(app, current.revision)) return [];
-  if (stable !== undefined) return stepsOf(app.spec, desired, maxSurge);
+  if (stable !== undefined) {
+    const steps = stepsOf(app.spec, desired, maxSurge);
+    // Once the pods of a replaced revision are gone, no step brings them back.
+    return hasTakenOver && stable.requested === 0 ? steps.map((step) => ({ ...step, kept: 0 })) : steps;
+  }
   // With no revision to shift traffic from, a new revision only has to pass the gates that precede its traffic.
-  const isUntested = current.ready === 0 && stableHash(app.status, current.revision) !== current.revision;
+  const isUntested = current.ready === 0 && !hasTakenOver;
   return isUntested ? smokeTestSteps(app.spec, desired, maxSurge) : [];
 }
 

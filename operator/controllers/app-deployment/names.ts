@@ -9,8 +9,13 @@ export const APP_CONTAINER = 'app';
 export const DIGESTS_ANNOTATION = 'sluice.dev/meaning';
 /** Annotation of a ReplicaSet whose revision must not get pods until it has passed its gates. */
 export const AWAITS_GATES_ANNOTATION = 'sluice.dev/awaits-gates';
-/** ReplicaSet annotation that lists the code hashes whose migrations have passed. It outlasts their own ReplicaSets. */
+/**
+ * ReplicaSet annotation that lists `<code hash>/<gate>` for each migration that has passed, and `<code hash>` for code
+ * that needs none. The entries outlast their own ReplicaSets.
+ */
 export const MIGRATED_ANNOTATION = 'sluice.dev/migrated-code';
+/** Annotation of a ReplicaSet whose revision has taken over all traffic. The latest takeover has the highest number. */
+export const TAKEOVER_ANNOTATION = 'sluice.dev/takeover';
 /** Annotation of the ReplicaSet of an aborted revision. It outlasts the status of that rollout. */
 export const ABORTED_ANNOTATION = 'sluice.dev/aborted';
 /** Annotation of a ReplicaSet whose release a FleetUpgrade selected: `status.fleetRelease.replaces` as JSON. */

@@ -28,7 +28,7 @@ import type { ObservedGates } from './gates/gate-pods.ts';
 import { observeGates } from './gates/observe-gates.ts';
 import { appLabels, appOfPod, podSelector } from './names.ts';
 import { podState } from './pods.ts';
-import { digestsOf, revisionFor, type SpecDigests, stableHash } from './revisions/revision-hash.ts';
+import { digestsOf, revisionFor, type SpecDigests } from './revisions/revision-hash.ts';
 import type { Measurement, Result } from './rollout/analysis.ts';
 import { type Measure, measureAll } from './rollout/prometheus.ts';
 import type { PlatformSettings } from './template/pod-template.ts';
@@ -121,7 +121,7 @@ export async function observe(
     lostNodes,
     drainImage,
     platform: await withAccountSecrets(ctx, app, platform),
-    measured: await measureAll(app, revision, stableHash(app.status, revision), measure),
+    measured: await measureAll(app, revision, app.status?.stableRevision, measure),
   };
 }
 

@@ -18,12 +18,11 @@ import { withdrawnLabel } from './drain/withdrawal.ts';
 import { ignoredActionEvents, ignoredSigtermEvents, rolloutEvents } from './events.ts';
 import { gatePodUpdates, type UpdateGatePods } from './gates/gate-pods.ts';
 import { phaseOf } from './gates/gate-runs.ts';
-import { gateEvents, gateStatusFields, isBarred, obsoleteJobs } from './gates/plan-gates.ts';
+import { gateEvents, gateStatusFields, obsoleteJobs, podLimit } from './gates/plan-gates.ts';
 import type { Observed } from './observe.ts';
 import { isHidden, podState, revisionOfPod } from './pods.ts';
 import { portsKnownMs, wantedChildren } from './resources/desired.ts';
 import { deletion, ownPods, surplusChildren } from './resources/obsolete.ts';
-import type { Revision } from './revisions/revisions.ts';
 import { unsupportedRevisionStatus } from './revisions/unsupported-revision.ts';
 import { podsToRestart } from './rollout/pod-restart.ts';
 import {
@@ -86,7 +85,7 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
   const model = assess(observed, nowMs, rejection);
   if (app.metadata.deletionTimestamp !== undefined) return finalize(observed, model, nowMs);
   const { hash, retirement } = model;
-  const sizes = sizesOf(observed, model, nowMs);
+  const sizes = sizesOf(model, nowMs);
   const traffic = trafficOf(observed, model, sizes);
   const planned = sizes.get(hash) ?? 0;
   const isAccepted = model.rejection === undefined;
@@ -166,34 +165,36 @@ function labeled(pods: readonly Pod[], labels: LabelPods['labels']): LabelPods[]
 }
 
 /** Returns the number of pods that each revision should have now. */
-function sizesOf(observed: Observed, model: Model, nowMs: number): Map<string, number> {
-  const barred = model.all.filter((one) => isBarred(observed, model, one));
-  return new Map([
-    ...allowedSizes(observed, model, barred, nowMs),
-    ...barred.map(({ revision }) => [revision, 0] as const),
-  ]);
+function sizesOf(model: Model, nowMs: number): Map<string, number> {
+  const sizes = rolloutSizes(model, nowMs);
+  for (const one of model.all) {
+    const limit = podLimit(model, one);
+    if (limit !== undefined) sizes.set(one.revision, Math.min(limit, sizes.get(one.revision) ?? 0));
+  }
+  return sizes;
 }
 
-function allowedSizes(
-  { app }: Observed,
-  { isHeld, all, last, current, limits, stepState, dropped, routedUntilMs, rollout }: Model,
-  barred: readonly Revision[],
-  nowMs: number,
-): Map<string, number> {
+function rolloutSizes(model: Model, nowMs: number): Map<string, number> {
+  const { isHeld, all, last, current, incumbent, limits, stepState, dropped, routedUntilMs, rollout } = model;
   if (!isHeld || stepState.rollbackTarget !== undefined) {
     const target = stepState.rollbackTarget ?? current;
     const others = all.filter((one) => one !== target);
     const sizes = nextSizes(target, others, limits);
+    // In a scale to zero, the incumbent's last pod goes last.
+    const isOutlived = others.some(({ revision }) => sizes.get(revision) !== 0);
+    if (target === incumbent && isOutlived && sizes.get(target.revision) === 0)
+      sizes.set(target.revision, Math.min(1, target.requested));
     if (routedUntilMs !== undefined && nowMs < routedUntilMs)
       for (const { revision, requested } of dropped) sizes.set(revision, requested);
     return sizes;
   }
-  const existing = all.filter((one) => one.replicaSet !== undefined && !barred.includes(one));
+  const existing = all.filter((one) => one.replicaSet !== undefined && podLimit(model, one) !== 0);
   // Scaling must not shift pods to a revision that was aborted or has not passed its steps.
   const { aborted, steps = 0, stepsDone = 0 } = stepState.statusFields;
-  const isUnapproved =
-    aborted !== undefined || stepsDone < steps || rollout?.withoutPods === true || barred.some((one) => one === last);
-  return sizesWhileSuspended(existing, last?.revision, limits, isUnapproved ? app.status?.stableRevision : undefined);
+  const isBarred = last !== undefined && podLimit(model, last) !== undefined;
+  const isUnapproved = aborted !== undefined || stepsDone < steps || rollout?.withoutPods === true || isBarred;
+  const favored = isUnapproved || last === incumbent ? incumbent : undefined;
+  return sizesWhileSuspended(existing, last?.revision, limits, favored?.revision);
 }
 
 function exists(observed: Observed, { object: { kind, metadata } }: PlannedApply): boolean {

@@ -9,7 +9,6 @@ import { truncateMessage } from '../sanitize-text.ts';
 import type { Retirement } from './drain/terminating-pods.ts';
 import { podSelector } from './names.ts';
 import { completedRevisions } from './revisions/history.ts';
-import { stableHash } from './revisions/revision-hash.ts';
 import type { Revision } from './revisions/revisions.ts';
 import { requestOf } from './rollout/actions.ts';
 import type { Rollout } from './rollout/current-step.ts';
@@ -33,6 +32,7 @@ export interface StatusInput {
    * that revision is suspended.
    */
   readonly currentRevision: string | undefined;
+  readonly stableHash: string | undefined;
   readonly returnsTo?: Revision | undefined;
   readonly accepted: ConditionInput;
   readonly progress: Progress;
@@ -57,8 +57,7 @@ export function statusOf(input: StatusInput): AppDeploymentStatus {
   const revisions = all.map((revision) => revisionStatus(input, revision)).filter((revision) => revision !== undefined);
   const known = revisions.flatMap(({ draining = [] }) => draining.map(({ openConnections = 0 }) => openConnections));
   const isComplete = rollout?.completionTime !== undefined && rollout.aborted === undefined && !rollout.withoutPods;
-  const stable =
-    isComplete || input.returnsTo !== undefined ? currentRevision : stableHash(app.status, current.revision);
+  const stable = isComplete || input.returnsTo !== undefined ? currentRevision : input.stableHash;
   const aborted = rollout?.aborted === undefined ? undefined : currentRevision;
   const completed = completedRevisions(app.status, { stable, aborted });
   const handledRequest = requestOf(app);

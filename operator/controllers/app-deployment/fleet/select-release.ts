@@ -13,7 +13,8 @@ import type { ReplicaSet } from '@sluice/runtime';
 import { isLater } from '../../framework/fleet-permit.ts';
 import { nextOpenPeriod } from '../../framework/maintenance-windows.ts';
 import { ABORTED_ANNOTATION, FLEET_RELEASE_ANNOTATION } from '../names.ts';
-import { revisionOfSet, stableHash } from '../revisions/revision-hash.ts';
+import { revisionOfSet } from '../revisions/revision-hash.ts';
+import { recordedSuccessor } from '../revisions/takeover.ts';
 import { isFields } from '../template/validate-shape.ts';
 import { releaseOfSet } from './release-spec.ts';
 
@@ -37,7 +38,7 @@ export function selectRelease(
   if (fleet === undefined) return release;
   const replaces = { version: spec.version, image: spec.image };
   const current = release === undefined ? replaces : { version: release.version, image: release.image };
-  const stableRevision = stableHash(status, '');
+  const stableRevision = recordedSuccessor(app, replicaSets) ?? status?.stableRevision;
   const stable = releaseOfSet(replicaSets.find((one) => revisionOfSet(one) === stableRevision));
   const permitted = permittedRelease(app, current, fleet.permit, nowMs);
   if (permitted !== undefined) return { ...permitted, replaces, previous: stable ?? current };

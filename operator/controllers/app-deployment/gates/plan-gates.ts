@@ -12,15 +12,18 @@ import { awaitsGates } from './before-pods.ts';
 import { gateJob } from './gate-job.ts';
 import { blockingRun, hasBegun, isMigrationJob, phaseOf, refreshed, runsOf, wasDisrupted } from './gate-runs.ts';
 
-/** Whether a revision must have no pods, because it awaits a gate, or has failed one and serves no client. */
-export function isBarred(
-  { app }: Observed,
-  { current, last, beforePods, stepState, isHeld }: Model,
+/**
+ * Returns the most pods that the gates allow a revision, or undefined for no limit. It gets no new pod while it awaits a
+ * gate, and keeps none if it has failed one and serves no client.
+ */
+export function podLimit(
+  { current, last, incumbent, beforePods, stepState, isHeld }: Model,
   revision: Revision,
-): boolean {
+): number | undefined {
+  if (revision === incumbent) return undefined;
+  if (stepState.statusFields.aborted?.reason === 'GateFailed' && revision === last && revision.ready === 0) return 0;
   const awaits = revision === current && !isHeld ? blockingRun(beforePods) !== undefined : awaitsGates(revision);
-  const isAborted = stepState.statusFields.aborted?.reason === 'GateFailed' && revision === last;
-  return awaits || (isAborted && revision.ready === 0 && revision.revision !== app.status?.stableRevision);
+  return awaits ? revision.requested : undefined;
 }
 
 /** Returns the Job of the gate that is due. The status must have the rollout first, because the Job refers to its start time. */

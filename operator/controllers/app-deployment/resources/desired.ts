@@ -7,7 +7,7 @@ import { planSettings } from '../../framework/failure-reporting.ts';
 import type { Model } from '../assess.ts';
 import { wantedReloadTarget } from '../config/reloader.ts';
 import { wantedSnapshots } from '../config/snapshots.ts';
-import { hasMigrations, migratedCode } from '../gates/before-pods.ts';
+import { migrationRecords } from '../gates/before-pods.ts';
 import { blockingRun } from '../gates/gate-runs.ts';
 import { dueJobs } from '../gates/plan-gates.ts';
 import {
@@ -17,9 +17,11 @@ import {
   MIGRATED_ANNOTATION,
   podSelector,
   revisionSelector,
+  TAKEOVER_ANNOTATION,
 } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { hasPodsWithPorts, isOrphan, isServed, type Revision } from '../revisions/revisions.ts';
+import { takeoverRecord } from '../revisions/takeover.ts';
 import { abortRecord } from '../rollout/rollback.ts';
 import { podTemplate } from '../template/pod-template.ts';
 import { narrowed } from '../traffic/cutover.ts';
@@ -47,13 +49,21 @@ export function wantedChildren(
   nowMs: number,
 ): PlannedApply[] {
   const { app } = observed;
-  const { hash, current, all, inForce } = model;
-  const rest = all.filter(({ revision }) => revision !== inForce.hash);
-  const isWritten = sharedTextOf(current.replicaSet) === sharedText(app.spec);
+  const { hash, current, all, incumbent, inForce } = model;
+  // A takeover is recorded before the writes that could remove its evidence. Its ReplicaSet is scaled in the next reconcile.
+  const takeover = incumbent && takeoverRecord(incumbent.revision, observed.replicaSets);
+  const recording = takeover && incumbent;
+  const rest = all.filter((one) => one.revision !== inForce.hash && one !== recording);
+  const isWritten = sharedTextOf(current.replicaSet) === sharedText(app.spec) && recording !== current;
   const write = (size: number): PlannedApply[] =>
-    inForce.hash === undefined ? [] : [sizedCurrent(observed, model, size)];
+    inForce.hash === undefined
+      ? []
+      : [sizedCurrent(observed, model, size, recording === current ? takeover : undefined)];
   const planned = sizes.get(hash) ?? 0;
   return [
+    ...(recording?.replicaSet === undefined || recording.revision === inForce.hash
+      ? []
+      : [resizedReplicaSet(app, recording.replicaSet, recording.requested, takeover)]),
     ...(inForce.hash === undefined ? [] : wantedSnapshots(observed)),
     // Apply a new spec to its ReplicaSet first, so that nothing else has changed if the API server rejects it.
     ...(isWritten ? [] : write(current.requested)),
@@ -76,6 +86,7 @@ function sizedCurrent(
   observed: Observed,
   { hash, current: { replicaSet }, all, others, stepState, beforePods }: Model,
   size: number,
+  takeover: Readonly<Record<string, string>> | undefined,
 ): PlannedApply {
   const { app, config, digests, drainImage, platform } = observed;
   // A revision keeps its drain agent, so that all of its pods are alike after an upgrade of the operator.
@@ -91,9 +102,12 @@ function sizedCurrent(
   });
   const snapshots = Object.fromEntries(config.sources.map(({ source, snapshot }) => [source.metadata.name, snapshot]));
   const { rollbackTarget, statusFields } = stepState;
-  const migrated = hasMigrations(app) ? migratedCode(all) : [];
+  const migrated = migrationRecords(app, all, beforePods);
   const { fleetRelease } = observed;
+  const earlierTakeover = replicaSet?.metadata.annotations?.[TAKEOVER_ANNOTATION];
   const marks = {
+    ...(earlierTakeover !== undefined && { [TAKEOVER_ANNOTATION]: earlierTakeover }),
+    ...takeover,
     ...(fleetRelease !== undefined && { [FLEET_RELEASE_ANNOTATION]: canonicalJson(fleetRelease.replaces) }),
     ...(blockingRun(beforePods) !== undefined && { [AWAITS_GATES_ANNOTATION]: 'true' }),
     ...(migrated.length > 0 && { [MIGRATED_ANNOTATION]: migrated.join() }),

@@ -21,6 +21,7 @@ import {
   PREVIEW_LABEL,
   revisionName,
   revisionSelector,
+  TAKEOVER_ANNOTATION,
 } from '../names.ts';
 import { digestsText, type SpecDigests } from '../revisions/revision-hash.ts';
 import { resolveCount } from '../rollout/replica-counts.ts';
@@ -43,7 +44,7 @@ export function metadata(app: AppDeployment, name: string, labels: Readonly<Reco
 interface RevisionRecord {
   readonly revision: string;
   readonly digests: SpecDigests;
-  /** The annotations that record the state of its gates, its abort and its fleet release. */
+  /** The annotations that record the state of its gates, its takeover, its abort and its fleet release. */
   readonly marks: Readonly<Record<string, string>>;
   /** The names of the snapshots, by the names of their ConfigMaps. */
   readonly snapshots: Readonly<Record<string, string>>;
@@ -101,10 +102,16 @@ const revisionAnnotations = [
   FLEET_RELEASE_ANNOTATION,
   MIGRATED_ANNOTATION,
   SNAPSHOTS_ANNOTATION,
+  TAKEOVER_ANNOTATION,
 ];
 
-/** Scales an old revision's ReplicaSet. Its other managed fields are copied, because they are not rendered again. */
-export function resizedReplicaSet(app: AppDeployment, replicaSet: ReplicaSet, replicas: number): PlannedApply {
+/** Scales or annotates an old revision's ReplicaSet. Its other managed fields are copied, and not rendered again. */
+export function resizedReplicaSet(
+  app: AppDeployment,
+  replicaSet: ReplicaSet,
+  replicas: number,
+  marks: RevisionRecord['marks'] = {},
+): PlannedApply {
   const { name, namespace = '', labels, annotations } = replicaSet.metadata;
   const kept = revisionAnnotations.flatMap((key) => {
     const value = annotations?.[key];
@@ -118,7 +125,7 @@ export function resizedReplicaSet(app: AppDeployment, replicaSet: ReplicaSet, re
       name,
       namespace,
       labels: labels ?? {},
-      annotations: Object.fromEntries(kept),
+      annotations: { ...Object.fromEntries(kept), ...marks },
       ownerReferences: [controllerReference(app)],
     },
     spec: {

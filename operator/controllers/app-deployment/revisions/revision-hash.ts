@@ -69,15 +69,3 @@ function textDigest({ version, image, ports, template }: Spec): string {
 function digest(content: unknown): string {
   return createHash('sha256').update(canonicalJson(content)).digest('hex').slice(0, 8);
 }
-
-/**
- * Returns the revision whose rollout completed last. A rollout that only waits for old pods to drain counts as complete once the spec
- * describes a third revision (`specRevision`), because its pods are the ones that serve during the next rollout.
- */
-export function stableHash(status: AppDeployment['status'], specRevision: string): string | undefined {
-  const { lastRollout, currentRevision, stableRevision, conditions = [] } = status ?? {};
-  if (lastRollout === undefined || lastRollout.aborted !== undefined || lastRollout.withoutPods) return stableRevision;
-  const isDraining = conditions.some(({ type, reason }) => type === 'Progressing' && reason === 'Draining');
-  if (isDraining && specRevision !== currentRevision && specRevision !== stableRevision) return currentRevision;
-  return stableRevision;
-}

@@ -9,7 +9,7 @@ import { podProblemOf } from '../rollout/pod-problems.ts';
 import type { RevisionSize } from '../rollout/replica-counts.ts';
 import type { AppPort } from '../traffic/service-ports.ts';
 import { codeHash, recordedCodeHash } from './code-hash.ts';
-import { revisionOfSet, stableHash } from './revision-hash.ts';
+import { revisionOfSet } from './revision-hash.ts';
 
 /** The observed state of one revision of an AppDeployment: its ReplicaSet, settings and pod counts. */
 export interface Revision extends RevisionSize {
@@ -94,21 +94,11 @@ function revisionFrom(
   };
 }
 
-/** Returns the last accepted revision: `status.currentRevision`, or else the revision with the most ready pods. */
-export function acceptedRevision(revisions: readonly Revision[], { status }: Observed['app']): Revision | undefined {
+/** Returns the last accepted revision: the one named `hash`, or else the revision with the most ready pods. */
+export function acceptedRevision(revisions: readonly Revision[], hash: string | undefined): Revision | undefined {
   const existing = revisions.filter(({ replicaSet }) => replicaSet !== undefined);
   const used = existing.filter(({ requested, pods }) => requested > 0 || pods > 0);
-  return existing.find(({ revision }) => revision === status?.currentRevision) ?? used.toSorted(byService).at(0);
-}
-
-/** Returns the candidate that an aborted rollout reverts to, which is the one whose rollout completed last. */
-export function stableRevision(
-  candidates: readonly Revision[],
-  { status }: Observed['app'],
-  specRevision: string,
-): Revision | undefined {
-  const hash = stableHash(status, specRevision);
-  return candidates.find(({ revision, replicaSet }) => revision === hash && replicaSet !== undefined);
+  return existing.find(({ revision }) => revision === hash) ?? used.toSorted(byService).at(0);
 }
 
 /** Returns the version of the revision with the most ready pods. Undefined if no pod is ready. */

@@ -35,6 +35,7 @@ export interface StepInput {
   readonly rollback: Rollback;
   /** Whether the rollout is paused. While it is, only an abort changes its state. */
   readonly isPaused: boolean;
+  readonly hasTakenOver: boolean;
   readonly nowMs: number;
 }
 
@@ -72,15 +73,15 @@ export function stepStateOf(input: StepInput): StepState {
   const { beforePods, desired } = input;
   const state = positionOf(input);
   if (state.statusFields.aborted !== undefined || blockingRun(beforePods) === undefined) return state;
-  const step = { ...heldStep, kept: desired };
+  const step = { ...heldStep, kept: desired, isHidden: state.step?.isHidden === true };
   return { ...noStep, step, statusFields: state.statusFields, gateRuns: beforePods };
 }
 
-/** The state before the first step, while the revision may have no pods. */
+/** The step in effect while the revision awaits a gate that precedes its pods. */
 const heldStep = {
   hash: '',
   pods: 0,
-  isHidden: false,
+  takesOver: false,
   pauseSeconds: 0,
   autoPromote: false,
   analysis: [],
@@ -95,7 +96,7 @@ function positionOf(input: StepInput): StepState {
   if (rollout.completionTime !== undefined) return noStep;
   // The steps of a paused or rejected spec are not in effect, so the stored position is kept until they are.
   const frozen = input.isPaused && { statusFields: storedPosition(rollout) };
-  const { done, since } = stepPosition(rollout, steps);
+  const { done, since } = stepPosition(rollout, steps, input.hasTakenOver);
   const step = steps[done];
   const gateRuns = step === undefined ? [] : input.gateRunsOf(step);
   const abort = abortOf(input, step, gateRuns);

@@ -2,7 +2,6 @@ import type { AppDeployment } from '@sluice/api';
 import { addOutcomes, noConnections } from '@sluice/drain';
 import { rfc3339 } from '@sluice/runtime';
 import type { Retirement } from '../drain/terminating-pods.ts';
-import { stableHash } from '../revisions/revision-hash.ts';
 import { type Revision, servedVersion } from '../revisions/revisions.ts';
 import type { Rollout, StepState } from './current-step.ts';
 import { staysAborted } from './rollback.ts';
@@ -15,7 +14,7 @@ export function currentRollout(
   app: AppDeployment,
   hash: string,
   revisions: readonly Revision[],
-  desired: number,
+  { desired, hasTakenOver }: { readonly desired: number; readonly hasTakenOver: boolean },
   nowMs: number,
 ): Rollout | undefined {
   const { lastRollout, currentRevision } = app.status ?? {};
@@ -24,7 +23,7 @@ export function currentRollout(
   const rollout =
     currentRevision === hash && !startsAgain ? lastRollout : newRollout(app.spec.version, revisions, nowMs);
   if (rollout === undefined || rollout.completionTime !== undefined) return rollout;
-  const isUnproven = desired === 0 && hash !== stableHash(app.status, hash);
+  const isUnproven = desired === 0 && !hasTakenOver;
   return isUnproven ? { ...rollout, withoutPods: true } : rollout;
 }
 

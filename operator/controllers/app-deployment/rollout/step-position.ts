@@ -14,17 +14,19 @@ export interface StepPosition {
 /**
  * Locates a rollout in `steps`, which a user may have edited since the status was written. The current step is the first
  * one that the rollout has not completed. If identical steps make that ambiguous, the earlier one is chosen, because
- * repeating a gate is safer than skipping it.
+ * repeating a gate is safer than skipping it. A revision that has taken over is past the steps that share its traffic.
  */
 export function stepPosition(
   rollout: NonNullable<AppDeploymentStatus['lastRollout']>,
   steps: readonly Step[],
+  hasTakenOver: boolean,
 ): StepPosition {
   const { steps: count = 0, stepsDone = 0, stepHashes = [], stepTime } = rollout;
-  if (count > 0 && stepsDone >= count) return { done: steps.length, since: stepTime };
+  if ((count > 0 || hasTakenOver) && stepsDone >= count) return { done: steps.length, since: stepTime };
   const hashes = steps.map(({ hash }) => hash);
   const [completed, pending] = [stepHashes.slice(0, stepsDone), stepHashes.slice(stepsDone)];
   const index = hashes.findIndex((hash, at) => {
+    if (hasTakenOver && !steps[at]?.takesOver) return false;
     const copies = (list: readonly string[]): number => list.filter((one) => one === hash).length;
     const completedCopies = Math.min(copies(completed), copies(hashes) - copies(pending));
     return copies(hashes.slice(0, at + 1)) > completedCopies;

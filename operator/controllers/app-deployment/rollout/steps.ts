@@ -16,6 +16,8 @@ export interface Step {
   readonly weight?: number;
   /** Whether the new pods start without receiving traffic. */
   readonly isHidden: boolean;
+  /** Whether the new pods are meant to receive all traffic. */
+  readonly takesOver: boolean;
   /** The minimum duration of the step. */
   readonly pauseSeconds: number;
   /** If false, the step ends only when a user promotes it. */
@@ -55,6 +57,7 @@ export function stepsOf(
         ...both,
         hash: stepHash('overlap', true),
         isHidden: false,
+        takesOver: true,
         pauseSeconds: scaleDownDelaySeconds,
         autoPromote: true,
         analysis: all,
@@ -69,6 +72,7 @@ export function stepsOf(
       ...(split ? splitShares(weight, desired) : sharesOf(weight, desired, maxSurge)),
       hash: stepHash(weight, autoPromote, names, gateNames),
       isHidden: false,
+      takesOver: weight === 100,
       pauseSeconds: split && weight === 100 ? Math.max(pauseSeconds, SPREAD_SECONDS) : pauseSeconds,
       autoPromote,
       analysis: names.length === 0 ? all : names,
@@ -82,6 +86,7 @@ export function stepsOf(
   const last = {
     hash: stepHash('final', true),
     isHidden: false,
+    takesOver: true,
     pauseSeconds: SPREAD_SECONDS,
     autoPromote: true,
     analysis: [],
@@ -107,6 +112,7 @@ function previewStep(all: readonly Gate[], autoPromote: boolean): Omit<Step, 'po
   return {
     hash,
     isHidden: true,
+    takesOver: false,
     pauseSeconds: 0,
     autoPromote,
     analysis: [],

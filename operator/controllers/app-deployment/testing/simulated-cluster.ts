@@ -22,7 +22,14 @@ import type { Rejection } from '../../framework/acceptance.ts';
 import { endedStatus, finishedReport, runningStatus, scalePods } from '../../testing/cluster/pod-lifecycle.ts';
 import { pinConfig } from '../config/pin-config.ts';
 import { proxiesOf } from '../drain/proxies.ts';
-import { ABORTED_ANNOTATION, APP_CONTAINER, AWAITS_GATES_ANNOTATION, SERVING_CONDITION } from '../names.ts';
+import {
+  ABORTED_ANNOTATION,
+  APP_CONTAINER,
+  AWAITS_GATES_ANNOTATION,
+  MIGRATED_ANNOTATION,
+  SERVING_CONDITION,
+  TAKEOVER_ANNOTATION,
+} from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { type AppPlan, plan } from '../plan.ts';
 import { isHidden, isPrepared, podState, revisionOfPod } from '../pods.ts';
@@ -257,6 +264,8 @@ export class SimulatedCluster {
     const {
       [AWAITS_GATES_ANNOTATION]: _,
       [ABORTED_ANNOTATION]: _aborted,
+      [MIGRATED_ANNOTATION]: _migrated,
+      [TAKEOVER_ANNOTATION]: _takeover,
       ...kept
     } = before?.metadata.annotations ?? {};
     const annotations = { ...kept, ...object.metadata.annotations };

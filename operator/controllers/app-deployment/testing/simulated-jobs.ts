@@ -13,6 +13,8 @@ export class SimulatedJobs {
   readonly pods = new Map<string, Pod>();
   /** Every Job that was ever created, in order. */
   readonly started: { gate: string; version: string; revision: string }[] = [];
+  /** Every Job that has succeeded. */
+  readonly passed: SimulatedJobs['started'] = [];
   /** Whether all Jobs keep running. */
   isHeld = false;
   resultOf: (gate: string, version: string) => GateResult = () => 'pass';
@@ -76,6 +78,7 @@ export class SimulatedJobs {
       else {
         job.status = { conditions: [{ type: result === 'pass' ? 'Complete' : 'Failed', status: 'True' }] };
         const failure = { exitCode: 3, reason: 'Error', message: `starting\n${gate} is broken\n` };
+        if (result === 'pass') this.passed.push(factsOf(job));
         if (result === 'pass') report('Succeeded', { terminated: { startedAt, exitCode: 0 } });
         else report('Failed', { terminated: { startedAt, ...failure } });
       }

@@ -14,16 +14,26 @@ function endpointsOf(cluster: SimulatedCluster, service: string): Pod[] {
   return cluster.live().filter((pod) => isReady(pod) && selectsLabels(selector, pod.metadata.labels));
 }
 
+/** Returns the backends of requests from outside: those of the route's last rule, or else the app's Service. */
+function entryBackends({ app, route }: SimulatedCluster): readonly Backend[] {
+  return route?.spec?.rules?.at(-1)?.backendRefs ?? [{ name: app.metadata.name }];
+}
+
+/** Returns the percentage of the requests to `backends` for each pod that receives any. */
+export function podShares(cluster: SimulatedCluster, backends = entryBackends(cluster)): Map<Pod, number> {
+  const total = backends.reduce((sum, { weight = 1 }) => sum + weight, 0);
+  const shares = new Map<Pod, number>();
+  for (const { name, weight = 1 } of backends) {
+    const pods = weight === 0 ? [] : endpointsOf(cluster, name);
+    for (const pod of pods) shares.set(pod, (shares.get(pod) ?? 0) + (100 * weight) / (total * pods.length));
+  }
+  return shares;
+}
+
 /** Returns the percentage of the requests to `backends` that the pods of `revision` receive. */
 function percentageOf(cluster: SimulatedCluster, backends: readonly Backend[], revision: string): number {
-  const total = backends.reduce((sum, { weight = 1 }) => sum + weight, 0);
-  let percentage = 0;
-  for (const { name, weight = 1 } of backends) {
-    const pods = endpointsOf(cluster, name);
-    const own = pods.filter((pod) => revisionOfPod(pod) === revision);
-    if (own.length > 0) percentage += (100 * weight * own.length) / (total * pods.length);
-  }
-  return percentage;
+  const own = [...podShares(cluster, backends)].filter(([pod]) => revisionOfPod(pod) === revision);
+  return own.reduce((sum, [, share]) => sum + share, 0);
 }
 
 /** Asserts that, while any pod is ready, the app's Service and every backend of every rule of `route` have one. */
@@ -37,7 +47,7 @@ export function expectReadyBackends(cluster: SimulatedCluster, route: HTTPRoute 
 /** Asserts that the status reports each revision's share of new clients, through the route and through the Service. */
 export function expectTrueShares(cluster: SimulatedCluster): void {
   const service = [{ name: cluster.app.metadata.name }];
-  const routed = cluster.route?.spec?.rules?.at(-1)?.backendRefs ?? service;
+  const routed = entryBackends(cluster);
   for (const { hash, weight, serviceWeight = weight } of cluster.app.status?.revisions ?? []) {
     // The status has whole numbers.
     expect(Math.abs(weight - percentageOf(cluster, routed, hash)), 'error of weight').toBeLessThan(0.51);

@@ -4,7 +4,7 @@ import { isReady } from '../../children/pod-ready.ts';
 import { podSelector } from '../names.ts';
 import { condition, running, settle } from '../testing/settled.ts';
 import type { SimulatedCluster } from '../testing/simulated-cluster.ts';
-import { blueGreen, release, request, rollOut, serving, wait } from '../testing/strategies.ts';
+import { blueGreen, release, rollOut, serving } from '../testing/strategies.ts';
 
 const selectorOf = (cluster: SimulatedCluster) => cluster.services.get('shop')?.spec?.selector ?? {};
 
@@ -60,15 +60,6 @@ test('an abort after promotion returns all new connections to the old pods witho
   expect([reachedVersions(cluster), selectorOf(cluster)]).toEqual([['v1'], podSelector('shop')]);
 });
 
-test('a newer version after promotion leaves the stable pods serving until its own promotion', () => {
-  const cluster = promoted();
-  release(cluster, 'v3');
-  settle(cluster, () => expect(reachedVersions(cluster)).not.toEqual([]));
-  expect(reachedVersions(cluster)).toEqual(['v1']);
-  request(cluster, 'promote again');
-  expect(reachedVersions(cluster)).toEqual(['v3']);
-});
-
 test('scaling up after promotion does not return traffic to the old pods', () => {
   const cluster = promoted();
   cluster.edit({ replicas: 5 });
@@ -76,15 +67,11 @@ test('scaling up after promotion does not return traffic to the old pods', () =>
   expect(serving(cluster)).toEqual({ v1: 5, v2: 5 });
 });
 
-test('the old pods serve again if no new pod is ready, or if the rollout is paused', () => {
+test('the old pods serve again if no new pod is ready', () => {
   const failed = promoted();
   for (const pod of failed.live()) if (pod.spec?.containers[0]?.image === 'shop:v2') pod.status = { phase: 'Pending' };
   failed.reconcile();
   expect(reachedVersions(failed)).toEqual(['v1']);
-  const paused = promoted();
-  paused.edit({ paused: true });
-  wait(paused, 1);
-  expect(reachedVersions(paused)).toContain('v1');
 });
 
 test('both revisions receive traffic while an analysis compares them', () => {

@@ -2,6 +2,7 @@ import { REVISION_LABEL } from '@sluice/contract';
 import type { Model } from '../assess.ts';
 import type { Observed } from '../observe.ts';
 import type { Revision } from '../revisions/revisions.ts';
+import { selectedRevision } from './observed-route.ts';
 
 /**
  * Returns the only revision that the app's Service selects after a blue-green promotion or abort, or undefined if the
@@ -11,24 +12,28 @@ import type { Revision } from '../revisions/revisions.ts';
  * narrowed only if other ready pods are not deleted right away, and is widened again once they are terminating.
  */
 export function exclusiveRevision(
-  { app, services }: Observed,
-  { isHeld, all, current, stepState: { step, rollbackTarget }, limits }: Model,
+  observed: Observed,
+  model: Model,
   sizes: ReadonlyMap<string, number>,
 ): string | undefined {
-  const { strategy, analysis = [] } = app.spec;
-  // A suspended rollout gives most pods to the stable revision, so the new pods could not take all traffic.
-  if (strategy.type !== 'BlueGreen' || isHeld || step?.isHidden === true) return undefined;
+  const { isHeld, all, current, incumbent, stepState, limits } = model;
+  const { step, rollbackTarget } = stepState;
+  const { strategy, analysis = [] } = observed.app.spec;
   // A comparison with the stable revision has no data unless that revision receives traffic.
-  if (step !== undefined && analysis.some(({ maxOfStable }) => maxOfStable !== undefined)) return undefined;
+  if (step?.isHidden === false && analysis.some(({ maxOfStable }) => maxOfStable !== undefined)) return undefined;
+  if (incumbent !== undefined && selectedRevision(observed) === incumbent.revision)
+    return keepsAllTraffic(model, incumbent) ? incumbent.revision : undefined;
+  // A suspended rollout gives most pods to the stable revision, so the new pods could not take all traffic.
+  if (strategy.type !== 'BlueGreen' || isHeld || step?.takesOver === false) return undefined;
   const active = rollbackTarget ?? current;
-  const others = all.filter((one) => one !== active);
-  const selector = services.find(({ metadata }) => metadata.name === app.metadata.name)?.spec?.selector;
-  const staysReady = ({ revision, ready }: Revision): boolean => ready > 0 && (sizes.get(revision) ?? 0) > 0;
-  const isExclusive =
-    selector?.[REVISION_LABEL] === active.revision
-      ? active.ready > 0 && others.some(({ live }) => live > 0)
-      : active.ready >= Math.max(1, limits.desired) && others.some(staysReady);
-  return isExclusive ? active.revision : undefined;
+  const staysReady = (one: Revision): boolean => one !== active && one.ready > 0 && (sizes.get(one.revision) ?? 0) > 0;
+  return active.ready >= Math.max(1, limits.desired) && all.some(staysReady) ? active.revision : undefined;
+}
+
+/** Whether the incumbent must stay the only revision with traffic, because revisions that it replaced still have pods. */
+export function keepsAllTraffic({ all, current, last, isHeld, stepState }: Model, incumbent: Revision): boolean {
+  const wanted = stepState.rollbackTarget ?? (isHeld ? last : current);
+  return incumbent.ready > 0 && all.some((one) => one !== incumbent && one !== wanted && one.live > 0);
 }
 
 /**

@@ -1,4 +1,5 @@
-/** Reads where the existing HTTPRoute sends requests, and whether the Gateway has caught up with it. */
+/** Reads where the existing Service and HTTPRoute send requests, and whether the Gateway has caught up with the route. */
+import { REVISION_LABEL } from '@sluice/contract';
 import { type BackendRef, type HTTPRoute, stateOfRoute } from '../../children/http-route.ts';
 import { revisionName } from '../names.ts';
 import type { Observed } from '../observe.ts';
@@ -11,6 +12,17 @@ export function serviceOf({ app }: Observed, { revision }: Revision): string {
 
 export function routedServices(route: HTTPRoute | undefined): string[] {
   return route?.spec?.rules?.flatMap(({ backendRefs }) => backendRefs.map(({ name }) => name)) ?? [];
+}
+
+/** Whether the route sends all requests to a revision's own Service, except those that ask for a preview. */
+export function isOnlyBackend(observed: Observed, one: Revision): boolean {
+  const [backend, ...others] = observed.route?.spec?.rules?.at(-1)?.backendRefs ?? [];
+  return backend?.name === serviceOf(observed, one) && others.length === 0;
+}
+
+/** Returns the only revision that the app's Service selects, or undefined if it selects all. */
+export function selectedRevision({ app, services }: Observed): string | undefined {
+  return services.find(({ metadata }) => metadata.name === app.metadata.name)?.spec?.selector?.[REVISION_LABEL];
 }
 
 export function percentageOf({ weight = 1 }: BackendRef, backends: readonly BackendRef[]): number {

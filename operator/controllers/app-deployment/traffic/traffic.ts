@@ -5,8 +5,8 @@ import type { Model } from '../assess.ts';
 import type { Observed } from '../observe.ts';
 import type { Revision } from '../revisions/revisions.ts';
 import { isSplit } from '../rollout/steps.ts';
-import { exclusiveRevision } from './cutover.ts';
-import { percentageOf, routedServices, serviceOf } from './observed-route.ts';
+import { exclusiveRevision, keepsAllTraffic } from './cutover.ts';
+import { isOnlyBackend, percentageOf, routedServices, serviceOf } from './observed-route.ts';
 import { mainPort } from './traffic-split.ts';
 
 export interface Traffic {
@@ -59,8 +59,10 @@ export function trafficOf(observed: Observed, model: Model, sizes: ReadonlyMap<s
  */
 function activeBackends(observed: Observed, model: Model): BackendRef[] {
   const { app, hasGateways } = observed;
-  const { all, current, others, stable, stepState, rollout, limits, exposure } = model;
+  const { all, current, others, stable, incumbent, stepState, rollout, limits, exposure } = model;
   const hasRoute = hasGateways && routeKindOf(exposure.expose) === 'HTTPRoute';
+  if (hasRoute && incumbent !== undefined && isOnlyBackend(observed, incumbent) && keepsAllTraffic(model, incumbent))
+    return [revisionBackend(observed, model, incumbent)];
   if (!hasRoute || !isSplit(app.spec)) return [{ name: app.metadata.name, port: mainPort(app) }];
   if (stepState.rollbackTarget !== undefined) return [returningTo(observed, model, stepState.rollbackTarget)];
   const ofCurrent = revisionBackend(observed, model, current);
@@ -90,7 +92,7 @@ function activeBackends(observed: Observed, model: Model): BackendRef[] {
  */
 function suspendedBackends(observed: Observed, model: Model): BackendRef[] | undefined {
   const { app, route } = observed;
-  const { all, stable, stepState } = model;
+  const { all, incumbent, stepState } = model;
   const routed = routedServices(route);
   const isAppRouted = routed.includes(app.metadata.name);
   if (routed.length === 0 || (isAppRouted && !isSplit(app.spec))) return undefined;
@@ -98,8 +100,8 @@ function suspendedBackends(observed: Observed, model: Model): BackendRef[] | und
   const ready = all.filter((one) => one.ready > 0).map((one) => serviceOf(observed, one));
   if (ready.length === 0 || routed.every((name) => ready.includes(name))) return undefined;
   const { steps = 0, stepsDone = 0 } = stepState.statusFields;
-  const isUnapproved = stable !== undefined && stepsDone < steps;
-  return [isUnapproved ? returningTo(observed, model, stable) : appBackend(observed, model)];
+  const isUnapproved = incumbent !== undefined && stepsDone < steps;
+  return [isUnapproved ? returningTo(observed, model, incumbent) : appBackend(observed, model)];
 }
 
 /** Returns the backend for all requests while they should reach only `target`. */

@@ -39,9 +39,12 @@ const passing: ReadonlySet<string> = new Set([
 
 const ledger = ledgerName(subjectKey.name);
 
-/** Annotations whose values depend on UIDs. */
+/** Annotations whose values depend on UIDs or on timing. */
 const ownNotes: ReadonlySet<string> = new Set([
   'sluice.dev/applied',
+  // These record history, and timing decides whether the operator observes an edit that the next one replaces.
+  'sluice.dev/migrated-code',
+  'sluice.dev/takeover',
   originKeys.ledgerUid,
   originKeys.counterUid,
   originKeys.storeKey,

@@ -1,0 +1,117 @@
+/** Judges a simulated app by what its clients reach and by the Jobs that passed, without the operator's records. */
+import type { Gate } from '@sluice/api';
+import type { Pod } from '@sluice/runtime';
+import { expect } from 'vitest';
+import { isReady } from '../../children/pod-ready.ts';
+import type { SimulatedCluster } from './simulated-cluster.ts';
+import { podShares } from './traffic-model.ts';
+
+/** Returns the number of a pod's version. The versions are v1, v2 and so on, in the order of their release. */
+export function versionOf(pod: { readonly metadata?: Pick<Pod['metadata'], 'labels'> } | undefined): number {
+  return Number(pod?.metadata?.labels?.['app.kubernetes.io/version']?.slice(1));
+}
+
+export class ReleaseJudge {
+  private readonly cluster: SimulatedCluster;
+  /** The latest version that has received all requests. Clients must not reach an earlier one. */
+  private floor = 0;
+  /** The versions that have received all requests and were not aborted. A gate that is added later is not for them. */
+  private readonly proven = new Set<number>();
+  /** The versions whose steps a user has skipped, which include their `Traffic` gates. */
+  private readonly skipped = new Set<number>();
+  private handledRequest: string | undefined;
+  /** The size of each ReplicaSet at the last check. */
+  private readonly sizes = new Map<string, number>();
+  /** The `Traffic` gates that have been in effect since each version last had no pods. */
+  private readonly trafficGates = new Map<number, string[]>();
+
+  constructor(cluster: SimulatedCluster) {
+    this.cluster = cluster;
+  }
+
+  /** Records an undo, after which clients may reach an earlier version. */
+  allowReturn(): void {
+    this.floor = 0;
+  }
+
+  /** Records that a pod has crashed. Clients may reach an earlier version if it was the last ready one of its own. */
+  recordFailure(version: number): void {
+    if (version === this.floor && this.readyPods(version) === 0) this.allowReturn();
+  }
+
+  /** Checks the invariants. Call it after each reconcile. */
+  check(): void {
+    this.checkVersions();
+    this.checkGatesBeforePods();
+    this.checkGatesBeforeTraffic();
+  }
+
+  private checkVersions(): void {
+    const { spec, status } = this.cluster.app;
+    const { aborted, to } = status?.lastRollout ?? {};
+    if (aborted !== undefined && to === `v${this.floor}`) {
+      this.proven.delete(this.floor);
+      this.allowReturn();
+    }
+    const reached = [...new Set([...podShares(this.cluster).keys()].map(versionOf))];
+    const returned = reached.filter((version) => version < this.floor);
+    expect(returned, `earlier versions that clients reach after v${this.floor} has taken over`).toEqual([]);
+    const [only, ...others] = reached;
+    if (only === undefined || others.length > 0 || aborted !== undefined || to !== `v${only}`) return;
+    // A version has not taken over if it is alone only until missing pods are ready, or until its own are deleted.
+    const isSettled = [...this.cluster.replicaSets.values()].every((one) => {
+      const version = versionOf(one.spec?.template);
+      const requested = one.spec?.replicas ?? 0;
+      return version === only ? requested > 0 : this.readyPods(version) >= requested;
+    });
+    if (!isSettled) return;
+    this.proven.add(only);
+    const isUndone = Number(spec.version.slice(1)) < only;
+    if (!isUndone) this.floor = only;
+  }
+
+  private checkGatesBeforePods(): void {
+    for (const { metadata, spec } of this.cluster.replicaSets.values()) {
+      const version = versionOf(spec?.template);
+      const hasGrown = (spec?.replicas ?? 0) > (this.sizes.get(metadata.name) ?? 0);
+      this.sizes.set(metadata.name, spec?.replicas ?? 0);
+      if (!hasGrown || this.proven.has(version)) continue;
+      const missing = this.gatesOf(version, 'Pods').filter((name) => !this.hasPassed(name, version));
+      expect(missing, `gates that v${version} has not passed before it gets a pod`).toEqual([]);
+    }
+  }
+
+  private checkGatesBeforeTraffic(): void {
+    const { spec, status } = this.cluster.app;
+    if (status?.handledRequest?.startsWith('promote-all') && status.handledRequest !== this.handledRequest)
+      this.skipped.add(Number(status.lastRollout?.to.slice(1)));
+    this.handledRequest = status?.handledRequest;
+    const declared = spec.gates?.map(({ name }) => name) ?? [];
+    for (const { spec: replicaSet } of this.cluster.replicaSets.values()) {
+      const version = versionOf(replicaSet?.template);
+      const hasPods = replicaSet?.replicas !== 0 || this.cluster.live().some((pod) => versionOf(pod) === version);
+      const before = hasPods ? (this.trafficGates.get(version) ?? []) : this.gatesOf(version, 'Traffic');
+      const due = before.filter((name) => declared.includes(name));
+      this.trafficGates.set(version, due);
+      if (this.readyPods(version) === 0 || this.proven.has(version) || this.skipped.has(version)) continue;
+      const missing = due.filter((name) => !this.hasPassed(name, version));
+      expect(missing, `gates that v${version} has not passed before it gets traffic`).toEqual([]);
+    }
+  }
+
+  /** Returns the names of the gates that apply to a version. Those of a paused or rejected spec are not in effect. */
+  private gatesOf(version: number, before: Gate['before']): string[] {
+    const { spec, status } = this.cluster.app;
+    const isAccepted = status?.conditions?.some((one) => one.type === 'Accepted' && one.status === 'True');
+    if (spec.version !== `v${version}` || spec.paused || !isAccepted) return [];
+    return spec.gates?.filter((gate) => gate.before === before).map(({ name }) => name) ?? [];
+  }
+
+  private hasPassed(name: string, version: number): boolean {
+    return this.cluster.gates.passed.some((run) => run.gate === name && run.version === `v${version}`);
+  }
+
+  private readyPods(version: number): number {
+    return this.cluster.live().filter((pod) => isReady(pod) && versionOf(pod) === version).length;
+  }
+}
