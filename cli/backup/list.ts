@@ -1,7 +1,7 @@
 import { Backup, OrderBook } from '@sluice/api';
+import { type Cell, formatTable } from '@sluice/kit/terminal-text';
 import type { KubeObject } from '@sluice/runtime';
 import type { ViewFlags } from '../plugin/flags.ts';
-import { type Cell, formatTable } from '../plugin/output.ts';
 import { currentCondition } from '../plugin/readiness.ts';
 import { nameOf } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';

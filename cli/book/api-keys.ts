@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { OrderBook } from '@sluice/api';
+import { formatTable } from '@sluice/kit/terminal-text';
 import { messageOf, UsageError } from '../plugin/errors.ts';
 import type { ViewFlags } from '../plugin/flags.ts';
-import { formatTable } from '../plugin/output.ts';
 import { getNamed } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
 import { showView } from '../plugin/view.ts';

@@ -1,5 +1,5 @@
 import type { OrderBook } from '@sluice/api';
-import { formatTable } from '../plugin/output.ts';
+import { formatTable } from '@sluice/kit/terminal-text';
 import { currentCondition } from '../plugin/readiness.ts';
 import type { View } from '../plugin/view.ts';
 

@@ -1,5 +1,6 @@
+import { isRecord } from '@sluice/runtime';
 import { DeployError } from '../errors.ts';
-import { formatManifest, isObject, type Manifest } from '../manifests/manifest-files.ts';
+import { formatManifest, type Manifest } from '../manifests/manifest-files.ts';
 import { type Conversion, type ConvertOptions, convertDeployment } from './convert.ts';
 import { findingLines } from './findings.ts';
 import { inputsOf, type Workload } from './inputs.ts';
@@ -44,7 +45,7 @@ export function convertAll(manifests: readonly Manifest[], request: ConvertReque
 function inNamespace(manifests: readonly Manifest[], namespace: string | undefined): readonly Manifest[] {
   if (namespace === undefined) return manifests;
   return manifests.flatMap((one) => {
-    if (!isObject(one.metadata)) return [one];
+    if (!isRecord(one.metadata)) return [one];
     return (one.metadata.namespace ?? namespace) === namespace
       ? [{ ...one, metadata: { ...one.metadata, namespace } }]
       : [];
@@ -54,7 +55,7 @@ function inNamespace(manifests: readonly Manifest[], namespace: string | undefin
 /** Keeps the last definition of each object, which is the one that `kubectl apply` would leave in the cluster. */
 function latestOf(manifests: readonly Manifest[]): Manifest[] {
   const entries = manifests.map((one, index) => {
-    const { name = index, namespace } = isObject(one.metadata) ? one.metadata : {};
+    const { name = index, namespace } = isRecord(one.metadata) ? one.metadata : {};
     return [JSON.stringify([one.apiVersion, one.kind, namespace, name]), one] as const;
   });
   return [...new Map(entries).values()];

@@ -82,7 +82,7 @@ test('all unsupported settings are reported at once, and the other Deployments a
   const fine = deployment({ metadata: { name: 'other' }, podMetadata: { labels: {} } });
   const { errors, yaml, refused, report } = convert([deployment(changes), service(), fine]);
   expect(errors).toEqual(['InvalidValue', 'HostNetwork', 'SharedProcessNamespace', 'Windows', 'Strategy', 'HostPort']);
-  expect(report).toContain('spec.replicas must be from 0 to 1000, but is 2000');
+  expect(report).toContain('spec.replicas must be <= 1000, but is 2000');
   expect([yaml?.match(/^ {2}name: .*/gm), refused]).toEqual([['  name: other'], ['shop']]);
 });
 
@@ -102,8 +102,8 @@ test.each<[string, Changes]>([
 
 test.each<[string, Changes]>([
   ['spec.image must be an image reference', { container: { image: '$IMAGE' } }],
-  ['spec.replicas must be of type integer, but is "3"', { spec: { replicas: '3' } }],
-  ['labels[tier] must be of type string, but is 1', { podMetadata: { labels: { ...labels, tier: 1 } } }],
+  ['spec.replicas must be an integer, but is "3"', { spec: { replicas: '3' } }],
+  ['labels.tier must be a string, but is 1', { podMetadata: { labels: { ...labels, tier: 1 } } }],
   ['maxSurge must be a count', { spec: { strategy: { rollingUpdate: { maxSurge: 'all' } } } }],
   ['metadata.name must be at most 40 characters', { metadata: { name: 'a'.repeat(41) } }],
   ['metadata.name must be lower-case letters', { metadata: { name: 'shop.v2' } }],
@@ -195,7 +195,7 @@ describe('input', () => {
   test('all malformed fields are reported', () => {
     const broken = [deployment({ pod: { containers: [{ name: 'web', ports: 80 }] } }), service({ selector: 'app' })];
     expect(() => convert(broken)).toThrow(
-      /image is missing\n.*ports must be a list\n.*Service shop: spec.selector must be an object/,
+      /image is required\n.*ports must be a list\n.*Service shop: spec.selector must be an object/,
     );
   });
 

@@ -1,8 +1,10 @@
 /** The objects that a conversion reads, and the check of their structure. */
+
 import type { Container, PodSpec } from '@sluice/drain';
-import type { Deployment, KubeObject, PodDisruptionBudget, Service } from '@sluice/runtime';
+import { schemaErrors } from '@sluice/kit/check-schema';
+import { type Deployment, isRecord, type KubeObject, type PodDisruptionBudget, type Service } from '@sluice/runtime';
 import { DeployError } from '../errors.ts';
-import { isObject, type Manifest } from '../manifests/manifest-files.ts';
+import type { Manifest } from '../manifests/manifest-files.ts';
 
 export type { Container, PodSpec };
 export type Labels = Readonly<Record<string, string>>;
@@ -25,74 +27,86 @@ export interface Inputs {
   readonly budgets: readonly PodDisruptionBudget[];
 }
 
-const scalars = {
-  string: { name: 'a string', matches: (value: unknown) => typeof value === 'string' },
-  integer: { name: 'an integer', matches: Number.isInteger },
-  boolean: { name: 'true or false', matches: (value: unknown) => typeof value === 'boolean' },
+// These schemas have only the fields that the conversion reads. The API server validates the others.
+const fields = (properties: object = {}, required: readonly string[] = []) => ({
+  type: 'object',
+  properties,
+  required,
+  additionalProperties: true,
+});
+const list = (items: object = fields()) => ({ type: 'array', items });
+const string = { type: 'string' };
+const integer = { type: 'integer' };
+const boolean = { type: 'boolean' };
+
+const labeled = { labels: fields(), annotations: fields() };
+const metadata = fields({ ...labeled, name: string, namespace: string, ownerReferences: list() }, ['name']);
+const probe = fields({ terminationGracePeriodSeconds: integer });
+const container = fields(
+  {
+    name: string,
+    image: string,
+    ports: list(fields({ name: string, containerPort: integer, protocol: string })),
+    terminationMessagePath: string,
+    env: list(),
+    lifecycle: fields({ preStop: fields() }),
+    resources: fields(),
+    securityContext: fields(),
+    readinessProbe: fields(),
+    livenessProbe: probe,
+    startupProbe: probe,
+    volumeMounts: list(),
+  },
+  ['name', 'image'],
+);
+const pod = fields(
+  {
+    containers: { ...list(container), minItems: 1 },
+    initContainers: list(container),
+    volumes: list(),
+    securityContext: fields({ runAsUser: integer, runAsNonRoot: boolean }),
+    terminationGracePeriodSeconds: integer,
+    hostNetwork: boolean,
+    hostPID: boolean,
+    shareProcessNamespace: boolean,
+  },
+  ['containers'],
+);
+const template = fields({ metadata: fields(labeled), spec: pod }, ['spec']);
+const strategy = fields({ rollingUpdate: fields() });
+const selector = fields({ matchLabels: fields(), matchExpressions: list(fields({ values: list(string) })) });
+const ports = list(fields({ name: string, port: integer }));
+
+const schemas = {
+  workload: fields({ spec: fields({ template }) }),
+  deployment: fields({ metadata, spec: fields({ strategy, template }, ['template']) }, ['metadata', 'spec']),
+  service: fields({ metadata, spec: fields({ selector: fields(), ports }) }, ['metadata']),
+  autoscaler: fields({ metadata }, ['metadata']),
+  budget: fields({ metadata, spec: fields({ selector }) }, ['metadata']),
 };
-
-/** The type of a value: a scalar, a list of one item shape, or an object whose fields are required if they end with `!`. */
-type Shape = keyof typeof scalars | readonly [Shape] | { readonly [field: string]: Shape };
-
-const metadata = { labels: {}, annotations: {} };
-const named = { 'metadata!': { ...metadata, 'name!': 'string', namespace: 'string', ownerReferences: [{}] } } as const;
-const probe = { terminationGracePeriodSeconds: 'integer' } as const;
-const container = {
-  'name!': 'string',
-  'image!': 'string',
-  ports: [{ name: 'string', containerPort: 'integer', protocol: 'string' }],
-  terminationMessagePath: 'string',
-  env: [{}],
-  lifecycle: { preStop: {} },
-  resources: {},
-  securityContext: {},
-  readinessProbe: {},
-  livenessProbe: probe,
-  startupProbe: probe,
-  volumeMounts: [{}],
-} as const;
-const pod = {
-  'containers!': [container],
-  initContainers: [container],
-  volumes: [{}],
-  securityContext: { runAsUser: 'integer', runAsNonRoot: 'boolean' },
-  terminationGracePeriodSeconds: 'integer',
-  hostNetwork: 'boolean',
-  hostPID: 'boolean',
-  shareProcessNamespace: 'boolean',
-} as const;
-const selector = { matchLabels: {}, matchExpressions: [{ values: ['string'] }] } as const;
-
-/** The fields that the conversion reads. The API server validates the others when it creates the pods. */
-const shapes = {
-  deployment: { ...named, 'spec!': { strategy: { rollingUpdate: {} }, 'template!': { metadata, 'spec!': pod } } },
-  service: { ...named, spec: { selector: {}, ports: [{ name: 'string', port: 'integer' }] } },
-  autoscaler: named,
-  budget: { ...named, spec: { selector } },
-} as const satisfies Record<string, Shape>;
 
 /** Selects the relevant objects. Throws a DeployError that lists all malformed fields. */
 export function inputsOf(manifests: readonly Manifest[]): Inputs {
   const problems: string[] = [];
-  const select = <T>(shape: Shape, ...types: string[]): T[] => {
+  const select = <T>(schema: object, ...types: string[]): T[] => {
     const selected = manifests.filter((one) => types.includes(typeOf(one)));
     for (const one of selected) {
-      const title = [one.kind, ...(isObject(one.metadata) && one.metadata.name ? [one.metadata.name] : [])].join(' ');
-      problems.push(...shapeProblems(one, shape, '').map((problem) => `${title}: ${problem}`));
+      const title = [one.kind, ...(isRecord(one.metadata) && one.metadata.name ? [one.metadata.name] : [])].join(' ');
+      problems.push(...schemaErrors(one, schema).map(({ message }) => `${title}: ${message}`));
     }
     return selected as T[];
   };
   const inputs: Inputs = {
     all: manifests,
-    deployments: select(shapes.deployment, 'apps/Deployment', 'extensions/Deployment'),
-    services: select(shapes.service, '/Service'),
+    deployments: select(schemas.deployment, 'apps/Deployment', 'extensions/Deployment'),
+    services: select(schemas.service, '/Service'),
     autoscalers: select(
-      shapes.autoscaler,
+      schemas.autoscaler,
       'autoscaling/HorizontalPodAutoscaler',
       'keda.sh/ScaledObject',
       'autoscaling.k8s.io/VerticalPodAutoscaler',
     ),
-    budgets: select(shapes.budget, 'policy/PodDisruptionBudget'),
+    budgets: select(schemas.budget, 'policy/PodDisruptionBudget'),
   };
   const untyped = manifests.filter(({ apiVersion }) => typeof apiVersion !== 'string');
   problems.push(...untyped.map(({ kind }) => `${kind}: apiVersion is missing`));
@@ -102,31 +116,10 @@ export function inputsOf(manifests: readonly Manifest[]): Inputs {
 
 /** Returns the malformed fields of a workload's `spec.template`. */
 export function templateProblems(template: unknown): string[] {
-  return shapeProblems(template, shapes.deployment['spec!']['template!'], 'spec.template');
+  return schemaErrors({ spec: { template: template ?? {} } }, schemas.workload).map(({ message }) => message);
 }
 
 /** Returns `<API group>/<kind>`. */
 export function typeOf({ apiVersion, kind }: Manifest): string {
   return `${String(apiVersion).split('/').slice(0, -1).join('/')}/${kind}`;
-}
-
-function shapeProblems(value: unknown, shape: Shape, path: string): string[] {
-  if (typeof shape === 'string') {
-    const { name, matches } = scalars[shape];
-    if (matches(value)) return [];
-    return [`${path} must be ${name}${typeof value === 'string' ? `, not the string ${JSON.stringify(value)}` : ''}`];
-  }
-  if (Array.isArray(shape)) {
-    if (!Array.isArray(value)) return [`${path} must be a list`];
-    return value.flatMap((item, index) => shapeProblems(item, shape[0], `${path}[${index}]`));
-  }
-  if (!isObject(value)) return [`${path} must be an object`];
-  return Object.entries(shape).flatMap(([key, fieldShape]) => {
-    const field = key.replace('!', '');
-    const fieldPath = path === '' ? field : `${path}.${field}`;
-    const item = value[field];
-    const isAbsent = item === undefined || (Array.isArray(item) && item.length === 0 && Array.isArray(fieldShape));
-    if (isAbsent) return key === field ? [] : [`${fieldPath} is missing`];
-    return shapeProblems(item, fieldShape, fieldPath);
-  });
 }

@@ -1,5 +1,5 @@
 import { MAX_VALUE } from '@sluice/contract';
-import { formatTable } from '../plugin/output.ts';
+import { formatTable } from '@sluice/kit/terminal-text';
 import { currentCondition } from '../plugin/readiness.ts';
 import type { View } from '../plugin/view.ts';
 import { highWaterOf, type LiveCounter } from './high-water.ts';

@@ -3,9 +3,10 @@ import { realpath, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type AppDeployment, MAX_CONFIG_MAPS } from '@sluice/api';
 import { referencedNames } from '@sluice/contract';
+import { isRecord } from '@sluice/runtime';
 import { findingLines } from '../convert/findings.ts';
 import { DeployError } from '../errors.ts';
-import { isObject, type Manifest, parseManifests } from '../manifests/manifest-files.ts';
+import { type Manifest, parseManifests } from '../manifests/manifest-files.ts';
 import { type InputFile, manifestFilesIn } from '../manifests/read-inputs.ts';
 import { shellWord } from '../shell-word.ts';
 import { convertSource } from './convert-source.ts';
@@ -104,7 +105,7 @@ interface FoundApp extends Found {
   readonly notes: readonly string[];
 }
 
-const nameOf = ({ manifest: { metadata } }: Found): unknown => (isObject(metadata) ? metadata.name : undefined);
+const nameOf = ({ manifest: { metadata } }: Found): unknown => (isRecord(metadata) ? metadata.name : undefined);
 
 /** Lists the ConfigMaps in `spec.configMaps`, so that deploying an edited one replaces the pods. */
 function tracking(object: AppManifest['object'], configMaps: readonly Found[]): AppManifest['object'] {
@@ -201,7 +202,7 @@ async function manifestFiles(directory: string): Promise<InputFile[]> {
 /** Checks the fields that become part of the image reference. The API server validates the rest. */
 function checked(manifest: Manifest, file: string): AppManifest['object'] {
   const { metadata, spec } = manifest;
-  if (!isObject(metadata) || typeof metadata.name !== 'string' || !isObject(spec)) {
+  if (!isRecord(metadata) || typeof metadata.name !== 'string' || !isRecord(spec)) {
     throw new DeployError(`${file}: the AppDeployment needs metadata.name and spec`);
   }
   if (spec.version !== undefined && typeof spec.version !== 'string') {

@@ -1,4 +1,4 @@
-import { formatTable } from '../plugin/output.ts';
+import { formatTable } from '@sluice/kit/terminal-text';
 import { formatReference } from '../plugin/references.ts';
 import { type Assessment, hasProblem } from '../status/assess.ts';
 import { isProblem } from '../status/finding.ts';

@@ -1,5 +1,5 @@
+import { type Cell, formatTable, singleLine } from '@sluice/kit/terminal-text';
 import { formatAge, formatDuration } from '../plugin/duration.ts';
-import { type Cell, formatTable, singleLine } from '../plugin/output.ts';
 import { formatReference } from '../plugin/references.ts';
 import type { IdleReport } from './idle-report.ts';
 import type { Reservation } from './reservations.ts';

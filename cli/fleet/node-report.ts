@@ -1,6 +1,6 @@
 import type { OrderBook, SuspectNode } from '@sluice/api';
+import { formatTable, singleLine } from '@sluice/kit/terminal-text';
 import { formatAge } from '../plugin/duration.ts';
-import { formatTable, singleLine } from '../plugin/output.ts';
 
 /** What the order books report about one node. */
 export interface NodeReport {

@@ -105,7 +105,7 @@ test.each([
 });
 
 test.each([
-  [{ terminationGracePeriodSeconds: '60' }, 'terminationGracePeriodSeconds must be an integer, not the string "60"'],
+  [{ terminationGracePeriodSeconds: '60' }, 'terminationGracePeriodSeconds must be an integer, but is "60"'],
   [{ hostNetwork: 'true' }, 'hostNetwork must be true or false'],
   [{ containers: [{ name: 'a', image: 'a', ports: [{ containerPort: '80' }] }] }, 'containerPort must be an integer'],
 ])('a field of the wrong type is an error that names the type: %j', async (pod, message) => {

@@ -10,12 +10,11 @@ import {
   uninject,
   withoutDrainAgent,
 } from '@sluice/drain';
-import { canonicalJson } from '@sluice/runtime';
+import { canonicalJson, isRecord } from '@sluice/runtime';
 import { templateProblems, typeOf } from '../convert/inputs.ts';
 import { DeployError } from '../errors.ts';
 import {
   formatManifest,
-  isObject,
   type Manifest,
   type ManifestDocument,
   mapObjects,
@@ -71,7 +70,7 @@ export function rewriteDocuments(
   const rewrite = (value: Manifest): Manifest => {
     const { kind, metadata, spec } = value;
     if (!workloadTypes.includes(typeOf(value))) return value;
-    const title = `${kind} ${isObject(metadata) ? metadata.name : '(unnamed)'}`;
+    const title = `${kind} ${isRecord(metadata) ? metadata.name : '(unnamed)'}`;
     try {
       const { template, message } = editWorkload(metadata, spec, (one) =>
         edit(one, surroundingsOf(withoutNulls(value), objects)),
@@ -102,12 +101,12 @@ function editWorkload(
   spec: unknown,
   edit: (template: Template) => ReturnType<Edit>,
 ): { template?: Template; message: string } {
-  if (isObject(spec) && spec.workloadRef !== undefined)
+  if (isRecord(spec) && spec.workloadRef !== undefined)
     return { message: 'skipped. Its pod template is in the workload that spec.workloadRef names.' };
-  const before = withoutNulls(isObject(spec) ? spec.template : undefined);
+  const before = withoutNulls(isRecord(spec) ? spec.template : undefined);
   const [problem] = templateProblems(before);
   if (problem !== undefined) throw new DeployError(problem);
-  const annotations = isObject(metadata) && isObject(metadata.annotations) ? metadata.annotations : {};
+  const annotations = isRecord(metadata) && isRecord(metadata.annotations) ? metadata.annotations : {};
   const misplaced = Object.keys(annotations).find((key) => key.startsWith(DRAIN_ANNOTATION));
   if (misplaced !== undefined)
     throw new DeployError(`Move the annotation ${misplaced} to spec.template.metadata.annotations.`);

@@ -1,6 +1,8 @@
 /** Reads and writes Kubernetes manifests with the YAML rules of kubectl. */
+
 import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import { keyTypo, readDocuments, YamlError } from '@sluice/kit/yaml';
+import { isRecord } from '@sluice/runtime';
 import { type Document, isMap, isPair, isScalar, visit } from 'yaml';
 import { DeployError } from '../errors.ts';
 import { formatYaml, jsonAsYaml, kubectlScalars, toKubectlValue } from './kubectl-yaml.ts';
@@ -11,10 +13,6 @@ export interface Manifest {
   readonly apiVersion?: unknown;
   readonly kind: string;
   readonly [field: string]: unknown;
-}
-
-export function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /**
@@ -105,14 +103,14 @@ export function objectsIn(value: unknown): Manifest[] {
 /** Replaces each Kubernetes object in the value of a document, including the items of lists. */
 export function mapObjects(value: unknown, replace: (object: Manifest) => Manifest): unknown {
   if (Array.isArray(value)) return value.map((item) => mapObjects(item, replace));
-  if (!isObject(value) || typeof value.kind !== 'string') return value;
+  if (!isRecord(value) || typeof value.kind !== 'string') return value;
   const { kind, apiVersion, items } = value;
   if (!kind.endsWith('List') || !Array.isArray(items)) return replace({ ...value, kind });
   // The API server omits the type from the items of a typed list, such as a DeploymentList.
   const itemType = kind === 'List' ? {} : { apiVersion, kind: kind.slice(0, -'List'.length) };
   return {
     ...value,
-    items: items.map((item) => (isObject(item) ? mapObjects({ ...itemType, ...item }, replace) : item)),
+    items: items.map((item) => (isRecord(item) ? mapObjects({ ...itemType, ...item }, replace) : item)),
   };
 }
 
@@ -128,7 +126,7 @@ export function withoutNulls(value: unknown, field = ''): unknown {
     const items = stringLists.includes(field) ? value.map((item) => item ?? '') : value.filter((item) => item !== null);
     return items.map((item) => withoutNulls(item));
   }
-  if (!isObject(value)) return value;
+  if (!isRecord(value)) return value;
   const entries = Object.entries(value).flatMap(([key, item]) => {
     if (item !== null) return [[key, withoutNulls(item, key)]];
     return stringMaps.includes(field) && !selectorFields.includes(key) ? [[key, '']] : [];

@@ -3,14 +3,13 @@
  * counts as absent.
  */
 import { type PortTarget, SCRAPE_PORT_ANNOTATION, type Surroundings } from '@sluice/drain';
-import { meetsRequirement, selectsLabels } from '@sluice/runtime';
-import { isObject } from './manifest-files.ts';
+import { isRecord, meetsRequirement, selectsLabels } from '@sluice/runtime';
 
 function at(value: unknown, ...path: string[]): unknown {
-  return path.reduce((inner, key) => (isObject(inner) ? inner[key] : undefined), value);
+  return path.reduce((inner, key) => (isRecord(inner) ? inner[key] : undefined), value);
 }
 const itemsOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
-const labelsOf = (value: unknown) => (isObject(value) ? value : {}) as Readonly<Record<string, string>>;
+const labelsOf = (value: unknown) => (isRecord(value) ? value : {}) as Readonly<Record<string, string>>;
 const isTarget = (value: unknown): value is PortTarget =>
   typeof value === 'string' || (Number.isInteger(value) && Number(value) > 0 && Number(value) <= 65_535);
 

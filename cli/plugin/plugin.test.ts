@@ -1,3 +1,4 @@
+import { formatTable, printable } from '@sluice/kit/terminal-text';
 import { KubeApiError } from '@sluice/runtime';
 import { VirtualClock } from '@sluice/runtime/testing';
 import fc from 'fast-check';
@@ -7,7 +8,6 @@ import { runPlugin } from '../testing/run-plugin.ts';
 import { formatDuration, parseSeconds } from './duration.ts';
 import { PendingError, UsageError } from './errors.ts';
 import { outputOption, timeoutOption } from './flags.ts';
-import { formatTable, printable } from './output.ts';
 import type { CommandGroup } from './plugin.ts';
 import { nameOf, parseReference } from './references.ts';
 import { createTerminal } from './terminal.ts';

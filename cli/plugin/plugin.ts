@@ -1,10 +1,10 @@
 import { EXIT_USAGE } from '@sluice/contract';
+import { printable } from '@sluice/kit/terminal-text';
 import { systemClock } from '@sluice/runtime';
 import { Command, CommanderError } from 'commander';
 import { exitCodeOf, messageOf } from './errors.ts';
 import { type ClusterFlags, clusterOptions } from './flags.ts';
 import { runKubectl } from './kubectl.ts';
-import { printable } from './output.ts';
 import { createInvocation, type Host, type Invocation, type Session } from './session.ts';
 
 /** Implements a command. It receives commander's arguments, and may resolve to an exit code other than 0. */

@@ -1,11 +1,5 @@
-import { printable } from './output.ts';
-
-export interface OutputStream {
-  write(text: string): unknown;
-  readonly isTTY?: boolean;
-  readonly columns?: number;
-  readonly rows?: number;
-}
+import { printable } from '@sluice/kit/terminal-text';
+import { createLiveText, type OutputStream } from '../screen/live-text.ts';
 
 /** The output of a command. Each method except `writeDocument` escapes control characters and appends a line feed. */
 export interface Terminal {
@@ -23,9 +17,9 @@ export interface Terminal {
 }
 
 export function createTerminal(stdout: OutputStream, stderr: OutputStream): Terminal {
-  let replaceableRows = 0;
+  const live = createLiveText(stdout);
   const write = (stream: OutputStream, text: string): void => {
-    replaceableRows = 0;
+    live.keep();
     stream.write(`${printable(text)}\n`);
   };
   return {
@@ -34,16 +28,6 @@ export function createTerminal(stdout: OutputStream, stderr: OutputStream): Term
     progress: (text) => write(stderr, text),
     warn: (text) => write(stderr, `Warning: ${text}`),
     writeDocument: (text) => void stdout.write(stdout.isTTY ? printable(text) : text),
-    redraw(text) {
-      if (replaceableRows > 0) stdout.write(`\x1b[${replaceableRows}A\x1b[J`);
-      write(stdout, text);
-      const rows = wrappedRows(printable(text), stdout.columns || Number.POSITIVE_INFINITY);
-      // The cursor cannot reach rows that have scrolled off the screen.
-      if (stdout.isTTY && rows < (stdout.rows || Number.POSITIVE_INFINITY)) replaceableRows = rows;
-    },
+    redraw: (text) => live.replace(printable(text).split('\n')),
   };
-}
-
-function wrappedRows(text: string, columns: number): number {
-  return text.split('\n').reduce((rows, line) => rows + Math.max(1, Math.ceil(line.length / columns)), 0);
 }

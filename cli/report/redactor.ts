@@ -1,5 +1,4 @@
-import type { KubeObject } from '@sluice/runtime';
-import { isObject } from '../manifests/manifest-files.ts';
+import { isRecord, type KubeObject } from '@sluice/runtime';
 import { argumentValues } from './argument-values.ts';
 import { isSensitiveName, REDACTED, redactText } from './redact-text.ts';
 
@@ -40,11 +39,11 @@ export class Redactor {
   #visit(node: unknown, kind: string): unknown {
     if (typeof node === 'string') return redactText(node);
     if (Array.isArray(node)) return node.map((item) => this.#visit(item, kind));
-    if (!isObject(node)) return node;
+    if (!isRecord(node)) return node;
     const { managedFields: _, ...fields } = node;
     return mapValues(fields, (value, field) => {
       if (opaqueFields.includes(field)) return this.#remove(value, field === 'value' ? String(node.name) : field);
-      if (field === 'annotations' && isObject(value))
+      if (field === 'annotations' && isRecord(value))
         return mapValues(value, (text, key) => this.#annotation(kind, key, String(text)));
       return field === 'message' && typeof value === 'string' ? this.text(value) : this.#visit(value, kind);
     });
@@ -60,7 +59,7 @@ export class Redactor {
       for (const { value, label } of argumentValues(node.map(String))) this.#search(value, isSensitiveName(label));
     }
     if (Array.isArray(node)) return node.map((item) => this.#remove(item, name));
-    if (isObject(node)) return mapValues(node, (value, field) => this.#remove(value, field));
+    if (isRecord(node)) return mapValues(node, (value, field) => this.#remove(value, field));
     const flag = (name === 'args' || name === 'command' ? /^--[a-z-]+(?:=|$)/.exec(String(node))?.[0] : '') ?? '';
     const value = String(node).slice(flag.length);
     const isSensitive = isSensitiveName(`${name} ${flag}`);

@@ -1,7 +1,7 @@
 import type { AppDeployment } from '@sluice/api';
+import { formatTable } from '@sluice/kit/terminal-text';
 import type { ReplicaSet } from '@sluice/runtime';
 import { formatAge } from '../plugin/duration.ts';
-import { formatTable } from '../plugin/output.ts';
 import { APP_CONTAINER, hashOf, type RecordedSpec, recordedSpec } from './revisions.ts';
 
 export interface HistoryEntry {

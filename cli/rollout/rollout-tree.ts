@@ -6,6 +6,7 @@ import {
   heldDrains,
   splitAtHeldDrain,
 } from '../inventory/drain-clients.ts';
+import { formatDuration } from '../plugin/duration.ts';
 import { rolloutState } from './rollout-line.ts';
 
 type Revision = NonNullable<AppDeploymentStatus['revisions']>[number];
@@ -68,15 +69,9 @@ function revisionText(
 function drainText(draining: Draining, nowMs: number): string {
   const { pod, openConnections, idleConnections = 0, deadlineTime, shutdownTime } = draining;
   if (shutdownTime !== undefined)
-    return `${pod}  shutting down: SIGTERM ${duration(nowMs - Date.parse(shutdownTime))} ago, ${openConnections ?? 0} open connections`;
+    return `${pod}  shutting down: SIGTERM ${formatDuration(nowMs - Date.parse(shutdownTime))} ago, ${openConnections ?? 0} open connections`;
   const open = openConnections === undefined ? 'connections not counted yet' : `${openConnections} open connections`;
   const idle = idleConnections === 0 ? '' : ` (${idleConnections} idle)`;
-  const left = deadlineTime === undefined ? '' : `, deadline in ${duration(Date.parse(deadlineTime) - nowMs)}`;
+  const left = deadlineTime === undefined ? '' : `, deadline in ${formatDuration(Date.parse(deadlineTime) - nowMs)}`;
   return `${pod}  draining: ${open}${idle}${left}`;
-}
-
-/** Formats a duration, such as `4 min 10 s`. */
-function duration(ms: number): string {
-  const seconds = Math.max(0, Math.round(ms / 1000));
-  return seconds < 60 ? `${seconds} s` : `${Math.floor(seconds / 60)} min ${seconds % 60} s`;
 }

@@ -1,11 +1,5 @@
 import type { Clock } from '@sluice/runtime';
-
-/** The stream that progress is written to, such as `process.stdout`. */
-export interface Output {
-  readonly isTTY?: boolean;
-  readonly columns?: number;
-  write(text: string): unknown;
-}
+import { createLiveText, type OutputStream } from './live-text.ts';
 
 /** A running task, displayed as one line that is updated until the task finishes. */
 export interface Step {
@@ -49,12 +43,12 @@ const HEARTBEAT_MS = 25_000;
  * Creates a progress display for concurrent steps. On a terminal, running steps are redrawn in place. Otherwise, each
  * step prints a line when it finishes, and one every 10 to 25 seconds until then.
  */
-export function createScreen(clock: Clock, output: Output): Screen {
+export function createScreen(clock: Clock, output: OutputStream): Screen {
   const begin = clock.monotonic();
   const running: Running[] = [];
   const timings: Timing[] = [];
   const live = output.isTTY === true;
-  let drawn = 0;
+  const liveText = createLiveText(output);
 
   const elapsed = (): number => clock.monotonic() - begin;
   const format = (mark: string, title: string, ms: number, text: string): string =>
@@ -63,9 +57,7 @@ export function createScreen(clock: Clock, output: Output): Screen {
   function redraw(above: readonly string[]): void {
     const cut = (line: string): string => line.slice(0, (output.columns ?? 120) - 1);
     const lines = running.map(({ title, startMs, text }) => cut(format('…', title, elapsed() - startMs, text)));
-    const up = drawn === 0 ? '' : `\x1b[${drawn}A\x1b[J`;
-    output.write(`${up}${[...above, ...lines].map((line) => `${line}\n`).join('')}`);
-    drawn = lines.length;
+    liveText.replace(lines, above);
   }
 
   function print(line: string): void {

@@ -1,5 +1,5 @@
+import { formatTable, singleLine } from '@sluice/kit/terminal-text';
 import { formatAge } from '../plugin/duration.ts';
-import { formatTable, singleLine } from '../plugin/output.ts';
 import type { Assessment } from './assess.ts';
 import { type Finding, isProblem } from './finding.ts';
 import type { Assessments } from './read-assessments.ts';

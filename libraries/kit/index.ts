@@ -50,9 +50,10 @@ export { createProblemLog } from './http/problem-log.ts';
 export { createRateLimit, type RateLimit } from './http/rate-limit.ts';
 export { createService, isWebSocket, type ServiceLimits, type ServiceOptions } from './http/service.ts';
 export { authMetrics, certificateMetrics, serviceMetrics } from './metrics.ts';
-export { printable, runProgram, UsageError } from './program.ts';
+export { runProgram, UsageError } from './program.ts';
 export { redisClientOptions, redisEvictionPolicy } from './redis.ts';
 export { createShutdown, installShutdown, type Shutdown, type ShutdownStep } from './shutdown.ts';
+export { formatTable, singleLine } from './terminal-text.ts';
 export { readTextFile } from './text-file.ts';
 export {
   type CertificateFiles,

@@ -1,5 +1,6 @@
 import { EXIT_USAGE } from '@sluice/contract';
 import { CodedError } from './coded-error.ts';
+import { printable } from './terminal-text.ts';
 
 /** The command line or a configuration file is invalid. The program prints one line to stderr and exits with code 2. */
 export class UsageError extends Error {
@@ -98,12 +99,4 @@ function bug(error: Error): { code: number; text: string } {
 
 function oneLine(text: string): string {
   return printable(text.replaceAll(/\s*\n\s*/g, ' '));
-}
-
-/** Escapes control characters, so that text from a file or an argument cannot send commands to a terminal. */
-export function printable(text: string): string {
-  return text.replaceAll(
-    /[\p{Cc}\p{Bidi_Control}]/gu,
-    (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
 }

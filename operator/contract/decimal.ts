@@ -48,3 +48,8 @@ export function subtractDecimals(a: string, b: string): string {
 export function multiplyDecimals(a: string, b: string): string {
   return decimalText(decimalUnits(a) * decimalUnits(b), decimalPlaces(a) + decimalPlaces(b));
 }
+
+export function isSameDecimal(a: string, b: string): boolean {
+  const scale = Math.max(decimalPlaces(a), decimalPlaces(b));
+  return decimalUnits(a, scale) === decimalUnits(b, scale);
+}

@@ -1,4 +1,5 @@
 import { drainAgent } from '@sluice/contract';
+import { isRecord } from '@sluice/runtime';
 import type { Container } from './pods.ts';
 
 // A container has only one preStop hook, and the drain agent occupies it. The agent therefore receives the container's
@@ -25,9 +26,9 @@ export function preStopProblem(container: Container): string | undefined {
 function parseHook({ lifecycle, ports }: Container): ParsedHook | undefined {
   const hook: unknown = lifecycle?.preStop;
   if (hook === undefined || hook === null) return undefined;
-  const [first, ...more] = Object.entries(isFields(hook) ? hook : {}).filter(([, value]) => value !== null);
+  const [first, ...more] = Object.entries(isRecord(hook) ? hook : {}).filter(([, value]) => value !== null);
   const [kind, action] = first ?? [];
-  if (more.length === 0 && isFields(action)) {
+  if (more.length === 0 && isRecord(action)) {
     if (kind === 'exec') return parseExec(action);
     if (kind === 'sleep') return parseSleep(action);
     if (kind === 'httpGet') return parseHttpGet(action, ports ?? []);
@@ -35,8 +36,6 @@ function parseHook({ lifecycle, ports }: Container): ParsedHook | undefined {
   return { problem: 'preStop must have exactly one of exec, httpGet and sleep' };
 }
 
-const isFields = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 const isText = (value: unknown): value is string => typeof value === 'string';
 const isWithin = (value: unknown, min: number, max: number): boolean =>
   Number.isInteger(value) && Number(value) >= min && Number(value) <= max;
@@ -63,7 +62,7 @@ function parseHttpGet(action: Readonly<Record<string, unknown>>, ports: NonNulla
   if (![undefined, null, 'HTTP', 'HTTPS'].some((one) => one === scheme))
     return { problem: 'preStop.httpGet.scheme must be HTTP or HTTPS' };
   const headers = httpHeaders ?? [];
-  if (!Array.isArray(headers) || !headers.every((one) => isFields(one) && isText(one.name) && isText(one.value)))
+  if (!Array.isArray(headers) || !headers.every((one) => isRecord(one) && isText(one.name) && isText(one.value)))
     return { problem: 'preStop.httpGet.httpHeaders must be a list of names and values' };
   return { hook: { httpGet: { host, port, path, scheme, httpHeaders } } };
 }

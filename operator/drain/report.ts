@@ -1,5 +1,5 @@
 import type { ConnectionOutcomes } from '@sluice/api';
-import { APP_LABEL, drainAgent } from '@sluice/contract';
+import { APP_LABEL, drainAgent, isCount, parseJson, propertiesOf } from '@sluice/contract';
 import type { Pod } from '@sluice/runtime';
 import { DEADLINE_ANNOTATION, MIN_APP_GRACE_SECONDS } from './names.ts';
 import { appStatus, drainDeadlineMs, drainStartMs } from './pods.ts';
@@ -43,14 +43,7 @@ const phases: ReadonlySet<unknown> = new Set(drainAgent.phases);
 
 /** Parses a drain report. Returns undefined for other text, because an app may write its own termination message. */
 export function parseDrainReport(text: string): DrainReport | undefined {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-  if (typeof value !== 'object' || value === null) return undefined;
-  const fields: Partial<Record<(typeof drainAgent.fields)[number], unknown>> = { ...value };
+  const fields: Partial<Record<(typeof drainAgent.fields)[number], unknown>> = propertiesOf(parseJson(text));
   if (fields.sluiceDrain !== drainAgent.format || !phases.has(fields.phase)) return undefined;
   const { drained, closedByApp, open, idle, oldestSeconds, startedAt, seconds, deadlineSeconds } = fields;
   if (!isCount(drained) || !isCount(closedByApp) || !isCount(open) || !isCount(idle)) return undefined;
@@ -77,10 +70,6 @@ function parseClient(value: unknown): DrainClient[] {
   const { port, address, connections }: Partial<Record<keyof DrainClient, unknown>> = Object(value);
   const isAddress = typeof address === 'string' && /^[0-9a-f.:]{2,45}$/.test(address);
   return isAddress && isPort(port) && isCount(connections) ? [{ port, address, connections }] : [];
-}
-
-function isCount(value: unknown): value is number {
-  return Number.isSafeInteger(value) && Number(value) >= 0;
 }
 
 export const noConnections: ConnectionOutcomes = {

@@ -150,6 +150,12 @@ export const folders: Readonly<Record<string, Folder>> = {
   'libraries/kit/yaml': folder(
     'The YAML syntax that the workloads and the CLI accept does not depend on any file format.',
   ),
+  'libraries/kit/config/check-schema.ts': folder(
+    'The workloads and the CLI validate with the same schemas.',
+    contract,
+    runtime,
+  ),
+  'libraries/kit/terminal-text.ts': folder('Formats text for a terminal, and has no dependencies.'),
   'libraries/kit': folder('Code shared by the workloads, which must run without the operator.', contract, runtime),
   'workloads/issuer': folder('The demo token issuer is a standalone workload.', runtime, kit),
   'workloads/node-app': folder('The sample app represents user applications, so it imports no Sluice code.'),
@@ -323,6 +329,8 @@ export const folders: Readonly<Record<string, Folder>> = {
     api,
     drain,
     'libraries/kit/yaml',
+    'libraries/kit/config/check-schema.ts',
+    'libraries/kit/terminal-text.ts',
   ),
   'libraries/http-client': folder('Code shared by the client libraries does not depend on a specific service.'),
   'libraries/order-book-client': folder(

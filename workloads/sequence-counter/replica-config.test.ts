@@ -27,7 +27,7 @@ test('counter values are parsed as bigint, and durations as milliseconds', async
 });
 
 test.each([
-  ['a list', [], 'the file must be object'],
+  ['a list', [], 'the file must be an object'],
   ['a field missing', { ...good, name: undefined }, 'name is required'],
   ['an unknown ordering', { ...good, ordering: 'Loose' }, 'ordering must be Unique or Strict'],
   ['a step of 0', { ...good, counters: [{ name: 'a', start: 1, step: 0 }] }, 'counters[0].step must be >= 1'],

@@ -32,7 +32,7 @@ test.for(['jwksUrl', 'jwks_uri', 'JWKS', 'caBundle'])('%s in auth.jwt is refused
 const jwtFile = 'jwt:\n  issuer: https://a.example\n  audience: b\n';
 
 test.for([
-  ['auth:\n  jwt: { issuer: "https://a.example", audience: b }', 'line 1: jwt is required'],
+  ['auth:\n  jwt: { issuer: "https://a.example", audience: b }', 'line 1: auth is an unknown field'],
   ['allowAnonymous: true', 'line 1: jwt is required'],
   [`${jwtFile}revoked: { ids: [a] }`, 'line 4: revoked is an unknown field'],
   [`${jwtFile}  revoked:\n    issuedBefore: ~`, 'line 5: jwt.revoked.issuedBefore must be given a value'],

@@ -8,25 +8,41 @@ type Rules = readonly { readonly pattern?: string; readonly message: string }[];
 
 const RULES = 'x-kubernetes-validations';
 const LIST_KEYS = 'x-kubernetes-list-map-keys';
+const typeNames: Readonly<Record<string, string>> = {
+  object: 'an object',
+  array: 'a list',
+  string: 'a string',
+  integer: 'an integer',
+  boolean: 'true or false',
+};
 
-const ajv = new Ajv({ strict: false, validateFormats: false, useDefaults: true, verbose: true })
+const ajv = new Ajv({ strict: false, validateFormats: false, useDefaults: true, verbose: true, allErrors: true })
   .addKeyword({ keyword: RULES, type: 'string', validate: (rules: Rules, text: string) => !brokenRule(rules, text) })
   .addKeyword({
     keyword: LIST_KEYS,
     type: 'array',
-    validate: (keys: string[], list: unknown[]) => repeatedIndex(keys, list) < 0,
+    validate: ([key]: [string], list: unknown[]) => repeatedIndex(key, list) < 0,
   });
 const validators = new WeakMap<TSchema, ValidateFunction>();
 
 /**
  * Validates `value` against a schema, which may be part of a CRD, and adds its defaults. As in Kubernetes, an object
- * has only the fields that are listed, unless it sets `additionalProperties`. Throws a FieldError.
+ * has only the fields that are listed, unless it sets `additionalProperties`.
  */
+export function schemaErrors(value: unknown, schema: TSchema): FieldError[] {
+  const validate = validators.get(schema) ?? ajv.compile(closed(schema));
+  validators.set(schema, validate);
+  validate(value);
+  // A misspelled field also causes a missing one, so unknown fields come first.
+  const rank = ({ keyword }: ErrorObject): number => (keyword === 'additionalProperties' ? 0 : 1);
+  return (validate.errors ?? []).toSorted((a, b) => rank(a) - rank(b)).map(fieldErrorOf);
+}
+
+/** Like `schemaErrors`, but throws the first. */
 export function checkSchema<Schema extends TSchema>(value: unknown, schema: Schema): Static<Schema> {
-  const isValid = validators.get(schema) ?? ajv.compile(closed(schema));
-  validators.set(schema, isValid);
-  if (isValid(value)) return value as Static<Schema>;
-  throw fieldErrorOf(isValid.errors?.[0] as ErrorObject);
+  const [error] = schemaErrors(value, schema);
+  if (error !== undefined) throw error;
+  return value as Static<Schema>;
 }
 
 function closed(schema: TSchema): TSchema {
@@ -39,19 +55,23 @@ function brokenRule(rules: Rules, text: string): string | undefined {
   return rules.find(({ pattern }) => pattern !== undefined && !new RegExp(pattern).test(text))?.message;
 }
 
-function repeatedIndex([key = '']: readonly string[], list: readonly unknown[]): number {
+function repeatedIndex(key: string, list: readonly unknown[]): number {
   const seen = new Set<unknown>();
-  return list.findIndex((item, index) => isRecord(item) && seen.add(item[key]).size <= index);
+  return list.findIndex((item, index) => seen.add(isRecord(item) ? item[key] : index).size <= index);
 }
 
 function fieldErrorOf({ instancePath, keyword, message, params, schema, parentSchema, data }: ErrorObject): FieldError {
   const path = instancePath
     .slice(1)
-    .replaceAll(/\/(\d+)/g, '[$1]')
-    .replaceAll('/', '.');
+    .replaceAll(/\/(\d+)(?=\/|$)/g, '[$1]')
+    .replaceAll('/', '.')
+    .replaceAll('~1', '/');
   const pathOf = (field: string): string => (path ? `${path}.${field}` : field);
+  const actual = typeof data === 'object' ? '' : `, but is ${JSON.stringify(data)?.slice(0, 80)}`;
   if (data === null) return new FieldError(path, 'must be given a value, or be removed');
   switch (keyword) {
+    case 'type':
+      return new FieldError(path, `must be ${typeNames[params.type]}${actual}`);
     case 'required':
       return new FieldError(pathOf(params.missingProperty), 'is required');
     case 'additionalProperties': {
@@ -59,19 +79,16 @@ function fieldErrorOf({ instancePath, keyword, message, params, schema, parentSc
       return new FieldError(pathOf(params.additionalProperty), `is an unknown field. The valid fields are ${valid}`);
     }
     case 'enum':
-      return new FieldError(path, `must be ${params.allowedValues.join(' or ')}`);
+      return new FieldError(path, `must be ${params.allowedValues.join(' or ')}${actual}`);
     case RULES:
-      return new FieldError(path, `${brokenRule(schema as Rules, data as string)}`);
+      return new FieldError(path, `${brokenRule(schema as Rules, data as string)}${actual}`);
     case LIST_KEYS: {
-      const [key = ''] = schema as string[];
+      const [key] = schema as [string];
       const list = data as Record<string, unknown>[];
-      const index = repeatedIndex([key], list);
+      const index = repeatedIndex(key, list);
       return new FieldError(`${path}[${index}].${key}`, `${list[index]?.[key]} is listed twice`);
     }
     default:
-      return new FieldError(
-        path,
-        typeof data === 'string' ? `${message}, not ${JSON.stringify(data.slice(0, 40))}` : `${message}`,
-      );
+      return new FieldError(path, `${message}${actual}`);
   }
 }

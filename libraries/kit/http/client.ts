@@ -1,5 +1,5 @@
-import { addAbortListener } from 'node:events';
 import type { IncomingHttpHeaders } from 'node:http';
+import { unlessAborted } from '@sluice/runtime/kube';
 import type { Agent, buildConnector } from 'undici';
 
 export interface HttpClientOptions {
@@ -43,10 +43,7 @@ export function createHttpClient({ timeoutMs, maxResponseBytes = -1, connect = {
       const response = await (await agent).request({ ...request, method, body, signal });
       return { status: response.statusCode, headers: response.headers, text: await response.body.text() };
     };
-    const { promise, resolve, reject } = Promise.withResolvers<HttpResponse>();
     // undici itself ignores the signal while it connects.
-    const listener = addAbortListener(signal, () => reject(signal.reason));
-    exchange().then(resolve, reject);
-    return promise.finally(() => listener[Symbol.dispose]());
+    return unlessAborted(exchange(), signal);
   };
 }

@@ -9,7 +9,7 @@ export {
   patchAnnotations,
   type ValuesOf,
 } from './codec.ts';
-export { isIdentifier, parseJson, propertiesOf, recoveryResultIn } from './json.ts';
+export { isCount, isIdentifier, parseJson, propertiesOf, recoveryResultIn } from './json.ts';
 export * from './leader-lease.ts';
 export * from './member-lease.ts';
 export * from './operator-records.ts';

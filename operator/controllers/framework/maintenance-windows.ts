@@ -1,6 +1,6 @@
 import type { MaintenanceWindow } from '@sluice/api';
+import { Temporal } from 'temporal-polyfill';
 import type { Rejection } from './acceptance.ts';
-import { DAY_MS, instantOf, isTimeZone } from './time-zones.ts';
 
 /** The time from `startMs` up to, but not including, `endMs`, in milliseconds since the epoch. */
 export interface Period {
@@ -11,9 +11,15 @@ export interface Period {
 /** A `spec.maintenance` field. Undefined means that there is no restriction. */
 export type Maintenance = { readonly windows: readonly MaintenanceWindow[] } | undefined;
 
+export const DAY_MS = 86_400_000;
 /** Windows repeat weekly, so two weeks contain every overlap even if one of the weeks has a daylight saving change. */
 const HORIZON_DAYS = 15;
 const WEEKDAYS = ['Thu', 'Fri', 'Sat', 'Sun', 'Mon', 'Tue', 'Wed'] as const;
+const EPOCH = new Temporal.PlainDate(1970, 1, 1);
+
+/** Caches `startOf`, because a FleetUpgrade evaluates the windows of thousands of resources in one reconcile. */
+const starts = new Map<string, number>();
+const MAX_CACHED_STARTS = 100_000;
 
 /**
  * Returns the current or next period in which a window of each of `schedules` is open. Its start is never before `nowMs`.
@@ -41,16 +47,34 @@ function overlaps({ startMs, endMs }: Period, periods: readonly Period[]): Perio
 /** The duration is elapsed time, so a daylight saving change neither shortens nor lengthens a window. */
 function periodsOf({ days, startTime, durationSeconds, timeZone }: MaintenanceWindow, nowMs: number): Period[] {
   if (!isTimeZone(timeZone)) return [];
-  const minuteOfDay = Number(startTime.slice(0, 2)) * 60 + Number(startTime.slice(3));
   const today = Math.floor(nowMs / DAY_MS);
   const periods: Period[] = [];
   // A window that is still open started up to a day ago, and the local date can be a day behind the UTC date.
   for (let day = today - 2; day <= today + HORIZON_DAYS; day++) {
     if (days.length > 0 && !days.some((weekday) => weekday === WEEKDAYS[day % 7])) continue;
-    const startMs = instantOf(timeZone, day, minuteOfDay);
+    const startMs = startOf(timeZone, day, startTime);
     periods.push({ startMs, endMs: startMs + durationSeconds * 1_000 });
   }
   return periods;
+}
+
+/** A time that a daylight saving change skips moves forward, and one that occurs twice means its first occurrence. */
+function startOf(timeZone: string, day: number, plainTime: string): number {
+  if (starts.size >= MAX_CACHED_STARTS) starts.clear();
+  const key = `${timeZone} ${day} ${plainTime}`;
+  const startMs =
+    starts.get(key) ?? EPOCH.add({ days: day }).toZonedDateTime({ timeZone, plainTime }).epochMilliseconds;
+  starts.set(key, startMs);
+  return startMs;
+}
+
+function isTimeZone(name: string): boolean {
+  try {
+    startOf(name, 0, '00:00');
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** Rejects a maintenance window with an unknown time zone. */

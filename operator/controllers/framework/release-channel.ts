@@ -4,8 +4,7 @@ import { requestedImage } from '../children/workload-container.ts';
 import type { Rejection } from './acceptance.ts';
 import type { FleetView, Upgradable } from './fleet-permit.ts';
 import type { HaltedVersions } from './halted-versions.ts';
-import { minuteText, nextOpenPeriod, timeZoneRejection } from './maintenance-windows.ts';
-import { DAY_MS } from './time-zones.ts';
+import { DAY_MS, minuteText, nextOpenPeriod, timeZoneRejection } from './maintenance-windows.ts';
 
 // A resource that follows a release channel runs a version of that channel, and upgrades as spec.upgrade allows.
 

@@ -1,4 +1,4 @@
-import { apiVersionOf, type KubeObject, type Resource } from '../kube/object.ts';
+import { apiVersionOf, isRecord, type KubeObject, type Resource } from '../kube/object.ts';
 import { dropInvalidFields, isName } from './metadata.ts';
 import { withinLimits } from './quarantine.ts';
 import { isVersion } from './resource-version.ts';
@@ -115,8 +115,4 @@ function versionOf({ resourceVersion }: Json): string {
 function record(value: unknown, what: string): Json {
   if (!isRecord(value)) throw new MalformedResponse(`malformed response: ${what} is missing or is not a JSON object`);
   return value;
-}
-
-function isRecord(value: unknown): value is Json {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

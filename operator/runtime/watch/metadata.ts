@@ -1,3 +1,5 @@
+import { isRecord } from '../kube/object.ts';
+
 type Json = Record<string, unknown>;
 
 /** Maximum length of a name, UID or timestamp in metadata. No valid value in the Kubernetes API is this long. */
@@ -7,9 +9,6 @@ const isText = (value: unknown): boolean => typeof value === 'string';
 /** Reports whether `value` is a non-empty string of plausible length. An object whose name fails this is not cached. */
 export const isName = (value: unknown): value is string =>
   typeof value === 'string' && value !== '' && value.length <= MAX_NAME;
-
-const isRecord = (value: unknown): value is Json =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 function holdsOnly(value: object, check: (entry: unknown) => boolean): boolean {
   for (const key in value) if (!check(value[key as keyof typeof value])) return false;

@@ -1,4 +1,4 @@
-import type { DataShape } from '@sluice/contract';
+import { type DataShape, isSameDecimal } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { errors } from '../errors.ts';
 import type { Exchange } from '../exchange/exchange.ts';
@@ -29,11 +29,6 @@ export function checkShape({ markets, ledger }: Exchange, { symbols, assets }: D
         `Symbol ${name} trades ${base.name} for ${quote.name} in the backups. Set those assets in spec.symbols.`,
       );
   }
-}
-
-function isSameDecimal(a: string, b: string): boolean {
-  const trimmed = (text: string): string => (text.includes('.') ? text.replace(/\.?0*$/, '') : text);
-  return trimmed(a) === trimmed(b);
 }
 
 function otherBalances(message: string): CodedError {

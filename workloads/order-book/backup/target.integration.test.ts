@@ -254,6 +254,6 @@ test('sluice-orderbook backups list shows the histories from the target alone, a
   ]);
   const env = { SLUICE_BACKUP_SECRETS: flags.secrets ?? '', SLUICE_BACKUP_REGION: REGION, SLUICE_BACKUP_UID: 'uid-1' };
   expect(await run('backup-program.ts', location, env)).toBe(
-    'SNAPSHOT TAKEN             COMMAND  RESTORES UP TO\n2026-01-01T00:00:00.000Z         2  5\n',
+    'SNAPSHOT TAKEN            COMMAND  RESTORES UP TO\n2026-01-01T00:00:00.000Z  2        5\n',
   );
 }, 120_000);

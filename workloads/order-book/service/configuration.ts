@@ -1,7 +1,7 @@
+import { isSameDecimal } from '@sluice/contract';
 import { CodedError } from '@sluice/kit';
 import { errors } from '../errors.ts';
 import { type Command, NO_LIMITS, type RiskLimits, type SymbolConfig } from '../exchange/command.ts';
-import { DecimalStep } from '../exchange/decimal.ts';
 import type { Exchange } from '../exchange/exchange.ts';
 import { BUY, SELL } from '../matching/book.ts';
 import type { BookConfig } from './symbols.ts';
@@ -51,14 +51,10 @@ function symbolCommands(exchange: Exchange, symbols: readonly SymbolConfig[]): C
   return symbols.flatMap((symbol): Command[] => {
     const known = exchange.markets.get(symbol.name)?.config;
     if (known === undefined) return [{ kind: 'symbol', ...symbol }];
-    if (isSameAmount(known.tickSize, symbol.tickSize) && isSameAmount(known.lotSize, symbol.lotSize)) return [];
+    if (isSameDecimal(known.tickSize, symbol.tickSize) && isSameDecimal(known.lotSize, symbol.lotSize)) return [];
     const message = `Symbol ${symbol.name} has tickSize ${known.tickSize} and lotSize ${known.lotSize} in the journal, which cannot be changed to ${symbol.tickSize} and ${symbol.lotSize} because existing orders use those units. Restore the previous values, or use a new symbol name.`;
     throw new CodedError(errors.symbolChanged, message);
   });
-}
-
-function isSameAmount(a: string, b: string): boolean {
-  return new DecimalStep(a).parse(b, 1) === 1;
 }
 
 function limitCommands(exchange: Exchange, { limits, accounts }: Omit<BookConfig, 'auth'>): Command[] {

@@ -63,10 +63,10 @@ describe('an invalid file is reported with its first invalid field', () => {
       accounts('[{ name: a, fees: [{ symbol: , maker: 0%, taker: 0% }] }]'),
       'fees[0].symbol must be given',
     ],
-    ['accounts that are not a list', accounts('{}'), 'accounts must be array'],
+    ['accounts that are not a list', accounts('{}'), 'accounts must be a list'],
     ['an account without a name', accounts('[{ maxOrders: 1 }]'), 'accounts[0].name'],
     ['an account twice', accounts('[{ name: a }, { name: a }]'), 'accounts[1].name a is listed twice'],
-    ['a fractional number', accounts('[{ name: a, maxOrders: 1.5 }]'), 'accounts[0].maxOrders must be integer'],
+    ['a fractional number', accounts('[{ name: a, maxOrders: 1.5 }]'), 'accounts[0].maxOrders must be an integer'],
     [
       'a delisted symbol that is listed',
       `symbols: [${btc}]\ndelistedSymbols: [BTC-EUR]`,

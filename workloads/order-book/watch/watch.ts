@@ -1,4 +1,4 @@
-import { CodedError, printable, UsageError } from '@sluice/kit';
+import { CodedError, singleLine, UsageError } from '@sluice/kit';
 import type { Clock } from '@sluice/runtime/clock';
 import { errors } from '../errors.ts';
 import { followFeed } from './feed.ts';
@@ -133,7 +133,7 @@ function follow(
 ): Promise<void> {
   const { clock, url, symbol, token, signal } = options;
   return new Promise((resolve, reject) => {
-    const model = new BookModel(printable(symbol), printable(url));
+    const model = new BookModel(singleLine(symbol), singleLine(url));
     let ended = false;
     const done = (error?: Error): void => {
       if (ended) return;

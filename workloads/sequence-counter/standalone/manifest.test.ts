@@ -8,12 +8,12 @@ test('the sample with every field of the resource is accepted', () => {
 });
 
 test.each([
-  ['counters: []', 'spec is required'],
+  ['counters: []', 'counters is an unknown field'],
   ['{ kind: OrderBook, spec: {} }', 'kind must be SequenceCounter'],
   ['spec: { counters: [{ name: a, strat: 5 }] }', 'spec.counters[0].strat is an unknown field'],
   ['spec: { counters: [{ name: a, start: 9007199254740993 }] }', 'spec.counters[0].start must be <='],
   ['spec: { counters: [{ name: a, start: 001000 }] }', 'Write 1000 or 512'],
-  ['spec: { counters: [{ name: a, start: 5k }] }', 'start must be integer, not "5k"'],
+  ['spec: { counters: [{ name: a, start: 5k }] }', 'start must be an integer, but is "5k"'],
   ['spec: { auth: { jwt: } }', 'auth.jwt must be'],
   ['spec: { auth: { allowAnonymous: false } }', 'spec.auth.jwt is required'],
   ['spec: { counters: [{ name: A }] }', 'spec.counters[0].name must be lower-case letters'],

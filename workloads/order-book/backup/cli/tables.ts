@@ -1,3 +1,4 @@
+import { formatTable } from '@sluice/kit';
 import { type Contents, reachOf } from '../contents.ts';
 import type { History } from '../histories.ts';
 import { isoOf } from '../range.ts';
@@ -12,10 +13,8 @@ function snapshotRows(contents: Contents): { takenAt: string; sequence: number; 
 }
 
 export function snapshotTable(contents: Contents): string {
-  const rows = snapshotRows(contents).map(
-    ({ takenAt, sequence, toSequence }) => `${takenAt}  ${String(sequence).padStart(8)}  ${toSequence}`,
-  );
-  return ['SNAPSHOT TAKEN             COMMAND  RESTORES UP TO', ...rows].join('\n');
+  const rows = snapshotRows(contents).map(({ takenAt, sequence, toSequence }) => [takenAt, sequence, toSequence]);
+  return formatTable(['SNAPSHOT TAKEN', 'COMMAND', 'RESTORES UP TO'], rows);
 }
 
 export function historyTable(histories: readonly History[]): string {
@@ -23,12 +22,9 @@ export function historyTable(histories: readonly History[]): string {
   const rows = histories.map(({ namespace, book, uid, range, contents }) => [
     ...[namespace, book, uid],
     ...(range ? [range.fromTime, range.toTime, `${range.fromSequence}-${range.toSequence}`] : ['-', '-', '-']),
-    ...[String(contents.snapshots.length), String(range?.gaps ?? '-')],
+    ...[contents.snapshots.length, range?.gaps],
   ]);
-  const lines = [header, ...rows];
-  const widths = header.map((_, column) => Math.max(...lines.map((line) => line[column]?.length ?? 0)));
-  const format = (line: string[]): string => line.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join('  ');
-  return lines.map((line) => format(line).trimEnd()).join('\n');
+  return formatTable(header, rows);
 }
 
 export function historyJson(histories: readonly History[]): string {

@@ -5,7 +5,7 @@
  */
 import { open } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
-import { printable } from '@sluice/kit';
+import { singleLine } from '@sluice/kit';
 import { countOf, oneOf } from '../../../../test-harness/flags.ts';
 import { findInversions, findSessionInversions, type Observation } from '../load/checkers.ts';
 import { checkHistory, guarantees, lineOf } from './history.ts';
@@ -17,7 +17,7 @@ async function read(file: string, step: bigint): Promise<Observation[]> {
     return await readHistory((await open(file)).readLines(), step);
   } catch (error) {
     console.error(
-      `Cannot read a history from "${printable(file)}": ${printable((error as Error).message)}. See docs/sequence-counter/history-checker.md.`,
+      `Cannot read a history from "${singleLine(file)}": ${singleLine((error as Error).message)}. See docs/sequence-counter/history-checker.md.`,
     );
     process.exit(2);
   }
@@ -36,7 +36,7 @@ if (!verdict[required]) {
   const first = (required === 'session' ? findSessionInversions : findInversions)(history).at(-1);
   if (first !== undefined)
     console.error(
-      `Ordering violation: request ${printable(lineOf(first.after))} started after ${printable(lineOf(first.before))} had finished, but received a smaller number.`,
+      `Ordering violation: request ${singleLine(lineOf(first.after))} started after ${singleLine(lineOf(first.before))} had finished, but received a smaller number.`,
     );
 }
 console.log(JSON.stringify(verdict));
