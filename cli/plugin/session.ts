@@ -1,8 +1,9 @@
+import { type OutputStream } from '../screen/live-text.ts';
 import { type Clock, type Cluster, connectKubeconfig, type KubeClient, kubeconfigNamespace } from '@sluice/runtime';
 import { messageOf } from './errors.ts';
 import type { ClusterFlags } from './flags.ts';
 import { clusterArguments, type Kubectl } from './kubectl.ts';
-import { createTerminal, type OutputStream, type Terminal } from './terminal.ts';
+import { createTerminal, type Terminal } from './terminal.ts';
 
 /** What the plugin uses of its process. Tests provide their own. */
 export interface Host {

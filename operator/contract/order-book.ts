@@ -63,9 +63,6 @@ export const LOG_PORT = 7400;
  */
 export const keyFiles = { certificate: 'tls.crt', key: 'tls.key', pins: 'pins' } as const;
 
-/** The configuration file of an order book, which has fields of an OrderBook's spec. */
-export type BookSettings = Readonly<Record<string, unknown>>;
-
 /**
  * Annotations on the leader Lease, with which the leader reports its state. The Lease holder is the pod that accepts
  * orders.

@@ -2,7 +2,6 @@ import { API_KEY_SECRET_KEY, CA_KEY, CREDENTIALS_KEY, type OrderBook, type Publi
 import {
   apiKeyVariables,
   BINARY_PORT,
-  type BookSettings,
   bookVariables,
   clientCertificateKeys,
   historyVariables,
@@ -34,7 +33,7 @@ const OUTBOX_KEEP = 64;
 export function configText({ spec }: OrderBook): string {
   const { symbols, delistedSymbols = [], limits, accounts, auth, balances } = spec;
   const { maxOrdersPerAccount, ordersPerSecondPerAccount } = limits;
-  const settings: BookSettings = {
+  const settings = {
     symbols: symbols.map(
       ({ name, tickSize, lotSize, risk, baseAsset, quoteAsset, fees, minQuantity, minNotional }) => ({
         name,

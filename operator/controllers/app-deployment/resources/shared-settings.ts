@@ -1,6 +1,6 @@
 import type { AppDeployment } from '@sluice/api';
 import { parseJson } from '@sluice/contract';
-import { canonicalJson, type ReplicaSet } from '@sluice/runtime';
+import { canonicalJson, type ReplicaSet, isRecord } from '@sluice/runtime';
 import type { AppPort } from '../traffic/service-ports.ts';
 
 type Spec = AppDeployment['spec'];
@@ -46,9 +46,6 @@ function isShared(value: unknown): value is Shared {
   return named && numbered && hasValidProtocols && budget && scaled && isRecord(service);
 }
 
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
 
 function isPort(value: unknown): boolean {
   return Number.isInteger(value) && Number(value) >= 1 && Number(value) <= 65_535;

@@ -1,6 +1,6 @@
 import type { AppDeployment } from '@sluice/api';
 import { APP_GRACE_SECONDS, MIN_APP_GRACE_SECONDS } from '@sluice/drain';
-import { canonicalJson } from '@sluice/runtime';
+import { canonicalJson, isRecord } from '@sluice/runtime';
 import { quantityValue } from '@sluice/runtime/kube';
 import { APP_CONTAINER } from '../names.ts';
 import { type PodDefaults, podDefaultsOf } from '../template/pod-defaults.ts';
@@ -64,8 +64,8 @@ export function normalizeSpec({ version, image, ports, template }: AppDeployment
     // The first port is the main one, which a probe may use. The order of the others is irrelevant.
     ports: main === undefined ? [] : [main, ...others.sort((a, b) => (a.name < b.name ? -1 : 1))],
     ...withoutEmpty({
-      metadata: withoutEmpty(isFields(template?.metadata) ? template.metadata : {}),
-      spec: isFields(template?.spec) ? normalizePod(template.spec, { image, ports, defaults }) : {},
+      metadata: withoutEmpty(isRecord(template?.metadata) ? template.metadata : {}),
+      spec: isRecord(template?.spec) ? normalizePod(template.spec, { image, ports, defaults }) : {},
     }),
   };
 }
@@ -101,13 +101,13 @@ function normalizePod(spec: Fields, app: AppFields): Fields {
 /** Removes an app container entry that has only a name, because that container is always created. */
 function withoutBareApp(containers: unknown): unknown {
   const isBare = (one: unknown): boolean =>
-    isFields(one) && one.name === APP_CONTAINER && Object.keys(one).length === 1;
+    isRecord(one) && one.name === APP_CONTAINER && Object.keys(one).length === 1;
   return Array.isArray(containers) ? containers.filter((one) => !isBare(one)) : containers;
 }
 
 /** Moves the app container to the front, because its position in the list is irrelevant. */
 function appFirst(containers: unknown): unknown {
-  const rank = (one: unknown): number => (isFields(one) && one.name === APP_CONTAINER ? 0 : 1);
+  const rank = (one: unknown): number => (isRecord(one) && one.name === APP_CONTAINER ? 0 : 1);
   return Array.isArray(containers) ? containers.toSorted((a, b) => rank(a) - rank(b)) : containers;
 }
 
@@ -151,7 +151,7 @@ function normalizeContainer(container: Fields, app: AppFields): Fields {
 function withoutPorts(container: Fields, declared: AppFields['ports']): Fields {
   const { ports } = container;
   if (!Array.isArray(ports)) return container;
-  return { ...container, ports: ports.filter((port) => !(isFields(port) && isDeclared(declared, port))) };
+  return { ...container, ports: ports.filter((port) => !(isRecord(port) && isDeclared(declared, port))) };
 }
 
 /** Returns the API server's default pull policy: `Always` for the tag "latest" or no tag, unless there is a digest. */
@@ -163,7 +163,7 @@ function pullPolicyOf(image: unknown): string {
 
 /** Sorts environment variables by name, unless one references another with `$(…)`, which makes the order matter. */
 function normalizeVariables(value: unknown): unknown {
-  const refers = (one: unknown): boolean => isFields(one) && String(one.value).includes('$(');
+  const refers = (one: unknown): boolean => isRecord(one) && String(one.value).includes('$(');
   return Array.isArray(value) && value.some(refers)
     ? listOf(normalizeVariable)(value)
     : setOf(normalizeVariable, 'name')(value);
@@ -193,7 +193,7 @@ function normalizeHandler(probe: Fields): Fields {
 
 /** Normalizes resource requirements. A request that equals its limit is removed, because that is the default. */
 function normalizeResources(resources: Fields): Fields {
-  const limits = isFields(resources.limits) ? amounts(resources.limits) : {};
+  const limits = isRecord(resources.limits) ? amounts(resources.limits) : {};
   const requests = mapOf((fields) => withoutDefaults(amounts(fields), limits));
   return normalizeFields(resources, {}, { limits: mapOf(amounts), requests });
 }
@@ -264,7 +264,7 @@ function replaced(fields: Fields, changes: Changes): Fields {
 }
 
 function mapOf(change: Change): (value: unknown) => unknown {
-  return (value) => (isFields(value) ? change(value) : value);
+  return (value) => (isRecord(value) ? change(value) : value);
 }
 
 function listOf(change: Change): (value: unknown) => unknown {
@@ -276,7 +276,7 @@ function listOf(change: Change): (value: unknown) => unknown {
 function setOf(change: Change, key?: string): (value: unknown) => unknown {
   const list = listOf(change);
   const keyOf = (one: unknown): string =>
-    isFields(one) ? canonicalJson(key === undefined ? one : (one[key] ?? null)) : '';
+    isRecord(one) ? canonicalJson(key === undefined ? one : (one[key] ?? null)) : '';
   return (value) => {
     const changedList = list(value);
     if (!Array.isArray(changedList)) return changedList;
@@ -299,11 +299,8 @@ function withoutEmpty(fields: Fields, defaults: Fields = {}): Fields {
     Object.entries(fields).filter(([name, value]) => {
       if (Object.hasOwn(defaults, name)) return true;
       if (Array.isArray(value)) return value.length > 0;
-      return isFields(value) ? Object.keys(value).length > 0 : value !== null;
+      return isRecord(value) ? Object.keys(value).length > 0 : value !== null;
     }),
   );
 }
 
-function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
