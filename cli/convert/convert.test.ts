@@ -195,7 +195,7 @@ describe('input', () => {
   test('all malformed fields are reported', () => {
     const broken = [deployment({ pod: { containers: [{ name: 'web', ports: 80 }] } }), service({ selector: 'app' })];
     expect(() => convert(broken)).toThrow(
-      /image is required\n.*ports must be a list\n.*Service shop: spec.selector must be an object/,
+      /image is required\n.*ports must be a list, but is 80\n.*Service shop: spec.selector must be an object/,
     );
   });
 

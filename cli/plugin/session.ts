@@ -1,5 +1,5 @@
-import { type OutputStream } from '../screen/live-text.ts';
 import { type Clock, type Cluster, connectKubeconfig, type KubeClient, kubeconfigNamespace } from '@sluice/runtime';
+import type { OutputStream } from '../screen/live-text.ts';
 import { messageOf } from './errors.ts';
 import type { ClusterFlags } from './flags.ts';
 import { clusterArguments, type Kubectl } from './kubectl.ts';

@@ -1,6 +1,6 @@
 import type { AppDeployment } from '@sluice/api';
 import { parseJson } from '@sluice/contract';
-import { canonicalJson, type ReplicaSet, isRecord } from '@sluice/runtime';
+import { canonicalJson, isRecord, type ReplicaSet } from '@sluice/runtime';
 import type { AppPort } from '../traffic/service-ports.ts';
 
 type Spec = AppDeployment['spec'];
@@ -45,7 +45,6 @@ function isShared(value: unknown): value is Shared {
   const scaled = autoscaling === undefined || (isRecord(autoscaling) && isScale(autoscaling));
   return named && numbered && hasValidProtocols && budget && scaled && isRecord(service);
 }
-
 
 function isPort(value: unknown): boolean {
   return Number.isInteger(value) && Number(value) >= 1 && Number(value) <= 65_535;

@@ -303,4 +303,3 @@ function withoutEmpty(fields: Fields, defaults: Fields = {}): Fields {
     }),
   );
 }
-
