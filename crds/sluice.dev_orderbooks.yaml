@@ -241,10 +241,9 @@ spec:
                   properties:
                     type:
                       type: string
-                      description: Type of journal. File is a local journal on the volume of a single member (pod). Replicated is a Raft log
-                        that stores each command on a majority of the members. If unset, Replicated is used with more
-                        than one replica or with backups, and File otherwise. An order book that has used Replicated
-                        keeps it.
+                      description: "Not needed for a new order book, which always has the replicated log: a Raft log that stores each command
+                        on a majority of the members. Replicated converts an order book that runs with a file journal,
+                        which restarts it once. File is accepted only while such an order book runs unchanged."
                       enum:
                         - File
                         - Replicated
@@ -2633,8 +2632,6 @@ spec:
                   reason: FieldValueForbidden
                 - rule: "!has(self.delistedSymbols) || self.symbols.all(s, !(s.name in self.delistedSymbols))"
                   message: a symbol may not be in both symbols and delistedSymbols
-                - rule: self.replicas == 1 || !has(self.journal.type) || self.journal.type != 'File'
-                  message: "journal.type File requires replicas 1: for more replicas, set journal.type to Replicated or omit it"
                 - rule: has(self.channel) || !has(self.maintenance) && !has(self.upgrade)
                   message: "maintenance and upgrade require channel: without a channel, a change to version is applied immediately"
                 - rule: "!has(self.upgrade) || self.upgrade != 'InWindow' || has(self.maintenance)"
@@ -2650,8 +2647,6 @@ spec:
                 - rule: "!has(self.bootstrap) || has(oldSelf.bootstrap)"
                   message: "bootstrap may not be added later: it is used only when the OrderBook is created"
                   reason: FieldValueForbidden
-                - rule: "!has(self.backup) || !has(self.journal.type) || self.journal.type != 'File'"
-                  message: "backup requires the replicated journal, even with one replica: set journal.type to Replicated or omit it"
                 - rule: self.replicas % 2 == 1
                   message: "replicas must be odd: an even number of members tolerates no more failures than the next lower odd number"
                 - rule: "!has(self.spread) || self.replicas > 1"

@@ -25,7 +25,7 @@ book-failover: $(READY) ## Kill the leader of three members repeatedly on the ki
 book-upgrade: $(READY) ## Replace all members repeatedly under load [ROLLS=5]
 	@$(DRILL) $@
 
-book-scale: $(READY) ## Scale from one member to three, five, three, one and three under load [ORDERS=100000 JOURNAL=Replicated]
+book-scale: $(READY) ## Scale from one member to three, five, three, one and three under load [ORDERS=100000]
 	@$(DRILL) $@
 
 book-regions: $(READY) ## Fail the leader's region in a nine-member order book under load [LOSSES=3]

@@ -97,13 +97,14 @@ test('every resource that a plan deletes may be deleted', () => {
   expect(taken.map((one) => `${nameOf(one)} delete`).filter((permission) => !granted.has(permission))).toEqual([]);
 });
 
-test('nothing else is granted, except events, reading StorageClasses and the pod readiness gate', () => {
+test('nothing else is granted, except events, reading StorageClasses and quotas, and the pod readiness gate', () => {
   const strange = [...granted].filter((permission) => {
     const [name = ''] = permission.split(' ');
     return !sources.has(name) && !primaries.has(name.split('/').slice(0, 2).join('/'));
   });
   const known = [
     '/pods/status patch',
+    '/resourcequotas list',
     'events.k8s.io/events create',
     'events.k8s.io/events list',
     'events.k8s.io/events patch',

@@ -56,8 +56,7 @@ export const catalog = {
   },
   'headlines ONLY=drills': {
     update: { title: 'Longest interruption by a rolling update on kind, ms' },
-    importJournal: { title: 'Interruption by scaling up from a file journal, ms', peer: 'restart', atMost: 1 },
-    scale: { title: 'Longest interruption by other scaling, ms' },
+    scale: { title: 'Longest interruption by scaling, ms' },
   },
   'bench-rest': {
     peak: { title: 'REST orders/s, one member', peer: 'empty fastify route', atLeast: 0.7 },

@@ -71,14 +71,13 @@ async function runDrill<Report>(name: string, variables: NodeJS.ProcessEnv): Pro
 }
 
 async function drills(): Promise<void> {
-  type Scaling = { readonly restartGapMs: number; readonly steps: readonly { readonly gapMs: number }[] };
+  type Scaling = { readonly steps: readonly { readonly gapMs: number }[] };
   const updates = await runDrill<{ gapMs: { p99: number } }>('book-upgrade', { ROLLS: `${rounds}` });
-  const { restartGapMs, steps } = await runDrill<Scaling>('book-scale', { ORDERS: '1000000', JOURNAL: 'File' });
+  const { steps } = await runDrill<Scaling>('book-scale', { ORDERS: '1000000' });
   const gaps = steps.map(({ gapMs }) => gapMs);
   await recordFigures('headlines ONLY=drills', {
     update: { ours: [updates.gapMs.p99] },
-    importJournal: { ours: gaps.slice(0, 1), peer: [restartGapMs] },
-    scale: { ours: [Math.max(...gaps.slice(1))] },
+    scale: { ours: [Math.max(...gaps)] },
   });
 }
 

@@ -12,7 +12,6 @@ secretName: ""
 book:
   # Required: symbols, balances, auth.jwt, backup.target and publish.addresses.
   replicas: 3
-  journal: { type: Replicated }
   spread: { topologyKey: topology.kubernetes.io/zone }
   cpu: "1"
   limits: { maxOpenOrders: 250000 }

@@ -22,7 +22,6 @@ spec:
   replicas: 1
   # Write-ahead journal that stores every command (such as an order or a cancellation) before it is acknowledged.
   journal:
-    type: Replicated
     fsync: EveryBatch
     snapshotEvery: 1000000
   # Persistent volume of each member (pod).

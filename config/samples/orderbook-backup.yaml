@@ -11,9 +11,6 @@ spec:
     - name: BTC-PUT
       tickSize: "0.5"
       lotSize: "0.001"
-  # Write-ahead journal that stores every command (such as an order or a cancellation) before it is acknowledged.
-  journal:
-    type: Replicated
   # Continuous backup: every command is archived within seconds, and snapshots are taken on a schedule.
   backup:
     schedule: 0 * * * *

@@ -13,9 +13,6 @@ spec:
       lotSize: "0.001"
   # Number of members (pods), an odd number from 1 to 9. Up to five members vote, and an order is acknowledged once a majority of the voters has it on disk.
   replicas: 3
-  # Write-ahead journal that stores every command (such as an order or a cancellation) before it is acknowledged.
-  journal:
-    type: Replicated
   # Client authentication. Set exactly one of jwt and allowAnonymous. Required for new resources.
   auth:
     allowAnonymous: true

@@ -16,9 +16,6 @@ spec:
         taker: 0.2%
   # Number of members (pods), an odd number from 1 to 9. Up to five members vote, and an order is acknowledged once a majority of the voters has it on disk.
   replicas: 3
-  # Write-ahead journal that stores every command (such as an order or a cancellation) before it is acknowledged.
-  journal:
-    type: Replicated
   # Enables account balances: an order holds its funds or is rejected, and a trade settles both sides. Enabling balances cancels all open orders, and cannot be undone.
   balances:
     assets:

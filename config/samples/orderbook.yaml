@@ -14,9 +14,6 @@ spec:
     - name: ETH-EUR
       tickSize: "0.01"
       lotSize: "0.001"
-  # Write-ahead journal that stores every command (such as an order or a cancellation) before it is acknowledged.
-  journal:
-    type: Replicated
   # Client authentication. Set exactly one of jwt and allowAnonymous. Required for new resources.
   auth:
     allowAnonymous: true

@@ -4,7 +4,6 @@ metadata:
   name: exchange
 spec:
   auth: { allowAnonymous: true }
-  journal: { type: Replicated }
   symbols:
     - { name: BTC-EUR, tickSize: "0.01", lotSize: "0.0001" }
   publish:

@@ -93,6 +93,18 @@ export const conditionReasons: readonly ConditionReasons[] = [
       ['InvalidLimit', 'False', 'OrderBook: a risk limit is invalid for its symbol.', 'warning'],
       ['SymbolChanged', 'False', 'OrderBook: a tick or lot size differs from the one in effect.', 'warning'],
       ['InvalidBalances', 'False', 'OrderBook: an asset or a fee does not fit its symbol.', 'warning'],
+      [
+        'ConversionRequired',
+        'False',
+        'OrderBook: the spec needs the replicated log. Set `spec.journal.type: Replicated`.',
+        'warning',
+      ],
+      [
+        'ConversionExceedsQuota',
+        'False',
+        'OrderBook: a ResourceQuota has no room for the Raft sidecar. The file journal keeps running.',
+        'warning',
+      ],
       ['TooLarge', 'False', 'OrderBook: the symbols and accounts do not fit into a ConfigMap.', 'warning'],
       ['InvalidSchedule', 'False', 'OrderBook: `spec.backup.schedule` never fires.', 'warning'],
       [
@@ -445,6 +457,11 @@ export const conditionReasons: readonly ConditionReasons[] = [
       ['DiskErrors', 'True', 'A member’s disk failed a write, hung or returned damaged data.', 'warning'],
       ['ReadinessFlapping', 'True', 'A member keeps becoming unready while the others stay ready.', 'warning'],
     ],
+  },
+  {
+    type: 'ReplicatedLog',
+    kinds: [BOOK],
+    reasons: [['FileJournal', 'False', 'The order book runs with a file journal until it is converted.', 'info']],
   },
   {
     type: 'Diverged',

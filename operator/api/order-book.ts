@@ -93,7 +93,7 @@ const journal = object(
   {
     type: optional(
       choice(
-        'Type of journal. File is a local journal on the volume of a single member (pod). Replicated is a Raft log that stores each command on a majority of the members. If unset, Replicated is used with more than one replica or with backups, and File otherwise. An order book that has used Replicated keeps it.',
+        'Not needed for a new order book, which always has the replicated log: a Raft log that stores each command on a majority of the members. Replicated converts an order book that runs with a file journal, which restarts it once. File is accepted only while such an order book runs unchanged.',
         ['File', 'Replicated'],
       ),
     ),
@@ -296,20 +296,11 @@ const spec = object(
         rule: '!has(self.delistedSymbols) || self.symbols.all(s, !(s.name in self.delistedSymbols))',
         message: 'a symbol may not be in both symbols and delistedSymbols',
       },
-      {
-        rule: "self.replicas == 1 || !has(self.journal.type) || self.journal.type != 'File'",
-        message: 'journal.type File requires replicas 1: for more replicas, set journal.type to Replicated or omit it',
-      },
       ...upgradeRules,
       ...tradingRules,
       {
         rule: '!has(self.bootstrap) || has(oldSelf.bootstrap)',
         message: 'bootstrap may not be added later: it is used only when the OrderBook is created',
-      },
-      {
-        rule: "!has(self.backup) || !has(self.journal.type) || self.journal.type != 'File'",
-        message:
-          'backup requires the replicated journal, even with one replica: set journal.type to Replicated or omit it',
       },
       {
         rule: 'self.replicas % 2 == 1',
@@ -465,6 +456,7 @@ export const orderBookKind: KindDefinition<OrderBook> = {
       'The pods are stopped, on request or because the order book received no commands for spec.hibernation.afterIdleSeconds. Present only when spec.hibernation or the sluice.dev/hibernate annotation is set.',
     Diverged:
       'The state of a member differs from that of the majority, and the member is restarting to rebuild it. Present only with more than one member.',
+    ReplicatedLog: 'Present, and False, only while the order book runs with a file journal and has not been converted.',
     MembersSpread: 'No two members run on the same node. Present only with more than one member.',
     NodeSuspect: 'A member runs on a node that shows signs of failure. Present only with more than one member.',
     Degraded: 'A pod has a persistent error. Present only while it lasts.',

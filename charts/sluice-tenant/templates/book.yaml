@@ -30,7 +30,6 @@ metadata:
 spec:
   symbols: {{ toJson .Values.book.symbols }}
   replicas: {{ $plan.book.replicas }}
-  journal: { type: Replicated }
   cpu: {{ quote $plan.book.cpu }}
   limits:
     maxOpenOrders: {{ int $plan.book.maxOpenOrders }}

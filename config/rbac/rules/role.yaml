@@ -89,6 +89,10 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [get, list, watch, patch, delete]
+  # OrderBook: a file journal is converted only if the pod with the Raft sidecar fits the quotas.
+  - apiGroups: [""]
+    resources: [resourcequotas]
+    verbs: [list]
   # A StatefulSet reports a rejected pod only in an event, which the operator lists to show the cause in the status.
   - apiGroups: [events.k8s.io]
     resources: [events]

@@ -33,9 +33,6 @@ const spotSymbols = [
   { name: 'ETH-EUR', tickSize: '0.01', lotSize: '0.001' },
 ] as const;
 
-/** Every sample sets this, so that it can grow without downtime whatever a user changes it to. */
-const journal = { type: 'Replicated' } as const;
-
 /** Returns the same spec as workloads/<name>/app.yaml, which `./deploy-apps` rolls out. */
 const sampleApp = (name: 'go-app' | 'node-app', request: string, limit: string): Written<Specs['AppDeployment']> => ({
   version: '1.0.0',
@@ -68,7 +65,6 @@ export const samples: readonly Sample[] = [
     gives: 'A single-member order book with two symbols, which can be scaled up without downtime.',
     spec: {
       symbols: spotSymbols,
-      journal,
       auth: { allowAnonymous: true },
     },
   }),
@@ -79,7 +75,6 @@ export const samples: readonly Sample[] = [
     spec: {
       symbols: [{ name: 'BTC-PERP', tickSize: '0.5', lotSize: '0.001' }],
       replicas: 3,
-      journal,
       auth: { allowAnonymous: true },
     },
   }),
@@ -89,7 +84,6 @@ export const samples: readonly Sample[] = [
     gives: 'An order book with verified backups to a volume, and 30 days of point-in-time recovery.',
     spec: {
       symbols: [{ name: 'BTC-PUT', tickSize: '0.5', lotSize: '0.001' }],
-      journal,
       backup: { schedule: '0 * * * *', target: { volume: { claimName: 'options-backups' } } },
       auth: { allowAnonymous: true },
     },
@@ -107,7 +101,6 @@ export const samples: readonly Sample[] = [
     spec: {
       symbols: [{ name: 'BTC-EUR', tickSize: '1', lotSize: '0.00000001', fees: { maker: '0.1%', taker: '0.2%' } }],
       replicas: 3,
-      journal,
       balances: { assets: ['BTC', 'EUR'].map((name) => ({ name, decimals: 8 })) },
       auth: { jwt: { issuer: 'https://issuer.example', audience: 'exchange' } },
       apiKeys: { secretName: 'exchange-api-keys' },
@@ -138,7 +131,7 @@ export const samples: readonly Sample[] = [
       ],
       version: RELEASE,
       replicas: 1,
-      journal: { type: 'Replicated', fsync: 'EveryBatch', snapshotEvery: 1_000_000 },
+      journal: { fsync: 'EveryBatch', snapshotEvery: 1_000_000 },
       storage: { size: '2Gi' },
       limits: {
         maxOrdersPerAccount: 10_000,

@@ -73,11 +73,6 @@ export const orderBookRejections: readonly Rejection[] = [
   ),
   create('no members', { replicas: 0 }, 'should be greater than or equal to 1'),
   create('ten members', { replicas: 10 }, 'should be less than or equal to 9'),
-  create(
-    'a file journal for three members',
-    { replicas: 3, journal: { type: 'File' } },
-    'journal.type File requires replicas 1',
-  ),
   create('an unknown journal', { journal: { type: 'Kafka' } }, 'supported values: "File", "Replicated"'),
   create('two members', { replicas: 2 }, 'replicas must be odd'),
   create('a journal that is not forced to disk', { journal: { fsync: 'Never' } }, 'supported values: "EveryBatch"'),
@@ -256,11 +251,6 @@ export const orderBookRejections: readonly Rejection[] = [
     'unencrypted backups over HTTP',
     backup({ target: { s3: { ...s3, endpoint: 'http://minio:9000' } } }),
     'would be sent unencrypted',
-  ),
-  create(
-    'a backup of a file journal',
-    { ...backup({}), journal: { type: 'File' } },
-    'backup requires the replicated journal, even with one replica',
   ),
   create('a bucket in capitals', backup({ target: { s3: { ...s3, bucket: 'Books' } } }), 'must be a bucket name'),
   create('a retention of 0 days', backup({ retentionDays: 0 }), 'should be greater than or equal to 1'),

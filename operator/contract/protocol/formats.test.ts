@@ -85,7 +85,6 @@ describe('the released format of', () => {
   });
   hasFormats('claimRecords', claimRecords, {
     awaitedHistory: ['awaited-history', 'ns/spot/u', 'ns/spot/u'],
-    hasReplicatedLog: ['replicated-log', true, 'true'],
     isResized: ['resized', true, 'true'],
     restoredFrom: ['restored-from', '{}', '{}'],
   });

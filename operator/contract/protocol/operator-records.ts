@@ -33,8 +33,6 @@ export const claimRecords = codec({
     'sluice.dev/awaited-history',
     type.textMatching(/^[a-z0-9-]{1,63}\/[a-z0-9-]{1,63}\/[\w-]{0,64}$/),
   ),
-  /** Set once the members run the Raft sidecar, so that a reapplied manifest opens the volume with it. */
-  hasReplicatedLog: field('sluice.dev/replicated-log', type.marker),
   /** Set when the operator requests another size, which allows it to restart the pod for the resize. */
   isResized: field('sluice.dev/resized', type.marker),
   /** The request and the result of the restore that filled the volume. A reapplied manifest continues from it. */

@@ -2,6 +2,7 @@ import type { Auth, NetworkPolicySpec } from '@sluice/api';
 import type { ConditionInput, KubeObject, StatefulSet } from '@sluice/runtime';
 import { type Isolation, isolated, isolationRejection } from '../children/network-policy.ts';
 import { requestedImage } from '../children/workload-container.ts';
+import { isValidText } from '../sanitize-text.ts';
 import { accepted, authenticated, authRejection, type Rejection, versionRejection } from './acceptance.ts';
 import type { Upgradable } from './fleet-permit.ts';
 import { channelRejection } from './release-channel.ts';
@@ -34,7 +35,9 @@ export function unchangedVersion(
   images: Readonly<Record<string, string>>,
 ): string | undefined {
   const version = status?.version;
-  if (version === undefined || (statefulSet?.status?.replicas ?? 0) === 0) return undefined;
+  // Any client with write access to the status may have written the value.
+  if (version === undefined || !isValidText(version, 63)) return undefined;
+  if ((statefulSet?.status?.replicas ?? 0) === 0) return undefined;
   // A version that has left the catalog is rejected, and its pods keep running.
   const image = images[version];
   return image === undefined || image === requestedImage(statefulSet) ? version : undefined;

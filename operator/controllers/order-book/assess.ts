@@ -13,6 +13,7 @@ import { assessRecovery, hasRecoverContainer } from './backup/recovery.ts';
 import { assessStandby, fenced } from './backup/standby.ts';
 import { targetChangeRejection } from './backup/target-change.ts';
 import { assessExposure } from './expose.ts';
+import { conversionRejection, fileJournalTemplate, isConverting } from './file-journal/conversion.ts';
 import { idlenessOf } from './hibernation.ts';
 import { podProblem } from './lifecycle/members-state.ts';
 import { lifecycleOf } from './lifecycle/phases.ts';
@@ -20,7 +21,6 @@ import { claimRecordsOf } from './lifecycle/records.ts';
 import { limitsRejection } from './limits.ts';
 import { assessData } from './members/data-loss.ts';
 import { isServing, leaderOf, readReport, rolledOut } from './members/members.ts';
-import { isReplicated } from './members/replication.ts';
 import { throttledStatus } from './members/throttled-status.ts';
 import type { Facts, Model } from './model.ts';
 import { assessNodes } from './nodes/suspects.ts';
@@ -53,7 +53,13 @@ function factsOf(observed: Effective, nowMs: number, earlierRejection: Rejection
   const currentReport = complete && leader !== undefined ? report : undefined;
   const throttled = throttledStatus(observed, report, published(book, currentReport));
   const recovery = assessRecovery(observed, report);
-  const rejection = earlierRejection ?? rejectionOf(observed) ?? targetChangeRejection(observed) ?? recovery.rejection;
+  const rejection =
+    earlierRejection ??
+    rejectionOf(observed) ??
+    targetChangeRejection(observed) ??
+    recovery.rejection ??
+    conversionRejection(observed, recovery.isRunning);
+  const converts = isConverting(observed, recovery.isRunning);
   const data = assessData(observed);
   const fence = fenced(observed, data.stop !== undefined);
   const failedCheck = (operation: BookOperation): PreflightCheck | undefined =>
@@ -81,7 +87,8 @@ function factsOf(observed: Effective, nowMs: number, earlierRejection: Rejection
     leader,
     complete,
     isRollingOut: !isCurrent || isUpdating(statefulSet, pods) || isUpdating(observed.backup.statefulSet),
-    isReplicated: isReplicated(observed),
+    keptTemplate: converts ? undefined : fileJournalTemplate(statefulSet),
+    isConverting: converts,
     recovery,
     standby: assessStandby(observed, recovery, () => failedCheck('promote')?.problem, nowMs),
     fence,
@@ -129,7 +136,7 @@ function rejectionOf({ book, written, statefulSet, images }: Effective): Rejecti
     statefulRejection(book, statefulSet, images) ??
     symbolsRejection(book) ??
     limitsRejection(written) ??
-    balancesRejection(written) ??
+    balancesRejection(book) ??
     scheduleRejection(book) ??
     publishRejection(book)
   );

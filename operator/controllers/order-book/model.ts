@@ -1,6 +1,7 @@
 import type { BookPhase } from '@sluice/api';
 import type { Pod } from '@sluice/runtime';
 import type { Exposure } from '../children/exposure.ts';
+import type { PodTemplate } from '../children/pod-settings.ts';
 import type { StatefulModel } from '../framework/stateful-kind.ts';
 import type { Recovery } from './backup/recovery.ts';
 import type { StandbyState } from './backup/standby.ts';
@@ -22,8 +23,10 @@ export interface Facts extends StatefulModel {
   readonly complete: boolean;
   /** Whether the members or the backup pod are being replaced, or are about to be. */
   readonly isRollingOut: boolean;
-  /** Whether the order book uses a replicated log. */
-  readonly isReplicated: boolean;
+  /** The pod template of a member that keeps running with a file journal. */
+  readonly keptTemplate: PodTemplate | undefined;
+  /** Whether the file journal is to be converted to the replicated log. */
+  readonly isConverting: boolean;
   readonly recovery: Recovery;
   /** Undefined unless the OrderBook is a standby that has not been promoted. */
   readonly standby: StandbyState | undefined;

@@ -24,7 +24,6 @@ import { emptyLease, leaseRule, podIdentity, readLeases } from '../children/iden
 import { ISOLATION_ANNOTATION, isolationOf, networkPolicy } from '../children/network-policy.ts';
 import {
   accountPullSecrets,
-  hasPodSettings,
   type Platform,
   settingsAnnotations,
   type TemplatePlatform,
@@ -38,15 +37,7 @@ import { type BackupInput, backupChildren, backupPods } from './backup/backup-po
 import { roleAnnotation, withIdentityLabel, withRole } from './backup/backup-target.ts';
 import { type RecoverySource, recoverParts } from './backup/recover-container.ts';
 import { lifecycleRecord } from './lifecycle/records.ts';
-import {
-  hasRaftSidecar,
-  logContainer,
-  memberEnvironment,
-  memberLeases,
-  peerPorts,
-  type Size,
-  wantedMembers,
-} from './members/replication.ts';
+import { logContainer, memberEnvironment, memberLeases, type Size, wantedMembers } from './members/replication.ts';
 import { readServiceSelector } from './members/roles.ts';
 import { antiAffinityOf, spreadOf } from './members/spread.ts';
 import { bookChild, bookLabels, claimName, leaseName } from './names.ts';
@@ -82,7 +73,8 @@ export interface ChildrenInput {
   /** The name of the pod that accepts orders. */
   readonly leader: string;
   readonly size: Size;
-  readonly isReplicated: boolean;
+  /** The template of a member that keeps running with a file journal. */
+  readonly keptTemplate?: PodTemplate | undefined;
   readonly backup: Pick<BackupInput, 'live' | 'isPaused' | 'timeline' | 'requests' | 'annotations'>;
   /** The backups to restore from. Set only while the first member must be restored. */
   readonly recovery: RecoverySource | undefined;
@@ -98,15 +90,17 @@ export function childrenOf(book: EffectiveBook, input: ChildrenInput): PlannedAp
   const { tls, backup, service, serviceAccount } = book.spec;
   const selector = bookLabels(name);
   const isIsolated = isolationOf(book) === 'Managed';
-  const leader = bookChild(book, leaseName(name));
-  const members = input.isReplicated ? memberLeases(name, input.size.pods) : [];
-  const annotations = { ...(input.isReplicated && wantedMembers(book, input.size)), ...input.leaseAnnotations };
+  const hasFileJournal = input.keptTemplate !== undefined;
+  const members = hasFileJournal ? [] : memberLeases(name, input.size.pods);
+  const readSelector = { ...selector, ...readServiceSelector(input.size) };
+  const readService = httpService(bookChild(book, `${name}-read`), { selector: readSelector }, { tls });
+  const annotations = { ...wantedMembers(book, input.size), ...input.leaseAnnotations };
   const rules = [
     leaseRule([leaseName(name), ...members]),
     ...(backup === undefined ? [] : [readLeases([backupName(name)])]),
   ];
   return [
-    emptyLease(Object.keys(annotations).length === 0 ? leader : { ...leader, annotations }),
+    emptyLease({ ...bookChild(book, leaseName(name)), annotations }),
     ...members.map((member) => emptyLease(bookChild(book, member))),
     configMap(bookChild(book, name), { [CONFIG_FILE]: configText(book) }),
     ...withRole(
@@ -122,19 +116,10 @@ export function childrenOf(book: EffectiveBook, input: ChildrenInput): PlannedAp
     httpService(
       bookChild(book, `${name}-members`),
       { clusterIP: 'None', publishNotReadyAddresses: true, selector },
-      { tls, more: input.isReplicated ? [peerPort('raft', LOG_PORT), peerPort('peers', PEER_PORT)] : [] },
+      { tls, more: [peerPort('raft', LOG_PORT), peerPort('peers', PEER_PORT)] },
     ),
-    ...(input.isReplicated
-      ? [
-          httpService(
-            bookChild(book, `${name}-read`),
-            { selector: { ...selector, ...readServiceSelector(input.size) } },
-            { tls },
-          ),
-          disruptionBudget(book),
-        ]
-      : []),
-    ...(isIsolated ? [networkPolicyOf(book, input.isReplicated ? peerPorts : [], input.platform)] : []),
+    ...(hasFileJournal ? [] : [readService, disruptionBudget(book)]),
+    ...(isIsolated ? [networkPolicyOf(book, input.platform)] : []),
     ...backupChildren(book, {
       image: input.image,
       platform: input.platform,
@@ -159,14 +144,14 @@ function disruptionBudget(book: OrderBook): PlannedApply {
   return { resource: PodDisruptionBudget, object };
 }
 
-function networkPolicyOf(book: OrderBook, peerPorts: readonly number[], platform: Platform | undefined): PlannedApply {
+function networkPolicyOf(book: OrderBook, platform: Platform | undefined): PlannedApply {
   const { name } = book.metadata;
   return networkPolicy({
     metadata: bookChild(book, name),
     name,
     pods: bookLabels(name),
     clientPorts: [SERVICE_PORT, ...(book.spec.binary === undefined ? [] : [BINARY_PORT])],
-    peerPorts,
+    peerPorts: [LOG_PORT, PEER_PORT],
     reader: book.spec.backup === undefined ? undefined : { pods: backupPods(name), port: PEER_PORT },
     clients: book.spec.networkPolicy?.clients ?? [],
     scraperPeers: platform?.scraperPeers,
@@ -215,10 +200,10 @@ function statefulSet(book: EffectiveBook, input: ChildrenInput): PlannedApply {
       // With Parallel, a corrected template replaces a member that cannot start. With OrderedReady, that member blocks
       // the update.
       podManagementPolicy: 'Parallel',
-      updateStrategy: input.isReplicated ? onDeleteStrategy : { type: 'RollingUpdate' },
+      updateStrategy: onDeleteStrategy,
       persistentVolumeClaimRetentionPolicy: { whenDeleted: deletionPolicy, whenScaled: 'Retain' },
       selector: { matchLabels: bookLabels(name) },
-      template: podTemplate(book, input),
+      template: input.keptTemplate ?? podTemplate(book, input),
       volumeClaimTemplates: [claimTemplate(book, templateStorage)],
     },
   };
@@ -255,13 +240,8 @@ function claimTemplate({ metadata }: OrderBook, { size, storageClassName }: Temp
   };
 }
 
-/** Reports whether nothing in the spec or the catalog replaces the members' pods. */
-function isUnchanged(book: EffectiveBook, { live, image, isReplicated }: ChildrenInput): boolean {
-  return matchesSpec(book, image, live) && hasPodSettings(live, book.spec.pod) && hasRaftSidecar(live) === isReplicated;
-}
-
-function platformOf(book: EffectiveBook, input: ChildrenInput): TemplatePlatform {
-  return templatePlatform(input.live, book.spec.pod, input.platform, isUnchanged(book, input));
+function platformOf(book: EffectiveBook, { live, image, platform }: ChildrenInput): TemplatePlatform {
+  return templatePlatform(live, book.spec.pod, platform, matchesSpec(book, image, live));
 }
 
 function podTemplate(book: EffectiveBook, input: ChildrenInput): PodTemplate {
@@ -272,7 +252,7 @@ function podTemplate(book: EffectiveBook, input: ChildrenInput): PodTemplate {
     // The digest makes a configuration change replace the pods.
     [CONFIG_ANNOTATION]: settingsDigest(book),
     ...roleAnnotation(input.recovery?.place),
-    ...previousReleaseAnnotations(book, input),
+    ...previousReleaseAnnotations(book, input.live),
     ...settingsAnnotations(pod, platform),
     ...evictableVolumes(spec),
   };
@@ -282,7 +262,7 @@ function podTemplate(book: EffectiveBook, input: ChildrenInput): PodTemplate {
 }
 
 function podSpec(book: EffectiveBook, input: ChildrenInput): PodSpec {
-  const { image, isReplicated } = input;
+  const { image } = input;
   // The socket is the only administrative access to an order book without token authentication.
   const hasAdminSocket = book.spec.auth?.allowAnonymous === true;
   const { name } = book.metadata;
@@ -294,19 +274,14 @@ function podSpec(book: EffectiveBook, input: ChildrenInput): PodSpec {
   const { volumes, volumeMounts } = secretsVolume(book);
   const certificate = certificateParts(book.spec.tls);
   const apiKeys = apiKeysVolume(book);
-  const run = hasAdminSocket || isReplicated ? socketFolder : { volumes: [], volumeMounts: [] };
-  const mounts = [...volumeMounts, ...certificate.volumeMounts, ...apiKeys.volumeMounts, ...run.volumeMounts];
-  const env = [
-    ...environment(book),
-    ...(hasAdminSocket ? [adminSocketVariable] : []),
-    ...(isReplicated ? memberEnvironment(book) : []),
-  ];
+  const mounts = [...volumeMounts, ...certificate.volumeMounts, ...apiKeys.volumeMounts, ...socketFolder.volumeMounts];
+  const env = [...environment(book), ...(hasAdminSocket ? [adminSocketVariable] : []), ...memberEnvironment(book)];
   const logMounts = [data, ...socketFolder.volumeMounts];
   const initContainers = [
     ...(recovery === undefined ? [] : [recovery.container]),
-    ...(isReplicated ? [logContainer(book, image, logMounts, resources.sidecar)] : []),
+    logContainer(book, image, logMounts, resources.sidecar),
   ];
-  const affinity = { ...recovery?.affinity, ...(isReplicated && antiAffinityOf(book)) };
+  const affinity = { ...recovery?.affinity, ...antiAffinityOf(book) };
   return {
     serviceAccountName: name,
     automountServiceAccountToken: true,
@@ -317,16 +292,16 @@ function podSpec(book: EffectiveBook, input: ChildrenInput): PodSpec {
       fsGroup: USER,
       fsGroupChangePolicy: 'OnRootMismatch',
     },
-    ...(initContainers.length > 0 && { initContainers }),
+    initContainers,
     ...(Object.keys(affinity).length > 0 && { affinity }),
-    ...(isReplicated && { topologySpreadConstraints: spreadOf(book) }),
+    topologySpreadConstraints: spreadOf(book),
     containers: [container(book, image, env, mounts, resources.book)],
     volumes: [
       { name: 'config', configMap: { name } },
       ...volumes,
       ...certificate.volumes,
       ...apiKeys.volumes,
-      ...run.volumes,
+      ...socketFolder.volumes,
       ...(recovery?.volumes ?? []),
     ],
   };

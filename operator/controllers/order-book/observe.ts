@@ -18,6 +18,8 @@ import { withRunningImage } from '../children/workload-container.ts';
 import { listLive } from '../framework/live-list.ts';
 import { findClaimHolder, observeBackup } from './backup/observe-backup.ts';
 import { effectiveOf } from './effective.ts';
+import { isConverting } from './file-journal/conversion.ts';
+import { ResourceQuota } from './file-journal/quota.ts';
 import { bookLabels, leaseName } from './names.ts';
 import type { Observed } from './observed.ts';
 import { claimsToExpand } from './volumes/claims.ts';
@@ -74,11 +76,13 @@ export async function observe(
     highWaterDueInMs,
   };
   // The effective spec decides which further objects the plan needs.
-  const { book: effective } = effectiveOf(observed, ctx.nowMs);
+  const resolved = effectiveOf(observed, ctx.nowMs);
+  const { book: effective } = resolved;
   return {
     ...observed,
     expandableClasses: await expandableClasses(ctx, claimsToExpand(effective, claims)),
     isClassMissing: await isClassMissing(ctx, classToVerify({ ...observed, book: effective })),
+    quotas: isConverting(resolved, false) ? await listLive(ctx, ResourceQuota, namespace, {}) : [],
     claimHolder: await findClaimHolder(ctx, effective, source),
   };
 }

@@ -4,6 +4,7 @@ import type { Platform } from '../children/platform.ts';
 import type { ObservedRoutes } from '../children/routes.ts';
 import type { FleetView } from '../framework/fleet-permit.ts';
 import type { ChannelState } from '../framework/release-channel.ts';
+import type { ResourceQuota } from './file-journal/quota.ts';
 import type { BookState } from './transition/state.ts';
 
 /** The observed state from which an OrderBook's plan is computed. */
@@ -14,12 +15,14 @@ export interface Observed {
   readonly pods: readonly Pod[];
   readonly claims: readonly PersistentVolumeClaim[];
   readonly lease: Lease | undefined;
-  /** The per-member Leases of a replicated OrderBook. */
+  /** The per-member Leases. */
   readonly members: readonly Lease[];
   /** Names of the StorageClasses that allow volume expansion, among those whose claims need to be expanded. */
   readonly expandableClasses: ReadonlySet<string>;
   /** Whether the StorageClass of new claims is known not to exist. It is checked only if a new volume may be needed. */
   readonly isClassMissing?: boolean;
+  /** The ResourceQuotas of the namespace. They are read only before a file journal is converted. */
+  readonly quotas?: readonly ResourceQuota[];
   readonly images: ImageCatalog['orderBook'];
   readonly platform?: Platform;
   readonly routes?: ObservedRoutes;

@@ -19,8 +19,11 @@ import {
 } from '@sluice/runtime';
 import { afterAll, beforeAll, beforeEach, expect, inject, it } from 'vitest';
 import { backupController } from '../backup/controller.ts';
+import { type Recording, readRecordings } from '../testing/previous-release/installation.ts';
 import { type RunningController, startController } from '../testing/start-controller.ts';
 import { orderBookController } from './controller.ts';
+import { ResourceQuota } from './file-journal/quota.ts';
+import { hasRaftSidecar } from './members/replication.ts';
 
 // Runs the controller against a real API server and kube-controller-manager. The tests stand in for the kubelet, the
 // volume binder and the order book process.
@@ -381,13 +384,6 @@ it.for([
 );
 
 it('a pod that a ResourceQuota rejects is reported with the server’s message', async () => {
-  const ResourceQuota: Resource = {
-    group: '',
-    version: 'v1',
-    kind: 'ResourceQuota',
-    plural: 'resourcequotas',
-    namespaced: true,
-  };
   const hard = { 'limits.cpu': '4' };
   const quota = { apiVersion: 'v1', kind: 'ResourceQuota', metadata: key('cpu'), spec: { hard } };
   await client.create(ResourceQuota, quota);
@@ -401,6 +397,42 @@ it('a pod that a ResourceQuota rejects is reported with the server’s message',
   await expect
     .poll(async () => condition(await client.get(OrderBook, key()), 'Ready'), { timeout: 90_000, interval: 500 })
     .toMatchObject({ reason: 'PodRejected', message: expect.stringContaining('must specify limits.cpu') });
+});
+
+it('a book with a file journal keeps its pod under a tight quota, and is converted once the quota allows it', async () => {
+  const isMatch = ({ resource }: Recording) => resource.kind === 'OrderBook' && resource.metadata.name === 'minimal';
+  const { resource, children } = readRecordings().find(isMatch) as Recording;
+  // An unknown version keeps the operator from creating children before those of the previous release exist.
+  await apply({ version: '7.0.0' });
+  const uid = (await client.get(OrderBook, key()))?.metadata.uid ?? '';
+  const recorded = JSON.stringify(children.find(({ kind }) => kind === 'StatefulSet'))
+    .replaceAll(resource.metadata.name, 'spot')
+    .replaceAll('order-book:1.0.0', images['1.0.0'])
+    .replace(/"uid":"[^"]+"/, `"uid":"${uid}"`)
+    .replace('"namespace":"shop"', `"namespace":"${namespace}"`);
+  const created = await client.apply(StatefulSet, JSON.parse(recorded), { fieldManager: 'sluice-operator' });
+  const quota = { apiVersion: 'v1', kind: 'ResourceQuota', metadata: key('memory') };
+  const allow = async (limit: string) => {
+    const hard = { 'limits.memory': limit };
+    const object: ResourceQuota = { ...quota, spec: { hard } };
+    await client.apply(ResourceQuota, object, { fieldManager: 'user' });
+    const status = { hard, used: { 'limits.memory': '512Mi' } };
+    await client.mergePatch(ResourceQuota, key('memory'), { status }, { subresource: 'status' });
+  };
+  await apply({});
+  await runPod({ version: '1.0.0', epoch: 1, sequence: 3 });
+  await reachesCondition('Ready', { status: 'True' });
+  await reachesCondition('ReplicatedLog', { reason: 'FileJournal' });
+  const pod = await client.get(Pod, key('spot-0'));
+
+  await allow('600Mi');
+  await apply({ journal: { type: 'Replicated' } });
+  await reachesCondition('Accepted', { reason: 'ConversionExceedsQuota', message: expect.stringContaining('424Mi') });
+  expect((await client.get(StatefulSet, key()))?.spec?.template).toEqual(created.spec?.template);
+  expect((await client.get(Pod, key('spot-0')))?.metadata.uid).toBe(pod?.metadata.uid);
+
+  await allow('2Gi');
+  await expect.poll(async () => hasRaftSidecar(await client.get(Pod, key('spot-0'))), { timeout: 60_000 }).toBe(true);
 });
 
 it('a restore can be corrected until it has completed', async () => {

@@ -266,7 +266,6 @@ describe('the configuration of the program', () => {
     const jwt = { issuer: 'https://issuer.example', audience: 'shop', jwksURL: 'https://issuer.example/jwks' };
     const closed = containerOf({ auth: { jwt } });
     expect(closed.environment.SLUICE_ADMIN_SOCKET).toBeUndefined();
-    expect(closed.pod?.volumes?.map(({ name }) => name)).toEqual(['config']);
   });
 
   it('has the binary port in the pod and in both client Services', () => {
@@ -322,7 +321,7 @@ it('scheduling and image failures are reported, but a container that is being cr
   expect(podFailureOf(pod({ conditions }))).toEqual({ reason: 'Unschedulable', message: 'p: no node fits' });
 });
 
-it('pods meet the restricted Pod Security Standard and may write only their Lease', () => {
+it('pods meet the restricted Pod Security Standard and may write only their Leases', () => {
   const world = new World();
   world.create(specOf());
   const objects = (world.reconcile()?.apply ?? []).map(({ object }) => object);
@@ -340,7 +339,7 @@ it('pods meet the restricted Pod Security Standard and may write only their Leas
       {
         apiGroups: ['coordination.k8s.io'],
         resources: ['leases'],
-        resourceNames: ['spot-leader'],
+        resourceNames: ['spot-leader', 'spot-0'],
         verbs: ['get', 'update'],
       },
     ],

@@ -65,7 +65,7 @@ function planWithStatus(observed: Effective, model: Model, nowMs: number, change
 /** Returns the requeue delays in milliseconds for changes that trigger no watch event. */
 function requeueDelays(
   observed: Effective,
-  { recovery, idleness, nodes, transition, lifecycle, exposure }: Model,
+  { recovery, idleness, nodes, transition, lifecycle, exposure, isConverting, rejection }: Model,
   nowMs: number,
 ): (number | undefined)[] {
   const { book, statefulSet, backup, channelState } = observed;
@@ -81,6 +81,8 @@ function requeueDelays(
     recovery.isRunning ? WAIT_FOR_SOURCE_MS : undefined,
     recovery.awaitsStatus ? WAIT_FOR_OTHERS_MS : undefined,
     lacksPods(statefulSet) || lacksPods(backup.statefulSet) ? REJECTED_PODS_MS : undefined,
+    // ResourceQuotas are not watched.
+    isConverting && rejection !== undefined ? REJECTED_PODS_MS : undefined,
     idleness?.shouldHibernate === false ? idleness.leftMs : undefined,
     channelRequeueMs(channelState, nowMs),
     exposureRequeueMs(exposure),

@@ -9,25 +9,22 @@ import { hasRaftSidecar } from './members/replication.ts';
 const CPU_SHARE_ANNOTATION = 'sluice.dev/sidecar-cpu-share';
 const TRADING_ANNOTATION = 'sluice.dev/trading-accounts';
 
-function runsPreviousRelease({ spec: { version } }: OrderBook): boolean {
+export function runsPreviousRelease({ spec: { version } }: OrderBook): boolean {
   return valid(version) !== null && (diff(version, PREVIOUS_RELEASE) ?? 'patch') === 'patch';
 }
 
 /** Whether the Raft sidecar requests all of `spec.cpu` instead of a share. */
 export function hasFullSidecarCpu(book: OrderBook, live: StatefulSet | undefined): boolean {
   const hasShare = live?.spec?.template.metadata?.annotations?.[CPU_SHARE_ANNOTATION] !== undefined;
-  return runsPreviousRelease(book) && hasRaftSidecar(live) && !hasShare;
+  return runsPreviousRelease(book) && hasRaftSidecar(live?.spec?.template) && !hasShare;
 }
 
-export function previousReleaseAnnotations(
-  book: OrderBook,
-  { live, isReplicated }: { readonly live?: StatefulSet | undefined; readonly isReplicated: boolean },
-): Record<string, string> {
+export function previousReleaseAnnotations(book: OrderBook, live: StatefulSet | undefined): Record<string, string> {
   if (!runsPreviousRelease(book)) return {};
   const { balances, apiKeys, publicMarketData } = book.spec;
   const hasTradingAccounts = balances !== undefined || apiKeys !== undefined || publicMarketData === true;
   return {
     ...(hasTradingAccounts && { [TRADING_ANNOTATION]: 'true' }),
-    ...(isReplicated && !hasFullSidecarCpu(book, live) && { [CPU_SHARE_ANNOTATION]: 'true' }),
+    ...(!hasFullSidecarCpu(book, live) && { [CPU_SHARE_ANNOTATION]: 'true' }),
   };
 }

@@ -9,6 +9,7 @@ import { channelStatus, upToDate } from '../framework/release-channel.ts';
 import { statefulConditions, unchangedVersion } from '../framework/stateful-kind.ts';
 import { type BackupSummary, backupSummary } from './backup/backup-status.ts';
 import { standbyVersion } from './backup/standby-version.ts';
+import { fileJournalTemplate, replicatedLog } from './file-journal/conversion.ts';
 import { hibernated } from './hibernation.ts';
 import { requestUnfulfilled } from './lifecycle/requests.ts';
 import { isServing } from './members/members.ts';
@@ -104,8 +105,9 @@ function ready({ lifecycle: { phase, reason, message }, exposure: { condition } 
   return { type: 'Ready', status: phase === 'Serving' ? 'True' : 'False', reason, message };
 }
 
-function leaseOfPod({ members, lease }: Effective, { isReplicated }: Model, pod: string): Lease | undefined {
-  return isReplicated ? members.find(({ metadata }) => metadata.name === pod) : lease;
+/** A member with a file journal has no Lease of its own, and reports in the leader Lease. */
+function leaseOfPod({ members, lease, statefulSet }: Effective, pod: string): Lease | undefined {
+  return fileJournalTemplate(statefulSet) === undefined ? members.find(({ metadata }) => metadata.name === pod) : lease;
 }
 
 function isNotTerminating({ metadata }: Pod): boolean {
@@ -124,10 +126,8 @@ function conditionsOf(observed: Effective, model: Model, backups: BackupSummary,
   const conditions = statefulConditions(book, model, 'trade for any account', own);
   const optional = [
     diverged(members),
-    namingRootSecret(
-      book,
-      degraded(observed.pods.map(({ metadata: { name } }) => [name, leaseOfPod(observed, model, name)])),
-    ),
+    replicatedLog(observed),
+    namingRootSecret(book, degraded(observed.pods.map(({ metadata: { name } }) => [name, leaseOfPod(observed, name)]))),
     transitioning(model.transition),
     exposedThroughPolicy(model.exposure, model.isolation, book.spec.networkPolicy),
     membersSpread(book, observed.pods),
@@ -147,6 +147,7 @@ function conditionsOf(observed: Effective, model: Model, backups: BackupSummary,
     ...(publish === undefined ? ['Published'] : []),
     'PublishingSecure',
     'PublishingDurable',
+    'ReplicatedLog',
     'Hibernated',
     'RequestUnfulfilled',
     'Exposed',

@@ -43,7 +43,7 @@ test.each([
   // Scaling the ReplicaSet costs one extra read and write: pods are created only after the API server has accepted all
   // other children.
   ['AppDeployment', { reads: 8, writes: 7 }],
-  ['OrderBook', { reads: 13, writes: 12 }],
+  ['OrderBook', { reads: 16, writes: 15 }],
   ['SequenceCounter', { reads: 19, writes: 18 }],
 ] as const)('a new %s costs %o', async (kind, expected) => {
   const calls = await callsFor(kind);

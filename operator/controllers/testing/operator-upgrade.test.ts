@@ -1,23 +1,14 @@
 import { OrderBook, PREVIOUS_RELEASE, RELEASE, SequenceCounter, supportedReleases } from '@sluice/api';
-import { ConfigMap, type KubeObject, keyOf, Lease, NetworkPolicy, type Resource, StatefulSet } from '@sluice/runtime';
+import { ConfigMap, type KubeObject, keyOf, NetworkPolicy, type Resource, StatefulSet } from '@sluice/runtime';
 import { describe, expect, test } from 'vitest';
-import { installation, type Recording, readRecordings } from './previous-release/installation.ts';
-
-const APPLIED_ANNOTATION = 'sluice.dev/applied';
-const resources: Readonly<Record<string, Resource>> = { OrderBook, SequenceCounter, ConfigMap, Lease, StatefulSet };
-const resourceOf = ({ kind }: KubeObject) => resources[kind] as Resource<OrderBook>;
-
-/** Loads a recording, and runs the current operator on it. Without their digests, all children are applied again. */
-async function upgradeOperator({ resource, children }: Recording) {
-  const { model, client, reconcile } = installation(supportedReleases);
-  await client.create(resourceOf(resource), resource as OrderBook);
-  for (const child of structuredClone(children)) {
-    delete child.metadata.annotations?.[APPLIED_ANNOTATION];
-    await client.apply(resourceOf(child) as Resource, child, { fieldManager: 'sluice-operator' });
-  }
-  await reconcile();
-  return { model, client, reconcile };
-}
+import {
+  APPLIED_ANNOTATION,
+  installation,
+  type Recording,
+  readRecordings,
+  resourceOf,
+  upgradeOperator,
+} from './previous-release/installation.ts';
 
 /** Returns what decides whether pods are replaced: the pod templates and the configuration files, by name. */
 function podInputs(objects: readonly KubeObject[]) {

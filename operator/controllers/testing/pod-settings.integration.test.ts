@@ -54,7 +54,7 @@ const toleration = { key: 'dedicated', operator: 'Exists' };
 const symbols = [{ name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.0001' }];
 
 describe.for<{ resource: Resource<Conditioned>; required: object; headless: string }>([
-  { resource: OrderBook, required: { symbols, journal: { type: 'Replicated' } }, headless: 'spot-members' },
+  { resource: OrderBook, required: { symbols }, headless: 'spot-members' },
   { resource: SequenceCounter, required: {}, headless: 'spot-peers' },
 ])('$resource.kind', ({ resource, required, headless }) => {
   async function apply(settings: object): Promise<void> {

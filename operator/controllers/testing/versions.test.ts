@@ -47,7 +47,7 @@ describe.for(versions)('programs of $version', ({ version, orderBook, sequenceCo
 
   test('a book gets only settings that it knows', () => {
     const settings = { image: '', templateStorage: { size: '2Gi' }, leader: 'spot-0' } as const;
-    const input = { ...settings, size: { members: 1, pods: 1 }, isReplicated: false };
+    const input = { ...settings, size: { members: 1, pods: 1 } };
     const beside = {
       backup: { live: undefined, isPaused: false, timeline: 1, requests: [] },
       recovery: undefined,

@@ -233,6 +233,12 @@ rules:
       - patch
       - delete
   - apiGroups:
+      - ""
+    resources:
+      - resourcequotas
+    verbs:
+      - list
+  - apiGroups:
       - events.k8s.io
     resources:
       - events

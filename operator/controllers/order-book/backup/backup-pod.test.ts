@@ -85,8 +85,8 @@ describe('a book with spec.backup', () => {
     expect(states(good, { ...set, status: { replicas: 1 } })).toEqual(['False PodNotReady', 'True Restored']);
     const away = { ...good, [backupKeys.state]: 'SLUICE_BACKUP_UNAVAILABLE', [backupKeys.sentence]: 'It is full.' };
     expect(states(away)).toEqual(['False TargetUnavailable', 'True Restored']);
-    const differs = { ...good, [backupKeys.state]: 'SLUICE_BACKUP_DIFFERS', [backupKeys.sentence]: 'Not the book.' };
-    expect(states(differs)).toEqual(['False BackupDiffers', 'False BackupDiffers']);
+    const differs = { ...good, [backupKeys.verifyState]: 'SLUICE_BACKUP_DIFFERS' };
+    expect(states(differs)).toEqual(['True FollowsTheLog', 'False BackupDiffers']);
   });
 
   it.each([

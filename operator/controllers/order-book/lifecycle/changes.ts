@@ -41,28 +41,27 @@ export function converge(observed: Effective, model: Model, nowMs: number, pods:
   const { book, statefulSet, networkPolicy, backup } = observed;
   const leader = model.report?.holder ?? '';
   const controlled = withControlledPods(observed);
-  const rolling = model.isReplicated ? rollingStep(controlled, leader, nowMs) : undefined;
+  const rolling = rollingStep(controlled, leader, nowMs);
   const input = childrenInput(observed, model, pods);
   const recreation = recreateStatefulSet(observed, input);
   if (recreation !== undefined) return recreation;
-  const hasRoles = model.isReplicated && statefulSet !== undefined;
   const repairs = volumeRepairs(observed, leader, nowMs);
   const unwanted = (): PlannedDelete[] => [
     ...obsoletePolicy(model.isolation, book, networkPolicy),
     ...obsoletePolicy(model.isolation, book, backup.networkPolicy),
-    ...(rolling === undefined ? [] : nextReplacement(controlled, leader, nowMs, rolling)),
+    ...nextReplacement(controlled, leader, nowMs, rolling),
     ...stuckBackupPod(backup.statefulSet, backup.pod),
   ];
   return {
     before: [],
     apply: [
       ...childrenOf(book, input),
-      ...(hasRoles ? roleLabels(statefulSet, controlled.pods, leader) : []),
+      ...(statefulSet === undefined ? [] : roleLabels(statefulSet, controlled.pods, leader)),
       ...changedClaims(observed, model.claimRecords),
     ],
     delete: repairs.length > 0 ? repairs : unwanted(),
     after: [...syncBackupRecords(observed), ...requestSnapshot(observed, model.transition)],
-    delayMs: rolling?.delayMs,
+    delayMs: rolling.delayMs,
   };
 }
 
@@ -94,7 +93,7 @@ function withControlledPods(observed: Effective): Effective {
 
 function childrenInput(observed: Effective, model: Model, pods: Pods): ChildrenInput {
   // A spec without an image is rejected, and then nothing is applied.
-  const { image = '', report, isReplicated, recovery, standby, nodes, data } = model;
+  const { image = '', report, keptTemplate, recovery, standby, nodes, data } = model;
   const { book, statefulSet, backup, source, claimHolder, platform } = observed;
   const annotations = transitionAnnotations(book);
   const size = recovery.isRunning ? singleMember : sizeOf(observed);
@@ -107,7 +106,7 @@ function childrenInput(observed: Effective, model: Model, pods: Pods): ChildrenI
     leader: report === undefined || report.holder === '' ? memberName(book.metadata.name, 0) : report.holder,
     templateStorage: templateStorage(book, statefulSet),
     size: pods === 'stopped' ? { ...size, pods: 0 } : size,
-    isReplicated,
+    keptTemplate,
     backup: {
       live: backup.statefulSet,
       isPaused: pods === 'stopped' || recovery.isRunning,

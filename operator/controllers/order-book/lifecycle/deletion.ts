@@ -3,7 +3,7 @@ import { controllerOf, type Pod, StatefulSet } from '@sluice/runtime';
 import { requestedImage } from '../../children/workload-container.ts';
 import { isOrphaning } from '../../framework/orphaning.ts';
 import type { BookPlan } from '../effects.ts';
-import { isReplicated, sizeOf } from '../members/replication.ts';
+import { sizeOf } from '../members/replication.ts';
 import type { Model } from '../model.ts';
 import { childrenOf } from '../objects.ts';
 import type { Effective } from '../observed.ts';
@@ -73,7 +73,6 @@ export function finalize(observed: Effective, { claimRecords }: Model): BookPlan
     leader: memberName(book.metadata.name, 0),
     templateStorage: templateStorage(book, statefulSet),
     size,
-    isReplicated: isReplicated(observed),
     backup: { live: backup.statefulSet, isPaused: true, timeline: 1, requests: [] },
     recovery: undefined,
     leaseAnnotations: {},

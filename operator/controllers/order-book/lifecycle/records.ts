@@ -1,7 +1,6 @@
 import type { OrderBook, OrderBookStatus } from '@sluice/api';
 import { claimRecords, type LifecycleRecord, statefulSetRecords, type ValuesOf } from '@sluice/contract';
 import type { Recovery } from '../backup/recovery.ts';
-import { hasRaftSidecar } from '../members/replication.ts';
 import { historyUid } from '../names.ts';
 import type { EffectiveBook, Observed } from '../observed.ts';
 import { encodeState } from '../transition/state.ts';
@@ -39,7 +38,7 @@ interface ClaimFacts {
 export function claimRecordsOf(observed: Observed, { recovery, data, hasReport }: ClaimFacts): ClaimRecords {
   const { book } = observed;
   const { namespace, name } = book.metadata;
-  const known = { restoredFrom: recovery.stamp, hasReplicatedLog: hasRaftSidecar(observed.statefulSet) || undefined };
+  const known = { restoredFrom: recovery.stamp };
   if (data.lostAfter !== undefined && book.spec.backup !== undefined) {
     const own = `${namespace}/${name}/${historyUid(book, data.timeline)}`;
     return { ...known, awaitedHistory: awaitedHistory(observed) ?? own };

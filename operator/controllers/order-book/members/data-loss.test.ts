@@ -81,8 +81,9 @@ describe('one member', () => {
 
   test('a recreated Lease gets the last acknowledged sequence number', () => {
     const served = { ...book, status: { sequence: '6' } };
-    expect(seen(served, undefined).told).toEqual({ [dataLossKeys.expectedSequence]: '6' });
-    expect(seen(served, leaderLease(6)).told).toEqual({});
+    const wanted = { [quorumKeys.wanted]: '1' };
+    expect(seen(served, undefined).told).toEqual({ ...wanted, [dataLossKeys.expectedSequence]: '6' });
+    expect(seen(served, leaderLease(6)).told).toEqual(wanted);
   });
 
   test('a stopped book does not hibernate', () => {

@@ -1,12 +1,11 @@
 import type { OrderBook } from '@sluice/api';
 import { quorumKeys } from '@sluice/contract';
-import type { Lease, PersistentVolumeClaim, Pod, StatefulSet } from '@sluice/runtime';
+import type { Lease, Pod, StatefulSet } from '@sluice/runtime';
 import { describe, expect, it } from 'vitest';
 import { eventsOf } from '../events.ts';
 import { plan } from '../plan.ts';
-import { bookWith, claimOf, createdSet, observedWith, planned } from '../testing/plans.ts';
 import { specOf, World } from '../testing/world.ts';
-import { diverged, isReplicated, sizeOf } from './replication.ts';
+import { diverged, sizeOf } from './replication.ts';
 
 const book = (replicas: number, more: Partial<OrderBook['spec']> = {}): OrderBook => ({
   apiVersion: 'sluice.dev/v1alpha1',
@@ -39,18 +38,6 @@ describe('the desired number of members and pods', () => {
   ])('%s', (_case, wanted, statefulSet, leader, size) => {
     expect(sizeOf({ book: wanted, statefulSet, lease: leader, members: [] })).toEqual(size);
   });
-});
-
-it('a book uses the replicated log once it has a second member, and never switches back', () => {
-  expect(isReplicated(observedWith(book(1)))).toBe(false);
-  expect(isReplicated(observedWith(book(3)))).toBe(true);
-  expect(isReplicated(observedWith(book(1, { journal: { type: 'Replicated', fsync: 'EveryBatch' } })))).toBe(true);
-  const world = new World();
-  world.create(specOf({ replicas: 3 }));
-  world.reconcile();
-  expect(isReplicated(observedWith(book(1), { statefulSet: world.statefulSet }))).toBe(true);
-  expect(world.statefulSet?.spec?.replicas).toBe(3);
-  expect(world.others.has('PodDisruptionBudget/spot')).toBe(true);
 });
 
 it('a diverged member is reported in the Diverged condition', () => {
@@ -112,26 +99,4 @@ it('only pods that the StatefulSet controls are labeled and replaced, regardless
     ['spot-2', 'follower'],
   ]);
   expect(result.delete.map(({ object }) => object.metadata.name)).toEqual(['spot-0']);
-});
-
-describe('a manifest without spec.journal.type', () => {
-  const containersOver = (claims: PersistentVolumeClaim[]) => {
-    const { spec } = createdSet(observedWith(bookWith({}), { claims })).spec?.template ?? {};
-    return [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])].map(({ name }) => name);
-  };
-  /** Returns the claim that a book with this journal leaves behind. */
-  const retainedBy = (type: 'File' | 'Replicated') => {
-    const book = bookWith({ journal: { type, fsync: 'EveryBatch' } });
-    const observed = observedWith(book, { statefulSet: createdSet(observedWith(book)), claims: [claimOf(0)] });
-    return claimOf(0, planned(observed).find('PersistentVolumeClaim', 'data-spot-0')?.metadata);
-  };
-
-  it('gets no sidecar for a new book, so that it fits the quota that it always fitted', () => {
-    expect(containersOver([])).toEqual(['order-book']);
-  });
-
-  it('opens a retained volume with the journal that wrote it', () => {
-    expect(containersOver([retainedBy('File')])).toEqual(['order-book']);
-    expect(containersOver([retainedBy('Replicated')])).toEqual(['order-book-log', 'order-book']);
-  });
 });

@@ -2,7 +2,6 @@ import type { OrderBook } from '@sluice/api';
 import {
   backupName,
   bookVariables,
-  claimRecords,
   keyFiles,
   LOG_PORT,
   leaderDirectives,
@@ -11,18 +10,17 @@ import {
   memberName,
   memberReport,
   ordinalOf,
-  PEER_PORT,
   podOf,
   variables,
 } from '@sluice/contract';
-import type { ConditionInput, Lease, PersistentVolumeClaim, StatefulSet } from '@sluice/runtime';
+import type { ConditionInput, Lease, StatefulSet } from '@sluice/runtime';
 import type { ContainerResources } from '../../children/container-resources.ts';
 import { fromField, restrictedContainer } from '../../children/pod-security.ts';
 import type { EffectiveBook, Observed } from '../observed.ts';
 import { quantityBytes } from '../quantity.ts';
 import { TOPOLOGY_LABELS } from './members.ts';
 
-// In a replicated OrderBook, each pod runs a Raft sidecar next to the order-book container, and the sidecars agree on
+// Each pod of an OrderBook runs a Raft sidecar next to the order-book container, and the sidecars agree on
 // one replicated log. See docs/development/decisions/0020-replicated-log.md.
 
 /** Name of the Raft sidecar container, which starts first and stops last. */
@@ -37,29 +35,9 @@ const GO_MEMORY_SHARE = 400 / 512;
 type PodSpec = NonNullable<NonNullable<StatefulSet['spec']>['template']['spec']>;
 type Container = PodSpec['containers'][number];
 
-/**
- * Reports whether the OrderBook uses a replicated log. The switch is permanent, because it removes the local journal.
- */
-export function isReplicated({
-  book,
-  statefulSet,
-  claims,
-}: Pick<Observed, 'book' | 'statefulSet' | 'claims'>): boolean {
-  const { spec } = book;
-  const isRetainedWithLog = (claim: PersistentVolumeClaim): boolean =>
-    claim.metadata.deletionTimestamp === undefined && claimRecords.read(claim).hasReplicatedLog === true;
-  return (
-    spec.replicas > 1 ||
-    spec.journal.type === 'Replicated' ||
-    // Backups need the replicated log, because the backup pod takes them by following it.
-    spec.backup !== undefined ||
-    hasRaftSidecar(statefulSet) ||
-    (statefulSet === undefined && claims.some(isRetainedWithLog))
-  );
-}
-
-export function hasRaftSidecar(statefulSet: StatefulSet | undefined): boolean {
-  return statefulSet?.spec?.template.spec?.initContainers?.some(({ name }) => name === LOG_CONTAINER) === true;
+/** Reports whether a pod or a pod template has the Raft sidecar. */
+export function hasRaftSidecar(pod: { readonly spec?: PodSpec } | undefined): boolean {
+  return pod?.spec?.initContainers?.some(({ name }) => name === LOG_CONTAINER) === true;
 }
 
 /** The desired number of members and pods. */
@@ -94,7 +72,7 @@ export function votersOf(leaderLease: Lease | undefined): readonly string[] {
 
 /**
  * Returns the `Diverged` condition, which reports whether a member's state differs from that of the others. Returns
- * undefined if no member reports on divergence, as in an OrderBook without a replicated log.
+ * undefined if no member reports on divergence.
  */
 export function diverged(members: readonly Lease[]): ConditionInput | undefined {
   const type = 'Diverged';
@@ -145,8 +123,6 @@ export function wantedMembers(
 function domainOf({ metadata: { name, namespace = '' } }: OrderBook): string {
   return `${name}-members.${namespace}.svc`;
 }
-
-export const peerPorts = [LOG_PORT, PEER_PORT];
 
 /**
  * Returns the environment variables that connect the order-book container to its Raft sidecar and to the other members.

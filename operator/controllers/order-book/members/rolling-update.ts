@@ -8,7 +8,7 @@ import type { Effective } from '../observed.ts';
 import { nextToReplace } from '../volumes/replacement.ts';
 import { isServing, podFailureOf } from './members.ts';
 
-// The operator replaces the members of a replicated OrderBook one at a time, in an order that a StatefulSet cannot
+// The operator replaces the members of an OrderBook one at a time, in an order that a StatefulSet cannot
 // express.
 
 /**

@@ -1,12 +1,12 @@
 import { FAULTS_KEY } from '@sluice/contract';
 import { expect, test } from 'vitest';
-import { bookWith, leaderLease, observedWith, planned } from '../testing/plans.ts';
+import { bookWith, leaseWith, observedWith, planned } from '../testing/plans.ts';
 
 test('an unusable API key root secret: a condition names the Secret', () => {
   const messageFor = (fault: string) => {
     const observed = observedWith(bookWith({ apiKeys: { secretName: 'spot-keys' } }), {
       pods: [{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'spot-0' } }],
-      lease: leaderLease(1, { [FAULTS_KEY]: fault }),
+      members: [leaseWith({ [FAULTS_KEY]: fault }, 'spot-0')],
     });
     return planned(observed).condition('Degraded')?.message;
   };

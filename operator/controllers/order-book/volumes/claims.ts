@@ -55,12 +55,8 @@ export function unrecordedClaims(observed: Observed, records: ClaimRecords): Pla
 
 function hasRecords(claim: PersistentVolumeClaim, records: ClaimRecords): boolean {
   const present = claimRecords.read(claim);
-  const { restoredFrom = present.restoredFrom, awaitedHistory, hasReplicatedLog } = records;
-  return (
-    restoredFrom === present.restoredFrom &&
-    awaitedHistory === present.awaitedHistory &&
-    hasReplicatedLog === present.hasReplicatedLog
-  );
+  const { restoredFrom = present.restoredFrom, awaitedHistory } = records;
+  return restoredFrom === present.restoredFrom && awaitedHistory === present.awaitedHistory;
 }
 
 interface ClaimChange {
@@ -79,11 +75,11 @@ function applyClaim(
   const { name, namespace = '', deletionTimestamp } = claim.metadata;
   if (statefulSet === undefined || deletionTimestamp !== undefined) return [];
   const { records, version, size = claim.spec?.resources?.requests?.storage } = change;
-  const { restoredFrom = claimRecords.read(claim).restoredFrom, awaitedHistory, hasReplicatedLog } = records;
+  const { restoredFrom = claimRecords.read(claim).restoredFrom, awaitedHistory } = records;
   const isResized = change.size === undefined ? claimRecords.read(claim).isResized : true;
   const annotations = {
     ...(version !== undefined && { [DATA_VERSION_ANNOTATION]: version }),
-    ...claimRecords.write({ restoredFrom, awaitedHistory, hasReplicatedLog, isResized }),
+    ...claimRecords.write({ restoredFrom, awaitedHistory, isResized }),
   };
   const object: KubeObject & { spec: unknown } = {
     apiVersion: 'v1',

@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
-import type { ImageCatalog } from '@sluice/api';
-import type { KubeObject } from '@sluice/runtime';
+import { type ImageCatalog, OrderBook, SequenceCounter, supportedReleases } from '@sluice/api';
+import { ConfigMap, type KubeObject, Lease, type Resource, StatefulSet } from '@sluice/runtime';
 import { ApiServerModel, createModelCluster, seededRandom, VirtualClock } from '@sluice/runtime/testing';
 import { controllers } from '../../../controllers.ts';
+import { ResourceQuota } from '../../order-book/file-journal/quota.ts';
 import { definitions } from '../scenarios/definitions.ts';
 import { startInMemory } from '../start-in-memory.ts';
 
@@ -23,7 +24,13 @@ export function readRecordings(): Recording[] {
 export function installation(versions: readonly string[]) {
   const clock = new VirtualClock();
   const random = seededRandom(1);
-  const model = new ApiServerModel({ clock, random, crds: definitions, namespaces: ['shop'] });
+  const model = new ApiServerModel({
+    clock,
+    random,
+    crds: definitions,
+    resources: [ResourceQuota],
+    namespaces: ['shop'],
+  });
   const imagesOf = (name: string) => Object.fromEntries(versions.map((version) => [version, `${name}:${version}`]));
   const catalog: ImageCatalog = {
     drain: 'drain',
@@ -41,4 +48,20 @@ export function installation(versions: readonly string[]) {
   }
 
   return { model, client: createModelCluster(model, { userAgent: 'user' }).client, reconcile };
+}
+
+export const APPLIED_ANNOTATION = 'sluice.dev/applied';
+const resources: Readonly<Record<string, Resource>> = { OrderBook, SequenceCounter, ConfigMap, Lease, StatefulSet };
+export const resourceOf = ({ kind }: KubeObject) => resources[kind] as Resource<OrderBook>;
+
+/** Loads a recording, and runs the current operator on it. Without their digests, all children are applied again. */
+export async function upgradeOperator({ resource, children }: Recording) {
+  const { model, client, reconcile } = installation(supportedReleases);
+  await client.create(resourceOf(resource), resource as OrderBook);
+  for (const child of structuredClone(children)) {
+    delete child.metadata.annotations?.[APPLIED_ANNOTATION];
+    await client.apply(resourceOf(child) as Resource, child, { fieldManager: 'sluice-operator' });
+  }
+  await reconcile();
+  return { model, client, reconcile };
 }

@@ -167,7 +167,7 @@ export function pauseFollower(members: readonly Member[]): { readonly follower: 
 }
 
 /** Places an order through a member. Resolves to the order ID, or to the error code if the order is rejected. */
-export async function place({ book }: Member, clientOrderId: string): Promise<string | undefined> {
+export async function place({ book }: Pick<Member, 'book'>, clientOrderId: string): Promise<string | undefined> {
   const response = await fetch(`${book.address}/v1/orders`, {
     method: 'POST',
     headers: { 'content-type': 'application/json' },

@@ -1,3 +1,4 @@
+import { RELEASE } from '@sluice/api';
 import { bookVariables } from '@sluice/contract';
 import { ConfigMap, type Lease, PersistentVolumeClaim } from '@sluice/runtime';
 import { pause } from '@sluice/runtime/clock';
@@ -21,7 +22,7 @@ import { BOOK } from './host.ts';
 import { silentLog as log, type Process, type Program } from './process.ts';
 import type { Volume } from './raft.ts';
 
-const version = '1.0.0';
+const version = RELEASE;
 const configs = new Map<string, BookConfig>();
 
 /** A member, composed as in the order book's `main.ts` of the real data guard, gate, agent and Lease reporter. */

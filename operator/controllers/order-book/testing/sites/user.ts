@@ -1,4 +1,4 @@
-import { OrderBook, type OrderBookSpec } from '@sluice/api';
+import { OrderBook, type OrderBookSpec, RELEASE } from '@sluice/api';
 import { currentHistory, type HistoryChoice, transitionKeys } from '@sluice/contract';
 import { keyOf, PersistentVolumeClaim } from '@sluice/runtime';
 import { ApiServerModel, createModelCluster, VirtualClock } from '@sluice/runtime/testing';
@@ -81,7 +81,6 @@ export class User {
     const spec = {
       replicas,
       // Without `spec.backup`, a single member would default to the file journal, which is not simulated.
-      journal: { type: 'Replicated' },
       symbols: SYMBOLS,
       auth: { allowAnonymous: true },
       storage: { size: '1Gi', ...this.storageClass },
@@ -146,7 +145,7 @@ export class User {
       storageClassName === 'typo' || storageClassName === undefined
         ? { ...storage, ...this.storageClass }
         : { ...storage, storageClassName };
-    await this.edit(site, (spec) => ({ ...spec, version: '1.0.0', backup: this.backup }));
+    await this.edit(site, (spec) => ({ ...spec, version: RELEASE, backup: this.backup }));
     await this.edit(site, (spec) => (this.wantsBalances ? { ...spec, balances: BALANCES } : spec));
     await this.edit(site, ({ delistedSymbols: _, ...spec }) => ({ ...spec, symbols: this.symbols }));
     await this.edit(site, (spec) => ({ ...spec, storage: withoutTypo(spec.storage) }));
