@@ -45,7 +45,7 @@ export { reportIgnored } from './http/ignored.ts';
 export { keepNumbersAsText } from './http/json-body.ts';
 export { checkPorts, hostAndPort, isLoopback, listen, listenHost } from './http/listen-address.ts';
 export { rejectForeignPage } from './http/origin.ts';
-export { codedErrorOf, notFoundError, PROBLEM_MEDIA_TYPE, type Problem, problemMediaType } from './http/problem.ts';
+export { codedErrorOf, notFoundError, PROBLEM_MEDIA_TYPE, type Problem } from './http/problem.ts';
 export { createProblemLog } from './http/problem-log.ts';
 export { createRateLimit, type RateLimit } from './http/rate-limit.ts';
 export { createService, isWebSocket, type ServiceLimits, type ServiceOptions } from './http/service.ts';

@@ -64,7 +64,7 @@ export interface FenceCheck {
   /** The members' requests that were read before the check. */
   readonly requests: readonly string[];
   readonly successor?: Successor;
-  /** Absent in the checks of releases that cannot close a history or record a stop. */
+  /** A stored check may lack it until the backup pod has checked again. */
   readonly writer?: WriterCheck;
 }
 

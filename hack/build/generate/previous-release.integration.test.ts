@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, inject, test } from 'vitest';
 import { controlPlaneBinaries } from '../../../test-harness/control-plane/binaries.ts';
 import { customResourceDefinition } from './crd.ts';
 
-// Tests objects that the previous version stored before some validation rules existed, on a real API server. Other
+// Tests objects that were stored before some validation rules existed, on a real API server. Other
 // tests share that server and need the real CRDs unchanged, so these CRDs have their own group and names.
 
 const group = 'before.sluice.dev';
@@ -93,7 +93,7 @@ test('a new resource without spec.auth is rejected', async () => {
   await apply('SequenceCounter', 'open', { auth: { allowAnonymous: true } });
 });
 
-test('a resource from the previous release without spec.auth can be updated, scaled and given a status', async () => {
+test('a stored resource without spec.auth can be updated, scaled and given a status', async () => {
   await apply('SequenceCounter', 'numbers', { replicas: 2, outageBudgetSeconds: 30 });
   await kubectl('scale', seqc, '--replicas=3');
   await kubectl('patch', seqc, '--subresource=status', '--type=merge', '-p', '{"status":{"readyReplicas":3}}');

@@ -15,9 +15,6 @@ export interface Problem {
 
 export const PROBLEM_MEDIA_TYPE = 'application/problem+json; charset=utf-8';
 
-/** @deprecated Use `PROBLEM_MEDIA_TYPE`. */
-export const problemMediaType = PROBLEM_MEDIA_TYPE;
-
 interface FrameworkError {
   readonly message: string;
   readonly code?: unknown;

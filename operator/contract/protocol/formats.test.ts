@@ -6,7 +6,7 @@ import { leaderDirectives, leaderReport, leaderRequests } from './leader-lease.t
 import { memberReport } from './member-lease.ts';
 import { claimRecords, statefulSetRecords } from './operator-records.ts';
 
-// Earlier releases read and write these texts, so an existing row must not change.
+// The previous release reads and writes these texts, so an existing row must not change.
 
 type Format<T> = readonly [key: string, value: T, text: string];
 

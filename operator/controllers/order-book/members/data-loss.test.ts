@@ -149,13 +149,6 @@ describe('several members', () => {
   test('the voters of an earlier timeline are ignored', () => {
     expect(seen(three, votersOf(3, { [dataLossKeys.timeline]: '2' }), twoLost).ready?.reason).toBe('Progressing');
   });
-
-  test('members of an earlier version, which report no voter IDs, are diagnosed too', () => {
-    const lease = leaderLease(40, { [quorumKeys.voters]: 'spot-0,spot-1,spot-2' });
-    expect(seen(three, lease, [member('spot-0.b'), member('spot-1.a', ''), member('spot-2.b')]).ready?.reason).toBe(
-      'QuorumLost',
-    );
-  });
 });
 
 describe('after a cluster restore', () => {

@@ -6,7 +6,6 @@ import {
   isRestored,
   leaderDirectives,
   leaderReport,
-  MAX_MEMBERS,
   MAX_TIMELINE,
   memberReport,
   ordinalOf,
@@ -170,10 +169,10 @@ function shortVolume(
 /** Returns the loss if so many Raft voters have lost their volumes that no majority can form. */
 function lostVoters({ book, lease, members }: Inputs): Loss | undefined {
   const { name } = book.metadata;
-  const voters = votersIn(lease, members).filter(({ pod }) => ordinalOf(name, pod) !== undefined);
+  const voters = votersIn(lease, members).filter((id) => ordinalOf(name, podOf(id)) !== undefined);
   const lost = voters.filter((voter) => members.some((member) => replaces(member, voter)));
   if (lost.length === 0 || lost.length * 2 < voters.length) return undefined;
-  const lostPods = new Set(lost.map(({ pod }) => pod));
+  const lostPods = new Set(lost.map(podOf));
   const volumes = [...lostPods].map((pod) => claimName(name, ordinalOf(name, pod) ?? 0)).join(', ');
   const holders = members.filter((member) => memberReport.read(member).hasLog === true);
   if (holders.length === 0) {
@@ -194,29 +193,22 @@ function lostVoters({ book, lease, members }: Inputs): Loss | undefined {
   return { reason: 'QuorumLost', cause, outcome, survivor };
 }
 
-interface Voter {
-  readonly pod: string;
-  /** The voter's member ID. Undefined if the leader runs a version that does not report IDs. */
-  readonly id: string | undefined;
-}
-
-function votersIn(lease: Lease | undefined, members: readonly Lease[]): Voter[] {
-  const withId = (id: string): Voter => ({ pod: podOf(id), id });
-  const { voterIds, voters, first } = leaderReport.read(lease);
+/** Returns the member IDs of the voters. */
+function votersIn(lease: Lease | undefined, members: readonly Lease[]): readonly string[] {
+  const { voterIds, first } = leaderReport.read(lease);
   // Ignore a voter list from an earlier timeline. The first leader after an accepted data loss reports its sequence
   // number and its voters in separate writes.
   if ((voterIds?.timeline ?? 1) < reportedTimeline(lease?.metadata.annotations)) return [];
-  if (voterIds !== undefined) return voterIds.ids.map(withId);
-  if (voters !== undefined) return voters.slice(0, MAX_MEMBERS).map((pod) => ({ pod, id: undefined }));
-  if (first !== undefined) return [withId(first)];
+  if (voterIds !== undefined) return voterIds.ids;
+  if (first !== undefined) return [first];
   // The Lease is newer than the volumes, for example because the OrderBook was deleted and applied again.
-  return memberReport.read(members.toSorted(byPosition).at(-1)).knownVoters?.map(withId) ?? [];
+  return memberReport.read(members.toSorted(byPosition).at(-1)).knownVoters ?? [];
 }
 
 /** Whether the pod of `voter` now runs on another volume. */
-function replaces(member: Lease, { pod, id }: Voter): boolean {
-  if (member.metadata.name !== pod || idOf(member) === undefined) return false;
-  return id === undefined ? memberReport.read(member).hasLog === false : idOf(member) !== id;
+function replaces(member: Lease, voter: string): boolean {
+  const id = idOf(member);
+  return member.metadata.name === podOf(voter) && id !== undefined && id !== voter;
 }
 
 function waysToRestore(observed: Inputs, loss: Loss, history: string | undefined): string[] {

@@ -85,7 +85,7 @@ test('a restore whose trial fails never pauses the members', () => {
   });
 });
 
-test('the backup pod of an earlier release cannot close the history, and the restore goes ahead without that', () => {
+test('a restore deletes no volume until a check reports that the history is closed', () => {
   const source = { folder: 'ns/spot/uid-spot', toSequence: '20' };
   const transition = {
     type: 'Restore',
@@ -96,7 +96,7 @@ test('the backup pod of an earlier release cannot close the history, and the res
     timeline: 2,
     source,
   } as const;
-  expect(operate({}, { transition })({}, fenceCheck({})).next?.phase).toBe('DeletingVolumes');
+  expect(operate({}, { transition })({}, fenceCheck({})).next?.phase).toBe('Pausing');
 });
 
 test.for([
@@ -134,7 +134,7 @@ test.for([
   ['has found no standby', fenceCheck({ writer: { isFollowed: false } }), 'DemotionRefused'],
   ['has found a standby', fenceCheck({ writer: { isFollowed: true } }), 'Pausing'],
   ['has found a fence', { ...fenceCheck({ writer: { isFollowed: false } }), [fenceKeys.isPresent]: 'true' }, 'Pausing'],
-  ['is of an earlier release', fenceCheck({}), 'Pausing'],
+  ['has not looked for a standby', fenceCheck({}), 'Pausing'],
 ] as const)('a demotion whose backup pod %s', ([, report, reason]) => {
   expect(operate({ [transitionKeys.demote]: 'uid-spot' })({}, report).explanation?.reason).toBe(reason);
 });

@@ -54,10 +54,9 @@ export function advanceClosing({ book, backup }: Observed, current: Closing): St
   const { fenceCheck, isFenced, conflict } = backupReport.read(backup.lease);
   const mayUndo = bookRequests.read(book).restore?.force === true;
   if (conflict?.type === 'HistoryLost' && fenceCheck?.writer?.isSuperseded !== true && !mayUndo) return ENDED;
-  const cannotClose = fenceCheck !== undefined && fenceCheck.writer === undefined;
   if (isFenced === true && fenceCheck?.writer?.isSuperseded !== true) return ENDED;
   if (fenceCheck?.writer?.replacedLocation !== undefined && !mayUndo) return ENDED;
-  if (fenceCheck?.writer?.isSuperseded !== true && !cannotClose)
+  if (fenceCheck?.writer?.isSuperseded !== true)
     return at(current, 'Waiting for the backup pod to close the backup history.');
   return at({ ...current, step: 'DeletingVolumes' }, 'The backup history is closed.');
 }

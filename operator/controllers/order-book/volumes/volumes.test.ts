@@ -222,7 +222,7 @@ describe('FileSystemResizePending on three members', () => {
     };
   }
 
-  test('restarts no pod for a resize that an earlier operator version requested', () => {
+  test('restarts no pod for a resize that the operator did not request', () => {
     expect(deleted(resizing(undefined, {}))).toEqual([]);
     expect(planned(resizing(undefined, {}), NOW_MS).condition('VolumeSized')?.message).toContain('delete its pod');
   });
