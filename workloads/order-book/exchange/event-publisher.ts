@@ -34,10 +34,6 @@ export class EventPublisher {
     return this.listeners.length > 0;
   }
 
-  get needsFillBalances(): boolean {
-    return this.listeners.some(({ orderAt }) => orderAt !== undefined);
-  }
-
   /**
    * Notifies listeners of a matching engine report that has been applied. `other` is the slot of the second order if
    * the report involves two, and otherwise 0.

@@ -69,8 +69,8 @@ export function captureLedger(exchange: Exchange, copy: CopyArray): (writer: Byt
       writer.text(name);
       writeList(writer, rows, ({ row, asset }) => {
         writer.u16(asset.number);
-        writeAmount(balances.total.get(row), asset);
-        if (isUpgraded) writer.wide(balances.unpaidFees.get(row));
+        writeAmount(balances.total[row] as bigint, asset);
+        if (isUpgraded) writer.wide(balances.unpaidFees[row] as bigint);
       });
     });
     yield* writeLongList(writer, transfers, (transfer) => writeTransfer(writer, transfer, isUpgraded));
@@ -99,7 +99,7 @@ export function readLedger(reader: ByteReader, { ledger, markets }: Exchange, fo
     readList(reader, () => {
       const asset = assets[reader.u16()] as Asset;
       asset.total += ledger.credit(account, asset, readAmount(asset));
-      if (isUpgraded) balances.unpaidFees.set(balances.find(account, asset.number), reader.wide());
+      if (isUpgraded) balances.unpaidFees[balances.find(account, asset.number)] = reader.wide();
     });
   });
   readList(reader, () => {

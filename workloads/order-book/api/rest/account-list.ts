@@ -20,7 +20,7 @@ export function streamAccounts(exchange: Exchange, clock: Clock): Readable {
     let text = head;
     let separator = '';
     for (const { name, rows } of await runInSlices(clock, sortAccounts())) {
-      const owned = rows.filter(({ row }) => balances.total.get(row) !== 0n);
+      const owned = rows.filter(({ row }) => balances.total[row] !== 0n);
       const views = owned.map(({ row, asset }) => balanceView(balanceAt(balances, row, asset)));
       text += separator + JSON.stringify({ account: name, balances: views });
       separator = ',';

@@ -15,8 +15,6 @@ export interface Increment {
   readonly amount: bigint;
   /** The amount in the asset's current `step`s. It is rounded above 2^53. */
   steps: number;
-  /** The same in `grain`s. */
-  grains: number;
 }
 
 /** Returns the amount of `ticks` × `lots` increments. */
@@ -39,10 +37,6 @@ export class Asset {
   total = 0n;
   /** A power of ten that divides every increment. See `AvailableAmounts`. */
   step = unitOf(0);
-  /** The largest power of ten that divides `step` and every fee. See `Amounts`. */
-  grain = 1n;
-  /** Fees are rounded down to a multiple of this many grains. */
-  grainsPerFeeUnit = 1;
   private readonly increments: Increment[] = [];
 
   constructor(name: string, decimals: number, number: number) {
@@ -51,32 +45,15 @@ export class Asset {
     this.number = number;
     this.unit = unitOf(decimals);
     this.unitInMillionths = this.unit * MILLION;
-    this.deriveGrain();
   }
 
   /** Registers an increment of a symbol, which may reduce `step`. */
   addIncrement(amount: bigint): Increment {
-    const added = { asset: this, amount, steps: 0, grains: 0 };
+    const added = { asset: this, amount, steps: 0 };
     this.increments.push(added);
     while (amount % this.step !== 0n) this.step /= 10n;
-    this.deriveGrain();
-    for (const increment of this.increments) {
-      increment.steps = Number(increment.amount / this.step);
-      increment.grains = Number(increment.amount / this.grain);
-    }
+    for (const increment of this.increments) increment.steps = Number(increment.amount / this.step);
     return added;
-  }
-
-  /** Rates are in millionths, so no fee is finer than a millionth of `step`, however many decimals the asset has. */
-  private deriveGrain(): void {
-    const { step, unit } = this;
-    const feeUnit = step / MILLION > unit ? step / MILLION : unit;
-    this.grain = feeUnit < step ? feeUnit : step;
-    this.grainsPerFeeUnit = Number(feeUnit / this.grain);
-  }
-
-  amountOfGrains(count: number): bigint {
-    return (count <= 0x7fff_ffff ? BigInt(count | 0) : BigInt(count)) * this.grain;
   }
 
   format(amount: bigint): string {

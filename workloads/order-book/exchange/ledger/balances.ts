@@ -1,8 +1,7 @@
-import { Amounts } from './amounts.ts';
 import { type Asset, MAX_ASSETS } from './asset.ts';
 import { AvailableAmounts } from './available-amounts.ts';
 
-/** The heap memory of one balance: ten array elements, three BigInts and its share of the index. */
+/** The heap memory of one balance: six array elements, three BigInts and its share of the index. */
 export const BALANCE_BYTES = 192;
 
 /** The columns of the balances at one point in time. */
@@ -17,12 +16,11 @@ export const assetOfKey = (key: number): number => key % MAX_ASSETS;
  */
 export class Balances {
   readonly keys: number[] = [0];
-  private readonly grains: bigint[] = [1n];
-  readonly available = new AvailableAmounts(this.grains);
+  readonly available = new AvailableAmounts();
   /** The available amount plus the amount that open orders hold. */
-  readonly total = new Amounts(this.grains);
+  readonly total: bigint[] = [0n];
   /** The fees that the account owes and that were too small to charge. See `charge`. */
-  readonly unpaidFees = new Amounts(this.grains);
+  readonly unpaidFees: bigint[] = [0n];
   private index = new Int32Array(1_024);
 
   /** Returns the row for an account index and an asset number, or 0. */
@@ -35,27 +33,17 @@ export class Balances {
     return this.find(account, asset.number) || this.insert(account, asset);
   }
 
-  /** Splits the amounts of an asset again after its step, and with it its grain, has changed. */
-  adoptStep({ number, step, grain }: Asset): void {
-    const { keys, available, total, unpaidFees } = this;
+  /** Splits the available amounts of an asset again after its step has changed. */
+  adoptStep({ number, step }: Asset): void {
+    const { keys, available } = this;
     for (let row = 1; row < keys.length; row++) {
-      if (assetOfKey(keys[row] as number) !== number) continue;
-      available.set(row, available.get(row), step);
-      total.set(row, total.get(row));
-      unpaidFees.set(row, unpaidFees.get(row));
-      this.grains[row] = grain;
+      if (assetOfKey(keys[row] as number) === number) available.set(row, available.get(row), step);
     }
   }
 
   image(): BalancesImage {
     const { keys, available, total, unpaidFees } = this;
-    const grains = this.grains.slice();
-    return {
-      keys: keys.slice(),
-      available: available.copy(grains),
-      total: total.copy(grains),
-      unpaidFees: unpaidFees.copy(grains),
-    };
+    return { keys: keys.slice(), available: available.copy(), total: total.slice(), unpaidFees: unpaidFees.slice() };
   }
 
   /** Returns the position of the row in the index, or the empty position at which it belongs. */
@@ -69,15 +57,14 @@ export class Balances {
     return at;
   }
 
-  private insert(account: number, { number: asset, step, grain }: Asset): number {
+  private insert(account: number, { number: asset, step }: Asset): number {
     const row = this.keys.length;
     if (2 * row > this.index.length) this.grow();
     this.index[this.probe(account, asset)] = row;
     this.keys.push(account * MAX_ASSETS + asset);
     this.available.addRow(step);
-    this.grains.push(grain);
-    this.total.addRow();
-    this.unpaidFees.addRow();
+    this.total.push(0n);
+    this.unpaidFees.push(0n);
     return row;
   }
 

@@ -59,8 +59,3 @@ export function charge(rate: number, received: bigint, asset: Asset, unpaid: big
   const fee = whole > received ? received : whole;
   return { fee, unpaid: owed - fee * MILLION };
 }
-
-/** Returns the fee of `charge` in grains. `owed` is in millionths of a grain, and must be a safe integer. */
-export function feeInGrains(owed: number, received: number, { grainsPerFeeUnit }: Asset): number {
-  return Math.min(received, Math.floor(owed / (grainsPerFeeUnit * 1e6)) * grainsPerFeeUnit);
-}

@@ -5,7 +5,7 @@ import type { Market } from '../market.ts';
 import { Asset, amountOf, amountOfSteps, type Increment, MAX_ASSETS } from './asset.ts';
 import { Balances, type BalancesImage } from './balances.ts';
 import type { Transfer, TransferCommand } from './commands.ts';
-import { charge, Fees, feeInGrains } from './fees.ts';
+import { charge, Fees } from './fees.ts';
 import { FIRST_MAX_SUPPLY, fitsFirstVersion } from './first-version.ts';
 import type { Minimums } from './minimums.ts';
 import type { TransferOutcome } from './transfer-ids.ts';
@@ -54,11 +54,6 @@ export class Ledger {
   /** Whether the rules of version 2 apply. See first-version.ts. */
   get isUpgraded(): boolean {
     return this.transfers.ids !== undefined;
-  }
-
-  /** `trySettle` follows the rules of version 2, and does not compute the balances after a fill. */
-  get maySettleInGrains(): boolean {
-    return this.isUpgraded && !this.events.needsFillBalances;
   }
 
   upgrade(timeMs: number): void {
@@ -161,18 +156,18 @@ export class Ledger {
     const { available, total } = this.balances;
     const row = this.balances.open(account, asset);
     available.credit(row, amount);
-    total.add(row, amount);
+    total[row] = (total[row] as bigint) + amount;
     this.announce(account, asset);
-    return total.get(row);
+    return total[row];
   }
 
   /** Takes an amount from the held funds, and returns the new total balance. */
   payHeld(account: number, asset: Asset, amount: bigint): bigint {
     const { total } = this.balances;
     const row = this.balances.open(account, asset);
-    total.set(row, total.get(row) - amount);
+    total[row] = (total[row] as bigint) - amount;
     this.announce(account, asset);
-    return total.get(row);
+    return total[row];
   }
 
   /** Returns the fee for an amount that the account receives. Version 1 waives the part that is too small to charge. */
@@ -180,41 +175,9 @@ export class Ledger {
     if (rate === 0) return 0n;
     const { unpaidFees } = this.balances;
     const row = this.balances.open(account, asset);
-    const { fee, unpaid } = charge(rate, received, asset, unpaidFees.get(row));
-    if (this.isUpgraded) unpaidFees.set(row, unpaid);
+    const { fee, unpaid } = charge(rate, received, asset, unpaidFees[row] as bigint);
+    if (this.isUpgraded) unpaidFees[row] = unpaid;
     return fee;
-  }
-
-  /**
-   * Does the work of `payHeld`, `takeFee` and `credit` for one side of a trade in doubles, which count grains. Returns
-   * the fee, or changes nothing and returns undefined if a double would round.
-   */
-  trySettle(
-    account: number,
-    paidAsset: Asset,
-    paid: number,
-    asset: Asset,
-    received: number,
-    rate: number,
-  ): bigint | undefined {
-    const { total, unpaidFees } = this.balances;
-    const row = this.balances.open(account, asset);
-    const owed = rate === 0 ? 0 : received * rate + unpaidFees.inGrains(row);
-    if (Math.max(paid, received, owed) > Number.MAX_SAFE_INTEGER) return undefined;
-    const fee = feeInGrains(owed, received, asset);
-    if (rate !== 0) unpaidFees.addGrains(row, received * rate - fee * 1e6);
-    total.addGrains(this.balances.open(account, paidAsset), -paid);
-    this.announce(account, paidAsset);
-    this.creditGrains(account, asset, row, received - fee);
-    if (fee === 0) return 0n;
-    this.creditGrains(this.feeAccount, asset, this.balances.open(this.feeAccount, asset), fee);
-    return asset.amountOfGrains(fee);
-  }
-
-  private creditGrains(account: number, asset: Asset, row: number, count: number): void {
-    this.balances.available.creditGrains(row, count);
-    this.balances.total.addGrains(row, count);
-    this.announce(account, asset);
   }
 
   private addIncrement(asset: Asset, amount: bigint): Increment {
@@ -258,5 +221,5 @@ export class Ledger {
 
 export function balanceAt(balances: BalancesImage, row: number, asset: Asset): Balance {
   const available = balances.available.get(row);
-  return { asset, available, held: balances.total.get(row) - available };
+  return { asset, available, held: (balances.total[row] as bigint) - available };
 }

@@ -156,16 +156,6 @@ export class OrderFunds {
     const { asset } = received;
     // A buy order has held its limit price, or nothing if it is a market order.
     if (!isSell) ledger.hold(account, paid, price - this.heldPerLot(slot), lots);
-
-    if (ledger.maySettleInGrains) {
-      const paidGrains = paidTicks * lots * paid.grains;
-      const receivedGrains = receivedTicks * lots * received.grains;
-      const fee = ledger.trySettle(account, paid.asset, paidGrains, asset, receivedGrains, rate);
-      if (fee !== undefined) {
-        fill.fee = fee;
-        return;
-      }
-    }
     const amount = amountOf(received, receivedTicks, lots);
     fill.paidBalance = ledger.payHeld(account, paid.asset, amountOf(paid, paidTicks, lots));
     fill.fee = ledger.takeFee(account, asset, rate, amount);

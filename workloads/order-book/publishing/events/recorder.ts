@@ -113,7 +113,7 @@ export class EventRecorder implements ExchangeListener {
     const { balances, sortAccounts } = captureBalances(this.exchange);
     const steps = visitInSteps(runAtOnce(sortAccounts(), onProgress), ({ name, rows }) => {
       for (const { row, asset } of rows) {
-        const balance = balances.total.get(row);
+        const balance = balances.total[row] as bigint;
         this.addTransfer('opening', name, { timeMs, id: '', asset, amount: balance, balance });
       }
     });

@@ -14,7 +14,7 @@ function listing(name: string, tickSize: string, lotSize: string): Command[] {
   ];
 }
 
-/** Orders from one lot to a billion, so that values, fees and their sums fall on both sides of 2^53 grains. */
+/** Orders from one lot to a billion, so that values, fees and their sums fall on both sides of 2^53 steps. */
 function* commands(seed: number, decimals: Readonly<Record<string, number>>): Iterable<Command> {
   const random = seededRandom(seed);
   const upTo = (most: number) => Math.ceil(most ** random());
@@ -27,7 +27,7 @@ function* commands(seed: number, decimals: Readonly<Record<string, number>>): It
   }
   yield* listing('COARSE', '0.05', '0.01');
   for (let trade = 0; trade < 600; trade++) {
-    // A finer symbol changes the grain of both assets while balances are counted in the earlier one.
+    // A finer symbol changes the step of both assets while balances are counted in the earlier one.
     if (trade === 300) yield* listing('FINE', '0.001', '0.0001');
     const symbol = trade >= 300 && random() < 0.5 ? 'FINE' : 'COARSE';
     const terms = { timeMs: 0, symbol, price: upTo(1e6), quantity: upTo(1e9), postOnly: false, clientOrderId: '' };
@@ -39,18 +39,14 @@ function* commands(seed: number, decimals: Readonly<Record<string, number>>): It
   }
 }
 
+// The digests are those of release 1.0.0. Its members, journals and snapshots must agree with this code.
 test.each([
-  { ETH: 18, USD: 6 },
-  { ETH: 8, USD: 2 },
-  { ETH: 0, USD: 18 },
-])('settling in doubles gives the same state as settling in BigInts, with the decimals %o', (decimals) => {
-  const inDoubles = new Exchange();
-  const inBigInts = new Exchange();
-  inBigInts.listeners.push({ orderAt: () => undefined });
-  for (const command of commands(1, decimals)) {
-    inDoubles.apply(command, 1);
-    inBigInts.apply(command, 1);
-  }
-  expect(inDoubles.tally).toMatchObject({ trades: 600, rejected: 0 });
-  expect(digest(inDoubles)).toBe(digest(inBigInts));
+  [{ ETH: 18, USD: 6 }, '7321515e3459470dc9faada98db30744fc88bb41d755fcc602038f7ca1e1781a'],
+  [{ ETH: 8, USD: 2 }, 'ace59e760cebd39115921b9297923d6313827892dac1d2963ad721dc8b8d234e'],
+  [{ ETH: 0, USD: 18 }, '021789ea6ccde9e5469d36eddb6a925de35e94797b7cd9ea76c137a6f4a59624'],
+])('trades with fees settle to the recorded state, with the decimals %o', (decimals, recorded) => {
+  const exchange = new Exchange();
+  for (const command of commands(1, decimals)) exchange.apply(command, 1);
+  expect(exchange.tally).toMatchObject({ trades: 600, rejected: 0 });
+  expect(digest(exchange)).toBe(recorded);
 });
