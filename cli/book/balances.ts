@@ -5,15 +5,13 @@ import { formatTable } from '../plugin/output.ts';
 import { getNamed } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
 import { showView } from '../plugin/view.ts';
-import { type AdminFlags, callLeader, type LeaderResponse } from './leader-requests.ts';
+import { type AdminFlags, callLeader } from './leader-requests.ts';
 
 interface Balance {
   readonly asset: string;
   readonly available: string;
   readonly held: string;
 }
-
-const TOO_OLD = '(SLUICE_TRANSFER_TOO_OLD)';
 
 export interface Transfer {
   readonly type: 'deposit' | 'withdrawal';
@@ -35,19 +33,17 @@ export async function transfer(
   flags: TransferFlags,
 ): Promise<number> {
   await requireBalances(session, book);
-  const { id = datedId(session.clock.now()), createdTime, final } = flags;
+  const { id = datedId(session.clock.now()), createdTime = timeOf(id), final = true } = flags;
   const advice = `To retry without a second ${wanted.type}, add --id ${id}`;
   // Printed before the request, because the command may be interrupted at any point after it.
   if (flags.id === undefined) session.progress(advice);
-  const send = (time: string | undefined): Promise<LeaderResponse<{ balance: Balance }>> => {
-    const body = { id, ...wanted, createdTime: time, final };
-    return callLeader(session, book, flags, { method: 'POST', path: '/v1/transfers', body, advice });
-  };
-  // Earlier releases refuse `createdTime`, so the time of the ID is sent only to an order book that needs it.
-  const { status, body } = await send(createdTime).catch((error: Error) => {
-    const time = createdTime === undefined && error.message.includes(TOO_OLD) ? timeOf(id) : undefined;
-    return time === undefined ? Promise.reject(error) : send(time);
-  });
+  const request = {
+    method: 'POST',
+    path: '/v1/transfers',
+    body: { id, ...wanted, createdTime, final },
+    advice,
+  } as const;
+  const { status, body } = await callLeader<{ balance: Balance }>(session, book, flags, request);
   const { type, amount, asset, account } = wanted;
   const outcome = status === 201 ? 'is complete' : 'was already complete';
   const text = `The ${type} ${id} of ${amount} ${asset} ${outcome}. Account ${account} has ${body.balance.available} ${asset} available.`;

@@ -120,7 +120,8 @@ function addAccountCommands(control: AddControl, action: Plugin['action']): void
         '--created-time <time>',
         'when the transfer was first sent, in RFC 3339 format; required with your own --id after 3,000,000 transfers',
       )
-      .option('--final', 'make a rejection final, so that no retry with this ID can succeed')
+      .option('--final', 'make a rejection final, so that no retry with this ID can succeed (default)')
+      .option('--no-final', 'let a retry with this ID succeed after a rejection')
       .addOption(outputOption())
       .action(
         action((session, book: string, account: string, amount: string, asset: string, flags: TransferFlags) =>

@@ -205,21 +205,16 @@ describe('after a failed attempt', () => {
 });
 
 test.for([
-  { id: undefined, times: [undefined, '2026-01-01T00:00:00.000Z'] },
-  { id: '019b76da-a800-7000-8000-000000000000', times: [undefined, '2026-01-01T00:00:00.000Z'] },
-  { id: 'bank-4711', times: [undefined] },
-])('a deposit to a book that has forgotten IDs is dated only by its own ID: $id', async ({ id, times }) => {
+  { id: undefined, createdTime: '2026-01-01T00:00:00.000Z' },
+  { id: '019b76da-a800-7000-8000-000000000000', createdTime: '2026-01-01T00:00:00.000Z' },
+  { id: 'bank-4711', createdTime: undefined },
+])('a deposit is final, and is dated only by its own ID: $id', async ({ id, createdTime }) => {
   const kubectl = vi.fn<Kubectl>();
   const balance = { asset: 'EUR', available: '1' };
-  for (const response of [
-    { status: 409, body: { code: 'SLUICE_TRANSFER_TOO_OLD' } },
-    { status: 201, body: { balance } },
-  ])
-    kubectl.mockResolvedValueOnce({ code: 0, stderr: '', stdout: JSON.stringify(response) });
+  kubectl.mockResolvedValueOnce({ code: 0, stderr: '', stdout: JSON.stringify({ status: 201, body: { balance } }) });
   const deposit = { type: 'deposit', account: 'alice', asset: 'EUR', amount: '1' } as const;
   const flags = { timeout: 60, output: 'json', ...(id && { id }) } as TransferFlags;
   await runFrozen(async (session) => void (await transfer(session, 'spot', deposit, flags)), {}, kubectl);
   const sent = kubectl.mock.calls.map(([, options]) => JSON.parse(options?.input ?? '').requests[0].body);
-  expect(sent.map(({ createdTime }) => createdTime)).toEqual(times);
-  expect(new Set(sent.map((body) => body.id)).size).toBe(1);
+  expect(sent).toEqual([{ ...deposit, id: id ?? expect.any(String), createdTime, final: true }]);
 });

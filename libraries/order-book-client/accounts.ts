@@ -18,7 +18,7 @@ export interface NewTransfer {
   readonly amount: string;
   /** When you created the transfer. Store it with the ID. It is required after the book's first 3,000,000 transfers. */
   readonly createdTime?: string;
-  /** Makes a rejection final, so that no retry with this ID can succeed. */
+  /** Whether a rejection is final, so that no retry with this ID can succeed. The order book's default is true. */
   readonly final?: boolean;
 }
 

@@ -92,9 +92,10 @@ export const balances = object(
       { min: 2, max: MAX_ASSETS },
     ),
     feeAccount: optional(accountName('Account that receives the trading fees. Defaults to "fees".')),
+    // The API server would prune a removed field, which would restart the members of version 1.0.
     acceptUndatedTransfers: optional(
       flag(
-        'Keeps accepting transfers without createdTime after the first 3,000,000, for a wallet that cannot send it. A retry that is delayed by more than 3,000,000 transfers then takes effect twice.',
+        'Deprecated, and rejected unless the version is 1.0. Accepts transfers without createdTime after the first 3,000,000, so that a delayed retry can take effect twice. Send createdTime instead.',
       ),
     ),
   },

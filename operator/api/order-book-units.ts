@@ -34,7 +34,6 @@ interface FeeRule {
 
 export interface BalanceConfig {
   readonly feeAccount: string;
-  readonly acceptsUndatedTransfers?: boolean;
   /** The decimals of each asset, by name. */
   readonly assets: ReadonlyMap<string, number>;
   readonly settlements: readonly Settlement[];
@@ -96,7 +95,6 @@ export function balanceConfigOf(settings: TradingSettings): BalanceConfig | unde
   const assets = new Map(balances.assets.map(({ name, decimals }) => [name, decimals]));
   return {
     feeAccount: balances.feeAccount ?? 'fees',
-    ...(balances.acceptUndatedTransfers && { acceptsUndatedTransfers: true }),
     assets,
     settlements: symbols.map((symbol, index) => settlementOf(symbol, assets, `symbols[${index}]`)),
     fees: feeRulesOf(settings),

@@ -537,8 +537,8 @@ spec:
                           message: must be the name of an account, 1 to 256 visible ASCII characters
                     acceptUndatedTransfers:
                       type: boolean
-                      description: Keeps accepting transfers without createdTime after the first 3,000,000, for a wallet that cannot send it.
-                        A retry that is delayed by more than 3,000,000 transfers then takes effect twice.
+                      description: Deprecated, and rejected unless the version is 1.0. Accepts transfers without createdTime after the first
+                        3,000,000, so that a delayed retry can take effect twice. Send createdTime instead.
                 binary:
                   type: object
                   description: Enables the binary order entry protocol, for clients that need more throughput than HTTP provides.

@@ -65,7 +65,7 @@ export const exhaustionAlerts: readonly Alert[] = [
       remedy: [
         {
           id: 'created-time',
-          text: 'Make every wallet [send `createdTime`](../order-book/transfers.md#transfer-ids), or else set `spec.balances.acceptUndatedTransfers`',
+          text: 'Make every wallet [send `createdTime`](../order-book/transfers.md#transfer-ids)',
         },
       ],
     },

@@ -126,7 +126,7 @@ describe('Pay out 1,000 EUR, halt the symbol, block the account, then restore in
     expect(details).toEqual([
       'Blocked account: alice (undone withdrawal)',
       'Blocked account: bob',
-      'Undone transfer: {"id":"withdrawal-alice","type":"withdrawal","account":"alice","asset":"EUR","amount":"1000.000000"}',
+      'Undone transfer: {"id":"withdrawal-alice","type":"withdrawal","account":"alice","asset":"EUR","amount":"1000.000000","final":false}',
     ]);
   });
 

@@ -82,7 +82,7 @@ export function restoreDetails(restored: Exchange, latest: ReplacedState): strin
   const transferLines = transfers.map(({ id, type, account, asset, amount, timeMs }) => {
     const body = { id, type, account, asset, amount: decimalText(amount, latest.decimals.get(asset) ?? 0) };
     const createdTime = needsTimes ? new Date(timeMs).toISOString() : undefined;
-    return `Undone transfer: ${JSON.stringify({ ...body, createdTime })}`;
+    return `Undone transfer: ${JSON.stringify({ ...body, createdTime, final: false })}`;
   });
   return [...accountLines, ...transferLines];
 }

@@ -102,10 +102,8 @@ export function createHttpApis(options: HttpApisOptions, admission: Admission): 
     addFreshReads(app, reads, secured);
   const gateway = createOrderGateway(admission);
   const shared = { clock, log, exchange, sequencer, listed, history, keys, gateway, leaseTimeline };
-  const acceptsUndatedTransfers = options.config.balances?.acceptsUndatedTransfers;
   addRoutes(app, {
     ...shared,
-    acceptsUndatedTransfers,
     store,
     version,
     secured,

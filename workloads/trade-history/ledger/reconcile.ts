@@ -81,7 +81,8 @@ async function readAt(list: AccountList, options: ReconcileOptions): Promise<Que
 
 function bodyOf({ transfer_id, type, account, asset, amount, time_ms }: TransferRow): object {
   const createdTime = new Date(time_ms).toISOString();
-  return { id: transfer_id, type, account: originalAccount(account), asset, amount, createdTime };
+  // The transfer has already happened outside the book, so it must keep its ID if the funds are missing for now.
+  return { id: transfer_id, type, account: originalAccount(account), asset, amount, createdTime, final: false };
 }
 
 function describeFinding({ account, asset, in_book, in_history, differs, broken }: Finding): string {

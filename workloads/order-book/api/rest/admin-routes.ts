@@ -26,8 +26,6 @@ export interface AdminRoutesOptions {
   readonly exchange: Exchange;
   readonly sequencer: Sequencer;
   readonly secured: boolean;
-  /** See `balances.acceptUndatedTransfers`. */
-  readonly acceptsUndatedTransfers?: boolean | undefined;
 }
 
 const closed = { additionalProperties: false } as const;

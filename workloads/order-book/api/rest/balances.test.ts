@@ -117,7 +117,7 @@ describe('a running book', () => {
   test('a transfer takes effect once, and a withdrawal cannot take held funds', async () => {
     await startFunded();
     await order('buyer', { side: 'buy', price: '100', quantity: '9' });
-    expect((await transfer('withdrawal', 'buyer', '100.000001', 'EUR', 'w')).body.code).toBe(
+    expect((await transfer('withdrawal', 'buyer', '100.000001', 'EUR', 'too-much')).body.code).toBe(
       'SLUICE_INSUFFICIENT_FUNDS',
     );
     const first = await transfer('withdrawal', 'buyer', '60', 'EUR', 'w');

@@ -201,13 +201,15 @@ test.for([
   expect(body).toMatchObject({ code: 'SLUICE_INVALID_ACCOUNT', detail: expect.stringContaining(cause) });
 });
 
-test('A withdrawal is rejected, and a late retry of it succeeds, unless the rejection is final', async () => {
+test('A late retry of a rejected withdrawal takes nothing, unless the sender has set final to false', async () => {
   const withdraw = async (id: string, final?: boolean) =>
     (await deposit('late', '5', 'USDT', { type: 'withdrawal', id, final })).status;
-  expect([await withdraw('plain'), await withdraw('final', true)]).toEqual([422, 422]);
+  expect([await withdraw('plain', false), await withdraw('final')]).toEqual([422, 422]);
   expect(await get('/v1/transfers/plain')).toMatchObject({ code: 'SLUICE_TRANSFER_NOT_FOUND' });
   await deposit('late', '100', 'USDT');
-  expect([await withdraw('plain'), await withdraw('final', true), await withdraw('final')]).toEqual([201, 422, 422]);
+  expect([await withdraw('plain', false), await withdraw('final', true), await withdraw('final')]).toEqual([
+    201, 422, 422,
+  ]);
   expect((await deposit('late', '5', 'USDT', { type: 'withdrawal', id: 'final' })).body.detail).toContain(
     'finally rejected',
   );

@@ -48,7 +48,8 @@ const transferSchema = Type.Object(
     createdTime,
     final: Type.Optional(
       Type.Boolean({
-        description: 'If true, a rejection for funds or capacity uses up the ID, so that no later retry can succeed.',
+        description:
+          'Whether a rejection for funds or capacity uses up the ID, so that no later retry can succeed. Defaults to true.',
       }),
     ),
   },
@@ -151,13 +152,12 @@ function rejectInvalidTransfer(request: CommandRequest): void {
 }
 
 function commandOf(body: TransferBody, options: AdminRoutesOptions): TransferCommand {
-  const { clock, exchange, secured, acceptsUndatedTransfers = false } = options;
+  const { clock, exchange, secured } = options;
   const ledger = ledgerOf(exchange);
   const asset = ledger.assets.get(body.asset);
   if (asset === undefined) throw new CodedError(errors.unknownAsset);
   rejectInvisibleName(exchange, body.account);
   const timeMs = clock.now();
-  const countsAsNew = acceptsUndatedTransfers && ledger.transfers.ids?.isFull === true;
   const command: TransferCommand = {
     kind: 'transfer',
     id: body.id,
@@ -166,8 +166,9 @@ function commandOf(body: TransferBody, options: AdminRoutesOptions): TransferCom
     account: namedAccount(body.account, secured),
     asset: asset.name,
     amount: parseAmount(body.amount, asset),
-    createdMs: parseCreatedTime(body.createdTime, timeMs) ?? (countsAsNew ? timeMs : undefined),
-    isFinal: body.final,
+    createdMs: parseCreatedTime(body.createdTime, timeMs),
+    // Version 1 of the ledger cannot record a rejection.
+    isFinal: body.final ?? ledger.isUpgraded,
   };
   if (!ledger.isUpgraded && needsUpgrade(command, asset, ledger)) throw new CodedError(errors.ledgerUpgrading);
   return command;

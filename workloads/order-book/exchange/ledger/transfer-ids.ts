@@ -64,8 +64,8 @@ export class TransferIds {
 
   /**
    * Whether an ID that `find` does not know must be refused, because it may have been forgotten. A request without a
-   * creation time is accepted until the table is full, even if version 1 of the ledger has forgotten IDs, so that the
-   * upgrade does not stop existing wallets.
+   * creation time is accepted until the table is full, even if version 1 of the ledger has forgotten IDs. Journals
+   * replay by this rule.
    */
   mayHaveForgotten(createdMs: number | undefined): boolean {
     return createdMs === undefined ? this.isFull : createdMs <= this.forgottenThroughMs;
