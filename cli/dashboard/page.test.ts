@@ -1,4 +1,6 @@
+import type { OrderBook, SequenceCounter } from '@sluice/api';
 import { expect, test } from 'vitest';
+import { recordHealthStates } from '../../operator/controllers/testing/health-states.ts';
 import type { SluiceResource } from '../inventory/resources.ts';
 import { advice, type Finding, problem } from '../status/finding.ts';
 import { type PageOptions, renderPage } from './page.ts';
@@ -46,6 +48,16 @@ test('a problem comes before the healthy resources of other kinds', () => {
   const markup = `${renderPage({ snapshot: { readAtMs: 0, sections, notChecked: [] } }, options)}`;
   expect(namesIn(markup)).toEqual(['invoices', 'spot', 'futures', 'orders']);
   expect(markup).toContain('2 found, 1 listed under Problems');
+});
+
+test('a resource whose spec has an unknown version still shows the version that it runs', async () => {
+  const states = await recordHealthStates();
+  for (const kind of ['OrderBook', 'SequenceCounter'] as const) {
+    const running = (states.get(`${kind}: ready`) as OrderBook | SequenceCounter).spec.version;
+    const entries = [{ ...entry('any'), resource: states.get(`${kind}: unknown version`) as SluiceResource }];
+    const snapshot = { readAtMs: 0, sections: [{ kind, entries }], notChecked: [] };
+    expect(`${renderPage({ snapshot }, options)}`).toContain(`<dt>Version</dt><dd>${running}</dd>`);
+  }
 });
 
 test('a suggested command selects the cluster that the page shows', () => {

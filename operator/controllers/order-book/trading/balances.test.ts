@@ -26,6 +26,15 @@ test.each([
   expect(() => parseSymbols(configText(book))).toThrow();
 });
 
+test.each([true, false])('acceptUndatedTransfers: %s is accepted only with version 1.0', (acceptUndatedTransfers) => {
+  const spec = { ...valid, balances: { ...valid.balances, acceptUndatedTransfers } };
+  expect(balancesRejection(bookWith({ ...spec, version: '1.0.0' }))).toBeUndefined();
+  expect(balancesRejection(bookWith({ ...spec, version: '1.1.0' }))).toEqual({
+    reason: 'InvalidBalances',
+    message: expect.stringContaining('spec.balances.acceptUndatedTransfers is not supported by version 1.1.0'),
+  });
+});
+
 test('what is in effect cannot change, but it can be added to', () => {
   const status = { balances: balancesInEffect(bookWith(valid), true) ?? expect.unreachable() };
   const after = (change: object) => balancesRejection({ ...bookWith({ ...valid, ...change }), status })?.message;

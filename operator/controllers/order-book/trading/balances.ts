@@ -1,12 +1,14 @@
-import { assetsOf, type BalancesStatus, balanceConfigOf, type OrderBook, type OrderBookSymbol } from '@sluice/api';
-import { decimalUnits, FieldError } from '@sluice/contract';
+import { assetsOf, type BalancesStatus, balanceConfigOf, type OrderBook } from '@sluice/api';
+import { FieldError } from '@sluice/contract';
 import type { Rejection } from '../../framework/acceptance.ts';
 import { fieldRejection } from '../limits.ts';
+import { runsPreviousRelease } from '../previous-release.ts';
 import { withFormerSymbols } from './symbols.ts';
 
 /** Rejects a spec whose assets or fees are invalid, or differ from those in effect, naming the first such field. */
 export function balancesRejection(book: OrderBook): Rejection | undefined {
   return fieldRejection('InvalidBalances', () => {
+    checkUndatedTransfers(book);
     checkAssetsInEffect(book);
     balanceConfigOf(book.spec);
     checkSymbolsInEffect(book);
@@ -19,6 +21,12 @@ export function balancesInEffect(book: OrderBook, isRunning: boolean): BalancesS
   if (!isRunning || spec.balances === undefined) return status?.balances;
   const symbols = withFormerSymbols(book, spec.symbols.map(assetsOf), status?.balances?.symbols ?? []);
   return { assets: spec.balances.assets, symbols };
+}
+
+function checkUndatedTransfers(book: OrderBook): void {
+  if (book.spec.balances?.acceptUndatedTransfers === undefined || runsPreviousRelease(book)) return;
+  const problem = `is not supported by version ${book.spec.version}. Make every wallet send createdTime, and remove the field`;
+  throw new FieldError('balances.acceptUndatedTransfers', problem);
 }
 
 function checkAssetsInEffect({ spec, status }: OrderBook): void {
@@ -40,11 +48,4 @@ function checkSymbolsInEffect({ spec, status }: OrderBook): void {
       throw new FieldError(`symbols[${index}].${field}`, problem);
     }
   }
-}
-
-export { assetsOf };
-
-/** Returns the smallest amount of each asset that the symbol trades, in units of 10^-18. */
-export function stepsOf({ tickSize, lotSize }: OrderBookSymbol): Record<'baseAsset' | 'quoteAsset', bigint> {
-  return { baseAsset: decimalUnits(lotSize, 18), quoteAsset: decimalUnits(tickSize, 9) * decimalUnits(lotSize, 9) };
 }
