@@ -49,6 +49,8 @@ test.each([
   ['\nstart: 10.000', '10.000 is ambiguous, because the point could separate thousands. Write 10 or 10000'],
   ['\nstart: 001000', '001000 is ambiguous, because kubectl reads it as an octal number. Write 1000 or 512'],
   ['\nlist: [{ cycle }]', '"cycle" is read as a field without a value'],
+  ['start: 1\nname:\u00a0alice\ncycle: true', 'no-break space'],
+  ['\n```yaml\nstart: 1\n```', 'Markdown code fence'],
   ['\nname: alice\u00a0', 'no-break space'],
   ['\nname: “alice”', '“alice” has typographic quotes'],
   ['\nname: “INV-"', 'has typographic quotes'],

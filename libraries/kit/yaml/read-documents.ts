@@ -1,21 +1,24 @@
-import { type Document, isAlias, type ParseOptions, parseAllDocuments, type SchemaOptions, visit } from 'yaml';
+import { type Document, isAlias, type ParseOptions, parseAllDocuments, type SchemaOptions, visit, type YAMLError } from 'yaml';
 import { YamlError } from './yaml-error.ts';
-
-/** An unrendered `{{ value }}` is a map whose key is a map. */
-const NON_STRING_KEY = 'a key is not text. If the file is a Helm template, render it with "helm template" first';
 
 /** Reads the documents of a YAML stream, with merge keys. Throws a YamlError if the syntax is invalid. */
 export function readDocuments(text: string, options: ParseOptions & SchemaOptions = {}): Document.Parsed[] {
   const documents = parseAllDocuments(text, { merge: true, stringKeys: true, prettyErrors: false, ...options });
   for (const document of documents) {
     const [error] = document.errors;
-    if (error !== undefined) {
-      const cause = error.code === 'NON_STRING_KEY' ? NON_STRING_KEY : error.message;
-      throw new YamlError(text, error.pos[0], `invalid YAML: ${cause}`);
-    }
+    if (error !== undefined) throw new YamlError(text, error.pos[0], `invalid YAML: ${causeOf(error, text)}`);
     checkAliases(document, text);
   }
   return documents;
+}
+
+/** The library's message describes the syntax, which does not explain text that was pasted or is not rendered yet. */
+function causeOf({ code, message, pos: [start] }: YAMLError, text: string): string {
+  // An unrendered `{{ value }}` is a map whose key is a map.
+  if (code === 'NON_STRING_KEY') return 'a key is not text. If the file is a Helm template, run "helm template" first';
+  const [line = ''] = text.slice(start).split('\n', 1);
+  if (line.startsWith('```')) return 'this line is a Markdown code fence. Remove it';
+  return line.includes('\u00a0') ? `${message}, and the line has a no-break space` : message;
 }
 
 /** The library reports a missing anchor without its line, and turns an alias inside its anchor into a cycle. */

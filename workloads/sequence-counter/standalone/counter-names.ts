@@ -2,7 +2,7 @@ import { UsageError } from '@sluice/kit';
 import type { CounterConfig } from '../core/record.ts';
 import { type Numbers, START } from './safety-stop.ts';
 
-export const NAME = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
+const NAME = /^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/;
 const NAME_RULE = '1 to 63 lower-case letters, digits and "-", starting and ending with a letter or digit';
 
 /** Parses the values of `--counter`. Throws a UsageError for an invalid name. */

@@ -1,9 +1,8 @@
 import type { AppDeployment, AppRelease } from '@sluice/api';
 import { parseJson, REVISION_SPEC_ANNOTATION } from '@sluice/contract';
-import type { ReplicaSet } from '@sluice/runtime';
+import { type ReplicaSet, isRecord } from '@sluice/runtime';
 import { APP_CONTAINER } from '../names.ts';
 import { VERSION_ANNOTATION } from '../resources/objects.ts';
-import { isFields } from '../template/validate-shape.ts';
 
 type Spec = AppDeployment['spec'];
 
@@ -15,7 +14,7 @@ export function specWithRelease(spec: Spec, { version, image }: AppRelease): Spe
   // The template is not validated yet.
   const containers: unknown[] = [pod?.initContainers, pod?.containers, jobs].flat();
   for (const container of containers) {
-    if (isFields(container) && container.image === spec.image) Object.assign(container, { image });
+    if (isRecord(container) && container.image === spec.image) Object.assign(container, { image });
   }
   return released;
 }
@@ -26,6 +25,6 @@ export function releaseOfSet(replicaSet: ReplicaSet | undefined): AppRelease | u
   const version = annotations?.[VERSION_ANNOTATION];
   const recorded = parseJson(annotations?.[REVISION_SPEC_ANNOTATION]);
   const container = replicaSet?.spec?.template?.spec?.containers.find(({ name }) => name === APP_CONTAINER);
-  const image = isFields(recorded) ? recorded.image : container?.image;
+  const image = isRecord(recorded) ? recorded.image : container?.image;
   return version !== undefined && typeof image === 'string' ? { version, image } : undefined;
 }

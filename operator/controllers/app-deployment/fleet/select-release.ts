@@ -9,13 +9,12 @@ import {
   repositoryOf,
 } from '@sluice/api';
 import { parseJson } from '@sluice/contract';
-import type { ReplicaSet } from '@sluice/runtime';
+import { type ReplicaSet, isRecord } from '@sluice/runtime';
 import { isLater } from '../../framework/fleet-permit.ts';
 import { nextOpenPeriod } from '../../framework/maintenance-windows.ts';
 import { ABORTED_ANNOTATION, FLEET_RELEASE_ANNOTATION } from '../names.ts';
 import { revisionOfSet } from '../revisions/revision-hash.ts';
 import { recordedSuccessor } from '../revisions/takeover.ts';
-import { isFields } from '../template/validate-shape.ts';
 import { releaseOfSet } from './release-spec.ts';
 
 /** What the FleetUpgrades of the cluster mean for one application. */
@@ -89,7 +88,7 @@ function recoveredRelease({ status }: AppDeployment, replicaSets: readonly Repli
   const replicaSet = candidates.find(({ spec }) => spec?.replicas !== 0) ?? candidates[0];
   const release = releaseOfSet(replicaSet);
   const replaces = parseJson(replicaSet?.metadata.annotations?.[FLEET_RELEASE_ANNOTATION]);
-  if (release === undefined || !isFields(replaces)) return undefined;
+  if (release === undefined || !isRecord(replaces)) return undefined;
   const { version, image } = replaces;
   return typeof version === 'string' && typeof image === 'string'
     ? { ...release, replaces: { version, image } }

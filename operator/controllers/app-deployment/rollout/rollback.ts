@@ -2,14 +2,13 @@
 import type { AppDeployment } from '@sluice/api';
 import { parseJson, rolloutActions } from '@sluice/contract';
 import { noConnections } from '@sluice/drain';
-import type { ReplicaSet } from '@sluice/runtime';
+import { type ReplicaSet, isRecord } from '@sluice/runtime';
 import type { Rejection } from '../../framework/acceptance.ts';
 import { ABORTED_ANNOTATION } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { isInRollbackWindow } from '../revisions/history.ts';
 import { revisionFor } from '../revisions/revision-hash.ts';
 import { type Revision, revisionsOf } from '../revisions/revisions.ts';
-import { isFields } from '../template/validate-shape.ts';
 import { pendingAction, requestOf } from './actions.ts';
 import type { Rollout } from './current-step.ts';
 
@@ -117,7 +116,7 @@ export function recordedAbort(
   replicaSet: ReplicaSet | undefined,
 ): { readonly stable: unknown; readonly aborted: NonNullable<Rollout['aborted']> } | undefined {
   const record = parseJson(replicaSet?.metadata.annotations?.[ABORTED_ANNOTATION]);
-  if (!isFields(record)) return undefined;
+  if (!isRecord(record)) return undefined;
   const { stable, time, reason, message } = record;
   const isValid = typeof time === 'string' && typeof reason === 'string' && typeof message === 'string';
   return isValid ? { stable, aborted: { time, reason, message } } : undefined;

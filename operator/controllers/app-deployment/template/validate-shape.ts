@@ -1,3 +1,4 @@
+import { isRecord } from '@sluice/runtime';
 import type { AppDeployment } from '@sluice/api';
 
 // The CRD schema stores the template unvalidated. This file checks the types of the fields that the operator reads, and
@@ -6,12 +7,9 @@ import type { AppDeployment } from '@sluice/api';
 type Fields = Readonly<Record<string, unknown>>;
 type Shape = 'object' | 'list' | 'number';
 
-export const isFields = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
 const isOf: Readonly<Record<Shape, (value: unknown) => boolean>> = {
-  object: isFields,
-  list: (value) => Array.isArray(value) && value.every(isFields),
+  object: isRecord,
+  list: (value) => Array.isArray(value) && value.every(isRecord),
   number: Number.isSafeInteger,
 };
 const words: Readonly<Record<Shape, string>> = {
@@ -44,7 +42,7 @@ const containerShape: Readonly<Record<string, Shape>> = {
 export function wrongTypeMessage(template: AppDeployment['spec']['template']): string | undefined {
   const { metadata, spec } = (template ?? {}) as { readonly metadata?: unknown; readonly spec?: unknown };
   const top = wrongField({ metadata, spec }, { metadata: 'object', spec: 'object' }, 'template', false);
-  if (top !== undefined || !isFields(spec)) return top;
+  if (top !== undefined || !isRecord(spec)) return top;
   // Helm charts commonly render `imagePullSecrets: null`.
   const shape = spec.imagePullSecrets === null ? podShape : { ...podShape, imagePullSecrets: 'list' as const };
   const inPod = wrongField(spec, shape, 'template.spec');
