@@ -1,8 +1,9 @@
+import { freePorts } from '../../test-harness/control-plane/free-ports.ts';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { HOME, type StoreSettings } from '@sluice/contract';
+import { HOME, type StoreSettings, variables } from '@sluice/contract';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, inject, it, vi } from 'vitest';
 import { startPostgres } from '../../test-harness/servers/postgres.ts';
 import type { BrokerServer } from '../../test-harness/servers/server.ts';
@@ -67,6 +68,27 @@ describe('replicas whose ledger migrates to another store under load', () => {
       over.abort();
     }
     await expect(load).resolves.toMatchObject({ duplicates: 0, inverted: false });
+  });
+
+  it('are replaced only by a replica that can verify the store, or has consent not to', async () => {
+    const store = await storeAt(rightUrl());
+    const running = await replicas.start(0, { ordering: 'Unique', store });
+    await replicas.send(store.place);
+    const ownFolder = await mkdtemp(join(folder, 'unverified-'));
+    await writeFile(join(ownFolder, 'url'), `${rightUrl()}&sslmode=verify-full`);
+    const [port] = await freePorts(1);
+    const env = { [variables.metricsPort]: String(port) };
+    const replacement = await replicas.start(1, { ordering: 'Unique', store: { ...store, folder: ownFolder }, env });
+    let log = '';
+    replacement.process.stdout?.on('data', (chunk) => {
+      log += chunk;
+    });
+    await expect.poll(() => log, { timeout: 20_000 }).toContain('sslmode=disable');
+    const readiness = async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).text();
+    expect(await readiness()).toContain('the ledger has not been read yet');
+    await expect(runCounterLoad({ baseUrl: running.url, numbers: 5, clients: 1 })).resolves.toMatchObject({ retried: 0 });
+    await writeFile(join(ownFolder, 'url'), `${rightUrl()}&sslmode=disable`);
+    await expect.poll(readiness, { timeout: 20_000 }).toMatch(/^ok/);
   });
 
   it('keep using the Lease while the store URL is wrong, and migrate when it is corrected', {

@@ -1,4 +1,12 @@
-import { type Document, isAlias, type ParseOptions, parseAllDocuments, type SchemaOptions, visit, type YAMLError } from 'yaml';
+import {
+  type Document,
+  isAlias,
+  type ParseOptions,
+  parseAllDocuments,
+  type SchemaOptions,
+  visit,
+  type YAMLError,
+} from 'yaml';
 import { YamlError } from './yaml-error.ts';
 
 /** Reads the documents of a YAML stream, with merge keys. Throws a YamlError if the syntax is invalid. */

@@ -1,6 +1,6 @@
 import type { AppDeployment, AppRelease } from '@sluice/api';
 import { parseJson, REVISION_SPEC_ANNOTATION } from '@sluice/contract';
-import { type ReplicaSet, isRecord } from '@sluice/runtime';
+import { isRecord, type ReplicaSet } from '@sluice/runtime';
 import { APP_CONTAINER } from '../names.ts';
 import { VERSION_ANNOTATION } from '../resources/objects.ts';
 

@@ -9,7 +9,7 @@ import {
   repositoryOf,
 } from '@sluice/api';
 import { parseJson } from '@sluice/contract';
-import { type ReplicaSet, isRecord } from '@sluice/runtime';
+import { isRecord, type ReplicaSet } from '@sluice/runtime';
 import { isLater } from '../../framework/fleet-permit.ts';
 import { nextOpenPeriod } from '../../framework/maintenance-windows.ts';
 import { ABORTED_ANNOTATION, FLEET_RELEASE_ANNOTATION } from '../names.ts';

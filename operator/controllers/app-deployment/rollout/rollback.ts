@@ -2,7 +2,7 @@
 import type { AppDeployment } from '@sluice/api';
 import { parseJson, rolloutActions } from '@sluice/contract';
 import { noConnections } from '@sluice/drain';
-import { type ReplicaSet, isRecord } from '@sluice/runtime';
+import { isRecord, type ReplicaSet } from '@sluice/runtime';
 import type { Rejection } from '../../framework/acceptance.ts';
 import { ABORTED_ANNOTATION } from '../names.ts';
 import type { Observed } from '../observe.ts';

@@ -1,5 +1,5 @@
-import { isRecord } from '@sluice/runtime';
 import type { AppDeployment } from '@sluice/api';
+import { isRecord } from '@sluice/runtime';
 
 // The CRD schema stores the template unvalidated. This file checks the types of the fields that the operator reads, and
 // leaves the rest to the API server.
