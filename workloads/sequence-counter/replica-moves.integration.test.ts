@@ -1,10 +1,10 @@
-import { freePorts } from '../../test-harness/control-plane/free-ports.ts';
 import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HOME, type StoreSettings, variables } from '@sluice/contract';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, inject, it, vi } from 'vitest';
+import { freePorts } from '../../test-harness/control-plane/free-ports.ts';
 import { startPostgres } from '../../test-harness/servers/postgres.ts';
 import type { BrokerServer } from '../../test-harness/servers/server.ts';
 import { LONG_TAG } from '../../test-harness/tier.ts';
@@ -86,7 +86,9 @@ describe('replicas whose ledger migrates to another store under load', () => {
     await expect.poll(() => log, { timeout: 20_000 }).toContain('sslmode=disable');
     const readiness = async () => (await fetch(`http://127.0.0.1:${port}/readyz`)).text();
     expect(await readiness()).toContain('the ledger has not been read yet');
-    await expect(runCounterLoad({ baseUrl: running.url, numbers: 5, clients: 1 })).resolves.toMatchObject({ retried: 0 });
+    await expect(runCounterLoad({ baseUrl: running.url, numbers: 5, clients: 1 })).resolves.toMatchObject({
+      retried: 0,
+    });
     await writeFile(join(ownFolder, 'url'), `${rightUrl()}&sslmode=disable`);
     await expect.poll(readiness, { timeout: 20_000 }).toMatch(/^ok/);
   });
