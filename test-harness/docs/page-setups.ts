@@ -122,7 +122,6 @@ export const pageSetups: Readonly<Record<string, PageSetup>> = {
     notRun: { 'kubectl sluice status': NEEDS_PODS, 'kubectl sluice logs': NEEDS_PODS },
   },
   'operations/upgrades.md': {
-    existing: ['SequenceCounter', 'OrderBook'],
     notRun: { 'helm ': NEEDS_RELEASE, 'catalog:': NEEDS_RELEASE },
   },
 
