@@ -5,7 +5,7 @@ import type { DecimalStep } from '../decimal.ts';
  * Balances, trades and fees are whole numbers of 10^-18 in every asset. A tick size and a lot size each have at most
  * nine decimals, so no trade is rounded, whichever symbols are listed later.
  */
-export const SETTLEMENT_DECIMALS = 18;
+const SETTLEMENT_DECIMALS = 18;
 export const MAX_ASSETS = 1_024;
 export const MILLION = 1_000_000n;
 

@@ -6,7 +6,7 @@ import { amountOfSteps, unitOf } from './asset.ts';
 
 /** The maximum total of an asset, in its smallest unit. */
 export const FIRST_MAX_SUPPLY = BigInt(Number.MAX_SAFE_INTEGER);
-export const FIRST_MAX_DECIMALS = 15;
+const FIRST_MAX_DECIMALS = 15;
 
 /** Whether version 1 can settle the product of `steps` in an asset with `decimals`. */
 export function fitsFirstVersion(decimals: number, ...steps: readonly DecimalStep[]): boolean {
