@@ -25,6 +25,8 @@ const places: readonly (readonly [readonly string[], string])[] = [
   [['operator/contract/build.ts'], "release: '"],
   [['workloads/drain/main.go'], 'const version = "'],
   [['docs/order-book/trading-bot.md', 'docs/trade-history/tutorial.md'], 'sluice/trade-history:'],
+  [['docs/operations/installation.md'], 'newTag: '],
+  [['docs/development/releases.md', 'docs/development/writing-an-operator.md'], 'sluice-(?:runtime-|api-)?'],
 ];
 
 function withVersion(path: string, prefix: string): string {

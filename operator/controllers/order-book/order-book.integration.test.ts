@@ -140,7 +140,7 @@ it('a book starts, tracks its leader, causes no writes while idle, and rolls out
   await reachesCondition('Authenticated', { status: 'False', reason: 'AnonymousAllowed' });
   const book = await client.get(OrderBook, key());
   expect(book?.status).toMatchObject({ leader: 'spot-0', epoch: '1', sequence: '3', version: '1.0.0', lag: '0' });
-  expect((await names(Service)).sort()).toEqual(['spot', 'spot-leader', 'spot-members']);
+  expect((await names(Service)).sort()).toEqual(['spot', 'spot-leader', 'spot-members', 'spot-read']);
   expect(await names(PersistentVolumeClaim)).toEqual(['data-spot-0']);
 
   const versions = async () => {
