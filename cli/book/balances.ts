@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { OrderBook } from '@sluice/api';
+import { formatTable } from '@sluice/kit/terminal-text';
 import type { ViewFlags } from '../plugin/flags.ts';
-import { formatTable } from '../plugin/output.ts';
 import { getNamed } from '../plugin/references.ts';
 import type { Session } from '../plugin/session.ts';
 import { showView } from '../plugin/view.ts';

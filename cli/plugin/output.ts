@@ -6,4 +6,3 @@ export function formatData(data: unknown, format: OutputFormat): string {
   if (format === 'json') return JSON.stringify(data, undefined, 2);
   return formatYaml(data).replace(/\n$/, '');
 }
-export { formatTable } from '@sluice/kit/terminal-text';

@@ -217,7 +217,7 @@ describe('temporary credentials', () => {
   });
 });
 
-test('sluice-orderbook backups list shows the histories from the target alone, and the list in the pod is unchanged', async () => {
+test('sluice-orderbook backups list shows the histories from the target alone, and the list in the pod shows the snapshots', async () => {
   const flags = bucket(`${S3_BUCKET}/shop`);
   for (const uid of ['uid-1', 'uid-2']) await backUp(targetOf(flags), uid);
   const credentials = join(folder, 'credentials');
