@@ -8,8 +8,8 @@ const configuration: IConfiguration = {
     // Count type-only imports as dependencies.
     tsPreCompilationDeps: true,
     doNotFollow: { path: 'node_modules' },
-    // These folders have their own dependencies, which are installed on demand.
-    exclude: { path: '^(bench/[^/]+/peers|hack/local/dashboards/page)/' },
+    // This folder has its own dependencies, which are installed on demand.
+    exclude: { path: '^hack/local/dashboards/page/' },
     enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'node', 'default'] },
   },
 };

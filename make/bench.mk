@@ -1,23 +1,17 @@
 ## Benchmarks
-.PHONY: headlines baseline bench bench-runtime bench-engine bench-accounts bench-members bench-rest bench-binary bench-readers bench-restore bench-history bench-counter ab bench-rollouts bench-apps tenants soak oracle
+.PHONY: headlines bench bench-runtime bench-accounts bench-members bench-rest bench-restore bench-history bench-counter ab bench-rollouts bench-apps tenants soak oracle
 # bench/README.md explains these variables.
 export RESOURCES ROUNDS ONLY IDLE
 bench-%: export WRITE ?= 1
 headlines: export WRITE ?= 1
 
-bench: bench-runtime bench-engine bench-members bench-rest bench-binary bench-readers bench-counter ## Run the runtime, order book and counter benchmarks in turn; takes about 40 minutes
+bench: bench-runtime bench-members bench-rest bench-counter ## Run the runtime, order book and counter benchmarks in turn; takes about 25 minutes
 
 headlines: $(READY) ## Measure sustained rates and interruptions, and compare with etcd [DURATION=300 ROUNDS=5 ONLY=sustained|standalone|etcd|failover|drills]
 	@$(NODE) bench/headlines/main.ts
 
-baseline: $(READY) ## Compare API throughput and latency with the stored baseline; RECORD=1 replaces it [ROUNDS=5]
-	@RECORD=$(RECORD) $(NODE) bench/baseline/main.ts
-
-bench-runtime: $(READY) ## Compare one operator written for four runtimes [RESOURCES=1000 ROUNDS=3 ONLY=a,b IDLE=300]
+bench-runtime: $(READY) ## Compare one operator on the Sluice runtime and on controller-runtime [RESOURCES=1000 ROUNDS=3 ONLY=a,b IDLE=300]
 	@$(NODE) bench/runtime/main.ts
-
-bench-engine: $(READY) ## Compare the matching engine with a C++ and an npm engine [ROUNDS=5]
-	@ROUNDS=$(or $(ROUNDS),5) $(NODE) bench/order-book/main.ts
 
 bench-accounts: $(READY) ## Measure the cost of balances and fees, and compare it with exchange-core [ROUNDS=9]
 	@ROUNDS=$(or $(ROUNDS),9) $(NODE) bench/order-book/accounts/main.ts
@@ -27,12 +21,6 @@ bench-members: $(READY) ## Compare three members with one member and with the ba
 
 bench-rest: $(READY) ## Compare durable REST orders with an empty fastify route and node:http [ROUNDS=3 TRACING=1]
 	@ROUNDS=$(or $(ROUNDS),3) $(NODE) bench/order-book/rest/$(if $(filter 1,$(TRACING)),tracing-cost,rest).ts
-
-bench-binary: $(READY) ## Measure durable orders over the binary protocol [ROUNDS=3]
-	@ROUNDS=$(or $(ROUNDS),3) $(NODE) bench/order-book/binary/binary.ts
-
-bench-readers: $(READY) ## Measure the cost and delay of 1 and 100 WebSocket readers [ROUNDS=3]
-	@ROUNDS=$(or $(ROUNDS),3) $(NODE) bench/order-book/fan-out.ts
 
 bench-restore: $(READY) ## Measure the time and peak memory of a restore [ORDERS=1000000]
 	@$(NODE) bench/order-book/restore.ts --orders $(or $(ORDERS),1000000)

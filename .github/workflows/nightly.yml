@@ -1,4 +1,4 @@
-# The long test tier, split into parallel jobs, the load baseline, and the full-size campaigns behind the published figures.
+# The long test tier, split into parallel jobs, and the full-size campaigns behind the published figures.
 name: nightly
 on:
   schedule:
@@ -61,21 +61,6 @@ jobs:
       - env:
           STAGES: ${{ matrix.stages }}
         run: make test-long STAGES="$STAGES"
-
-  baseline:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 15
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with:
-          persist-credentials: false
-      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
-        with:
-          node-version: 24
-          cache: npm
-      - run: |
-          set -o pipefail
-          make -s baseline | tee -a "$GITHUB_STEP_SUMMARY"
 
   campaign:
     runs-on: ubuntu-24.04

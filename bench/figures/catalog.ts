@@ -65,10 +65,6 @@ export const catalog = {
   'bench-rest TRACING=1': {
     sampled: { title: 'CPU per order if 1 in 100 is traced', peer: 'tracing off', atMost: 1.05, ratioOnly: true },
   },
-  'bench-binary': {
-    peak: { title: 'Binary commands/s, one member' },
-    latency: { title: 'p99 at 250,000/s, ms' },
-  },
   'bench-members': {
     peak: {
       title: 'Binary commands/s, three members',
@@ -78,11 +74,6 @@ export const catalog = {
     toOne: { title: 'Binary commands/s, three members', peer: 'one member', atLeast: 0.4, ratioOnly: true },
     toNoEngine: { title: 'Binary commands/s, three members', peer: 'no matching', atLeast: 0.75 },
     latency: { title: 'p50 at 10,000/s, ms' },
-  },
-  'bench-engine': {
-    toNpm: { title: 'Messages/s, reports read by a second thread', peer: 'orderbook-match-engine', atLeast: 10 },
-    toCpp: { title: 'Messages/s, one thread', peer: 'C++ `std::map`', atLeast: 1.2 },
-    toStripped: { title: 'Messages/s, one thread', peer: 'only limit orders', atLeast: 0.85 },
   },
   'bench-accounts': {
     toExchangeCore: {
@@ -118,11 +109,7 @@ export const catalog = {
       atMost: 1,
       headline: 'Seconds for an operator to reconcile 1,000 resources',
     },
-    readyToJava: { title: 'Time until 1,000 resources are Ready, s', peer: 'java-operator-sdk', atMost: 1 },
-    readyToKopf: { title: 'Time until 1,000 resources are Ready, s', peer: 'kopf', atMost: 1 },
     memory: { title: 'Peak memory, MB', peer: 'controller-runtime' },
-    memoryToJava: { title: 'Peak memory, MB', peer: 'java-operator-sdk', atMost: 1 },
-    memoryToKopf: { title: 'Peak memory, MB', peer: 'kopf', atMost: 1 },
     idleMemory: { title: 'Idle memory, MB' },
     idleWrites: { title: 'Writes while idle' },
   },

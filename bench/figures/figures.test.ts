@@ -31,8 +31,8 @@ test('every target is a ratio to a peer in the same run', () => {
 });
 
 test('results from different commits name the commit of each command', () => {
-  const text = resultsTable({ 'bench-rest': run({}), 'bench-binary': run({}, 'def') });
-  expect(text).toContain('commit def on a laptop:\n  - `make bench-binary`');
+  const text = resultsTable({ 'bench-rest': run({}), 'bench-members': run({}, 'def') });
+  expect(text).toContain('commit def on a laptop:\n  - `make bench-members`');
 });
 
 test('the README has at most six rows, each with a peer', () => {

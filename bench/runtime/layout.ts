@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { run } from '../../hack/local/cluster/command.ts';
 import { layout } from '../../hack/local/cluster/layout.ts';
 
-/** Directories used by this benchmark. Binaries, environments and results are kept out of the source directories. */
+/** Directories used by this benchmark. Binaries and results are kept out of the source directories. */
 export const places = {
   root: resolve(import.meta.dirname, '../..'),
   operators: resolve(import.meta.dirname, 'operators'),

@@ -1,5 +1,5 @@
 /**
- * `make bench-runtime`: compares the same operator implemented in four runtimes. bench/runtime/README.md describes the
+ * `make bench-runtime`: compares the same operator implemented in two runtimes. bench/runtime/README.md describes the
  * metrics.
  */
 
@@ -117,18 +117,14 @@ async function idle(subjects: readonly Subject[], seconds: number): Promise<Row<
 }
 
 async function record(trials: readonly Row<TrialFigures>[], idling: readonly Row<IdleFigures>[]): Promise<void> {
-  const compared = (figure: keyof TrialFigures, peer: OperatorName): Samples => ({
+  const compared = (figure: keyof TrialFigures): Samples => ({
     ours: trials.filter(({ name }) => name === 'sluice').map((row) => row[figure]),
-    peer: trials.filter(({ name }) => name === peer).map((row) => row[figure]),
+    peer: trials.filter(({ name }) => name === 'controller-runtime').map((row) => row[figure]),
   });
   const oursIdle = idling.filter(({ name }) => name === 'sluice');
   await recordFigures('bench-runtime', {
-    ready: compared('readySeconds', 'controller-runtime'),
-    readyToJava: compared('readySeconds', 'java-operator-sdk'),
-    readyToKopf: compared('readySeconds', 'kopf'),
-    memory: compared('peakRssMb', 'controller-runtime'),
-    memoryToJava: compared('peakRssMb', 'java-operator-sdk'),
-    memoryToKopf: compared('peakRssMb', 'kopf'),
+    ready: compared('readySeconds'),
+    memory: compared('peakRssMb'),
     idleMemory: { ours: oursIdle.map(({ rssMb }) => rssMb) },
     idleWrites: { ours: oursIdle.map(({ writes }) => writes) },
   });

@@ -1,9 +1,7 @@
-import { existsSync } from 'node:fs';
-import { mkdir, readFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { imageContents, writeContents } from '../../hack/build/images/contents.ts';
 import { run } from '../../hack/local/cluster/command.ts';
-import { contentDigest } from '../../hack/local/cluster/files.ts';
 import { currentCommit, places } from './layout.ts';
 
 export interface OperatorUnderTest {
@@ -15,13 +13,11 @@ export interface OperatorUnderTest {
   readonly build: () => Promise<readonly string[]>;
 }
 
-export const operatorNames = ['sluice', 'controller-runtime', 'java-operator-sdk', 'kopf'] as const;
+export const operatorNames = ['sluice', 'controller-runtime'] as const;
 export type OperatorName = (typeof operatorNames)[number];
 
-// Runtimes that size their heap from the pod's memory limit are configured as for 512 MiB, the limit of the Sluice
-// operator. V8 uses half of that. A JVM uses a quarter and selects its garbage collector for small machines.
+// V8 sizes its heap to half of the pod's memory limit, which is 512 MiB for the Sluice operator.
 const nodeInPod = ['--max-old-space-size=256'];
-const javaInPod = ['-XX:MaxRAM=512m'];
 
 const folder = (name: OperatorName, ...path: string[]): string => join(places.operators, name, ...path);
 const built = (name: OperatorName, ...path: string[]): string => join(places.builds, name, ...path);
@@ -61,38 +57,6 @@ const go: OperatorUnderTest = {
   },
 };
 
-const python: OperatorUnderTest = {
-  name: 'kopf',
-  version: () => pinned(folder('kopf', 'requirements.txt'), /^kopf==(\S+)/m),
-  async build() {
-    const requirements = folder('kopf', 'requirements.txt');
-    // Each set of requirements gets its own virtual environment, so an environment is never updated in place.
-    const environment = built('kopf', contentDigest(requirements).slice(0, 16));
-    const done = join(environment, 'bin', 'kopf');
-    if (!existsSync(done)) {
-      await mkdir(environment, { recursive: true });
-      await run('python3', ['-m', 'venv', '--clear', environment]);
-      await run(join(environment, 'bin', 'pip'), ['install', '-q', '--require-hashes', '-r', requirements]);
-    }
-    const flags = ['--standalone', '--all-namespaces'];
-    return [join(environment, 'bin', 'python'), done, 'run', ...flags, folder('kopf', 'main.py')];
-  },
-};
-
-const java: OperatorUnderTest = {
-  name: 'java-operator-sdk',
-  version: () => pinned(folder('java-operator-sdk', 'pom.xml'), /<josdk\.version>([^<]+)</),
-  async build() {
-    const target = built('java-operator-sdk', contentDigest(folder('java-operator-sdk')).slice(0, 16));
-    const jar = join(target, 'widgets.jar');
-    if (!existsSync(jar)) {
-      const args = ['-q', '-B', `-Dbench.target=${target}`, 'package', 'dependency:copy-dependencies'];
-      await run('mvn', args, { cwd: folder('java-operator-sdk') });
-    }
-    return ['java', ...javaInPod, '-cp', `${jar}:${join(target, 'dependency')}/*`, 'dev.sluice.bench.Main'];
-  },
-};
-
 /** The operators under test, in the order of the results table. */
 export const operators: readonly OperatorUnderTest[] = [
   {
@@ -101,6 +65,4 @@ export const operators: readonly OperatorUnderTest[] = [
     build: buildOurs,
   },
   go,
-  java,
-  python,
 ];
