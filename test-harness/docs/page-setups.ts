@@ -145,7 +145,7 @@ export const pageSetups: Readonly<Record<string, PageSetup>> = {
   'app-deployment/drain-injection.md': {
     // Avoid cluster-wide writes, because other tests share the API server.
     replace: {
-      'inject-policy --image registry.example/sluice/drain:1.0.0 | kubectl apply':
+      'inject-policy --image registry.example/sluice/drain:1.1.0 | kubectl apply':
         'inject-policy --image drain:1 | kubectl apply --dry-run=server',
     },
     notRun: {

@@ -25,6 +25,7 @@ const places: readonly (readonly [readonly string[], string])[] = [
   [['operator/contract/build.ts'], "release: '"],
   [['workloads/drain/main.go'], 'const version = "'],
   [['docs/order-book/trading-bot.md', 'docs/trade-history/tutorial.md'], 'sluice/trade-history:'],
+  [['docs/app-deployment/drain-injection.md', 'test-harness/docs/page-setups.ts'], 'sluice/drain:'],
   [['docs/operations/installation.md'], 'newTag: '],
   [['docs/development/releases.md', 'docs/development/writing-an-operator.md'], 'sluice-(?:runtime-|api-)?'],
 ];

@@ -6,7 +6,7 @@ import { npmPack } from './npm-pack.ts';
 const root = resolve(import.meta.dirname, '../../..');
 
 /** Folders of the published libraries, each after its dependencies. */
-export const published = [
+const published = [
   'operator/runtime',
   'operator/api',
   'libraries/http-client',

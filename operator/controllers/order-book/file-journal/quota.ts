@@ -5,7 +5,7 @@ import {
   quantityValue,
   type Resource,
 } from '@sluice/runtime';
-import type { MemberResources } from '../resources.ts';
+import type { ContainerResources } from '../../children/container-resources.ts';
 
 // A StatefulSet deletes a pod before it creates the next one, so a quota that rejects the larger pod would leave none.
 
@@ -29,7 +29,7 @@ export const ResourceQuota: Resource<ResourceQuota> = {
 };
 
 interface Replacement {
-  readonly wanted: MemberResources;
+  readonly wanted: Readonly<Record<'book' | 'sidecar', ContainerResources>>;
   /** The resources of the running order-book container, which the quota counts as used. */
   readonly released: { readonly requests?: Amounts; readonly limits?: Amounts } | undefined;
   readonly priorityClassName: string | undefined;
