@@ -70,7 +70,7 @@ export async function switchover(session: Session, reference: string, { to, time
     if (!(error instanceof PendingError) || takenAtMs !== undefined) throw error;
     await request(undefined);
     throw new Error(
-      `${error.message}, so the request was withdrawn. If its version does not support switchovers, delete pod ${previous}, which transfers leadership before it exits`,
+      `${error.message}, so the request was withdrawn. To move leadership anyway, delete pod ${previous}, which transfers leadership before it exits`,
     );
   }
   print(`Leadership moved from ${previous} to ${successor}.`);

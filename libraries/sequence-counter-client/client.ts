@@ -21,7 +21,7 @@ const MAX_NUMBERS_PER_REQUEST = 1_000;
 const MAX_CONCURRENT_REQUESTS = 4;
 const MAX_QUEUED_CALLS = 100_000;
 
-/** The numbers in one response. An older service that does not support ranges lists each value. */
+/** The numbers in one response. The service lists each value if a proxy removes the Prefer header. */
 type NextResponse =
   | { readonly values: readonly string[] }
   | { readonly ranges: readonly { readonly first: string; readonly count: number }[]; readonly step: string };

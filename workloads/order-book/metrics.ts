@@ -26,7 +26,7 @@ export const orderBookMetrics = defineMetrics({
   ledgerVersion: {
     type: 'gauge',
     name: 'sluice_orderbook_ledger_version',
-    help: 'Version of the ledger: 0 without balances, and 1 until all members and the backup pod can read version 2.',
+    help: 'Version of the ledger: 0 without balances, and 1 until a leader has upgraded it to version 2.',
     labels: [],
   },
   transferIdsUsed: {

@@ -190,7 +190,7 @@ const table = {
     title: 'No transfer with this ID has been applied or finally rejected' },
   ledgerUpgrading: { code: 'SLUICE_LEDGER_UPGRADING', status: 503, retryAfterSeconds: 5,
     title: 'The transfer needs version 2 of the ledger',
-    sentence: 'The fields createdTime and final, and totals from 2^53 units, are available when all members and the backup pod run this release. Complete the upgrade of the order book, and try again.' },
+    sentence: 'The fields createdTime and final, and totals from 2^53 units, are available once the leader has upgraded the ledger. Try again.' },
   tooManyFundedAccounts: { code: 'SLUICE_TOO_MANY_FUNDED_ACCOUNTS', status: 409, record: 32,
     title: 'The order book has reached its limit of accounts with balances',
     sentence: 'At most 100,000 accounts can receive deposits. Use an existing account.' },

@@ -134,7 +134,7 @@ export class MemberAgent {
       id,
       hasLog: last > 0,
       follows: isOpen && leader !== '' && committed - told < LATE_ENTRIES,
-      logPosition: isLeaderless ? { term: status.lastTerm ?? 0, index: last } : undefined,
+      logPosition: isLeaderless ? { term: status.lastTerm, index: last } : undefined,
       knownVoters: isLeaderless ? members?.flatMap(({ member, votes }) => (votes ? [member] : [])) : undefined,
       sequence: BigInt(quorum.lastSequence),
       version,

@@ -32,7 +32,18 @@ const registry = (wanted: number, members: readonly RegisteredMember[], first?: 
 function quorum(...ids: string[]): LogStatus {
   const members = ids.map((id) => ({ member: id.replace(/^-/, ''), address: '', votes: !id.startsWith('-') }));
   const self = 'book-0.a';
-  return { role: 'Leader', term: 1, leader: self, member: self, committed: 9, told: 9, last: 9, snapshot: 0, members };
+  return {
+    role: 'Leader',
+    term: 1,
+    leader: self,
+    member: self,
+    committed: 9,
+    told: 9,
+    last: 9,
+    lastTerm: 1,
+    snapshot: 0,
+    members,
+  };
 }
 
 describe('the replicated log is bootstrapped only once', () => {

@@ -75,13 +75,13 @@ describe('spec.publish.accountEvents', () => {
     expect(publishFromOptions(flags)?.eventsSubject).toBe('events.spot');
   });
 
-  it('is reported as not published by a version that ignores it', () => {
+  it('is named in the Published condition', () => {
     const world = new World();
     world.create(specOf({ publish }));
     settle(world);
     expect(conditionOf(world, 'Published')).toMatchObject({
-      status: 'False',
-      message: expect.stringContaining('ignores'),
+      status: 'True',
+      message: expect.stringContaining('account events to events.spot'),
     });
   });
 });

@@ -35,10 +35,6 @@ export function published(book: OrderBook, report: Report | undefined): Conditio
   }
   const { state, waiting, sentence } = publication;
   const { accountEvents } = publish;
-  if (state === 'ok' && accountEvents !== undefined && publication.eventsAcknowledged === undefined) {
-    const message = `Version ${report?.version} of the order book publishes trades, but ignores spec.publish.accountEvents. Upgrade it.`;
-    return { type, status: 'False', reason: 'NotPublished', message };
-  }
   if (state === 'ok') {
     const events = accountEvents === undefined ? '' : `, and account events to ${accountEvents.subject},`;
     const message = `Trades are published to ${publish.subject}${events} at ${publish.addresses.join(', ')}.`;

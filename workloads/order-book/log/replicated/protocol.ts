@@ -57,9 +57,9 @@ export interface LogStatus extends Role {
   readonly last: number;
   /**
    * Term of entry `last`, which is in the snapshot if the log is empty. The member with the highest `lastTerm`, and then the highest `last`,
-   * has the most complete log. Older sidecars do not report it.
+   * has the most complete log.
    */
-  readonly lastTerm?: number;
+  readonly lastTerm: number;
   readonly snapshot: number;
   /** The log writes since the sidecar started, and their total duration including a write in progress. */
   readonly writes?: number;

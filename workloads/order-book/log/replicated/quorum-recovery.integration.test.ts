@@ -99,7 +99,7 @@ test('a survivor with a longer but conflicting log ranks lower, and rejoins with
   await deposed.server.start();
   const behind = await statusOf(deposed);
   expect(behind.last).toBeGreaterThan(ahead.last);
-  expect(behind.lastTerm).toBeLessThan(ahead.lastTerm ?? 0);
+  expect(behind.lastTerm).toBeLessThan(ahead.lastTerm);
 
   await join(best, deposed);
   await best.write('three');
