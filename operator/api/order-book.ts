@@ -413,7 +413,6 @@ export { spec as orderBookSpec };
 export type OrderBookSpec = Static<typeof spec>;
 export type OrderBookStatus = Static<typeof status>;
 export type OrderBookSymbol = OrderBookSpec['symbols'][number];
-export type OrderBookAccount = NonNullable<OrderBookSpec['accounts']>[number];
 export type OrderBookMember = NonNullable<OrderBookStatus['members']>[number];
 
 export type OrderBook = KubeObject & { spec: OrderBookSpec; status?: OrderBookStatus };

@@ -8,8 +8,6 @@ import * as Type from 'typebox';
 export interface Rule {
   readonly rule: string;
   readonly message: string;
-  /** A CEL expression that builds a message naming the invalid value. `message` is the fallback. */
-  readonly messageExpression?: string;
   /** Makes `oldSelf` a CEL optional, so that the rule also runs on create and can exempt values already stored. */
   readonly optionalOldSelf?: true;
   /** The path of the missing field, such as `.auth`, if the rule requires a field. */

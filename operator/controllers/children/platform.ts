@@ -15,6 +15,20 @@ export interface Platform {
   readonly scraperPeers?: ScraperPeers | undefined;
 }
 
+/** The options that the OrderBook and SequenceCounter controllers share. */
+export interface WorkloadOptions {
+  /** Who chooses the user and group IDs of the pods. Default: `fixed`. */
+  readonly podSecurityIds?: PodSecurityIds;
+  /** Further NetworkPolicy peers that may reach the metrics ports. */
+  readonly scraperPeers?: ScraperPeers | undefined;
+  /** Minimum interval in milliseconds between status updates that change only sequence numbers. Default: 10 s. */
+  readonly highWaterEveryMs?: number;
+  /** Namespaces in which the controller creates nothing. */
+  readonly excluded?: ReadonlySet<string>;
+  /** Whether the controller may read FleetUpgrades, which are cluster-scoped. Default: false. */
+  readonly fleetUpgrades?: boolean;
+}
+
 /** The settings of the installation as one pod template has them. */
 export interface TemplatePlatform {
   readonly podSecurityIds: PodSecurityIds;

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { ServiceSettings, Tls } from '@sluice/api';
 import { SERVICE_PORT } from '@sluice/contract';
-import { ConfigMap, type ObjectMeta, type PlannedApply, Service } from '@sluice/runtime';
+import { ConfigMap, type ObjectMeta, type PlannedApply, PodDisruptionBudget, Service } from '@sluice/runtime';
 import { withUserMetadata } from './labels.ts';
 
 /**
@@ -51,6 +51,13 @@ export function peerPort(name: string, port: number): ServicePort {
 export function configMap(metadata: ObjectMeta, data: Record<string, string>): PlannedApply {
   const object: ConfigMap = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data };
   return { resource: ConfigMap, object };
+}
+
+/** Allows one disruption at a time, which preserves a quorum: two of three voters, or three of five. */
+export function disruptionBudget(metadata: ObjectMeta, matchLabels: Record<string, string>): PlannedApply {
+  const spec = { maxUnavailable: 1, selector: { matchLabels } };
+  const object: PodDisruptionBudget = { apiVersion: 'policy/v1', kind: 'PodDisruptionBudget', metadata, spec };
+  return { resource: PodDisruptionBudget, object };
 }
 
 export function digest(text: string): string {

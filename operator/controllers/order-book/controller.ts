@@ -1,4 +1,4 @@
-import { Backup, type ImageCatalog, OrderBook, type OrderBookStatus, type ScraperPeers } from '@sluice/api';
+import { Backup, type ImageCatalog, OrderBook, type OrderBookStatus } from '@sluice/api';
 import {
   ConfigMap,
   type Controller,
@@ -19,7 +19,7 @@ import {
 import { systemClock } from '@sluice/runtime/clock';
 import { isPendingRequest } from '../children/backup-report.ts';
 import { childrenOfKind, ourChildren, ownerByLabels } from '../children/labels.ts';
-import type { PodSecurityIds } from '../children/pod-security.ts';
+import type { WorkloadOptions } from '../children/platform.ts';
 import { observeRoutes, watchingRoutes } from '../children/routes.ts';
 import { createFleet } from '../framework/fleet-permit.ts';
 import { type Kind, reconcileKind } from '../framework/reconcile-kind.ts';
@@ -32,18 +32,8 @@ import { observe } from './observe.ts';
 import type { Observed } from './observed.ts';
 import { plan } from './plan.ts';
 
-export interface OrderBookOptions {
+export interface OrderBookOptions extends WorkloadOptions {
   readonly catalog: Pick<ImageCatalog, 'orderBook' | 'imagePullSecrets'>;
-  /** Who chooses the user and group IDs of the pods. Default: `fixed`. */
-  readonly podSecurityIds?: PodSecurityIds;
-  /** Further NetworkPolicy peers that may reach the metrics ports. */
-  readonly scraperPeers?: ScraperPeers | undefined;
-  /** The minimum interval in milliseconds between status writes that only update the sequence number. Default: 10 s. */
-  readonly highWaterEveryMs?: number;
-  /** Namespaces in which the operator creates nothing. */
-  readonly excluded?: ReadonlySet<string>;
-  /** Whether the controller may read FleetUpgrades, which are cluster-scoped. Default: false. */
-  readonly fleetUpgrades?: boolean;
 }
 
 /**

@@ -11,13 +11,7 @@ import {
   SERVICE_PORT,
   variables,
 } from '@sluice/contract';
-import {
-  type ImpliedName,
-  PersistentVolumeClaim,
-  type PlannedApply,
-  PodDisruptionBudget,
-  StatefulSet,
-} from '@sluice/runtime';
+import { type ImpliedName, PersistentVolumeClaim, type PlannedApply, StatefulSet } from '@sluice/runtime';
 import { certificateParts } from '../children/certificate.ts';
 import type { ContainerResources } from '../children/container-resources.ts';
 import { emptyLease, leaseRule, podIdentity, readLeases } from '../children/identity.ts';
@@ -31,7 +25,7 @@ import {
 } from '../children/platform.ts';
 import { fromField, restrictedContainer, restrictedPod, USER } from '../children/pod-security.ts';
 import { evictableVolumes, type PodTemplate, withPodSettings } from '../children/pod-settings.ts';
-import { CONFIG_ANNOTATION, configMap, httpService, peerPort } from '../children/service.ts';
+import { CONFIG_ANNOTATION, configMap, disruptionBudget, httpService, peerPort } from '../children/service.ts';
 import { IMAGE_ANNOTATION, requestedImage } from '../children/workload-container.ts';
 import { type BackupInput, backupChildren, backupPods } from './backup/backup-pod.ts';
 import { roleAnnotation, withIdentityLabel, withRole } from './backup/backup-target.ts';
@@ -118,7 +112,7 @@ export function childrenOf(book: EffectiveBook, input: ChildrenInput): PlannedAp
       { clusterIP: 'None', publishNotReadyAddresses: true, selector },
       { tls, more: [peerPort('raft', LOG_PORT), peerPort('peers', PEER_PORT)] },
     ),
-    ...(hasFileJournal ? [] : [readService, disruptionBudget(book)]),
+    ...(hasFileJournal ? [] : [readService, disruptionBudget(bookChild(book, name), selector)]),
     ...(isIsolated ? [networkPolicyOf(book, input.platform)] : []),
     ...backupChildren(book, {
       image: input.image,
@@ -130,18 +124,6 @@ export function childrenOf(book: EffectiveBook, input: ChildrenInput): PlannedAp
     }),
     statefulSet(book, input),
   ];
-}
-
-/** Allows one disruption at a time, which preserves the quorum: two of three voters, or three of five. */
-function disruptionBudget(book: OrderBook): PlannedApply {
-  const { name } = book.metadata;
-  const object: PodDisruptionBudget = {
-    apiVersion: 'policy/v1',
-    kind: 'PodDisruptionBudget',
-    metadata: bookChild(book, name),
-    spec: { maxUnavailable: 1, selector: { matchLabels: bookLabels(name) } },
-  };
-  return { resource: PodDisruptionBudget, object };
 }
 
 function networkPolicyOf(book: OrderBook, platform: Platform | undefined): PlannedApply {

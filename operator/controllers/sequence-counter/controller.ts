@@ -1,4 +1,4 @@
-import { type ImageCatalog, type ScraperPeers, SequenceCounter, type SequenceCounterStatus } from '@sluice/api';
+import { type ImageCatalog, SequenceCounter, type SequenceCounterStatus } from '@sluice/api';
 import { activityKeys, ledgerKeys, originKeys, wordKeys } from '@sluice/contract';
 import {
   assertNewest,
@@ -20,7 +20,7 @@ import {
 } from '@sluice/runtime';
 import { readFaults } from '../children/degraded.ts';
 import { ourChildren } from '../children/labels.ts';
-import type { PodSecurityIds } from '../children/pod-security.ts';
+import type { WorkloadOptions } from '../children/platform.ts';
 import { watchingRoutes } from '../children/routes.ts';
 import { createFleet } from '../framework/fleet-permit.ts';
 import { type Kind, reconcileKind } from '../framework/reconcile-kind.ts';
@@ -40,18 +40,8 @@ import {
 import { type Observed, observe } from './observe.ts';
 import { type CounterEffect, type LedgerChange, plan } from './plan.ts';
 
-export interface SequenceCounterOptions {
+export interface SequenceCounterOptions extends WorkloadOptions {
   readonly catalog: Pick<ImageCatalog, 'sequenceCounter' | 'imagePullSecrets'>;
-  /** Who chooses the user and group IDs of the pods. Default: `fixed`. */
-  readonly podSecurityIds?: PodSecurityIds;
-  /** Further NetworkPolicy peers that may reach the metrics ports. */
-  readonly scraperPeers?: ScraperPeers | undefined;
-  /** Minimum interval in milliseconds between status updates that change only high-water marks. Default: 10 s. */
-  readonly highWaterEveryMs?: number;
-  /** Namespaces in which the controller creates nothing. */
-  readonly excluded?: ReadonlySet<string>;
-  /** Whether the controller may read FleetUpgrades, which are cluster-scoped. Default: false. */
-  readonly fleetUpgrades?: boolean;
 }
 
 /**

@@ -10,7 +10,7 @@ import {
   SERVICE_PORT,
   variables,
 } from '@sluice/contract';
-import { type PlannedApply, PodDisruptionBudget, StatefulSet } from '@sluice/runtime';
+import { type PlannedApply, StatefulSet } from '@sluice/runtime';
 import { type CertificateParts, certificateParts } from '../children/certificate.ts';
 import { type ContainerResources, containerResources } from '../children/container-resources.ts';
 import { emptyLease, leaseRule, podIdentity } from '../children/identity.ts';
@@ -25,7 +25,7 @@ import {
 import { fromField, restrictedContainer, restrictedPod, USER } from '../children/pod-security.ts';
 import { type PodTemplate, withPodSettings } from '../children/pod-settings.ts';
 import { desiredRoutes, type ObservedRoutes } from '../children/routes.ts';
-import { CONFIG_ANNOTATION, configMap, digest, httpService, peerPort } from '../children/service.ts';
+import { CONFIG_ANNOTATION, configMap, digest, disruptionBudget, httpService, peerPort } from '../children/service.ts';
 import { isUpdating } from '../children/stateful-set-update.ts';
 import { tracingEnvironment } from '../children/tracing.ts';
 import { IMAGE_ANNOTATION, requestedImage } from '../children/workload-container.ts';
@@ -137,7 +137,7 @@ export function childrenOf(counter: SequenceCounter, input: ChildrenInput): Plan
       { clusterIP: 'None', publishNotReadyAddresses: true, selector },
       { tls, more: [peerPort('peers', PEER_PORT)] },
     ),
-    disruptionBudget(counter),
+    disruptionBudget(counterChild(counter, name), selector),
     ...(isolationOf(counter) === 'Managed' ? [networkPolicyOf(counter, input.platform)] : []),
     statefulSet(counter, input),
   ];
@@ -172,17 +172,6 @@ function networkPolicyOf(counter: SequenceCounter, platform: Platform | undefine
     clients: counter.spec.networkPolicy?.clients ?? [],
     scraperPeers: platform?.scraperPeers,
   });
-}
-
-function disruptionBudget(counter: SequenceCounter): PlannedApply {
-  const { name } = counter.metadata;
-  const object: PodDisruptionBudget = {
-    apiVersion: 'policy/v1',
-    kind: 'PodDisruptionBudget',
-    metadata: counterChild(counter, name),
-    spec: { maxUnavailable: 1, selector: { matchLabels: counterLabels(name) } },
-  };
-  return { resource: PodDisruptionBudget, object };
 }
 
 /** The StatefulSet of a counter that must not run any pod. */

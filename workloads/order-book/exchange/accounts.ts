@@ -1,4 +1,4 @@
-import type { CopyArray } from '../matching/copy-array.ts';
+import { type CopyArray, doubled } from '../matching/copy-array.ts';
 
 /** The maximum number of accounts that can be assigned an account number. */
 const MAX_NUMBERED = 2 ** 20;
@@ -98,10 +98,4 @@ export class Accounts {
     this.last = doubled(this.last);
     this.holds = doubled(this.holds);
   }
-}
-
-function doubled(array: Int32Array<ArrayBuffer>): Int32Array<ArrayBuffer> {
-  const grown = new Int32Array(array.length * 2);
-  grown.set(array);
-  return grown;
 }

@@ -10,3 +10,10 @@ export type CopyArray = <Array extends Numbers>(array: Array) => Array;
 export function doublesOf(words: Int32Array<ArrayBuffer>): Float64Array<ArrayBuffer> {
   return new Float64Array(words.buffer, words.byteOffset, words.length >> 1);
 }
+
+/** Returns a copy of the array with twice the length. */
+export function doubled(from: Int32Array): Int32Array<ArrayBuffer> {
+  const to = new Int32Array(from.length * 2);
+  to.set(from);
+  return to;
+}

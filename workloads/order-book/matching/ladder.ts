@@ -1,4 +1,5 @@
 import { ChunkedBitmap, highestBit, lowestBit } from './bitmap.ts';
+import { doubled } from './copy-array.ts';
 import type { LadderBudget } from './ladder-budget.ts';
 import { SparseLevels } from './sparse-levels.ts';
 
@@ -345,11 +346,4 @@ class FreeList {
     for (let number = 2 * this.capacity - 1; number >= this.capacity; number--) this.give(number);
     this.capacity *= 2;
   }
-}
-
-/** Returns a copy of the array with twice the length. */
-function doubled(from: Int32Array): Int32Array<ArrayBuffer> {
-  const to = new Int32Array(from.length * 2);
-  to.set(from);
-  return to;
 }

@@ -1,7 +1,7 @@
 import { every } from '@sluice/runtime/clock';
 import type { FastifyInstance } from 'fastify';
 import type { Position } from '../../publishing/events/account-event.ts';
-import { AccountFeed, type FeedLimits } from './account-feed.ts';
+import { AccountFeed } from './account-feed.ts';
 import { Canceler, type CancelerOptions } from './canceler.ts';
 import { openPeerChannel, type PeerRoute } from './peers.ts';
 import { type Announcement, Presence } from './presence.ts';
@@ -13,7 +13,6 @@ const LEADERLESS_TICKS = 10;
 
 export interface PrivateStreamsOptions extends Omit<CancelerOptions, 'member'> {
   readonly peers?: PeerRoute | undefined;
-  readonly feedLimits?: Partial<FeedLimits>;
 }
 
 /** The part of the private streams that does not depend on the client's protocol. */
@@ -28,7 +27,7 @@ export class PrivateStreams {
   constructor(app: FastifyInstance, options: PrivateStreamsOptions) {
     const { clock, exchange, sequencer, peers } = options;
     this.options = options;
-    const feed = new AccountFeed(clock, exchange, options.feedLimits);
+    const feed = new AccountFeed(clock, exchange);
     const canceler = new Canceler({ ...options, member: peers?.member });
     const send = openPeerChannel<Announcement>(app, options, '/peers/streams', (news) => this.presence.receive(news));
     const sender = `${peers?.member().id}/${clock.now()}`;
