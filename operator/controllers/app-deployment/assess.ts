@@ -18,7 +18,7 @@ import { acceptedRevision, type Revision, revisionsOf } from './revisions/revisi
 import { recordedSuccessor, successionOf } from './revisions/takeover.ts';
 import { pendingAction } from './rollout/actions.ts';
 import { evaluateAnalysis } from './rollout/analysis.ts';
-import { noStep, type Rollout, type StepState, stepStateOf } from './rollout/current-step.ts';
+import { noStep, type Rollout, type StepInput, type StepState, stepStateOf } from './rollout/current-step.ts';
 import { rolloutFailure } from './rollout/progress.ts';
 import { type RolloutLimits, resolveLimits } from './rollout/replica-counts.ts';
 import { restoringUntilMs, rollbackDespite } from './rollout/rollback.ts';
@@ -107,17 +107,7 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
   const beforePods = runsBeforePods(observed, all, hash, incumbent, rollout);
   const stepState =
     returnsTo === undefined
-      ? currentStepState(observed, {
-          current,
-          others,
-          stable,
-          rollout,
-          beforePods,
-          size,
-          isPaused,
-          hasTakenOver,
-          nowMs,
-        })
+      ? currentStepState(observed, { current, others, stable, rollout, beforePods, isPaused, hasTakenOver, nowMs }, size)
       : { ...noStep, rollbackTarget: returnsTo };
   const isAborted = stepState.statusFields.aborted !== undefined;
   // A rollback takes precedence over a pause.
@@ -167,21 +157,19 @@ function existing(revisions: readonly Revision[], hash: string | undefined): Rev
 
 function currentStepState(
   observed: Observed,
-  now: Pick<Model, 'current' | 'others' | 'rollout' | 'beforePods'> & {
-    readonly stable: Revision | undefined;
-    readonly size: RolloutLimits;
-    readonly isPaused: boolean;
-    readonly hasTakenOver: boolean;
-    readonly nowMs: number;
-  },
+  now: Pick<
+    StepInput,
+    'current' | 'others' | 'stable' | 'rollout' | 'beforePods' | 'isPaused' | 'hasTakenOver' | 'nowMs'
+  >,
+  size: RolloutLimits,
 ): StepState {
   const { app, measured, route } = observed;
   const { spec } = app;
-  const { current, size, nowMs } = now;
+  const { current, nowMs } = now;
   const inSteps = spec.strategy.type !== 'Rolling';
   return stepStateOf({
     ...now,
-    steps: stepsFor(observed, current, now.stable, size, now.hasTakenOver),
+    steps: stepsFor(observed, now, size),
     desired: size.desired,
     gateRunsOf: ({ gates, hash }) => runsOf(observed, current.revision, now.rollout, gates, hash),
     action: pendingAction(app, current.revision),
@@ -207,10 +195,8 @@ function currentStepState(
 
 function stepsFor(
   observed: Observed,
-  current: Revision,
-  stable: Revision | undefined,
+  { current, stable, hasTakenOver }: Pick<StepInput, 'current' | 'stable' | 'hasTakenOver'>,
   { desired, maxSurge }: RolloutLimits,
-  hasTakenOver: boolean,
 ): Step[] {
   const { app } = observed;
   if (desired === 0 || isRestartOf(observed, stable) || isInRollbackWindow(app, current.revision)) return [];

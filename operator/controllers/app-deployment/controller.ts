@@ -34,11 +34,10 @@ import { proxyObserver } from './drain/observe-proxies.ts';
 import type { ReleasePort } from './drain/released-ports.ts';
 import type { ShortenDrains } from './drain/shortened-drains.ts';
 import { createAppFleet } from './fleet/observe-fleet.ts';
-import type { UpdateGatePods } from './gates/gate-pods.ts';
 import { appOfPod, POD_FINALIZER, SERVING_CONDITION } from './names.ts';
 import { cachedPods, listRevisions, type Observed, observe } from './observe.ts';
 import { activityObserver } from './observe-activity.ts';
-import { type AdmitClients, type AppEffect, type LabelPods, POLL_MS, plan, type ReleasePods } from './plan.ts';
+import { type AdmitClients, type AppEffect, POLL_MS, plan, type ReleasePods } from './plan.ts';
 import { holdsReport, podState } from './pods.ts';
 import { type Measure, noPrometheus } from './rollout/prometheus.ts';
 
@@ -101,9 +100,8 @@ export function appDeploymentController({
     plan,
     perform: (ctx, app, effect) => {
       if (effect.kind === 'ShortenDrains') return shortenDrains(effect);
-      if (effect.kind === 'LabelPods') return labelPods(ctx, effect);
       if (effect.kind === 'ReleasePort') return releasePorts(effect);
-      if (effect.kind === 'UpdateGatePods') return patchPods(ctx, effect.updates);
+      if (effect.kind === 'PatchPod') return patchPod(ctx, effect.pod, effect.patch);
       return effect.kind === 'ReleasePods' ? releaseCounted(ctx, app, effect) : admitClients(ctx, effect);
     },
   };
@@ -143,23 +141,17 @@ async function releasePorts({ pods, port }: ReleasePort): Promise<void> {
   await Promise.all(pods.map((pod) => releasePort(pod, port)));
 }
 
-function labelPods(ctx: ReconcileContext, { pods, labels }: LabelPods): Promise<void> {
-  const patch = { metadata: { labels } };
-  return patchPods(
-    ctx,
-    pods.map((pod) => ({ pod, patch })),
-  );
-}
-
-/** Patches the observed pods. The UID in the patch keeps it from applying to a newer pod with the same name. */
-async function patchPods({ client, signal }: ReconcileContext, updates: UpdateGatePods['updates']): Promise<void> {
-  for (const { pod, patch } of updates) {
-    try {
-      const metadata = { ...patch.metadata, uid: pod.metadata.uid };
-      await client.mergePatch(Pod, keyOf(pod), { ...patch, metadata }, { signal });
-    } catch (error) {
-      if (!(error instanceof KubeApiError && error.status === 404)) throw error;
-    }
+/** Patches the observed pod, if it still exists. The UID keeps the patch from applying to a newer pod with its name. */
+async function patchPod(
+  { client, signal }: ReconcileContext,
+  pod: Pod,
+  patch: { readonly metadata?: object },
+): Promise<void> {
+  try {
+    const metadata = { ...patch.metadata, uid: pod.metadata.uid };
+    await client.mergePatch(Pod, keyOf(pod), { ...patch, metadata }, { signal });
+  } catch (error) {
+    if (!(error instanceof KubeApiError && error.status === 404)) throw error;
   }
 }
 
@@ -198,12 +190,7 @@ async function releaseWithPods(key: ObjectKey, ctx: ReconcileContext): Promise<R
 async function release(ctx: ReconcileContext, pod: Pod): Promise<void> {
   const { resourceVersion, finalizers = [] } = pod.metadata;
   const others = finalizers.filter((name) => name !== POD_FINALIZER);
-  try {
-    const patch = { metadata: { resourceVersion, finalizers: others } };
-    await ctx.client.mergePatch(Pod, keyOf(pod), patch, { signal: ctx.signal });
-  } catch (error) {
-    if (!(error instanceof KubeApiError && error.status === 404)) throw error;
-  }
+  await patchPod(ctx, pod, { metadata: { resourceVersion, finalizers: others } });
 }
 
 /**

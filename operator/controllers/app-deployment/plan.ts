@@ -1,7 +1,7 @@
 import type { AppDeploymentStatus } from '@sluice/api';
 import { HorizontalPodAutoscaler, type PlannedApply, type Pod, ReplicaSet } from '@sluice/runtime';
 import { exposureRequeueMs } from '../children/exposure.ts';
-import { accepted, type Rejection } from '../framework/acceptance.ts';
+import type { Rejection } from '../framework/acceptance.ts';
 import { isOrphaning } from '../framework/orphaning.ts';
 import type { KindPlan } from '../framework/reconcile-kind.ts';
 import { idleStateOf } from './activity.ts';
@@ -14,13 +14,12 @@ import { drainLimited } from './drain/mesh-proxy.ts';
 import { type ReleasePort, releasedPorts } from './drain/released-ports.ts';
 import { type ShortenDrains, shortenedDrains } from './drain/shortened-drains.ts';
 import type { Retirement } from './drain/terminating-pods.ts';
-import { withdrawnLabel } from './drain/withdrawal.ts';
 import { ignoredActionEvents, ignoredSigtermEvents, rolloutEvents } from './events.ts';
-import { gatePodUpdates, type UpdateGatePods } from './gates/gate-pods.ts';
+import { gatePodUpdates } from './gates/gate-pods.ts';
 import { phaseOf } from './gates/gate-runs.ts';
 import { gateEvents, gateStatusFields, obsoleteJobs, podLimit } from './gates/plan-gates.ts';
 import type { Observed } from './observe.ts';
-import { isHidden, podState, revisionOfPod } from './pods.ts';
+import { isHidden, type PatchPod, podState, revisionOfPod } from './pods.ts';
 import { portsKnownMs, wantedChildren } from './resources/desired.ts';
 import { deletion, ownPods, surplusChildren } from './resources/obsolete.ts';
 import { unsupportedRevisionStatus } from './revisions/unsupported-revision.ts';
@@ -54,14 +53,7 @@ export interface AdmitClients {
   readonly pods: readonly Pod[];
 }
 
-/** Sets labels on existing pods, which does not restart them. */
-export interface LabelPods {
-  readonly kind: 'LabelPods';
-  readonly pods: readonly Pod[];
-  readonly labels: Readonly<Record<string, string>>;
-}
-
-export type AppEffect = ReleasePods | AdmitClients | LabelPods | ShortenDrains | ReleasePort | UpdateGatePods;
+export type AppEffect = ReleasePods | AdmitClients | ShortenDrains | ReleasePort | PatchPod;
 export type AppPlan = KindPlan<AppDeploymentStatus, AppEffect>;
 
 const emptyPlan = { before: [], apply: [], delete: [], events: [], after: [] };
@@ -89,10 +81,9 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
   const traffic = trafficOf(observed, model, sizes);
   const planned = sizes.get(hash) ?? 0;
   const isAccepted = model.rejection === undefined;
-  const { desired } = model.limits;
-  const progressInput = { ...model, observed, isAccepted, desired, planned, nowMs };
+  const progressInput = { ...model, observed, isAccepted, planned, nowMs };
   const progress = progressOf(progressInput);
-  const deadlineStartTime = nextDeadlineStart(progressInput, model.rollout);
+  const deadlineStartTime = nextDeadlineStart(progressInput);
   const isOver = progress.kind === 'complete' || isRolledBack(progressInput);
   const statusFields = {
     ...model.stepState.statusFields,
@@ -110,7 +101,6 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
     nowMs,
     rollout,
     currentRevision,
-    accepted: accepted(model.rejection),
     progress,
     traffic,
     drainLimited: drainLimited(observed.pods),
@@ -140,7 +130,7 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
     after: [
       ...released(retirement),
       ...admitted(observed, model, nowMs),
-      ...labeled(model.withdrawal.podsToWithdraw, withdrawnLabel),
+      ...model.withdrawal.patches,
       ...shortenedDrains(observed, model),
       ...releasedPorts(observed, model),
       ...gatePodUpdates(observed),
@@ -158,10 +148,6 @@ function admitted({ pods }: Observed, { hash, isHeld, stepState }: Model, nowMs:
     (pod) => revisionOfPod(pod) === revision && podState(pod, nowMs) === 'live' && isHidden(pod),
   );
   return waiting.length === 0 ? [] : [{ kind: 'AdmitClients', pods: waiting }];
-}
-
-function labeled(pods: readonly Pod[], labels: LabelPods['labels']): LabelPods[] {
-  return pods.length === 0 ? [] : [{ kind: 'LabelPods', pods, labels }];
 }
 
 /** Returns the number of pods that each revision should have now. */
@@ -252,7 +238,6 @@ function finalize(observed: Observed, model: Model, nowMs: number): AppPlan {
     nowMs,
     rollout,
     currentRevision,
-    accepted: accepted(undefined),
     progress,
     traffic,
     heldDrain: heldDrainText(observed, { ...model, isHeld: true }, nowMs),

@@ -8,6 +8,18 @@ import { isSplit, SPREAD_SECONDS } from './rollout/steps.ts';
 
 type Spec = Pick<AppDeployment['spec'], 'minReadySeconds' | 'strategy' | 'expose'>;
 
+/** Applies a JSON merge patch to a pod, which does not restart it. */
+export interface PatchPod {
+  readonly kind: 'PatchPod';
+  readonly pod: Pod;
+  readonly patch: PodPatch;
+}
+
+export interface PodPatch {
+  readonly metadata?: { readonly labels: Readonly<Record<string, string | null>> };
+  readonly spec?: { readonly activeDeadlineSeconds: number };
+}
+
 /** A pod that still exists this long after its grace period is considered lost: no kubelet is terminating it. */
 export const OVERDUE_MS = 15_000;
 

@@ -2,43 +2,33 @@ import type { AppDeployment, AppDeploymentStatus, FleetRelease } from '@sluice/a
 import { GATE_OF_LABEL } from '@sluice/contract';
 import { addCounts, addOutcomes, noConnections } from '@sluice/drain';
 import { type ConditionInput, setConditions } from '@sluice/runtime';
-import { blocksReady, type Exposure, keptConditions } from '../children/exposure.ts';
+import { blocksReady, keptConditions } from '../children/exposure.ts';
 import { selectorText } from '../children/labels.ts';
+import { accepted } from '../framework/acceptance.ts';
 import type { IdleState } from '../framework/idle.ts';
 import { truncateMessage } from '../sanitize-text.ts';
+import type { Model } from './assess.ts';
 import type { Retirement } from './drain/terminating-pods.ts';
 import { podSelector } from './names.ts';
 import { completedRevisions } from './revisions/history.ts';
 import type { Revision } from './revisions/revisions.ts';
 import { requestOf } from './rollout/actions.ts';
-import type { Rollout } from './rollout/current-step.ts';
 import type { Progress } from './rollout/progress.ts';
-import type { RolloutLimits } from './rollout/replica-counts.ts';
 import { narrowed } from './traffic/cutover.ts';
 import type { Traffic } from './traffic/traffic.ts';
 
 type RevisionStatus = NonNullable<AppDeploymentStatus['revisions']>[number];
 
-export interface StatusInput {
+export interface StatusInput extends Model {
   readonly app: AppDeployment;
   readonly fleetRelease?: FleetRelease | undefined;
   readonly nowMs: number;
-  readonly current: Revision;
-  readonly others: readonly Revision[];
-  readonly retirement: Retirement;
-  readonly rollout: Rollout | undefined;
   /**
    * The value of `status.currentRevision`. It differs from the revision that the spec describes while the rollout to
    * that revision is suspended.
    */
   readonly currentRevision: string | undefined;
-  readonly stableHash: string | undefined;
-  readonly returnsTo?: Revision | undefined;
-  readonly accepted: ConditionInput;
   readonly progress: Progress;
-  readonly limits: Pick<RolloutLimits, 'desired' | 'maxUnavailable'>;
-  readonly exposure: Exposure;
-  readonly awaitsAdoption: boolean;
   readonly traffic: Traffic;
   readonly drainLimited?: ConditionInput | undefined;
   /** Explains a drain that clients prolong. */
@@ -49,9 +39,8 @@ export interface StatusInput {
 }
 
 export function statusOf(input: StatusInput): AppDeploymentStatus {
-  const { app, current, others, retirement, rollout, currentRevision, exposure, nowMs } = input;
+  const { app, all, current, retirement, rollout, currentRevision, exposure, nowMs } = input;
   const generation = app.metadata.generation ?? 0;
-  const all = [current, ...others];
   const selected = all.filter(({ revision }) => revision === (input.traffic.exclusive ?? revision));
   const readyReplicas = sum(all, ({ ready }) => ready);
   const revisions = all.map((revision) => revisionStatus(input, revision)).filter((revision) => revision !== undefined);
@@ -102,11 +91,11 @@ function scaleSelector({ app, traffic }: StatusInput): string {
  * scale-up would roll out.
  */
 function servingVersion(input: StatusInput): string | undefined {
-  const { app, current, others, rollout, limits, awaitsAdoption, currentRevision } = input;
-  const [only, ...more] = [current, ...others].filter(({ live }) => live > 0);
+  const { app, all, rollout, limits, awaitsAdoption, currentRevision } = input;
+  const [only, ...more] = all.filter(({ live }) => live > 0);
   if (only === undefined && limits.desired === 0 && !awaitsAdoption) {
     const next = rollout?.aborted === undefined ? currentRevision : app.status?.stableRevision;
-    return [current, ...others].find(({ revision }) => revision === next)?.version;
+    return all.find(({ revision }) => revision === next)?.version;
   }
   if (only === undefined || more.length > 0 || awaitsAdoption) return undefined;
   const { completionTime, aborted, steps = 0, stepsDone = 0 } = rollout ?? {};
@@ -149,11 +138,11 @@ function revisionStatus(input: StatusInput, revision: Revision): RevisionStatus 
 }
 
 function conditions(input: StatusInput): ConditionInput[] {
-  const { accepted, exposure } = input;
+  const { rejection, exposure } = input;
   const state = progressing(input);
   const kstatusType = kstatusTypeOf(input, state);
   return [
-    accepted,
+    accepted(rejection),
     { type: 'Progressing', ...state },
     { type: 'Ready', ...readiness(input) },
     ...(exposure.condition === undefined ? [] : [exposure.condition]),
@@ -281,9 +270,8 @@ function withPodProblem(text: string, revisions: readonly Revision[]): string {
 }
 
 function readiness(input: StatusInput): Omit<ConditionInput, 'type'> {
-  const { app, accepted, current, others, limits } = input;
+  const { app, all, rejection, limits } = input;
   const { desired, maxUnavailable } = limits;
-  const all = [current, ...others];
   const ready = sum(all, (one) => one.ready);
   const available = sum(all, (one) => one.available);
   const count = readyText({ ready, available }, desired, 'pods');
@@ -294,7 +282,7 @@ function readiness(input: StatusInput): Omit<ConditionInput, 'type'> {
       message: 'Waiting for the remaining pods to drain their connections.',
     };
   }
-  if (accepted.status !== 'True') return { status: 'False', reason: 'NotAccepted', message: keptText(all, count) };
+  if (rejection !== undefined) return { status: 'False', reason: 'NotAccepted', message: keptText(all, count) };
   if (available < desired - maxUnavailable || (available === 0 && desired > 0)) {
     return { status: 'False', reason: 'TooFewReady', message: withPodProblem(count, all) };
   }

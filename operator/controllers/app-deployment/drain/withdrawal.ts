@@ -6,22 +6,22 @@ import type { DrainReport } from '@sluice/drain';
 import type { Pod } from '@sluice/runtime';
 import { ENDPOINT_LABEL } from '../names.ts';
 import type { Observed } from '../observe.ts';
-import { hasReadyPod, podState } from '../pods.ts';
+import { hasReadyPod, type PatchPod, podState } from '../pods.ts';
 import { isSettled, type Proxies } from './proxies.ts';
 
 export interface Withdrawal {
   /** What the app's Services select in addition. It is empty unless a pod is withdrawn. */
   readonly selector: Readonly<Record<string, string>>;
-  /** The pods that need `withdrawnLabel` now. */
-  readonly podsToWithdraw: readonly Pod[];
+  /** The label changes of the pods that are withdrawn now. */
+  readonly patches: readonly PatchPod[];
 }
 
 const endpointLabel = { [ENDPOINT_LABEL]: 'true' };
-export const withdrawnLabel = { [ENDPOINT_LABEL]: 'false' };
+const patch = { metadata: { labels: { [ENDPOINT_LABEL]: 'false' } } };
 
 /** Decides which draining pods leave the endpoints, without side effects. */
 export function withdrawalOf({ pods, live, proxies, lostNodes }: Observed, nowMs: number): Withdrawal {
-  if (!hasReadyPod(pods, nowMs)) return { selector: {}, podsToWithdraw: [] };
+  if (!hasReadyPod(pods, nowMs)) return { selector: {}, patches: [] };
 
   const stateOf = (pod: Pod) => podState(pod, nowMs, lostNodes);
   const draining = pods.filter((pod) => stateOf(pod) === 'draining');
@@ -39,7 +39,8 @@ export function withdrawalOf({ pods, live, proxies, lostNodes }: Observed, nowMs
   // The selector must not take the traffic of any other pod.
   const staying = pods.filter((pod) => stateOf(pod) === 'live' || (draining.includes(pod) && !withdrawn.includes(pod)));
   const keepsOthers = staying.every((pod) => labelOf(pod) === 'true');
-  return { selector: withdrawn.length > 0 && keepsOthers ? endpointLabel : {}, podsToWithdraw };
+  const patches = podsToWithdraw.map((pod): PatchPod => ({ kind: 'PatchPod', pod, patch }));
+  return { selector: withdrawn.length > 0 && keepsOthers ? endpointLabel : {}, patches };
 }
 
 /** Whether every open connection is known to come from a proxy that keeps its streams to a removed endpoint. */

@@ -2,6 +2,7 @@
 import { GATE_OF_LABEL } from '@sluice/contract';
 import { controllerOf, type Job, type Pod } from '@sluice/runtime';
 import { APP_CONTAINER } from '../names.ts';
+import type { PatchPod, PodPatch } from '../pods.ts';
 import { GATE_LABEL, TIMEOUT_ANNOTATION } from './names.ts';
 
 export interface ObservedGates {
@@ -12,17 +13,6 @@ export interface ObservedGates {
   readonly gateRejections: ReadonlyMap<string, string>;
   /** When the pods were read, in milliseconds since the epoch. */
   readonly gatesReadMs: number;
-}
-
-/** Applies JSON merge patches to the pods of gates. */
-export interface UpdateGatePods {
-  readonly kind: 'UpdateGatePods';
-  readonly updates: readonly { readonly pod: Pod; readonly patch: PodPatch }[];
-}
-
-export interface PodPatch {
-  readonly metadata?: { readonly labels: Readonly<Record<string, string | null>> };
-  readonly spec?: { readonly activeDeadlineSeconds: number };
 }
 
 export function podOfJob({ metadata }: Job, pods: readonly Pod[]): Pod | undefined {
@@ -40,15 +30,14 @@ export function timeoutSecondsOf({ metadata }: Job): number {
   return Number(metadata.annotations?.[TIMEOUT_ANNOTATION]);
 }
 
-export function gatePodUpdates({ jobs, gatePods }: ObservedGates): UpdateGatePods[] {
-  const updates = jobs.flatMap((job) => {
+export function gatePodUpdates({ jobs, gatePods }: ObservedGates): PatchPod[] {
+  return jobs.flatMap((job) => {
     const pod = podOfJob(job, gatePods);
     if (pod === undefined) return [];
     const hasEnded = pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
     const patch = hasEnded ? withoutAppLabels(pod) : withTimeout(job, pod);
-    return patch === undefined ? [] : [{ pod, patch }];
+    return patch === undefined ? [] : [{ kind: 'PatchPod', pod, patch }];
   });
-  return updates.length === 0 ? [] : [{ kind: 'UpdateGatePods', updates }];
 }
 
 /** The labels by which the Job controller and the operator find a gate's pod. */

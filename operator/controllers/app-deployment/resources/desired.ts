@@ -23,6 +23,7 @@ import type { Observed } from '../observe.ts';
 import { hasPodsWithPorts, isOrphan, isServed, type Revision } from '../revisions/revisions.ts';
 import { takeoverRecord } from '../revisions/takeover.ts';
 import { abortRecord } from '../rollout/rollback.ts';
+import { SPREAD_SECONDS } from '../rollout/steps.ts';
 import { podTemplate } from '../template/pod-template.ts';
 import { narrowed } from '../traffic/cutover.ts';
 import { adoptedPorts, servicePorts } from '../traffic/service-ports.ts';
@@ -143,20 +144,13 @@ function sharedObjects(
       nowMs >= portsKnownMs(app),
     );
     const isAdopted = existing !== undefined && isAnnotatedForAdoption(app, existing);
-    const mayAdopt = !awaitsAdoption;
-    if (mayAdopt)
-      list.push({
-        ...stableService(
-          app,
-          { ...selector, ...withdrawal.selector },
-          isAdopted ? adoptedPorts(ports, before) : ports,
-          {
-            settings: shared?.service,
-            adopted: isAdopted ? existing : undefined,
-          },
-        ),
-        observed: existing,
-      });
+    const planned = stableService(
+      app,
+      { ...selector, ...withdrawal.selector },
+      isAdopted ? adoptedPorts(ports, before) : ports,
+      { settings: shared?.service, adopted: isAdopted ? existing : undefined },
+    );
+    if (!awaitsAdoption) list.push({ ...planned, observed: existing });
   }
   if (shared === undefined) return list;
   const { disruption, autoscaling } = shared;
@@ -172,11 +166,8 @@ function sharedObjects(
 /** Returns when the last rollout's port changes have reached every data plane, in milliseconds since the epoch. */
 export function portsKnownMs({ status }: AppDeployment): number {
   const completed = status?.lastRollout?.completionTime;
-  return completed === undefined ? Number.POSITIVE_INFINITY : Date.parse(completed) + SPREAD_MS;
+  return completed === undefined ? Number.POSITIVE_INFINITY : Date.parse(completed) + SPREAD_SECONDS * 1000;
 }
-
-/** The time allowed for an endpoint change to reach every node. The drain agent makes the same assumption. */
-const SPREAD_MS = 5000;
 
 /** Whether the Service is annotated for adoption by this app, regardless of whether it has been adopted yet. */
 function isAnnotatedForAdoption({ kind, metadata }: AppDeployment, service: Service): boolean {

@@ -10,19 +10,9 @@ import {
   ReplicaSet,
   Service,
 } from '@sluice/runtime';
-import { childMetadata, withUserMetadata } from '../../children/labels.ts';
-import {
-  ABORTED_ANNOTATION,
-  AWAITS_GATES_ANNOTATION,
-  appLabels,
-  DIGESTS_ANNOTATION,
-  FLEET_RELEASE_ANNOTATION,
-  MIGRATED_ANNOTATION,
-  PREVIEW_LABEL,
-  revisionName,
-  revisionSelector,
-  TAKEOVER_ANNOTATION,
-} from '../names.ts';
+import { childMetadata, OUR_PREFIX, withUserMetadata } from '../../children/labels.ts';
+import { planSettings } from '../../framework/failure-reporting.ts';
+import { appLabels, DIGESTS_ANNOTATION, PREVIEW_LABEL, revisionName, revisionSelector } from '../names.ts';
 import { digestsText, type SpecDigests } from '../revisions/revision-hash.ts';
 import { resolveCount } from '../rollout/replica-counts.ts';
 import type { PodTemplate } from '../template/pod-template.ts';
@@ -92,18 +82,10 @@ function specAnnotation({ spec }: AppDeployment): Record<string, string> {
   return text.length > MAX_SPEC_ANNOTATION_LENGTH ? {} : { [REVISION_SPEC_ANNOTATION]: text };
 }
 
-const revisionAnnotations = [
-  VERSION_ANNOTATION,
-  DIGESTS_ANNOTATION,
-  SHARED_ANNOTATION,
-  REVISION_SPEC_ANNOTATION,
-  ABORTED_ANNOTATION,
-  AWAITS_GATES_ANNOTATION,
-  FLEET_RELEASE_ANNOTATION,
-  MIGRATED_ANNOTATION,
-  SNAPSHOTS_ANNOTATION,
-  TAKEOVER_ANNOTATION,
-];
+/** Whether an annotation of a ReplicaSet is one of the operator's records, unlike those that control the write itself. */
+function isRecordKey(key: string): boolean {
+  return key.startsWith(OUR_PREFIX) && key !== planSettings.digestAnnotation && key !== planSettings.adoptAnnotation;
+}
 
 /** Scales or annotates an old revision's ReplicaSet. Its other managed fields are copied, and not rendered again. */
 export function resizedReplicaSet(
@@ -113,10 +95,7 @@ export function resizedReplicaSet(
   marks: RevisionRecord['marks'] = {},
 ): PlannedApply {
   const { name, namespace = '', labels, annotations } = replicaSet.metadata;
-  const kept = revisionAnnotations.flatMap((key) => {
-    const value = annotations?.[key];
-    return value === undefined ? [] : [[key, value]];
-  });
+  const kept = Object.entries(annotations ?? {}).filter(([key]) => isRecordKey(key));
   const { selector, template, minReadySeconds } = replicaSet.spec ?? { selector: {} };
   const object: KubeObject & Pick<ReplicaSet, 'spec'> = {
     apiVersion: 'apps/v1',

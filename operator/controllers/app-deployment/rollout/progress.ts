@@ -2,12 +2,12 @@ import { drainStartMs } from '@sluice/drain';
 import { type Pod, type ReplicaSet, rfc3339 } from '@sluice/runtime';
 import { isReady } from '../../children/pod-ready.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
-import type { Retirement } from '../drain/terminating-pods.ts';
+import type { Model } from '../assess.ts';
 import { blockingRun, type GateRun } from '../gates/gate-runs.ts';
 import type { Observed } from '../observe.ts';
 import { availableAtMs, isAvailable, isHidden as isPodHidden, podState, revisionOfPod } from '../pods.ts';
 import type { Revision } from '../revisions/revisions.ts';
-import type { Abort, Rollout, StepState } from './current-step.ts';
+import type { Abort, StepState } from './current-step.ts';
 import { isCrashLooping, podProblemOf, whyUnavailable } from './pod-problems.ts';
 
 /** The state of a rollout, which determines the Progressing condition. */
@@ -37,22 +37,17 @@ export type Progress =
   | { readonly kind: 'rejected'; readonly why: string }
   | { readonly kind: 'stalled'; readonly why: string };
 
-export interface ProgressInput {
+export interface ProgressInput extends Model {
   readonly observed: Observed;
-  readonly current: Revision;
-  readonly others: readonly Revision[];
-  readonly stable: Revision | undefined;
-  readonly retirement: Retirement;
   readonly isAccepted: boolean;
-  readonly desired: number;
   /** The number of pods that the plan requests for the current revision. */
   readonly planned: number;
-  readonly stepState: StepState;
   readonly nowMs: number;
 }
 
 export function progressOf(input: ProgressInput): Progress {
-  const { observed, current, others, retirement, isAccepted, desired, planned, stepState, nowMs } = input;
+  const { observed, current, others, retirement, isAccepted, planned, stepState, nowMs } = input;
+  const { desired } = input.limits;
   const { app } = observed;
   if (!isAccepted) return { kind: 'held' };
   if (stepState.statusFields.aborted !== undefined)
@@ -99,18 +94,9 @@ function stepText({ step, statusFields: { steps, stepsDone = 0 }, waitsFor }: St
 }
 
 /** Whether the rollback is complete: the stable revision is fully available, and no other pods remain. */
-export function isRolledBack({
-  stepState: { rollbackTarget },
-  current,
-  others,
-  desired,
-  retirement,
-}: ProgressInput): boolean {
+export function isRolledBack({ stepState: { rollbackTarget }, all, limits, retirement }: ProgressInput): boolean {
   if (rollbackTarget === undefined || retirement.pending > 0) return false;
-  return (
-    isFullyAvailable(rollbackTarget, desired) &&
-    [current, ...others].every((one) => one === rollbackTarget || isGone(one))
-  );
+  return isFullyAvailable(rollbackTarget, limits.desired) && all.every((one) => one === rollbackTarget || isGone(one));
 }
 
 function isFullyAvailable({ live, available, requested }: Revision, desired: number): boolean {
@@ -168,8 +154,8 @@ function failureOf({ status }: ReplicaSet): string | undefined {
  * Returns the next value of `lastRollout.deadlineStartTime`. The deadline runs only while new pods are missing, and
  * restarts with each step, so that no pause, promotion or drain counts toward it.
  */
-export function nextDeadlineStart(input: ProgressInput, rollout: Rollout | undefined): string | undefined {
-  const { observed, current, isAccepted, planned, stepState, nowMs } = input;
+export function nextDeadlineStart(input: ProgressInput): string | undefined {
+  const { observed, current, rollout, isAccepted, planned, stepState, nowMs } = input;
   const { spec, status } = observed.app;
   const { aborted, stepsDone } = stepState.statusFields;
   if (!isAccepted || spec.paused || aborted !== undefined) return undefined;

@@ -32,7 +32,7 @@ import {
 } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { type AppPlan, plan } from '../plan.ts';
-import { isHidden, isPrepared, podState, revisionOfPod } from '../pods.ts';
+import { isHidden, isPrepared, type PatchPod, podState, revisionOfPod } from '../pods.ts';
 import { digestsOf } from '../revisions/revision-hash.ts';
 import type { Measurement } from '../rollout/analysis.ts';
 import { sampleApp } from './samples.ts';
@@ -211,13 +211,7 @@ export class SimulatedCluster {
       ...planned.delete.map((one) => () => this.delete(one.object, one.gracePeriodSeconds)),
       () => this.write(planned),
       ...planned.after.flatMap((effect) => {
-        if (effect.kind === 'UpdateGatePods')
-          return effect.updates.map(
-            ({ pod, patch }) =>
-              () =>
-                this.gates.patch(pod, patch),
-          );
-        if (effect.kind === 'LabelPods') return effect.pods.map((pod) => () => this.label(pod, effect.labels));
+        if (effect.kind === 'PatchPod') return () => this.patch(effect);
         const { kind, pods } = effect;
         if (kind === 'ShortenDrains' || kind === 'ReleasePort') return [];
         const perform = { ReleasePods: this.release, AdmitClients: this.admit }[kind];
@@ -325,9 +319,10 @@ export class SimulatedCluster {
     );
   }
 
-  private label({ metadata: { name } }: Pod, labels: Readonly<Record<string, string>>): void {
-    const pod = this.pods.get(name);
-    if (pod !== undefined) pod.metadata.labels = { ...pod.metadata.labels, ...labels };
+  private patch({ pod, patch }: PatchPod): void {
+    const stored = this.pods.get(pod.metadata.name);
+    if (stored === undefined) this.gates.patch(pod, patch);
+    else Object.assign(stored.metadata.labels ?? {}, patch.metadata?.labels);
   }
 
   private release({ metadata: { name } }: Pod): void {

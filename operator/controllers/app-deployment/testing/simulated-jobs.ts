@@ -1,5 +1,6 @@
 import { controllerReference, type Job, type Pod, rfc3339 } from '@sluice/runtime';
-import type { ObservedGates, PodPatch } from '../gates/gate-pods.ts';
+import type { ObservedGates } from '../gates/gate-pods.ts';
+import type { PodPatch } from '../pods.ts';
 
 /** How a gate's Job behaves. The last four never start: their image is missing, an init container hangs, a quota refuses them, or the anti-affinity of other pods repels them. */
 export type GateResult = 'pass' | 'fail' | 'hang' | 'noImage' | 'initializing' | 'noQuota' | 'repelled';
