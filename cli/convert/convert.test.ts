@@ -187,7 +187,16 @@ describe('Services', () => {
       ],
     });
     const { app, warnings } = convert([deployment({ container: { ports } }), published]);
-    expect([analyzeApp(app.spec).ports.map(({ mode }) => mode), warnings]).toEqual([['Connection', 'Ignore'], []]);
+    expect(analyzeApp(app.spec).ports.map(({ mode }) => mode)).toEqual(['Connection', 'Ignore']);
+    expect(warnings).toEqual(['PortRenamed', 'PortRenamed']);
+  });
+
+  test('the labels and port names that only an adopted Service keeps are reported', () => {
+    const published = service({ ports: [{ name: 'web', port: 80, targetPort: 'http' }] }, { labels });
+    const { warnings, report } = convert([deployment(), published]);
+    expect(warnings).toEqual(['PortRenamed', 'ServiceSettings']);
+    expect(report).toContain('is named http instead of web');
+    expect(report).toContain('not converted: labels');
   });
 });
 
@@ -256,7 +265,7 @@ describe('charts', () => {
     expect(yaml).not.toMatch(
       /annotations|creationTimestamp|generation|status|termination|scheduler|Policy|scheme|defaultMode/,
     );
-    expect(warnings).toEqual(['PortNotConverted']);
+    expect(warnings).toEqual(['PortRenamed', 'PortNotConverted']);
   });
 });
 

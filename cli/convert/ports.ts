@@ -45,8 +45,13 @@ export function convertPorts(
       const isFree = (one: string): boolean => ![...declared, ...ports].some((other) => other.name === one);
       const wanted = name?.includes(METRICS_PORT) ? METRICS_PORT : name;
       const fallback = wanted !== undefined && isPortName(wanted) && isFree(wanted) ? wanted : `tcp-${containerPort}`;
+      const portName = target?.name ?? fallback;
+      if (name && name !== portName) {
+        const message = `${title} is named ${portName} instead of ${name}, unless the Service is adopted. In an Ingress or a ServiceMonitor, refer to the port by its number.`;
+        findings.push(warning('PortRenamed', message));
+      }
       ports.push({
-        name: target?.name ?? fallback,
+        name: portName,
         containerPort,
         ...(port !== containerPort && { servicePort: port }),
         ...(appProtocol !== undefined && { appProtocol }),

@@ -139,6 +139,7 @@ function serviceSettings({ metadata, spec = {} }: Service): string[] {
     ...fields.sort(),
     ...(spec.clusterIP === 'None' ? ['clusterIP None'] : []),
     ...(hasAnnotations ? ['annotations'] : []),
+    ...(Object.keys(metadata.labels ?? {}).length > 0 ? ['labels'] : []),
   ];
 }
 

@@ -32,10 +32,13 @@ function desiredVersion(resource: Exclude<SluiceResource, { kind: 'Backup' }>): 
 }
 
 /** Revisions that differ only in their template or configuration have the same version, so their hashes are added. */
-function describeTraffic(revisions: readonly { hash: string; version: string; weight: number }[]): string {
-  const shares = revisions.map(({ hash, version, weight }) => {
+function describeTraffic(
+  revisions: readonly { hash: string; version: string; weight: number; serviceWeight?: number }[],
+): string {
+  const shares = revisions.map(({ hash, version, weight, serviceWeight }) => {
     const isAmbiguous = revisions.some((other) => other.hash !== hash && other.version === version);
-    return isAmbiguous ? `${weight}% to ${version} (${hash})` : `${weight}% to ${version}`;
+    const service = serviceWeight === undefined ? '' : ` (${serviceWeight}% through the Service)`;
+    return `${weight}% to ${version}${isAmbiguous ? ` (${hash})` : ''}${service}`;
   });
   return shares.join(', ');
 }

@@ -7,7 +7,6 @@ import { type Retirement, retire } from './drain/terminating-pods.ts';
 import { type Withdrawal, withdrawalOf } from './drain/withdrawal.ts';
 import { runsBeforePods } from './gates/before-pods.ts';
 import { type GateRun, runsOf } from './gates/gate-runs.ts';
-import { revisionName } from './names.ts';
 import type { Observed } from './observe.ts';
 import { podState } from './pods.ts';
 import { appPorts, type Shared } from './resources/shared-settings.ts';
@@ -107,7 +106,11 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
   const beforePods = runsBeforePods(observed, all, hash, incumbent, rollout);
   const stepState =
     returnsTo === undefined
-      ? currentStepState(observed, { current, others, stable, rollout, beforePods, isPaused, hasTakenOver, nowMs }, size)
+      ? currentStepState(
+          observed,
+          { current, others, stable, rollout, beforePods, isPaused, hasTakenOver, nowMs },
+          size,
+        )
       : { ...noStep, rollbackTarget: returnsTo };
   const isAborted = stepState.statusFields.aborted !== undefined;
   // A rollback takes precedence over a pause.
@@ -163,7 +166,7 @@ function currentStepState(
   >,
   size: RolloutLimits,
 ): StepState {
-  const { app, measured, route } = observed;
+  const { app, measured } = observed;
   const { spec } = app;
   const { current, nowMs } = now;
   const inSteps = spec.strategy.type !== 'Rolling';
@@ -180,7 +183,7 @@ function currentStepState(
     isRouted: (weight) => {
       // A stable revision without a ready pod cannot take its share, which must not keep it from being replaced.
       const isUnattainable = weight < 100 && now.stable?.ready === 0;
-      return isUnattainable || isRouted(route, revisionName(app.metadata.name, current.revision), weight);
+      return isUnattainable || isRouted(observed, current, weight);
     },
     analysisOf: (step) => {
       const { stepHashes, stepsDone = 0, stepTime, analysis = [] } = now.rollout ?? {};

@@ -17,7 +17,7 @@ import type { Retirement } from './drain/terminating-pods.ts';
 import { ignoredActionEvents, ignoredSigtermEvents, rolloutEvents } from './events.ts';
 import { gatePodUpdates } from './gates/gate-pods.ts';
 import { phaseOf } from './gates/gate-runs.ts';
-import { gateEvents, gateStatusFields, obsoleteJobs, podLimit } from './gates/plan-gates.ts';
+import { gateEvents, gateStatusFields, obsoleteJobs } from './gates/plan-gates.ts';
 import type { Observed } from './observe.ts';
 import { isHidden, type PatchPod, podState, revisionOfPod } from './pods.ts';
 import { portsKnownMs, wantedChildren } from './resources/desired.ts';
@@ -32,7 +32,7 @@ import {
   progressOf,
   stallAtMs,
 } from './rollout/progress.ts';
-import { nextSizes, sizesWhileSuspended } from './rollout/replica-counts.ts';
+import { sizesOf } from './rollout/revision-sizes.ts';
 import { withRecoveredAbort } from './rollout/rollback.ts';
 import { updatedRollout } from './rollout/rollout-status.ts';
 import { statusOf } from './status.ts';
@@ -77,7 +77,7 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
   const model = assess(observed, nowMs, rejection);
   if (app.metadata.deletionTimestamp !== undefined) return finalize(observed, model, nowMs);
   const { hash, retirement } = model;
-  const sizes = sizesOf(model, nowMs);
+  const sizes = sizesOf(observed, model, nowMs);
   const traffic = trafficOf(observed, model, sizes);
   const planned = sizes.get(hash) ?? 0;
   const isAccepted = model.rejection === undefined;
@@ -140,47 +140,16 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
 }
 
 /** Returns the effect that admits traffic to the gated pods of the revision that should serve, if the rollout allows it. */
-function admitted({ pods }: Observed, { hash, isHeld, stepState }: Model, nowMs: number): AdmitClients[] {
+function admitted({ pods }: Observed, { hash, isHeld, stepState, limits }: Model, nowMs: number): AdmitClients[] {
   const { rollbackTarget, step } = stepState;
   if (rollbackTarget === undefined && (isHeld || step?.isHidden === true)) return [];
+  // A rollout has no steps at zero replicas, which does not mean that they have passed.
+  if (limits.desired === 0) return [];
   const revision = rollbackTarget?.revision ?? hash;
   const waiting = pods.filter(
     (pod) => revisionOfPod(pod) === revision && podState(pod, nowMs) === 'live' && isHidden(pod),
   );
   return waiting.length === 0 ? [] : [{ kind: 'AdmitClients', pods: waiting }];
-}
-
-/** Returns the number of pods that each revision should have now. */
-function sizesOf(model: Model, nowMs: number): Map<string, number> {
-  const sizes = rolloutSizes(model, nowMs);
-  for (const one of model.all) {
-    const limit = podLimit(model, one);
-    if (limit !== undefined) sizes.set(one.revision, Math.min(limit, sizes.get(one.revision) ?? 0));
-  }
-  return sizes;
-}
-
-function rolloutSizes(model: Model, nowMs: number): Map<string, number> {
-  const { isHeld, all, last, current, incumbent, limits, stepState, dropped, routedUntilMs, rollout } = model;
-  if (!isHeld || stepState.rollbackTarget !== undefined) {
-    const target = stepState.rollbackTarget ?? current;
-    const others = all.filter((one) => one !== target);
-    const sizes = nextSizes(target, others, limits);
-    // In a scale to zero, the incumbent's last pod goes last.
-    const isOutlived = others.some(({ revision }) => sizes.get(revision) !== 0);
-    if (target === incumbent && isOutlived && sizes.get(target.revision) === 0)
-      sizes.set(target.revision, Math.min(1, target.requested));
-    if (routedUntilMs !== undefined && nowMs < routedUntilMs)
-      for (const { revision, requested } of dropped) sizes.set(revision, requested);
-    return sizes;
-  }
-  const existing = all.filter((one) => one.replicaSet !== undefined && podLimit(model, one) !== 0);
-  // Scaling must not shift pods to a revision that was aborted or has not passed its steps.
-  const { aborted, steps = 0, stepsDone = 0 } = stepState.statusFields;
-  const isBarred = last !== undefined && podLimit(model, last) !== undefined;
-  const isUnapproved = aborted !== undefined || stepsDone < steps || rollout?.withoutPods === true || isBarred;
-  const favored = isUnapproved || last === incumbent ? incumbent : undefined;
-  return sizesWhileSuspended(existing, last?.revision, limits, favored?.revision);
 }
 
 function exists(observed: Observed, { object: { kind, metadata } }: PlannedApply): boolean {

@@ -48,6 +48,13 @@ test('a migration that is added during a rollout withdraws the new pods without 
   expect([runs(cluster), serving(cluster)]).toEqual([['migrate v2'], { v1: 4 }]);
 });
 
+test('a scale to zero gives no traffic to a pod that awaits its smoke test', () => {
+  const cluster = gatedCluster({ gates: [gate('smoke', 'Traffic')] });
+  rollOut(cluster, 'slow-smoke');
+  cluster.edit({ replicas: 0 });
+  settle(cluster, () => expect(serving(cluster)).not.toHaveProperty('slow-smoke'));
+});
+
 test('a record without the name of a gate, as release 1.0.0 stores it, covers every migration of its code', () => {
   const cluster = gatedCluster({ strategy: canary(manual(34)) });
   rollOut(cluster, 'v2');

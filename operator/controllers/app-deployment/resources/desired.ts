@@ -20,6 +20,7 @@ import {
   TAKEOVER_ANNOTATION,
 } from '../names.ts';
 import type { Observed } from '../observe.ts';
+import { podState, revisionOfPod } from '../pods.ts';
 import { hasPodsWithPorts, isOrphan, isServed, type Revision } from '../revisions/revisions.ts';
 import { takeoverRecord } from '../revisions/takeover.ts';
 import { abortRecord } from '../rollout/rollback.ts';
@@ -123,7 +124,7 @@ function sizedCurrent(
  * Returns nothing if no spec has been accepted. If `exclusive` is set, the Service selects only that revision.
  */
 function sharedObjects(
-  { app, services, serviceToAdopt }: Observed,
+  { app, pods, services, serviceToAdopt }: Observed,
   model: Model,
   exclusive: string | undefined,
   nowMs: number,
@@ -159,7 +160,10 @@ function sharedObjects(
   const isSplitting = step?.weight !== undefined && statusFields.stepTime !== undefined;
   const extra = isSplitting ? step.pods + step.kept - limits.desired : 0;
   if (disruption.enabled) list.push(disruptionBudget(app, disruption, { desired: limits.desired, extra }, selector));
-  if (autoscaling !== undefined) list.push(autoscaler(app, autoscaling));
+  const measured = pods.filter((pod) => podState(pod, nowMs) === 'live' && pod.status?.phase === 'Running');
+  const isMixed = exclusive === undefined && new Set(measured.map(revisionOfPod)).size > 1;
+  const podsPerReplica = isMixed ? measured.length / Math.max(1, limits.desired) : 1;
+  if (autoscaling !== undefined) list.push(autoscaler(app, autoscaling, podsPerReplica));
   return list;
 }
 

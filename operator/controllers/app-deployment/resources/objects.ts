@@ -83,7 +83,7 @@ function specAnnotation({ spec }: AppDeployment): Record<string, string> {
 }
 
 /** Whether an annotation of a ReplicaSet is one of the operator's records, unlike those that control the write itself. */
-function isRecordKey(key: string): boolean {
+function isOperatorRecord(key: string): boolean {
   return key.startsWith(OUR_PREFIX) && key !== planSettings.digestAnnotation && key !== planSettings.adoptAnnotation;
 }
 
@@ -95,7 +95,7 @@ export function resizedReplicaSet(
   marks: RevisionRecord['marks'] = {},
 ): PlannedApply {
   const { name, namespace = '', labels, annotations } = replicaSet.metadata;
-  const kept = Object.entries(annotations ?? {}).filter(([key]) => isRecordKey(key));
+  const kept = Object.entries(annotations ?? {}).filter(([key]) => isOperatorRecord(key));
   const { selector, template, minReadySeconds } = replicaSet.spec ?? { selector: {} };
   const object: KubeObject & Pick<ReplicaSet, 'spec'> = {
     apiVersion: 'apps/v1',
@@ -207,13 +207,23 @@ export function disruptionBudget(
   return { resource: PodDisruptionBudget, object };
 }
 
-/** Builds the HorizontalPodAutoscaler, which writes spec.replicas through the scale subresource. */
-export function autoscaler(app: AppDeployment, autoscaling: NonNullable<Shared['autoscaling']>): PlannedApply {
+/** The share by which a metric may exceed its target before a HorizontalPodAutoscaler scales up. */
+const AUTOSCALER_TOLERANCE = 0.1;
+
+/**
+ * Builds the HorizontalPodAutoscaler, which writes spec.replicas through the scale subresource. It sums the usage of all
+ * selected pods. A rollout's extra pods share the same CPU load, but each adds its own memory. The memory target
+ * therefore grows with `podsPerReplica`, and with the tolerance, which applies only around the target.
+ */
+export function autoscaler(
+  app: AppDeployment,
+  autoscaling: NonNullable<Shared['autoscaling']>,
+  podsPerReplica: number,
+): PlannedApply {
   const { name } = app.metadata;
-  const targets = {
-    cpu: autoscaling.targetCPUUtilizationPercentage,
-    memory: autoscaling.targetMemoryUtilizationPercentage,
-  };
+  const { targetCPUUtilizationPercentage: cpu, targetMemoryUtilizationPercentage: memory } = autoscaling;
+  const factor = podsPerReplica > 1 ? podsPerReplica * (1 + AUTOSCALER_TOLERANCE) : 1;
+  const targets = { cpu, memory: memory && Math.ceil(memory * factor) };
   const object: KubeObject & Pick<HorizontalPodAutoscaler, 'spec'> = {
     apiVersion: 'autoscaling/v2',
     kind: 'HorizontalPodAutoscaler',

@@ -6,7 +6,7 @@ import type { AppDeployment } from '@sluice/api';
 import type { ReplicaSet } from '@sluice/runtime';
 import { TAKEOVER_ANNOTATION } from '../names.ts';
 import type { Observed } from '../observe.ts';
-import { isOnlyBackend, selectedRevision } from '../traffic/observed-route.ts';
+import { routedWeight, selectedRevision } from '../traffic/observed-route.ts';
 import { revisionOfSet } from './revision-hash.ts';
 import type { Revision } from './revisions.ts';
 
@@ -57,7 +57,7 @@ function hasAllTraffic(observed: Observed, one: Revision, all: readonly Revision
   const isUp = observed.app.status?.stableRevision === undefined ? one.available >= one.requested : one.ready > 0;
   if (one.requested === 0 || !isUp) return false;
   const isAlone = all.every((other) => other === one || other.requested === 0);
-  return isAlone || selectedRevision(observed) === one.revision || isOnlyBackend(observed, one);
+  return isAlone || selectedRevision(observed) === one.revision || routedWeight(observed, one) === 100;
 }
 
 /** Returns the annotation that records the takeover of `revision`, or undefined if that is the last one on record. */

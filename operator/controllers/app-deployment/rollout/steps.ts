@@ -132,7 +132,7 @@ function stepHash(
 }
 
 /** Sizes the new revision for its traffic weight, and keeps all old pods so that an abort needs no new pods. */
-function splitShares(weight: number, desired: number): Pick<Step, 'pods' | 'kept' | 'weight'> {
+export function splitShares(weight: number, desired: number): Required<Pick<Step, 'pods' | 'kept' | 'weight'>> {
   return { pods: Math.min(desired, Math.max(1, Math.ceil((desired * weight) / 100))), kept: desired, weight };
 }
 

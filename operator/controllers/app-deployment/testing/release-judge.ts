@@ -19,6 +19,7 @@ export class ReleaseJudge {
   private readonly proven = new Set<number>();
   /** The versions whose steps a user has skipped, which include their `Traffic` gates. */
   private readonly skipped = new Set<number>();
+  private overloaded = new Set<string>();
   private handledRequest: string | undefined;
   /** The size of each ReplicaSet at the last check. */
   private readonly sizes = new Map<string, number>();
@@ -42,6 +43,7 @@ export class ReleaseJudge {
   /** Checks the invariants. Call it after each reconcile. */
   check(): void {
     this.checkVersions();
+    this.checkLoad();
     this.checkGatesBeforePods();
     this.checkGatesBeforeTraffic();
   }
@@ -68,6 +70,17 @@ export class ReleaseJudge {
     this.proven.add(only);
     const isUndone = Number(spec.version.slice(1)) < only;
     if (!isUndone) this.floor = only;
+  }
+
+  /** No pod may get more than twice its even share at two checks in a row. One is the time that a route needs. */
+  private checkLoad(): void {
+    const shares = [...podShares(this.cluster)];
+    const mostReady = Math.max(...this.cluster.live().map((pod) => this.readyPods(versionOf(pod))));
+    const evenShare = 100 / Math.min(this.cluster.app.spec.replicas, mostReady);
+    const names = shares.filter(([, share]) => share > 2 * evenShare + 0.01).map(([pod]) => pod.metadata.name);
+    const lasting = names.filter((name) => this.overloaded.has(name));
+    expect(lasting, 'pods with more than twice their even share').toEqual([]);
+    this.overloaded = new Set(names);
   }
 
   private checkGatesBeforePods(): void {

@@ -14,10 +14,9 @@ export function routedServices(route: HTTPRoute | undefined): string[] {
   return route?.spec?.rules?.flatMap(({ backendRefs }) => backendRefs.map(({ name }) => name)) ?? [];
 }
 
-/** Whether the route sends all requests to a revision's own Service, except those that ask for a preview. */
-export function isOnlyBackend(observed: Observed, one: Revision): boolean {
-  const [backend, ...others] = observed.route?.spec?.rules?.at(-1)?.backendRefs ?? [];
-  return backend?.name === serviceOf(observed, one) && others.length === 0;
+/** Returns the percentage of requests that the route sends to a revision's own Service, apart from previews. */
+export function routedWeight(observed: Observed, one: Revision): number {
+  return weightOf(serviceOf(observed, one), observed.route?.spec?.rules?.at(-1)?.backendRefs ?? []);
 }
 
 /** Returns the only revision that the app's Service selects, or undefined if it selects all. */
@@ -25,17 +24,17 @@ export function selectedRevision({ app, services }: Observed): string | undefine
   return services.find(({ metadata }) => metadata.name === app.metadata.name)?.spec?.selector?.[REVISION_LABEL];
 }
 
-export function percentageOf({ weight = 1 }: BackendRef, backends: readonly BackendRef[]): number {
+/** Returns the percentage of the requests to `backends` that go to `service`. */
+export function weightOf(service: string, backends: readonly BackendRef[]): number {
   const total = backends.reduce((sum, one) => sum + (one.weight ?? 1), 0);
-  return total === 0 ? 0 : Math.round((100 * weight) / total);
+  const own = backends.find(({ name }) => name === service);
+  return own === undefined || total === 0 ? 0 : Math.round((100 * (own.weight ?? 1)) / total);
 }
 
-/** Whether the Gateway has accepted a route that sends `weight` percent of the requests to `service`. */
-export function isRouted(route: HTTPRoute | undefined, service: string, weight: number): boolean {
-  if (route === undefined || stateOfRoute(route).kind !== 'accepted') return false;
-  const backends = route.spec?.rules?.at(-1)?.backendRefs ?? [];
-  const own = backends.find(({ name }) => name === service);
-  return weight === (own === undefined ? 0 : percentageOf(own, backends));
+/** Whether the Gateway has accepted a route that sends `weight` percent of the requests to a revision. */
+export function isRouted(observed: Observed, one: Revision, weight: number): boolean {
+  const { route } = observed;
+  return route !== undefined && stateOfRoute(route).kind === 'accepted' && routedWeight(observed, one) === weight;
 }
 
 /** The maximum time to wait for a Gateway to confirm that it no longer routes to a revision. */

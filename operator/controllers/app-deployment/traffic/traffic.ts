@@ -6,7 +6,7 @@ import type { Observed } from '../observe.ts';
 import type { Revision } from '../revisions/revisions.ts';
 import { isSplit } from '../rollout/steps.ts';
 import { exclusiveRevision, keepsAllTraffic } from './cutover.ts';
-import { isOnlyBackend, percentageOf, routedServices, serviceOf } from './observed-route.ts';
+import { routedServices, routedWeight, serviceOf, weightOf } from './observed-route.ts';
 import { mainPort } from './traffic-split.ts';
 
 export interface Traffic {
@@ -41,8 +41,7 @@ export function trafficOf(observed: Observed, model: Model, sizes: ReadonlyMap<s
     if (one.ready === 0) return { route: 0, service: 0 };
     const service = selected.includes(one) ? Math.round((100 * one.ready) / endpoints) : 0;
     if (backends.some(({ name }) => name === app.metadata.name)) return { route: service, service };
-    const own = backends.find(({ name }) => name === serviceOf(observed, one));
-    return { route: own === undefined ? 0 : percentageOf(own, backends), service };
+    return { route: weightOf(serviceOf(observed, one), backends), service };
   };
   return {
     exclusive,
@@ -61,14 +60,19 @@ function activeBackends(observed: Observed, model: Model): BackendRef[] {
   const { app, hasGateways } = observed;
   const { all, current, others, stable, incumbent, stepState, rollout, limits, exposure } = model;
   const hasRoute = hasGateways && routeKindOf(exposure.expose) === 'HTTPRoute';
-  if (hasRoute && incumbent !== undefined && isOnlyBackend(observed, incumbent) && keepsAllTraffic(model, incumbent))
+  if (
+    hasRoute &&
+    incumbent !== undefined &&
+    routedWeight(observed, incumbent) === 100 &&
+    keepsAllTraffic(model, incumbent)
+  )
     return [revisionBackend(observed, model, incumbent)];
   if (!hasRoute || !isSplit(app.spec)) return [{ name: app.metadata.name, port: mainPort(app) }];
   if (stepState.rollbackTarget !== undefined) return [returningTo(observed, model, stepState.rollbackTarget)];
   const ofCurrent = revisionBackend(observed, model, current);
   if (stepState.step !== undefined && stable !== undefined) {
-    const weight = current.ready === 0 ? 0 : (stepState.weight ?? 0);
-    if (weight === 100) return [ofCurrent];
+    if (stepState.weight === 100 && current.ready > 0) return [ofCurrent];
+    const weight = Math.min(stepState.weight ?? 0, bearableWeight(model, current));
     const superseded = all.filter((one) => one !== current && one !== stable);
     if (!canTakeOver(observed, model, stable, superseded)) return [appBackend(observed, model)];
     const ofStable = revisionBackend(observed, model, stable);
@@ -88,20 +92,27 @@ function activeBackends(observed: Observed, model: Model): BackendRef[] {
 
 /**
  * Returns the backend that replaces those of the existing route while the spec is paused or rejected, or undefined if
- * the route stays as it is. Only a rollback and the loss of a backend's last ready pod change it.
+ * the route stays as it is. Only a rollback and the loss of a backend's ready pods change it.
  */
 function suspendedBackends(observed: Observed, model: Model): BackendRef[] | undefined {
   const { app, route } = observed;
-  const { all, incumbent, stepState } = model;
+  const { all, last, incumbent, stepState } = model;
   const routed = routedServices(route);
   const isAppRouted = routed.includes(app.metadata.name);
   if (routed.length === 0 || (isAppRouted && !isSplit(app.spec))) return undefined;
   if (stepState.rollbackTarget !== undefined) return [returningTo(observed, model, stepState.rollbackTarget)];
   const ready = all.filter((one) => one.ready > 0).map((one) => serviceOf(observed, one));
-  if (ready.length === 0 || routed.every((name) => ready.includes(name))) return undefined;
+  const weight = last === undefined ? 0 : routedWeight(observed, last);
+  const isOverloaded = last !== undefined && weight < 100 && weight > bearableWeight(model, last) && last !== incumbent;
+  if (ready.length === 0 || (!isOverloaded && routed.every((name) => ready.includes(name)))) return undefined;
   const { steps = 0, stepsDone = 0 } = stepState.statusFields;
   const isUnapproved = incumbent !== undefined && stepsDone < steps;
   return [isUnapproved ? returningTo(observed, model, incumbent) : appBackend(observed, model)];
+}
+
+/** Returns the weight at which each ready pod of a canary gets twice the requests that a stable pod would get alone. */
+function bearableWeight({ stable, limits }: Model, canary: Revision): number {
+  return Math.floor((200 * canary.ready) / Math.max(1, Math.min(limits.desired, stable?.ready ?? 0)));
 }
 
 /** Returns the backend for all requests while they should reach only `target`. */

@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest';
+import { running, settle } from '../testing/settled.ts';
+import type { SimulatedCluster } from '../testing/simulated-cluster.ts';
+import { canary, manual, rollOut, serving, wait } from '../testing/strategies.ts';
+import { podShares } from '../testing/traffic-model.ts';
+
+/** Returns a cluster whose Gateway sends 80% of the requests to v2. */
+function at80Percent(replicas: number): SimulatedCluster {
+  const expose = { host: 'shop.example.com', path: '/', gatewayName: 'public' };
+  const cluster = running({ replicas, strategy: canary(manual(80)), expose });
+  rollOut(cluster, 'v2');
+  wait(cluster, 10);
+  expect(weights(cluster)).toEqual([80, 20]);
+  return cluster;
+}
+
+const weights = ({ app }: SimulatedCluster) => app.status?.revisions?.map(({ weight }) => weight);
+const largestShare = (cluster: SimulatedCluster) => Math.max(...podShares(cluster).values());
+
+test.each([
+  [3, 2, { v1: 2, v2: 2 }],
+  [10, 6, { v1: 6, v2: 6 }],
+  [3, 10, { v1: 10, v2: 8 }],
+])('a paused Gateway canary that is scaled from %i to %i has the pods for its weight', (from, to, pods) => {
+  const cluster = at80Percent(from);
+  cluster.edit({ paused: true, replicas: to });
+  settle(cluster, () => expect(largestShare(cluster)).toBeLessThanOrEqual(100 / Math.min(from, to)));
+  expect([serving(cluster), weights(cluster)]).toEqual([pods, [80, 20]]);
+});
+
+test.each([
+  ['falls', false, [20, 80]],
+  ['falls to zero in a pause', true, [0, 100]],
+])("a canary's weight %s if one of its eight pods is ready", (_name, paused, expected) => {
+  const cluster = at80Percent(10);
+  cluster.edit({ paused });
+  const pods = cluster.live().filter(({ spec }) => spec?.containers[0]?.image === 'shop:v2');
+  for (const pod of pods.slice(1)) pod.status = { phase: 'Pending' };
+  cluster.reconcile();
+  expect(weights(cluster)).toEqual(expected);
+});
