@@ -44,6 +44,7 @@ export interface Model {
   readonly all: readonly Revision[];
   /** The revision that an abort returns to. Undefined if there is none, or if it is the one being rolled out. */
   readonly stable: Revision | undefined;
+  /** The hash of the stable revision, even if it is the current one or has no ReplicaSet. */
   readonly stableHash: string | undefined;
   /** The revision that took over last, or that a rollback returns to. Clients must not reach an earlier one. */
   readonly incumbent: Revision | undefined;
@@ -104,14 +105,8 @@ export function assess(observed: Observed, nowMs: number, rejection?: Rejection)
   const isRevertSuspended = isPaused && last !== current;
   const stable = existing(isRevertSuspended ? all : others, stableHash);
   const beforePods = runsBeforePods(observed, all, hash, incumbent, rollout);
-  const stepState =
-    returnsTo === undefined
-      ? currentStepState(
-          observed,
-          { current, others, stable, rollout, beforePods, isPaused, hasTakenOver, nowMs },
-          size,
-        )
-      : { ...noStep, rollbackTarget: returnsTo };
+  const now = { current, others, stable, rollout, beforePods, isPaused, hasTakenOver, nowMs };
+  const stepState = returnsTo ? { ...noStep, rollbackTarget: returnsTo } : currentStepState(observed, now, size);
   const isAborted = stepState.statusFields.aborted !== undefined;
   // A rollback takes precedence over a pause.
   const isHeld = isAborted ? rejected !== undefined || stepState.rollbackTarget === undefined : isPaused;

@@ -170,25 +170,19 @@ function nextRequeue(
   nowMs: number,
   delaysMs: readonly (number | undefined)[] = [],
 ): { requeueAfterMs?: number } {
-  const moments: number[] = delaysMs.flatMap((ms) => (ms === undefined ? [] : [nowMs + ms]));
   // No watch reports the connection counts of draining pods or the state of a gate's pod.
   const hasRunningGate = progress.kind === 'gate' || observed.jobs.some((job) => phaseOf(job) === 'Running');
-  if (retirement.draining > 0 || hasRunningGate) moments.push(nowMs + POLL_MS);
-  if (stepState.wakeAtMs !== undefined) moments.push(stepState.wakeAtMs);
-  if (restoringUntilMs !== undefined) moments.push(restoringUntilMs);
-  if (routedUntilMs !== undefined && routedUntilMs > nowMs) moments.push(routedUntilMs);
-  const exposureRetryMs = exposureRequeueMs(exposure);
-  if (exposureRetryMs !== undefined) moments.push(nowMs + exposureRetryMs);
-  if (retirement.wakeAtMs !== undefined) moments.push(retirement.wakeAtMs);
-  const availableMs = nextAvailableMs(observed, nowMs);
-  if (availableMs !== undefined) moments.push(availableMs);
+  const pollMs = retirement.draining > 0 || hasRunningGate ? POLL_MS : undefined;
   const ports = observed.services.flatMap(({ spec }) => spec?.ports ?? []);
-  if (isSwapping(ports) && Number.isFinite(portsKnownMs(observed.app))) moments.push(portsKnownMs(observed.app));
-  if (progress.kind === 'rolling') {
-    const atMs = stallAtMs(observed, current, nowMs);
-    if (atMs > nowMs) moments.push(atMs);
-  }
-  return moments.length === 0 ? {} : { requeueAfterMs: Math.max(0, Math.min(...moments) - nowMs) };
+  const stallMs = progress.kind === 'rolling' ? stallAtMs(observed, current, nowMs) : undefined;
+  const moments = [
+    ...[...delaysMs, pollMs, exposureRequeueMs(exposure)].map((ms) => (ms === undefined ? undefined : nowMs + ms)),
+    ...[routedUntilMs, stallMs].filter((atMs) => atMs !== undefined && atMs > nowMs),
+    ...[stepState.wakeAtMs, retirement.wakeAtMs, restoringUntilMs, nextAvailableMs(observed, nowMs)],
+    isSwapping(ports) ? portsKnownMs(observed.app) : undefined,
+  ];
+  const nextMs = Math.min(...moments.filter((atMs) => atMs !== undefined));
+  return Number.isFinite(nextMs) ? { requeueAfterMs: Math.max(0, nextMs - nowMs) } : {};
 }
 
 /** Plans the deletion of the app. Its pods drain first, and its Services remain until then to keep their endpoints. */
@@ -212,8 +206,7 @@ function finalize(observed: Observed, model: Model, nowMs: number): AppPlan {
     heldDrain: heldDrainText(observed, { ...model, isHeld: true }, nowMs),
   });
   return {
-    before: [],
-    apply: [],
+    ...emptyPlan,
     delete: [
       ...autoscalers.map((one) => deletion(HorizontalPodAutoscaler, one)),
       ...replicaSets.map((one) => deletion(ReplicaSet, one)),

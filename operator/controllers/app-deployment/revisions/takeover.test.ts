@@ -23,8 +23,6 @@ function runWithoutV1(cluster: SimulatedCluster): void {
 function loseStatus(cluster: SimulatedCluster): void {
   const { status: _, ...restored } = cluster.app;
   cluster.app = restored;
-  // A request that names no revision would be handled again.
-  delete restored.metadata.annotations;
 }
 
 /** Each function returns a cluster in which v2 has taken over, and its rollout has not completed. */
@@ -112,8 +110,20 @@ test('a blue-green rollout can be aborted in its delay while the spec of a newer
   expect(serving(cluster)).toEqual({ v1: 3 });
 });
 
-test('a canary whose status is lost still waits for its promotion', () => {
+test('v2 keeps the traffic if blue-green is changed to a Gateway canary just after its promotion', () => {
+  const cluster = running({ strategy: blueGreen(false, 600), ...gateway });
+  rollOut(cluster, 'v2');
+  cluster.requestAction('promote');
+  cluster.reconcile();
+  cluster.reconcile();
+  expect(reached(cluster)).toEqual(['v2']);
+  cluster.edit({ strategy: canary(manual(50)) });
+  runWithoutV1(cluster);
+});
+
+test('a canary whose status is lost still waits for its promotion, despite an earlier request', () => {
   const cluster = running({ strategy: canary(manual(34)) });
+  request(cluster, 'promote-all');
   rollOut(cluster, 'v2');
   loseStatus(cluster);
   settle(cluster);

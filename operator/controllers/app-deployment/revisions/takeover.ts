@@ -28,7 +28,7 @@ export function successionOf(
   isSuspended: boolean,
 ): Succession {
   const { stableRevision } = observed.app.status ?? {};
-  const successor = successorOf(observed, all, hash);
+  const successor = successorOf(observed, all);
   const keepsStablePods = all.some(({ revision, requested }) => revision === stableRevision && requested > 0);
   const isUndone = hash === stableRevision && !isSuspended;
   if (successor === undefined || isUndone) return { stableHash: stableRevision, incumbent: stableRevision };
@@ -36,12 +36,13 @@ export function successionOf(
   return { stableHash: isSuperseded ? successor : stableRevision, incumbent: successor };
 }
 
-/** Returns the revision of the last rollout if it has taken over, now or earlier. */
-function successorOf(observed: Observed, all: readonly Revision[], hash: string): string | undefined {
-  const { app, replicaSets } = observed;
-  const last = all.find(({ revision }) => revision === (app.status?.currentRevision ?? hash));
-  const isTakingOver = last !== undefined && !app.status?.lastRollout?.aborted && hasAllTraffic(observed, last, all);
-  return isTakingOver ? last.revision : recordedSuccessor(app, replicaSets);
+/** Returns the revision of the last rollout if it has taken over, now or earlier. Without a status, any revision. */
+function successorOf(observed: Observed, all: readonly Revision[]): string | undefined {
+  const { currentRevision, lastRollout } = observed.app.status ?? {};
+  if (lastRollout?.aborted !== undefined) return undefined;
+  const candidates = all.filter(({ revision }) => revision === (currentRevision ?? revision));
+  const takingOver = candidates.find((one) => hasAllTraffic(observed, one, all));
+  return takingOver?.revision ?? recordedSuccessor(observed.app, observed.replicaSets);
 }
 
 /** Returns the revision of the last rollout if its takeover is on record. Without a status, that of the last takeover. */
@@ -53,11 +54,11 @@ export function recordedSuccessor({ status }: AppDeployment, replicaSets: readon
 
 /** Whether the Service, the route or the pod counts give all traffic to `one`. Unready pods of others prove nothing. */
 function hasAllTraffic(observed: Observed, one: Revision, all: readonly Revision[]): boolean {
-  // The first revision has no predecessor that would make way only for available pods.
-  const isUp = observed.app.status?.stableRevision === undefined ? one.available >= one.requested : one.ready > 0;
-  if (one.requested === 0 || !isUp) return false;
-  const isAlone = all.every((other) => other === one || other.requested === 0);
-  return isAlone || selectedRevision(observed) === one.revision || routedWeight(observed, one) === 100;
+  if (one.requested === 0 || one.ready === 0) return false;
+  if (selectedRevision(observed) === one.revision || routedWeight(observed, one) === 100) return true;
+  // The first revision is alone from the start, so it must also be fully available.
+  const isUp = observed.app.status?.stableRevision !== undefined || one.available >= one.requested;
+  return isUp && all.every((other) => other === one || other.requested === 0);
 }
 
 /** Returns the annotation that records the takeover of `revision`, or undefined if that is the last one on record. */

@@ -28,6 +28,8 @@ export function pendingAction(app: AppDeployment, revision: string): RolloutActi
   if (request === undefined || request === app.status?.handledRequest) return undefined;
   const step = (app.status?.lastRollout?.stepsDone ?? 0) + 1;
   const restrictions = request.split(/\s/).filter((word) => /^(revision|step)=/.test(word));
+  // After the loss of the status, a request that names no revision may have been handled for an earlier one.
+  if (app.status?.lastRollout === undefined && !restrictions.includes(`revision=${revision}`)) return undefined;
   const applies = restrictions.every((word) => word === `revision=${revision}` || word === `step=${step}`);
   return applies ? actionIn(request) : undefined;
 }

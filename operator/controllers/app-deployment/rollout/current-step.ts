@@ -184,7 +184,8 @@ function atStep(input: StepInput, stepsDone: number, since: string | undefined):
   const podsUp = step.isHidden ? current.prepared : current.available;
   const old = others.reduce((sum, { requested, live }) => sum + Math.max(requested, live), 0);
   const arePodsUp = podsUp >= step.pods && old <= step.kept;
-  const weight = steps[arePodsUp || since !== undefined ? stepsDone : stepsDone - 1]?.weight ?? 0;
+  const hasBegun = arePodsUp || since !== undefined || input.hasTakenOver;
+  const weight = steps[hasBegun ? stepsDone : stepsDone - 1]?.weight ?? 0;
   const starting = {
     ...noStep,
     step,

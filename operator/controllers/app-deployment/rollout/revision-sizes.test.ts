@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { running, settle } from '../testing/settled.ts';
 import type { SimulatedCluster } from '../testing/simulated-cluster.ts';
 import { canary, manual, rollOut, serving, wait } from '../testing/strategies.ts';
-import { podShares } from '../testing/traffic-model.ts';
+import { podShares, runFor } from '../testing/traffic-model.ts';
 
 /** Returns a cluster whose Gateway sends 80% of the requests to v2. */
 function at80Percent(replicas: number): SimulatedCluster {
@@ -38,4 +38,16 @@ test.each([
   for (const pod of pods.slice(1)) pod.status = { phase: 'Pending' };
   cluster.reconcile();
   expect(weights(cluster)).toEqual(expected);
+});
+
+test('steps that start again late in a rollout do not overload the last stable pod', () => {
+  const expose = { host: 'shop.example.com', path: '/', gatewayName: 'public' };
+  const cluster = running({ replicas: 4, strategy: canary(manual(25)), expose });
+  rollOut(cluster, 'v2');
+  cluster.requestAction('promote-all');
+  while (serving(cluster).v1 !== 1 || serving(cluster).v2 !== 4) runFor(cluster, 1);
+  const { status: _, ...restored } = cluster.app;
+  cluster.app = restored;
+  runFor(cluster, 30, () => expect(largestShare(cluster)).toBeLessThanOrEqual(50));
+  expect(weights(cluster)).toEqual([25, 75]);
 });

@@ -1,7 +1,7 @@
 import type { Model } from '../assess.ts';
 import { podLimit } from '../gates/plan-gates.ts';
 import type { Observed } from '../observe.ts';
-import { routedWeight } from '../traffic/observed-route.ts';
+import { routedCanary } from '../traffic/observed-route.ts';
 import { nextSizes, sizesWhileSuspended } from './replica-counts.ts';
 import { splitShares } from './steps.ts';
 
@@ -23,26 +23,24 @@ function activeSizes(model: Model, nowMs: number): Map<string, number> {
   const sizes = nextSizes(target, others, limits);
   if (routedUntilMs !== undefined && nowMs < routedUntilMs)
     for (const { revision, requested } of dropped) sizes.set(revision, requested);
-  // In a scale to zero, the incumbent's last pod goes last.
-  const isOutlived = sizes.get(target.revision) === 0 && others.some(({ revision }) => sizes.get(revision) !== 0);
-  if (target === incumbent && isOutlived) sizes.set(target.revision, Math.min(1, target.requested));
+  // The incumbent keeps a pod for as long as a revision that it replaced has one, even in a scale to zero.
+  const isOutlived = others.some((one) => one !== incumbent && sizes.get(one.revision) !== 0);
+  if (incumbent !== undefined && isOutlived && sizes.get(incumbent.revision) === 0)
+    sizes.set(incumbent.revision, Math.min(1, incumbent.requested));
   return sizes;
 }
 
 function suspendedSizes(observed: Observed, model: Model): Map<string, number> {
   const { all, last, incumbent, limits, stepState, rollout } = model;
   const existing = all.filter((one) => one.replicaSet !== undefined && podLimit(model, one) !== 0);
-  const weight = last === undefined ? 0 : routedWeight(observed, last);
-  if (last !== undefined && last !== incumbent && weight > 0 && weight < 100) {
+  const split = routedCanary(observed, model);
+  if (split !== undefined) {
     // The route keeps its weights, so each revision needs the pods for its own.
+    const { canary, weight } = split;
     const { pods, kept } = splitShares(weight, limits.desired);
-    const others = existing.filter((one) => one !== last);
-    return nextSizes(last, others, {
-      ...limits,
-      pods: Math.min(kept, Math.max(pods, last.requested)),
-      kept,
-      maxSurge: kept,
-    });
+    const wanted = { pods: Math.min(kept, Math.max(pods, canary.requested)), kept, maxSurge: kept };
+    const others = existing.filter((one) => one !== canary);
+    return nextSizes(canary, others, { ...limits, ...wanted, stable: incumbent?.revision });
   }
   // Scaling must not shift pods to a revision that was aborted or has not passed its steps.
   const { aborted, steps = 0, stepsDone = 0 } = stepState.statusFields;

@@ -3,7 +3,7 @@ import { addOutcomes, noConnections } from '@sluice/drain';
 import { rfc3339 } from '@sluice/runtime';
 import type { Retirement } from '../drain/terminating-pods.ts';
 import { type Revision, servedVersion } from '../revisions/revisions.ts';
-import type { Rollout, StepState } from './current-step.ts';
+import type { Rollout, StepInput, StepState } from './current-step.ts';
 import { staysAborted } from './rollback.ts';
 
 /**
@@ -14,7 +14,7 @@ export function currentRollout(
   app: AppDeployment,
   hash: string,
   revisions: readonly Revision[],
-  { desired, hasTakenOver }: { readonly desired: number; readonly hasTakenOver: boolean },
+  { desired, hasTakenOver }: Pick<StepInput, 'desired' | 'hasTakenOver'>,
   nowMs: number,
 ): Rollout | undefined {
   const { lastRollout, currentRevision } = app.status ?? {};

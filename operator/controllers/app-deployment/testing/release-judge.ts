@@ -59,7 +59,7 @@ export class ReleaseJudge {
     const returned = reached.filter((version) => version < this.floor);
     expect(returned, `earlier versions that clients reach after v${this.floor} has taken over`).toEqual([]);
     const [only, ...others] = reached;
-    if (only === undefined || others.length > 0 || aborted !== undefined || to !== `v${only}`) return;
+    if (only === undefined || others.length > 0 || aborted !== undefined) return;
     // A version has not taken over if it is alone only until missing pods are ready, or until its own are deleted.
     const isSettled = [...this.cluster.replicaSets.values()].every((one) => {
       const version = versionOf(one.spec?.template);
@@ -69,7 +69,7 @@ export class ReleaseJudge {
     if (!isSettled) return;
     this.proven.add(only);
     const isUndone = Number(spec.version.slice(1)) < only;
-    if (!isUndone) this.floor = only;
+    if (!isUndone && to === `v${only}`) this.floor = only;
   }
 
   /** No pod may get more than twice its even share at two checks in a row. One is the time that a route needs. */

@@ -109,7 +109,10 @@ export class ReleaseSimulation {
     if (kind === 'reject') cluster.edit({ configMaps: value ? [{ name: 'missing' }] : [] });
     if (kind === 'strategy') cluster.edit({ strategy: value });
     if (kind === 'gates') cluster.edit({ gates: value });
-    if (kind === 'crashOperator') cluster.reconcile(value);
+    if (kind === 'crashOperator') {
+      cluster.reconcile(value);
+      judge.check();
+    }
     if (kind === 'request') cluster.requestAction(`${value} ${++this.requests}`);
     if (kind === 'loseStatus') {
       const { status: _, ...restored } = cluster.app;

@@ -1,6 +1,7 @@
 /** Reads where the existing Service and HTTPRoute send requests, and whether the Gateway has caught up with the route. */
 import { REVISION_LABEL } from '@sluice/contract';
 import { type BackendRef, type HTTPRoute, stateOfRoute } from '../../children/http-route.ts';
+import type { Model } from '../assess.ts';
 import { revisionName } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import type { Revision } from '../revisions/revisions.ts';
@@ -17,6 +18,15 @@ export function routedServices(route: HTTPRoute | undefined): string[] {
 /** Returns the percentage of requests that the route sends to a revision's own Service, apart from previews. */
 export function routedWeight(observed: Observed, one: Revision): number {
   return weightOf(serviceOf(observed, one), observed.route?.spec?.rules?.at(-1)?.backendRefs ?? []);
+}
+
+/** Returns the revision with which the route makes the incumbent share its requests, and its weight. */
+export function routedCanary(
+  observed: Observed,
+  { all, incumbent }: Model,
+): { canary: Revision; weight: number } | undefined {
+  const shares = all.map((canary) => ({ canary, weight: routedWeight(observed, canary) }));
+  return incumbent && shares.find(({ canary, weight }) => canary !== incumbent && weight > 0 && weight < 100);
 }
 
 /** Returns the only revision that the app's Service selects, or undefined if it selects all. */

@@ -6,7 +6,7 @@ import type { Observed } from '../observe.ts';
 import type { Revision } from '../revisions/revisions.ts';
 import { isSplit } from '../rollout/steps.ts';
 import { exclusiveRevision, keepsAllTraffic } from './cutover.ts';
-import { routedServices, routedWeight, serviceOf, weightOf } from './observed-route.ts';
+import { routedCanary, routedServices, routedWeight, serviceOf, weightOf } from './observed-route.ts';
 import { mainPort } from './traffic-split.ts';
 
 export interface Traffic {
@@ -72,9 +72,11 @@ function activeBackends(observed: Observed, model: Model): BackendRef[] {
   const ofCurrent = revisionBackend(observed, model, current);
   if (stepState.step !== undefined && stable !== undefined) {
     if (stepState.weight === 100 && current.ready > 0) return [ofCurrent];
-    const weight = Math.min(stepState.weight ?? 0, bearableWeight(model, current));
+    const weight = Math.min(stepState.weight ?? 0, bearableWeight(model, current, stable));
     const superseded = all.filter((one) => one !== current && one !== stable);
-    if (!canTakeOver(observed, model, stable, superseded)) return [appBackend(observed, model)];
+    // If the steps start again late in a rollout, the stable revision must first regain the pods for its share.
+    const isRegaining = routedWeight(observed, stable) === 0 && 100 - weight > bearableWeight(model, stable, current);
+    if (isRegaining || !canTakeOver(observed, model, stable, superseded)) return [appBackend(observed, model)];
     const ofStable = revisionBackend(observed, model, stable);
     if (weight === 0) return [ofStable];
     return [
@@ -96,23 +98,23 @@ function activeBackends(observed: Observed, model: Model): BackendRef[] {
  */
 function suspendedBackends(observed: Observed, model: Model): BackendRef[] | undefined {
   const { app, route } = observed;
-  const { all, last, incumbent, stepState } = model;
+  const { all, incumbent, stepState } = model;
   const routed = routedServices(route);
   const isAppRouted = routed.includes(app.metadata.name);
   if (routed.length === 0 || (isAppRouted && !isSplit(app.spec))) return undefined;
   if (stepState.rollbackTarget !== undefined) return [returningTo(observed, model, stepState.rollbackTarget)];
   const ready = all.filter((one) => one.ready > 0).map((one) => serviceOf(observed, one));
-  const weight = last === undefined ? 0 : routedWeight(observed, last);
-  const isOverloaded = last !== undefined && weight < 100 && weight > bearableWeight(model, last) && last !== incumbent;
+  const split = routedCanary(observed, model);
+  const isOverloaded = split !== undefined && split.weight > bearableWeight(model, split.canary, incumbent);
   if (ready.length === 0 || (!isOverloaded && routed.every((name) => ready.includes(name)))) return undefined;
   const { steps = 0, stepsDone = 0 } = stepState.statusFields;
   const isUnapproved = incumbent !== undefined && stepsDone < steps;
   return [isUnapproved ? returningTo(observed, model, incumbent) : appBackend(observed, model)];
 }
 
-/** Returns the weight at which each ready pod of a canary gets twice the requests that a stable pod would get alone. */
-function bearableWeight({ stable, limits }: Model, canary: Revision): number {
-  return Math.floor((200 * canary.ready) / Math.max(1, Math.min(limits.desired, stable?.ready ?? 0)));
+/** Returns the weight at which each ready pod of `one` gets twice the requests that a pod of `other` would get alone. */
+function bearableWeight({ limits }: Model, one: Revision, other: Revision | undefined): number {
+  return Math.floor((200 * one.ready) / Math.max(1, Math.min(limits.desired, other?.ready ?? 0)));
 }
 
 /** Returns the backend for all requests while they should reach only `target`. */
