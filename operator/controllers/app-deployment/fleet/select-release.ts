@@ -14,7 +14,7 @@ import { isLater } from '../../framework/fleet-permit.ts';
 import { nextOpenPeriod } from '../../framework/maintenance-windows.ts';
 import { ABORTED_ANNOTATION, FLEET_RELEASE_ANNOTATION } from '../names.ts';
 import { revisionOfSet } from '../revisions/revision-hash.ts';
-import { recordedSuccessor } from '../revisions/takeover.ts';
+import { recordedSuccessor } from '../revisions/takeover-record.ts';
 import { releaseOfSet } from './release-spec.ts';
 
 /** What the FleetUpgrades of the cluster mean for one application. */

@@ -22,7 +22,7 @@ import {
 import type { Observed } from '../observe.ts';
 import { podState, revisionOfPod } from '../pods.ts';
 import { hasPodsWithPorts, isOrphan, isServed, type Revision } from '../revisions/revisions.ts';
-import { takeoverRecord } from '../revisions/takeover.ts';
+import { takeoverRecord } from '../revisions/takeover-record.ts';
 import { abortRecord } from '../rollout/rollback.ts';
 import { SPREAD_SECONDS } from '../rollout/steps.ts';
 import { podTemplate } from '../template/pod-template.ts';

@@ -1,14 +1,11 @@
 /**
- * Records which revision has taken over, that is, has received all traffic. From then on, only an abort, an undo or a
- * failure returns clients to an earlier revision. The record is on the ReplicaSets, so it outlasts the status.
+ * Decides which revision has taken over, that is, has received all traffic. From then on, only an abort, an undo or a
+ * failure returns clients to an earlier revision.
  */
-import type { AppDeployment } from '@sluice/api';
-import type { ReplicaSet } from '@sluice/runtime';
-import { TAKEOVER_ANNOTATION } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import { routedWeight, selectedRevision } from '../traffic/observed-route.ts';
-import { revisionOfSet } from './revision-hash.ts';
 import type { Revision } from './revisions.ts';
+import { recordedSuccessor } from './takeover-record.ts';
 
 export interface Succession {
   /** The hash of the revision that an abort returns to. */
@@ -45,13 +42,6 @@ function successorOf(observed: Observed, all: readonly Revision[]): string | und
   return takingOver?.revision ?? recordedSuccessor(observed.app, observed.replicaSets);
 }
 
-/** Returns the revision of the last rollout if its takeover is on record. Without a status, that of the last takeover. */
-export function recordedSuccessor({ status }: AppDeployment, replicaSets: readonly ReplicaSet[]): string | undefined {
-  const recorded = lastTakeover(replicaSets).revision;
-  if (status?.lastRollout === undefined) return recorded;
-  return status.lastRollout.aborted === undefined && recorded === status.currentRevision ? recorded : undefined;
-}
-
 /** Whether the Service, the route or the pod counts give all traffic to `one`. Unready pods of others prove nothing. */
 function hasAllTraffic(observed: Observed, one: Revision, all: readonly Revision[]): boolean {
   if (one.requested === 0 || one.ready === 0) return false;
@@ -59,23 +49,4 @@ function hasAllTraffic(observed: Observed, one: Revision, all: readonly Revision
   // The first revision is alone from the start, so it must also be fully available.
   const isUp = observed.app.status?.stableRevision !== undefined || one.available >= one.requested;
   return isUp && all.every((other) => other === one || other.requested === 0);
-}
-
-/** Returns the annotation that records the takeover of `revision`, or undefined if that is the last one on record. */
-export function takeoverRecord(
-  revision: string,
-  replicaSets: readonly ReplicaSet[],
-): Record<string, string> | undefined {
-  const last = lastTakeover(replicaSets);
-  return last.revision === revision ? undefined : { [TAKEOVER_ANNOTATION]: String(last.number + 1) };
-}
-
-function lastTakeover(replicaSets: readonly ReplicaSet[]): { revision?: string; number: number } {
-  let last: { revision?: string; number: number } = { number: 0 };
-  for (const replicaSet of replicaSets) {
-    const number = Number(replicaSet.metadata.annotations?.[TAKEOVER_ANNOTATION]);
-    if (Number.isSafeInteger(number + 1) && number > last.number)
-      last = { revision: revisionOfSet(replicaSet), number };
-  }
-  return last;
 }

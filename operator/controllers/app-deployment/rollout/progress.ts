@@ -2,12 +2,12 @@ import { drainStartMs } from '@sluice/drain';
 import { type Pod, type ReplicaSet, rfc3339 } from '@sluice/runtime';
 import { isReady } from '../../children/pod-ready.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
-import type { Model } from '../assess.ts';
+import type { Retirement } from '../drain/terminating-pods.ts';
 import { blockingRun, type GateRun } from '../gates/gate-runs.ts';
 import type { Observed } from '../observe.ts';
 import { availableAtMs, isAvailable, isHidden as isPodHidden, podState, revisionOfPod } from '../pods.ts';
 import type { Revision } from '../revisions/revisions.ts';
-import type { Abort, StepState } from './current-step.ts';
+import type { Abort, StepInput, StepState } from './current-step.ts';
 import { isCrashLooping, podProblemOf, whyUnavailable } from './pod-problems.ts';
 
 /** The state of a rollout, which determines the Progressing condition. */
@@ -37,7 +37,11 @@ export type Progress =
   | { readonly kind: 'rejected'; readonly why: string }
   | { readonly kind: 'stalled'; readonly why: string };
 
-export interface ProgressInput extends Model {
+export interface ProgressInput extends Pick<StepInput, 'current' | 'others' | 'stable' | 'rollout'> {
+  readonly all: readonly Revision[];
+  readonly retirement: Retirement;
+  readonly limits: { readonly desired: number };
+  readonly stepState: StepState;
   readonly observed: Observed;
   readonly isAccepted: boolean;
   /** The number of pods that the plan requests for the current revision. */

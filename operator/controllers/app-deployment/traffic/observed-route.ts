@@ -1,7 +1,6 @@
 /** Reads where the existing Service and HTTPRoute send requests, and whether the Gateway has caught up with the route. */
 import { REVISION_LABEL } from '@sluice/contract';
 import { type BackendRef, type HTTPRoute, stateOfRoute } from '../../children/http-route.ts';
-import type { Model } from '../assess.ts';
 import { revisionName } from '../names.ts';
 import type { Observed } from '../observe.ts';
 import type { Revision } from '../revisions/revisions.ts';
@@ -23,7 +22,7 @@ export function routedWeight(observed: Observed, one: Revision): number {
 /** Returns the revision with which the route makes the incumbent share its requests, and its weight. */
 export function routedCanary(
   observed: Observed,
-  { all, incumbent }: Model,
+  { all, incumbent }: { readonly all: readonly Revision[]; readonly incumbent: Revision | undefined },
 ): { canary: Revision; weight: number } | undefined {
   const shares = all.map((canary) => ({ canary, weight: routedWeight(observed, canary) }));
   return incumbent && shares.find(({ canary, weight }) => canary !== incumbent && weight > 0 && weight < 100);
