@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { OrderBook } from '@sluice/api';
+import { OrderBook, RELEASE } from '@sluice/api';
 import { connectKubeconfig } from '@sluice/runtime';
 import { beforeAll, expect, inject, onTestFinished, test } from 'vitest';
 import { packageExchangeChart } from '../release/chart.ts';
@@ -72,7 +72,7 @@ test('the API server accepts the packaged chart, and an upgrade keeps its certif
   await using folder = await mkdtempDisposable(join(tmpdir(), 'sluice-exchange-'));
   const chart = await packageExchangeChart(
     await helmPath(),
-    '1.0.0',
+    RELEASE,
     'registry.example/history:1',
     folder.path,
     folder.path,
