@@ -31,8 +31,6 @@ const config: KnipConfig = {
   ignoreBinaries: ['ab', 'envoy', 'ip', 'java', 'kubectl', 'openssl', 'unshare'],
   // The test runner starts the first by its path. The second is part of the project's stack, and the runtime imports it.
   ignoreDependencies: ['gitlab-ci-local', '@dot-i/k8s-operator'],
-  // A deprecated name is a second export of the same value.
-  exclude: ['duplicates'],
 };
 
 export default config;

@@ -72,6 +72,8 @@ export const catalog = {
       headline: 'Durable binary commands per second, three members as local processes',
     },
     toOne: { title: 'Binary commands/s, three members', peer: 'one member', atLeast: 0.4, ratioOnly: true },
+    toJournal: { title: 'Binary commands/s, one member', peer: 'file journal', atLeast: 0.8 },
+    restToJournal: { title: 'REST orders/s, one member, 64 connections', peer: 'file journal', atLeast: 0.8 },
     toNoEngine: { title: 'Binary commands/s, three members', peer: 'no matching', atLeast: 0.75 },
     latency: { title: 'p50 at 10,000/s, ms' },
   },

@@ -90,6 +90,8 @@ const ours = valuesOf('three members');
 await recordFigures('bench-members', {
   peak: { ours, peer: valuesOf('NATS JetStream alone') },
   toOne: { ours, peer: valuesOf('one member') },
+  toJournal: { ours: valuesOf('one member'), peer: valuesOf('file journal') },
+  restToJournal: { ours: valuesOf('one member, REST'), peer: valuesOf('file journal, REST') },
   toNoEngine: { ours, peer: valuesOf('three members without matching') },
   latency: { ours: valuesOf('three members at 10,000/s', 'p50') },
 });
