@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import axe from 'axe-core';
-import type { Browser, Page } from 'playwright-core';
+import type { Browser, Page, Route } from 'playwright-core';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { launchChromium } from '../../../test-harness/servers/chromium.ts';
 import { ADMIN_SCOPE } from '../api/rest/admin-routes.ts';
@@ -225,6 +225,34 @@ test('an unconfirmed order is placed once in another spelling, after other order
 
   await (await fillOrder(page, 'Buy', '22', '0.5')).click();
   await expect.poll(async () => (await book.get('/v1/orders'))?.orders).toHaveLength(3);
+});
+
+test('an unconfirmed order is listed after a reload, and its terms are a new order once it is canceled', async () => {
+  const { book, page } = await openBook();
+  const account = textOf(page, 'Account');
+  await page.route('**/v1/orders', (route) => route.fetch().then(() => route.abort()), { times: 1 });
+  await (await fillOrder(page, 'Buy', '50', '1')).click();
+  await expect.poll(account).toContain('does not respond');
+  await page.reload();
+  await expect.poll(account).toContain('Not confirmed: buy 1 BTC-EUR at 50.');
+
+  await page.getByRole('button', { name: 'Cancel order' }).click();
+  await expect.poll(account).toContain('was canceled');
+  await expect.poll(account).not.toContain('Not confirmed');
+  await (await fillOrder(page, 'Buy', '50', '1')).click();
+  await expect.poll(async () => (await book.get('/v1/orders'))?.orders).toHaveLength(1);
+});
+
+test('an outage is shown although a later request is still waiting', async () => {
+  const { page } = await openBook();
+  await page.getByText('Trading', { exact: true }).waitFor();
+  const waiting: Route[] = [];
+  await page.route('**/v1/symbols', (route) => void waiting.push(route));
+  await expect.poll(() => waiting).toHaveLength(1);
+  await page.getByLabel('Name').fill('another');
+  await expect.poll(() => waiting).toHaveLength(2);
+  await waiting[0]?.abort();
+  await expect.poll(() => page.getByText('This page is out of date').isVisible(), { timeout: 10_000 }).toBe(true);
 });
 
 test('during an outage, another account or symbol has empty panels', async () => {

@@ -1,5 +1,6 @@
 import { accountOf, type Balance, type Order } from './api.ts';
 import { byId, element, note, row, show, showNotice, table } from './elements.ts';
+import type { Terms } from './unconfirmed-orders.ts';
 
 export const ORDER_ROWS = 100;
 /** The characters of amounts that fit in one row of the narrowest card. */
@@ -70,6 +71,15 @@ export async function showWaitingFor(placing: Promise<void>): Promise<void> {
 export function showOutcome(tone: 'good' | 'busy' | 'bad', message: string): void {
   byId('outcome').className = `notice ${tone}`;
   showNotice('outcome', message);
+}
+
+/** Lists the orders that may or may not have been placed. */
+export function showUnconfirmed(orders: readonly Terms[]): void {
+  const list = orders.map(
+    ({ side, quantity, symbol, price = 'market' }) => `${side} ${quantity} ${symbol} at ${price}`,
+  );
+  const message = `Not confirmed: ${list.join('; ')}. Submit the same order again: it is placed only once.`;
+  showNotice('unconfirmed', orders.length === 0 ? undefined : message);
 }
 
 export function showOrderOutcome({ id, status, reason, filled, quantity }: Order, wasPlacedBefore = false): void {

@@ -27,6 +27,7 @@ export interface Trade {
 
 export interface Order {
   readonly id: string;
+  readonly clientOrderId?: string;
   readonly symbol: string;
   readonly side: Side;
   readonly price?: string;

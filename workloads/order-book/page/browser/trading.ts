@@ -7,6 +7,7 @@ import {
   showOrders,
   showOutcome,
   showSignIn,
+  showUnconfirmed,
   showWaitingFor,
 } from './account-view.ts';
 import {
@@ -23,7 +24,7 @@ import {
 } from './api.ts';
 import { byId, show, showNotice } from './elements.ts';
 import { clearMarket, showDepth, showSymbols, showTrades } from './market-view.ts';
-import { canonicalDecimal, startAttempt } from './unconfirmed-orders.ts';
+import { canonicalDecimal, confirmOrder, startAttempt, unconfirmedOrders } from './unconfirmed-orders.ts';
 
 const REFRESH_MS = 1_000;
 const DEPTH_LEVELS = 10;
@@ -37,6 +38,8 @@ let isSecured = false;
 let token: string | undefined;
 /** Counts refreshes, so that a slow response cannot overwrite the result of a later one. */
 let latestRefresh = 0;
+/** The latest refresh that got the market data. */
+let latestSuccess = 0;
 
 function identity(): Identity | undefined {
   if (!isSecured) return { account: field('account').value.trim() };
@@ -77,9 +80,13 @@ async function readAccount(owner: Identity) {
 
 async function refresh(): Promise<void> {
   const current = ++latestRefresh;
+  const viewer = identity();
+  showUnconfirmed(viewer === undefined ? [] : unconfirmedOrders(accountOf(viewer)));
   const market = await readMarket().catch((error: RequestError) => error);
-  if (current !== latestRefresh) return;
   if (market instanceof Error) {
+    // A later refresh may wait just as long for a book that hangs, so only its success hides a missing response.
+    const isOutdated = market.status === 0 ? current < latestSuccess : current !== latestRefresh;
+    if (isOutdated) return;
     if (market.status === 401) {
       reportUnauthenticated(market);
       clearMarket();
@@ -90,6 +97,8 @@ async function refresh(): Promise<void> {
     );
     return;
   }
+  if (current !== latestRefresh) return;
+  latestSuccess = current;
   showNotice('market-problem', undefined);
   showSymbols(market.symbols, market.symbol);
   showDepth(market.depth);
@@ -124,10 +133,10 @@ async function placeOrder(owner: Identity): Promise<void> {
     quantity: canonicalDecimal(value('quantity')),
     ...(value('type') === 'limit' && { price: canonicalDecimal(value('price')) }),
   };
-  const { clientOrderId, confirm } = startAttempt(accountOf(owner), order);
+  const clientOrderId = startAttempt(accountOf(owner), order);
   try {
     const { status, content } = await send<Order>('POST', 'v1/orders', owner, { ...order, clientOrderId });
-    confirm();
+    confirmOrder(clientOrderId);
     showOrderOutcome(content, status === 200);
     // The field is required, so pressing Enter again places no second order.
     field('quantity').value = '';
@@ -135,17 +144,20 @@ async function placeOrder(owner: Identity): Promise<void> {
     const { status, message } = error as RequestError;
     const isUnknown = status < 400 || status === 408 || status >= 500;
     // A rejected order uses up its ID. After 401 or 429, an earlier attempt may still have been placed.
-    if (!isUnknown && status !== 401 && status !== 429) confirm();
-    showOutcome('bad', isUnknown ? `${message} Submit the same order again: it is placed only once.` : message);
+    if (!isUnknown && status !== 401 && status !== 429) confirmOrder(clientOrderId);
+    showOutcome('bad', message);
   }
 }
 
 async function cancelOrder(id: string): Promise<void> {
   showOutcome('busy', `Canceling order ${id}…`);
-  await request<Order>('DELETE', `v1/orders/${encodeURIComponent(id)}`, identity()).then(
-    showOrderOutcome,
-    ({ message }: RequestError) => showOutcome('bad', message),
-  );
+  try {
+    const order = await request<Order>('DELETE', `v1/orders/${encodeURIComponent(id)}`, identity());
+    confirmOrder(order.clientOrderId);
+    showOrderOutcome(order);
+  } catch (error) {
+    showOutcome('bad', (error as RequestError).message);
+  }
   await refresh();
 }
 
