@@ -38,6 +38,10 @@ test.each(['\nname: Müller', '\nMüller: 1', '{\n"name": "Müller"}', '\nname: 
   },
 );
 
+test('UTF-16 without a byte order mark is refused with the remedy', async () => {
+  await expect(read(Buffer.from('name: alice\nstart: 5\n', 'utf16le'))).rejects.toThrow('Save the file as UTF-8');
+});
+
 test.each([
   ['{"list":[{"start":1,\n\t"\\u0073tart" : 2}]}', 'Map keys must be unique'],
   ['start: 1\nstart: 2', 'Map keys must be unique'],

@@ -11,7 +11,7 @@ export function keyTypo({ key, value }: Pair): string | undefined {
 export function scalarTypo(node: unknown): string | undefined {
   if (!isScalar(node)) return undefined;
   const text = node.source ?? '';
-  if (text.includes('\ufffd')) return 'the text is not valid UTF-8. Save the file as UTF-8';
+  if (text.includes('\ufffd') || text.includes('\0')) return 'the text is not valid UTF-8. Save the file as UTF-8';
   if (node.type !== 'PLAIN') return undefined;
   if (/^[‘’“”„«»].*[‘’“”«»"']$/.test(text)) return `${text} has typographic quotes. Use straight quotes (")`;
   if (/^[\s\u200b\u2060]|[\s\u200b\u2060]$/.test(text))
