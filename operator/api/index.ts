@@ -36,7 +36,6 @@ export { CA_KEY, CREDENTIALS_KEY, type Publish } from './order-book-publish.ts';
 export type { RiskLimits } from './order-book-risk.ts';
 export { MAX_RECORDED_SYMBOLS, type SymbolsStatus } from './order-book-symbols.ts';
 export { type BookPhase, bookPhases } from './order-book-transition.ts';
-export * from './order-book-units.ts';
 export type { PodSettings, Resources, ServiceAccountSettings, ServiceSettings } from './pod-settings.ts';
 export * from './releases.ts';
 export { RULES, type Rule } from './schema.ts';

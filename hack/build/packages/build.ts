@@ -17,6 +17,9 @@ const published = [
 /** Clients include this package in their tarballs, so that each of them installs on its own. */
 const SHARED_CLIENT = { name: '@sluice/http-client', folder: 'libraries/http-client' } as const;
 
+/** The prefix of entry points that only this repository uses. They may import packages that are not published. */
+const INTERNAL_EXPORTS = './internal/';
+
 interface Manifest {
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly exports: Readonly<Record<string, string>>;
@@ -35,7 +38,9 @@ export async function buildPackages(folder: string): Promise<string[]> {
   await mkdir(folder, { recursive: true });
   const manifests = new Map<string, Manifest>();
   for (const name of published) {
-    manifests.set(name, JSON.parse(await readFile(join(root, name, 'package.json'), 'utf8')) as Manifest);
+    const manifest = JSON.parse(await readFile(join(root, name, 'package.json'), 'utf8')) as Manifest;
+    const exports = Object.entries(manifest.exports).filter(([path]) => !path.startsWith(INTERNAL_EXPORTS));
+    manifests.set(name, { ...manifest, exports: Object.fromEntries(exports) });
   }
   await compile(manifests, folder);
   const tarballs: string[] = [];

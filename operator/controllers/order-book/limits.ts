@@ -1,4 +1,5 @@
-import { type OrderBook, riskRulesOf } from '@sluice/api';
+import type { OrderBook } from '@sluice/api';
+import { riskRulesOf } from '@sluice/api/internal/units';
 import { FieldError } from '@sluice/contract';
 import type { Rejection } from '../framework/acceptance.ts';
 import { configText } from './settings.ts';

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { BalanceConfig } from '@sluice/api';
+import type { BalanceConfig } from '@sluice/api/internal/units';
 import { CodedError } from '@sluice/kit';
 import { errors } from '../errors.ts';
 import type { Exchange } from '../exchange/exchange.ts';

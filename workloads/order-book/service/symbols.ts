@@ -1,4 +1,5 @@
-import { type BalanceConfig, balanceConfigOf, orderBookSpec, type RiskRule, riskRulesOf } from '@sluice/api';
+import { orderBookSpec } from '@sluice/api';
+import { type BalanceConfig, balanceConfigOf, type RiskRule, riskRulesOf } from '@sluice/api/internal/units';
 import { FieldError } from '@sluice/contract';
 import {
   type AuthConfig,

@@ -1,4 +1,5 @@
-import { assetsOf, type BalancesStatus, balanceConfigOf, type OrderBook } from '@sluice/api';
+import type { BalancesStatus, OrderBook } from '@sluice/api';
+import { assetsOf, balanceConfigOf } from '@sluice/api/internal/units';
 import { FieldError } from '@sluice/contract';
 import type { Rejection } from '../../framework/acceptance.ts';
 import { fieldRejection } from '../limits.ts';

@@ -1,4 +1,5 @@
-import { assetsOf, type OrderBook } from '@sluice/api';
+import type { OrderBook } from '@sluice/api';
+import { assetsOf } from '@sluice/api/internal/units';
 import type { DataShape } from '@sluice/contract';
 
 /** Returns the settings that a standby or a trial restore compares with the backups. */

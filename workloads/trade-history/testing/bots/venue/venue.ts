@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { TradingSettings } from '@sluice/api';
+import type { TradingSettings } from '@sluice/api/internal/units';
 import { eventually } from '@sluice/runtime/clock';
 import { freePorts } from '../../../../../test-harness/control-plane/free-ports.ts';
 import { startNats } from '../../../../../test-harness/servers/nats.ts';
