@@ -711,8 +711,8 @@ spec:
                       type: string
                       description: 'Whether the operator creates a NetworkPolicy. With Managed, client ports are open to pods in the same
                         namespace that have the label client.sluice.dev/<name>: "true" and to the peers listed in
-                        clients; the metrics port is open to pods in any namespace that have the label
-                        metrics.sluice.dev/scraper: "true"; and peer ports are open to the pods of this resource. With
+                        clients; the metrics port is open to pods that have the label metrics.sluice.dev/scraper: "true"
+                        in namespaces that have it too; and peer ports are open to the pods of this resource. With
                         Disabled, no NetworkPolicy is created. Defaults to Managed.'
                       enum:
                         - Managed

@@ -25,6 +25,7 @@ export interface OperatorFlags {
   readonly watchNamespaces?: readonly string[];
   /** URL of the Prometheus server that evaluates the `spec.analysis` queries of AppDeployments. */
   readonly prometheusUrl?: string;
+  readonly allowCrossNamespaceQueries?: boolean;
   /** A file with the bearer token for Prometheus. */
   readonly prometheusTokenFile?: string;
   /** The tenant ID for Prometheus, and the header that carries it. */
@@ -124,6 +125,10 @@ export function readFlags(args: readonly string[]): OperatorFlags | undefined {
         .env('SLUICE_PROMETHEUS_URL')
         .argParser(httpUrl),
     )
+    .option(
+      '--allow-cross-namespace-queries',
+      'let the queries of every AppDeployment read all series in Prometheus, not only those of its namespace',
+    )
     .addOption(
       new Option('--prometheus-token-file <file>', 'file with a bearer token for Prometheus, read for every query').env(
         'SLUICE_PROMETHEUS_TOKEN_FILE',
@@ -152,7 +157,7 @@ export function readFlags(args: readonly string[]): OperatorFlags | undefined {
     .addOption(
       new Option(
         '--scraper-peers <json>',
-        'NetworkPolicy peers that may reach the metrics ports of order books and counters, besides pods with the scraper label',
+        'NetworkPolicy peers that may reach the metrics ports of order books and counters, besides labeled scrapers in labeled namespaces',
       )
         .env('SLUICE_SCRAPER_PEERS')
         .argParser(scraperPeers),

@@ -51,9 +51,9 @@ async function main(args: readonly string[]): Promise<void> {
     if (nodes) registerNodeMetrics(registry, () => caches.get('appdeployment')?.list(Node, '') ?? []);
   };
   try {
-    const { metricsPort, watchNamespaces, excludeNamespaces, prometheusUrl } = flags;
+    const { metricsPort, watchNamespaces, excludeNamespaces, prometheusUrl, allowCrossNamespaceQueries } = flags;
     const { prometheusTokenFile: tokenFile, prometheusTenant: tenant, prometheusTenantHeader: tenantHeader } = flags;
-    const prometheusAccess = { tokenFile, tenant, tenantHeader };
+    const prometheusAccess = { tokenFile, tenant, tenantHeader, allowCrossNamespaceQueries };
     const work = controllers({
       catalog,
       nodes,

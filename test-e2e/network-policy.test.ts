@@ -125,6 +125,11 @@ test('unlabeled pods cannot reach a counter or book, clients and scrapers reach 
       book: { 8080: open, 8090: open, 9090: cut },
     });
     await comesToReach(namespace, 'scraper', {
+      counter: { 8080: cut, 8443: cut, 9090: cut },
+      book: { 8080: cut, 8090: cut, 9090: cut },
+    });
+    await cluster.kubectl('label', 'namespace', namespace, 'metrics.sluice.dev/scraper=true');
+    await comesToReach(namespace, 'scraper', {
       counter: { 8080: cut, 8443: cut, 9090: open },
       book: { 8080: cut, 8090: cut, 9090: open },
     });

@@ -1,11 +1,17 @@
 import { randomBytes } from 'node:crypto';
 import { AppDeployment, OrderBook, SequenceCounter } from '@sluice/api';
 import { type KubeObject, Pod, type Resource } from '@sluice/runtime';
+import { systemClock } from '@sluice/runtime/clock';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { helmPath } from '../hack/build/chart/helm.ts';
+import { createScreen, during } from '../cli/screen/screen.ts';
+import { chartDirectory, helmPath } from '../hack/build/chart/helm.ts';
 import { installTenantArguments } from '../hack/build/chart/tenant.ts';
+import { render } from '../hack/build/chart/testing/render.ts';
 import { run } from '../hack/local/cluster/command.ts';
 import { CONTEXT, clusterEnv } from '../hack/local/cluster/env.ts';
+import { OPERATOR_NAMESPACE } from '../hack/local/deploy/operator.ts';
+import { installPrometheus, MONITORING_NAMESPACE } from '../hack/local/deploy/prometheus.ts';
+import { querySeries } from '../hack/local/deploy/prometheus-api.ts';
 import { LONG_TAG } from '../test-harness/tier.ts';
 import {
   type Cluster,
@@ -130,9 +136,9 @@ describe('two tenants', { tags: LONG_TAG }, () => {
       );
       return connectionResults(cluster, `tenant-${acme}`, pod, addresses);
     };
-    // The same probe succeeds in the tenant's own namespace, except for the client port that a backup pod lacks.
+    // The same probe succeeds in the tenant's own namespace: both ports of two application pods, and three client ports.
     await waitForKubectl('the own pods to be reachable', async () => {
-      return (await reach(acme)).filter((result) => result !== 'cut off').length === 11;
+      return (await reach(acme)).filter((result) => result !== 'cut off').length === 7;
     });
     expect(await reach(globex)).toEqual(Array(12).fill('cut off'));
   });
@@ -177,5 +183,40 @@ describe('two tenants', { tags: LONG_TAG }, () => {
     const after = await use(acme);
     expect(Number(after.number)).toBeGreaterThan(Number(before.number));
     expect(Number(after.order)).toBeGreaterThan(Number(before.order));
+  });
+
+  test('cannot read a metric of the other with the production values, by a canary query or from a pod', async () => {
+    // The running operator has the flags and the NetworkPolicy of the production values, with another Prometheus.
+    const prometheusUrl = `http://prometheus.${MONITORING_NAMESPACE}:9090`;
+    const production = await render({ prometheusUrl }, `--values=${chartDirectory}/examples/production.yaml`);
+    const rendered = (kind: string) => production.find((one) => one.kind === kind);
+    const live = async (kind: string) =>
+      JSON.parse(await cluster.kubectl('get', kind, 'sluice-operator', '-n', OPERATOR_NAMESPACE, '-o=json'));
+    const { args } = (await live('Deployment')).spec.template.spec.containers[0];
+    expect(rendered('Deployment')).toMatchObject({ spec: { template: { spec: { containers: [{ args }] } } } });
+    expect(rendered('NetworkPolicy')?.spec).toEqual((await live('NetworkPolicy')).spec);
+    const screen = createScreen(systemClock, process.stdout);
+    await during(screen, 'Prometheus', (step) => installPrometheus(cluster.kubectl, step));
+
+    const books = `count by (namespace) (sluice_orderbook_sequence{namespace=~"tenant-.*-${suffix}"})`;
+    await waitFor('both books to be scraped', async () => (await querySeries(books).catch(() => [])).length === 2);
+
+    const strategy = { type: 'Canary', canary: { steps: [{ weight: 10, pauseSeconds: 600, analysis: ['books'] }] } };
+    const analysis = [{ name: 'books', query: `count(${books})`, max: '0' }];
+    const canary = JSON.stringify({ spec: { version: 'canary', strategy, analysis } });
+    const pod = await appPod(acme);
+    await asOwner(acme, 'patch', 'appd/app', '--type=merge', '-p', canary);
+    const result = await waitFor('the result of the analysis', async () => {
+      return /Analysis metric books is (\d+)/.exec(await asOwner(acme, 'get', 'appd/app', '-o=json'))?.[1];
+    });
+    expect(result).toBe('1');
+
+    await asOwner(acme, 'label', 'pod', pod, 'metrics.sluice.dev/scraper=true', '--overwrite');
+    for (const namespace of [`tenant-${globex}`, OPERATOR_NAMESPACE, MONITORING_NAMESPACE]) {
+      const { items } = await cluster.client.list(Pod, { namespace, fieldSelector: 'status.phase=Running' });
+      const addresses = items.map(({ status }) => `${status?.podIP} 9090`);
+      const results = await connectionResults(cluster, `tenant-${acme}`, pod, addresses);
+      expect(new Set(results), namespace).toEqual(new Set(['cut off']));
+    }
   });
 });

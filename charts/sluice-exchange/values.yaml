@@ -66,7 +66,7 @@ reconciliation:
 
 # Namespace of the Sluice operator, which connects to draining pods.
 operatorNamespace: sluice-system
-# NetworkPolicy peers that may reach the history's metrics, besides pods with the scraper label.
+# NetworkPolicy peers that may reach the history's metrics, besides labeled scrapers.
 scraperPeers: []
 # Pull secrets for the history's image, as [{name: …}].
 imagePullSecrets: []

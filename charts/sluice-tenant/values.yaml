@@ -78,7 +78,7 @@ network:
       - { protocol: TCP, port: 53 }
   # NetworkPolicy peers that may reach the exposed ports: your Ingress controller or Gateway.
   ingressFrom: []
-  # NetworkPolicy peers that may reach the application's port named metrics, besides pods with the scraper label.
+  # NetworkPolicy peers that may reach the application's port named metrics, besides labeled scrapers.
   scraperPeers: []
   # Additional egress rules, for example to the token issuer and to S3.
   egress: []

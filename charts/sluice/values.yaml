@@ -45,7 +45,7 @@ crds:
   install: true
 
 networkPolicy:
-  # Admit only pods labeled metrics.sluice.dev/scraper=true to the operator's metrics port.
+  # Admit a pod to the operator's metrics port only if it and its namespace are labeled metrics.sluice.dev/scraper=true.
   enabled: true
   # Up to 16 further NetworkPolicy peers that may reach the metrics ports of the operator, order books and counters, for a
   # Prometheus whose pods you cannot label. Each has a namespaceSelector, and optionally a podSelector.
@@ -98,6 +98,8 @@ dashboards:
 
 # URL of the Prometheus server that evaluates canary analysis.
 prometheusUrl: ""
+# Let the queries of every AppDeployment read all series, not only those of its namespace.
+allowCrossNamespaceQueries: false
 
 # The remaining values apply to the operator's pods only.
 

@@ -10,7 +10,9 @@ spec:
   policyTypes: [Ingress]
   ingress:
     - from:
-        - namespaceSelector: {}
+        - namespaceSelector:
+            matchLabels:
+              metrics.sluice.dev/scraper: "true"
           podSelector:
             matchLabels:
               metrics.sluice.dev/scraper: "true"

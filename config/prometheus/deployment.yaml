@@ -15,7 +15,7 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: prometheus
-        # Sluice's NetworkPolicies admit pods with this label to the metrics ports.
+        # Sluice's NetworkPolicies admit a pod to the metrics ports if it and its namespace have this label.
         metrics.sluice.dev/scraper: "true"
     spec:
       serviceAccountName: prometheus

@@ -22,7 +22,7 @@ const selector = Type.Object(
 const peer = Type.Object({ namespaceSelector: selector, podSelector: Type.Optional(selector) }, closed);
 const schema = Type.Array(peer, { maxItems: 16 });
 
-/** NetworkPolicy peers that may reach the metrics ports, in addition to the pods that have the scraper label. */
+/** NetworkPolicy peers that may reach the metrics ports, in addition to labeled scrapers in labeled namespaces. */
 export type ScraperPeers = NonNullable<NetworkPolicySpec['clients']>;
 
 /** Parses scraper peers from JSON. Returns undefined if the text is not a list of at most 16 valid peers. */

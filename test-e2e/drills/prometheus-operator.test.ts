@@ -129,6 +129,7 @@ drill(
     const { kubectl, namespace, screen, cleanUp } = context;
     cleanUp.defer(await startPrometheusOperator(kubectl, [OPERATOR_NAMESPACE, namespace]));
     cleanUp.defer(await applyObjects(context, prometheusAccess(namespace)));
+    await kubectl('label', 'namespace', namespace, 'metrics.sluice.dev/scraper=true');
     // Many installations give the operator's pods this label. It must not replace the `name` label of their metrics.
     const labelOperator = (label: string) =>
       kubectl('-n', OPERATOR_NAMESPACE, 'label', 'pods', '-l', 'app.kubernetes.io/name=sluice-operator', label);

@@ -115,7 +115,8 @@ spec:
             matchLabels: { kubernetes.io/metadata.name: {{ quote .Values.operatorNamespace }} }
       ports: [{ protocol: TCP, port: 29090 }]
     - from:
-        - namespaceSelector: {}
+        - namespaceSelector:
+            matchLabels: { metrics.sluice.dev/scraper: "true" }
           podSelector:
             matchLabels: { metrics.sluice.dev/scraper: "true" }
         {{- range .Values.scraperPeers }}

@@ -53,7 +53,8 @@ spec:
             matchLabels: { kubernetes.io/metadata.name: {{ quote $network.operatorNamespace }} }
       ports: [{ protocol: TCP, port: 29090 }]
     - from:
-        - namespaceSelector: {}
+        - namespaceSelector:
+            matchLabels: { metrics.sluice.dev/scraper: "true" }
           podSelector:
             matchLabels: { metrics.sluice.dev/scraper: "true" }
         {{- range $network.scraperPeers }}

@@ -70,6 +70,9 @@ spec:
             {{- with .Values.prometheusUrl }}
             - {{ printf "--prometheus-url=%s" . | quote }}
             {{- end }}
+            {{- if .Values.allowCrossNamespaceQueries }}
+            - --allow-cross-namespace-queries
+            {{- end }}
             {{- range .Values.extraArgs }}
             - {{ quote . }}
             {{- end }}

@@ -1,4 +1,4 @@
-import type { NetworkPolicySpec } from '@sluice/api';
+import { type NetworkPolicySpec, RELEASE } from '@sluice/api';
 import { type KubeObject, NetworkPolicy } from '@sluice/runtime';
 import { describe, expect, test } from 'vitest';
 import {
@@ -49,11 +49,19 @@ describe('the isolation mode', () => {
   });
 });
 
-test('only clients reach client ports, only scrapers reach metrics, and only peers reach peer ports', () => {
+test('only clients reach client ports, only scrapers in labeled namespaces reach metrics, and only peers reach peer ports', () => {
   const clients = [{ namespaceSelector: { matchLabels: { team: 'risk' } } }];
   const pods = { 'app.kubernetes.io/name': 'sequence-counter', 'app.kubernetes.io/instance': 'spot' };
+  const scraper = { matchLabels: { 'metrics.sluice.dev/scraper': 'true' } };
   const ports = { clientPorts: [8080, 8090], peerPorts: [8443] };
-  const created = networkPolicy({ metadata: { name: 'spot' }, name: 'spot', pods, ...ports, clients });
+  const created = networkPolicy({
+    metadata: { name: 'spot' },
+    name: 'spot',
+    version: RELEASE,
+    pods,
+    ...ports,
+    clients,
+  });
   expect((created.object as NetworkPolicy).spec).toEqual({
     podSelector: { matchLabels: pods },
     policyTypes: ['Ingress'],
@@ -66,7 +74,7 @@ test('only clients reach client ports, only scrapers reach metrics, and only pee
         ],
       },
       {
-        from: [{ namespaceSelector: {}, podSelector: { matchLabels: { 'metrics.sluice.dev/scraper': 'true' } } }],
+        from: [{ namespaceSelector: scraper, podSelector: scraper }],
         ports: [{ protocol: 'TCP', port: 9090 }],
       },
       { from: [{ podSelector: { matchLabels: pods } }], ports: [{ protocol: 'TCP', port: 8443 }] },

@@ -1,4 +1,4 @@
-import type { NetworkPolicySpec, ScraperPeers } from '@sluice/api';
+import { isPreviousRelease, type NetworkPolicySpec, type ScraperPeers } from '@sluice/api';
 import { METRICS_PORT } from '@sluice/contract';
 import {
   type ConditionInput,
@@ -34,6 +34,7 @@ export interface Isolated {
   readonly metadata: ObjectMeta;
   /** The name of the resource, which is part of its client label. */
   readonly name: string;
+  readonly version: string;
   /** The labels of the resource's pods. */
   readonly pods: Record<string, string>;
   readonly clientPorts: readonly number[];
@@ -45,19 +46,21 @@ export interface Isolated {
   readonly scraperPeers?: ScraperPeers | undefined;
 }
 
-/** Returns the label that marks a pod as a client of the resource `name`. `SCRAPER_LABEL` marks metrics scrapers. */
+/** Returns the label that marks a pod as a client of the resource `name`. */
 const clientLabel = (name: string): string => `client.sluice.dev/${name}`;
-const SCRAPER_LABEL = 'metrics.sluice.dev/scraper';
+/** Selects metrics scrapers and their namespaces. A pod's author can label the pod, but not its namespace. */
+const SCRAPER = { matchLabels: { 'metrics.sluice.dev/scraper': 'true' } };
 
 /**
  * Builds a NetworkPolicy that denies all ingress except from the listed sources. Egress is not restricted, because the
  * pods need the API server and brokers.
  */
 export function networkPolicy(isolated: Isolated): PlannedApply {
-  const { metadata, name, pods, clientPorts, peerPorts, reader, clients, scraperPeers = [] } = isolated;
+  const { metadata, name, version, pods, clientPorts, peerPorts, reader, clients, scraperPeers = [] } = isolated;
   const tcp = (port: number) => ({ protocol: 'TCP', port });
   const ownClients = { podSelector: { matchLabels: { [clientLabel(name)]: 'true' } } };
-  const scrapers = { namespaceSelector: {}, podSelector: { matchLabels: { [SCRAPER_LABEL]: 'true' } } };
+  // An operator upgrade must not cut off the scrapers of a running workload.
+  const scrapers = { namespaceSelector: isPreviousRelease(version) ? {} : SCRAPER, podSelector: SCRAPER };
   const object: NetworkPolicy = {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',

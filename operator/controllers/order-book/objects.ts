@@ -131,6 +131,7 @@ function networkPolicyOf(book: OrderBook, platform: Platform | undefined): Plann
   return networkPolicy({
     metadata: bookChild(book, name),
     name,
+    version: book.spec.version,
     pods: bookLabels(name),
     clientPorts: [SERVICE_PORT, ...(book.spec.binary === undefined ? [] : [BINARY_PORT])],
     peerPorts: [LOG_PORT, PEER_PORT],

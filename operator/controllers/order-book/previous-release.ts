@@ -1,6 +1,5 @@
-import { type OrderBook, PREVIOUS_RELEASE } from '@sluice/api';
+import { isPreviousRelease, type OrderBook } from '@sluice/api';
 import type { StatefulSet } from '@sluice/runtime';
-import { diff, valid } from 'semver';
 import { hasRaftSidecar } from './members/replication.ts';
 
 // How the pod template of the previous release differs. A template changes only together with its image, so a book keeps
@@ -10,7 +9,7 @@ const CPU_SHARE_ANNOTATION = 'sluice.dev/sidecar-cpu-share';
 const TRADING_ANNOTATION = 'sluice.dev/trading-accounts';
 
 export function runsPreviousRelease({ spec: { version } }: OrderBook): boolean {
-  return valid(version) !== null && (diff(version, PREVIOUS_RELEASE) ?? 'patch') === 'patch';
+  return isPreviousRelease(version);
 }
 
 /** Whether the Raft sidecar requests all of `spec.cpu` instead of a share. */

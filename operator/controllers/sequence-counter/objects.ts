@@ -166,6 +166,7 @@ function networkPolicyOf(counter: SequenceCounter, platform: Platform | undefine
   return networkPolicy({
     metadata: counterChild(counter, name),
     name,
+    version: counter.spec.version,
     pods: counterLabels(name),
     clientPorts: [SERVICE_PORT],
     peerPorts: [PEER_PORT],

@@ -15,7 +15,9 @@ spec:
     - Ingress
   ingress:
     - from:
-        - namespaceSelector: {}
+        - namespaceSelector:
+            matchLabels:
+              metrics.sluice.dev/scraper: "true"
           podSelector:
             matchLabels:
               metrics.sluice.dev/scraper: "true"

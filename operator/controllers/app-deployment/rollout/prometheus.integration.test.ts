@@ -8,12 +8,15 @@ import type { BrokerServer } from '../../../../test-harness/servers/server.ts';
 import { sampleApp } from '../testing/samples.ts';
 import { type Measure, measureAll, noPrometheus, prometheus } from './prometheus.ts';
 
-/** The metrics that two revisions of an app expose. */
+/** The metrics that two revisions of an app expose, and those of other namespaces. */
 const metrics = `
-errors{pod="shop-new-1"} 3
-errors{pod="shop-old-1"} 1
-errors{pod="shop-old-2"} 1
-nothing{pod="shop-new-1"} NaN
+errors{namespace="demo",pod="shop-new-1"} 3
+errors{namespace="demo",pod="shop-old-1"} 1
+errors{namespace="demo",pod="shop-old-2"} 1
+nothing{namespace="demo",pod="shop-new-1"} NaN
+errors{namespace="other",pod="shop-new-1"} 100
+price{namespace="other"} 4711
+unlabeled 7
 `;
 
 let app: Server;
@@ -44,6 +47,34 @@ it('a query returns one number, or the reason why it has none', async () => {
   expect(await measure('demo', 'nothing')).toEqual({ why: 'the query returned no data' });
   expect(await measure('demo', 'sum(')).toEqual({ why: expect.stringContaining('parse error') });
   expect(await noPrometheus('demo', 'up')).toEqual({ why: 'the operator was started without --prometheus-url' });
+});
+
+it.for([
+  'price',
+  'sum({__name__=~"pr.*"})',
+  '{"price"}',
+  'price{}',
+  'price{namespace=~".+"}',
+  'price{namespace!="demo",}',
+  'price{ # }\n}',
+  'max_over_time(price[1m:1s] @ end())',
+  'label_replace(price, "namespace", "demo", "", "")',
+  'sum(errors) * on() group_left() price',
+  'requests # \r or price',
+  'unlabeled',
+])('a query reads only its own namespace: %j', async (query) => {
+  expect(await measure('demo', query)).toEqual({ why: 'the query returned no data' });
+});
+
+it('a query for another namespace is refused, unless the administrator allows it', async () => {
+  const refused = { why: expect.stringContaining('--allow-cross-namespace-queries') };
+  const query = 'price{namespace="other"} or vector(0)';
+  expect(await measure('demo', query)).toEqual(refused);
+  expect(await measure('demo', 'info(errors)')).toEqual(refused);
+  expect(await measure('other', 'price{namespace="other"}')).toEqual({ number: 4711 });
+  const url = server.url.replace('prometheus:', 'http:');
+  const allowed = prometheus(url, systemClock, { allowCrossNamespaceQueries: true });
+  expect(await allowed('demo', 'price')).toEqual({ number: 4711 });
 });
 
 it('the new and the stable revision are queried only during a rollout', async () => {

@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import type { AppDeployment } from '@sluice/api';
 import type { Clock } from '@sluice/runtime/clock';
 import type { Measurement, Result } from './analysis.ts';
+import { confineQuery } from './confine-query.ts';
 
 /** Resolves to the current result of a PromQL query for an app in `namespace`. Never rejects. */
 export type Measure = (namespace: string, query: string) => Promise<Result>;
@@ -16,8 +17,10 @@ const MAX_RESPONSE_BYTES = 64 * 1024;
 export const noPrometheus: Measure = () =>
   Promise.resolve({ why: 'the operator was started without --prometheus-url' });
 
-/** Credentials for a Prometheus API behind a proxy, such as Thanos, Mimir or kube-rbac-proxy. */
+/** What queries may read, and the credentials for a proxy such as Thanos, Mimir or kube-rbac-proxy. */
 export interface PrometheusAccess {
+  /** Whether a query may read series that lack the label `namespace` with the app's namespace. */
+  readonly allowCrossNamespaceQueries?: boolean | undefined;
   /** A file with a bearer token. It is read for every request, so that the token can be rotated. */
   readonly tokenFile?: string | undefined;
   /** The tenant ID. `$namespace` is replaced with the app's namespace. */
@@ -59,6 +62,8 @@ function errorCode(error: Error): string {
 
 async function sendQuery(base: string, access: PrometheusAccess, namespace: string, query: string): Promise<Result> {
   const { tokenFile, tenant, tenantHeader = 'X-Scope-OrgID' } = access;
+  const permitted = access.allowCrossNamespaceQueries ? { query } : confineQuery(query, namespace);
+  if ('why' in permitted) return permitted;
   const headers = new Headers();
   if (tenant !== undefined) headers.set(tenantHeader, tenant.replaceAll('$namespace', namespace));
   if (tokenFile !== undefined) {
@@ -76,7 +81,7 @@ async function sendQuery(base: string, access: PrometheusAccess, namespace: stri
     method: 'POST',
     headers,
     // A valid query returns one series. The limit keeps a query that returns thousands from exhausting memory.
-    body: new URLSearchParams({ query, limit: '2', timeout: '2s' }),
+    body: new URLSearchParams({ query: permitted.query, limit: '2', timeout: '2s' }),
     signal: AbortSignal.timeout(TIMEOUT_MS),
     redirect: 'error',
   });

@@ -77,6 +77,7 @@ export function backupChildren(book: OrderBook, input: BackupInput): PlannedAppl
   const policy = networkPolicy({
     metadata,
     name,
+    version: book.spec.version,
     pods: backupPods(book.metadata.name),
     clientPorts: [],
     peerPorts: [],
