@@ -18,6 +18,8 @@ export interface ControllersOptions {
   readonly nodes?: boolean;
   /** Namespaces in which the operator creates nothing. */
   readonly excluded?: ReadonlySet<string>;
+  /** The operator's namespace, which records what each counter and order book has issued. */
+  readonly homeNamespace?: string;
   /** Who chooses the user and group IDs of workload pods. Default: `fixed`. */
   readonly podSecurityIds?: PodSecurityIds;
   /** Further NetworkPolicy peers that may reach the metrics ports. */

@@ -16,7 +16,7 @@ export interface OperatorFlags {
   /** Port of /metrics, /healthz and /readyz; 0 picks a free one. */
   readonly metricsPort: number;
   readonly leaderElect: boolean;
-  /** Namespace of the leader election Lease. */
+  /** Namespace of the leader election Lease and of the records of issued numbers. */
   readonly namespace?: string;
   /** Identity of this process in leader election. It must be unique per pod. */
   readonly identity?: string;
@@ -99,7 +99,12 @@ export function readFlags(args: readonly string[]): OperatorFlags | undefined {
         .env('SLUICE_LEADER_ELECT')
         .default(false),
     )
-    .addOption(new Option('--namespace <name>', 'namespace of the leader election Lease').env(variables.podNamespace))
+    .addOption(
+      new Option(
+        '--namespace <name>',
+        'namespace of the leader election Lease, and of the records of issued numbers (default for those: default)',
+      ).env(variables.podNamespace),
+    )
     .addOption(new Option('--identity <name>', 'identity of this process in leader election').env(variables.podName))
     .addOption(
       new Option(

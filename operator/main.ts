@@ -59,6 +59,7 @@ async function main(args: readonly string[]): Promise<void> {
       nodes,
       drains,
       excluded: new Set(excludeNamespaces),
+      homeNamespace: flags.namespace ?? 'default',
       podSecurityIds: flags.podSecurityIds,
       scraperPeers: flags.scraperPeers,
       ...(prometheusUrl !== undefined && { measure: prometheus(prometheusUrl, systemClock, prometheusAccess) }),

@@ -51,7 +51,11 @@ export async function deploySystems(screen: Screen, cleanUp: AsyncDisposableStac
     const security = { auth: { jwt }, tls: { secretName: 'spot-tls' }, backup };
     await applyBook(client, { namespace, name: 'spot' }, { replicas: 3, limits });
     await applyBook(client, { namespace, name: 'secured' }, { replicas: 3, limits, ...security });
-    await applyCounter(client, { namespace, name: 'numbers' }, { replicas: 3, ordering: 'Strict' });
+    await applyCounter(
+      client,
+      { namespace, name: 'numbers' },
+      { replicas: 3, ordering: 'Strict', deletionPolicy: 'Delete' },
+    );
     await inNamespace('wait', '--for=condition=Ready', 'orderbooks,sequencecounters', '--all', '--timeout=5m');
     await inNamespace('wait', '--for=condition=BackedUp', 'ob/secured', '--timeout=5m');
   });

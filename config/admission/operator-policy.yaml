@@ -1,5 +1,5 @@
 # Restricts the operator's ServiceAccount, beyond RBAC, to writing its children, the status and finalizers of Sluice resources,
-# its leader election Lease, and Events. A compromised operator cannot remove this policy.
+# its leader election Lease, its records of issued numbers, and Events. A compromised operator cannot remove this policy.
 # For the remaining risks, see docs/operations/security.md.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -36,8 +36,12 @@ spec:
       expression: >-
         variables.resource == 'coordination.k8s.io/leases' && request.namespace == variables.home &&
         has(object.metadata.name) && object.metadata.name == 'sluice-operator' && request.operation != 'DELETE'
+    - name: isRecord
+      expression: >-
+        variables.resource == '/configmaps' && request.namespace == variables.home && request.operation != 'DELETE' &&
+        variables.name.matches('^sluice-issued-[0-9a-f]$')
     - name: isChild
-      expression: "!variables.isEvent && !variables.isPrimary && !variables.isElection"
+      expression: "!variables.isEvent && !variables.isPrimary && !variables.isElection && !variables.isRecord"
     - name: labelsBefore
       expression: "oldObject != null && has(oldObject.metadata.labels) ? oldObject.metadata.labels : {}"
     - name: labelsAfter

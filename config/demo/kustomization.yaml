@@ -33,6 +33,9 @@ patches:
       kind: SequenceCounter
       name: invoices
     patch: |
+      - op: add
+        path: /spec/deletionPolicy
+        value: Delete
       # All pods of the demo must fit on one node with two CPUs.
       - op: add
         path: /spec/pod

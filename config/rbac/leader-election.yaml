@@ -1,4 +1,4 @@
-# Access to the leader election Lease, in the operator's own namespace only.
+# Access in the operator's own namespace: the leader election Lease, and the records of what counters and order books have issued.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -11,6 +11,13 @@ rules:
     resources: [leases]
     resourceNames: [sluice-operator]
     verbs: [get, update]
+  - apiGroups: [""]
+    resources: [configmaps]
+    resourceNames: [sluice-issued-0, sluice-issued-1, sluice-issued-2, sluice-issued-3,
+      sluice-issued-4, sluice-issued-5, sluice-issued-6, sluice-issued-7,
+      sluice-issued-8, sluice-issued-9, sluice-issued-a, sluice-issued-b,
+      sluice-issued-c, sluice-issued-d, sluice-issued-e, sluice-issued-f]
+    verbs: [get, create, patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

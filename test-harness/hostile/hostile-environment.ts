@@ -145,6 +145,8 @@ async function startOperator({ kubeconfig }: Account, catalog: string): Promise<
       catalog,
       '--metrics-port',
       `${port}`,
+      '--namespace',
+      'sluice-system',
       '--log-level',
       'fatal',
     ],

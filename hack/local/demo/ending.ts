@@ -40,13 +40,23 @@ export function monitoringAddresses(): string[] {
   ];
 }
 
-/** Removes the demo but not the operator or the cluster. The retained volume and ledger are deleted with the namespace. */
+/** Removes the demo with its data, but not the operator or the cluster. */
 export async function cleanDemo(kubectl: Kubectl): Promise<void> {
   // Both deletions mostly wait for the namespace controller, so they run concurrently.
   await Promise.all([deleteDemoNamespace(kubectl), uninstallMonitoring(kubectl)]);
 }
 
+/** Sets `deletionPolicy: Delete`, so that the cluster forgets what the demo's resources that `types` selects have issued. */
+export async function discardData(kubectl: Kubectl, types: string): Promise<void> {
+  const names = (await kubectl('get', types, '-n', DEMO_NAMESPACE, '--ignore-not-found', '-o', 'name'))
+    .split('\n')
+    .filter(Boolean);
+  const patch = JSON.stringify({ spec: { deletionPolicy: 'Delete' } });
+  for (const name of names) await kubectl('patch', name, '-n', DEMO_NAMESPACE, '--type=merge', '-p', patch);
+}
+
 async function deleteDemoNamespace(kubectl: Kubectl): Promise<void> {
+  await discardData(kubectl, 'seqc,ob');
   await kubectl('delete', 'appd,seqc,ob', '--all', '-n', DEMO_NAMESPACE, '--timeout=120s');
   await kubectl('delete', 'namespace', DEMO_NAMESPACE, '--ignore-not-found', '--timeout=120s');
 }

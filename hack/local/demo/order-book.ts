@@ -7,6 +7,7 @@ import {
 } from '../../../test-harness/order-book-verification/load/run-order-load.ts';
 import { defaultVersion, laterVersion } from '../../build/images/build.ts';
 import type { BookRecord } from '../../build/pictures/failover.ts';
+import { discardData } from './ending.ts';
 import { DEMO_NAMESPACE, urls } from './endpoints.ts';
 import { exactly, type Figure, informational } from './figures.ts';
 import { killCommand } from './kill.ts';
@@ -20,10 +21,12 @@ const LOAD = { url: urls.orderBook, commands: Number.POSITIVE_INFINITY, connecti
 /** Creates the order book from the sample. The demo's book of an earlier run is deleted first, with its volumes. */
 export async function createBook(demo: Demo): Promise<void> {
   const inNamespace = ['-n', DEMO_NAMESPACE, '--ignore-not-found'];
+  await discardData(demo.kubectl, 'ob/spot');
   await demo.kubectl('delete', 'ob/spot', '--cascade=foreground', ...inNamespace);
   await demo.kubectl('delete', 'pvc', '-l', 'app.kubernetes.io/instance=spot', ...inNamespace);
   await perform(demo, 'Create an order book', async (step) => {
     await show(demo, kubectlCommand(demo, 'apply', '-f', 'config/samples/orderbook.yaml'));
+    await discardData(demo.kubectl, 'ob/spot');
     return serving(demo, step, { members: 1, version: defaultVersion });
   });
 }

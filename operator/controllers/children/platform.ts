@@ -25,6 +25,8 @@ export interface WorkloadOptions {
   readonly highWaterEveryMs?: number;
   /** Namespaces in which the controller creates nothing. */
   readonly excluded?: ReadonlySet<string>;
+  /** The operator's namespace, which records what each resource has issued. If unset, nothing is recorded. */
+  readonly homeNamespace?: string;
   /** Whether the controller may read FleetUpgrades, which are cluster-scoped. Default: false. */
   readonly fleetUpgrades?: boolean;
 }

@@ -17,9 +17,9 @@ import { conversionRejection, fileJournalTemplate, isConverting } from './file-j
 import { idlenessOf } from './hibernation.ts';
 import { podProblem } from './lifecycle/members-state.ts';
 import { lifecycleOf } from './lifecycle/phases.ts';
+import { assessInheritedData } from './lifecycle/predecessor.ts';
 import { claimRecordsOf } from './lifecycle/records.ts';
 import { limitsRejection } from './limits.ts';
-import { assessData } from './members/data-loss.ts';
 import { isServing, leaderOf, readReport, rolledOut } from './members/members.ts';
 import { throttledStatus } from './members/throttled-status.ts';
 import type { Facts, Model } from './model.ts';
@@ -60,7 +60,7 @@ function factsOf(observed: Effective, nowMs: number, earlierRejection: Rejection
     recovery.rejection ??
     conversionRejection(observed, recovery.isRunning);
   const converts = isConverting(observed, recovery.isRunning);
-  const data = assessData(observed);
+  const data = assessInheritedData(observed);
   const fence = fenced(observed, data.stop !== undefined);
   const failedCheck = (operation: BookOperation): PreflightCheck | undefined =>
     firstFailedCheck(operation, observed, { rejection, fence, data, throttled });

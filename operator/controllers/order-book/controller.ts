@@ -24,10 +24,12 @@ import { observeRoutes, watchingRoutes } from '../children/routes.ts';
 import { createFleet } from '../framework/fleet-permit.ts';
 import { type Kind, reconcileKind } from '../framework/reconcile-kind.ts';
 import { releaseOversized } from '../framework/release-oversized.ts';
+import { rememberIssued } from '../framework/remember-issued.ts';
 import { createHighWaterThrottle, reportChanged } from '../framework/status-throttle.ts';
 import { BY_ORDER_BOOK } from './backup/observe-backup.ts';
 import { type BookEffect, perform } from './effects.ts';
 import { leaseContent } from './lease-content.ts';
+import { bookIssuer } from './lifecycle/predecessor.ts';
 import { observe } from './observe.ts';
 import type { Observed } from './observed.ts';
 import { plan } from './plan.ts';
@@ -47,6 +49,7 @@ export function orderBookController({
   highWaterEveryMs = 10_000,
   excluded = new Set(),
   fleetUpgrades = false,
+  homeNamespace,
 }: OrderBookOptions): Controller {
   const throttle = createHighWaterThrottle(highWaterEveryMs);
   const fleet = fleetUpgrades ? createFleet(OrderBook) : undefined;
@@ -80,7 +83,8 @@ export function orderBookController({
         previous === undefined || isPendingRequest(backup) !== isPendingRequest(previous),
     });
   const sources = watchingRoutes(children);
-  return (fleet?.watch(sources) ?? sources).concurrency(4).reconcile(reconcileKind(kind, excluded));
+  const reconcile = reconcileKind(rememberIssued(kind, bookIssuer, homeNamespace), excluded);
+  return (fleet?.watch(sources) ?? sources).concurrency(4).reconcile(reconcile);
 }
 
 /** An object that exceeds the size limit is cached without its spec, and names no book. */

@@ -4,11 +4,12 @@ import type { Platform } from '../children/platform.ts';
 import type { ObservedRoutes } from '../children/routes.ts';
 import type { FleetView } from '../framework/fleet-permit.ts';
 import type { ChannelState } from '../framework/release-channel.ts';
+import type { WithPredecessor } from '../framework/remember-issued.ts';
 import type { ResourceQuota } from './file-journal/quota.ts';
 import type { BookState } from './transition/state.ts';
 
 /** The observed state from which an OrderBook's plan is computed. */
-export interface Observed {
+export interface Observed extends WithPredecessor {
   readonly book: OrderBook;
   readonly statefulSet: StatefulSet | undefined;
   readonly networkPolicy: NetworkPolicy | undefined;

@@ -12,6 +12,7 @@ import { fixedSettingsRejection } from './fixed-settings.ts';
 import { type Ledger, nextNumbers, readLedger, witnessedMarks } from './ledger.ts';
 import type { Observed } from './observe.ts';
 import { countReplicasWithAccess, currentMembers, type Placement, placementOf, reportedErrors } from './placement.ts';
+import { incidentOf } from './predecessor.ts';
 import { findRegression, type Regression } from './regression.ts';
 import { type Rollout, rolloutOf } from './rollout.ts';
 
@@ -21,6 +22,8 @@ export interface Model extends StatefulModel {
   readonly ledger: Ledger | undefined;
   /** Why the ledger cannot be trusted. */
   readonly regression: Regression | undefined;
+  /** Set if the regression is inherited from an earlier SequenceCounter, so that a user may start over instead. */
+  readonly incident: string | undefined;
   /** The user's request to advance the ledger and resume after a regression. */
   readonly advance: Advance;
   /**
@@ -76,6 +79,7 @@ export function assess(observed: Observed, nowMs: number, earlierRejection?: Rej
     image,
     ledger: ledger === undefined ? undefined : readLedger(ledger),
     regression,
+    incident: incidentOf(observed),
     advance: regression === undefined ? { kind: 'none' } : readAdvance(observed, regression),
     knownMarks: regression === undefined ? new Map() : nextNumbers(counter, ledger, members),
     storeKey,

@@ -1,5 +1,5 @@
 import type { SequenceCounter } from '@sluice/api';
-import { HOME, hasHolder, REVISION_MARK, revisionPair } from '@sluice/contract';
+import { bookRequests, HOME, hasHolder, REVISION_MARK, revisionPair } from '@sluice/contract';
 import type { ConditionInput } from '@sluice/runtime';
 import { blocksReady } from '../children/exposure.ts';
 import { truncateMessage } from '../sanitize-text.ts';
@@ -52,6 +52,11 @@ export function nextStep(counter: SequenceCounter, model: Model): string {
   if (hasFamily && regression?.stopsPods === true) {
     remedy +=
       ' If the database has lost numbers too, stop the clients until you have raised each series after the advance.';
+  }
+  if (model.incident !== undefined) {
+    const { name, namespace } = counter.metadata;
+    const accept = `${bookRequests.keyOf('acceptDataLoss')}=${model.incident}`;
+    remedy += ` To start over and issue the numbers of the earlier SequenceCounter again, run "kubectl -n ${namespace} annotate seqc ${name} ${accept} --overwrite".`;
   }
   const reserved = spec.counters.flatMap(({ name, start, step }) => {
     const last = (knownMarks.get(name) ?? 0n) - BigInt(step);

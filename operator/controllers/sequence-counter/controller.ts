@@ -25,6 +25,7 @@ import { watchingRoutes } from '../children/routes.ts';
 import { createFleet } from '../framework/fleet-permit.ts';
 import { type Kind, reconcileKind } from '../framework/reconcile-kind.ts';
 import { releaseOversized } from '../framework/release-oversized.ts';
+import { rememberIssued } from '../framework/remember-issued.ts';
 import { createHighWaterThrottle, reportChanged } from '../framework/status-throttle.ts';
 import { hasFinalizer, isBound } from './binding.ts';
 import { readLedger } from './ledger.ts';
@@ -39,6 +40,7 @@ import {
 } from './ledger-writes.ts';
 import { type Observed, observe } from './observe.ts';
 import { type CounterEffect, type LedgerChange, plan } from './plan.ts';
+import { applyPredecessorChange, counterIssuer } from './predecessor.ts';
 
 export interface SequenceCounterOptions extends WorkloadOptions {
   readonly catalog: Pick<ImageCatalog, 'sequenceCounter' | 'imagePullSecrets'>;
@@ -55,6 +57,7 @@ export function sequenceCounterController({
   highWaterEveryMs = 10_000,
   excluded = new Set(),
   fleetUpgrades = false,
+  homeNamespace,
 }: SequenceCounterOptions): Controller {
   const throttle = createHighWaterThrottle(highWaterEveryMs);
   const fleet = fleetUpgrades ? createFleet(SequenceCounter) : undefined;
@@ -70,6 +73,8 @@ export function sequenceCounterController({
     plan,
     async perform(ctx, counter, effect) {
       if (effect.kind === 'HighWaterWritten') throttle.written(counter, ctx.nowMs);
+      else if (effect.kind === 'RecreateLedger' || effect.kind === 'DiscardLedger')
+        await applyPredecessorChange(ctx, counter, effect);
       else await changeLedger(ctx, counter, effect);
     },
   };
@@ -85,7 +90,7 @@ export function sequenceCounterController({
     .owns(RoleBinding, { ...ourChildren, metadataOnly: true });
   return watchingRoutes(fleet?.watch(sources) ?? sources)
     .concurrency(4)
-    .reconcile(reconcileKind(kind, excluded));
+    .reconcile(reconcileKind(rememberIssued(kind, counterIssuer, homeNamespace), excluded));
 }
 
 function highWaterOf(lease: Lease): unknown {

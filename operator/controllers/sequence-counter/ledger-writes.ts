@@ -47,6 +47,17 @@ export async function retainLedger(ctx: ReconcileContext, observed: Lease, reten
   if (isSaved) await recreateFromCopy(ctx, key);
 }
 
+/** Creates a retained ledger again after it was deleted with its namespace. */
+export async function recreateLedger(
+  ctx: ReconcileContext,
+  key: ObjectKey,
+  lease: Lease,
+  isVerified: boolean,
+): Promise<void> {
+  await saveCopy(ctx, copyOf(lease, copyKey(key), isVerified ? PENDING : UNVERIFIED));
+  await recreateFromCopy(ctx, key);
+}
+
 /** Creates a Lease, unless its namespace is being deleted: then there is nothing to retain. */
 export async function createRetained({ client, signal }: ReconcileContext, lease: Lease): Promise<Lease | undefined> {
   try {

@@ -6,12 +6,13 @@ import { type ObservedRoutes, observeRoutes } from '../children/routes.ts';
 import { withRunningImage } from '../children/workload-container.ts';
 import type { FleetView } from '../framework/fleet-permit.ts';
 import { listLive } from '../framework/live-list.ts';
+import type { WithPredecessor } from '../framework/remember-issued.ts';
 import { isBound, isUnowned } from './binding.ts';
 import { counterLabels } from './names.ts';
 import { findRegression } from './regression.ts';
 
 /** The observed state from which a SequenceCounter's plan is computed. */
-export interface Observed extends ObservedRoutes {
+export interface Observed extends ObservedRoutes, WithPredecessor {
   readonly counter: SequenceCounter;
   /** The counter's own ledger, or one that was retained or restored for its name. */
   readonly ledger: Lease | undefined;

@@ -19,6 +19,7 @@ import { type ChildrenInput, childrenOf, routesOf, stoppedStatefulSet } from './
 import type { Observed } from './observe.ts';
 import { originAnnotations, originOf } from './origin.ts';
 import { currentDestination, destinationOf } from './placement.ts';
+import { type PredecessorChange, predecessorChange } from './predecessor.ts';
 import { numbersStatus, statusOf } from './status.ts';
 
 /**
@@ -37,11 +38,14 @@ export type LedgerChange =
   | { readonly kind: 'SendLedger'; readonly lease: Lease }
   | LedgerDisposal;
 
-export type CounterEffect = LedgerChange | HighWaterWritten;
+export type CounterEffect = LedgerChange | PredecessorChange | HighWaterWritten;
 export type CounterPlan = KindPlan<SequenceCounterStatus, CounterEffect>;
 
+const NEXT_STEP_MS = 50;
 const WAIT_FOR_PODS_MS = 2_000;
 const WAIT_FOR_COLLECTOR_MS = 1_000;
+
+const nothing = { apply: [], delete: [], status: undefined, events: [], after: [] };
 
 /**
  * Computes the desired state from the observed state, without side effects. `rejection` is the reason why a previous
@@ -53,6 +57,8 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): Cou
   const { counter, ledger, highWaterDueInMs, surplusPods } = observed;
   if (counter.metadata.deletionTimestamp !== undefined) return finalize(observed);
   const model = assess(observed, nowMs, rejection);
+  const inherited = model.rejection === undefined ? predecessorChange(observed) : undefined;
+  if (inherited !== undefined) return { ...nothing, before: [inherited], requeueAfterMs: NEXT_STEP_MS };
   const created = ledgerToCreate(observed, model);
   const raised = ledgerToRaise(observed, model);
   const bound = ledgerToBind(observed, model);
@@ -104,7 +110,6 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): Cou
 
 /** The garbage collector deletes the children. The ledger follows deletionPolicy. */
 function finalize(observed: Observed): CounterPlan {
-  const nothing = { apply: [], delete: [], status: undefined, events: [], after: [] };
   const before = disposeLedger(observed);
   if (before === 'wait') return { ...nothing, before: [], requeueAfterMs: WAIT_FOR_COLLECTOR_MS };
   return { ...nothing, before, finalizer: false };

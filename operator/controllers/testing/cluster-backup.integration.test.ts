@@ -3,19 +3,24 @@ import { OrderBook, SequenceCounter } from '@sluice/api';
 import { originKeys, paddedValue } from '@sluice/contract';
 import {
   type Conditioned,
+  ConfigMap,
   controllerOf,
   type KubeClient,
   type KubeObject,
   Lease,
   Namespace,
   type ObjectKey,
+  type ReconcileContext,
   type Resource,
   StatefulSet,
 } from '@sluice/runtime';
-import { afterAll, beforeAll, expect, inject, test } from 'vitest';
+import { afterAll, beforeAll, expect, inject, onTestFinished, test } from 'vitest';
+import { readRecord, writeRecord } from '../framework/issued-records.ts';
 import { orderBookController } from '../order-book/controller.ts';
 import { sequenceCounterController } from '../sequence-counter/controller.ts';
 import { ADVANCE_KEY, ADVANCE_REASON_KEY } from '../sequence-counter/names.ts';
+import { asAccount } from './access/as-account.ts';
+import { installInNamespace } from './access/policies.ts';
 import { backUp, listChildren, restore } from './cluster-backup.ts';
 import { catalog } from './scenarios/catalog.ts';
 import { type RunningController, startController } from './start-controller.ts';
@@ -30,7 +35,7 @@ let running: RunningController;
 let client: KubeClient;
 
 beforeAll(async () => {
-  const counters = sequenceCounterController({ catalog, highWaterEveryMs: 200 });
+  const counters = sequenceCounterController({ catalog, highWaterEveryMs: 200, homeNamespace: 'sluice-system' });
   running = await startController(inject('kubeconfig'), /^backup-/, counters, orderBookController({ catalog }));
   ({ client } = running);
 });
@@ -66,6 +71,37 @@ async function usedCounter(): Promise<{ key: ObjectKey; ledgerKey: ObjectKey; co
   await expect.poll(() => highWaterOf(key), soon).toBe('500000');
   return { key, ledgerKey, counter };
 }
+
+test('a SequenceCounter that is deleted with its ledger stops, until the command in its message starts it over', async () => {
+  const { key, ledgerKey, counter } = await usedCounter();
+  await client.delete(SequenceCounter, key, { preconditions: { uid: counter.metadata.uid ?? '' } });
+  await expect.poll(() => client.get(SequenceCounter, key), soon).toBeUndefined();
+  const { uid = '' } = (await client.get(Lease, ledgerKey))?.metadata ?? {};
+  await client.delete(Lease, ledgerKey, { preconditions: { uid } });
+  await expect.poll(() => listChildren(client, key.namespace), { ...soon, timeout: 90_000 }).toEqual([]);
+  await create(SequenceCounter, key, { auth });
+  expect(await reasonOf(SequenceCounter, key, 'Ready')).toBe('LedgerUnverified');
+  const [, name = '', value] =
+    /annotate seqc a (\S+)=(\S+)/.exec(JSON.stringify((await client.get(SequenceCounter, key))?.status)) ?? [];
+  await client.mergePatch(SequenceCounter, key, { metadata: { annotations: { [name]: value } } });
+  const highOf = async () => (await client.get(Lease, ledgerKey))?.metadata.annotations?.[HIGH];
+  await expect.poll(highOf, soon).toBe(paddedValue(1n));
+});
+
+test('the Role of a namespace-scoped installation permits the records, and no other ConfigMap', async () => {
+  const { namespace } = await newKey();
+  await installInNamespace(client, 'rbac/leader-election.yaml', namespace);
+  const account = await asAccount(client, inject('kubeconfig'), { namespace, name: 'sluice-operator' });
+  onTestFinished(account.close);
+  const ctx = { client: account.client, nowMs: 0, signal: new AbortController().signal } as ReconcileContext;
+  const record = { uid: 'a', isFinal: false, facts: {} };
+  const book = { apiVersion: 'sluice.dev/v1alpha1', kind: OrderBook.kind, metadata: { namespace: 'shop', name: 'a' } };
+  await expect.poll(() => readRecord(ctx, namespace, book).then(() => true), soon).toBe(true);
+  await writeRecord(ctx, namespace, book, record);
+  expect(await readRecord(ctx, namespace, book)).toEqual(record);
+  const other = { apiVersion: 'v1', kind: 'ConfigMap', metadata: { namespace, name: 'sluice-catalog' } };
+  await expect(account.client.create(ConfigMap, other)).rejects.toMatchObject({ status: 403 });
+});
 
 test.each(['is in place', 'is already being deleted'])(
   'a SequenceCounter that is deleted and applied again continues above its ledger, which %s',

@@ -194,12 +194,12 @@ describe('a counter that is deleted and applied again', () => {
     expect(stateOf(operator)).toEqual({ next: 500_001, pods: 0, reason: 'LedgerUnverified' });
   });
 
-  test('starts over after its retained ledger is deleted', async () => {
+  test('stops after its retained ledger is deleted', async () => {
     const operator = await withCounter();
     await operator.remove(SequenceCounter, key);
     await operator.remove(Lease, ledgerKey);
     await operator.create(SequenceCounter, key, base);
-    expect(stateOf(operator)).toEqual(serving(1));
+    expect(stateOf(operator)).toEqual({ next: 500_001, pods: 0, reason: 'LedgerUnverified' });
   });
 });
 

@@ -19,7 +19,13 @@ type Fault = NonNullable<NonNullable<Parameters<typeof createModelCluster>[1]>['
 export async function inMemoryOperator() {
   const clock = new VirtualClock();
   const random = seededRandom(1);
-  const model = new ApiServerModel({ clock, random, crds: definitions, namespaces: ['shop', 'restored'] });
+  const homeNamespace = 'sluice-system';
+  const model = new ApiServerModel({
+    clock,
+    random,
+    crds: definitions,
+    namespaces: ['shop', 'restored', homeNamespace],
+  });
   const { client } = createModelCluster(model, { userAgent: 'user' });
   let stopManager: (() => Promise<void>) | undefined;
 
@@ -30,7 +36,10 @@ export async function inMemoryOperator() {
   }
   async function start(fault: Fault = () => undefined, images = catalog): Promise<void> {
     const cluster = createModelCluster(model, { userAgent: 'operator', fault });
-    stopManager = startInMemory(cluster, controllers({ catalog: images, excluded: new Set() }), { clock, random });
+    stopManager = startInMemory(cluster, controllers({ catalog: images, excluded: new Set(), homeNamespace }), {
+      clock,
+      random,
+    });
     await settle();
   }
   async function create(resource: Resource, key: ObjectKey, spec: object): Promise<void> {

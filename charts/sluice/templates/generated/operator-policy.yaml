@@ -40,8 +40,11 @@ spec:
     - name: isElection
       expression: variables.resource == 'coordination.k8s.io/leases' && request.namespace == variables.home &&
         has(object.metadata.name) && object.metadata.name == 'sluice-operator' && request.operation != 'DELETE'
+    - name: isRecord
+      expression: variables.resource == '/configmaps' && request.namespace == variables.home && request.operation != 'DELETE'
+        && variables.name.matches('^sluice-issued-[0-9a-f]$')
     - name: isChild
-      expression: "!variables.isEvent && !variables.isPrimary && !variables.isElection"
+      expression: "!variables.isEvent && !variables.isPrimary && !variables.isElection && !variables.isRecord"
     - name: labelsBefore
       expression: "oldObject != null && has(oldObject.metadata.labels) ? oldObject.metadata.labels : {}"
     - name: labelsAfter

@@ -42,6 +42,15 @@ export async function install(admin: KubeClient, file: string): Promise<void> {
   }
 }
 
+/** Installs the Roles and RoleBindings of a file under `config` in `namespace`. */
+export async function installInNamespace(admin: KubeClient, file: string, namespace: string): Promise<void> {
+  for (const document of await documentsOf(file)) {
+    const { subjects } = document as { readonly subjects?: readonly object[] };
+    const path = `/apis/rbac.authorization.k8s.io/v1/namespaces/${namespace}/${document.kind.toLowerCase()}s`;
+    await recreate(admin, path, { ...document, subjects: subjects?.map((subject) => ({ ...subject, namespace })) });
+  }
+}
+
 /**
  * Installs the admission policies of a file under `config`, with `label` appended to their names. They apply only to
  * namespaces labeled `policy=<label>`, because other suites share this control plane and simulate replicas with

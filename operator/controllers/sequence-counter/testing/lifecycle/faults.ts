@@ -12,14 +12,12 @@ const RECORD_MS = 1_000;
  *
  * - `Strict` and `Gapless`: a store loses writes around an outage of the API server.
  * - `Gapless`: a store loses writes around the time that a replica is killed, or just before its Lease is deleted.
- * - The namespace is deleted while the ledger is not in the store that the manifest names, or that store has lost data.
  */
 export class Faults {
   private readonly simulation: Simulation;
   private readonly dumps = new Map<Database, Backup>();
   /** Until this time, the API server may lack marks that a store must not lose. */
   private unwitnessedUntil = 0;
-  private isAdopting = false;
   private lastLossAt = Number.NEGATIVE_INFINITY;
 
   constructor(simulation: Simulation) {
@@ -114,18 +112,10 @@ export class Faults {
   }
 
   async deleteNamespace(): Promise<void> {
-    const { kubectl, user } = this.simulation;
-    await user.recover(this.simulation.lossTimes.length > 0 ? 2 * WITNESS_MS : undefined);
-    if (kubectl.manifest.store === 'lease') return;
+    const { world, kubectl } = this.simulation;
+    if (this.runs('Gapless')) await world.clock.advance(Math.max(0, this.lastLossAt + RECORD_MS - world.now));
     await kubectl.recreateNamespace();
     await kubectl.apply();
-    this.isAdopting = true;
-  }
-
-  /** After the namespace was deleted, waits until the new Lease mirrors the ledger, which only its store has till then. */
-  async awaitAdoption(): Promise<void> {
-    if (this.isAdopting) await this.simulation.user.recover();
-    this.isAdopting = false;
   }
 
   private async kill(count: number): Promise<void> {
@@ -155,7 +145,6 @@ export class Faults {
 
   private async storeThatMayLoseWrites(): Promise<Database | undefined> {
     const { world } = this.simulation;
-    await this.awaitAdoption();
     await world.clock.advance(Math.max(0, this.unwitnessedUntil - world.now));
     return this.store();
   }

@@ -1,5 +1,5 @@
 import { SequenceCounter } from '@sluice/api';
-import { type KubeObject, Namespace } from '@sluice/runtime';
+import { ConfigMap, type KubeObject, keyOf, Namespace } from '@sluice/runtime';
 import { type Manifest, specOf } from './manifest.ts';
 import { counterKey, type World } from './world.ts';
 
@@ -50,6 +50,14 @@ export class Kubectl {
     await world.client.delete(Namespace, key, { preconditions: { uid: find()?.metadata.uid ?? '' } });
     await world.runUntil('the deletion of the namespace', () => find() === undefined, DELETION_MS);
     await world.client.create(Namespace, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: key.name } });
+  }
+
+  /** Deletes the namespace and the operator's records, so that only the external stores know the counter. */
+  async replaceCluster(): Promise<void> {
+    const { client, model } = this.world;
+    await this.recreateNamespace();
+    for (const records of model.objects(ConfigMap))
+      await client.delete(ConfigMap, keyOf(records), { preconditions: { uid: records.metadata.uid ?? '' } });
   }
 
   private async connect(command: string): Promise<void> {

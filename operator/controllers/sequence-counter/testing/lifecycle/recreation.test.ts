@@ -30,11 +30,33 @@ describe('a counter issues 1 to 3, its namespace is deleted, and the same manife
     expect(await scenario.take(1)).toEqual([4]);
   });
 
+  it('the default store: it stops until it is advanced', async () => {
+    const scenario = await startScenario({ ordering: 'Strict', store: 'lease' });
+    expect(await scenario.take(3)).toEqual([1, 2, 3]);
+    await scenario.kubectl.recreateNamespace();
+    await scenario.kubectl.apply();
+    await scenario.user.recover();
+    expect(scenario.user.remedies).toEqual(['advance']);
+    expect(scenario.findViolation()).toBeUndefined();
+  });
+
+  it.each(['Gapless', 'Strict'] as const)('%s: it stops if its database was in the namespace', async (ordering) => {
+    const scenario = await startScenario({ ordering });
+    await scenario.take(3);
+    await scenario.kubectl.recreateNamespace();
+    scenario.restore(scenario.world.database('postgres'), emptyBackup);
+    await scenario.kubectl.apply();
+    await scenario.wait(20);
+    expect(await scenario.take(1)).toEqual([REGRESSED]);
+    await scenario.user.recover();
+    expect(scenario.findViolation()).toBeUndefined();
+  });
+
   it('a ledger is not migrated to a store in which another has its name, until it is renamed', async () => {
     const scenario = await startScenario({ ordering: 'Strict' });
     const { world, kubectl, user } = scenario;
     await scenario.take(3);
-    await kubectl.recreateNamespace();
+    await kubectl.replaceCluster();
     await kubectl.apply({ store: 'lease', counters: [{ ...invoices, start: 500 }] });
     await scenario.wait(10);
     await kubectl.apply({ store: 'postgres' });
@@ -53,7 +75,7 @@ describe('a counter issues 1 to 3, its namespace is deleted, and the same manife
       await kubectl.apply({ store });
       await user.recover();
     }
-    await kubectl.recreateNamespace();
+    await kubectl.replaceCluster();
     await kubectl.apply();
     await user.recover();
     scenario.restore(world.database('postgres'), emptyBackup);
@@ -69,7 +91,7 @@ describe('a counter issues 1 to 3, its namespace is deleted, and the same manife
     await kubectl.apply({ store: 'lease' });
     await scenario.wait(20);
     expect(await scenario.take(3)).toEqual([1, 2, 3]);
-    await kubectl.recreateNamespace();
+    await kubectl.replaceCluster();
     await kubectl.apply({ store: 'postgres' });
     await scenario.wait(15);
     expect(await scenario.take(1)).toEqual([REGRESSED]);

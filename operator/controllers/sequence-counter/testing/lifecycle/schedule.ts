@@ -73,7 +73,6 @@ async function play(simulation: Simulation, steps: string[]): Promise<void> {
     const change = specChanges[name];
     steps.push(name);
     world.note(`step: ${name}`);
-    if (name === 'store' || name === 'gapless') await faults.awaitAdoption();
     if (change === undefined) await faults[name as keyof Faults]();
     else await kubectl.apply(change(kubectl.manifest, world));
     if (world.random() < 0.4) await user.recover();

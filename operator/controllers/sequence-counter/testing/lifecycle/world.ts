@@ -15,6 +15,8 @@ import type { Surroundings } from './replica.ts';
 
 export const counterKey = { namespace: 'shop', name: 'numbers' } as const;
 
+const homeNamespace = 'sluice-system';
+
 const SYNC_MS = 400;
 const STEP_MS = 50;
 const CALL_LIMIT_MS = 30_000;
@@ -49,7 +51,7 @@ export class World implements Surroundings {
       clock,
       random,
       crds: definitions,
-      namespaces: [counterKey.namespace],
+      namespaces: [counterKey.namespace, homeNamespace],
       admit: schedule,
     });
     this.client = createModelCluster(this.model, { userAgent: 'simulation' }).client;
@@ -58,7 +60,10 @@ export class World implements Surroundings {
       userAgent: 'operator',
       fault: () => (this.isApiServerDown ? { lose: 'request' } : undefined),
     });
-    this.stopOperator = startInMemory(cluster, [sequenceCounterController({ catalog })], { clock, random });
+    this.stopOperator = startInMemory(cluster, [sequenceCounterController({ catalog, homeNamespace })], {
+      clock,
+      random,
+    });
     void this.runCluster();
   }
 
