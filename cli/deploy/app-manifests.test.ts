@@ -135,15 +135,21 @@ test('a Deployment hi-go with a Service hi-go-service keeps its name, and each b
     ['Service\nmetadata: { name: shop }', 'Service\nmetadata: { name: hi-go-service }'],
     ['shop:1.0.0', 'hi-go:latest'],
   );
-  const ingress = 'apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: { name: hi-go }';
+  const ingressTo = (service: string) =>
+    `apiVersion: networking.k8s.io/v1\nkind: Ingress\nmetadata: { name: to-${service} }
+spec: { rules: [{ http: { paths: [{ backend: { service: { name: ${service} } } }] } }] }`;
+  const ingress = ['hi-go', 'hi-go-service', 'billing'].map(ingressTo).join('\n---\n');
   const [app] = await readManifests([await directoryWith({ ...files, 'k8s/ingress.yaml': ingress })], samples);
   if (app === undefined) throw new Error('no app was read');
   expect(app.name).toBe('hi-go');
   // The Ingress reaches the pods through the user's Service, which selects them by this label.
   expect(app.object.spec.template?.metadata?.labels).toEqual({ app: 'shop' });
-  expect(app.notes.join('\n')).toMatch(
-    /other objects \(Ingress\).*\n.*other objects \(Service\), which you must apply/,
-  );
+  expect(app.routes).toMatchObject([
+    { kind: 'Service', metadata: { name: 'hi-go-service' } },
+    { kind: 'Ingress', metadata: { name: 'to-hi-go' } },
+    { kind: 'Ingress', metadata: { name: 'to-hi-go-service' } },
+  ]);
+  expect(app.notes.join('\n')).toMatch(/other objects \(Ingress\), which you must apply/);
 
   const first = releaseObject(planRelease(app, 'team', undefined, {}), 'host:5000/hi-go:latest-0123456789ab', false);
   const next = planRelease(app, 'team', first as AppDeployment, {});

@@ -10,6 +10,7 @@ import { type Manifest, parseManifests } from '../manifests/manifest-files.ts';
 import { type InputFile, manifestFilesIn } from '../manifests/read-inputs.ts';
 import { shellWord } from '../shell-word.ts';
 import { convertSource } from './convert-source.ts';
+import { routesOf } from './routes.ts';
 
 /** An app to deploy: a directory with a Dockerfile and the manifest of an AppDeployment or a Deployment. */
 export interface AppManifest {
@@ -23,6 +24,8 @@ export interface AppManifest {
   };
   /** The ConfigMaps in the directory that the pod template refers to. */
   readonly configMaps: readonly Manifest[];
+  /** The Services and Ingresses in the directory that lead to the app. */
+  readonly routes: readonly Manifest[];
   /** The name of the Deployment that `object` was converted from, if the directory has no AppDeployment. */
   readonly convertedFrom: string | undefined;
   /** Notices about the conversion and about objects that are not applied. */
@@ -73,7 +76,10 @@ async function readApp(argument: string, samples: Samples): Promise<AppManifest>
   const { name } = object.metadata;
   const configMaps = referencedNames(object.spec.template?.spec, 'ConfigMap').map((one) => findConfigMap(one, found));
   const applied = configMaps.flatMap((one) => (one.length === 1 ? one : []));
+  const manifests = found.map((one) => one.manifest);
+  const routes = routesOf(name, object.spec.template?.metadata?.labels, manifests);
   const isUsed = (one: Found): boolean =>
+    routes.includes(one.manifest) ||
     applied.includes(one) ||
     ['AppDeployment', 'Deployment'].includes(one.manifest.kind) ||
     (convertedFrom !== undefined && nameOf(one) === name && one.manifest.kind === 'Service');
@@ -90,6 +96,7 @@ async function readApp(argument: string, samples: Samples): Promise<AppManifest>
     isSample: samples.get(name) === directory,
     object: convertedFrom === undefined ? object : tracking(object, applied),
     configMaps: applied.map((one) => one.manifest),
+    routes,
     convertedFrom,
     notes: [...notes, ...skipped],
   };
@@ -160,7 +167,7 @@ function convertApp(directory: string, found: readonly Found[], unreadable: read
     );
   }
   const conversion = convertSource(found.map(({ manifest }) => manifest));
-  // A Service with another name is reported with the other objects that the user must apply.
+  // A Service with another name is applied as it is.
   const findings =
     conversion?.findings.filter(({ severity, code }) => severity !== 'note' && code !== 'ServiceNotAdopted') ?? [];
   if (conversion === undefined || findings.some(({ severity }) => severity === 'error'))

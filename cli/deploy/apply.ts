@@ -5,10 +5,14 @@ import {
   ConfigMap,
   canonicalJson,
   Deployment,
+  Ingress,
   KubeApiError,
   type KubeClient,
+  type KubeObject,
   keyOf,
   Namespace,
+  type Resource,
+  Service,
 } from '@sluice/runtime';
 import { DeployError } from '../errors.ts';
 import type { AppManifest } from './app-manifests.ts';
@@ -35,7 +39,7 @@ export async function requireOperator({ cluster, context, local }: Destination):
   }
 }
 
-export type Applied = Pick<AppManifest, 'object' | 'configMaps'>;
+export type Applied = Pick<AppManifest, 'object' | 'configMaps' | 'routes'>;
 
 /** Validates every AppDeployment with a server-side dry run before applying anything. */
 export async function applyAll(
@@ -51,7 +55,7 @@ export async function applyAll(
     );
   }
   for (const { object } of apps) await validateWithDryRun(client, object);
-  for (const { object, configMaps } of apps) {
+  for (const { object, configMaps, routes } of apps) {
     for (const configMap of configMaps as unknown as readonly ConfigMap[]) {
       const { name } = configMap.metadata;
       const hasChanged = await applyConfigMap(client, configMap, note);
@@ -59,7 +63,20 @@ export async function applyAll(
         note(`ConfigMap ${name} has changed, which replaces no pod unless you list it in spec.configMaps`);
     }
     await client.apply(AppDeployment, object, { fieldManager: FIELD_MANAGER });
+    for (const route of routes as unknown as readonly KubeObject[]) {
+      const resource = (route.kind === 'Service' ? Service : Ingress) as Resource<KubeObject>;
+      await client
+        .apply(resource, route, { fieldManager: FIELD_MANAGER, force: false })
+        .catch((error: unknown) => reportNotApplied(route, error, note));
+    }
   }
+}
+
+/** A conflict with another tool or a missing permission does not stop the release. */
+function reportNotApplied({ kind, metadata }: KubeObject, error: unknown, note: (line: string) => void): void {
+  const message = `${kind} ${metadata.name} was not applied: ${(error as Error).message}`;
+  if (!hasStatus(error, 409) && !hasStatus(error, 403)) throw new DeployError(message);
+  note(`${message}. Apply it with kubectl if the cluster should have this content`);
 }
 
 /**
@@ -78,9 +95,7 @@ async function applyConfigMap(client: KubeClient, object: ConfigMap, note: (line
     });
     return before !== undefined && canonicalJson(before.data ?? {}) !== canonicalJson(after.data ?? {});
   } catch (error) {
-    const message = `ConfigMap ${object.metadata.name} was not applied: ${(error as Error).message}`;
-    if (!hasStatus(error, 409) && !hasStatus(error, 403)) throw new DeployError(message);
-    note(`${message}. Apply it with kubectl if the cluster should have this content`);
+    reportNotApplied(object, error, note);
     return false;
   }
 }

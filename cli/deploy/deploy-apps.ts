@@ -6,7 +6,7 @@ import { type Destination, type DestinationRequest, openDestination } from './de
 import { type AppOutcome, follow } from './follow.ts';
 import { buildImage, deliverImage, type Image, type ImageOptions } from './images.ts';
 import { type Checkout, loadCheckout } from './load-checkout.ts';
-import { planRelease, type Release, type ReleaseRequest, releaseConfigMaps, releaseObject } from './release.ts';
+import { inNamespace, planRelease, type Release, type ReleaseRequest, releaseObject } from './release.ts';
 
 export type { AppOutcome };
 
@@ -89,10 +89,12 @@ async function rollOut(
   const isLoaded = options.registry === undefined;
   const apps = [...images].map(([release, { reference }]) => ({
     object: releaseObject(release, reference, isLoaded),
-    configMaps: releaseConfigMaps(release),
+    configMaps: inNamespace(release.app.configMaps, release.namespace),
+    routes: inNamespace(release.app.routes, release.namespace),
   }));
   if (dryRun !== undefined) {
-    for (const { object, configMaps } of apps) for (const one of [...configMaps, object]) dryRun(one);
+    for (const { object, configMaps, routes } of apps)
+      for (const one of [...configMaps, object, ...routes]) dryRun(one);
     return notWatched('not applied:');
   }
   for (const [{ app }, image] of images) {

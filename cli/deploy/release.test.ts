@@ -20,6 +20,7 @@ function applied(
     isSample,
     object,
     configMaps: [],
+    routes: [],
     convertedFrom: undefined,
     notes: [],
   };

@@ -88,8 +88,8 @@ export function releaseObject(release: Release, image: string, isLoaded: boolean
   };
 }
 
-export function releaseConfigMaps({ app, namespace }: Release): Manifest[] {
-  return app.configMaps.map((one) => ({ ...one, metadata: { ...Object(one.metadata), namespace } }));
+export function inNamespace(manifests: readonly Manifest[], namespace: string): Manifest[] {
+  return manifests.map((one) => ({ ...one, metadata: { ...Object(one.metadata), namespace } }));
 }
 
 function withGateImage(gate: Gate, before: string | undefined, image: string): Gate {
