@@ -23,7 +23,7 @@ import { isHidden, type PatchPod, podState, revisionOfPod } from './pods.ts';
 import { portsKnownMs, wantedChildren } from './resources/desired.ts';
 import { deletion, ownPods, surplusChildren } from './resources/obsolete.ts';
 import { unsupportedRevisionStatus } from './revisions/unsupported-revision.ts';
-import { podsToRestart } from './rollout/pod-restart.ts';
+import { outdatedPodMarks, podsToRestart } from './rollout/pod-restart.ts';
 import {
   isRolledBack,
   nextAvailableMs,
@@ -134,6 +134,7 @@ export function plan(given: Observed, nowMs: number, rejection?: Rejection): App
       ...shortenedDrains(observed, model),
       ...releasedPorts(observed, model),
       ...gatePodUpdates(observed),
+      ...outdatedPodMarks(observed, model, sizes, nowMs),
     ],
     ...nextRequeue(observed, model, progress, nowMs, [idle.recheckMs, ...configDelays(observed, status, nowMs)]),
   };

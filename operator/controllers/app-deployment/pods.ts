@@ -16,7 +16,10 @@ export interface PatchPod {
 }
 
 export interface PodPatch {
-  readonly metadata?: { readonly labels: Readonly<Record<string, string | null>> };
+  readonly metadata?: {
+    readonly labels?: Readonly<Record<string, string | null>>;
+    readonly annotations?: Readonly<Record<string, string>>;
+  };
   readonly spec?: { readonly activeDeadlineSeconds: number };
 }
 

@@ -113,6 +113,18 @@ describe("Reloader's annotation", () => {
     expect(podNames(cluster)).toEqual(after);
   });
 
+  test('with one replica, a new pod is ready before the old one is deleted', () => {
+    const cluster = gatedCluster({ template, replicas: 1 });
+    const [before] = podNames(cluster);
+    const [container] = cluster.deployments.get('shop-reloader')?.spec?.template.spec?.containers ?? [];
+    Object.assign(container ?? {}, { env: [{ name: 'STAKATER_DATABASE_SECRET', value: 'one' }] });
+    const ready: number[] = [];
+    for (let pass = 0; pass < 3; pass += 1) settle(cluster, () => ready.push(cluster.ready()));
+    expect(Math.min(...ready)).toBe(1);
+    expect(podNames(cluster)).toEqual([expect.not.stringMatching(`^${before}$`)]);
+    expect(condition(cluster, 'Ready')?.status).toBe('True');
+  });
+
   test('takes its Deployment with it when it is removed', () => {
     const cluster = gatedCluster({ template });
     cluster.edit({ template: { spec: template.spec } });

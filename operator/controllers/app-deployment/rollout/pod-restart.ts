@@ -1,9 +1,10 @@
 import type { AppDeployment } from '@sluice/api';
 import { RESTART_AT_ANNOTATION } from '@sluice/contract';
 import { type PlannedDelete, Pod } from '@sluice/runtime';
+import { isReady } from '../../children/pod-ready.ts';
 import type { Model } from '../assess.ts';
 import type { Observed } from '../observe.ts';
-import { isPrepared, podState, revisionOfPod } from '../pods.ts';
+import { isPrepared, type PatchPod, podState, revisionOfPod } from '../pods.ts';
 import type { Revision } from '../revisions/revisions.ts';
 
 /** Returns the time of the last restart that a user or Reloader requested, in milliseconds since the epoch. 0 if there is none. */
@@ -13,23 +14,70 @@ export function restartAtMs({ metadata, status }: AppDeployment): number {
   return Math.ceil(Math.max(...times.map((time) => Date.parse(time ?? '') || 0)) / 1000) * 1000;
 }
 
+/** Returns the pods that are older than the requested restart, and whose revision stays. */
+function outdatedPods(
+  { app, pods, lostNodes }: Observed,
+  isHeld: boolean,
+  sizes: ReadonlyMap<string, number>,
+  nowMs: number,
+): Pod[] {
+  const atMs = restartAtMs(app);
+  if (isHeld || atMs === 0 || atMs > nowMs) return [];
+  return pods.filter((pod) => {
+    const isKept = podState(pod, nowMs, lostNodes) === 'live' && (sizes.get(revisionOfPod(pod)) ?? 0) > 0;
+    return isKept && Date.parse(pod.metadata.creationTimestamp ?? '') < atMs;
+  });
+}
+
+/** A ReplicaSet that is scaled down deletes the ready pod with the lowest cost. */
+const DELETION_COST_ANNOTATION = 'controller.kubernetes.io/pod-deletion-cost';
+const lowCost = { metadata: { annotations: { [DELETION_COST_ANNOTATION]: '-1' } } };
+const hasLowCost = ({ metadata }: Pod): boolean => Number(metadata.annotations?.[DELETION_COST_ANNOTATION]) < 0;
+
+/**
+ * Returns the revisions that need a second pod for a restart, because their only pod is serving. Once the second one is
+ * available, the revision returns to its size, and its ReplicaSet deletes the pod that `outdatedPodMarks` has marked.
+ */
+export function surgingRevisions(
+  observed: Observed,
+  { isHeld, limits, all }: Model,
+  sizes: ReadonlyMap<string, number>,
+  nowMs: number,
+): string[] {
+  if (limits.maxSurge === 0) return [];
+  const serving = outdatedPods(observed, isHeld, sizes, nowMs).filter(isReady);
+  const needsSecondPod = ({ revision, available, requested }: Revision): boolean => {
+    const outdated = serving.find((pod) => revisionOfPod(pod) === revision);
+    if (outdated === undefined || sizes.get(revision) !== 1) return false;
+    const mayDrain = limits.mayDrain > 0 || requested === 1;
+    return available < 2 || !hasLowCost(outdated) || !mayDrain;
+  };
+  return all.filter(needsSecondPod).map(({ revision }) => revision);
+}
+
+/** Makes ReplicaSets delete the pods that are older than a requested restart first. */
+export function outdatedPodMarks(
+  observed: Observed,
+  { isHeld }: Model,
+  sizes: ReadonlyMap<string, number>,
+  nowMs: number,
+): PatchPod[] {
+  const unmarked = outdatedPods(observed, isHeld, sizes, nowMs).filter((pod) => isReady(pod) && !hasLowCost(pod));
+  return unmarked.map((pod) => ({ kind: 'PatchPod', pod, patch: lowCost }));
+}
+
 /**
  * Returns the pods to delete now for a requested restart. Their ReplicaSets replace them, so the rollout keeps its
  * position. Pods whose containers are not ready go first, all at once. The others go one at a time, and only while no pod is
  * missing. `sizes` has each revision's planned pod count.
  */
 export function podsToRestart(
-  { app, pods, lostNodes }: Observed,
+  observed: Observed,
   { isHeld, all, limits, stepState, current }: Model,
   sizes: ReadonlyMap<string, number>,
   nowMs: number,
 ): PlannedDelete[] {
-  const atMs = restartAtMs(app);
-  if (isHeld || atMs === 0 || atMs > nowMs) return [];
-  const outdated = pods.filter((pod) => {
-    const isKept = podState(pod, nowMs, lostNodes) === 'live' && (sizes.get(revisionOfPod(pod)) ?? 0) > 0;
-    return isKept && Date.parse(pod.metadata.creationTimestamp ?? '') < atMs;
-  });
+  const outdated = outdatedPods(observed, isHeld, sizes, nowMs);
   const failing = outdated.filter((pod) => !isPrepared(pod));
   if (failing.length > 0) return failing.map((object) => ({ resource: Pod, object }));
   const isComplete = (one: Revision): boolean => {

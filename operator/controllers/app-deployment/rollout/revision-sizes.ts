@@ -2,6 +2,7 @@ import type { Model } from '../assess.ts';
 import { podLimit } from '../gates/plan-gates.ts';
 import type { Observed } from '../observe.ts';
 import { routedCanary } from '../traffic/observed-route.ts';
+import { surgingRevisions } from './pod-restart.ts';
 import { nextSizes, sizesWhileSuspended } from './replica-counts.ts';
 import { splitShares } from './steps.ts';
 
@@ -9,6 +10,7 @@ import { splitShares } from './steps.ts';
 export function sizesOf(observed: Observed, model: Model, nowMs: number): Map<string, number> {
   const isSuspended = model.isHeld && model.stepState.rollbackTarget === undefined;
   const sizes = isSuspended ? suspendedSizes(observed, model) : activeSizes(model, nowMs);
+  for (const revision of surgingRevisions(observed, model, sizes, nowMs)) sizes.set(revision, 2);
   for (const one of model.all) {
     const limit = podLimit(model, one);
     if (limit !== undefined) sizes.set(one.revision, Math.min(limit, sizes.get(one.revision) ?? 0));

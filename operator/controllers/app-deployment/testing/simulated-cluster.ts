@@ -321,8 +321,12 @@ export class SimulatedCluster {
 
   private patch({ pod, patch }: PatchPod): void {
     const stored = this.pods.get(pod.metadata.name);
-    if (stored === undefined) this.gates.patch(pod, patch);
-    else Object.assign(stored.metadata.labels ?? {}, patch.metadata?.labels);
+    if (stored === undefined) {
+      this.gates.patch(pod, patch);
+      return;
+    }
+    Object.assign(stored.metadata.labels ?? {}, patch.metadata?.labels);
+    Object.assign(stored.metadata.annotations ?? {}, patch.metadata?.annotations);
   }
 
   private release({ metadata: { name } }: Pod): void {

@@ -47,7 +47,7 @@ export class SimulatedJobs {
   patch({ metadata }: Pod, patch: PodPatch): void {
     const pod = [...this.pods.values()].find((one) => one.metadata.name === metadata.name);
     if (pod?.spec === undefined) return;
-    const labels = Object.entries(pod.metadata.labels ?? {}).filter(([key]) => patch.metadata?.labels[key] !== null);
+    const labels = Object.entries(pod.metadata.labels ?? {}).filter(([key]) => patch.metadata?.labels?.[key] !== null);
     pod.metadata.labels = Object.fromEntries(labels);
     pod.spec = { ...pod.spec, ...patch.spec };
   }

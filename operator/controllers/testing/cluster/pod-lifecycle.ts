@@ -7,9 +7,11 @@ import { isReady } from './pod-state.ts';
 
 type PodStatus = NonNullable<Pod['status']>;
 
-/** Compares the active pods of a ReplicaSet with its size. Unready pods are the first to be surplus. */
+/** Compares the active pods of a ReplicaSet with its size. Unready pods go first, then cheap ones, then new ones. */
 export function scalePods(pods: readonly Pod[], wanted: number): { missing: number; surplus: Pod[] } {
-  const leastReady = pods.toSorted((a, b) => Number(isReady(a)) - Number(isReady(b)));
+  const costOf = ({ metadata }: Pod): number =>
+    Number(metadata.annotations?.['controller.kubernetes.io/pod-deletion-cost'] ?? 0);
+  const leastReady = pods.toReversed().sort((a, b) => Number(isReady(a)) - Number(isReady(b)) || costOf(a) - costOf(b));
   return {
     missing: Math.max(0, wanted - pods.length),
     surplus: leastReady.slice(0, Math.max(0, pods.length - wanted)),
