@@ -1291,6 +1291,31 @@ spec:
                     description: Hash of a revision.
                     minLength: 1
                     maxLength: 63
+                ports:
+                  type: array
+                  description: The drain mode of each port in spec.ports.
+                  minItems: 0
+                  maxItems: 100
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  items:
+                    type: object
+                    description: A port, and how new pods drain it.
+                    required:
+                      - name
+                      - drainMode
+                    properties:
+                      name:
+                        type: string
+                        description: Name of the port.
+                        minLength: 1
+                        maxLength: 63
+                      drainMode:
+                        type: string
+                        description: Connection, Request, Immediate or Ignore.
+                        minLength: 1
+                        maxLength: 63
                 handledRequest:
                   type: string
                   description: Last value of the sluice.dev/rollout annotation that the operator handled. Each value is handled only once.
@@ -1544,6 +1569,12 @@ spec:
                                   minimum: 0
                                   maximum: 9007199254740991
                                   format: int64
+                                severedByApp:
+                                  type: integer
+                                  description: Number of connections that were still open when SIGTERM ended an application that does not handle it.
+                                  minimum: 0
+                                  maximum: 9007199254740991
+                                  format: int64
                                 unknown:
                                   type: integer
                                   description: Number of connections whose outcome could not be observed.
@@ -1598,6 +1629,12 @@ spec:
                             type: integer
                             description: Number of connections that were cut because the pod was lost or killed during its drain, for example by a
                               node failure, an eviction or a forced deletion.
+                            minimum: 0
+                            maximum: 9007199254740991
+                            format: int64
+                          severedByApp:
+                            type: integer
+                            description: Number of connections that were still open when SIGTERM ended an application that does not handle it.
                             minimum: 0
                             maximum: 9007199254740991
                             format: int64
@@ -1826,6 +1863,12 @@ spec:
                           type: integer
                           description: Number of connections that were cut because the pod was lost or killed during its drain, for example by a
                             node failure, an eviction or a forced deletion.
+                          minimum: 0
+                          maximum: 9007199254740991
+                          format: int64
+                        severedByApp:
+                          type: integer
+                          description: Number of connections that were still open when SIGTERM ended an application that does not handle it.
                           minimum: 0
                           maximum: 9007199254740991
                           format: int64

@@ -1,4 +1,5 @@
 import type { AppDeployment, AppDeploymentStatus, OrderBook, SequenceCounter } from '@sluice/api';
+import { severedCount } from '@sluice/drain';
 import type { SluiceResource } from '../inventory/resources.ts';
 import { formatAge, formatDuration } from '../plugin/duration.ts';
 import { badge, facts, groupDigits, percentBar, table } from './elements.ts';
@@ -32,7 +33,7 @@ function connectionOutcomes(ended: NonNullable<AppDeploymentStatus['lastRollout'
   return [
     `${ended.drained} drained`,
     ended.closedByApp > 0 && `${ended.closedByApp} closed by the app`,
-    `${ended.severedByDeadline + ended.severedByNode} severed`,
+    `${severedCount(ended)} severed`,
     ended.unknown > 0 && `${ended.unknown} unknown`,
     ended.podsWithoutReport > 0 && `${ended.podsWithoutReport} pods without a report`,
   ]

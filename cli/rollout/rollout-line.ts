@@ -1,5 +1,5 @@
 import { type AppDeployment, releaseOf } from '@sluice/api';
-import { notDrainedText } from '@sluice/drain';
+import { notDrainedText, severedCount, severedText } from '@sluice/drain';
 import { splitAtHeldDrain } from '../inventory/drain-clients.ts';
 
 /** The state of a rollout according to the AppDeployment's status. */
@@ -52,14 +52,13 @@ function completedState({ spec, status }: AppDeployment, before: Rollout): Rollo
   const pods = `${status?.readyReplicas ?? 0} of ${spec.replicas} pods at ${releaseOf({ spec, status }).version}`;
   const isEarlier = before?.completionTime !== undefined && before.startTime === rollout?.startTime;
   if (rollout === undefined || isEarlier) return { kind: 'succeeded', line: `${pods}, unchanged` };
-  const { drained, closedByApp, severedByDeadline, severedByNode, unknown, podsWithoutReport, notDrained } =
-    rollout.connections;
-  const severed = severedByDeadline + severedByNode;
+  const { drained, closedByApp, severedByDeadline, unknown, podsWithoutReport, notDrained } = rollout.connections;
+  const severed = severedCount(rollout.connections);
   const counts = `${pods} after ${rollout.durationSeconds} s; connections: ${drained} drained, ${closedByApp} closed by the app, ${severed} severed`;
   if (severed > 0)
     return {
       kind: 'failed',
-      line: `${counts} (${severedByDeadline} by the deadline, ${severedByNode} by a node failure or eviction)${severedByDeadline > 0 ? DEADLINE_ADVICE : ''}`,
+      line: `${counts} (${severedText(rollout.connections)})${severedByDeadline > 0 ? DEADLINE_ADVICE : ''}`,
     };
   if (unknown > 0 || podsWithoutReport > 0) {
     return {

@@ -563,6 +563,9 @@ const outcomes = object(
     severedByNode: count(
       'Number of connections that were cut because the pod was lost or killed during its drain, for example by a node failure, an eviction or a forced deletion.',
     ),
+    severedByApp: optional(
+      count('Number of connections that were still open when SIGTERM ended an application that does not handle it.'),
+    ),
     unknown: count('Number of connections whose outcome could not be observed.'),
     notDrained: optional(
       count(
@@ -616,6 +619,17 @@ const status = object('Most recently observed state of the AppDeployment.', {
       text('Hash of a revision.', { max: 63 }),
       'Revisions whose rollout completed and that have not been aborted since, newest first. "kubectl sluice rollout undo" selects from this list. At most 10.',
       { max: 10 },
+    ),
+  ),
+  ports: optional(
+    listBy(
+      'name',
+      object('A port, and how new pods drain it.', {
+        name: text('Name of the port.', { max: 63 }),
+        drainMode: text('Connection, Request, Immediate or Ignore.', { max: 63 }),
+      }),
+      'The drain mode of each port in spec.ports.',
+      { max: 100 },
     ),
   ),
   handledRequest: optional(

@@ -38,8 +38,13 @@ export const drainAgent = {
    */
   portModesVariable: 'SLUICE_PORT_MODES',
   preStopVariable: 'SLUICE_PRE_STOP',
-  /** The variables that give `install` the node's address, from which probes come, and the app's own grace period. */
-  nodeIpVariable: 'SLUICE_NODE_IP',
+  /**
+   * The variables that give `install` lists of seconds: the periods of the pod's readiness probes, and the grace periods
+   * of the probes that restart the app's container.
+   */
+  probePeriodsVariable: 'SLUICE_PROBE_PERIODS',
+  restartGraceVariable: 'SLUICE_RESTART_GRACE_SECONDS',
+  /** The variable that gives `install` the app's own grace period. */
   appGraceVariable: 'SLUICE_APP_GRACE_SECONDS',
   portModes: ['Connection', 'Request', 'Immediate', 'Ignore'],
   /**

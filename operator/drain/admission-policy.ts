@@ -122,6 +122,16 @@ const variables: Readonly<Record<string, string>> = {
   app: `(object.spec.containers.filter(container,
     container.?ports.orValue([]).exists(port, string(port.containerPort) in variables.drainedPorts)) + object.spec.containers)[0]`,
   graceSeconds: 'int(object.spec.terminationGracePeriodSeconds)',
+  probePeriods: `(object.spec.containers + variables.initContainers).map(container, has(container.readinessProbe),
+    string(container.readinessProbe.periodSeconds)).join(',')`,
+  restartGrace: `(${restartingProbes
+    .map((probe) =>
+      when(
+        `has(variables.app.${probe})`,
+        `[string(variables.app.${probe}.?terminationGracePeriodSeconds.orValue([1, variables.graceSeconds].max()))]`,
+      ),
+    )
+    .join(' + ')}).join(',')`,
 };
 
 const { flags } = drainAgent;
@@ -156,7 +166,8 @@ const HAS_SIDECAR_HOOK = `variables.sidecarHooks[index] != '' && !variables.side
 
 function podPatches(image: string): string[] {
   const installer = '/spec/initContainers/0';
-  const variable = (name: string, value: string): string => `{'name': '${name}', 'value': ${value}}`;
+  const setVariable = (name: string, value: string): string =>
+    when(`${value} != ''`, set(`${installer}/env/-`, `{'name': '${name}', 'value': ${value}}`));
   const evictable = `object.metadata.annotations[?'${SAFE_TO_EVICT_ANNOTATION}'].orValue('')`;
   return [
     setLabel('injected'),
@@ -170,8 +181,10 @@ function podPatches(image: string): string[] {
     ...hookPatches('initContainers', 'variables.initContainers', 'variables.sidecarHooks', HAS_SIDECAR_HOOK),
     when('!has(object.spec.initContainers)', set('/spec/initContainers', '[]')),
     set(installer, literal({ ...installerFields, image, resources: {} })),
-    set(`${installer}/env/-`, variable(drainAgent.portModesVariable, "variables.decisions.join(',')")),
-    set(`${installer}/env/-`, variable(drainAgent.preStopVariable, "variables.preStopFirst ? 'Before' : 'After'")),
+    setVariable(drainAgent.portModesVariable, "variables.decisions.join(',')"),
+    setVariable(drainAgent.preStopVariable, "(variables.preStopFirst ? 'Before' : 'After')"),
+    setVariable(drainAgent.probePeriodsVariable, 'variables.probePeriods'),
+    setVariable(drainAgent.restartGraceVariable, 'variables.restartGrace'),
     ...['requests', 'limits'].map((amounts) =>
       set(
         `${installer}/resources/${amounts}`,

@@ -43,7 +43,6 @@ export const installerFields = {
   args: [drainAgent.install, DRAIN_FOLDER],
   env: [
     fromField(drainAgent.podUidVariable, 'metadata.uid'),
-    fromField(drainAgent.nodeIpVariable, 'status.hostIP'),
     fromField(drainAgent.appGraceVariable, `metadata.annotations['${APP_GRACE_ANNOTATION}']`),
   ],
   volumeMounts: [{ name: DRAIN_NAME, mountPath: DRAIN_FOLDER }],
@@ -75,6 +74,8 @@ export function withDrainAgent<T extends Template>(template: T, settings: DrainS
   const variables = [
     { name: drainAgent.portModesVariable, value: ports.map(({ port, mode }) => `${port}=${mode}`).join() },
     { name: drainAgent.preStopVariable, value: preStopFirst ? 'Before' : 'After' },
+    { name: drainAgent.probePeriodsVariable, value: readinessPeriods(spec).join() },
+    { name: drainAgent.restartGraceVariable, value: restartGracePeriods(app).join() },
   ];
   return {
     ...template,
@@ -86,6 +87,17 @@ export function withDrainAgent<T extends Template>(template: T, settings: DrainS
       containers: spec.containers.map((container) => withDrainHook(container, settings)),
     },
   };
+}
+
+const DEFAULT_PROBE_PERIOD_SECONDS = 10;
+
+function readinessPeriods({ containers, initContainers = [] }: PodSpec): number[] {
+  const probes = [...containers, ...initContainers].flatMap(({ readinessProbe }) => readinessProbe ?? []);
+  return probes.map(({ periodSeconds }) => periodSeconds || DEFAULT_PROBE_PERIOD_SECONDS);
+}
+
+function restartGracePeriods(app: Container | undefined): number[] {
+  return restartingProbes.flatMap((probe) => app?.[probe]?.terminationGracePeriodSeconds ?? []);
 }
 
 /**
@@ -109,7 +121,7 @@ export function withInstaller(
   const installer: Container = {
     ...installerFields,
     image,
-    env: [...installerFields.env, ...variables],
+    env: [...installerFields.env, ...variables.filter(({ value }) => value !== '')],
     ...withoutEmpty({ resources }),
     // Pod Security admission must accept this container even if the app's containers set these fields individually.
     securityContext: {

@@ -25,6 +25,8 @@ export interface PortFacts {
   readonly name: string | undefined;
   /** The port's own name, the names of the Service ports that target it, and their `appProtocol`s, in lower case. */
   readonly names: readonly string[];
+  /** The `names` of each port of the pod, including this one. */
+  readonly namesInPod: readonly (readonly string[])[];
   readonly container: string;
   readonly isSidecar: boolean;
   /** Whether it is the first port of the first container, which by convention serves the clients. */
@@ -55,7 +57,7 @@ export function portFactsOf({ metadata, spec }: Template, { published = [], scra
     .filter((number) => !declared.some((port) => port.number === number))
     .flatMap((number) => spec.containers.slice(0, 1).map((container) => ({ container, number, name: undefined })));
   const annotated = metadata?.annotations?.[SCRAPE_PORT_ANNOTATION];
-  return [...declared, ...undeclared].map(({ container, number, name }) => {
+  const ports = [...declared, ...undeclared].map(({ container, number, name }) => {
     const isTarget = (target: unknown): boolean => target === number || (name !== undefined && target === name);
     const services = published.filter(({ target }) => isTarget(target));
     const hasProbe = (kind: 'grpc' | 'httpGet'): boolean =>
@@ -73,4 +75,6 @@ export function portFactsOf({ metadata, spec }: Template, { published = [], scra
       isHeadlessOnly: hasClientService && services.length > 0 && services.every(({ isHeadless }) => isHeadless),
     };
   });
+  const namesInPod = ports.map(({ names }) => names);
+  return ports.map((port) => ({ ...port, namesInPod }));
 }

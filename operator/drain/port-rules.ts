@@ -18,35 +18,50 @@ export interface PortRule {
 }
 
 /** Returns a pattern, valid in JavaScript and RE2, that finds one of the words in a name such as `tcp-redis2`. */
-const words = (list: string): string => `(^|[-/.])(${list.trim().split(/\s+/).join('|')})[0-9]*($|-)`;
+const words = (list: string): string => `(^|[-/.])${anyOf(list)}($|-)`;
+const anyOf = (list: string): string => `(${list.trim().split(/\s+/).join('|')})[0-9]*`;
 
-const SCRAPE = words('metrics? prom prometheus exporter telemetry monitoring stats');
-const PROBE = words('health healthz healthcheck probes? ready readyz livez liveness readiness');
-const PEER = words(`peers? gossip raft cluster memberlist serf serflan serfwan replication transport interbroker intra
-  internode epmd dist mesh election follower quorum jgroups sentinel`);
+const SCRAPE_WORDS = 'metrics? prom prometheus exporter telemetry monitoring stats';
+const PROBE_WORDS = 'health healthz healthcheck probes? ready readyz livez liveness readiness';
+const PEER_WORDS = `peers? gossip raft cluster memberlist serf serflan serfwan replication transport interbroker intra
+  internode epmd dist mesh election follower quorum jgroups sentinel`;
+const CLIENTLESS_WORDS = `${SCRAPE_WORDS} ${PROBE_WORDS} ${PEER_WORDS}`;
+const PEER = words(PEER_WORDS);
 const EXPORTER = words('exporter metrics kube-rbac-proxy');
 /** The API server keeps an HTTP/2 connection to a webhook. gRPC-Web works over HTTP/1.1. */
 const MULTIPLEXED = words('grpcs? h2c? http2 webhooks?');
 const GRPC_WEB = 'grpc-web';
-const STORE = words(`postgres postgresql pgsql mysql mariadb redis valkey mongo mongodb memcached? cql cassandra
-  kafka amqps? nats etcd zookeeper mssql`);
+const STORE_WORDS = `postgres postgresql pgsql mysql mariadb redis valkey mongo mongodb memcached? cql cassandra
+  kafka amqps? nats etcd zookeeper mssql`;
+const STORE = words(STORE_WORDS);
 const STORE_NUMBERS = [1433, 2181, 2379, 3306, 4222, 5432, 5672, 6379, 9042, 9092, 11211, 27017];
-const HTTP = words('https? web websecure wss? websockets? sse stream api ui admin management debug pprof');
+const APPLICATION_WORDS = 'web websecure wss? websockets? sse stream api ui';
+const HTTP = words(`https? ${APPLICATION_WORDS} admin management debug pprof`);
+/** Words that do not say who uses a port, as in `http-metrics` or `redis-sentinel`. */
+const NEUTRAL_WORDS = `https? tcp tls port check bus jmx envoy ${STORE_WORDS}`;
+const NOT_A_CLIENT = anyOf(`${CLIENTLESS_WORDS} ${NEUTRAL_WORDS}`);
+/** A whole name that names scrapers, probes or peers, and nothing else. */
+const CLIENTLESS = `^(${NOT_A_CLIENT}-)*${anyOf(CLIENTLESS_WORDS)}(-${NOT_A_CLIENT})*$`;
 
 const find = (pattern: string, names: readonly string[]): string | undefined =>
   names.find((name) => new RegExp(pattern).test(name));
-/** A port is ignored only if all of its names agree, because a metrics Service may target the clients' port. */
-const unanimous = (pattern: string, { names }: PortFacts): string | false | undefined =>
-  names.every((name) => new RegExp(pattern).test(name)) && names[0];
+/** All of a port's names must agree, because a metrics Service may target the clients' port. */
+const isNamedClientless = (names: readonly string[]): boolean =>
+  names.length > 0 && names.every((name) => new RegExp(CLIENTLESS).test(name));
 
 const NAME = "port.?name.orValue('')";
 const named = (pattern: string): string => `${NAME}.matches('${pattern}')`;
 
-function ignoredByName(pattern: string, users: string): PortRule {
+/** A name alone never turns draining off for the whole pod, because some port must serve its clients. */
+function ignoredByName(list: string, users: string): PortRule {
   return {
     mode: 'Ignore',
-    reason: (port) => unanimous(pattern, port) && `the name ${port.names[0]} marks a port for ${users}`,
-    cel: named(pattern),
+    reason: ({ names, namesInPod }) =>
+      isNamedClientless(names) &&
+      !namesInPod.every(isNamedClientless) &&
+      find(words(list), names) &&
+      `the name ${names[0]} marks a port for ${users}`,
+    cel: `variables.hasOtherPort && ${named(CLIENTLESS)} && ${named(words(list))}`,
   };
 }
 
@@ -64,9 +79,9 @@ const IS_STORE = `(${named(STORE)} || (port.containerPort in ${JSON.stringify(ST
 
 /** The rules for ports without clients. They also apply to the ports of native sidecars when the user sets a mode. */
 export const clientlessRules: readonly PortRule[] = [
-  ignoredByName(SCRAPE, 'scrapers'),
-  ignoredByName(PROBE, 'probes'),
-  ignoredByName(PEER, 'peers'),
+  ignoredByName(SCRAPE_WORDS, 'scrapers'),
+  ignoredByName(PROBE_WORDS, 'probes'),
+  ignoredByName(PEER_WORDS, 'peers'),
   {
     mode: 'Ignore',
     reason: ({ container, isMain, isScraped }) =>
@@ -103,6 +118,15 @@ export const clientRules: readonly PortRule[] = [
       .join(' || ')}`,
   },
   {
+    mode: 'Request',
+    reason: ({ names }) =>
+      names.length > 0 &&
+      names.every((name) => find(words(CLIENTLESS_WORDS), [name])) &&
+      !find(words(APPLICATION_WORDS), names) &&
+      `the name ${names[0]} suggests scrapers or peers, which stay connected`,
+    cel: `${named(words(CLIENTLESS_WORDS))} && !${named(words(APPLICATION_WORDS))}`,
+  },
+  {
     mode: 'Connection',
     reason: ({ isScraped }) => isScraped && "it is scraped too, and a scraper's connection looks like an idle stream",
     isDoubtful: true,
@@ -122,6 +146,8 @@ export const clientRules: readonly PortRule[] = [
 
 /** The variables that the CEL of the rules refers to. */
 export const portRuleVariables: Readonly<Record<string, string>> = {
+  hasOtherPort: `(object.spec.containers + variables.initContainers.filter(container, has(container.restartPolicy))).exists(container,
+    container.?ports.orValue([]).exists(port, port.protocol == 'TCP' && !${named(CLIENTLESS)}))`,
   mainPort: 'object.spec.containers[0].?ports.orValue([])[?0].?containerPort.orValue(0)',
   scrapedPort: `object.metadata.annotations[?'${SCRAPE_PORT_ANNOTATION}'].orValue('')`,
   isStateful: "object.metadata.?labels[?'statefulset.kubernetes.io/pod-name'].hasValue()",

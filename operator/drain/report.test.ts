@@ -41,6 +41,13 @@ test.each([
     {},
     { drained: 7, closedByApp: 5, unknown: 2 },
   ],
+  [
+    'SIGTERM killed a gRPC server with open streams',
+    report('handed', 2),
+    9,
+    { exitCode: 143 },
+    { drained: 7, severedByApp: 2 },
+  ],
   ['the agent saw the deadline pass', report('expired', 3), 62, {}, { drained: 7, severedByDeadline: 3 }],
   [
     'the kubelet killed it at the deadline',

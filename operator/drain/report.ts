@@ -83,8 +83,10 @@ export const noConnections: ConnectionOutcomes = {
 
 export function addOutcomes(a: ConnectionOutcomes, b: ConnectionOutcomes): ConnectionOutcomes {
   const notDrained = addCounts(a.notDrained ?? 0, b.notDrained ?? 0);
+  const severedByApp = addCounts(a.severedByApp ?? 0, b.severedByApp ?? 0);
   return {
     ...(notDrained > 0 && { notDrained }),
+    ...(severedByApp > 0 && { severedByApp }),
     drained: addCounts(a.drained, b.drained),
     closedByApp: addCounts(a.closedByApp, b.closedByApp),
     severedByDeadline: addCounts(a.severedByDeadline, b.severedByDeadline),
@@ -126,6 +128,8 @@ export function outcomesOf(pod: Pod, lastOpen: number | undefined): ConnectionOu
   const { phase, drained, closedByApp, open, notDrained } = report;
   const known = { ...noConnections, drained, closedByApp, ...(notDrained !== undefined && { notDrained }) };
   if (phase === 'expired') return { ...known, severedByDeadline: open };
+  // An app that handles SIGTERM exits with 0, and may close its last connections too late for the agent to see it.
+  if (phase === 'handed' && exitCode !== 0 && open > 0) return { ...known, severedByApp: open };
   if (phase !== 'holding') return { ...known, unknown: open };
   // The app exited while the preStop hook was still running. API timestamps have one-second resolution.
   const deadlineMs = drainDeadlineMs(pod);
@@ -142,16 +146,20 @@ function isWorker({ metadata: { labels, annotations } }: Pod): boolean {
   return labels?.[APP_LABEL] !== undefined && annotations?.[DEADLINE_ANNOTATION] === undefined;
 }
 
+export function severedCount({ severedByDeadline, severedByNode, severedByApp = 0 }: ConnectionOutcomes): number {
+  return severedByDeadline + severedByNode + severedByApp;
+}
+
+/** Names the causes of severed connections. */
+export function severedText({ severedByDeadline, severedByNode, severedByApp }: ConnectionOutcomes): string {
+  const byApp = severedByApp === undefined ? '' : `, ${severedByApp} by an app that does not handle SIGTERM`;
+  return `${severedByDeadline} by the deadline, ${severedByNode} by a node failure or eviction${byApp}`;
+}
+
 /** Formats connection outcomes for an event. */
-export function outcomesText({
-  drained,
-  closedByApp,
-  severedByDeadline,
-  severedByNode,
-  unknown,
-  notDrained,
-}: ConnectionOutcomes): string {
-  return `${drained} drained, ${closedByApp} closed by the app, ${severedByDeadline + severedByNode} severed, ${unknown} unknown${notDrainedText(notDrained)}`;
+export function outcomesText(outcomes: ConnectionOutcomes): string {
+  const { drained, closedByApp, unknown, notDrained } = outcomes;
+  return `${drained} drained, ${closedByApp} closed by the app, ${severedCount(outcomes)} severed, ${unknown} unknown${notDrainedText(notDrained)}`;
 }
 
 export function notDrainedText(count = 0): string {

@@ -45,13 +45,15 @@ func TestWhichClosedConnectionsHoldTheDrain(t *testing.T) {
 		"ten requests a second through a NodePort": {node, []time.Duration{second / 10}, 80, 3 * second, true},
 		"irregular requests through a NodePort":    {node, []time.Duration{second, 2 * second, second / 2}, 80, 3 * second, true},
 		"a client that sends one request a second": {other, []time.Duration{second}, 80, 3 * second, true},
-		"an HTTP probe every second":               {node, []time.Duration{second + 40*time.Millisecond, second}, 80, 3 * second, false},
-		"a scrape within a long quiet period":      {other, []time.Duration{10 * second}, 80, 15 * second, false},
-		"TCP probes":                               {other, []time.Duration{second / 10}, 1, 3 * second, false},
+		"one request a second through a NodePort":  {node, []time.Duration{second}, 80, 3 * second, true},
+		"an HTTP probe":                       {node, []time.Duration{2*second + 40*time.Millisecond, 2 * second}, 80, 3 * second, false},
+		"an HTTP probe through Istio ambient": {netip.MustParseAddr("169.254.7.127"), []time.Duration{2 * second}, 80, 3 * second, false},
+		"a scrape within a long quiet period": {other, []time.Duration{10 * second}, 80, 15 * second, false},
+		"TCP probes":                          {other, []time.Duration{second / 10}, 1, 3 * second, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			track := newTracker(rules{mode: modeAuto, quiet: c.quiet, settle: 5 * second, deadline: time.Hour}, 0)
-			track.probes.node = []netip.Addr{node}
+			track.probes.periods = []time.Duration{2 * second}
 			now, result := time.Duration(0), phaseHolding
 			for index := 0; now < time.Minute && result == phaseHolding; index++ {
 				now += c.gaps[index%len(c.gaps)]

@@ -18,7 +18,8 @@ import (
 type contract struct {
 	Program, Install, Wait                             string
 	PodUIDVariable, PortModesVariable, PreStopVariable string
-	NodeIPVariable, AppGraceVariable                   string
+	ProbePeriodsVariable, RestartGraceVariable         string
+	AppGraceVariable                                   string
 	PortModes                                          []portMode
 	Flags                                              map[string]string
 	Modes, Fields                                      []string
@@ -39,7 +40,8 @@ func TestMatchesTheOperatorContract(t *testing.T) {
 	folder := t.TempDir()
 	t.Setenv(c.PodUIDVariable, "1-2")
 	t.Setenv(c.PreStopVariable, "Before")
-	t.Setenv(c.NodeIPVariable, "10.0.0.9")
+	t.Setenv(c.ProbePeriodsVariable, "2,10")
+	t.Setenv(c.RestartGraceVariable, "7,10")
 	t.Setenv(c.AppGraceVariable, "45")
 	var entries []string
 	modes := map[uint16]portMode{}
@@ -56,7 +58,7 @@ func TestMatchesTheOperatorContract(t *testing.T) {
 	if s := readSettings(folder); s[podUIDVariable] != "1-2" || !s.runsPreStopFirst() || !maps.Equal(s.portModes(), modes) {
 		t.Errorf("the installed settings are %v", s)
 	}
-	if s := readSettings(folder); s[nodeIPVariable] != "10.0.0.9" || s.appGrace().Seconds() != 45 {
+	if s := readSettings(folder); len(s.probePeriods()) != 2 || s.restartGrace().Seconds() != 10 || s.appGrace().Seconds() != 45 {
 		t.Errorf("the installed settings are %v", s)
 	}
 	// Check that the agent defines every flag in the contract. A usage error about the empty value is acceptable.

@@ -113,7 +113,8 @@ func parseWait(arguments []string) (waitOptions, error) {
 	return waitOptions{
 		ports: ports, rules: limits, messagePath: message, liveAddress: live, hook: hook, preStop: own, log: os.Stdout,
 		podUID: installed[podUIDVariable], preStopFirst: installed.runsPreStopFirst(),
-		nodeIP: installed[nodeIPVariable], observe: func() error { return startObserver(observer...) },
+		hookDelay: hookDelay(hook, installed.restartGrace(), mainProcess.root), probePeriods: installed.probePeriods(),
+		observe: func() error { return startObserver(observer...) },
 	}, nil
 }
 

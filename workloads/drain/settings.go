@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -12,12 +13,13 @@ import (
 // The init container receives these variables and stores them beside the executable, so that the app's environment
 // does not change. A revision keeps its agent, which ignores an unknown variable but would fail on an unknown flag.
 const (
-	podUIDVariable    = "SLUICE_POD_UID"
-	portModesVariable = "SLUICE_PORT_MODES"
-	preStopVariable   = "SLUICE_PRE_STOP"
-	nodeIPVariable    = "SLUICE_NODE_IP"
-	appGraceVariable  = "SLUICE_APP_GRACE_SECONDS"
-	settingsFile      = "settings.json"
+	podUIDVariable       = "SLUICE_POD_UID"
+	portModesVariable    = "SLUICE_PORT_MODES"
+	preStopVariable      = "SLUICE_PRE_STOP"
+	probePeriodsVariable = "SLUICE_PROBE_PERIODS"
+	restartGraceVariable = "SLUICE_RESTART_GRACE_SECONDS"
+	appGraceVariable     = "SLUICE_APP_GRACE_SECONDS"
+	settingsFile         = "settings.json"
 )
 
 // settings maps each of the variables to its value.
@@ -25,7 +27,9 @@ type settings map[string]string
 
 func storeSettings(folder string) error {
 	values := settings{}
-	for _, name := range []string{podUIDVariable, portModesVariable, preStopVariable, nodeIPVariable, appGraceVariable} {
+	for _, name := range []string{
+		podUIDVariable, portModesVariable, preStopVariable, probePeriodsVariable, restartGraceVariable, appGraceVariable,
+	} {
 		values[name] = os.Getenv(name)
 	}
 	data, err := json.Marshal(values)
@@ -70,4 +74,23 @@ func (s settings) appGrace() time.Duration {
 		return 0
 	}
 	return time.Duration(max(2, seconds)) * time.Second
+}
+
+// probePeriods returns the periods of the pod's readiness probes.
+func (s settings) probePeriods() []time.Duration { return s.durations(probePeriodsVariable) }
+
+// restartGrace returns the longest time that a restart by a probe gives the container, or zero if no probe restarts it.
+func (s settings) restartGrace() time.Duration {
+	return slices.Max(append(s.durations(restartGraceVariable), 0))
+}
+
+// durations parses a list of seconds such as "2,10".
+func (s settings) durations(variable string) []time.Duration {
+	var list []time.Duration
+	for entry := range strings.SplitSeq(s[variable], ",") {
+		if seconds, err := strconv.ParseUint(entry, 10, 31); err == nil {
+			list = append(list, time.Duration(seconds)*time.Second)
+		}
+	}
+	return list
 }

@@ -18,11 +18,13 @@ type waitOptions struct {
 	podUID string
 	// hook is the app's URL to notify of the drain, or "" for none.
 	hook string
+	// hookDelay is the earliest time in the drain at which the hook may be called.
+	hookDelay time.Duration
 	// preStop is the container's own preStop hook. It runs after the drain, unless preStopFirst is set.
 	preStop      preStop
 	preStopFirst bool
-	// nodeIP is the address of the pod's node, or "" if it is unknown.
-	nodeIP string
+	// probePeriods are the periods of the pod's readiness probes.
+	probePeriods []time.Duration
 	// observe starts the observer of the app's shutdown. If it is nil, no observer is started.
 	observe func() error
 	log     io.Writer
@@ -81,7 +83,7 @@ func wait(o waitOptions) error {
 	// Measure the drain with the monotonic clock from here on. Only the time that elapsed before this run of the
 	// preStop hook depends on the wall clock.
 	began, offset := time.Now(), max(0, time.Since(started))
-	track.probes.node = nodeAddresses(o.nodeIP)
+	track.probes.periods = o.probePeriods
 	feed, err := watchClosures(
 		func(c conn) bool { return hasPort(o.ports, c.local.Port()) && isClient(c, own) },
 		func() time.Duration { return offset + time.Since(began) },
@@ -113,7 +115,7 @@ func wait(o waitOptions) error {
 		}
 		now := offset + time.Since(began)
 		// Notify the app only after the settle time. A client that is disconnected earlier may reconnect to this pod.
-		if !isNotified && now >= o.rules.settle {
+		if !isNotified && now >= max(o.rules.settle, o.hookDelay) {
 			isNotified = true
 			go notifyApp(ctx, o.hook, o.log)
 		}

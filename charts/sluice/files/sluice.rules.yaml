@@ -261,7 +261,7 @@ groups:
           runbook_url: docs/operations/runbooks.md#sluicerolloutstalled
           dashboard_url: /d/sluice-app-deployment?var-namespace={{ $labels.namespace }}&var-name={{ $labels.name }}{{ with $labels.cluster }}&var-cluster={{ urlquery . }}{{ end }}
       - alert: SluiceConnectionsSevered
-        expr: max by (cluster, namespace, name) (label_replace(sluice_app_last_rollout_connections{outcome=~"severedByDeadline|severedByNode"} > 0 and changes(sluice_app_last_rollout_connections{outcome=~"severedByDeadline|severedByNode"}[30m]) > 0, "namespace", "$1", "exported_namespace", "(.+)"))
+        expr: max by (cluster, namespace, name) (label_replace(sluice_app_last_rollout_connections{outcome=~"severed.*"} > 0 and changes(sluice_app_last_rollout_connections{outcome=~"severed.*"}[30m]) > 0, "namespace", "$1", "exported_namespace", "(.+)"))
         labels:
           severity: warning
           priority: P3

@@ -1,6 +1,8 @@
 /** Finds what no condition reports: limits that are about to be reached, and damage that has already been done. */
+
 import type { AppDeployment, OrderBook, SequenceCounter } from '@sluice/api';
 import { MAX_VALUE } from '@sluice/contract';
+import { severedCount, severedText } from '@sluice/drain';
 import { rfc3339 } from '@sluice/runtime';
 import { Cron } from 'croner';
 import { type ClientNames, clientsText, heldDrainRemedy, heldDrains } from '../../inventory/drain-clients.ts';
@@ -57,13 +59,12 @@ function heldPods({ status }: AppDeployment, names: ClientNames | undefined): Fi
 
 function severedConnections({ status }: AppDeployment): Finding[] {
   if (status?.lastRollout === undefined) return [];
-  const {
-    to,
-    connections: { severedByDeadline, severedByNode },
-  } = status.lastRollout;
-  if (severedByDeadline + severedByNode === 0) return [];
-  const message = `The rollout of version ${to} severed connections: ${severedByDeadline} at the drain deadline, ${severedByNode} by a node failure or eviction.`;
-  const next = severedByDeadline > 0 ? 'Raise spec.drain.deadlineSeconds, or make clients reconnect sooner.' : '';
+  const { to, connections } = status.lastRollout;
+  if (severedCount(connections) === 0) return [];
+  const message = `The rollout of version ${to} severed connections: ${severedText(connections)}.`;
+  let next = '';
+  if (connections.severedByApp !== undefined) next = "Handle SIGTERM, or set the port's drainMode to Connection.";
+  if (connections.severedByDeadline > 0) next = 'Raise spec.drain.deadlineSeconds, or make clients reconnect sooner.';
   return [notice('ConnectionsSevered', message, advice(next))];
 }
 

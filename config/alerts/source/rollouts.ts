@@ -3,7 +3,7 @@ import type { Alert } from './alert.ts';
 import { acrossOperators, condition, select } from './expressions.ts';
 import { logs, patchSpec, sluice, status, undoRollout } from './steps.ts';
 
-const severed = select(resourceMetrics.rolloutConnections, { outcome: '=~"severedByDeadline|severedByNode"' });
+const severed = select(resourceMetrics.rolloutConnections, { outcome: '=~"severed.*"' });
 
 export const rolloutAlerts: readonly Alert[] = [
   {

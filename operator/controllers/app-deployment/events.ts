@@ -1,6 +1,6 @@
 import type { AppDeployment, AppDeploymentStatus } from '@sluice/api';
 import { ROLLOUT_ACTION_ANNOTATION, rolloutActions } from '@sluice/contract';
-import { outcomesText, sigtermIgnoredText } from '@sluice/drain';
+import { outcomesText, severedCount, sigtermIgnoredText } from '@sluice/drain';
 import type { EventInput } from '@sluice/runtime';
 import { withConditionWarnings } from '../framework/condition-warnings.ts';
 import { truncateMessage } from '../sanitize-text.ts';
@@ -25,7 +25,7 @@ export function rolloutEvents(before: AppDeploymentStatus | undefined, after: Ap
     events.push({ type: 'Normal', reason: 'RolloutStep', action: 'RollOut', note });
   }
   if (is?.completionTime !== undefined && is.completionTime !== was?.completionTime) {
-    const severed = is.connections.severedByDeadline + is.connections.severedByNode;
+    const severed = severedCount(is.connections);
     events.push({
       type: severed > 0 ? 'Warning' : 'Normal',
       reason: 'RolloutComplete',

@@ -15,6 +15,15 @@ test('status.version is not set to a version that never becomes ready', () => {
   expect(cluster.app.status?.version).toBe('v2');
 });
 
+test('the status shows the drain mode of each port', () => {
+  const ports = ['stats-api', 'grpc', 'metrics'].map((name, index) => ({ name, containerPort: 8000 + index }));
+  expect(running({ ports } as never).app.status?.ports).toEqual([
+    { name: 'stats-api', drainMode: 'Connection' },
+    { name: 'grpc', drainMode: 'Request' },
+    { name: 'metrics', drainMode: 'Ignore' },
+  ]);
+});
+
 test('status.version waits for the last step, and then survives the loss of a pod', () => {
   const cluster = running({ strategy: canary(manual(100)) });
   rollOut(cluster, 'v2');

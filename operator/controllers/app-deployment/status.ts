@@ -1,6 +1,6 @@
 import type { AppDeployment, AppDeploymentStatus, FleetRelease } from '@sluice/api';
 import { GATE_OF_LABEL } from '@sluice/contract';
-import { addCounts, addOutcomes, noConnections } from '@sluice/drain';
+import { addCounts, addOutcomes, analyzeApp, noConnections } from '@sluice/drain';
 import { type ConditionInput, setConditions } from '@sluice/runtime';
 import { blocksReady, keptConditions } from '../children/exposure.ts';
 import { selectorText } from '../children/labels.ts';
@@ -50,6 +50,8 @@ export function statusOf(input: StatusInput): AppDeploymentStatus {
   const aborted = rollout?.aborted === undefined ? undefined : currentRevision;
   const completed = completedRevisions(app.status, { stable, aborted });
   const handledRequest = requestOf(app);
+  const ports =
+    input.rejection === undefined && app.metadata.deletionTimestamp === undefined ? portModes(app) : app.status?.ports;
   const version = servingVersion(input);
   const next = conditions(input);
   const isObsolete = (type: string): boolean => transientTypes.includes(type) && !next.some((one) => one.type === type);
@@ -69,6 +71,7 @@ export function statusOf(input: StatusInput): AppDeploymentStatus {
     ...(stable === undefined ? {} : { stableRevision: stable }),
     ...(completed.length === 0 ? {} : { completedRevisions: completed }),
     ...(handledRequest === undefined ? {} : { handledRequest }),
+    ...(ports?.length ? { ports } : {}),
     ...input.configFields,
     ...(exposure.claim === undefined ? {} : { exposed: exposure.claim }),
     ...(input.idle?.activity === undefined ? {} : { activity: input.idle.activity }),
@@ -77,6 +80,14 @@ export function statusOf(input: StatusInput): AppDeploymentStatus {
     revisions,
     ...(rollout === undefined ? {} : { lastRollout: rollout }),
   };
+}
+
+function portModes({ spec }: AppDeployment): NonNullable<AppDeploymentStatus['ports']> {
+  const { ports: decisions } = analyzeApp(spec);
+  return spec.ports.flatMap(({ name, containerPort }) => {
+    const decision = decisions.find(({ port }) => port === containerPort);
+    return decision === undefined ? [] : [{ name, drainMode: decision.mode }];
+  });
 }
 
 /** Returns the selector that autoscalers read. It excludes the pods of gates, which have the application's labels. */

@@ -5,6 +5,7 @@ import {
   ignoredSigtermSeconds,
   outcomesText,
   SKIPPED_ANNOTATION,
+  severedCount,
   sigtermIgnoredText,
   unhookedText,
 } from '@sluice/drain';
@@ -25,14 +26,14 @@ export function skippedEvents(pod: Pod): EventInput[] {
 /** Returns the events for a pod that has been removed. */
 export function completionEvents(pod: Pod, outcomes: ConnectionOutcomes): EventInput[] {
   const { name } = pod.metadata;
-  const { severedByDeadline, severedByNode, podsWithoutReport } = outcomes;
+  const { podsWithoutReport } = outcomes;
   const { notDrainedPorts, clients } = finalReport(pod) ?? {};
   const ports = notDrainedPorts === undefined ? '' : ` (${notDrainedPorts.join(', ')})`;
   const holders = clients?.map(({ address, port }) => `${address} on port ${port}`).join(', ');
   const held = holders === undefined ? '' : ` The drain was held by ${holders}.`;
   const note = `Pod ${name} terminated${podsWithoutReport > 0 ? ' without a drain report' : ''}. Its connections: ${outcomesText(outcomes)}${ports}.${held}`;
   const events: EventInput[] = [
-    { type: severedByDeadline + severedByNode > 0 ? 'Warning' : 'Normal', reason: DRAIN_COMPLETE, action, note },
+    { type: severedCount(outcomes) > 0 ? 'Warning' : 'Normal', reason: DRAIN_COMPLETE, action, note },
   ];
   const seconds = ignoredSigtermSeconds(pod);
   if (seconds !== undefined)

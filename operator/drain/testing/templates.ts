@@ -77,6 +77,12 @@ export const injectable = {
       (name, index) => ({ name, containerPort: 7000 + index }),
     ),
   }),
+  'names that only resemble those of scrapers and peers': pod({
+    ports: ['http', 'stats-api', 'order-stats', 'grpc-telemetry', 'redis-sentinel'].map((name, index) => ({
+      name,
+      containerPort: 7000 + index,
+    })),
+  }),
   'a gRPC probe, a scraped port and an exporter': {
     metadata: { annotations: { 'prometheus.io/port': '9102' } },
     spec: {

@@ -39,7 +39,6 @@ test('a bare image becomes a drained, restricted pod', () => {
           args: ['install', '/sluice-drain'],
           env: [
             { name: 'SLUICE_POD_UID', valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.uid' } } },
-            { name: 'SLUICE_NODE_IP', valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'status.hostIP' } } },
             {
               name: 'SLUICE_APP_GRACE_SECONDS',
               valueFrom: {
@@ -48,6 +47,7 @@ test('a bare image becomes a drained, restricted pod', () => {
             },
             { name: 'SLUICE_PORT_MODES', value: '8080=Connection' },
             { name: 'SLUICE_PRE_STOP', value: 'After' },
+            { name: 'SLUICE_PROBE_PERIODS', value: '2' },
           ],
           volumeMounts: [{ name: 'sluice-drain', mountPath: '/sluice-drain' }],
           securityContext: {
