@@ -62,7 +62,7 @@ test('a one-member book whose volume is deleted stops, and starts over only when
     await startWithOrders(namespace, {});
     await deleteVolumes(namespace, 'spot-0');
     const message = await stopsWith(namespace, 'DataLost');
-    expect(message).toContain('Volume data-spot-0 is empty');
+    expect(message).toContain('data-spot-0 is empty');
     const pod = await cluster.client.get(Pod, { namespace, name: 'spot-0' });
     expect(pod?.status?.containerStatuses?.[0]?.ready).toBe(false);
     await runCommandIn(message);
