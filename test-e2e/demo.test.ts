@@ -35,7 +35,7 @@ function expectRight({ code, stdout, stderr }: CommandResult): void {
   expect(stdout).toMatch(/✓ broken connections +0\n/);
   expect(stdout).toMatch(/✓ Prometheus targets \(total, up\) +(\d+), \1\n/);
   expect(stdout.match(/· longest pause: .* \d+ ms\n/g)).toHaveLength(5);
-  expect(stdout).toMatch(/orderbook\S+\/spot +1\.0\.1 +True +spot-\d +3 /);
+  expect(stdout).toMatch(new RegExp(`orderbook\\S+/spot +${laterVersion} +True +spot-\\d +3 `));
   expect(code).toBe(0);
 }
 
