@@ -56,7 +56,7 @@ export async function failOverPinned({ client, kubectl }: Drill, fault: 'delete'
   const leaderOfBook = () => leaderWith(3, client, pinnedBook);
   const holderOfCounter = async () => {
     const { status } = (await client.get(SequenceCounter, pinnedCounter)) ?? {};
-    return status?.readyReplicas === 2 ? status.holder : undefined;
+    return status?.readyReplicas === 2 ? status.holder?.split('/')[0] : undefined;
   };
   for (const read of [leaderOfBook, holderOfCounter]) {
     const name = await eventually('the pinned resource has all its pods', patience, read);
