@@ -205,6 +205,7 @@ export const conditionReasons: readonly ConditionReasons[] = [
       ['PodRejected', 'True', 'OrderBook: a quota, webhook or Pod Security admission rejected a pod.', 'warning'],
       ['DataLost', 'True', 'OrderBook: the volumes lack acknowledged commands.', 'warning'],
       ['QuorumLost', 'True', 'OrderBook: at least half of the voting members lost their volumes.', 'warning'],
+      ['ForeignVolume', 'True', 'OrderBook: the volume of a member holds the log of another order book.', 'warning'],
       ['RestoreUnverified', 'True', 'OrderBook: restored from a cluster backup, and may lack later orders.', 'warning'],
       ['Fenced', 'True', 'OrderBook: a promoted standby has replaced it.', 'warning'],
       ['FenceMissing', 'True', 'OrderBook: it was fenced, and the fence is no longer in the backup target.', 'warning'],
@@ -368,6 +369,7 @@ export const conditionReasons: readonly ConditionReasons[] = [
       ],
       ['DataLost', 'False', 'The volumes lack acknowledged commands.', 'warning'],
       ['QuorumLost', 'False', 'At least half of the voting members lost their volumes.', 'warning'],
+      ['ForeignVolume', 'False', 'The volume of a member holds the log of another order book.', 'warning'],
       [
         'RestoreUnverified',
         'False',

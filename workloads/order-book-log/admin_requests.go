@@ -12,12 +12,14 @@ import (
 // adminRequest is an admin request. These are rare, so they use JSON.
 type adminRequest struct {
 	ID uint64 `json:"id"`
-	// The operation: status, snapshot, bootstrap, add, promote, demote, remove, transfer or recover.
+	// The operation: status, snapshot, identify, bootstrap, add, promote, demote, remove, transfer or recover.
 	Do string `json:"do"`
 	// The member ID, for add, promote, demote, remove, transfer and recover.
 	Member string `json:"member"`
 	// The host and port at which the other members reach the new member, for add.
 	Address string `json:"address"`
+	// The new ID of this member's log, for identify.
+	Log string `json:"log"`
 }
 
 type adminResponse struct {
@@ -29,6 +31,7 @@ type adminResponse struct {
 type status struct {
 	role
 	Member    string         `json:"member"`
+	Log       string         `json:"log,omitempty"`
 	Committed uint64         `json:"committed"`
 	Delivered uint64         `json:"told"`
 	Last      uint64         `json:"last"`
@@ -80,9 +83,19 @@ func (m *member) do(a adminRequest) (*status, error) {
 			err = nil
 		}
 		return nil, err
+	case "identify":
+		if a.Log == "" || len(a.Log) > maxNameBytes {
+			return nil, coded("BAD_ASK", "Cannot give the log the ID %q: specify 1 to %d bytes.", a.Log, maxNameBytes)
+		}
+		return nil, m.logID.set(a.Log)
 	case "bootstrap":
 		// Only the first member of an order book is bootstrapped, and only once. The caller must remember that it did so,
 		// because a member that lost its volume must not start a second replicated log.
+		if m.raft.LastIndex() == 0 {
+			if err := m.logID.create(); err != nil {
+				return nil, err
+			}
+		}
 		self := raft.Server{ID: raft.ServerID(m.identity.Member), Address: m.transport.LocalAddr()}
 		err := m.raft.BootstrapCluster(raft.Configuration{Servers: []raft.Server{self}}).Error()
 		if errors.Is(err, raft.ErrCantBootstrap) {
@@ -136,7 +149,7 @@ func (m *member) status() (*status, error) {
 	if err := configuration.Error(); err != nil {
 		return nil, err
 	}
-	found := &status{role: m.role(), Member: m.identity.Member, RoundTripMicros: m.roundTrips.longest().Microseconds()}
+	found := &status{role: m.role(), Member: m.identity.Member, Log: m.logID.get(), RoundTripMicros: m.roundTrips.longest().Microseconds()}
 	found.Last, found.LastTerm = lastEntry(m.raft)
 	found.Writes, found.WriteMicros = m.store.writes.totals(time.Now())
 	found.Committed = max(m.raft.CommitIndex(), m.transport.committed.Load())

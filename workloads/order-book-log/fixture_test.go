@@ -70,7 +70,7 @@ type scriptedLeader struct {
 }
 
 func newScriptedLeader(t *testing.T, to raft.ServerAddress) scriptedLeader {
-	stream, err := listenForPeers(identity{Book: "uid", Member: "leader"}, "127.0.0.1:0", "unused:1", keyFiles{})
+	stream, err := listenForPeers(identity{Book: "uid", Member: "leader"}, &logIdentity{}, "127.0.0.1:0", "unused:1", keyFiles{})
 	must(t, err)
 	network := raft.NewNetworkTransportWithLogger(stream, 1, 30*time.Second, hclog.NewNullLogger())
 	t.Cleanup(func() { network.Close() })

@@ -30,6 +30,8 @@ type identity struct {
 	Book string `json:"book"`
 	// The pod name, a dot, and eight random hexadecimal digits generated for this volume.
 	Member string `json:"member"`
+	// The ID of the log when the volume was opened; see logIdentity. Release 1.0.0 ignores the field.
+	Log string `json:"log,omitempty"`
 }
 
 // claim locks a volume and returns its identity. An empty volume is initialized for a new member. Any other volume must
@@ -72,21 +74,26 @@ func initializeVolume(folder, book, name string) (identity, error) {
 		return identity{}, err
 	}
 	created := identity{Format: volumeFormat, Book: book, Member: name + "." + hex.EncodeToString(digits)}
-	text, err := json.Marshal(created)
-	if err != nil {
-		return identity{}, err
-	}
 	if err := writeSynced(filepath.Join(folder, markFile), encodeMark(0)); err != nil {
 		return identity{}, err
 	}
+	return created, writeIdentity(folder, created)
+}
+
+// writeIdentity replaces the identity file atomically.
+func writeIdentity(folder string, id identity) error {
+	text, err := json.Marshal(id)
+	if err != nil {
+		return err
+	}
 	temporary := filepath.Join(folder, identityFile+".tmp")
 	if err := writeSynced(temporary, append(text, '\n')); err != nil {
-		return identity{}, err
+		return err
 	}
 	if err := os.Rename(temporary, filepath.Join(folder, identityFile)); err != nil {
-		return identity{}, err
+		return err
 	}
-	return created, syncFolder(folder)
+	return syncFolder(folder)
 }
 
 func lock(folder string) error {

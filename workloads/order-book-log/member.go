@@ -50,6 +50,7 @@ const (
 type member struct {
 	settings
 	identity  identity
+	logID     *logIdentity
 	raft      *raft.Raft
 	transport transport
 	store     *store
@@ -108,7 +109,8 @@ func openMember(s settings) (*member, error) {
 	if m.machine, err = newMachine(m.snapshots); err != nil {
 		return nil, err
 	}
-	stream, err := listenForPeers(id, s.listen, s.advertise, s.keys)
+	m.logID = m.openLogIdentity()
+	stream, err := listenForPeers(id, m.logID, s.listen, s.advertise, s.keys)
 	if err != nil {
 		return nil, err
 	}

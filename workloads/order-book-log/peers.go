@@ -95,6 +95,7 @@ func addressOf(member, hostAndPort string) raft.ServerAddress {
 // peers connects the members. It implements raft.StreamLayer.
 type peers struct {
 	identity identity
+	logID    *logIdentity
 	address  peerAddress
 	listener net.Listener
 	tls      *tls.Config // nil: plain TCP
@@ -104,13 +105,13 @@ type peers struct {
 	ended chan closedConnection
 }
 
-func listenForPeers(id identity, listen, advertise string, keys keyFiles) (*peers, error) {
+func listenForPeers(id identity, logID *logIdentity, listen, advertise string, keys keyFiles) (*peers, error) {
 	listener, err := net.Listen("tcp", listen)
 	if err != nil {
 		return nil, err
 	}
 	p := &peers{
-		identity: id, address: peerAddress(addressOf(id.Member, advertise)), listener: listener,
+		identity: id, logID: logID, address: peerAddress(addressOf(id.Member, advertise)), listener: listener,
 		accepted: make(chan net.Conn), closed: make(chan struct{}), ended: make(chan closedConnection, maxHandshakes),
 	}
 	if keys.areSet() {
@@ -178,10 +179,14 @@ func (p *peers) acceptHandshake(conn net.Conn) (net.Conn, error) {
 			return nil, errors.New("the connection is addressed to a different member or order book")
 		}
 	}
-	if _, err := conn.Write([]byte{1}); err != nil {
+	if _, err := conn.Write([]byte{acceptsLogID}); err != nil {
 		return nil, err
 	}
-	return &monitoredConn{Conn: conn, pod: podOf(conn), ended: p.ended}, conn.SetDeadline(time.Time{})
+	admitted, err := p.logID.admit(conn)
+	if err != nil {
+		return nil, err
+	}
+	return &monitoredConn{Conn: admitted, pod: podOf(conn), ended: p.ended}, conn.SetDeadline(time.Time{})
 }
 
 // podOf returns the common name in the certificate of a verified peer, or "" without TLS.
@@ -217,8 +222,12 @@ func (p *peers) dialOnce(address raft.ServerAddress, timeout time.Duration) (net
 	}
 	handshake := append(encodeName(p.identity.Book), encodeName(member)...)
 	_, err = conn.Write(handshake)
+	response := make([]byte, 1)
 	if err == nil {
-		_, err = io.ReadFull(conn, make([]byte, 1))
+		_, err = io.ReadFull(conn, response)
+	}
+	if err == nil && response[0] == acceptsLogID {
+		_, err = conn.Write(append([]byte{logIDMarker}, encodeName(p.logID.get())...))
 	}
 	if err != nil {
 		conn.Close()

@@ -48,7 +48,7 @@ func newKey(t *testing.T, folder, pins string) (keyFiles, string) {
 
 func listenAs(t *testing.T, member string, keys keyFiles) *peers {
 	t.Helper()
-	p, err := listenForPeers(identity{Book: "uid", Member: member}, "127.0.0.1:0", "unused:1", keys)
+	p, err := listenForPeers(identity{Book: "uid", Member: member}, &logIdentity{}, "127.0.0.1:0", "unused:1", keys)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -121,7 +121,7 @@ func TestIdleConnectionsDoNotBlockHandshakes(t *testing.T) {
 // The Raft library parses everything that a peer sends after the greeting. Arbitrary bytes must not crash the member.
 func TestMalformedPeerInputDoesNotCrashTheMember(t *testing.T) {
 	other := listenAs(t, "other", keyFiles{})
-	member, err := listenForPeers(identity{Book: "uid", Member: "member"}, "127.0.0.1:0", "unused:1", keyFiles{})
+	member, err := listenForPeers(identity{Book: "uid", Member: "member"}, &logIdentity{}, "127.0.0.1:0", "unused:1", keyFiles{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -150,7 +150,7 @@ func TestMalformedPeerInputDoesNotCrashTheMember(t *testing.T) {
 }
 
 func TestPlaintextIsAllowedOnlyOnLoopback(t *testing.T) {
-	if _, err := listenForPeers(identity{}, "0.0.0.0:0", "unused:1", keyFiles{}); err == nil {
+	if _, err := listenForPeers(identity{}, &logIdentity{}, "0.0.0.0:0", "unused:1", keyFiles{}); err == nil {
 		t.Error("the member listens without TLS on a non-loopback address")
 	}
 }
@@ -169,7 +169,7 @@ func TestDialRetriesWhileAMemberStarts(t *testing.T) {
 		found <- err
 	}()
 	time.Sleep(2 * dialRetryInterval)
-	late, err := listenForPeers(identity{Book: "uid", Member: "late"}, at, "unused:1", keyFiles{})
+	late, err := listenForPeers(identity{Book: "uid", Member: "late"}, &logIdentity{}, at, "unused:1", keyFiles{})
 	if err != nil {
 		t.Fatal(err)
 	}

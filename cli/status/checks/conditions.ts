@@ -25,6 +25,7 @@ const rootTypes = ['Accepted', 'LedgerRegressed', 'Diverged', 'LedgerPlaced'];
 const rootReadyReasons = [
   'DataLost',
   'QuorumLost',
+  'ForeignVolume',
   'RestoreUnverified',
   'DataLossAccepted',
   'PodRejected',

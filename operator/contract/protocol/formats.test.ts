@@ -43,6 +43,7 @@ describe('the released format of', () => {
     volumeBytes: ['volume-bytes', 2 ** 40, '1099511627776'],
     diskUsed: ['disk-used', 100, '100'],
     first: ['first-member', 'spot-0.a', 'spot-0.a'],
+    logId: ['log-id', 'b.a.2.90', 'b.a.2.90'],
     members: ['quorum', ['spot-0', 'spot-1'], 'spot-0,spot-1'],
     caughtUp: ['caught-up', ['spot-1', 'spot-2'], 'spot-1,spot-2'],
     voters: ['voters', ['spot-0'], 'spot-0'],
@@ -93,6 +94,8 @@ describe('the released format of', () => {
     pin: ['pin', 'p', 'p'],
     id: ['member', 'spot-0.a', 'spot-0.a'],
     hasLog: ['has-log', false, 'false'],
+    logId: ['log-id', 'a', 'a'],
+    hasForeignLog: ['foreign-log', true, 'true'],
     follows: ['follows', true, 'true'],
     logPosition: ['log-position', { term: 2, index: 90 }, '2/90'],
     knownVoters: ['known-voters', ['spot-0.a', 'spot-1.b'], 'spot-0.a,spot-1.b'],
@@ -183,6 +186,8 @@ describe('the released format of', () => {
 it('a member writes the empty string for a value that it does not have', () => {
   const unset = Object.fromEntries(Object.keys(memberReport.fields).map((name) => [name, undefined]));
   expect(memberReport.write(unset)).toEqual({
+    'sluice.dev/log-id': '',
+    'sluice.dev/foreign-log': '',
     'sluice.dev/log-position': '',
     'sluice.dev/known-voters': '',
     'sluice.dev/fenced': '',

@@ -35,6 +35,8 @@ export const leaderReport = codec({
   diskUsed: field(quorumKeys.diskUsed, type.percentage),
   // Not validated, because a member may bootstrap a new log if this is undefined.
   first: field(quorumKeys.first, type.anyText),
+  /** The ID of the order book's log. A member whose volume holds another log neither votes nor serves. */
+  logId: field('sluice.dev/log-id', type.textMatching(/^[\w.-]{1,255}$/)),
   members: field(quorumKeys.members, type.list),
   voters: field(quorumKeys.voters, type.list),
   voterIds: field(quorumKeys.voterIds, voterIds),

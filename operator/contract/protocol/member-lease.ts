@@ -26,6 +26,10 @@ export const memberReport = codec({
   pin: field(PIN_KEY, type.anyText),
   id: field(quorumKeys.id, type.textMatching(/^[\w.-]{1,80}$/)),
   hasLog: field(quorumKeys.hasLog, type.flag),
+  /** The ID of the log on the member's volume. */
+  logId: field('sluice.dev/log-id', type.orEmpty(type.textMatching(/^[\w.-]{1,255}$/))),
+  /** Set while that log is not the one of the order book. */
+  hasForeignLog: field('sluice.dev/foreign-log', type.orEmpty(type.marker)),
   follows: field(quorumKeys.follows, type.flag),
   logPosition: field(quorumKeys.logPosition, type.orEmpty(logPosition)),
   /** The IDs of the voters according to the member's log, while it knows no leader. */

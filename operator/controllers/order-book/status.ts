@@ -34,6 +34,7 @@ const notReadyReasons = {
   stalled: [
     'DataLost',
     'QuorumLost',
+    'ForeignVolume',
     'RestoreUnverified',
     'PodRejected',
     'Fenced',

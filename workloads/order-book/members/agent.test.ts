@@ -46,14 +46,15 @@ test('a follower reads the keys every ten seconds, and immediately when the memb
   const agent = agentOf(clock, { read, publish: async () => undefined });
   agent.start({ log, isOpen: true, fingerprints: '' } as unknown as ReplicatedStore);
   await clock.advance(9_000);
-  expect(read).toHaveBeenCalledTimes(1);
-  await clock.advance(2_000);
+  // The first read checks the volume.
   expect(read).toHaveBeenCalledTimes(2);
+  await clock.advance(2_000);
+  expect(read).toHaveBeenCalledTimes(3);
   members.splice(2, 1, { member: 'spot-2.b' });
   await clock.advance(1_000);
-  expect(read).toHaveBeenCalledTimes(3);
+  expect(read).toHaveBeenCalledTimes(4);
   await clock.advance(5_000);
-  expect(read).toHaveBeenCalledTimes(3);
+  expect(read).toHaveBeenCalledTimes(4);
   await agent.stop();
 });
 
@@ -159,7 +160,7 @@ test.each([
     return new MemberRegistry({ ...where, clock, pod, addressOf: (name) => name });
   });
   const report = async () => {
-    const state = { pin: '', hasLog: true, follows: true, sequence: 0n, version: '', region: '' };
+    const state = { pin: '', hasLog: true, logId: 'log', follows: true, sequence: 0n, version: '', region: '' };
     for (const [index, other] of others.entries())
       await other.publish({ ...state, id: `spot-${index + 1}.a`, diskUsed: 0, fingerprints: '' });
   };
@@ -168,7 +169,7 @@ test.each([
     if (request.do === 'remove') votes.delete(request.member);
     if (request.do === 'add' || request.do === 'promote') votes.set(request.member, request.do === 'promote');
     const members = Array.from(votes, ([member, does]) => ({ member, votes: does }));
-    return { member: 'spot-0.a', leader: 'spot-0.a', last: 7, committed: 7, told: 7, members };
+    return { member: 'spot-0.a', log: 'log', leader: 'spot-0.a', last: 7, committed: 7, told: 7, members };
   };
   const scale = (members: number) => leases.annotate('spot-leader', quorumKeys.wanted, String(members));
   const agent = agentOf(clock, own as MemberRegistry);

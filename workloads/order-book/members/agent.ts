@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { type Clock, pause, until } from '@sluice/runtime/clock';
 import { isConflict } from '@sluice/runtime/kube';
 import type { Logger } from '@sluice/runtime/telemetry';
@@ -7,6 +8,7 @@ import type { ReplicatedStore } from '../log/replicated/replicated-store.ts';
 import type { CommandGate, GateReport, GateView } from './command-gate.ts';
 import { FsyncLatency } from './fsync-latency.ts';
 import type { MemberKeys } from './keys.ts';
+import { judgeLog, type LogVerdict, recoveredLogId } from './log-identity.ts';
 import {
   divergesAt,
   healthySuccessor,
@@ -15,7 +17,9 @@ import {
   nextChange,
   switchoverTarget,
 } from './membership.ts';
-import type { MemberRegistry, MembershipView } from './registry.ts';
+import type { MemberRegistry, MemberReport, MembershipView } from './registry.ts';
+
+type VolumeReport = Pick<MemberReport, 'pin' | 'id' | 'hasLog' | 'logId' | 'version' | 'region'>;
 
 export interface MemberAgentOptions {
   readonly clock: Clock;
@@ -26,6 +30,8 @@ export interface MemberAgentOptions {
   readonly version: string;
   /** The region of the pod's node, or empty if it is unknown. */
   readonly region: string;
+  /** Returns a unique text without dots. Default: a random one. */
+  readonly newId?: () => string;
 }
 
 /** The reconcile interval while the membership has not converged. */
@@ -41,6 +47,7 @@ const FOLLOWER_MS = 10_000;
 const LATE_ENTRIES = 1_000;
 /** The minimum interval between attempts to move leadership off a suspect node. Each attempt pauses orders. */
 const STEP_DOWN_MS = 30_000;
+const FOREIGN_LOG = 'The volume holds another log than that of the order book';
 
 /**
  * Reconciles this process's membership in its order book. Each member publishes its key and volume ID to the others,
@@ -52,6 +59,7 @@ export class MemberAgent {
   private readonly stopping = new AbortController();
   private running: Promise<void> | undefined;
   private isSurplus = false;
+  private logVerdict: LogVerdict['type'] = 'Unknown';
   private isGateSettled = true;
   private store: ReplicatedStore | undefined;
   /** The number of consecutive failed reconciles. */
@@ -70,9 +78,15 @@ export class MemberAgent {
     this.running = this.run(store);
   }
 
+  /** Whether the volume is known to be empty or to hold the log of this order book. Only then may the member serve. */
+  get hasOwnLog(): boolean {
+    return this.logVerdict === 'Own';
+  }
+
   /** Returns the reason why this member is not ready for clients, or undefined if it is ready. */
   readiness(): string | undefined {
     if (this.isSurplus) return 'this member is being removed because the order book is scaling down';
+    if (this.logVerdict === 'Foreign') return FOREIGN_LOG;
     return this.store?.log.failure?.message;
   }
 
@@ -129,28 +143,30 @@ export class MemberAgent {
     const { member: id, members, leader, last, committed, told } = status;
     const composition = compositionOf(status);
     const isLeaderless = leader === '' && last > 0;
+    const volume = { pin: keys.pin, id, hasLog: last > 0, logId: status.log, version, region };
+    if (!this.hasOwnLog && !(await this.admitVolume(status, volume))) return false;
     const own = {
-      pin: keys.pin,
-      id,
-      hasLog: last > 0,
+      ...volume,
       follows: isOpen && leader !== '' && committed - told < LATE_ENTRIES,
       logPosition: isLeaderless ? { term: status.lastTerm, index: last } : undefined,
       knownVoters: isLeaderless ? members?.flatMap(({ member, votes }) => (votes ? [member] : [])) : undefined,
       sequence: BigInt(quorum.lastSequence),
-      version,
-      region,
       diskUsed: await keys.diskUsed(),
       fsyncMs: this.fsync.medianMs,
       fingerprints: String(store.fingerprints),
       gate: gate?.report(store.exchange.sequence),
     };
-    const found = await registry
-      .publish(own)
-      .then(() => registry.read((members ?? []).map(({ member }) => member)))
-      .catch((error: unknown) => {
-        if (!isConflict(error)) gate?.observeOutage();
-        throw error;
-      });
+    const found = await this.observingOutage(registry.publish(own).then(() => registry.read(idsOf(status))));
+    const verdict = judgeLog(status, found);
+    if (verdict.type === 'Foreign' && found.logId !== undefined) {
+      this.logVerdict = 'Foreign';
+      quorum.failPermanently(FOREIGN_LOG);
+      return false;
+    }
+    if (verdict.type === 'Own' && verdict.adopt !== undefined) {
+      await quorum.ask({ do: 'identify', log: verdict.adopt });
+      return false;
+    }
     if (found.gate !== undefined) await gate?.observe(found.gate);
     // A member that waits for the backup pod, or whose pause the operator has yet to see, must keep polling.
     this.isGateSettled = gate === undefined || (gate.isSettled && isPublished(own.gate, found.gate));
@@ -170,6 +186,9 @@ export class MemberAgent {
     }
     if (mayRecoverQuorum(status, found)) {
       this.options.log.warn({ member: id, last }, 'recovering from the lost quorum as the only voter');
+      const logId = recoveredLogId(this.newId(), status);
+      await registry.recordLog(logId);
+      await quorum.ask({ do: 'identify', log: logId });
       await quorum.ask({ do: 'recover', member: id });
       return false;
     }
@@ -179,6 +198,35 @@ export class MemberAgent {
     if (successor === undefined) return this.lead(quorum, status, found);
     if (successor !== id) await this.switchOver(quorum, successor);
     return false;
+  }
+
+  /**
+   * Resolves to whether the volume is empty or holds the order book's log. Otherwise it reports only which volume this is,
+   * so that no other member draws a conclusion from its state.
+   */
+  private async admitVolume(status: LogStatus, volume: VolumeReport): Promise<boolean> {
+    const { registry, keys, log } = this.options;
+    const { type } = judgeLog(status, await this.observingOutage(registry.read([status.member])));
+    if (type === 'Foreign' && type !== this.logVerdict)
+      log.error({ logId: status.log }, `${FOREIGN_LOG}. The Ready condition of the OrderBook has the remedy.`);
+    this.logVerdict = type;
+    if (type === 'Own') return true;
+    // Without pins, the sidecar connects to no other member, whichever release that runs.
+    if (type === 'Foreign') keys.use([]);
+    const state = { follows: false, sequence: 0n, fingerprints: '', diskUsed: await keys.diskUsed() };
+    await registry.publish({ ...volume, ...state, hasForeignLog: type === 'Foreign' || undefined });
+    return false;
+  }
+
+  private observingOutage(view: Promise<MembershipView>): Promise<MembershipView> {
+    return view.catch((error: unknown) => {
+      if (!isConflict(error)) this.options.gate?.observeOutage();
+      throw error;
+    });
+  }
+
+  private newId(): string {
+    return this.options.newId?.() ?? randomBytes(8).toString('hex');
   }
 
   /**
@@ -208,20 +256,24 @@ export class MemberAgent {
 
   private async bootstrap(quorum: ReplicatedLog, id: string): Promise<void> {
     const { registry, log } = this.options;
-    await registry.bootstrap(id);
+    const logId = this.newId();
+    await registry.bootstrap(id, logId);
+    await quorum.ask({ do: 'identify', log: logId });
     await quorum.ask({ do: 'bootstrap' });
     log.info({ member: id }, 'bootstrapped the replicated log');
   }
 
   private async lead(quorum: ReplicatedLog, first: LogStatus, view: MembershipView): Promise<boolean> {
     const { registry, log } = this.options;
-    let found = view;
+    // A log of release 1.0.0 gets its ID here. Each member, including this one, then takes it from the Lease.
+    const logId = first.log ?? view.logId ?? this.newId();
+    let found = { ...view, logId };
     let status: LogStatus | undefined = first;
     while (status !== undefined) {
       // Publish the membership before each change, so that a pod that is in the Raft configuration is not deleted.
-      await registry.publishQuorum(status.members ?? []);
+      await registry.publishQuorum(status.members ?? [], logId);
       const change = nextChange(status, found);
-      if (change === undefined) return status === first && isComplete(found);
+      if (change === undefined) return status === first && first.log === logId && isComplete(found);
       log.info(change, 'changing the Raft membership');
       if (change.do === 'add') {
         // A member that was removed earlier has left a report, but its pod may not be running. As a voter, it could
@@ -246,8 +298,12 @@ function isPublished(report: GateReport | undefined, view: GateView | undefined)
   return report?.checkRequest === undefined && report?.paused?.id === view?.pause;
 }
 
-function compositionOf({ members }: LogStatus): string {
-  return (members ?? []).map(({ member }) => member).join();
+function idsOf({ members }: LogStatus): string[] {
+  return (members ?? []).map(({ member }) => member);
+}
+
+function compositionOf(status: LogStatus): string {
+  return idsOf(status).join();
 }
 
 /**

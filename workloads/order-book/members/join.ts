@@ -42,6 +42,7 @@ export function joinMembers({ client, clock, log, version, keysFolder, domain, r
   const stopStep: ShutdownStep = { name: 'members', run: () => agent.stop() };
   return {
     onStart: (store: ReplicatedStore): void => agent.start(store),
+    hasOwnLog: (): boolean => agent.hasOwnLog,
     readiness: (): string | undefined => agent.readiness(),
     peers: { keys, port: PEER_PORT, hostOf },
     gate,

@@ -9,7 +9,11 @@ export interface RegisteredMember {
   readonly id: string;
   /** The host and port of the member's Raft sidecar. */
   readonly address: string;
+  /** False if the volume is empty. */
   readonly hasLog: boolean;
+  readonly logId?: string | undefined;
+  /** True if the member has found that its log is not that of the order book. */
+  readonly hasForeignLog?: true | undefined;
   /** True if the member recently reported that it has caught up with the leader, or nearly so. */
   readonly follows: boolean;
   /** True if the member has not been caught up for longer than a pod restart takes, so it is not expected back soon. */
@@ -25,6 +29,9 @@ export interface Registry {
   readonly wanted: number;
   /** The ID of the member that bootstrapped the replicated log, or undefined if none has. */
   readonly first: string | undefined;
+  /** The ID of the order book's log, and the IDs of its voters, once the leader Lease records them. */
+  readonly logId?: string | undefined;
+  readonly voterIds?: readonly string[] | undefined;
   /** The ID of the member whose copy of the replicated log is kept after a user has accepted the loss of the quorum. */
   readonly survivor?: string | undefined;
   /** The pod to which a user has requested a switchover. Empty or undefined if there is no request. */
@@ -36,14 +43,14 @@ export interface Registry {
 
 /**
  * Returns whether this member may bootstrap the replicated log of a new order book. It must be certain that no log
- * exists, so all members must be registered and report that they have none. The registry also records which member
+ * exists, so all members must be registered and report that they have none, or a foreign one. The registry also records which member
  * bootstrapped the log. A member that lost its volume has a new ID, and therefore never bootstraps again.
  */
-export function mayBootstrap(self: string, { wanted, first, survivor, members }: Registry): boolean {
+export function mayBootstrap(self: string, { wanted, first, logId, survivor, members }: Registry): boolean {
   const own = members.find(({ id }) => id === self);
   if (own?.ordinal !== 0 || survivor !== undefined || (first !== undefined && first !== self)) return false;
   const present = members.filter(({ ordinal }) => ordinal < wanted);
-  return present.length === wanted && members.every(({ hasLog }) => !hasLog);
+  return present.length === wanted && members.every(({ hasLog, hasForeignLog }) => !hasLog || (hasForeignLog && logId !== undefined));
 }
 
 /**
@@ -112,7 +119,8 @@ export function nextChange({ member: self, members }: LogStatus, registry: Regis
   if (elected !== undefined && (others.length > 0 || !shouldDelayPromotion(self, known, rest))) {
     return { do: 'promote', member: elected.id };
   }
-  const missing = wanted.find(({ id }) => !known.has(id));
+  // Raft would take the entries of another log for a prefix of this one.
+  const missing = wanted.find(({ id, hasLog, logId }) => !known.has(id) && (!hasLog || logId === registry.logId));
   if (missing !== undefined) return { do: 'add', member: missing.id, address: missing.address };
   return nextRemoval(self, known, registry, wanted);
 }

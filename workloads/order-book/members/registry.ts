@@ -40,6 +40,8 @@ export interface MemberReport {
   readonly pin: string;
   readonly id: string;
   readonly hasLog: boolean;
+  readonly logId?: string | undefined;
+  readonly hasForeignLog?: true | undefined;
   readonly follows: boolean;
   /** The member's last Raft log entry, while it knows of no leader. */
   readonly logPosition?: LogPosition | undefined;
@@ -141,6 +143,8 @@ export class MemberRegistry {
       isPartial,
       isWanted: (ordinalOf(book, this.options.pod) ?? 0) < wanted,
       first: firstMember(leader),
+      logId: leaderReport.read(leader).logId,
+      voterIds: leaderReport.read(leader).voterIds?.ids,
       survivor: isLossAccepted(leader.metadata.annotations) ? directives.survivor : undefined,
       switchover: leaderRequests.read(leader).switchover,
       suspects: directives.suspects,
@@ -157,11 +161,13 @@ export class MemberRegistry {
   async publish(own: MemberReport): Promise<void> {
     const { pod, clock } = this.options;
     const read = await this.latest(pod);
-    const { gate, logPosition, knownVoters, fsyncMs, divergedAt, ...others } = own;
+    const { gate, logId, hasForeignLog, logPosition, knownVoters, fsyncMs, divergedAt, ...others } = own;
     const { lineage, hasOwnData, knowsStandby, fencedLocation, checkRequest, renewalRequest, paused } = gate ?? {};
     // Name every optional field, so that an undefined one clears the value that was reported before.
     const annotations = memberReport.write({
       ...others,
+      logId,
+      hasForeignLog,
       logPosition,
       knownVoters,
       fsyncMs,
@@ -189,13 +195,17 @@ export class MemberRegistry {
     this.followedAt.delete(pod);
   }
 
-  /** Records `id` as the member that bootstraps the replicated log. Rejects if another member did so first. */
-  async bootstrap(id: string): Promise<void> {
+  /** Records `id` as the member that bootstraps the log `logId`. Rejects if another member did so first. */
+  async bootstrap(id: string, logId: string): Promise<void> {
     const read = await this.latest(this.options.lease);
     const first = firstMember(read);
-    if (first === id) return;
-    if (first !== undefined) throw new Error(`member ${first} has already bootstrapped the replicated log`);
-    await this.replace(read, leaderReport.write({ first: id }));
+    if (first !== undefined && first !== id) throw new Error(`member ${first} has already bootstrapped the replicated log`);
+    await this.replace(read, leaderReport.write({ first: id, logId }));
+  }
+
+  /** Records the ID of the order book's log. Rejects if the leader Lease has changed since `read`. */
+  async recordLog(logId: string): Promise<void> {
+    await this.replace(await this.latest(this.options.lease), leaderReport.write({ logId }));
   }
 
   /** Clears the switchover request. Rejects if the leader Lease has changed since `read`. */
@@ -203,13 +213,14 @@ export class MemberRegistry {
     await this.replace(await this.latest(this.options.lease), leaderRequests.write({ switchover: '' }));
   }
 
-  /** Records on the leader Lease which pods are Raft members and which of them are voters. */
-  async publishQuorum(members: readonly { readonly member: string; readonly votes: boolean }[]): Promise<void> {
+  /** Records on the leader Lease which pods are Raft members of the log `logId`, and which of them are voters. */
+  async publishQuorum(members: readonly { readonly member: string; readonly votes: boolean }[], logId: string): Promise<void> {
     const read = await this.latest(this.options.lease);
     const podsOf = (some: typeof members): string[] => [...new Set(some.map(({ member }) => podOf(member)))].toSorted();
     const voters = members.filter(({ votes }) => votes);
     const timeline = currentTimeline(read.metadata.annotations);
     const changes = leaderReport.write({
+      logId,
       members: podsOf(members),
       voters: podsOf(voters),
       voterIds: { timeline, ids: voters.map(({ member }) => member).toSorted() },
@@ -222,13 +233,13 @@ export class MemberRegistry {
     const { name } = lease.metadata;
     const ordinal = ordinalOf(this.options.book, name);
     const report = memberReport.read(lease);
-    const { id, hasLog = false, region = '' } = report;
+    const { id, hasLog = false, logId, hasForeignLog, region = '' } = report;
     if (ordinal === undefined || id === undefined || podOf(id) !== name) return undefined;
     const address = this.options.addressOf(name);
     const follows = report.follows === true && this.isFresh(name, lease.spec?.renewTime ?? '');
     const fingerprints = parseFingerprints(report.fingerprints ?? '');
     const isLost = this.isLost(name, follows);
-    return { ordinal, id, address, hasLog, follows, isLost, region, fingerprints };
+    return { ordinal, id, address, hasLog, logId, hasForeignLog, follows, isLost, region, fingerprints };
   }
 
   private isLost(pod: string, follows: boolean): boolean {

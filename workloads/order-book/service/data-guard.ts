@@ -19,6 +19,8 @@ export interface DataGuardOptions {
   readonly onLeaderLease?: (lease: Lease) => void;
   /** If absent, every start counts as a container restart. */
   readonly admission?: PodAdmission | undefined;
+  /** Whether the replicated log on the volume is known to be that of this order book. Absent for a file journal. */
+  readonly hasOwnLog?: (() => boolean) | undefined;
 }
 
 /** The parts of a store that the guard reads. */
@@ -72,14 +74,14 @@ export class DataGuard {
    * unreadable, only a restarted container with data continues, because a new pod may have a restored volume.
    */
   async admit(store: GuardedStore): Promise<void> {
-    const { clock, log, admission } = this.options;
+    const { clock, log, admission, hasOwnLog = () => true } = this.options;
     if (this.required === undefined && store.exchange.sequence > 0 && admission?.hasPassed !== false) {
       this.unchecked = { sequence: store.exchange.sequence, isReplicated: store.member !== undefined };
       return;
     }
     let readAtMs = clock.monotonic();
     let isLogged = false;
-    while (store.exchange.sequence < (this.required ?? UNKNOWN)) {
+    while (!hasOwnLog() || store.exchange.sequence < (this.required ?? UNKNOWN)) {
       if (store.log.failure !== undefined) throw store.log.failure;
       await pause(clock, CATCH_UP_MS);
       if (clock.monotonic() - readAtMs < REREAD_MS) continue;
@@ -87,6 +89,7 @@ export class DataGuard {
       readAtMs = clock.monotonic();
       const { sequence } = store.exchange;
       if (lease === undefined || sequence >= (this.required ?? 0) || store.member?.leads === false) continue;
+      if (!hasOwnLog()) continue;
       if (!isLogged)
         log.error(
           { err: dataLost(sequence, this.required ?? 0) },

@@ -1,6 +1,7 @@
 import { truncateMessage } from '../../sanitize-text.ts';
 import { conflictOf, explainConflict } from '../backup/ownership.ts';
 import { isRecovering, withMissingBackupsRemedy } from '../backup/recovery.ts';
+import { foreignVolumes } from '../members/foreign-volumes.ts';
 import { isServing, podFailureOf } from '../members/members.ts';
 import type { Facts } from '../model.ts';
 import type { Effective, Observed } from '../observed.ts';
@@ -23,13 +24,15 @@ export function dataStop(observed: Observed, { data: { stop } }: Facts): Explana
   const conflict = stop && conflictOf(observed);
   if (conflict !== undefined) return explainConflict(observed, conflict);
   const problem = stop?.reason === 'DataLossAccepted' ? podProblem(observed) : undefined;
+  const foreign = foreignVolumes(observed);
+  if (stop && foreign) return { ...stop, message: truncateMessage(`${foreign.message} ${stop.message}`) };
   return stop && problem ? { ...stop, message: truncateMessage(`${stop.message} ${problem.message}`) } : stop;
 }
 
 export function pendingMembers(observed: Observed): Explanation {
   const { book, pods } = observed;
   const message = `${pods.filter(isServing).length} of ${book.spec.replicas} members are ready. Waiting for all members to run the current spec.`;
-  return podProblem(observed) ?? { reason: 'Progressing', message };
+  return foreignVolumes(observed) ?? podProblem(observed) ?? { reason: 'Progressing', message };
 }
 
 export function volumeFull(_: Observed, { leader, report }: Facts): Explanation | undefined {

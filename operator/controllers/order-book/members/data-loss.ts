@@ -20,6 +20,7 @@ import { awaitedHistory } from '../lifecycle/records.ts';
 import { claimName, historyUid } from '../names.ts';
 import type { Effective, EffectiveBook } from '../observed.ts';
 import { isIrrevocable } from '../transition/state.ts';
+import { hasForeignLog, hasOwnLog } from './foreign-volumes.ts';
 import { isNumber } from './members.ts';
 
 // The members stop by themselves when data is missing. The operator explains the stop and relays a user's decision to continue.
@@ -174,9 +175,10 @@ function lostVoters({ book, lease, members }: Inputs): Loss | undefined {
   if (lost.length === 0 || lost.length * 2 < voters.length) return undefined;
   const lostPods = new Set(lost.map(podOf));
   const volumes = [...lostPods].map((pod) => claimName(name, ordinalOf(name, pod) ?? 0)).join(', ');
-  const holders = members.filter((member) => memberReport.read(member).hasLog === true);
+  const holders = members.filter(hasOwnLog);
   if (holders.length === 0) {
-    const cause = `No member has the order book’s data: ${volumes} ${lostPods.size === 1 ? 'is' : 'are'} empty.`;
+    const content = members.some(hasForeignLog) ? 'empty or foreign' : 'empty';
+    const cause = `No member has the order book’s data: ${volumes} ${lostPods.size === 1 ? 'is' : 'are'} ${content}.`;
     return { reason: 'DataLost', cause, outcome: 'start over with an empty order book', lostAfter: 0n };
   }
   const cause = `${lost.length} of ${voters.length} voting members lost their volumes (${volumes}).`;

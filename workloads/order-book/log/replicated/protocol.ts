@@ -44,6 +44,8 @@ export interface Role {
 
 export interface LogStatus extends Role {
   readonly member: string;
+  /** The ID of the member's log. An empty log has none, and neither has one that only release 1.0.0 has used. */
+  readonly log?: string;
   /**
    * `committed`, `told`, `last` and `snapshot` are log indexes:
    *
@@ -84,6 +86,8 @@ interface LogMember {
  */
 export type AdminRequest =
   | { readonly do: 'status' | 'snapshot' | 'bootstrap' }
+  /** Stores the ID of the member's log. Members whose logs have different IDs do not connect to each other. */
+  | { readonly do: 'identify'; readonly log: string }
   | { readonly do: 'promote' | 'demote' | 'remove' | 'transfer'; readonly member: string }
   /**
    * Recovers from a lost quorum: the receiving member, whose own ID is `member`, becomes the only member of its Raft group and keeps its log.

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { quorumKeys } from '@sluice/contract';
-import { systemClock } from '@sluice/runtime/clock';
+import { pause, systemClock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { freePorts } from '../../../../test-harness/control-plane/free-ports.ts';
 import { type LogServer, startLog } from '../../../../test-harness/servers/replicated-log.ts';
@@ -30,7 +30,7 @@ type PeerHostOf = (pod: string, from: string) => string;
 
 export class Member {
   readonly ordinal: number;
-  readonly directory = mkdtempSync(join(tmpdir(), 'sluice-member-'));
+  readonly directory: string;
   keys: MemberKeys;
   server!: LogServer;
   book!: BookService;
@@ -39,8 +39,10 @@ export class Member {
   /** Replaces options of the book at every start. */
   private readonly overrides: Partial<BookServiceOptions>;
   private readonly peerHostOf: PeerHostOf;
+  private readonly stopping = new AbortController();
 
-  constructor(ordinal: number, overrides: Partial<BookServiceOptions> = {}, peerHostOf: PeerHostOf = hostOf) {
+  constructor(ordinal: number, overrides: Partial<BookServiceOptions> = {}, peerHostOf: PeerHostOf = hostOf, directory = mkdtempSync(join(tmpdir(), 'sluice-member-'))) {
+    this.directory = directory;
     this.peerHostOf = peerHostOf;
     this.overrides = overrides;
     this.ordinal = ordinal;
@@ -94,6 +96,9 @@ export class Member {
         // As in a cluster, each member has its own address and all use the same port.
         peers: { keys: this.keys, port: peerPort, hostOf: (pod) => this.peerHostOf(pod, this.name) },
       },
+      admit: async () => {
+        while (!this.agent.hasOwnLog) await pause(systemClock, 10, this.stopping.signal);
+      },
       host: hostOf(this.name),
       port: 0,
       binary: { port: 0 },
@@ -107,11 +112,14 @@ export class Member {
   }
 
   async stopBook(): Promise<void> {
-    for (const { run } of this.book.stopSteps) await run();
+    // A member that has never been admitted has no book.
+    if (this.book === undefined) await this.store?.close();
+    for (const { run } of this.book?.stopSteps ?? []) await run();
     await this.agent.stop();
   }
 
   async stop(): Promise<void> {
+    this.stopping.abort();
     await this.stopBook();
     await this.server.stop();
     rmSync(this.directory, { recursive: true, force: true });

@@ -143,6 +143,11 @@ export const actions = {
   'delete and reapply': async (user, site) => {
     if (await user.remove(site)) await user.reapply(site);
   },
+  'delete the resource and the first volume, and reapply it with one member': async (user, site) => {
+    if (!(await user.remove(site))) return;
+    await loseVolume(site, site.model.peek(PersistentVolumeClaim, { ...site.key, name: 'data-spot-0' }));
+    await user.reapply(site, (spec) => ({ ...spec, replicas: 1 }));
+  },
   'restore to a new book of the same name': async (user, site, amount) => {
     const { record } = user.world;
     if (site !== record.lastWriter || record.isReplaced(site) || !isListed(site)) return;

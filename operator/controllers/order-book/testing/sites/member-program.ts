@@ -52,7 +52,7 @@ export class MemberProgram implements Program {
     const where = { client, clock: process, namespace: site.key.namespace, pod, lease: `${BOOK}-leader` };
     const registry = new MemberRegistry({ ...where, book: BOOK, addressOf: (other) => other });
     const keys = { pin: volume.memberId, diskUsed: async () => 10, use() {}, add() {} } as unknown as MemberKeys;
-    this.agent = new MemberAgent({ clock: process, log, registry, keys, gate: this.gate, version, region: '' });
+    this.agent = new MemberAgent({ clock: process, log, registry, keys, gate: this.gate, version, region: '', newId: () => site.world.nextId() });
     site.sidecars.start(volume);
     this.start(podUid, onExit).catch(onExit);
   }
@@ -101,8 +101,8 @@ export class MemberProgram implements Program {
     const admitted = this.text('admitted-pod');
     const admission = { hasPassed: admitted.text === podUid, record: () => admitted.set(podUid) };
     const where = { client, clock: process, log, namespace: site.key.namespace, pod, lease: `${BOOK}-leader` };
-    const guard = await DataGuard.start({ ...where, admission });
-    const store = this.store();
+    const guard = await DataGuard.start({ ...where, admission, hasOwnLog: () => this.agent.hasOwnLog });
+    const store = this.store(onExit);
     this.agent.start(store);
     while (volume.log === undefined || !site.sidecars.hasLeader(volume)) await pause(process, 1_000);
     this.isCaughtUp = true;
@@ -161,7 +161,7 @@ export class MemberProgram implements Program {
   }
 
   /** The parts of a `ReplicatedStore` that the agent and the data guard use. */
-  private store(): ReplicatedStore {
+  private store(onExit: (error: Error) => void): ReplicatedStore {
     const { volume } = this;
     const { sidecars } = this.process.site;
     const ask = async (request: AdminRequest) => {
@@ -169,13 +169,14 @@ export class MemberProgram implements Program {
       sidecars.administer(volume, request);
       return undefined;
     };
+    const failPermanently = (why: string): void => onExit(Object.assign(new Error(why), { code: 'SLUICE_REPLICA_FAILED' }));
     const sequence = { get: () => this.sequence };
     const leads = { get: () => this.leads };
     const store = {
       fingerprints: '',
       exchange: Object.defineProperties({}, { sequence }),
       member: Object.defineProperties({}, { leads }),
-      log: Object.defineProperties({ isConnected: true, ask }, { lastSequence: sequence, isLeading: leads }),
+      log: Object.defineProperties({ isConnected: true, ask, failPermanently }, { lastSequence: sequence, isLeading: leads }),
     };
     return Object.defineProperties(store, { isOpen: { get: () => this.isCaughtUp } }) as unknown as ReplicatedStore;
   }

@@ -27,6 +27,7 @@ export interface Volume {
   /** What the init container restored. */
   restored?: { readonly recoveryId: string; readonly result: RecoveryResult; readonly snapshot: Uint8Array };
   log?: Log;
+  logId?: string | undefined;
   /** The number of commands of `log` that the volume holds. */
   length: number;
 }
@@ -141,9 +142,16 @@ export class Sidecars {
     this.converge();
   }
 
-  /** Whether the member belongs to a group that has a leader, and therefore has every committed command. */
-  hasLeader({ log, memberId }: Volume): boolean {
-    return log?.leader !== undefined && log.members.has(memberId);
+  hasLeader(volume: Volume): boolean {
+    return this.leaderOf(volume) !== undefined;
+  }
+
+  /** Like Raft, a member follows any leader that has added it, whatever its log holds, unless the log IDs differ. */
+  private leaderOf(volume: Volume): Volume | undefined {
+    const leaders = [...this.running].filter(({ log, memberId }) => log?.leader === memberId);
+    return leaders.find(
+      ({ log, logId }) => log?.members.has(volume.memberId) === true && (volume.logId ?? logId) === logId,
+    );
   }
 
   commit(log: Log, command: Command): Outcome {
@@ -155,14 +163,17 @@ export class Sidecars {
   status(volume: Volume): LogStatus {
     const { log, memberId: member } = volume;
     const last = log === undefined ? 0 : volume.length + 1;
-    const leader = this.hasLeader(volume) ? (log?.leader ?? '') : '';
+    const leader = this.leaderOf(volume)?.memberId ?? '';
     const members = log && Array.from(log.members, ([id, votes]) => ({ member: id, address: id, votes }));
     const role = leader === member ? 'Leader' : 'Follower';
     const indexes = { committed: last, told: last, last, lastTerm: 1, snapshot: 0 };
-    return { member, role, term: log?.term ?? 0, leader, members: members ?? null, ...indexes };
+    const identity = volume.logId === undefined ? { member } : { member, log: volume.logId };
+    return { ...identity, role, term: log?.term ?? 0, leader, members: members ?? null, ...indexes };
   }
 
   administer(volume: Volume, request: AdminRequest): void {
+    if (request.do === 'identify') volume.logId = request.log;
+    if (request.do === 'identify') return this.converge();
     if (request.do === 'bootstrap') volume.log = new Log(volume.restored);
     const { log, memberId } = volume;
     if (log === undefined) return;
@@ -202,7 +213,9 @@ export class Sidecars {
 
   private replicate(log: Log): void {
     for (const volume of this.running) {
-      if (!log.members.has(volume.memberId) || (volume.log ?? log) !== log) continue;
+      const leader = this.leaderOf(volume);
+      if (leader?.log !== log || (volume.log ?? log) !== log) continue;
+      if (volume.log === undefined) volume.logId = leader.logId;
       volume.log = log;
       volume.length = log.length;
     }

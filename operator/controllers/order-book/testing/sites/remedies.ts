@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type BackupPlace, isSameLocation, objectStoreUrl } from '@sluice/api';
 import { bookRequestKeys, bookRequests, standbyKeys, transitionKeys } from '@sluice/contract';
+import { PersistentVolumeClaim, Pod, type Resource } from '@sluice/runtime';
 import { backup } from '../plans.ts';
 import { deleteFence, deleteSeenFences } from './expiry.ts';
 import type { Site } from './site.ts';
@@ -17,6 +18,7 @@ interface Remedy {
 
 /** The user acts only on what a message says. A stop whose message offers none of these has no way out. */
 const remedies: readonly Remedy[] = [
+  { offer: /To discard that data, run "kubectl -n \S+ delete ([^"]+)"/, act: deleteNamedObjects },
   {
     offer: /kubectl sluice book wake/,
     act: (user, site) => user.annotate(site, { [bookRequestKeys.hibernate]: null }),
@@ -235,6 +237,15 @@ async function promoteUnconfirmed(user: User, site: Site): Promise<void> {
 async function deleteNamedFence(user: User, site: Site, [, folder]: RegExpExecArray): Promise<void> {
   if (await user.remove(user.world.other(site), { withVolumes: true }))
     deleteFence(user.world, `${folder} in ${objectStoreUrl(followedTarget(site))}`);
+}
+
+async function deleteNamedObjects(_: User, site: Site, [, objects = '']: RegExpExecArray): Promise<void> {
+  for (const [kind, name = ''] of objects.split(' ').map((object) => object.split('/'))) {
+    const resource: Resource = kind === 'pvc' ? PersistentVolumeClaim : Pod;
+    const key = { ...site.key, name };
+    const uid = site.model.peek(resource, key)?.metadata.uid;
+    if (uid !== undefined) await site.userClient.delete(resource, key, { preconditions: { uid } });
+  }
 }
 
 async function startEmpty(user: User, site: Site): Promise<void> {

@@ -65,6 +65,8 @@ export class World implements Environment {
       const leader = site.kubelet.members.find(({ accepts }) => accepts);
       const isDue = !this.record.isServing(site) || this.clock.monotonic() % ORDER_MS === 0;
       if (leader !== undefined && isDue) this.sendCommands(site, leader);
+      const served = new Set(site.kubelet.members.filter((one) => one.isReady()).map(({ volume }) => volume.log));
+      if (served.size > 1) this.record.fail(`the ready members at ${site.name} serve different order books`);
       this.record.probed(site, leader !== undefined);
     }
     this.clock.setTimer(PROBE_MS, () => this.trade());
