@@ -66,7 +66,8 @@ async function main(): Promise<void> {
   const members = pod === undefined || flags.logSocket === undefined ? undefined : joinMembers(pod);
   // An order book with a file journal has no backups to check, and its data is its own from its first command.
   if (pod !== undefined && members === undefined) await rm(bootstrapMarkerFile(directory), { force: true });
-  const guard = pod && (await DataGuard.start({ ...pod, admission: podAdmission(directory), hasOwnLog: members?.hasOwnLog }));
+  const guard =
+    pod && (await DataGuard.start({ ...pod, admission: podAdmission(directory), hasOwnLog: members?.hasOwnLog }));
   const page = pageMode(flags.webPage, {
     host: flags.host,
     isStandalone: pod === undefined && flags.logSocket === undefined,

@@ -49,7 +49,9 @@ export const adviceByReason: ReadonlyMap<string, Advice> = new Map(
     VolumeFull: advice('Increase spec.storage.size. Orders are accepted again once the volume has grown.', EDIT),
     DataLost: dataLoss,
     QuorumLost: dataLoss,
-    ForeignVolume: advice('If nobody needs the data on that volume, delete its claim and pod as the message describes.'),
+    ForeignVolume: advice(
+      'If nobody needs the data on that volume, delete its claim and pod as the message describes.',
+    ),
     RestoreUnverified: advice(
       'If these are the original volumes, confirm the restore. Otherwise, restore a backup or accept the loss as the message describes.',
     ),

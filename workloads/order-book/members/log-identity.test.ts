@@ -17,7 +17,12 @@ test.for<[string, Partial<LogStatus>, Partial<Registry>, object]>([
   ['an empty volume', { last: 0 }, { logId: 'x' }, own],
   ['the recorded log', { log: 'x' }, { logId: 'x' }, own],
   ['another log, even on a voter', { log: 'y' }, { logId: 'x', voterIds: ['spot-1.a'] }, foreign],
-  ['a survivor that ranked lower', { log: 'old', last: 95, lastTerm: 1 }, { logId: recovered }, { ...own, adopt: recovered }],
+  [
+    'a survivor that ranked lower',
+    { log: 'old', last: 95, lastTerm: 1 },
+    { logId: recovered },
+    { ...own, adopt: recovered },
+  ],
   ['a volume with entries that a recovery has lost', { log: 'old', last: 91 }, { logId: recovered }, foreign],
   ['a shorter copy of an unrelated log', { log: 'y', last: 1 }, { logId: recovered }, foreign],
   ['a log that was recovered after the Lease was backed up', { log: recovered }, { logId: 'old' }, own],
@@ -28,8 +33,18 @@ test.for<[string, Partial<LogStatus>, Partial<Registry>, object]>([
   ['no record, before pod 0 has reported', { log: 'y' }, { members: [member(1, { logId: 'y' })] }, { type: 'Unknown' }],
   ['no record, and another log on pod 0', { log: 'y' }, { members: [member(0, { logId: 'x' })] }, foreign],
   ['no record, and another 1.0.0 log on pod 0', {}, { members: [member(0, { id: 'spot-0.b' })] }, foreign],
-  ['no record, and an empty pod 0', { log: 'y' }, { members: [member(0, { hasLog: false }), member(1, { logId: 'y' })] }, own],
-  ['no record, and a running member', { log: 'y' }, { members: [member(0, { logId: 'x' }), member(2, { logId: 'y', follows: true })] }, own],
+  [
+    'no record, and an empty pod 0',
+    { log: 'y' },
+    { members: [member(0, { hasLog: false }), member(1, { logId: 'y' })] },
+    own,
+  ],
+  [
+    'no record, and a running member',
+    { log: 'y' },
+    { members: [member(0, { logId: 'x' }), member(2, { logId: 'y', follows: true })] },
+    own,
+  ],
 ])('%s', ([, volume, registry, verdict]) => {
   expect(judgeLog(status(volume), { wanted: 3, first: undefined, members: [], ...registry })).toEqual(verdict);
 });

@@ -42,7 +42,9 @@ export function judgeLog(status: LogStatus, registry: Registry): LogVerdict {
 function referenceOf({ logId, voterIds = [], first, members }: Registry): Reference | undefined {
   const holders = voterIds.length === 0 && first !== undefined ? [first] : voterIds;
   if (logId !== undefined || holders.length > 0) return { logId, holders };
-  const withoutGap = members.toSorted((a, b) => a.ordinal - b.ordinal).filter(({ ordinal }, index) => ordinal === index);
+  const withoutGap = members
+    .toSorted((a, b) => a.ordinal - b.ordinal)
+    .filter(({ ordinal }, index) => ordinal === index);
   const decisive = members.find(({ follows }) => follows) ?? withoutGap.find(({ hasLog }) => hasLog);
   return decisive && { logId: decisive.logId, holders: [decisive.id] };
 }
@@ -53,7 +55,11 @@ function isContainedIn({ log = '', lastTerm, last }: LogStatus, recovered: strin
   return parent === uniquePart(log) && (lastTerm - term || last - index) <= 0;
 }
 
-function originOf(logId: string): { readonly parent: string | undefined; readonly term: number; readonly index: number } {
+function originOf(logId: string): {
+  readonly parent: string | undefined;
+  readonly term: number;
+  readonly index: number;
+} {
   const [, parent, term, index] = logId.split('.');
   return { parent, term: Number(term), index: Number(index) };
 }

@@ -50,7 +50,10 @@ export function mayBootstrap(self: string, { wanted, first, logId, survivor, mem
   const own = members.find(({ id }) => id === self);
   if (own?.ordinal !== 0 || survivor !== undefined || (first !== undefined && first !== self)) return false;
   const present = members.filter(({ ordinal }) => ordinal < wanted);
-  return present.length === wanted && members.every(({ hasLog, hasForeignLog }) => !hasLog || (hasForeignLog && logId !== undefined));
+  return (
+    present.length === wanted &&
+    members.every(({ hasLog, hasForeignLog }) => !hasLog || (hasForeignLog && logId !== undefined))
+  );
 }
 
 /**

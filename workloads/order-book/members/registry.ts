@@ -199,7 +199,8 @@ export class MemberRegistry {
   async bootstrap(id: string, logId: string): Promise<void> {
     const read = await this.latest(this.options.lease);
     const first = firstMember(read);
-    if (first !== undefined && first !== id) throw new Error(`member ${first} has already bootstrapped the replicated log`);
+    if (first !== undefined && first !== id)
+      throw new Error(`member ${first} has already bootstrapped the replicated log`);
     await this.replace(read, leaderReport.write({ first: id, logId }));
   }
 
@@ -214,7 +215,10 @@ export class MemberRegistry {
   }
 
   /** Records on the leader Lease which pods are Raft members of the log `logId`, and which of them are voters. */
-  async publishQuorum(members: readonly { readonly member: string; readonly votes: boolean }[], logId: string): Promise<void> {
+  async publishQuorum(
+    members: readonly { readonly member: string; readonly votes: boolean }[],
+    logId: string,
+  ): Promise<void> {
     const read = await this.latest(this.options.lease);
     const podsOf = (some: typeof members): string[] => [...new Set(some.map(({ member }) => podOf(member)))].toSorted();
     const voters = members.filter(({ votes }) => votes);

@@ -19,7 +19,9 @@ test('a scale-out over the volumes of an earlier book of the same name adds only
   await deleted.stop();
   for (const member of kept) await member.stopBook();
   for (const { server } of kept) await server.kill();
-  const retained = kept.map(({ ordinal, directory, server }) => Object.assign(new Member(ordinal, {}, hostOf, directory), { server }));
+  const retained = kept.map(({ ordinal, directory, server }) =>
+    Object.assign(new Member(ordinal, {}, hostOf, directory), { server }),
+  );
   members.push(...retained);
 
   const { leases, members: current, peerPort } = await startPods(1);

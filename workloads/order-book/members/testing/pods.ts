@@ -41,7 +41,12 @@ export class Member {
   private readonly peerHostOf: PeerHostOf;
   private readonly stopping = new AbortController();
 
-  constructor(ordinal: number, overrides: Partial<BookServiceOptions> = {}, peerHostOf: PeerHostOf = hostOf, directory = mkdtempSync(join(tmpdir(), 'sluice-member-'))) {
+  constructor(
+    ordinal: number,
+    overrides: Partial<BookServiceOptions> = {},
+    peerHostOf: PeerHostOf = hostOf,
+    directory = mkdtempSync(join(tmpdir(), 'sluice-member-')),
+  ) {
     this.directory = directory;
     this.peerHostOf = peerHostOf;
     this.overrides = overrides;

@@ -52,7 +52,16 @@ export class MemberProgram implements Program {
     const where = { client, clock: process, namespace: site.key.namespace, pod, lease: `${BOOK}-leader` };
     const registry = new MemberRegistry({ ...where, book: BOOK, addressOf: (other) => other });
     const keys = { pin: volume.memberId, diskUsed: async () => 10, use() {}, add() {} } as unknown as MemberKeys;
-    this.agent = new MemberAgent({ clock: process, log, registry, keys, gate: this.gate, version, region: '', newId: () => site.world.nextId() });
+    this.agent = new MemberAgent({
+      clock: process,
+      log,
+      registry,
+      keys,
+      gate: this.gate,
+      version,
+      region: '',
+      newId: () => site.world.nextId(),
+    });
     site.sidecars.start(volume);
     this.start(podUid, onExit).catch(onExit);
   }
@@ -169,14 +178,18 @@ export class MemberProgram implements Program {
       sidecars.administer(volume, request);
       return undefined;
     };
-    const failPermanently = (why: string): void => onExit(Object.assign(new Error(why), { code: 'SLUICE_REPLICA_FAILED' }));
+    const failPermanently = (why: string): void =>
+      onExit(Object.assign(new Error(why), { code: 'SLUICE_REPLICA_FAILED' }));
     const sequence = { get: () => this.sequence };
     const leads = { get: () => this.leads };
     const store = {
       fingerprints: '',
       exchange: Object.defineProperties({}, { sequence }),
       member: Object.defineProperties({}, { leads }),
-      log: Object.defineProperties({ isConnected: true, ask, failPermanently }, { lastSequence: sequence, isLeading: leads }),
+      log: Object.defineProperties(
+        { isConnected: true, ask, failPermanently },
+        { lastSequence: sequence, isLeading: leads },
+      ),
     };
     return Object.defineProperties(store, { isOpen: { get: () => this.isCaughtUp } }) as unknown as ReplicatedStore;
   }

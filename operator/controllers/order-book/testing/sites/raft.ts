@@ -172,8 +172,11 @@ export class Sidecars {
   }
 
   administer(volume: Volume, request: AdminRequest): void {
-    if (request.do === 'identify') volume.logId = request.log;
-    if (request.do === 'identify') return this.converge();
+    if (request.do === 'identify') {
+      volume.logId = request.log;
+      this.converge();
+      return;
+    }
     if (request.do === 'bootstrap') volume.log = new Log(volume.restored);
     const { log, memberId } = volume;
     if (log === undefined) return;
