@@ -40,7 +40,7 @@ test('a scale-out over the volumes of an earlier book of the same name adds only
   expect(retained.map(({ book }) => book)).toEqual([undefined, undefined]);
   expect(await place(leader, 'two')).toMatch(/^\d+$/);
 
-  for (const member of retained) await member.stop();
+  for (const member of members.splice(0, retained.length)) await member.stop();
   const empty = retained.map(({ ordinal }) => new Member(ordinal));
   members.push(...empty);
   for (const member of empty) await member.startServer();
