@@ -27,6 +27,8 @@ export interface LogServerOptions {
   readonly book?: string;
   /** The loopback address of the Raft port, as it is written in a URL. Default: `127.0.0.1`. */
   readonly host?: string;
+  /** Default: a free port. */
+  readonly port?: number;
   readonly flags?: readonly string[];
   /** Size of a log segment. The sidecar writes each new segment full of zeros, so small ones make a test start faster. */
   readonly segmentMiB?: number;
@@ -67,6 +69,7 @@ export async function startLog({
   name,
   book = 'test',
   host = '127.0.0.1',
+  port: givenPort,
   flags = [],
   segmentMiB,
   data,
@@ -74,7 +77,7 @@ export async function startLog({
   roundTripMs,
 }: LogServerOptions): Promise<LogServer> {
   const path = await logProgram();
-  const [port = 0] = await freePorts(1);
+  const [port = 0] = givenPort === undefined ? await freePorts(1) : [givenPort];
   const link = roundTripMs === undefined ? undefined : await openDistantLink(host, port, roundTripMs);
   const address = `${host}:${link?.port ?? port}`;
   let socket = '';

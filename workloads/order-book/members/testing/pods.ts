@@ -5,7 +5,7 @@ import { quorumKeys } from '@sluice/contract';
 import { pause, systemClock } from '@sluice/runtime/clock';
 import { createLogger } from '@sluice/runtime/telemetry';
 import { freePorts } from '../../../../test-harness/control-plane/free-ports.ts';
-import { type LogServer, startLog } from '../../../../test-harness/servers/replicated-log.ts';
+import { type LogServer, type LogServerOptions, startLog } from '../../../../test-harness/servers/replicated-log.ts';
 import type { ReplicatedStore } from '../../log/replicated/replicated-store.ts';
 import { SLOW_BOOK_FLAGS, untilAllVote } from '../../log/replicated/testing/member.ts';
 import { until } from '../../log/replicated/testing/until.ts';
@@ -58,11 +58,11 @@ export class Member {
     return `spot-${this.ordinal}`;
   }
 
-  async startServer(): Promise<void> {
+  async startServer(options: Partial<LogServerOptions> = {}): Promise<void> {
     const file = (name: string): string => join(this.directory, 'keys', name);
     const flags = ['--cert', file('tls.crt'), '--key', file('tls.key'), '--pins', file('pins'), ...SLOW_BOOK_FLAGS];
     // The segment size that the operator sets.
-    this.server = await startLog({ name: this.name, book: 'ns/spot', flags, segmentMiB: 16 });
+    this.server = await startLog({ name: this.name, book: 'ns/spot', flags, segmentMiB: 16, ...options });
     addresses.set(this.name, this.server.address);
   }
 
@@ -102,6 +102,8 @@ export class Member {
         peers: { keys: this.keys, port: peerPort, hostOf: (pod) => this.peerHostOf(pod, this.name) },
       },
       admit: async () => {
+        // Like the data guard, admit a restarted container while the API server is unavailable.
+        if (leases.isUnavailable && this.book !== undefined) return;
         while (!this.agent.hasOwnLog) await pause(systemClock, 10, this.stopping.signal);
       },
       host: hostOf(this.name),
