@@ -10,7 +10,9 @@ import { createKindCluster, deleteKindCluster, waitForSystemPods } from './kind.
 import { hostPorts, kindConfig, nodeNames, type Shape } from './kind-config.ts';
 import type { Layout } from './layout.ts';
 import { checkPortsFree } from './ports.ts';
+import { fits, inUse, isReady, type Observed, repair } from './repair.ts';
 import type { Step, StepContext } from './steps.ts';
+import { findUserObjects } from './user-objects.ts';
 
 /** The CPU weight of the control plane node: four times the default, which the worker nodes keep. */
 const CONTROL_PLANE_CPU_SHARES = 4_096;
@@ -18,51 +20,25 @@ const CONTROL_PLANE_CPU_SHARES = 4_096;
 /** The shapes that a command can use, in order of preference. */
 export type Shapes = readonly [Shape, ...Shape[]];
 
-interface Node {
-  readonly name: string;
-  /** The container ID. */
-  readonly id: string;
-  /** The container's image. This is an image ID if the tag has since moved to another image. */
-  readonly image: string;
-  readonly running: boolean;
-}
-
-/** The observed state of the cluster. */
-export interface Observed {
-  readonly nodes: readonly Node[];
-  /**
-   * Whether the node containers come from a cluster creation that ran to completion, rather than an interrupted one.
-   */
-  readonly finished: boolean;
-  /** Whether the cluster was created from a configuration other than the current one. */
-  readonly outdated: boolean;
-  /** Names of the nodes that the API server reports as ready. Undefined if the API server is unreachable. */
-  readonly ready: ReadonlySet<string> | undefined;
-}
-
-/**
- * The next action. `start` starts the stopped containers. `wait` means that all containers are running but not yet
- * ready.
- */
-type Action = 'none' | 'create' | 'replace' | 'start' | 'wait';
-
-/** Returns the action that moves the observed state toward a cluster with the `wanted` nodes. */
-function nextAction({ nodes, finished, outdated, ready }: Observed, wanted: readonly string[]): Action {
-  if (nodes.length === 0) return 'create';
-  if (outdated) return 'replace';
-  const names = new Set(nodes.map(({ name }) => name));
-  if (names.size !== wanted.length || !wanted.every((name) => names.has(name))) return 'replace';
-  if (nodes.some(({ running }) => !running)) return finished ? 'start' : 'replace';
-  if (ready !== undefined && wanted.every((name) => ready.has(name))) return 'none';
-  return finished ? 'wait' : 'replace';
-}
-
 /** Returns the shape of the existing nodes if it is among the `acceptable` ones, and otherwise the first of those. */
 function chooseShape({ nodes }: Pick<Observed, 'nodes'>, acceptable: Shapes): Shape {
   return acceptable.find((shape) => nodeNames(CLUSTER_NAME, shape).length === nodes.length) ?? acceptable[0];
 }
 
 const READY_LIMIT_MS = 150_000;
+/** The content of `finishedFile` while the cluster is being created. */
+const CREATING = 'creating';
+
+/** Returns why `up` would refuse to replace the running cluster with one of `shapes`. */
+export async function replacementProblems(
+  observed: Observed,
+  { env }: ClusterEnv,
+  shapes: Shapes,
+): Promise<ClusterError[]> {
+  if (observed.ready === undefined || fits(observed, nodeNames(CLUSTER_NAME, chooseShape(observed, shapes)))) return [];
+  const objects = (await findUserObjects(env)) ?? [];
+  return objects.length === 0 ? [] : [inUse(objects)];
+}
 
 /** The step that creates or repairs the cluster. It is up to date while all nodes are ready. */
 export function clusterStep(
@@ -82,7 +58,7 @@ export function clusterStep(
       const observed = await observe(paths, access);
       const shape = chooseShape(observed, shapes);
       const wanted = nodeNames(CLUSTER_NAME, shape);
-      if (nextAction(observed, wanted) !== 'none') return false;
+      if (!fits(observed, wanted) || !isReady(observed)) return false;
       return shape === 'single' || hasInotifyLimits(wanted[0] ?? '', access.env);
     },
     lane: 'fetch',
@@ -103,21 +79,24 @@ async function bringUp(
   const { env } = access;
   const { log, signal } = context;
   if (shape === 'full') await raiseInotifyLimits(nodeImage, { env, log, signal }, context.report);
-  let action = nextAction(observed, wanted);
-  if (action === 'start' || action === 'wait') {
-    // The user's kubeconfig may have changed since the cluster was created.
-    await attempt('kind', ['export', 'kubeconfig', '--name', CLUSTER_NAME], { env, log, signal });
-    const begun = new Date();
-    if (action === 'start') await startNodes(wanted, access, context);
-    const settled = async (): Promise<boolean> => nextAction(await observe(paths, access, begun), wanted) === 'none';
-    action = (await until(systemClock, { limitMs: READY_LIMIT_MS, everyMs: 500 }, settled)) ? 'none' : 'replace';
-  }
-  if (action === 'replace') {
-    context.report(`replacing the cluster and its data with a new one of the nodes ${wanted.join(', ')}`);
-    await deleteKindCluster(CLUSTER_NAME, { env, log, signal });
-    action = 'create';
-  }
-  if (action === 'create') await create(paths, access, nodeImage, shape, context);
+  // The user's kubeconfig may have changed since the cluster was created.
+  const exportKubeconfig = () => attempt('kind', ['export', 'kubeconfig', '--name', CLUSTER_NAME], { env, log, signal });
+  await repair(observed, wanted, {
+    async startUntil(goal) {
+      const begun = new Date();
+      const stopped = observed.nodes.filter(({ running }) => !running).map(({ name }) => name);
+      await startNodes(stopped.toSorted(), access, context);
+      await exportKubeconfig();
+      const isReached = async (): Promise<boolean> => goal(await observe(paths, access, begun));
+      return until(systemClock, { limitMs: READY_LIMIT_MS, everyMs: 500 }, isReached);
+    },
+    findUserObjects: () => findUserObjects(env),
+    async delete() {
+      context.report(`replacing the cluster with a new one of the nodes ${wanted.join(', ')}`);
+      await deleteKindCluster(CLUSTER_NAME, { env, log, signal });
+    },
+    create: () => create(paths, access, nodeImage, shape, context),
+  });
   await waitForSystemPods(CLUSTER_NAME, { env, log, signal });
 }
 
@@ -131,6 +110,7 @@ async function create(
   checkPortsFree(hostPorts);
   const config = kindConfig(access.kubernetes, shape);
   await writeWhole(configFile(paths), config);
+  await writeWhole(finishedFile(paths), CREATING);
   await createKindCluster({ name: CLUSTER_NAME, nodeImage, config }, { env: access.env, log, signal });
   // Starting pods must not starve the API server. Some container engines cannot set CPU weights, which is harmless.
   const [controlPlane = ''] = nodeNames(CLUSTER_NAME);
@@ -176,9 +156,9 @@ export async function observe(paths: Layout, { env, kubernetes }: ClusterEnv, si
   const ids = await readFile(finishedFile(paths), 'utf8').catch(() => '');
   const finished = nodes.length > 0 && nodes.every(({ id }) => ids.includes(id));
   const config = kindConfig(kubernetes, chooseShape({ nodes }, ['full', 'single']));
-  const outdated = finished && (await readFile(configFile(paths), 'utf8').catch(() => '')) !== config;
+  const outdated = !finished || (await readFile(configFile(paths), 'utf8').catch(() => '')) !== config;
   const ready = nodes.some(({ running }) => running) ? await readyNodes(env, since) : undefined;
-  return { nodes, finished, outdated, ready };
+  return { nodes, interrupted: ids === CREATING, outdated, ready };
 }
 
 async function readyNodes(env: NodeJS.ProcessEnv, since: Date | undefined): Promise<ReadonlySet<string> | undefined> {

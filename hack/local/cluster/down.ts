@@ -34,7 +34,7 @@ export async function down({ engine }: { readonly engine: boolean }): Promise<vo
       report('deleted the kind cluster; cached binaries and images are kept');
     } else {
       report(
-        'cannot delete the kind cluster because the container engine is not running; the next `make kind-up` replaces its containers',
+        'cannot delete the kind cluster because the container engine is not running: start it, as `make kind-up` does, and try again',
       );
     }
     if (engine && state.path.engine === 'private') {

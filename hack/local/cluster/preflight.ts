@@ -1,4 +1,4 @@
-import { observe } from './cluster.ts';
+import { observe, replacementProblems } from './cluster.ts';
 import type { ClusterError } from './errors.ts';
 import { accessFor, findPath } from './find-path.ts';
 import { hasMicromamba } from './from-source/conda.ts';
@@ -33,14 +33,14 @@ export async function clusterPreflight(shape: Shape, report: (line: string) => v
   const access = accessFor(path, paths);
   const machine = await thisMachine(paths, access.env);
   // The nodes of an existing cluster hold its ports.
-  const { nodes } = await observe(paths, access).catch(() => ({ nodes: [] }));
+  const observed = await observe(paths, access).catch(() => undefined);
   const built = hasMicromamba() && kubernetesRelease(process.env).isOnCondaForge ? 'prebuilt' : 'source';
   return {
     mode: path.images === 'built' && canBuildCluster(machine) ? built : 'docker',
     isFirstRun: known === undefined,
     problems: [
       ...machineProblems(path, machine, paths, { shape, again: known !== undefined }),
-      ...(nodes.length === 0 ? portProblems(hostPorts) : []),
+      ...(observed?.nodes.length ? await replacementProblems(observed, access, [shape, 'full']) : portProblems(hostPorts)),
     ],
   };
 }

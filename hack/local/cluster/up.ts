@@ -24,7 +24,7 @@ import { runSteps, type Step, stepsToDo } from './steps.ts';
 const LOCK_WAIT_MS = 30 * 60_000;
 
 export interface UpOptions {
-  /** Default: only the full cluster. A cluster of a shape that is not listed is replaced. */
+  /** Default: only the full cluster. A cluster of a shape that is not listed is replaced, unless it holds user data. */
   readonly shapes?: Shapes;
   /** Called as soon as images can be built, which in a first run is long before the cluster is ready. */
   readonly onEngineReady?: () => void;
