@@ -9,7 +9,7 @@ import { emptyCluster } from '../chart/testing/installation.ts';
 import { HELM_BUILD_MS, helm, REGISTRY } from '../chart/testing/render.ts';
 import { defaultVersion as version } from '../images/build.ts';
 import { parseRegistry } from '../images/registry.ts';
-import { packageChart, pushChart, releasedDigests } from './chart.ts';
+import { packageChart, pushChart, releasedDigests, renderManifests } from './chart.ts';
 
 const names = ['drain', 'order-book', 'sequence-counter', 'operator'];
 const digests = Object.fromEntries(
@@ -32,6 +32,12 @@ describe('a released chart', () => {
     expect(imagesIn(await render(`--set=image.tag=${version}`))).toEqual(
       Object.keys(digests).map((image) => `${REGISTRY}/${image}`),
     );
+  });
+
+  test('has no CRD in install.yaml, so that deleting the operator keeps every resource', async () => {
+    const manifests = await renderManifests(await helmPath(), chart);
+    const crdsIn = (name: string) => manifests[name]?.match(/^kind: CustomResourceDefinition$/gm)?.length;
+    expect([crdsIn('crds.yaml'), crdsIn('install.yaml')]).toEqual([5, undefined]);
   });
 
   test('adds no digest to a version that is installed without one', { tags: LONG_TAG, timeout: 600_000 }, async () => {

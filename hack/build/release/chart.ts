@@ -107,11 +107,17 @@ export async function packageTenantChart(helm: string, version: string, folder: 
   return join(folder, `sluice-tenant-${version}.tgz`);
 }
 
-/** Renders the packaged chart with its default values, after the Namespace that Helm leaves to its caller. */
-export async function renderInstallYaml(helm: string, chart: string): Promise<string> {
-  const objects = await run(helm, ['template', 'sluice', chart, '--namespace', NAMESPACE]);
-  const usage = '# Install with: kubectl apply --server-side -f install.yaml\n';
-  return usage + (await readFile(namespaceFile, 'utf8')) + objects;
+/**
+ * Renders the packaged chart with its default values, after the Namespace that Helm leaves to its caller. The CRDs have
+ * their own file, because deleting them with the operator would delete every Sluice resource.
+ */
+export async function renderManifests(helm: string, chart: string): Promise<Record<string, string>> {
+  const render = (flag: string) => run(helm, ['template', 'sluice', chart, '--namespace', NAMESPACE, flag]);
+  const usage = '# Install with: kubectl apply --server-side -f crds.yaml -f install.yaml\n';
+  return {
+    'crds.yaml': usage + (await render('--show-only=templates/crds.yaml')),
+    'install.yaml': usage + (await readFile(namespaceFile, 'utf8')) + (await render('--set=crds.install=false')),
+  };
 }
 
 /** Pushes a packaged chart, and returns its reference with the digest, in the form that cosign signs. */

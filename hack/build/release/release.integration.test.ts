@@ -116,7 +116,8 @@ describe('a release to a registry that requires a password', { tags: LONG_TAG, t
     const pulled = join(folder, `sluice-${version}.tgz`);
     expect(await sha256Of(pulled)).toBe(await sha256Of(join(output, `sluice-chart-${version}.tgz`)));
     const install = await text('install.yaml');
-    expect(install).toContain(await run(helm, ['template', 'sluice', pulled, '--namespace', 'sluice-system']));
+    const flags = ['--namespace', 'sluice-system', '--set=crds.install=false'];
+    expect(install).toContain(await run(helm, ['template', 'sluice', pulled, ...flags]));
     const pushed = (await text('images.txt')).split('\n');
     for (const name of ['operator', ...catalogImages])
       expect(install).toContain(pushed.find((line) => line.startsWith(`${prefix}/${name}:${version}@sha256:`)));
@@ -124,6 +125,7 @@ describe('a release to a registry that requires a password', { tags: LONG_TAG, t
 
     const plane = await startControlPlane();
     onTestFinished(plane.stop);
+    await plane.kubectl('apply', '--server-side', '-f', join(output, 'crds.yaml'));
     const applied = await plane.kubectl('apply', '--server-side', '-f', join(output, 'install.yaml'));
     expect(applied.trim().split('\n')).toHaveLength(parseAllDocuments(install).filter((one) => one.toJS()).length);
     expect(await plane.kubectl('get', 'deployments', '-n', 'sluice-system', '-o', 'name')).toContain('sluice-operator');

@@ -18,7 +18,7 @@ import {
   packageTenantChart,
   pushChart,
   releasedDigests,
-  renderInstallYaml,
+  renderManifests,
 } from './chart.ts';
 import { sha256Of, writeChecksums } from './checksums.ts';
 import { krewManifest } from './krew.ts';
@@ -56,7 +56,8 @@ export async function buildRelease(options: ReleaseOptions): Promise<string[]> {
     await task('package the chart', async () => {
       // The chart is renamed, because Helm's file name is also that of the npm package of the commands.
       await copyFile(await packageChart(helm, registry, version, { ...earlier, ...digests }, scratch), chart);
-      await writeFile(join(folder, 'install.yaml'), await renderInstallYaml(helm, chart));
+      for (const [name, text] of Object.entries(await renderManifests(helm, chart)))
+        await writeFile(join(folder, name), text);
     });
     const tenantChart = await task('package the tenant chart', () => packageTenantChart(helm, version, folder));
     const historyImage = `${registry.prefix}/trade-history:${version}@${digests[`trade-history:${version}`]}`;
