@@ -80,7 +80,8 @@ async function bringUp(
   const { log, signal } = context;
   if (shape === 'full') await raiseInotifyLimits(nodeImage, { env, log, signal }, context.report);
   // The user's kubeconfig may have changed since the cluster was created.
-  const exportKubeconfig = () => attempt('kind', ['export', 'kubeconfig', '--name', CLUSTER_NAME], { env, log, signal });
+  const exportKubeconfig = () =>
+    attempt('kind', ['export', 'kubeconfig', '--name', CLUSTER_NAME], { env, log, signal });
   await repair(observed, wanted, {
     async startUntil(goal) {
       const begun = new Date();

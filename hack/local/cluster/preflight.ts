@@ -40,7 +40,9 @@ export async function clusterPreflight(shape: Shape, report: (line: string) => v
     isFirstRun: known === undefined,
     problems: [
       ...machineProblems(path, machine, paths, { shape, again: known !== undefined }),
-      ...(observed?.nodes.length ? await replacementProblems(observed, access, [shape, 'full']) : portProblems(hostPorts)),
+      ...(observed?.nodes.length
+        ? await replacementProblems(observed, access, [shape, 'full'])
+        : portProblems(hostPorts)),
     ],
   };
 }
