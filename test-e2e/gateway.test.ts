@@ -265,7 +265,7 @@ describe.concurrent('through a Gateway', () => {
         metadata,
         spec: {
           replicas: 1,
-          auth: { allowAnonymous: true },
+          auth: { allowAnonymous: true, allowAnonymousExposure: true },
           networkPolicy: { clients: [byGateway] },
           expose: { ...expose, path: '/v1' },
         },

@@ -113,7 +113,9 @@ test('a counter whose Redis is lost for good is not Ready, and resumes in its Le
   const redis = await startRedis([], await hostAddress());
   onTestFinished(() => redis.stop());
   await withNamespace(cluster, async (namespace) => {
-    await install(namespace, redis.url, { store: { type: 'Redis', redis: { secretName: 'db' } } });
+    await install(namespace, `${redis.url}?allowPlaintext=true`, {
+      store: { type: 'Redis', redis: { secretName: 'db' } },
+    });
     await reaches(namespace, 'the ledger in Redis', (seen) => conditionOf(seen, 'LedgerPlaced')?.status === 'True');
     expect(await take('a')).toMatchObject({ value: '1' });
     await redis.kill();

@@ -60,6 +60,7 @@ test('a release to three tenants cuts no stream, and their order books take orde
       'book.host': `book.${tenant}.example`,
       'auth.jwt': null,
       'auth.allowAnonymous': true,
+      'auth.allowAnonymousExposure': true,
       'expose.ingressClassName': null,
       'expose.gatewayName': gateway.name,
       'expose.gatewayNamespace': gateway.namespace,

@@ -16,8 +16,8 @@ import { programPath } from './programs.ts';
 
 const root = resolve(import.meta.dirname, '..');
 const hasIpv6 = Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === '::1'));
-/** The variables that the kubelet and the operator set in a pod. */
-const podEnvironment = { KUBERNETES_SERVICE_HOST: '::1', SLUICE_HOST: '0.0.0.0' };
+/** The variables that the kubelet and the operator set in a pod, and the consent that a standalone program needs. */
+const podEnvironment = { KUBERNETES_SERVICE_HOST: '::1', SLUICE_HOST: '0.0.0.0', SLUICE_ALLOW_ANONYMOUS: 'true' };
 
 interface Program {
   readonly name: string;

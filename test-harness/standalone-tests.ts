@@ -9,6 +9,7 @@ export const STANDALONE_TESTS: readonly string[] = [
   'workloads/order-book/directory-lost',
   'libraries/order-book-client/accounts',
   'libraries/order-book-client/client',
+  'test-harness/access',
   'test-harness/order-book-verification/bad-input/bad-input',
   'test-harness/order-book-verification/kills/binary-orders',
   'workloads/sequence-counter/repeated-flag',

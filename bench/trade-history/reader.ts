@@ -6,6 +6,6 @@ const PATHS = ['fills', 'orders', 'positions', 'candles?symbol=BTC-EUR&interval=
 let sent = 0;
 const figures = await runHttpLoad(JSON.parse(process.argv[2] ?? '') as HttpLoad, (index) => ({
   next: () =>
-    `GET /v1/history/${PATHS[sent++ % PATHS.length]} HTTP/1.1\r\nhost: history\r\nsluice-account: trader-${index}\r\n\r\n`,
+    `GET /v1/history/${PATHS[sent++ % PATHS.length]} HTTP/1.1\r\nhost: localhost\r\nsluice-account: trader-${index}\r\n\r\n`,
 }));
 process.stdout.write(`${JSON.stringify(figures)}\n`, () => process.exit(0));

@@ -77,9 +77,9 @@ function isDraining(pod: Pod): boolean {
 /** Reads the live counts through the API server's proxy. Undefined if the user may not use it or the agent does not respond. */
 async function queryAgent(
   client: KubeClient,
-  { metadata: { namespace, name } }: Pod,
+  { metadata: { namespace, name, uid } }: Pod,
 ): Promise<DrainReport | undefined> {
-  const path = `/api/v1/namespaces/${namespace}/pods/${name}:${drainAgent.livePort}/proxy/`;
+  const path = `/api/v1/namespaces/${namespace}/pods/${name}:${drainAgent.livePort}/proxy/${uid}`;
   const body = await client.raw('GET', path, undefined, { timeoutMs: QUERY_MS }).catch(() => undefined);
   return parseDrainReport(JSON.stringify(body ?? null));
 }

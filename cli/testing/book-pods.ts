@@ -45,7 +45,14 @@ export async function bookPods(): Promise<PodRunner> {
     const replication = env[bookVariables.logSocket] ? await startReplication(context, volume, ports) : undefined;
     const service = await startBook({
       ...common,
-      ...{ config, auth: config.auth, tls, adminSocket, publish: publishingOf(context), member: replication?.member },
+      ...{
+        config,
+        auth: config.auth === 'anonymous' ? undefined : config.auth,
+        tls,
+        adminSocket,
+        publish: publishingOf(context),
+        member: replication?.member,
+      },
       ...{ host: hostOf(name), port: 0, maxPending: 1_000, maxOpenOrders: 1_000 },
       apiKeySecret,
       store: { directory, snapshotEvery: 2 },

@@ -81,9 +81,18 @@ export function accessLogOption(): Option {
     .argParser(trueOrFalse);
 }
 
-/** Adds the flags for bearer token authentication. `--auth-issuer` and `--auth-audience` must be set together. */
-export function addAuthOptions(command: Command): Command {
+/** Adds the flags that `resolveAccess` reads. */
+export function addAuthOptions(command: Command, anonymousVariable = 'SLUICE_ALLOW_ANONYMOUS'): Command {
   return command
+    .addOption(
+      option('--allow-anonymous [true|false]', 'serve every client without a token, as any account', anonymousVariable)
+        .preset('true')
+        .argParser(trueOrFalse),
+    )
+    .option(
+      '--allow-host <name...>',
+      'on loopback: further host names to serve without a token, such as that of a proxy',
+    )
     .addOption(
       new Option('--auth-issuer <text>', 'require bearer tokens from this issuer ("iss" claim)').env(
         'SLUICE_AUTH_ISSUER',
@@ -109,16 +118,13 @@ export function addAuthOptions(command: Command): Command {
     );
 }
 
+export type AuthFlags = Partial<Record<'authIssuer' | 'authAudience' | 'authJwksUrl' | 'authCa', string>>;
+
 /**
  * Returns the authentication configuration from the parsed flags, or undefined if no authentication flag is set. Throws
  * a UsageError if the issuer or audience is missing, or a value is invalid.
  */
-export function authFromOptions(options: {
-  authIssuer?: string;
-  authAudience?: string;
-  authJwksUrl?: string;
-  authCa?: string;
-}): AuthConfig | undefined {
+export function authFromOptions(options: AuthFlags): AuthConfig | undefined {
   const { authIssuer: issuer, authAudience: audience, authJwksUrl: jwksURL, authCa: caFile } = options;
   if ([issuer, audience, jwksURL, caFile].every((value) => value === undefined)) return undefined;
   if (issuer === undefined || audience === undefined) {

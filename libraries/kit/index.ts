@@ -1,3 +1,4 @@
+export { type Access, type AccessFlags, resolveAccess, TokenMarker } from './auth/access.ts';
 export {
   type Caller,
   createTokenVerifier,
@@ -7,6 +8,7 @@ export {
 } from './auth/auth.ts';
 export {
   type AuthConfig,
+  type AuthSection,
   authConfigOf,
   authSchema,
   OPTIONAL_AUTH_FIELDS,
@@ -26,7 +28,6 @@ export {
   addAuthOptions,
   addListenOptions,
   addTlsOptions,
-  authFromOptions,
   certificateFromOptions,
   createCommand,
   integer,
@@ -44,7 +45,7 @@ export { closeService } from './http/close-service.ts';
 export { reportIgnored } from './http/ignored.ts';
 export { keepNumbersAsText } from './http/json-body.ts';
 export { checkPorts, hostAndPort, isLoopback, listen, listenHost } from './http/listen-address.ts';
-export { rejectForeignPage } from './http/origin.ts';
+export { hostnameOf, rejectForeignPage } from './http/origin.ts';
 export { codedErrorOf, notFoundError, PROBLEM_MEDIA_TYPE, type Problem } from './http/problem.ts';
 export { createProblemLog } from './http/problem-log.ts';
 export { createRateLimit, type RateLimit } from './http/rate-limit.ts';
@@ -72,6 +73,7 @@ export {
   openTunnel,
   type PeerPort,
 } from './tls/peer-port.ts';
+export { plaintextProblem } from './tls/plaintext.ts';
 export { createProcessKey, type ProcessKey, pinOf, pinOfPeer } from './tls/process-key.ts';
 export { RECEIVED_HEADER, receivedTimeOf } from './tls/received-time.ts';
 export { startTracing } from './tracing/start-tracing.ts';

@@ -70,7 +70,12 @@ export const conditionReasons: readonly ConditionReasons[] = [
       ['PortRequired', 'False', 'AppDeployment: `spec.expose` is set, but `spec.ports` is empty.', 'warning'],
       ['UnknownVersion', 'False', 'The image catalog has no entry for the version or channel.', 'warning'],
       ['UnsupportedVersion', 'False', 'The version is older than the release before the operator’s.', 'warning'],
-      ['AuthenticationRequired', 'False', '`spec.auth` is missing.', 'warning'],
+      [
+        'AuthenticationRequired',
+        'False',
+        '`spec.auth` is missing, or anonymous access is exposed without consent.',
+        'warning',
+      ],
       [
         'NetworkPolicyModeRequired',
         'False',

@@ -42,7 +42,15 @@ export { RULES, type Rule } from './schema.ts';
 export type { SchemaNode } from './schema-node.ts';
 export { parseScraperPeers, type ScraperPeers } from './scraper-peers.ts';
 export * from './sequence-counter.ts';
-export { AUTH_WAYS, type Auth, type Expose, type Exposed, type NetworkPolicySpec, type Tls } from './shared-fields.ts';
+export {
+  AUTH_WAYS,
+  type Auth,
+  EXPOSURE_CONSENT,
+  type Expose,
+  type Exposed,
+  type NetworkPolicySpec,
+  type Tls,
+} from './shared-fields.ts';
 export type { MaintenanceWindow } from './upgrade-policy.ts';
 export { MAX_HALTED_VERSIONS } from './upgrade-policy.ts';
 export * from './workload-kinds.ts';

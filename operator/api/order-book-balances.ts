@@ -91,7 +91,11 @@ export const balances = object(
       `Assets that accounts can hold, 2 to ${MAX_ASSETS}. An asset cannot be removed once it is in effect.`,
       { min: 2, max: MAX_ASSETS },
     ),
-    feeAccount: optional(accountName('Account that receives the trading fees. Defaults to "fees".')),
+    feeAccount: optional(
+      accountName(
+        'Account that receives the trading fees. If unset, they go to the account "fees", which accepts no client.',
+      ),
+    ),
     // The API server would prune a removed field, which would restart the members of version 1.0.
     acceptUndatedTransfers: optional(
       flag(

@@ -34,6 +34,8 @@ interface FeeRule {
 
 export interface BalanceConfig {
   readonly feeAccount: string;
+  /** The fee account if the user has not named it. No client may act as it. */
+  readonly reservedAccount?: string;
   /** The decimals of each asset, by name. */
   readonly assets: ReadonlyMap<string, number>;
   readonly settlements: readonly Settlement[];
@@ -92,9 +94,11 @@ export function balanceConfigOf(settings: TradingSettings): BalanceConfig | unde
     rejectFields(accounts, 'accounts', ['fees']);
     return undefined;
   }
+  const { feeAccount = 'fees' } = balances;
   const assets = new Map(balances.assets.map(({ name, decimals }) => [name, decimals]));
   return {
-    feeAccount: balances.feeAccount ?? 'fees',
+    feeAccount,
+    ...(balances.feeAccount === undefined && { reservedAccount: feeAccount }),
     assets,
     settlements: symbols.map((symbol, index) => settlementOf(symbol, assets, `symbols[${index}]`)),
     fees: feeRulesOf(settings),

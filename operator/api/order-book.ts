@@ -55,6 +55,7 @@ import {
   commonStatus,
   expose,
   exposed,
+  exposureConsent,
   networkPolicy,
   objectName,
   tls,
@@ -288,6 +289,7 @@ const spec = object(
   {
     rules: [
       authRequired,
+      exposureConsent,
       {
         rule: 'oldSelf.symbols.all(o, self.symbols.exists(n, n.name == o.name) || has(self.delistedSymbols) && o.name in self.delistedSymbols)',
         message: 'a symbol may not be removed: to delist it and cancel its orders, add its name to delistedSymbols',

@@ -34,6 +34,7 @@ import {
   authRequired,
   commonStatus,
   expose,
+  exposureConsent,
   exposed,
   label,
   networkPolicy,
@@ -362,6 +363,7 @@ const spec = object(
   {
     rules: [
       authRequired,
+      exposureConsent,
       ...upgradeRules,
       {
         rule: '!self.counters.exists(c, has(c.subjects)) || (has(self.auth) && has(self.auth.jwt))',

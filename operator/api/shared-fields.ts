@@ -122,6 +122,20 @@ export const authRequired: Rule = {
   fieldPath: '.auth',
 };
 
+/** The message for anonymous access from outside the cluster without consent. */
+export const EXPOSURE_CONSENT =
+  'with allowAnonymous, expose and a service type other than ClusterIP admit anyone outside the cluster: use auth.jwt, or set "auth.allowAnonymousExposure: true"';
+
+const isExposedWithoutConsent = (spec: string): string =>
+  `${spec}.?auth.?allowAnonymous.orValue(false) && !${spec}.?auth.?allowAnonymousExposure.orValue(false) && (has(${spec}.expose) || ${spec}.?service.?type.orValue('ClusterIP') != 'ClusterIP')`;
+
+/** A stored object without the consent can still be updated, and the operator rejects its upgrade. */
+export const exposureConsent: Rule = {
+  rule: `!(${isExposedWithoutConsent('self')}) || (oldSelf.hasValue() && ${isExposedWithoutConsent('oldSelf.value()')})`,
+  message: EXPOSURE_CONSENT,
+  optionalOldSelf: true,
+};
+
 /** The schema of `spec.auth`, which configures client authentication. `authRequired` requires it for new resources. */
 export function auth() {
   return object(
@@ -212,6 +226,9 @@ export function auth() {
       ),
       allowAnonymous: optional(
         flag('Disables authentication. Any client that can reach the Service can use it without a token.'),
+      ),
+      allowAnonymousExposure: optional(
+        flag('Allows spec.expose, or a Service of type NodePort or LoadBalancer, together with allowAnonymous.'),
       ),
     },
     {

@@ -10,16 +10,16 @@ const TIMEOUT_MS = 500;
 const MAX_RESPONSE_BYTES = 4096;
 
 /** Queries the drain agent at the pod's IP. A NetworkPolicy or service mesh may block this; the drain is unaffected. */
-export const pollDrain: PollDrain = (pod) => requestReport(pod, 'GET', '/');
+export const pollDrain: PollDrain = (pod) => requestReport(pod, 'GET', '');
 
 /** Asks a pod's drain agent to end its drain `seconds` after it began. The next poll shows whether it has agreed. */
 export async function shortenDrain(pod: Pod, seconds: number): Promise<void> {
-  await requestReport(pod, 'POST', `/deadline/${seconds}/${pod.metadata.uid}`);
+  await requestReport(pod, 'POST', `/deadline/${seconds}`);
 }
 
 /** Asks a pod's drain agent to treat a port as in Request mode. Once it has agreed, it lists no clients of that port. */
 export async function releasePort(pod: Pod, port: number): Promise<void> {
-  await requestReport(pod, 'POST', `/release/${port}/${pod.metadata.uid}`);
+  await requestReport(pod, 'POST', `/release/${port}`);
 }
 
 async function requestReport(pod: Pod, method: string, path: string): Promise<DrainReport | undefined> {
@@ -27,7 +27,7 @@ async function requestReport(pod: Pod, method: string, path: string): Promise<Dr
   if (address === undefined) return undefined;
   const host = address.includes(':') ? `[${address}]` : address;
   try {
-    const response = await fetch(`http://${host}:${drainAgent.livePort}${path}`, {
+    const response = await fetch(`http://${host}:${drainAgent.livePort}${path}/${pod.metadata.uid}`, {
       method,
       signal: AbortSignal.timeout(TIMEOUT_MS),
       redirect: 'error',

@@ -28,7 +28,11 @@ drill('a ledger migrates through all stores while replicas are killed', ['sequen
   const host = await hostAddress();
   const [postgres, redis, etcd] = await Promise.all([startPostgres(host), startRedis([], host), startEtcd(host)]);
   for (const server of [postgres, redis, etcd]) cleanUp.defer(() => server.stop());
-  const urls = { postgres: `${postgres.url}/postgres?user=sluice&sslmode=disable`, redis: redis.url, etcd: etcd.url };
+  const urls = {
+    postgres: `${postgres.url}/postgres?user=sluice&sslmode=disable`,
+    redis: `${redis.url}?allowPlaintext=true`,
+    etcd: `${etcd.url}?allowPlaintext=true`,
+  };
   for (const [secret, url] of Object.entries(urls)) {
     await kubectl('-n', namespace, 'create', 'secret', 'generic', secret, `--from-literal=${STORE_KEY}=${url}`);
   }

@@ -140,7 +140,7 @@ export const pageSetups: Readonly<Record<string, PageSetup>> = {
     existing: ['AppDeployment'],
     notRun: { 'kubectl wait': NEEDS_PODS, './deploy-apps': 'Needs a container engine and a cluster with nodes.' },
   },
-  'app-deployment/connection-draining.md': { existing: ['AppDeployment'], notRun: { 'kubectl debug': NEEDS_PODS } },
+  'app-deployment/connection-draining.md': { existing: ['AppDeployment'] },
   'app-deployment/configuration.md': { existing: ['AppDeployment'], before: ['kubectl create configmap shop-config'] },
   'app-deployment/drain-injection.md': {
     // Avoid cluster-wide writes, because other tests share the API server.

@@ -25,9 +25,9 @@ interface ClientBehavior {
 }
 
 const PIPELINE_BYTES = 63_000;
-const request = ({ path }: Target): string => `GET ${path} HTTP/1.1\r\nhost: x\r\n\r\n`;
+const request = ({ path }: Target): string => `GET ${path} HTTP/1.1\r\nhost: localhost\r\n\r\n`;
 const upgrade = ({ path }: Target): string =>
-  `GET ${path} HTTP/1.1\r\nhost: x\r\nconnection: upgrade\r\nupgrade: websocket\r\nsec-websocket-version: 13\r\nsec-websocket-key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n`;
+  `GET ${path} HTTP/1.1\r\nhost: localhost\r\nconnection: upgrade\r\nupgrade: websocket\r\nsec-websocket-version: 13\r\nsec-websocket-key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n`;
 const repeated = (text: string): string => text.repeat(Math.ceil(PIPELINE_BYTES / text.length));
 const hello = encodeHello({ kind: 'account', text: 'mallory' });
 
@@ -36,18 +36,19 @@ const http: Readonly<Record<string, ClientBehavior>> = {
   neverReads: { first: request, tick: 'again', share: 0.1 },
   pipelines: { first: (target) => repeated(request(target)), share: 0.05 },
   pipelinesBodies: {
-    first: () => repeated('POST / HTTP/1.1\r\nhost: x\r\ncontent-length: 4\r\n\r\n\r\n\r\n'),
+    first: () => repeated('POST / HTTP/1.1\r\nhost: localhost\r\ncontent-length: 4\r\n\r\n\r\n\r\n'),
     share: 0.05,
   },
-  slowHeaders: { first: () => 'GET / HTTP/1.1\r\nhost: x\r\nx-', tick: 'a', share: 0.5 },
+  slowHeaders: { first: () => 'GET / HTTP/1.1\r\nhost: localhost\r\nx-', tick: 'a', share: 0.5 },
   slowBodies: {
-    first: () => 'POST / HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 9000\r\n\r\n{',
+    first: () =>
+      'POST / HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\ncontent-length: 9000\r\n\r\n{',
     tick: ' ',
     share: 0.5,
   },
   longBodies: {
     first: () =>
-      `POST /v1/orders HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ncontent-length: 63000\r\n\r\n${' '.repeat(60_000)}`,
+      `POST /v1/orders HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\ncontent-length: 63000\r\n\r\n${' '.repeat(60_000)}`,
     tick: ' ',
     share: 0.2,
   },

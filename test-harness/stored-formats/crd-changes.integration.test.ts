@@ -12,6 +12,8 @@ import { PREVIOUS_RELEASE, workingTree } from './source-tree.ts';
  * stay valid, or the upgrade step. A release empties the table.
  */
 const declared: Readonly<Record<string, string>> = {
+  'OrderBook.spec: new rule': 'The consent to anonymous exposure exempts a stored resource that lacks it.',
+  'SequenceCounter.spec: new rule': 'The consent to anonymous exposure exempts a stored resource that lacks it.',
   'OrderBook.spec.version: default': 'Stored resources have the default of the release that created them.',
   'SequenceCounter.spec.version: default': 'Stored resources have the default of the release that created them.',
 };

@@ -6,14 +6,14 @@ import (
 	"math"
 	"net"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 )
 
-// live serves the current report as an HTTP/1.0 response on every TCP connection, and then closes the connection. The
-// only requests with an effect are those that shorten the drain. It avoids the net/http server because the agent counts
-// toward the memory limit of the app that it drains.
+// live serves the current report as an HTTP/1.0 response to every authorized request, and then closes the
+// connection. It avoids the net/http server because the agent counts toward the memory limit of the app that it drains.
 type live struct {
 	podUID string
 	// shortened is the lowest deadline that has been requested, in seconds, or zero.
@@ -91,7 +91,12 @@ func (l *live) respond(peer net.Conn) {
 	if err != nil {
 		return
 	}
-	l.obey(string(request[:length]))
+	action, ok := l.authorize(string(request[:length]))
+	if !ok {
+		fmt.Fprint(peer, "HTTP/1.0 403 Forbidden\r\n\r\nThe path must end with the UID of the pod.\n")
+		return
+	}
+	l.obey(action)
 	body := l.current.Load()
 	if body == nil {
 		return
@@ -99,29 +104,33 @@ func (l *live) respond(peer net.Conn) {
 	fmt.Fprintf(peer, "HTTP/1.0 200 OK\r\nContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s", len(*body), *body)
 }
 
-// obey handles the requests `POST /deadline/<seconds>/<pod UID>` and `POST /release/<port>/<pod UID>`, and ignores all
-// others. The UID shows that the client may read the pod from the API server, which a client that can merely reach this
-// port may not.
-func (l *live) obey(request string) {
+// authorize reports whether the last segment of the request's path is the pod's UID, and returns the method and the rest
+// of the path. The UID shows that the client may read the pod from the API server, which a client that can merely reach
+// this port may not.
+func (l *live) authorize(request string) (action string, ok bool) {
+	line, _, _ := strings.Cut(request, " HTTP/")
+	slash := strings.LastIndexByte(line, '/') + 1
+	return line[:slash], l.podUID != "" && subtle.ConstantTimeCompare([]byte(line[slash:]), []byte(l.podUID)) == 1
+}
+
+// obey handles the actions `POST /deadline/<seconds>/` and `POST /release/<port>/`, and ignores all others.
+func (l *live) obey(action string) {
 	l.mutex.Lock()
 	defer l.mutex.Unlock()
-	if seconds, ok := l.argument(request, "deadline"); ok {
+	if seconds, ok := argument(action, "deadline"); ok {
 		if before := l.shortened.Load(); before == 0 || seconds < before {
 			l.shortened.Store(seconds)
 		}
 	}
-	if port, ok := l.argument(request, "release"); ok && port <= math.MaxUint16 && !hasPort(l.released, uint16(port)) {
+	if port, ok := argument(action, "release"); ok && port <= math.MaxUint16 && !hasPort(l.released, uint16(port)) {
 		l.released = append(l.released, uint16(port))
 	}
 }
 
-// argument returns the positive number in an authorized request for the action.
-func (l *live) argument(request, action string) (number int64, ok bool) {
-	var uid string
-	if _, err := fmt.Sscanf(request, "POST /"+action+"/%d/%s ", &number, &uid); err != nil || number < 1 {
-		return 0, false
-	}
-	return number, l.podUID != "" && subtle.ConstantTimeCompare([]byte(uid), []byte(l.podUID)) == 1
+// argument returns the positive number in an action with the given name.
+func argument(action, name string) (number int64, ok bool) {
+	_, err := fmt.Sscanf(action, "POST /"+name+"/%d/", &number)
+	return number, err == nil && number > 0
 }
 
 // releasedPorts returns the ports whose open connections no longer hold the drain.

@@ -14,7 +14,7 @@ type waitOptions struct {
 	rules       rules
 	messagePath string
 	liveAddress string
-	// podUID authorizes requests that shorten the drain. If it is empty, they are ignored.
+	// podUID authorizes requests to the live address. If it is empty, all are refused.
 	podUID string
 	// hook is the app's URL to notify of the drain, or "" for none.
 	hook string

@@ -201,11 +201,11 @@ func TestLiveCountsAreServedWhileDraining(t *testing.T) {
 	go func() {
 		ended <- wait(waitOptions{
 			ports: []uint16{portOf(listener.Addr())}, rules: short(modeConnection, time.Minute),
-			messagePath: messageFile(t, ""), liveAddress: free, log: io.Discard,
+			messagePath: messageFile(t, ""), liveAddress: free, podUID: "1-2", log: io.Discard,
 		})
 	}()
 	eventually(t, "one open connection is shown", func() bool {
-		answer, err := http.Get("http://" + free + "/")
+		answer, err := http.Get("http://" + free + "/1-2")
 		if err != nil {
 			return false
 		}

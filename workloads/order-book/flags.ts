@@ -1,5 +1,6 @@
 import { apiKeyVariables, bookVariables, historyVariables, variables, WEB_PAGE_VARIABLE } from '@sluice/contract';
 import {
+  type AccessFlags,
   accessLogOption,
   addAuthOptions,
   addListenOptions,
@@ -7,9 +8,9 @@ import {
   adminSocketOption,
   createCommand,
   integer,
-  isLoopback,
   logLevelOption,
   option,
+  plaintextProblem,
   portOption,
   trueOrFalse,
   UsageError,
@@ -21,10 +22,9 @@ import { SNAPSHOT_EVERY } from './log/store.ts';
 import { addPublishOptions, type PublishFlags } from './publishing/flags.ts';
 
 /** The options parsed from the command line and the environment. */
-export interface Flags extends PublishFlags, BackupFlags {
+export interface Flags extends AccessFlags, PublishFlags, BackupFlags {
   data: string;
   symbols: string;
-  host: string;
   port: number;
   adminPort?: number;
   adminSocket?: string;
@@ -39,13 +39,9 @@ export interface Flags extends PublishFlags, BackupFlags {
   lease?: string;
   namespace?: string;
   pod?: string;
-  authIssuer?: string;
-  authAudience?: string;
-  authJwksUrl?: string;
   apiKeySecret?: string;
   publicMarketData?: boolean;
   webPage?: boolean;
-  loopbackOnly?: boolean;
   tlsCert?: string;
   tlsKey?: string;
   historyUrl?: string;
@@ -160,7 +156,6 @@ export function bookCommand(version: string): Command {
         .preset('true')
         .argParser(trueOrFalse),
     )
-    .option('--loopback-only', 'reject requests whose Host header is not a loopback name, which stops DNS rebinding')
     .addOption(accessLogOption())
     .addOption(logLevelOption('warn'));
   return addAuthOptions(
@@ -206,10 +201,8 @@ export function historyFromOptions({
     throw new UsageError(
       '--history-url must be an http:// or https:// URL without a path, such as http://localhost:8083',
     );
-  if (url.protocol === 'http:' && !isLoopback(url.hostname) && historyAllowPlaintext !== true)
-    throw new UsageError(
-      `--history-url: tokens would be sent to ${url.host} unencrypted: use https://, or set --history-allow-plaintext`,
-    );
+  const plaintext = !historyAllowPlaintext && plaintextProblem([historyUrl], '--history-allow-plaintext');
+  if (plaintext) throw new UsageError(`--history-url: ${plaintext}`);
   if (ca?.includes('-----BEGIN CERTIFICATE-----') === false)
     throw new UsageError('--history-ca must be the PEM text of certificates, for example "$(cat ca.crt)"');
   return { url, ca };

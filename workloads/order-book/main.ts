@@ -1,17 +1,18 @@
 import { rm } from 'node:fs/promises';
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { build } from '@sluice/contract';
 import {
   AccessLog,
-  authFromOptions,
   awaitEndpointRemoval,
   certificateFromOptions,
   installShutdown,
   listenHost,
+  resolveAccess,
   runProgram,
   type ShutdownStep,
   startFaultReporter,
   startTracing,
+  TokenMarker,
   trackFaults,
   UsageError,
 } from '@sluice/kit';
@@ -50,7 +51,12 @@ async function main(): Promise<void> {
   keepOptimizedCode();
   const flags = bookCommand(version).parse().opts<Flags>();
   const config = await readSymbols(flags.symbols);
-  const auth = authFromOptions(flags) ?? config.auth;
+  // The operator omits `auth` only for a resource with `allowAnonymous: true`.
+  const isOperated = flags.lease !== undefined;
+  const file = { flag: '--symbols', auth: config.auth ?? (isOperated ? 'anonymous' : undefined) } as const;
+  const marker = isOperated ? undefined : new TokenMarker(join(flags.data, 'tokens-required'));
+  const access = resolveAccess(flags, { file, whyExplicit: marker?.whyExplicit });
+  const { auth } = access;
   if (auth === undefined && flags.apiKeySecret !== undefined)
     throw new UsageError('--api-key-secret requires authentication: set --auth-issuer and --auth-audience');
   const [publish, history, backup] = [publishFromOptions(flags), historyFromOptions(flags), backupFromOptions(flags)];
@@ -93,13 +99,13 @@ async function main(): Promise<void> {
     history,
     maxPending: flags.maxPending,
     maxOpenOrders: flags.maxOpenOrders,
-    auth,
+    ...access,
     apiKeySecret: flags.apiKeySecret,
     publicMarketData: flags.publicMarketData,
     page,
-    isLoopbackOnly: flags.loopbackOnly,
     tls: certificateFromOptions(flags),
   });
+  marker?.record(access);
   process.off('SIGTERM', end);
   const steps = [...service.stopSteps];
   const stopBeforeStore = (step: ShutdownStep): void => {

@@ -1,5 +1,6 @@
 import { REVISION_MARK } from '@sluice/contract';
 import {
+  type Access,
   AccessLog,
   type AuthConfig,
   awaitEndpointRemoval,
@@ -33,6 +34,7 @@ export interface CounterServiceOptions {
   readonly counters: readonly CounterConfig[];
   readonly source: (telemetry: SourceTelemetry) => NumberSource;
   readonly auth?: AuthConfig | undefined;
+  readonly hosts?: Access['hosts'];
   /** The rate limit for each subject. If absent, there is no limit. */
   readonly numbersPerSecondPerSubject?: number | undefined;
   /** The server's TLS certificate. If absent, the service uses plain HTTP. */
@@ -78,7 +80,7 @@ function createResponseBatcher(): () => Promise<void> {
 
 /** Assembles one replica. Nothing runs until `listen` is called. */
 export function createCounterService(options: CounterServiceOptions): CounterService {
-  const { version, log, counters, certificate, tracing } = options;
+  const { version, log, counters, certificate, tracing, hosts } = options;
   const registry = createRegistry();
   const health = createHealth();
   const metrics = createMetrics(counterMetrics, registry);
@@ -100,6 +102,7 @@ export function createCounterService(options: CounterServiceOptions): CounterSer
     registry,
     health,
     auth,
+    hosts,
     certificate,
   });
   addCounterRoutes(app, {
@@ -128,7 +131,7 @@ export function createCounterService(options: CounterServiceOptions): CounterSer
     addNumberRoutes(app, counters, source.book);
     addSeriesRoutes(app, counters, source.book);
   }
-  const admin = createAdminServer({ registry, health });
+  const admin = createAdminServer({ registry, health, hosts });
   addChecks(health, source, options.isKeyPublished);
   exposeState(metrics, source);
 

@@ -1,13 +1,16 @@
 import { randomUUID } from 'node:crypto';
+import { join } from 'node:path';
 import {
-  type AuthConfig,
+  type AccessFlags,
   type CertificateFiles,
   CodedError,
   checkPorts,
   hostAndPort,
   installShutdown,
   openServerCertificate,
+  resolveAccess,
   startTracing,
+  TokenMarker,
 } from '@sluice/kit';
 import { systemClock } from '@sluice/runtime/clock';
 import { createLogger, type Logger } from '@sluice/runtime/telemetry';
@@ -41,7 +44,7 @@ interface FolderStore {
 /** The location of the ledger: a folder that only this process uses, or a database shared with other processes. */
 export type EmbeddedStore = FolderStore | { readonly url: string; readonly name: string; readonly isNew: boolean };
 
-export interface EmbeddedOptions {
+export interface EmbeddedOptions extends AccessFlags {
   readonly version: string;
   readonly store: EmbeddedStore;
   /** Where a copy of the high-water marks is kept. False keeps none, and the default is the user's state directory. */
@@ -50,10 +53,8 @@ export interface EmbeddedOptions {
   readonly counter: readonly string[];
   /** Replaces `counter`. The other options take precedence over it. */
   readonly manifest?: Manifest | undefined;
-  readonly host: string;
   readonly port: number;
   readonly adminPort?: number;
-  readonly auth: AuthConfig | undefined;
   readonly tls: CertificateFiles | undefined;
   readonly logLevel?: string;
   readonly accessLog?: boolean;
@@ -66,14 +67,23 @@ export interface EmbeddedOptions {
  */
 export async function startEmbedded(options: EmbeddedOptions): Promise<void> {
   const { version, store, host, port, adminPort, manifest, tls } = options;
-  const { auth = manifest?.auth, accessLog = manifest?.accessLog } = options;
-  if (manifest !== undefined)
-    checkManifest(manifest, { fileLedger: 'folder' in store, auth: auth !== undefined, tls: tls !== undefined });
+  const { accessLog = manifest?.accessLog } = options;
   const log = createLogger('sequence-counter', options.logLevel ?? 'warn');
   const counters = manifest?.counters ?? parseCounters(options.counter);
   await checkPorts(host, [port, adminPort]);
+  const state = openStateDirectory(options.stateDir, process.env, log);
+  const marker =
+    'folder' in store
+      ? new TokenMarker(join(store.folder, 'tokens-required'))
+      : new DatabaseLocation(store, state).tokenMarker;
+  const file = { flag: '--manifest', auth: manifest?.auth };
+  const access = resolveAccess(options, { file, whyExplicit: marker?.whyExplicit });
+  const { auth } = access;
+  if (manifest !== undefined)
+    checkManifest(manifest, { fileLedger: 'folder' in store, auth: auth !== undefined, tls: tls !== undefined });
   const certificate = tls && (await openServerCertificate({ ...tls, clock: systemClock, log }));
-  const ledger = await openLedger(options, counters, log);
+  const ledger = await openLedger(store, counters, state, log);
+  marker?.record(access);
   await recordDefinitions(ledger, counters, randomUUID).catch(rethrowCoded);
   const location =
     'folder' in store ? `${store.folder}/ledger.sqlite` : `${store.name} in ${withoutPassword(store.url)}`;
@@ -89,7 +99,7 @@ export async function startEmbedded(options: EmbeddedOptions): Promise<void> {
     tracing: await startTracing('sequence-counter', version, log, systemClock),
     counters,
     source,
-    auth,
+    ...access,
     certificate,
     numbersPerSecondPerSubject,
   });
@@ -111,11 +121,11 @@ ${admin === undefined ? '' : `  metrics   http://${hostAndPort(host, admin)}/met
 
 /** Opens the ledger and compares it with the state directory before any request is accepted. */
 async function openLedger(
-  { store, stateDir }: EmbeddedOptions,
+  store: EmbeddedStore,
   counters: readonly CounterConfig[],
+  copy: StateDirectory,
   log: Logger,
 ): Promise<GuardedLedger> {
-  const copy = openStateDirectory(stateDir, process.env, log);
   if ('folder' in store) return openInFolder(store, counters, copy, log);
   const database = new DatabaseLocation(store, copy);
   const opened = await openPostgresLedger({ ...store, counters, beforeCreate: () => database.rejectIfUsed() });

@@ -1,5 +1,6 @@
 import { counterVariables, PEER_PORT, variables } from '@sluice/contract';
 import {
+  type AccessFlags,
   accessLogOption,
   addAuthOptions,
   addListenOptions,
@@ -11,8 +12,7 @@ import {
 import { type Command, Option } from 'commander';
 
 /** The options parsed from the command line and environment variables. */
-export interface Flags {
-  host: string;
+export interface Flags extends AccessFlags {
   port: number;
   adminPort?: number;
   data?: string;
@@ -27,9 +27,6 @@ export interface Flags {
   podIp: string;
   counter: string[];
   manifest?: string;
-  authIssuer?: string;
-  authAudience?: string;
-  authJwksUrl?: string;
   tlsCert?: string;
   tlsKey?: string;
   logLevel?: string;

@@ -1,5 +1,5 @@
 import { build } from '@sluice/contract';
-import { authFromOptions, certificateFromOptions, listenHost, runProgram, UsageError } from '@sluice/kit';
+import { certificateFromOptions, listenHost, runProgram, UsageError } from '@sluice/kit';
 import { type EmbeddedStore, startEmbedded } from './embedded.ts';
 import { counterCommand, type Flags } from './flags.ts';
 import { startReplica } from './replica.ts';
@@ -17,7 +17,6 @@ async function manifestOf({ manifest }: Flags): Promise<Manifest | undefined> {
 }
 
 async function serve(flags: Flags): Promise<void> {
-  const auth = authFromOptions(flags);
   const tls = certificateFromOptions(flags);
   const { data, ledger, config } = flags;
   if ([data, ledger, config].filter((one) => one !== undefined).length !== 1) {
@@ -34,7 +33,6 @@ async function serve(flags: Flags): Promise<void> {
       version,
       store: storeOf(flags),
       manifest: await manifestOf(flags),
-      auth,
       tls,
     });
 }

@@ -1,9 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { paddedValue, variables } from '@sluice/contract';
 import {
+  type AccessFlags,
   type CertificateFiles,
   installShutdown,
   openServerCertificate,
+  resolveAccess,
   startFaultReporter,
   startTracing,
   trackFaults,
@@ -21,11 +23,10 @@ import { type ReplicaConfig, readReplicaConfig } from './replica-config.ts';
 import { assembleReplica } from './replica-source.ts';
 import { startPeers } from './stream/peers.ts';
 
-export interface ReplicaOptions {
+export interface ReplicaOptions extends AccessFlags {
   readonly version: string;
   readonly configFile: string;
   readonly kubeconfig?: string;
-  readonly host: string;
   readonly port: number;
   readonly adminPort?: number;
   readonly peerPort: number;
@@ -43,6 +44,8 @@ const LAME_DUCK_MS = 3_000;
 export async function startReplica(options: ReplicaOptions): Promise<void> {
   const { version, host, port, adminPort, podIp, tls } = options;
   const config = await readReplicaConfig(options.configFile);
+  // The operator omits `auth` only for a resource with `allowAnonymous: true`.
+  const access = resolveAccess(options, { file: { flag: '--config', auth: config.auth ?? 'anonymous' } });
   const { identity, namespace } = identityFromEnvironment();
   const log = createLogger('sequence-counter', options.logLevel ?? 'info');
   const faults = trackFaults(log, systemClock);
@@ -73,7 +76,7 @@ export async function startReplica(options: ReplicaOptions): Promise<void> {
     tracing: await startTracing('sequence-counter', version, log, systemClock),
     counters,
     source: parts.createSource,
-    auth: config.auth,
+    ...access,
     numbersPerSecondPerSubject: config.numbersPerSecondPerSubject,
     certificate,
     isKeyPublished: peers && (() => peers.published),

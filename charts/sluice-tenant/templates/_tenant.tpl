@@ -83,6 +83,9 @@ auth:
   jwt: {{ merge (dict "audience" (printf "%s.%s" (last $) (include "tenant.namespace" $root))) . | toJson }}
   {{- else }}
   allowAnonymous: true
+  {{- if $root.Values.auth.allowAnonymousExposure }}
+  allowAnonymousExposure: true
+  {{- end }}
   {{- end }}
 {{- with $root.Values.tracing }}
 tracing: {{ toJson . }}

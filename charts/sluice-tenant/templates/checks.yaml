@@ -14,6 +14,9 @@
 {{- if eq (empty .Values.auth.jwt) (empty .Values.auth.allowAnonymous) }}
   {{- fail "Set exactly one of auth.jwt and auth.allowAnonymous." }}
 {{- end }}
+{{- if and .Values.book.host .Values.auth.allowAnonymous (not .Values.auth.allowAnonymousExposure) }}
+  {{- fail "With book.host and auth.allowAnonymous, anyone can trade as any account. Set auth.jwt, or auth.allowAnonymousExposure." }}
+{{- end }}
 {{- if eq (empty .Values.expose.ingressClassName) (empty .Values.expose.gatewayName) }}
   {{- fail "Set exactly one of expose.ingressClassName and expose.gatewayName." }}
 {{- end }}

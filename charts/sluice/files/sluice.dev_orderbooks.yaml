@@ -529,7 +529,7 @@ spec:
                             format: int32
                     feeAccount:
                       type: string
-                      description: Account that receives the trading fees. Defaults to "fees".
+                      description: Account that receives the trading fees. If unset, they go to the account "fees", which accepts no client.
                       minLength: 1
                       maxLength: 256
                       x-kubernetes-validations:
@@ -955,6 +955,9 @@ spec:
                     allowAnonymous:
                       type: boolean
                       description: Disables authentication. Any client that can reach the Service can use it without a token.
+                    allowAnonymousExposure:
+                      type: boolean
+                      description: Allows spec.expose, or a Service of type NodePort or LoadBalancer, together with allowAnonymous.
                   x-kubernetes-validations:
                     - rule: has(self.jwt) != (has(self.allowAnonymous) && self.allowAnonymous)
                       message: 'must have exactly one of jwt and "allowAnonymous: true"'
@@ -2626,6 +2629,15 @@ spec:
                   optionalOldSelf: true
                   fieldPath: .auth
                   reason: FieldValueRequired
+                - rule: "!(self.?auth.?allowAnonymous.orValue(false) && !self.?auth.?allowAnonymousExposure.orValue(false) &&
+                    (has(self.expose) || self.?service.?type.orValue('ClusterIP') != 'ClusterIP')) ||
+                    (oldSelf.hasValue() && oldSelf.value().?auth.?allowAnonymous.orValue(false) &&
+                    !oldSelf.value().?auth.?allowAnonymousExposure.orValue(false) && (has(oldSelf.value().expose) ||
+                    oldSelf.value().?service.?type.orValue('ClusterIP') != 'ClusterIP'))"
+                  message: 'with allowAnonymous, expose and a service type other than ClusterIP admit anyone outside the cluster: use
+                    auth.jwt, or set "auth.allowAnonymousExposure: true"'
+                  optionalOldSelf: true
+                  reason: FieldValueForbidden
                 - rule: oldSelf.symbols.all(o, self.symbols.exists(n, n.name == o.name) || has(self.delistedSymbols) && o.name in
                     self.delistedSymbols)
                   message: "a symbol may not be removed: to delist it and cancel its orders, add its name to delistedSymbols"

@@ -641,6 +641,9 @@ spec:
                     allowAnonymous:
                       type: boolean
                       description: Disables authentication. Any client that can reach the Service can use it without a token.
+                    allowAnonymousExposure:
+                      type: boolean
+                      description: Allows spec.expose, or a Service of type NodePort or LoadBalancer, together with allowAnonymous.
                   x-kubernetes-validations:
                     - rule: has(self.jwt) != (has(self.allowAnonymous) && self.allowAnonymous)
                       message: 'must have exactly one of jwt and "allowAnonymous: true"'
@@ -1237,6 +1240,15 @@ spec:
                   optionalOldSelf: true
                   fieldPath: .auth
                   reason: FieldValueRequired
+                - rule: "!(self.?auth.?allowAnonymous.orValue(false) && !self.?auth.?allowAnonymousExposure.orValue(false) &&
+                    (has(self.expose) || self.?service.?type.orValue('ClusterIP') != 'ClusterIP')) ||
+                    (oldSelf.hasValue() && oldSelf.value().?auth.?allowAnonymous.orValue(false) &&
+                    !oldSelf.value().?auth.?allowAnonymousExposure.orValue(false) && (has(oldSelf.value().expose) ||
+                    oldSelf.value().?service.?type.orValue('ClusterIP') != 'ClusterIP'))"
+                  message: 'with allowAnonymous, expose and a service type other than ClusterIP admit anyone outside the cluster: use
+                    auth.jwt, or set "auth.allowAnonymousExposure: true"'
+                  optionalOldSelf: true
+                  reason: FieldValueForbidden
                 - rule: has(self.channel) || !has(self.maintenance) && !has(self.upgrade)
                   message: "maintenance and upgrade require channel: without a channel, a change to version is applied immediately"
                 - rule: "!has(self.upgrade) || self.upgrade != 'InWindow' || has(self.maintenance)"

@@ -21,6 +21,7 @@ describe('the values of a tenant', () => {
     [{ 'book.symbols': [] }, 'Set book.symbols'],
     [{ 'book.symbols': [{ name: 'A-B', tickSize: 0.1, lotSize: '1' }] }, 'tickSize'],
     [{ 'auth.allowAnonymous': true }, 'exactly one of auth.jwt'],
+    [{ 'auth.jwt': null, 'auth.allowAnonymous': true, 'book.host': 'a.example' }, 'allowAnonymousExposure'],
     [{ 'expose.gatewayName': 'public' }, 'exactly one of expose.ingressClassName'],
     [{ 'network.apiServer.cidrs': [] }, 'kubectl get endpointslice'],
     [{ 'network.egress': [{ ports: [{ port: 443 }] }] }, 'egress'],

@@ -70,7 +70,7 @@ async function main(): Promise<void> {
   const flags = parseFlags();
   await mkdir(flags.data, { recursive: true });
   // Both programs use the directory itself, so that they have the same data when the user starts them directly.
-  const bookFlags = ['--symbols', await symbolsFile(flags), '--data', flags.data, '--loopback-only'];
+  const bookFlags = ['--symbols', await symbolsFile(flags), '--data', flags.data];
   const book = await startServer(programPath('order-book'), flags.bookPort, bookFlags);
   const counterFlags = ['--data', flags.data];
   // Deleting the directory resets this sample. The counter would otherwise refuse to start over.

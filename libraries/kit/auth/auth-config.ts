@@ -41,12 +41,21 @@ const jwtSchema = Type.Object({
 });
 
 /** The `auth` section of a configuration file. Unlike in a cluster, the issuer may be on loopback. */
-export const authSchema = Type.Object({ jwt: Type.Optional(jwtSchema), allowAnonymous: Type.Optional(Type.Boolean()) });
+export const authSchema = Type.Object({
+  jwt: Type.Optional(jwtSchema),
+  allowAnonymous: Type.Optional(Type.Boolean()),
+  allowAnonymousExposure: Type.Optional(Type.Boolean()),
+});
 
-/** Returns undefined if the section admits anonymous callers. Throws a FieldError. */
-export function authConfigOf(auth: Type.Static<typeof authSchema>, path = 'auth'): AuthConfig | undefined {
+/** What an `auth` section specifies: tokens, or consent to anonymous access. */
+export type AuthSection = AuthConfig | 'anonymous';
+
+/** Throws a FieldError. */
+export function authConfigOf(auth: Type.Static<typeof authSchema>, path = 'auth'): AuthSection {
+  if (auth.jwt !== undefined && auth.allowAnonymous)
+    throw new FieldError(`${path}.allowAnonymous`, 'cannot be used with jwt');
   if (auth.jwt !== undefined) return jwtConfigOf(auth.jwt, `${path}.jwt`);
-  if (auth.allowAnonymous) return undefined;
+  if (auth.allowAnonymous) return 'anonymous';
   throw new FieldError(`${path}.jwt`, 'is required, unless allowAnonymous is true');
 }
 

@@ -68,6 +68,8 @@ export interface TokenVerifierOptions {
   readonly config: AuthConfig['jwt'];
   /** Another issuer whose tokens are accepted as well. */
   readonly also?: AuthConfig['jwt'] | undefined;
+  /** A subject that belongs to the service itself, so that its tokens are refused. */
+  readonly reservedSubject?: string | undefined;
   /** The names of top-level claims to keep in the caller. */
   readonly claims?: readonly string[];
   readonly registry: Registry;
@@ -123,6 +125,11 @@ export function createTokenVerifier(options: TokenVerifierOptions): TokenVerifie
     }
     if (isRevoked(payload, config.revoked))
       throw new CodedError(serviceErrors.unauthenticated, 'The token was revoked.');
+    if (sub === options.reservedSubject)
+      throw new CodedError(
+        serviceErrors.unauthenticated,
+        `The subject "${sub}" is reserved. Use a token with another one.`,
+      );
     const kept = claims.length > 0 && { claims: new Map(claims.map((name) => [name, claimValues(payload[name])])) };
     const caller = { subject: sub, scopes: scopesOf(payload), ...kept };
     cache.set(token, { caller, expires: exp, notBefore: nbf ?? 0, keySet, keys }, headerBytes);

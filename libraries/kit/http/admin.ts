@@ -3,9 +3,10 @@ import { build, buildMetrics, paths } from '@sluice/contract';
 import { systemClock } from '@sluice/runtime/clock';
 import { ADMIN_LIMITS, createHttpServer, createScrape, renderText } from '@sluice/runtime/serve';
 import { createMetrics } from '@sluice/runtime/telemetry';
-import type { Registry } from 'prom-client';
-import type { Health, HealthReport } from '../health.ts';
+import type { HealthReport } from '../health.ts';
 import { listen } from './listen-address.ts';
+import { foreignHostRejection } from './origin.ts';
+import type { ServiceOptions } from './service.ts';
 
 export interface AdminServer {
   /**
@@ -19,12 +20,18 @@ export interface AdminServer {
  * Serves /metrics, /healthz and /readyz over plain HTTP, on a port separate from the service port so that they need no
  * token.
  */
-export function createAdminServer({ registry, health }: { registry: Registry; health: Health }): AdminServer {
+export function createAdminServer({
+  registry,
+  health,
+  hosts,
+}: Pick<ServiceOptions, 'registry' | 'health' | 'hosts'>): AdminServer {
   const clock = systemClock;
   createMetrics(buildMetrics, registry).info.set(build, 1);
   const scrape = createScrape(clock, registry);
   const guarded = { clock, limits: ADMIN_LIMITS, registry, listener: 'admin', render: renderText } as const;
   const server = createHttpServer(guarded, (request, response) => {
+    const rejection = foreignHostRejection(request, hosts);
+    if (rejection !== undefined) return respond(response, rejection.status, `${rejection.message}\n`);
     const path = request.url?.split('?', 1)[0];
     if (request.method !== 'GET' && request.method !== 'HEAD')
       return respond(response, 405, 'Method not allowed. Use GET or HEAD.\n');

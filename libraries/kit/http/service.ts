@@ -21,6 +21,7 @@ import { keepTicksFast } from './fast-ticks.ts';
 import { reportUnknownParameters } from './ignored.ts';
 import { parseJsonBodies } from './json-body.ts';
 import { serveOpenApi } from './openapi.ts';
+import { foreignHostRejection } from './origin.ts';
 import { codedErrorOf, notFoundError, PROBLEM_MEDIA_TYPE, problemOf, renderProblem } from './problem.ts';
 import { createProblemLog } from './problem-log.ts';
 
@@ -68,6 +69,8 @@ export interface ServiceOptions {
   readonly limits?: Partial<ServiceLimits>;
   /** Verifies bearer tokens. If absent, no route requires a token. */
   readonly auth?: TokenVerifier | undefined;
+  /** The `hosts` of the program's `Access`. They apply only without `auth`. */
+  readonly hosts?: readonly string[] | undefined;
   /**
    * Decides on a request without an `authorization` header whose route requires a token but no scope. If it returns
    * true, the request proceeds, and any further authentication is up to the service. It may throw a CodedError.
@@ -217,8 +220,13 @@ function memoized<K, V>(of: (key: K) => V): (key: K) => V {
   };
 }
 
-function authenticate(app: FastifyInstance, { auth, admitsWithoutToken }: ServiceOptions): void {
+function authenticate(app: FastifyInstance, { auth, hosts, admitsWithoutToken }: ServiceOptions): void {
   app.decorateRequest('caller', undefined);
+  if (auth === undefined && hosts !== undefined) {
+    app.addHook('onRequest', ({ raw }, _reply, done) => {
+      done(isFromPeer(raw) || isOverAdminSocket(raw) ? undefined : foreignHostRejection(raw, hosts));
+    });
+  }
   app.addHook('onRequest', (request, _reply, done) => {
     const { open, scope, peersOnly } = request.routeOptions.config;
     if (peersOnly === true && !isFromPeer(request.raw)) return done(notFoundError(request));

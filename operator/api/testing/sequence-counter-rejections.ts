@@ -115,6 +115,17 @@ export const sequenceCounterRejections: readonly Rejection[] = [
     { auth: undefined },
     'spec.auth: Required value: authentication must be configured: set "auth: {jwt:',
   ),
+  create(
+    'anonymous access through an Ingress',
+    { expose: { host: 'a', ingressClassName: 'b' } },
+    'allowAnonymousExposure',
+  ),
+  update(
+    'anonymous access through a load balancer',
+    {},
+    { service: { type: 'LoadBalancer' } },
+    'allowAnonymousExposure',
+  ),
   create('an empty auth', { auth: {} }, 'must have exactly one of jwt and "allowAnonymous: true"'),
   create('allowAnonymous false without jwt', { auth: { allowAnonymous: false } }, 'must have exactly one of jwt and'),
   create('both jwt and allowAnonymous', jwtAnd({ allowAnonymous: true }), 'must have exactly one of jwt and'),

@@ -1,4 +1,13 @@
-import { AUTH_WAYS, type Auth, PREVIOUS_RELEASE, RELEASE } from '@sluice/api';
+import {
+  AUTH_WAYS,
+  type Auth,
+  EXPOSURE_CONSENT,
+  type Expose,
+  isPreviousRelease,
+  PREVIOUS_RELEASE,
+  RELEASE,
+  type ServiceSettings,
+} from '@sluice/api';
 import type { ConditionInput } from '@sluice/runtime';
 import { lt, valid } from 'semver';
 
@@ -19,9 +28,21 @@ const AUTH_REQUIRED: Rejection = {
   message: `spec.auth is required: add ${AUTH_WAYS}.`,
 };
 
-/** Rejects a stored spec without spec.auth, because anonymous access must be explicit. */
-export function authRejection(auth: Auth | undefined): Rejection | undefined {
-  return auth?.jwt !== undefined || auth?.allowAnonymous === true ? undefined : AUTH_REQUIRED;
+/** The fields of a spec that decide who can use the resource. */
+export interface AccessSpec {
+  readonly version: string;
+  readonly auth?: Auth;
+  readonly expose?: Expose;
+  readonly service?: ServiceSettings;
+}
+
+/** Rejects a stored spec whose anonymous access is not explicit. The previous release needs no consent to exposure. */
+export function authRejection({ version, auth, expose, service }: AccessSpec): Rejection | undefined {
+  if (auth?.jwt !== undefined) return undefined;
+  if (auth?.allowAnonymous !== true) return AUTH_REQUIRED;
+  const isExposed = expose !== undefined || (service?.type ?? 'ClusterIP') !== 'ClusterIP';
+  if (!isExposed || auth.allowAnonymousExposure === true || isPreviousRelease(version)) return undefined;
+  return { ...AUTH_REQUIRED, message: `Version ${version} is not applied: ${EXPOSURE_CONSENT}.` };
 }
 
 /** Builds the Authenticated condition. `anonymousAccess` describes what anonymous clients can do. */

@@ -1,16 +1,23 @@
-import type { Auth, NetworkPolicySpec } from '@sluice/api';
+import type { NetworkPolicySpec } from '@sluice/api';
 import type { ConditionInput, KubeObject, StatefulSet } from '@sluice/runtime';
 import { type Isolation, isolated, isolationRejection } from '../children/network-policy.ts';
 import { requestedImage } from '../children/workload-container.ts';
 import { isValidText } from '../sanitize-text.ts';
-import { accepted, authenticated, authRejection, type Rejection, versionRejection } from './acceptance.ts';
+import {
+  type AccessSpec,
+  accepted,
+  authenticated,
+  authRejection,
+  type Rejection,
+  versionRejection,
+} from './acceptance.ts';
 import type { Upgradable } from './fleet-permit.ts';
 import { channelRejection } from './release-channel.ts';
 
 // Logic shared by the kinds that run as a single StatefulSet.
 
 type Primary = KubeObject & {
-  readonly spec: { readonly auth?: Auth; readonly networkPolicy?: NetworkPolicySpec };
+  readonly spec: AccessSpec & { readonly networkPolicy?: NetworkPolicySpec };
   readonly status?: { readonly version?: string };
 };
 
@@ -52,7 +59,7 @@ export function statefulRejection(
   return (
     channelRejection(primary, images) ??
     versionRejection(primary.spec.version, images) ??
-    authRejection(primary.spec.auth) ??
+    authRejection(primary.spec) ??
     isolationRejection(primary, statefulSet)
   );
 }

@@ -37,7 +37,7 @@ function counterWith(
       counters: [{ name: 'default', start: 1, step: 1 }],
       leaseDurationSeconds: 3,
       outageBudgetSeconds: 600,
-      auth: { allowAnonymous: true },
+      auth: { allowAnonymous: true, allowAnonymousExposure: true },
       ...spec,
     },
     ...(status && { status }),

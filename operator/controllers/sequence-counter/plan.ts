@@ -21,6 +21,7 @@ import { originAnnotations, originOf } from './origin.ts';
 import { currentDestination, destinationOf } from './placement.ts';
 import { type PredecessorChange, predecessorChange } from './predecessor.ts';
 import { numbersStatus, statusOf } from './status.ts';
+import { withUpgradeReplica } from './upgrade-replica.ts';
 
 /**
  * A change to an existing ledger. It runs before the rest of the plan and never uses server-side apply, which would
@@ -53,7 +54,7 @@ const nothing = { apply: [], delete: [], status: undefined, events: [], after: [
  */
 export function plan(given: Observed, nowMs: number, rejection?: Rejection): CounterPlan {
   const input = { ...given, dataVersions: [given.ledger?.metadata.annotations?.[DATA_VERSION_ANNOTATION]] };
-  const observed = { ...input, counter: withChannelVersion(given.counter, input, nowMs) };
+  const observed = { ...input, counter: withUpgradeReplica(withChannelVersion(given.counter, input, nowMs), given) };
   const { counter, ledger, highWaterDueInMs, surplusPods } = observed;
   if (counter.metadata.deletionTimestamp !== undefined) return finalize(observed);
   const model = assess(observed, nowMs, rejection);

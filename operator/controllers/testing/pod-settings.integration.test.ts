@@ -58,7 +58,12 @@ describe.for<{ resource: Resource<Conditioned>; required: object; headless: stri
   { resource: SequenceCounter, required: {}, headless: 'spot-peers' },
 ])('$resource.kind', ({ resource, required, headless }) => {
   async function apply(settings: object): Promise<void> {
-    const spec = { ...required, replicas: 1, auth: { allowAnonymous: true }, ...settings };
+    const spec = {
+      ...required,
+      replicas: 1,
+      auth: { allowAnonymous: true, allowAnonymousExposure: true },
+      ...settings,
+    };
     const object = { apiVersion: 'sluice.dev/v1alpha1', kind: resource.kind, metadata: key(), spec };
     await client.apply(resource, object, { fieldManager: 'user' });
   }

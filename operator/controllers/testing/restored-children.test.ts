@@ -6,7 +6,7 @@ import { type InMemoryOperator, inMemoryOperator } from './in-memory-operator.ts
 
 const original = { namespace: 'shop', name: 'a' };
 const restored = { namespace: 'restored', name: 'a' };
-const auth = { allowAnonymous: true };
+const auth = { allowAnonymous: true, allowAnonymousExposure: true };
 const expose = { host: 'a.example.com', ingressClassName: 'nginx' };
 const book = {
   replicas: 3,

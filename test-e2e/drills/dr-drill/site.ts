@@ -7,7 +7,11 @@ import { applyCounter } from '../../fixtures/counter.ts';
 
 export const patience = { limitMs: 300_000, everyMs: 500 } as const;
 /** The clients run on the host, so that they outlive either cluster. */
-const exposed = { service: { type: 'NodePort' }, networkPolicy: { mode: 'Disabled' } } as const;
+const exposed = {
+  auth: { allowAnonymous: true, allowAnonymousExposure: true },
+  service: { type: 'NodePort' },
+  networkPolicy: { mode: 'Disabled' },
+} as const;
 
 /** The drill's namespace in one of the two clusters. */
 export class Site {

@@ -13,6 +13,7 @@ const restored = { namespace: NAMESPACE, name: 'restored' };
 const settings = {
   storage: { size: '500Mi' },
   pod: { ...poolSettings, sidecarResources: { limits: { cpu: '1' } } },
+  auth: { allowAnonymous: true, allowAnonymousExposure: true },
   service: { type: 'NodePort' },
   // The clients run outside the cluster.
   networkPolicy: { mode: 'Disabled' },

@@ -15,6 +15,7 @@ export async function takeNumbers(cluster: ForeignCluster, step: Step): Promise<
   const spec = {
     replicas: 3,
     pod: poolSettings,
+    auth: { allowAnonymous: true, allowAnonymousExposure: true },
     service: { type: 'NodePort' },
     networkPolicy: { mode: 'Disabled' },
   } as const;

@@ -109,7 +109,7 @@ const cut = (name: string, send: readonly Buffer[], message: string): EndCase =>
 };
 
 export const endCases: readonly EndCase[] = [
-  strange('HTTP', Buffer.from('GET /v1/orders HTTP/1.1\r\nhost: x\r\n\r\n')),
+  strange('HTTP', Buffer.from('GET /v1/orders HTTP/1.1\r\nhost: localhost\r\n\r\n')),
   strange('TLS', Buffer.from([0x16, 3, 1, 2, 0, 1, 0, 1, 0xfc, 3, 3])),
   strange('zeroes', Buffer.alloc(1_000)),
   strange('a frame before the hello', frame(bid)),
@@ -168,41 +168,41 @@ export const endCases: readonly EndCase[] = [
 /** Malformed HTTP requests for the REST port, with the expected status and error code. */
 export const brokenRequests: readonly (readonly [name: string, bytes: string, status: number, code: string])[] = [
   ['a hello of the binary port', hello.toString('latin1').padEnd(40, '\r\n'), 400, 'SLUICE_INVALID_REQUEST'],
-  ['an unknown method', 'BUY /v1/orders HTTP/1.1\r\nhost: x\r\n\r\n', 400, 'SLUICE_INVALID_REQUEST'],
-  ['HTTP/3.7', 'GET /v1/status HTTP/3.7\r\nhost: x\r\n\r\n', 400, 'SLUICE_INVALID_REQUEST'],
+  ['an unknown method', 'BUY /v1/orders HTTP/1.1\r\nhost: localhost\r\n\r\n', 400, 'SLUICE_INVALID_REQUEST'],
+  ['HTTP/3.7', 'GET /v1/status HTTP/3.7\r\nhost: localhost\r\n\r\n', 400, 'SLUICE_INVALID_REQUEST'],
   [
     'a bare line feed in a header',
-    'GET /v1/status HTTP/1.1\r\nhost: x\r\na: b\nc\r\n\r\n',
+    'GET /v1/status HTTP/1.1\r\nhost: localhost\r\na: b\nc\r\n\r\n',
     400,
     'SLUICE_INVALID_REQUEST',
   ],
   [
     'a non-numeric content length',
-    'POST /v1/orders HTTP/1.1\r\nhost: x\r\ncontent-length: NaN\r\n\r\n',
+    'POST /v1/orders HTTP/1.1\r\nhost: localhost\r\ncontent-length: NaN\r\n\r\n',
     400,
     'SLUICE_INVALID_REQUEST',
   ],
   [
     'a negative length',
-    'POST /v1/orders HTTP/1.1\r\nhost: x\r\ncontent-length: -1\r\n\r\n',
+    'POST /v1/orders HTTP/1.1\r\nhost: localhost\r\ncontent-length: -1\r\n\r\n',
     400,
     'SLUICE_INVALID_REQUEST',
   ],
   [
     'both a content length and chunked encoding',
-    'POST /v1/orders HTTP/1.1\r\nhost: x\r\ncontent-length: 4\r\ntransfer-encoding: chunked\r\n\r\n',
+    'POST /v1/orders HTTP/1.1\r\nhost: localhost\r\ncontent-length: 4\r\ntransfer-encoding: chunked\r\n\r\n',
     400,
     'SLUICE_INVALID_REQUEST',
   ],
   [
     'a non-numeric chunk size',
-    'POST /v1/orders HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\ntransfer-encoding: chunked\r\n\r\nzz\r\n',
+    'POST /v1/orders HTTP/1.1\r\nhost: localhost\r\ncontent-type: application/json\r\ntransfer-encoding: chunked\r\n\r\nzz\r\n',
     400,
     'SLUICE_INVALID_REQUEST',
   ],
   [
     'headers of 20 KiB',
-    `GET /v1/status HTTP/1.1\r\nhost: x\r\nx: ${'y'.repeat(20_480)}\r\n\r\n`,
+    `GET /v1/status HTTP/1.1\r\nhost: localhost\r\nx: ${'y'.repeat(20_480)}\r\n\r\n`,
     431,
     'SLUICE_HEADERS_TOO_LARGE',
   ],

@@ -20,6 +20,8 @@ export interface AdmissionOptions {
   /** Returns the error that currently rejects all commands that could trade, or undefined if they are accepted. */
   readonly rejection: () => CodedError | undefined;
   readonly metrics: BookMetrics;
+  /** An account that may place no order. */
+  readonly reservedAccount?: string | undefined;
 }
 
 /**
@@ -51,9 +53,12 @@ export class Admission {
   validationRejectionOf(order: Placement): RejectionName | undefined {
     const fault = termsRejection(order) ?? this.work.validationRejectionOf(order);
     if (fault !== undefined) return fault;
+    const { exchange, reservedAccount } = this.options;
+    if (reservedAccount !== undefined && exchange.orders.accounts.name(order.account) === reservedAccount)
+      return 'accountBlocked';
     if (this.acceptsOrders(order.market)) return undefined;
     // An order for a symbol that never existed cannot be a retry, whatever its client ID.
-    const hasExisted = order.market < this.options.exchange.markets.size;
+    const hasExisted = order.market < exchange.markets.size;
     return hasExisted && this.isKnown(order) ? undefined : 'unknownSymbol';
   }
 

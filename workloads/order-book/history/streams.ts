@@ -1,7 +1,7 @@
 // `@sluice/order-book/streams`: what a consumer of the published trades and account events needs.
 
 export { BROKER_TIMEOUT_MS, type BrokerAccess } from '../publishing/broker.ts';
-export { brokerKind, brokerUrlProblem, findPlaintextBroker } from '../publishing/broker-url.ts';
+export { brokerKind, brokerUrlProblem } from '../publishing/broker-url.ts';
 export {
   type AccountEvent,
   type AnyEvent,

@@ -1,14 +1,12 @@
 import { createHealth, createService } from '@sluice/kit';
 import { createLogger, createRegistry } from '@sluice/runtime/telemetry';
 import { expect, onTestFinished, test } from 'vitest';
-import { rejectForeignHosts } from './hosts.ts';
 import { addPageRoutes, type PageMode, pageMode } from './routes.ts';
 
-function serve(mode: PageMode, isLoopbackOnly = false) {
+function serve(mode: PageMode) {
   const log = createLogger('test', 'silent');
   const app = createService({ name: 'test', version: '1', log, registry: createRegistry(), health: createHealth() });
   onTestFinished(() => app.close());
-  if (isLoopbackOnly) rejectForeignHosts(app);
   addPageRoutes(app, mode);
   return (host: string, url = '/') => app.inject({ url, headers: { host } });
 }
@@ -41,10 +39,4 @@ test('a disabled page names the settings that enable it', async () => {
 
 test('the API description omits the files of the page', async () => {
   expect((await serve('on')('localhost', '/openapi.json')).json().paths).toEqual({});
-});
-
-test('--loopback-only rejects every route under a rebound name', async () => {
-  const get = serve('local', true);
-  expect((await get('rebound.example:8080', '/openapi.json')).json()).toMatchObject({ code: 'SLUICE_FOREIGN_ORIGIN' });
-  expect((await get('localhost:8080', '/openapi.json')).statusCode).toBe(200);
 });

@@ -1,8 +1,7 @@
 import { extname } from 'node:path';
-import { CodedError, isLoopback, serviceErrors } from '@sluice/kit';
+import { CodedError, hostnameOf, isLoopback, serviceErrors } from '@sluice/kit';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import assets from './assets.json' with { type: 'json' };
-import { hostnameOf } from './hosts.ts';
 
 /**
  * Which requests get the web page. `local` serves it only under a loopback name, so that an order book behind a reverse

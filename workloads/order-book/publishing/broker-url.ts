@@ -1,4 +1,3 @@
-import { isLoopback } from '@sluice/kit';
 export type BrokerKind = 'nats' | 'redis' | 'kafka';
 
 const KINDS: Readonly<Record<string, BrokerKind>> = {
@@ -16,14 +15,6 @@ export function brokerKind({ protocol }: URL): BrokerKind | undefined {
 
 export function usesTls({ protocol }: URL): boolean {
   return ['tls:', 'rediss:', 'kafkas:'].includes(protocol);
-}
-
-/** Returns the first URL in `text` that uses plaintext to a host other than loopback, or undefined if there is none. */
-export function findPlaintextBroker(text: string): string | undefined {
-  return text.split(',').find((part) => {
-    const url = new URL(part);
-    return !usesTls(url) && !isLoopback(url.hostname);
-  });
 }
 
 /**

@@ -39,7 +39,7 @@ it.each([
   [['--publish', 'tls://a', '--publish-subject', 'trades.*'], '--publish-subject must consist of dot-separated tokens'],
   [
     ['--publish', 'nats://a:4222'],
-    'trades and credentials would be sent to a:4222 unencrypted: use tls://, rediss:// or kafkas://',
+    'credentials would be sent to a:4222 unencrypted: use tls://, or set --publish-allow-plaintext',
   ],
   [['--publish', 'redis://u:secret@a'], 'would be sent to a unencrypted'],
   [['--publish', 'tls://a,nats://b'], 'would be sent to b unencrypted'],

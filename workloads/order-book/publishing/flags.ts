@@ -1,7 +1,7 @@
 import { bookVariables, publishVariables } from '@sluice/contract';
-import { integer, option, trueOrFalse, UsageError } from '@sluice/kit';
+import { integer, option, plaintextProblem, trueOrFalse, UsageError } from '@sluice/kit';
 import type { Command } from 'commander';
-import { brokerUrlProblem, findPlaintextBroker, usesTls } from './broker-url.ts';
+import { brokerUrlProblem, usesTls } from './broker-url.ts';
 import type { PublicationOptions } from './publication.ts';
 import type { ClientCertificateFiles } from './secret-files.ts';
 
@@ -107,13 +107,8 @@ export function publishFromOptions(
   if (url === undefined) return undefined;
   const wrong = brokerUrlProblem(url);
   if (wrong !== undefined) throw new UsageError(`--publish: ${wrong}`);
-  const plain = flags.publishAllowPlaintext === true ? undefined : findPlaintextBroker(url);
-  if (plain !== undefined) {
-    const host = new URL(plain).host;
-    throw new UsageError(
-      `--publish: trades and credentials would be sent to ${host} unencrypted: use tls://, rediss:// or kafkas://, or set --publish-allow-plaintext`,
-    );
-  }
+  const plaintext = !flags.publishAllowPlaintext && plaintextProblem(url.split(','), '--publish-allow-plaintext');
+  if (plaintext) throw new UsageError(`--publish: ${plaintext}`);
   for (const [flag, name] of Object.entries({ subject, 'events-subject': eventsSubject })) {
     if (name === undefined || SUBJECT.test(name)) continue;
     throw new UsageError(`--publish-${flag} must consist of dot-separated tokens of letters, digits, "_" and "-"`);

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import {
+  type Access,
   type AccessLog,
   type AuthConfig,
   type CertificateFiles,
@@ -91,8 +92,7 @@ export interface BookServiceOptions extends Pick<TimelineOptions, 'leaseTimeline
   readonly publicMarketData?: boolean | undefined;
   /** Which requests get the web page. Default: `off`. */
   readonly page?: PageMode | undefined;
-  /** Whether requests are rejected unless their host is a loopback name. */
-  readonly isLoopbackOnly?: boolean | undefined;
+  readonly hosts?: Access['hosts'];
   /** The server's TLS certificate files. If absent, clients connect without TLS. */
   readonly tls?: CertificateFiles | undefined;
 }
@@ -168,7 +168,7 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
     options.member === undefined ? 'the journal has not been replayed yet' : 'not caught up with the other members yet';
   health.addReadiness('journal', () => (isOpen ? undefined : notReady));
   if (options.member?.readiness !== undefined) health.addReadiness('member', options.member.readiness);
-  const admin = createAdminServer({ registry, health });
+  const admin = createAdminServer({ registry, health, hosts: options.hosts });
   stopsWith('admin', () => admin.close());
   const adminPort = options.adminPort === undefined ? undefined : await admin.listen(options.adminPort, host);
 
@@ -193,10 +193,11 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
   health.addLiveness('journal', () => sequencer.failure?.message);
   health.addLiveness('outbox', () => publication?.failure?.message);
 
-  const auth = options.auth === undefined ? undefined : createTokenVerifier({ config: options.auth.jwt, registry });
+  const reservedSubject = config.balances?.reservedAccount;
+  const auth = options.auth && createTokenVerifier({ config: options.auth.jwt, reservedSubject, registry });
   const admission = createAdmission(options, store, sequencer, publication, metrics);
   const shared = { version, log, accessLog, tracing, auth, registry, health, certificate, store, publication };
-  const { history, apiKeySecret, publicMarketData, page, isLoopbackOnly, leaseTimeline } = options;
+  const { history, apiKeySecret, publicMarketData, page, hosts, leaseTimeline } = options;
   const { directory } = options.store;
   const route = leaderRoute(store, options.member?.peers, clock);
   const { app, forwarding } = createHttpApis(
@@ -207,7 +208,7 @@ async function start(options: BookServiceOptions, health: Health, stopSteps: Shu
       apiKeySecret,
       publicMarketData,
       page,
-      isLoopbackOnly,
+      hosts,
       leaseTimeline,
       route,
       directory,
@@ -368,5 +369,15 @@ function createAdmission(
   const ownRates = Array.from(accounts, ([account, own]) => [account, own.ordersPerSecond] as const);
   const rateLimit = createRateLimit(clock, limits.ordersPerSecondPerAccount, new Map(ownRates));
   const rejection = (): CodedError | undefined => publication?.rejection();
-  return new Admission({ clock, exchange, sequencer, listed, rateLimit, maxOpenOrders, rejection, metrics });
+  return new Admission({
+    clock,
+    exchange,
+    sequencer,
+    listed,
+    rateLimit,
+    maxOpenOrders,
+    rejection,
+    metrics,
+    reservedAccount: config.balances?.reservedAccount,
+  });
 }

@@ -29,7 +29,6 @@ import { Forwarding } from '../members/forwarding/forwarding.ts';
 import { addressOf, type LeaderRoute } from '../members/forwarding/leader-route.ts';
 import { LeaderSequence } from '../members/forwarding/leader-sequence.ts';
 import { VolumeFile } from '../members/volume-file.ts';
-import { rejectForeignHosts } from '../page/hosts.ts';
 import { addPageRoutes, type PageMode } from '../page/routes.ts';
 import type { Publication } from '../publishing/publication.ts';
 import type { BookConfig } from './symbols.ts';
@@ -50,7 +49,6 @@ interface HttpApisOptions extends Omit<ServiceOptions, 'name'>, Pick<TimelineOpt
   readonly apiKeySecret: string | undefined;
   readonly publicMarketData: boolean | undefined;
   readonly page: PageMode | undefined;
-  readonly isLoopbackOnly: boolean | undefined;
   readonly gate?: Pick<CommandGate, 'readRejection'> | undefined;
 }
 
@@ -72,7 +70,6 @@ export function createHttpApis(options: HttpApisOptions, admission: Admission): 
     name: 'Sluice order book',
     admitsWithoutToken: authentication.admits,
   });
-  if (options.isLoopbackOnly === true) rejectForeignHosts(app);
   if (options.gate !== undefined) withholdUnstarted(app, options.gate, store);
   const forwarding =
     route &&
@@ -126,13 +123,13 @@ function withholdUnstarted(app: FastifyInstance, gate: NonNullable<HttpApisOptio
   });
 }
 
-function createKeys({ auth, apiKeySecret, route }: HttpApisOptions, reads: FreshReadsOptions) {
+function createKeys({ auth, apiKeySecret, route, config }: HttpApisOptions, reads: FreshReadsOptions) {
   if (auth === undefined || apiKeySecret === undefined) return {};
   const { clock, exchange, barrier } = reads;
   const leaderSequence = route && new LeaderSequence(route, () => barrier().then(() => exchange.sequence));
   const catchUp = leaderSequence && (async (waits: boolean) => reached(await leaderSequence.read(waits), reads));
   const secret = new RootSecret(apiKeySecret, clock);
-  const keys = new KeyVerifier({ clock, exchange, secret, catchUp });
+  const keys = new KeyVerifier({ clock, exchange, secret, catchUp, reservedAccount: config.balances?.reservedAccount });
   return { keys, secret, leaderSequence };
 }
 

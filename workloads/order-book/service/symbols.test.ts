@@ -146,6 +146,6 @@ it('a restart reads each risk rule a constant number of times', () => {
 });
 
 it('auth may be that of the sample OrderBook, but allowAnonymous: false needs jwt', () => {
-  expect(parseSymbols(`symbols: [${btc}]\nauth: { allowAnonymous: true }`).auth).toBeUndefined();
+  expect(parseSymbols(`symbols: [${btc}]\nauth: { allowAnonymous: true }`).auth).toBe('anonymous');
   expect(() => parseSymbols(`symbols: [${btc}]\nauth: { allowAnonymous: false }`)).toThrow('auth.jwt');
 });

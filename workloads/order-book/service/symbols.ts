@@ -2,7 +2,7 @@ import { orderBookSpec } from '@sluice/api';
 import { type BalanceConfig, balanceConfigOf, type RiskRule, riskRulesOf } from '@sluice/api/internal/units';
 import { FieldError } from '@sluice/contract';
 import {
-  type AuthConfig,
+  type AuthSection,
   authConfigOf,
   authSchema,
   OPTIONAL_AUTH_FIELDS,
@@ -21,8 +21,7 @@ export interface BookConfig {
   readonly risk?: readonly RiskRule[];
   /** Per-account overrides of `limits`. */
   readonly accounts?: ReadonlyMap<string, { readonly maxOrders?: number; readonly ordersPerSecond?: number }>;
-  /** If undefined, no token is required unless flags enable authentication. */
-  readonly auth: AuthConfig | undefined;
+  readonly auth: AuthSection | undefined;
   /** Former symbols whose open orders are canceled. */
   readonly delistedSymbols?: readonly string[];
   readonly balances?: BalanceConfig;

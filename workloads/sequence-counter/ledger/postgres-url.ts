@@ -52,6 +52,8 @@ function modeOf(query: URLSearchParams, host: string): string {
   if (mode === 'disable' || mode === 'verify-full') return mode;
   if (!['allow', 'prefer', 'require', 'verify-ca'].includes(mode))
     throw invalidUrl(`sslmode is "${mode}". Use verify-full, verify-ca, require or disable.`);
+  // These modes leave the choice to the client, so they are no consent to an unverified server.
+  if (!isLocal && (mode === 'allow' || mode === 'prefer')) return 'verify-full';
   // Anyone can get a certificate from a public CA, and node-postgres cannot enforce channel binding.
   const trustsPublicCa = query.get('sslrootcert') === 'system' || (mode === 'verify-ca' && !query.get('sslrootcert'));
   if (trustsPublicCa || query.get('channel_binding') === 'require') return 'verify-full';

@@ -1,6 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { StoreSettings } from '@sluice/contract';
+import { CodedError, plaintextProblem } from '@sluice/kit';
+import { counterErrors } from '../errors.ts';
 import { createEtcdStore, type EtcdStoreOptions } from './etcd-store.ts';
 import type { ExternalLedgerStore } from './ledger.ts';
 import { createPostgresStore } from './postgres-ledger.ts';
@@ -18,7 +20,7 @@ export function openStore(
   reporting: StoreReporting = {},
 ): ExternalLedgerStore {
   const file = (name: string) => textIn(folder, name);
-  const url = () => addressIn(folder);
+  const url = () => connectionUrlIn(folder, type);
   const certificates = async () => {
     const [ca, cert, key] = await Promise.all(['ca.crt', 'tls.crt', 'tls.key'].map(file));
     return { ...(ca && { ca }), ...(cert && { cert }), ...(key && { key }) };
@@ -49,6 +51,16 @@ async function addressIn(folder: string): Promise<string> {
   const address = await textIn(folder, 'url');
   if (address === undefined) throw new Error('The Secret of the ledger store does not exist or has no connection URL.');
   return address;
+}
+
+/** Reads a Redis URL or a list of etcd URLs. The consent is part of it, so that it stays with the store in a migration. */
+export async function connectionUrlIn(folder: string, type: StoreSettings['type']): Promise<string> {
+  const address = await addressIn(folder);
+  if (/[?&]allowPlaintext=true(?=$|[&,\s])/.test(address)) return address;
+  const urls = type === 'Etcd' ? address.split(',') : [address];
+  const problem = plaintextProblem(urls, '?allowPlaintext=true at the end of the URL');
+  if (problem === undefined) return address;
+  throw new CodedError(counterErrors.invalidUrl, `The ${type} URL is refused, because ${problem}.`);
 }
 
 /** Reads a PostgreSQL URL, which trusts the Secret's CA unless it names another. */

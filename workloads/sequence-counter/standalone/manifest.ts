@@ -1,7 +1,7 @@
 import { type SequenceCounterEntry, sequenceCounterSpec } from '@sluice/api';
 import { type CounterSettings, FieldError, placeholderProblem } from '@sluice/contract';
 import {
-  type AuthConfig,
+  type AuthSection,
   authConfigOf,
   authSchema,
   OPTIONAL_AUTH_FIELDS,
@@ -17,7 +17,7 @@ import { counterConfigOf } from '../replica-config.ts';
 export interface Manifest {
   readonly counters: readonly CounterConfig[];
   readonly ordering: CounterSettings['ordering'];
-  readonly auth: AuthConfig | undefined;
+  readonly auth: AuthSection | undefined;
   readonly numbersPerSecondPerSubject: number | undefined;
   readonly accessLog: boolean;
   readonly needsTls: boolean;

@@ -3,7 +3,7 @@ import { accessSync, constants, existsSync, mkdirSync, readFileSync, renameSync,
 import { isAbsolute, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { paddedValue } from '@sluice/contract';
-import { CodedError } from '@sluice/kit';
+import { CodedError, TokenMarker } from '@sluice/kit';
 import { syncDirectoryBlocking } from '@sluice/kit/sync-directory';
 import type { Logger } from '@sluice/runtime/telemetry';
 import { parseValue } from '../core/value.ts';
@@ -25,6 +25,8 @@ interface LocationIndex {
   ledgerAt(location: string): string | undefined;
   /** Logs a failure instead of throwing. */
   saveLedgerAt(location: string, ledgerId: string): void;
+  /** The record that the ledger at this location has required tokens. Undefined without a state directory. */
+  tokenMarkerAt(location: string): TokenMarker | undefined;
   /** Whether the last start in the folder had `--new-ledger` although the ledger existed. */
   hasLeftoverFlag(folder: string): boolean;
   /** Logs a failure instead of throwing. */
@@ -47,6 +49,7 @@ const noCopy: StateDirectory = {
   save: () => undefined,
   ledgerAt: () => undefined,
   saveLedgerAt: () => undefined,
+  tokenMarkerAt: () => undefined,
   hasLeftoverFlag: () => false,
   saveLeftoverFlag: () => undefined,
 };
@@ -107,11 +110,11 @@ function copyIn(directory: string, log: Logger): MarkCopy {
 }
 
 /**
- * The files of a location are named after its SHA-256 hash. One contains only the ledger's UUID, and an empty one marks
- * a leftover `--new-ledger`.
+ * The files of a location are named after its SHA-256 hash. One contains only the ledger's UUID, and empty ones mark
+ * a leftover `--new-ledger` and the use of tokens.
  */
 function indexIn(directory: string, log: Logger): LocationIndex {
-  const pathOf = (location: string, extension: 'ledger-id' | 'new-ledger'): string =>
+  const pathOf = (location: string, extension: 'ledger-id' | 'new-ledger' | 'tokens-required'): string =>
     join(directory, `${createHash('sha256').update(location).digest('hex')}.${extension}`);
   return {
     ledgerAt(location) {
@@ -138,6 +141,7 @@ function indexIn(directory: string, log: Logger): LocationIndex {
         log.warn({ err: error }, `Cannot write ${path}. The loss of ${location} may not be detected.`);
       }
     },
+    tokenMarkerAt: (location) => new TokenMarker(pathOf(location, 'tokens-required')),
     hasLeftoverFlag: (folder) => existsSync(pathOf(folder, 'new-ledger')),
     saveLeftoverFlag(folder, isLeftover) {
       const path = pathOf(folder, 'new-ledger');

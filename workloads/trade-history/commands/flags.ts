@@ -1,6 +1,6 @@
-import { logLevelOption, readTextFile, trueOrFalse, UsageError } from '@sluice/kit';
+import { logLevelOption, plaintextProblem, readTextFile, trueOrFalse, UsageError } from '@sluice/kit';
 import { parseTargetUrl, TARGET_URLS, type TargetFlags } from '@sluice/order-book/backups';
-import { brokerUrlProblem, findPlaintextBroker } from '@sluice/order-book/streams';
+import { brokerUrlProblem } from '@sluice/order-book/streams';
 import { type Command, Option } from 'commander';
 import type { Endpoint } from '../connections/endpoint.ts';
 import { Database, type Shard } from '../store/database.ts';
@@ -80,8 +80,8 @@ export function endpointOf(flags: StreamFlags): Endpoint | undefined {
   // The URL is not echoed, because it can contain a password.
   if (brokerUrlProblem(url) !== undefined)
     throw new UsageError('--stream must be a nats://, tls://, kafka://, kafkas://, redis:// or rediss:// URL');
-  if (!flags.allowPlaintext && findPlaintextBroker(url) !== undefined)
-    throw new UsageError('--stream is unencrypted: use tls://, rediss:// or kafkas://, or set --allow-plaintext');
+  const plaintext = !flags.allowPlaintext && plaintextProblem(url.split(','), '--allow-plaintext');
+  if (plaintext) throw new UsageError(`--stream: ${plaintext}`);
   if ((cert === undefined) !== (key === undefined))
     throw new UsageError('--stream-cert and --stream-key must be specified together');
   return { url, cert, key, credentials: flags.streamCredentials, ca: flags.streamCa };

@@ -1,4 +1,4 @@
-import { integer, isLoopback, readTextFile, UsageError } from '@sluice/kit';
+import { integer, plaintextProblem, readTextFile, UsageError } from '@sluice/kit';
 import { systemClock } from '@sluice/runtime/clock';
 import type { Command } from 'commander';
 import { type BookAddress, connectToBook } from '../connections/book-admin.ts';
@@ -64,7 +64,7 @@ async function addressOf({ adminSocket, bookUrl, bookCa, tokenFile, allowPlainte
   if (bookUrl === undefined || tokenFile === undefined)
     throw new UsageError('specify the order book with --book-url and --token-file, or with --admin-socket');
   const url = parseBookUrl(bookUrl);
-  if (url.protocol !== 'https:' && !allowPlaintext && !isLoopback(url.hostname))
-    throw new UsageError('--book-url is unencrypted: use https://, or set --allow-plaintext');
+  const plaintext = !allowPlaintext && plaintextProblem([bookUrl], '--allow-plaintext');
+  if (plaintext) throw new UsageError(`--book-url: ${plaintext}`);
   return { url, tokenFile, ca: bookCa === undefined ? undefined : await readTextFile(bookCa) };
 }

@@ -1,11 +1,11 @@
 import {
+  type AccessFlags,
   AccessLog,
   type AuthConfig,
   accessLogOption,
   addAuthOptions,
   addListenOptions,
   addTlsOptions,
-  authFromOptions,
   certificateFromOptions,
   closeService,
   createAdminServer,
@@ -17,6 +17,7 @@ import {
   openServerCertificate,
   parseAuthFile,
   readTextFile,
+  resolveAccess,
   UsageError,
   withScheme,
 } from '@sluice/kit';
@@ -33,13 +34,10 @@ import { addBookTokenOptions, type BookTokenFlags, bookIssuerOf } from './book-t
 import { addDatabaseOptions, type DatabaseFlags, openDatabase, option, toggle } from './flags.ts';
 import { waitForDatabase } from './wait-for-database.ts';
 
-interface ServeFlags extends DatabaseFlags, BookTokenFlags {
-  readonly host: string;
+interface ServeFlags extends AccessFlags, DatabaseFlags, BookTokenFlags {
   readonly port: number;
   readonly adminPort?: number;
-  readonly authIssuer?: string;
   readonly authFile?: string;
-  readonly allowAnonymous?: boolean;
   readonly publicMarketData?: boolean;
   readonly tlsCert?: string;
   readonly accessLog?: boolean;
@@ -50,9 +48,9 @@ const QUERY_TIMEOUT_MS = 10_000;
 
 export function addServeCommand(program: Command, version: string): void {
   const command = program.command('serve').description('Serve the history over HTTP. This command only reads.');
-  addBookTokenOptions(addAuthOptions(addTlsOptions(addListenOptions(addDatabaseOptions(command)))))
-    .addOption(option('--auth-file <file>', "YAML or JSON file with the OrderBook's spec.auth").conflicts('authIssuer'))
-    .addOption(toggle('--allow-anonymous', 'let every client read every account').conflicts(['authIssuer', 'authFile']))
+  addTlsOptions(addListenOptions(addDatabaseOptions(command)));
+  addBookTokenOptions(addAuthOptions(command, 'SLUICE_HISTORY_ALLOW_ANONYMOUS'))
+    .addOption(option('--auth-file <file>', "YAML or JSON file with the OrderBook's spec.auth"))
     .addOption(toggle('--public-market-data', 'serve trades, candles and tickers without a token'))
     .addOption(
       option('--requests-per-second <number>', 'rate limit for each caller')
@@ -67,7 +65,10 @@ async function serve(flags: ServeFlags, version: string): Promise<void> {
   const { port, adminPort, requestsPerSecond } = flags;
   const log = createLogger('trade-history', flags.logLevel);
   const [registry, health, host] = [createRegistry(), createHealth(), await listenHost(flags.host)];
-  const [config, also, tls] = [await authOf(flags), await bookIssuerOf(flags), certificateFromOptions(flags)];
+  const file = { flag: '--auth-file', auth: await readAuthFile(flags) };
+  const { auth: config, hosts } = resolveAccess(flags, { file, whyExplicit: 'the order book may require tokens' });
+  const also = await bookIssuerOf(flags);
+  const tls = certificateFromOptions(flags);
   const database = await openDatabase(flags, QUERY_TIMEOUT_MS);
   const anonymousDatabase = await openDatabase(flags, QUERY_TIMEOUT_MS);
   const certificate = tls && (await openServerCertificate({ ...tls, clock, log }));
@@ -77,10 +78,10 @@ async function serve(flags: ServeFlags, version: string): Promise<void> {
   const [metrics, stopping] = [createMetrics(historyMetrics, registry), new AbortController()];
   const monitoring = runTask(monitorTask(database, clock, metrics), { clock, log, metrics, signal: stopping.signal });
   const admitsWithoutToken = flags.publicMarketData ? isMarketData : undefined;
-  const service = { version, log, accessLog, registry, health, auth, admitsWithoutToken, certificate };
+  const service = { version, log, accessLog, registry, health, auth, hosts, admitsWithoutToken, certificate };
   const app = createApp({ ...service, clock, database, anonymousDatabase, requestsPerSecond });
   const address = withScheme(await app.listen({ port, host }), certificate);
-  const admin = createAdminServer({ registry, health });
+  const admin = createAdminServer({ registry, health, hosts });
   if (adminPort !== undefined) await admin.listen(adminPort, host);
   const release = async (): Promise<void> => {
     stopping.abort();
@@ -98,11 +99,8 @@ async function serve(flags: ServeFlags, version: string): Promise<void> {
   log.info({ version, address }, 'started');
 }
 
-async function authOf(flags: ServeFlags): Promise<AuthConfig | undefined> {
-  const config = authFromOptions(flags);
-  if (config !== undefined || flags.allowAnonymous) return config;
-  if (flags.authFile === undefined)
-    throw new UsageError('specify --auth-issuer and --auth-audience, --auth-file, or --allow-anonymous');
+async function readAuthFile(flags: ServeFlags): Promise<AuthConfig | undefined> {
+  if (flags.authFile === undefined) return undefined;
   const text = await readTextFile(flags.authFile);
   try {
     return parseAuthFile(text);

@@ -41,6 +41,8 @@ export interface KeyVerifierOptions {
   readonly clock: Clock;
   readonly exchange: Pick<Exchange, 'keys'>;
   readonly secret: RootSecret;
+  /** An account whose keys are refused. */
+  readonly reservedAccount?: string | undefined;
   /** Resolves when this member has applied every acknowledged command. Absent if the book is not replicated. */
   readonly catchUp?: ((waitsForLeader: boolean) => Promise<void>) | undefined;
 }
@@ -82,7 +84,7 @@ export class KeyVerifier {
 
   /** Returns the key if it is valid in this member's state. Never throws. */
   find(id: string): ApiKey | undefined {
-    const key = this.options.exchange.keys.byId.get(storedIdOf(id));
+    const key = this.stored(id);
     const isValid = key !== undefined && ID.test(id) && this.options.secret.isAvailable && this.isIssued(id);
     return isValid ? { ...key, id } : undefined;
   }
@@ -90,7 +92,7 @@ export class KeyVerifier {
   /** Like `find`, but throws the reason why there is no such key. */
   get(given: unknown): ApiKey {
     const id = this.checkIssued(given);
-    const key = this.options.exchange.keys.byId.get(storedIdOf(id));
+    const key = this.stored(id);
     if (key === undefined) throw new CodedError(errors.invalidApiKey);
     return { ...key, id };
   }
@@ -127,6 +129,11 @@ export class KeyVerifier {
       errors.invalidSignature,
       `Signature for this request is not valid. This key requires ${expected} of the request exactly as it is sent.`,
     );
+  }
+
+  private stored(id: string): ApiKey | undefined {
+    const key = this.options.exchange.keys.byId.get(storedIdOf(id));
+    return key?.account === this.options.reservedAccount ? undefined : key;
   }
 
   private vouchingSecret(id: string): string {

@@ -49,6 +49,14 @@ describe('a running book', () => {
     expect([status, body.code]).toEqual([422, 'SLUICE_INSUFFICIENT_FUNDS']);
   });
 
+  test('a fee account that the user did not name places no order', async () => {
+    await startFunded();
+    await sell('100', '2');
+    await marketBuy({ quantity: '1' });
+    const { status } = await order('fees', { side: 'buy', price: '100', quantity: '0.0001' });
+    expect({ status, fees: await balances('fees') }).toEqual({ status: 403, fees: { BTC: '0.0025+0', EUR: '0.1+0' } });
+  });
+
   test('a fill settles both sides at the trade price, and credits both fees to the fee account', async () => {
     await startFunded();
     await sell('100', '2');

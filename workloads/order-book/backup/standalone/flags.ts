@@ -1,6 +1,7 @@
-import { resolve } from 'node:path';
-import { backupVariables } from '@sluice/contract';
-import { integer, option, trueOrFalse, UsageError } from '@sluice/kit';
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { backupSecretFiles, backupVariables } from '@sluice/contract';
+import { integer, option, UsageError } from '@sluice/kit';
 import type { Command } from 'commander';
 import { parseTargetUrl, TARGET_URLS } from '../target-url.ts';
 
@@ -10,7 +11,6 @@ export interface BackupFlags {
   backupEndpoint?: string;
   backupRegion?: string;
   backupSecrets?: string;
-  backupEncrypted?: boolean;
   backupRetentionDays: number;
   logSocket?: string;
 }
@@ -28,7 +28,7 @@ export interface StandaloneLocation {
 }
 
 export function addBackupOptions(command: Command): Command {
-  const { target, book, endpoint, region, secrets, encrypted, retentionDays } = backupVariables;
+  const { target, book, endpoint, region, secrets, retentionDays } = backupVariables;
   return command
     .addOption(option('--backup-target <location>', `continuously back up to a directory, ${TARGET_URLS}`, target))
     .addOption(option('--backup-name <name>', 'the backups are stored under standalone/<name>', book).default('book'))
@@ -39,14 +39,9 @@ export function addBackupOptions(command: Command): Command {
     .addOption(
       option(
         '--backup-secrets <folder>',
-        'directory with encryption-key, and with access-key-id and secret-access-key, azure-account-key, azure-sas-token or gcs-service-account-key',
+        'directory with encryption-key, which encrypts the backups, and with access-key-id and secret-access-key, azure-account-key, azure-sas-token or gcs-service-account-key',
         secrets,
       ),
-    )
-    .addOption(
-      option('--backup-encrypted [true|false]', 'encrypt with the file encryption-key in --backup-secrets', encrypted)
-        .preset('true')
-        .argParser(trueOrFalse),
     )
     .addOption(
       option('--backup-retention-days <days>', 'length of the recovery window, in days', retentionDays)
@@ -57,7 +52,7 @@ export function addBackupOptions(command: Command): Command {
 
 /** Returns undefined without `--backup-target`. Throws UsageError. */
 export function backupFromOptions(flags: BackupFlags): StandaloneLocation | undefined {
-  const { backupTarget: target, backupName: book, backupSecrets: secrets, backupEncrypted: encrypted = false } = flags;
+  const { backupTarget: target, backupName: book, backupSecrets: secrets } = flags;
   if (target === undefined) return undefined;
   if (flags.logSocket !== undefined)
     throw new UsageError('--backup-target is for a standalone order book: use spec.backup for a replicated one');
@@ -68,8 +63,9 @@ export function backupFromOptions(flags: BackupFlags): StandaloneLocation | unde
     throw new UsageError(`--backup-region applies only to S3, not to ${target}`);
   if (!/^[a-z0-9][a-z0-9.-]{0,62}$/.test(book))
     throw new UsageError('--backup-name must have 1 to 63 lower-case letters, digits, "." and "-"');
-  if ((encrypted || target.includes('://')) && secrets === undefined)
-    throw new UsageError('--backup-secrets is required for an object store and for --backup-encrypted');
+  if (target.includes('://') && secrets === undefined)
+    throw new UsageError('--backup-secrets is required for an object store');
+  if (secrets !== undefined && !existsSync(secrets)) throw new UsageError(`--backup-secrets ${secrets} does not exist`);
   return {
     target: target.includes('://') ? target : resolve(target),
     namespace: 'standalone',
@@ -77,7 +73,7 @@ export function backupFromOptions(flags: BackupFlags): StandaloneLocation | unde
     endpoint: flags.backupEndpoint,
     region: flags.backupRegion,
     secrets,
-    encrypted,
+    encrypted: secrets !== undefined && existsSync(join(secrets, backupSecretFiles.passphrase)),
     retentionDays: flags.backupRetentionDays,
   };
 }

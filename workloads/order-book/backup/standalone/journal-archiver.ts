@@ -56,7 +56,14 @@ export class JournalArchiver {
 
   /** Rejects with the errors of `resume`. */
   static async open(options: JournalArchiverOptions): Promise<JournalArchiver> {
-    return new JournalArchiver(options, await resume({ ...options, verifies: true }, undefined));
+    const resumption = await resume({ ...options, verifies: true }, undefined);
+    const newest = resumption.contents.snapshots.at(-1);
+    // A key that has gone missing must not turn encryption off.
+    if (resumption.key === undefined && resumption.restored === undefined && newest !== undefined)
+      await options.archive
+        .readSnapshot(newest)
+        .catch((error) => hasCode(error, errors.backupSecret) && Promise.reject(error));
+    return new JournalArchiver(options, resumption);
   }
 
   /** Archives the commands through `applied`, after which the book had acknowledged none at its time. */

@@ -21,5 +21,5 @@ await startBook({
   member: { logSocket, peers: { keys: new MemberKeys(keys, 'book'), port: Number(flags.peerPort), hostOf } },
   publish: publishFromOptions(flags),
   history: historyFromOptions(flags),
-  auth: config.auth,
+  auth: config.auth === 'anonymous' ? undefined : config.auth,
 });
