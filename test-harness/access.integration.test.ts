@@ -1,9 +1,10 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { get } from 'node:http';
+import { createServer, get } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { listen } from '@sluice/kit';
 import { beforeEach, describe, expect, onTestFinished, test } from 'vitest';
 import { auth, bearer } from '../workloads/order-book/api/rest/testing/tokens.ts';
 import { Archive } from '../workloads/order-book/backup/archive.ts';
@@ -14,7 +15,6 @@ import { freePorts } from './control-plane/free-ports.ts';
 import { type BUNDLED_PROGRAMS, programPath } from './programs.ts';
 
 const symbols = [{ name: 'BTC-EUR', tickSize: '1', lotSize: '1' }];
-const tokenFlags = ['--auth-issuer=http://127.0.0.1:1', '--auth-audience=test'];
 let folder: string;
 
 beforeEach(() => {
@@ -58,6 +58,12 @@ const history = (settings: { auth?: object }, ...flags: string[]) =>
 
 describe.for(Object.entries({ book, counter, history }))('a standalone %s', ([, run]) => {
   test('refuses two sources of settings, so that flags cannot override a revocation', async () => {
+    const issuer = createServer((_request, response) => response.end());
+    onTestFinished(() => void issuer.close());
+    const tokenFlags = [
+      `--auth-issuer=http://127.0.0.1:${await listen(issuer, 0, '127.0.0.1')}`,
+      '--auth-audience=test',
+    ];
     const revoking = { auth: { jwt: { ...auth.jwt, revoked: { ids: ['stolen'] } } } };
     expect((await run(revoking, ...tokenFlags)).refusal).toContain('cannot be combined');
     expect((await run(revoking, '--allow-anonymous')).refusal).toContain('cannot be combined');

@@ -8,12 +8,26 @@ alerting:
         - targets: ["alertmanager:9093"]
 # These jobs add the same target labels as the PodMonitors in config/alerts/prometheus-operator.
 scrape_configs:
-  - job_name: pods
-    # Metrics about a resource have its namespace and name, which take precedence over those of the pod.
+  # Only the operator reports on other namespaces. A tenant's pod could otherwise forge their series.
+  - job_name: operator
     honor_labels: true
     kubernetes_sd_configs:
       - role: pod
+        namespaces: {names: [sluice-system]}
     relabel_configs:
+      - {action: keep, source_labels: [__meta_kubernetes_pod_container_port_name], regex: metrics}
+      - {action: drop, source_labels: [__meta_kubernetes_pod_phase], regex: Failed|Succeeded}
+      - {source_labels: [__meta_kubernetes_namespace], target_label: namespace}
+      - {source_labels: [__meta_kubernetes_pod_name], target_label: pod}
+      - {source_labels: [__meta_kubernetes_pod_container_name], target_label: container}
+      - {replacement: metrics, target_label: endpoint}
+      - {source_labels: [__meta_kubernetes_pod_node_name], target_label: node}
+      - {source_labels: [__meta_kubernetes_pod_label_app_kubernetes_io_name], target_label: app}
+  - job_name: pods
+    kubernetes_sd_configs:
+      - role: pod
+    relabel_configs:
+      - {action: drop, source_labels: [__meta_kubernetes_namespace], regex: sluice-system}
       - {action: drop, source_labels: [__meta_kubernetes_pod_labelpresent_sluice_dev_app_deployment], regex: "true"}
       - {action: keep, source_labels: [__meta_kubernetes_pod_container_port_name], regex: metrics}
       - {action: drop, source_labels: [__meta_kubernetes_pod_phase], regex: Failed|Succeeded}

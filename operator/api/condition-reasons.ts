@@ -73,7 +73,7 @@ export const conditionReasons: readonly ConditionReasons[] = [
       [
         'AuthenticationRequired',
         'False',
-        '`spec.auth` is missing, or anonymous access is exposed without consent.',
+        '`spec.auth` is missing, anonymous access is exposed without consent, or a counter admits every ServiceAccount.',
         'warning',
       ],
       [

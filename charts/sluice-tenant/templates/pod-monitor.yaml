@@ -14,7 +14,6 @@ spec:
         values: [order-book, order-book-backup, sequence-counter]
   podMetricsEndpoints:
     - port: metrics
-      honorLabels: true
       relabelings:
         - { action: replace, sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: node }
         - { action: replace, sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_name], targetLabel: app }

@@ -35,8 +35,10 @@ spec:
       {{- with $.Values.podMonitor.interval }}
       interval: {{ . }}
       {{- end }}
-      {{- /* Metrics about a resource have its namespace and name, which take precedence over those of the pod. */}}
+      {{- /* Only the operator reports on other namespaces. A tenant's pod could otherwise forge their series. */}}
+      {{- if eq .name "sluice-operator" }}
       honorLabels: true
+      {{- end }}
       relabelings:
         - {action: replace, sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: node}
         - {action: replace, sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_name], targetLabel: app}

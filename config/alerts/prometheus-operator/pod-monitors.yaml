@@ -29,8 +29,6 @@ spec:
       - {key: app.kubernetes.io/name, operator: In, values: [order-book, order-book-backup, sequence-counter]}
   podMetricsEndpoints:
     - port: metrics
-      # Metrics about a resource have its namespace and name, which take precedence over those of the pod.
-      honorLabels: true
       relabelings:
         - {action: replace, sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: node}
         - {action: replace, sourceLabels: [__meta_kubernetes_pod_label_app_kubernetes_io_name], targetLabel: app}

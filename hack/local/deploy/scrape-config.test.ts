@@ -21,6 +21,7 @@ const defaults = [
 ];
 
 test.each([
+  ['operator', 'sluice-operator'],
   ['pods', 'sluice-workloads'],
   ['apps', 'sluice-apps'],
 ])('the scrape job %s adds the same labels as the PodMonitor %s', (jobName, monitorName) => {
@@ -34,10 +35,11 @@ test.each([
 });
 
 // With `overrideHonorLabels`, as on OpenShift, a target label `name` would replace the name of the resource in the operator's metrics.
-test('the PodMonitor of the operator adds the labels of the workloads except for name', () => {
+test('the PodMonitor of the operator adds the labels of the workloads except for name, and alone may set a namespace', () => {
   const [operator, workloads] = ['sluice-operator', 'sluice-workloads'].map(
     (name) => monitors.find(({ metadata }) => metadata.name === name).spec.podMetricsEndpoints[0],
   );
   const relabelings = workloads.relabelings.filter((rule: { targetLabel: string }) => rule.targetLabel !== 'name');
-  expect(operator).toEqual({ ...workloads, relabelings });
+  expect(operator).toEqual({ ...workloads, relabelings, honorLabels: true });
+  expect(workloads.honorLabels).toBeUndefined();
 });

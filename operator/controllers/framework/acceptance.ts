@@ -34,15 +34,27 @@ export interface AccessSpec {
   readonly auth?: Auth;
   readonly expose?: Expose;
   readonly service?: ServiceSettings;
+  readonly counters?: readonly { readonly name: string; readonly subjects?: readonly string[] }[];
 }
 
-/** Rejects a stored spec whose anonymous access is not explicit. The previous release needs no consent to exposure. */
-export function authRejection({ version, auth, expose, service }: AccessSpec): Rejection | undefined {
-  if (auth?.jwt !== undefined) return undefined;
-  if (auth?.allowAnonymous !== true) return AUTH_REQUIRED;
-  const isExposed = expose !== undefined || (service?.type ?? 'ClusterIP') !== 'ClusterIP';
-  if (!isExposed || auth.allowAnonymousExposure === true || isPreviousRelease(version)) return undefined;
-  return { ...AUTH_REQUIRED, message: `Version ${version} is not applied: ${EXPOSURE_CONSENT}.` };
+/** Rejects a spec that admits more clients than it says. The previous release needs only `auth`. */
+export function authRejection(spec: AccessSpec): Rejection | undefined {
+  const { version, auth } = spec;
+  if (auth?.jwt === undefined && auth?.allowAnonymous !== true) return AUTH_REQUIRED;
+  const problem = isPreviousRelease(version) ? undefined : accessProblem(spec);
+  return problem === undefined
+    ? undefined
+    : { ...AUTH_REQUIRED, message: `Version ${version} is not applied: ${problem}.` };
+}
+
+function accessProblem({ auth, expose, service, counters }: AccessSpec): string | undefined {
+  if (auth?.jwt === undefined) {
+    const isExposed = expose !== undefined || (service?.type ?? 'ClusterIP') !== 'ClusterIP';
+    return isExposed && auth?.allowAnonymousExposure !== true ? EXPOSURE_CONSENT : undefined;
+  }
+  const open = counters?.find(({ subjects }) => subjects === undefined);
+  if (open === undefined || !auth.jwt.issuer.startsWith('https://kubernetes.default.svc')) return undefined;
+  return `every pod can get a ServiceAccount token for any audience, so list the subjects of the counter ${open.name}`;
 }
 
 /** Builds the Authenticated condition. `anonymousAccess` describes what anonymous clients can do. */

@@ -70,7 +70,7 @@ export function addStreamOptions(command: Command): Command {
     .addOption(option('--stream-cert <file>', 'client certificate for --stream, in PEM format'))
     .addOption(option('--stream-key <file>', 'private key of that certificate, in PEM format'))
     .addOption(
-      toggle('--allow-plaintext', 'allow nats://, redis:// and kafka:// connections to hosts other than loopback'),
+      toggle('--allow-plaintext', 'allow --stream and --archive-endpoint without TLS to hosts other than loopback'),
     );
 }
 
@@ -106,11 +106,15 @@ export function addBucketOptions(command: Command, name: Bucket, description: st
     .addOption(toggle(`--${name}-pod-identity`, "get credentials from the pod's identity"));
 }
 
-export function bucketOf(flags: BucketFlags, name: Bucket): TargetFlags | undefined {
+export function bucketOf(flags: BucketFlags & StreamFlags, name: Bucket): TargetFlags | undefined {
   const target = flags[`${name}Target`];
   if (target === undefined) return undefined;
   if (!target.startsWith('/') && parseTargetUrl(target) === undefined)
     throw new UsageError(`--${name}-target must be ${TARGET_URLS}, or an absolute path`);
+  // The order book has encrypted the backups that it sends without TLS. Nothing encrypts the archive.
+  const needsTls = name === 'archive' && !flags.allowPlaintext;
+  const plaintext = needsTls && plaintextProblem([flags.archiveEndpoint ?? ''], '--allow-plaintext');
+  if (plaintext) throw new UsageError(`--archive-endpoint: ${plaintext}`);
   return {
     target,
     endpoint: flags[`${name}Endpoint`],

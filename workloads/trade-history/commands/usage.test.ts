@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { createCommand } from '@sluice/kit';
 import { expect, onTestFinished, test } from 'vitest';
 import { Database } from '../store/database.ts';
-import { openDatabase } from './flags.ts';
+import { bucketOf, openDatabase } from './flags.ts';
 import { addIngestCommand } from './ingest.ts';
 import { addServeCommand } from './serve.ts';
 
@@ -26,6 +26,12 @@ test.each([
   addServeCommand(program, 'test');
   const args = [...line.split(' '), '--database', 'postgres://localhost/history'];
   await expect(program.parseAsync(args, { from: 'user' })).rejects.toThrow(message);
+});
+
+test('an archive needs TLS or consent off loopback', () => {
+  const flags = { archiveTarget: 's3://books', archiveEndpoint: 'http://store.example' };
+  expect(() => bucketOf(flags, 'archive')).toThrow('set --allow-plaintext');
+  expect(bucketOf({ ...flags, allowPlaintext: true }, 'archive')).toMatchObject({ endpoint: flags.archiveEndpoint });
 });
 
 test.each(['utf8', 'utf16le'] as const)('--database-file accepts %s with a byte order mark', async (encoding) => {

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { backupSecretFiles, backupVariables } from '@sluice/contract';
-import { integer, option, UsageError } from '@sluice/kit';
+import { integer, option, plaintextProblem, UsageError } from '@sluice/kit';
 import type { Command } from 'commander';
 import { parseTargetUrl, TARGET_URLS } from '../target-url.ts';
 
@@ -66,6 +66,9 @@ export function backupFromOptions(flags: BackupFlags): StandaloneLocation | unde
   if (target.includes('://') && secrets === undefined)
     throw new UsageError('--backup-secrets is required for an object store');
   if (secrets !== undefined && !existsSync(secrets)) throw new UsageError(`--backup-secrets ${secrets} does not exist`);
+  const encrypted = secrets !== undefined && existsSync(join(secrets, backupSecretFiles.passphrase));
+  const plaintext = !encrypted && plaintextProblem([flags.backupEndpoint ?? ''], 'encryption-key in --backup-secrets');
+  if (plaintext) throw new UsageError(`--backup-endpoint: ${plaintext}`);
   return {
     target: target.includes('://') ? target : resolve(target),
     namespace: 'standalone',
@@ -73,7 +76,7 @@ export function backupFromOptions(flags: BackupFlags): StandaloneLocation | unde
     endpoint: flags.backupEndpoint,
     region: flags.backupRegion,
     secrets,
-    encrypted: secrets !== undefined && existsSync(join(secrets, backupSecretFiles.passphrase)),
+    encrypted,
     retentionDays: flags.backupRetentionDays,
   };
 }
