@@ -158,7 +158,10 @@ test('balances and API keys can be enabled, and keys are created and revoked wit
     await becomesReady(namespace);
     const rootSecret = `--from-literal=sluice.dev_api-key-secret=${crypto.randomUUID()}`;
     await cluster.kubectl('-n', namespace, 'create', 'secret', 'generic', 'keys', rootSecret);
-    const balances = { assets: ['BTC', 'EUR'].map((asset) => ({ name: asset, decimals: 6 })) };
+    const balances = {
+      assets: ['BTC', 'EUR'].map((asset) => ({ name: asset, decimals: 6 })),
+      allowCancelOpenOrders: true,
+    };
     await apply(namespace, { auth, deletionPolicy: 'Delete', balances, apiKeys: { secretName: 'keys' } });
     await becomesReady(namespace);
     const readPod = () => cluster.client.get(Pod, { namespace, name: `${name}-0` });

@@ -73,6 +73,11 @@ spec:
       expression: >-
         variables.resource == 'coordination.k8s.io/leases' && variables.name.endsWith('-ledger') &&
         'app.kubernetes.io/name' in variables.labelsAfter && variables.labelsAfter['app.kubernetes.io/name'] == 'sequence-counter'
+    # The backup volume of an OrderBook outlives it too.
+    - name: isBackupClaim
+      expression: >-
+        variables.resource == '/persistentvolumeclaims' &&
+        'app.kubernetes.io/name' in variables.labelsAfter && variables.labelsAfter['app.kubernetes.io/name'] == 'order-book-backup'
     - name: annotationsBefore
       expression: "oldObject != null && has(oldObject.metadata.annotations) ? oldObject.metadata.annotations : {}"
     - name: annotationsAfter
@@ -125,7 +130,8 @@ spec:
         the Sluice operator may change only the status and finalizers of Sluice resources, and the
         ledger.sluice.dev/ annotations of a SequenceCounter
     - expression: >-
-        !variables.isChild || request.operation != 'CREATE' || ((variables.isControlled || variables.isLedger) && variables.isLabelled)
+        !variables.isChild || request.operation != 'CREATE' ||
+        ((variables.isControlled || variables.isLedger || variables.isBackupClaim) && variables.isLabelled)
       message: the Sluice operator may create only objects that a Sluice resource controls and that have the label app.kubernetes.io/managed-by=sluice
     - expression: >-
         !variables.isChild || request.operation != 'UPDATE' ||

@@ -17,17 +17,7 @@ spec:
     target:
       volume:
         claimName: options-backups
+    initialVolumeSize: 5Gi
   # Client authentication. Set exactly one of jwt and allowAnonymous. Required for new resources.
   auth:
     allowAnonymous: true
----
-apiVersion: v1
-kind: PersistentVolumeClaim
-metadata:
-  name: options-backups
-spec:
-  accessModes:
-    - ReadWriteOnce
-  resources:
-    requests:
-      storage: 5Gi

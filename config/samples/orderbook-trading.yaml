@@ -16,7 +16,7 @@ spec:
         taker: 0.2%
   # Number of members (pods), an odd number from 1 to 9. Up to five members vote, and an order is acknowledged once a majority of the voters has it on disk.
   replicas: 3
-  # Enables account balances: an order holds its funds or is rejected, and a trade settles both sides. Enabling balances cancels all open orders, and cannot be undone.
+  # Enables account balances: an order holds its funds or is rejected, and a trade settles both sides. Balances cannot be disabled again.
   balances:
     assets:
       - name: BTC

@@ -97,7 +97,12 @@ export const conditionReasons: readonly ConditionReasons[] = [
       ['InvalidFormat', 'False', 'SequenceCounter: the `format` of a family names a part that it lacks.', 'warning'],
       ['InvalidLimit', 'False', 'OrderBook: a risk limit is invalid for its symbol.', 'warning'],
       ['SymbolChanged', 'False', 'OrderBook: a tick or lot size differs from the one in effect.', 'warning'],
-      ['InvalidBalances', 'False', 'OrderBook: an asset or a fee does not fit its symbol.', 'warning'],
+      [
+        'InvalidBalances',
+        'False',
+        'OrderBook: an asset or a fee does not fit its symbol, or enabling balances needs consent.',
+        'warning',
+      ],
       [
         'ConversionRequired',
         'False',
@@ -128,7 +133,13 @@ export const conditionReasons: readonly ConditionReasons[] = [
         'warning',
       ],
       ['NoBackupPlace', 'False', 'OrderBook: the backup target to restore from is unknown.', 'warning'],
-      ['VolumeInUse', 'False', 'OrderBook: a restore found the volumes of an earlier order book.', 'warning'],
+      [
+        'VolumeInUse',
+        'False',
+        'OrderBook: a restore found the volumes of an earlier order book, or the backup target is a member’s volume.',
+        'warning',
+      ],
+      ['TooFewDomains', 'False', 'OrderBook: the new version needs three domains for `spec.spread`.', 'warning'],
     ],
   },
   {
@@ -453,6 +464,8 @@ export const conditionReasons: readonly ConditionReasons[] = [
     reasons: [
       ['SeparateNodes', 'True', 'No two members run on the same node.', 'ok'],
       ['SharedNode', 'False', 'The members in the message share a node, and fail together with it.', 'warning'],
+      ['SharedDomain', 'False', 'A quorum of the members shares one domain of `spec.spread`.', 'warning'],
+      ['DomainsUnknown', 'Unknown', 'The operator may not read the nodes’ labels for `spec.spread`.', 'ok'],
     ],
   },
   {

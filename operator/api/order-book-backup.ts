@@ -8,6 +8,7 @@ import {
   listOf,
   object,
   optional,
+  quantity,
   type Static,
   text,
   textLike,
@@ -155,6 +156,12 @@ export const backup = object(
       message: 'must be five cron fields, such as "0 * * * *" for every hour',
     }),
     target,
+    initialVolumeSize: optional(
+      quantity(
+        'If set, the operator creates the PersistentVolumeClaim of target.volume with this size and the StorageClass of spec.storage, unless it exists. The operator never changes or deletes that claim. From 100Mi to 64Ti.',
+        { min: '100Mi', max: '64Ti', example: '"10Gi"' },
+      ),
+    ),
     encryption: optional(encryption),
     previousKeys: optional(previousKeys),
     retentionDays: integer(
@@ -183,7 +190,15 @@ export const backup = object(
     ),
     serviceAccount: optional(serviceAccountSettings('the backup pod')),
   },
-  { rules: [requiresEncryption] },
+  {
+    rules: [
+      requiresEncryption,
+      {
+        rule: '!has(self.initialVolumeSize) || has(self.target.volume)',
+        message: 'initialVolumeSize requires target.volume',
+      },
+    ],
+  },
 );
 
 /** Returns the schema of a UID that selects one backup history among those stored under an order book's name. */

@@ -83,7 +83,7 @@ const decimals = integer(
 );
 
 export const balances = object(
-  'Enables account balances: an order holds its funds or is rejected, and a trade settles both sides. Enabling balances cancels all open orders, and cannot be undone.',
+  'Enables account balances: an order holds its funds or is rejected, and a trade settles both sides. Balances cannot be disabled again.',
   {
     assets: listBy(
       'name',
@@ -94,6 +94,11 @@ export const balances = object(
     feeAccount: optional(
       accountName(
         'Account that receives the trading fees. If unset, they go to the account "fees", which accepts no client.',
+      ),
+    ),
+    allowCancelOpenOrders: optional(
+      flag(
+        'Confirms that enabling balances cancels all open orders, which hold no funds. Required for an order book that has accepted commands without balances.',
       ),
     ),
     // The API server would prune a removed field, which would restart the members of version 1.0.

@@ -8,7 +8,7 @@ import { upgradeFields } from './upgrade-policy.ts';
 export const managedDatabaseFields = {
   spread: optional(
     object(
-      'Requires the members (pods) to be spread evenly across topology domains; a pod that cannot satisfy the constraint stays Pending. If unset, members are spread across regions, zones and nodes on a best-effort basis.',
+      'Requires the members (pods) to be spread evenly across topology domains, so that no domain holds a quorum. That takes three domains; with fewer, each gets one member and the others stay Pending. If unset, members are spread evenly across nodes, and across regions and zones on a best-effort basis.',
       {
         topologyKey: textLike('Node label whose values identify the topology domains to spread the members across.', {
           max: 317,

@@ -33,6 +33,7 @@ interface FeeRule {
 }
 
 export interface BalanceConfig {
+  readonly allowCancelOpenOrders?: boolean;
   readonly feeAccount: string;
   /** The fee account if the user has not named it. No client may act as it. */
   readonly reservedAccount?: string;
@@ -99,6 +100,7 @@ export function balanceConfigOf(settings: TradingSettings): BalanceConfig | unde
   return {
     feeAccount,
     ...(balances.feeAccount === undefined && { reservedAccount: feeAccount }),
+    ...(balances.allowCancelOpenOrders === true && { allowCancelOpenOrders: true }),
     assets,
     settlements: symbols.map((symbol, index) => settlementOf(symbol, assets, `symbols[${index}]`)),
     fees: feeRulesOf(settings),

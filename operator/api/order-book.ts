@@ -458,7 +458,8 @@ export const orderBookKind: KindDefinition<OrderBook> = {
     Diverged:
       'The state of a member differs from that of the majority, and the member is restarting to rebuild it. Present only with more than one member.',
     ReplicatedLog: 'Present, and False, only while the order book runs with a file journal and has not been converted.',
-    MembersSpread: 'No two members run on the same node. Present only with more than one member.',
+    MembersSpread:
+      'No two members run on the same node, and no quorum in one domain of spec.spread. Present only with more than one member.',
     NodeSuspect: 'A member runs on a node that shows signs of failure. Present only with more than one member.',
     Degraded: 'A pod has a persistent error. Present only while it lasts.',
     Transitioning: 'A restore in place or a demotion is in progress. Present only while one is requested.',

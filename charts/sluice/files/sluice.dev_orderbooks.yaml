@@ -493,7 +493,7 @@ spec:
                 balances:
                   type: object
                   description: "Enables account balances: an order holds its funds or is rejected, and a trade settles both sides.
-                    Enabling balances cancels all open orders, and cannot be undone."
+                    Balances cannot be disabled again."
                   required:
                     - assets
                   properties:
@@ -535,6 +535,10 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches('^[!-~]+$')
                           message: must be the name of an account, 1 to 256 visible ASCII characters
+                    allowCancelOpenOrders:
+                      type: boolean
+                      description: Confirms that enabling balances cancels all open orders, which hold no funds. Required for an order book
+                        that has accepted commands without balances.
                     acceptUndatedTransfers:
                       type: boolean
                       description: Deprecated, and rejected unless the version is 1.0. Accepts transfers without createdTime after the first
@@ -1295,9 +1299,9 @@ spec:
                   default: Retain
                 spread:
                   type: object
-                  description: Requires the members (pods) to be spread evenly across topology domains; a pod that cannot satisfy the
-                    constraint stays Pending. If unset, members are spread across regions, zones and nodes on a
-                    best-effort basis.
+                  description: Requires the members (pods) to be spread evenly across topology domains, so that no domain holds a quorum.
+                    That takes three domains; with fewer, each gets one member and the others stay Pending. If unset,
+                    members are spread evenly across nodes, and across regions and zones on a best-effort basis.
                   properties:
                     topologyKey:
                       type: string
@@ -1556,6 +1560,17 @@ spec:
                       x-kubernetes-validations:
                         - rule: "[has(self.s3), has(self.azure), has(self.gcs), has(self.volume)].exists_one(isSet, isSet)"
                           message: must have exactly one of s3, azure, gcs and volume
+                    initialVolumeSize:
+                      type: string
+                      description: If set, the operator creates the PersistentVolumeClaim of target.volume with this size and the StorageClass
+                        of spec.storage, unless it exists. The operator never changes or deletes that claim. From 100Mi
+                        to 64Ti.
+                      minLength: 1
+                      maxLength: 20
+                      x-kubernetes-validations:
+                        - rule: isQuantity(self) && quantity(self).compareTo(quantity('100Mi')) >= 0 && quantity(self).compareTo(quantity('64Ti'))
+                            <= 0
+                          message: must be a Kubernetes quantity from "100Mi" to "64Ti", such as "10Gi"
                     encryption:
                       type: object
                       description: Client-side encryption of the backups. Data is encrypted with AES-256-GCM before it leaves the pod.
@@ -1865,6 +1880,8 @@ spec:
                         (!has(self.target.gcs) || !has(self.target.gcs.endpoint) ||
                         self.target.gcs.endpoint.startsWith('https://')) || has(self.encryption)"
                       message: "backups would be sent unencrypted over http://: use an https:// endpoint or set encryption"
+                    - rule: "!has(self.initialVolumeSize) || has(self.target.volume)"
+                      message: initialVolumeSize requires target.volume
                 channel:
                   type: string
                   description: Release channel for automatic upgrades. If set, the operator selects the version from its image catalog and

@@ -85,10 +85,10 @@ rules:
   # OrderBook: its volumes outlive it unless deletionPolicy is Delete. Expansion depends on their StorageClass (cluster-reader.yaml).
   # A volume is deleted only to reinitialize a member while all others serve, after the backups hold all of its data
   # (restore in place, demotion), or with its book under deletionPolicy Delete. A claim that was never bound is deleted
-  # to follow a corrected spec.
+  # to follow a corrected spec. Only the claim of a backup target is created directly.
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
-    verbs: [get, list, watch, patch, delete]
+    verbs: [get, list, watch, create, patch, delete]
   # OrderBook: a file journal is converted only if the pod with the Raft sidecar fits the quotas.
   - apiGroups: [""]
     resources: [resourcequotas]

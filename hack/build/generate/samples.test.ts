@@ -7,7 +7,7 @@ import { sampleGenerator, sampleObject, samples } from './samples.ts';
 test.each(samples)('$file parses to the sample object and has a comment for each field', (sample) => {
   const file = sampleGenerator.files().find(({ path }) => path === `config/samples/${sample.file}`);
   const objects = parseAllDocuments(file?.content ?? '').map((document) => document.toJS());
-  expect(objects).toEqual([sampleObject(sample), ...(sample.beside === undefined ? [] : [sample.beside])]);
+  expect(objects).toEqual([sampleObject(sample)]);
   for (const field of Object.keys(sample.spec)) {
     expect(file?.content).toMatch(new RegExp(`\\n  # [A-Z].*\\.\\n  ${field}:`));
   }

@@ -20,8 +20,6 @@ interface Sample<K extends KindName = KindName> {
   /** The comment on the first line of the file, which describes what the sample creates. */
   readonly gives: string;
   readonly spec: Written<Specs[K]>;
-  /** An additional object that the sample depends on, written to the same file. */
-  readonly beside?: object;
 }
 
 function sample<K extends KindName>(kind: K, rest: Omit<Sample<K>, 'kind'>): Sample<K> {
@@ -84,14 +82,8 @@ export const samples: readonly Sample[] = [
     gives: 'An order book with verified backups to a volume, and 30 days of point-in-time recovery.',
     spec: {
       symbols: [{ name: 'BTC-PUT', tickSize: '0.5', lotSize: '0.001' }],
-      backup: { schedule: '0 * * * *', target: { volume: { claimName: 'options-backups' } } },
+      backup: { schedule: '0 * * * *', target: { volume: { claimName: 'options-backups' } }, initialVolumeSize: '5Gi' },
       auth: { allowAnonymous: true },
-    },
-    beside: {
-      apiVersion: 'v1',
-      kind: 'PersistentVolumeClaim',
-      metadata: { name: 'options-backups' },
-      spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '5Gi' } } },
     },
   }),
   sample('OrderBook', {
@@ -276,8 +268,7 @@ function sampleFile(entry: Sample): GeneratedFile {
   const document = new Document(sampleObject(entry), { version: '1.1' });
   document.commentBefore = ` ${entry.gives}\n Generated from operator/api by \`make generate\`; do not edit.`;
   commentFields(document, entry.kind);
-  const beside = entry.beside === undefined ? '' : `---\n${stringify(entry.beside)}`;
-  return { path: `config/samples/${entry.file}`, content: `${document.toString({ lineWidth: 120 })}${beside}` };
+  return { path: `config/samples/${entry.file}`, content: document.toString({ lineWidth: 120 }) };
 }
 
 /** Lists the samples that can run together in one cluster: one per kind and app. */

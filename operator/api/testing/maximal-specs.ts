@@ -236,7 +236,7 @@ export const maximalOrderBook = {
     risk: n < 20 ? Array.from({ length: 64 }, (__, m) => ({ symbol: `SYM-${m}`, ...risk })) : [],
     fees: n < 20 ? Array.from({ length: 16 }, (__, m) => ({ symbol: `SYM-${m}`, ...fees })) : [fees],
   })),
-  balances: { assets, feeAccount: 'auth0|venue' },
+  balances: { assets, feeAccount: 'auth0|venue', allowCancelOpenOrders: true },
   apiKeys: { secretName: 'spot-api-keys' },
   publicMarketData: true,
   webPage: true,

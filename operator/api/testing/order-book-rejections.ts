@@ -214,6 +214,7 @@ export const orderBookRejections: readonly Rejection[] = [
     'symbol names must differ by more than "-", "." and "_"',
   ),
   create('a schedule that is not in cron format', backup({ schedule: 'hourly' }), 'must be five cron fields'),
+  create('a volume size for a bucket', backup({ initialVolumeSize: '1Gi' }), 'requires target.volume'),
   create('a backup without a target', backup({ target: {} }), 'must have exactly one of s3, azure, gcs and volume'),
   create('a backup with two targets', backup({ target: { azure, gcs } }), 'must have exactly one of'),
   ...Object.entries({ azure, gcs }).flatMap(([name, store]) => [

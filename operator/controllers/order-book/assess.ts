@@ -6,6 +6,7 @@ import { hasPodSettings } from '../children/platform.ts';
 import { isUpdating } from '../children/stateful-set-update.ts';
 import { accepted, type Rejection } from '../framework/acceptance.ts';
 import { statefulRejection } from '../framework/stateful-kind.ts';
+import { backupClaimRejection } from './backup/backup-claim.ts';
 import { scheduleRejection } from './backup/backup-pod.ts';
 import { backupSummary } from './backup/backup-status.ts';
 import { lostHistory } from './backup/ownership.ts';
@@ -21,6 +22,7 @@ import { assessInheritedData } from './lifecycle/predecessor.ts';
 import { claimRecordsOf } from './lifecycle/records.ts';
 import { limitsRejection } from './limits.ts';
 import { isServing, leaderOf, readReport, rolledOut } from './members/members.ts';
+import { spreadRejection } from './members/spread.ts';
 import { throttledStatus } from './members/throttled-status.ts';
 import type { Facts, Model } from './model.ts';
 import { assessNodes } from './nodes/suspects.ts';
@@ -28,7 +30,7 @@ import { matchesSpec } from './objects.ts';
 import type { Effective } from './observed.ts';
 import { published } from './publishing/publishing.ts';
 import { publishRejection } from './publishing/secret-keys.ts';
-import { balancesRejection } from './trading/balances.ts';
+import { balancesRejection, enablingRejection } from './trading/balances.ts';
 import { symbolsRejection } from './trading/symbols.ts';
 import { advance } from './transition/advance.ts';
 import { volumeSized } from './volumes/condition.ts';
@@ -56,6 +58,9 @@ function factsOf(observed: Effective, nowMs: number, earlierRejection: Rejection
   const rejection =
     earlierRejection ??
     rejectionOf(observed) ??
+    enablingRejection(observed) ??
+    spreadRejection(observed) ??
+    backupClaimRejection(observed) ??
     targetChangeRejection(observed) ??
     recovery.rejection ??
     conversionRejection(observed, recovery.isRunning);

@@ -4,12 +4,13 @@ import { type Clock, until } from '@sluice/runtime/clock';
 import { planSettings, rejectionBy } from '../framework/failure-reporting.ts';
 import type { KindPlan } from '../framework/reconcile-kind.ts';
 import type { HighWaterThrottle, HighWaterWritten } from '../framework/status-throttle.ts';
+import type { CreateBackupClaim } from './backup/backup-claim.ts';
 import type { SyncBackupRecords } from './backup/backup-records.ts';
 import type { OrphanStatefulSet } from './volumes/replacement.ts';
 import type { ReleaseClaim } from './volumes/retention.ts';
 
 /** The steps of an OrderBook's plan that server-side apply cannot express. */
-export type BookEffect = HighWaterWritten | OrphanStatefulSet | ReleaseClaim | SyncBackupRecords;
+export type BookEffect = CreateBackupClaim | HighWaterWritten | OrphanStatefulSet | ReleaseClaim | SyncBackupRecords;
 
 export type BookPlan = KindPlan<OrderBookStatus, BookEffect>;
 
@@ -20,6 +21,9 @@ export async function perform(
   { throttle, clock }: { readonly throttle: HighWaterThrottle; readonly clock: Clock },
 ): Promise<void> {
   switch (effect.kind) {
+    case 'CreateBackupClaim':
+      await ctx.client.create(PersistentVolumeClaim, effect.claim, { signal: ctx.signal });
+      return;
     case 'HighWaterWritten':
       return throttle.written(book, ctx.nowMs);
     case 'OrphanStatefulSet':

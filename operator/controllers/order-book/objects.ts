@@ -67,6 +67,8 @@ export interface ChildrenInput {
   /** The name of the pod that accepts orders. */
   readonly leader: string;
   readonly size: Size;
+  /** Whether separate nodes are only preferred. */
+  readonly mayShareNodes?: boolean;
   /** The template of a member that keeps running with a file journal. */
   readonly keptTemplate?: PodTemplate | undefined;
   readonly backup: Pick<BackupInput, 'live' | 'isPaused' | 'timeline' | 'requests' | 'annotations'>;
@@ -277,7 +279,7 @@ function podSpec(book: EffectiveBook, input: ChildrenInput): PodSpec {
     },
     initContainers,
     ...(Object.keys(affinity).length > 0 && { affinity }),
-    topologySpreadConstraints: spreadOf(book),
+    topologySpreadConstraints: spreadOf(book, input.mayShareNodes),
     containers: [container(book, image, env, mounts, resources.book)],
     volumes: [
       { name: 'config', configMap: { name } },

@@ -16,10 +16,12 @@ import {
 import { podRejection } from '../children/rejected-pods.ts';
 import { withRunningImage } from '../children/workload-container.ts';
 import { listLive } from '../framework/live-list.ts';
+import { observeBackupClaim } from './backup/backup-claim.ts';
 import { findClaimHolder, observeBackup } from './backup/observe-backup.ts';
 import { effectiveOf } from './effective.ts';
 import { isConverting } from './file-journal/conversion.ts';
 import { ResourceQuota } from './file-journal/quota.ts';
+import { observeDomains } from './members/node-domains.ts';
 import { bookLabels, leaseName } from './names.ts';
 import type { Observed } from './observed.ts';
 import { claimsToExpand } from './volumes/claims.ts';
@@ -83,6 +85,8 @@ export async function observe(
     expandableClasses: await expandableClasses(ctx, claimsToExpand(effective, claims)),
     isClassMissing: await isClassMissing(ctx, classToVerify({ ...observed, book: effective })),
     quotas: isConverting(resolved, false) ? await listLive(ctx, ResourceQuota, namespace, {}) : [],
+    backupClaim: await observeBackupClaim(ctx, book, observed.backup),
+    domains: await observeDomains(ctx, book, resolved.pods),
     claimHolder: await findClaimHolder(ctx, effective, source),
   };
 }

@@ -5,6 +5,7 @@ import type { ObservedRoutes } from '../children/routes.ts';
 import type { FleetView } from '../framework/fleet-permit.ts';
 import type { ChannelState } from '../framework/release-channel.ts';
 import type { WithPredecessor } from '../framework/remember-issued.ts';
+import type { BackupClaimState } from './backup/backup-claim.ts';
 import type { ResourceQuota } from './file-journal/quota.ts';
 import type { BookState } from './transition/state.ts';
 
@@ -31,6 +32,9 @@ export interface Observed extends WithPredecessor {
   /** Why the API server rejected a member's pod. */
   readonly podRejection?: string | undefined;
   readonly backup: ObservedBackup;
+  readonly backupClaim?: BackupClaimState;
+  /** The value of `spec.spread.topologyKey` on the node of each pod, if it is known. */
+  readonly domains?: ReadonlyMap<string, string>;
   /** The OrderBook that `spec.bootstrap` restores from, if it exists. */
   readonly source: OrderBook | undefined;
   /** During a restore from a ReadWriteOnce volume: the OrderBook whose backup pod has that volume attached. */

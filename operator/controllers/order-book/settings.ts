@@ -1,4 +1,11 @@
-import { API_KEY_SECRET_KEY, CA_KEY, CREDENTIALS_KEY, type OrderBook, type Publish } from '@sluice/api';
+import {
+  API_KEY_SECRET_KEY,
+  CA_KEY,
+  CREDENTIALS_KEY,
+  isPreviousRelease,
+  type OrderBook,
+  type Publish,
+} from '@sluice/api';
 import {
   apiKeyVariables,
   BINARY_PORT,
@@ -31,7 +38,10 @@ const OUTBOX_KEEP = 64;
 
 /** Returns the order book's configuration file as JSON, which is also valid YAML. */
 export function configText({ spec }: OrderBook): string {
-  const { symbols, delistedSymbols = [], limits, accounts, auth, balances } = spec;
+  const { symbols, delistedSymbols = [], limits, accounts, auth } = spec;
+  // The previous release refuses the field, and cancels the orders without it.
+  const isConsentOmitted = spec.balances !== undefined && isPreviousRelease(spec.version);
+  const balances = isConsentOmitted ? { ...spec.balances, allowCancelOpenOrders: undefined } : spec.balances;
   const { maxOrdersPerAccount, ordersPerSecondPerAccount } = limits;
   const settings = {
     symbols: symbols.map(

@@ -20,6 +20,11 @@ export function balanceCommands(
   if (config === undefined) return [];
   const { ledger, orders } = exchange;
   const { feeAccount } = config;
+  if (!ledger.isOn && orders.open > 0 && config.allowCancelOpenOrders !== true) {
+    throw changed(
+      `Enabling balances would cancel ${orders.open} open orders, which hold no funds. To confirm, set balances.allowCancelOpenOrders: true.`,
+    );
+  }
   const commands: LedgerCommand[] = [];
   const isCurrent = orders.accounts.name(ledger.feeAccount) === feeAccount;
   if (!ledger.isUpgraded) commands.push({ kind: 'upgradeLedger', timeMs, feeAccount });

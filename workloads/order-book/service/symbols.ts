@@ -42,13 +42,13 @@ const account = Type.Object({
   risk: Type.Optional(Type.Array(risk.items, { 'x-kubernetes-list-map-keys': ['symbol'] })),
   fees: Type.Optional(Type.Array(fees.items)),
 });
-const { assets } = balances.properties;
+const { assets, allowCancelOpenOrders } = balances.properties;
 const schema = Type.Object({
   symbols,
   delistedSymbols: Type.Optional(Type.Array(delistedSymbols.items)),
   limits: accountLimits,
   accounts: Type.Optional(Type.Array(account, { maxItems: 10_000, 'x-kubernetes-list-map-keys': ['name'] })),
-  balances: Type.Optional(Type.Object({ assets, feeAccount: Type.Optional(accountName) })),
+  balances: Type.Optional(Type.Object({ assets, allowCancelOpenOrders, feeAccount: Type.Optional(accountName) })),
   auth: Type.Optional(authSchema),
 });
 

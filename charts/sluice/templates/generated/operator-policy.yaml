@@ -75,6 +75,9 @@ spec:
       expression: variables.resource == 'coordination.k8s.io/leases' && variables.name.endsWith('-ledger') &&
         'app.kubernetes.io/name' in variables.labelsAfter && variables.labelsAfter['app.kubernetes.io/name'] ==
         'sequence-counter'
+    - name: isBackupClaim
+      expression: variables.resource == '/persistentvolumeclaims' && 'app.kubernetes.io/name' in variables.labelsAfter &&
+        variables.labelsAfter['app.kubernetes.io/name'] == 'order-book-backup'
     - name: annotationsBefore
       expression: "oldObject != null && has(oldObject.metadata.annotations) ? oldObject.metadata.annotations : {}"
     - name: annotationsAfter
@@ -122,8 +125,8 @@ spec:
               variables.annotationsBefore[key] == variables.annotationsAfter[key]))))
       message: the Sluice operator may change only the status and finalizers of Sluice resources, and the ledger.sluice.dev/
         annotations of a SequenceCounter
-    - expression: "!variables.isChild || request.operation != 'CREATE' || ((variables.isControlled || variables.isLedger) &&
-        variables.isLabelled)"
+    - expression: "!variables.isChild || request.operation != 'CREATE' || ((variables.isControlled || variables.isLedger ||
+        variables.isBackupClaim) && variables.isLabelled)"
       message: the Sluice operator may create only objects that a Sluice resource controls and that have the label
         app.kubernetes.io/managed-by=sluice
     - expression: "!variables.isChild || request.operation != 'UPDATE' || ((variables.wasOurs || variables.isGiven) &&

@@ -229,6 +229,7 @@ rules:
       - get
       - list
       - watch
+      - create
       - patch
       - delete
   - apiGroups:

@@ -230,6 +230,7 @@ rules:
       - get
       - list
       - watch
+      - create
       - patch
       - delete
   - apiGroups:

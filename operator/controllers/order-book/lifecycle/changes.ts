@@ -1,6 +1,7 @@
 import { backupDirectives, leaderDirectives, memberName } from '@sluice/contract';
 import { controllerOf, type PlannedApply, type PlannedDelete, StatefulSet } from '@sluice/runtime';
 import { obsoletePolicy } from '../../children/network-policy.ts';
+import { createBackupClaim } from '../backup/backup-claim.ts';
 import { stuckBackupPod } from '../backup/backup-pod.ts';
 import { pendingRequests, syncBackupRecords } from '../backup/backup-records.ts';
 import { recoveryTarget } from '../backup/recovery.ts';
@@ -9,8 +10,9 @@ import type { BookPlan } from '../effects.ts';
 import { sizeOf } from '../members/replication.ts';
 import { roleLabels } from '../members/roles.ts';
 import { nextReplacement, rollingStep } from '../members/rolling-update.ts';
+import { mayShareNodes } from '../members/spread.ts';
 import type { Model } from '../model.ts';
-import { type ChildrenInput, childrenOf } from '../objects.ts';
+import { type ChildrenInput, childrenOf, matchesSpec } from '../objects.ts';
 import type { Effective } from '../observed.ts';
 import { obsoleteData, requestSnapshot, transitionAnnotations } from '../transition/apply.ts';
 import { changedClaims, templateStorage } from '../volumes/claims.ts';
@@ -53,7 +55,7 @@ export function converge(observed: Effective, model: Model, nowMs: number, pods:
     ...stuckBackupPod(backup.statefulSet, backup.pod),
   ];
   return {
-    before: [],
+    before: createBackupClaim(observed),
     apply: [
       ...childrenOf(book, input),
       ...(statefulSet === undefined ? [] : roleLabels(statefulSet, controlled.pods, leader)),
@@ -106,6 +108,7 @@ function childrenInput(observed: Effective, model: Model, pods: Pods): ChildrenI
     leader: report === undefined || report.holder === '' ? memberName(book.metadata.name, 0) : report.holder,
     templateStorage: templateStorage(book, statefulSet),
     size: pods === 'stopped' ? { ...size, pods: 0 } : size,
+    mayShareNodes: mayShareNodes(observed, matchesSpec(book, image, statefulSet)),
     keptTemplate,
     backup: {
       live: backup.statefulSet,

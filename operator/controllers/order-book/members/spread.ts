@@ -1,28 +1,81 @@
 import type { OrderBook } from '@sluice/api';
-import type { ConditionInput, Pod } from '@sluice/runtime';
+import { MAX_VOTERS, ordinalOf } from '@sluice/contract';
+import type { ConditionInput, Pod, StatefulSet } from '@sluice/runtime';
+import type { Rejection } from '../../framework/acceptance.ts';
 import { truncateMessage } from '../../sanitize-text.ts';
-import { bookLabels } from '../names.ts';
-import { TOPOLOGY_LABELS } from './members.ts';
+import { bookLabels, claimName } from '../names.ts';
+import type { Effective } from '../observed.ts';
+import { runsPreviousRelease } from '../previous-release.ts';
+import { podFailureOf, TOPOLOGY_LABELS } from './members.ts';
+import { votersOf } from './replication.ts';
 
 // Keeps the members of a replicated OrderBook apart, and reports when they are not.
 
 type PodSpec = NonNullable<Pod['spec']>;
+type Constraint = NonNullable<PodSpec['topologySpreadConstraints']>[number];
 
 const HOSTNAME_LABEL = 'kubernetes.io/hostname';
 
+/** With fewer domains, the scheduler puts one member into each. With as many, an even spread gives none a quorum. */
+const MIN_DOMAINS = 3;
+
 /**
- * Returns the topology spread constraints. Only the topology key in `spec.spread` is required. The others are best
- * effort, because scheduling every member matters more than spreading the members out.
+ * Returns the topology spread constraints. The topology key in `spec.spread` is required, or else the node, unless
+ * `mayShareNodes`. The others are best effort.
  */
-export function spreadOf({ metadata, spec }: OrderBook): NonNullable<PodSpec['topologySpreadConstraints']> {
+export function spreadOf(book: OrderBook, mayShareNodes = false): Constraint[] {
+  const { metadata, spec } = book;
   const keys = spec.spread === undefined ? [TOPOLOGY_LABELS.region, TOPOLOGY_LABELS.zone] : [spec.spread.topologyKey];
   const labelSelector = { matchLabels: bookLabels(metadata.name) };
-  return [...keys, HOSTNAME_LABEL].map((topologyKey) => ({
-    maxSkew: 1,
-    topologyKey,
-    whenUnsatisfiable: topologyKey === spec.spread?.topologyKey ? 'DoNotSchedule' : 'ScheduleAnyway',
-    labelSelector,
-  }));
+  const isPrevious = runsPreviousRelease(book);
+  return [...keys, HOSTNAME_LABEL].map((topologyKey, index) => {
+    const constraint = { maxSkew: 1, topologyKey, whenUnsatisfiable: 'DoNotSchedule', labelSelector };
+    const isNamed = topologyKey === spec.spread?.topologyKey && (index === 0 || isPrevious);
+    if (isNamed) return isPrevious ? constraint : { ...constraint, minDomains: MIN_DOMAINS };
+    const preferred = { ...constraint, whenUnsatisfiable: 'ScheduleAnyway' };
+    if (topologyKey !== HOSTNAME_LABEL || spec.spread !== undefined || isPrevious) return preferred;
+    // A node that the members cannot use, such as that of the control plane, must not count as an empty one.
+    return { ...(mayShareNodes ? preferred : constraint), nodeTaintsPolicy: 'Honor' };
+  });
+}
+
+/**
+ * Whether separate nodes are only preferred. A volume can tie a member to the node that it shares with another, and the
+ * member could then never restart. `isUnchanged` means that nothing else replaces the pods.
+ */
+export function mayShareNodes({ book, statefulSet, pods, claims }: Effective, isUnchanged: boolean): boolean {
+  if (statefulSet === undefined) return false;
+  if (requiredConstraint(statefulSet, HOSTNAME_LABEL) === undefined) {
+    const nodes = pods.flatMap((pod) => pod.spec?.nodeName ?? []);
+    const isRelaxed = constraintsOf(statefulSet).some(({ nodeTaintsPolicy }) => nodeTaintsPolicy === 'Honor');
+    return (isRelaxed && isUnchanged) || new Set(nodes).size < nodes.length;
+  }
+  return pods.some((pod) => {
+    const volume = claimName(book.metadata.name, ordinalOf(book.metadata.name, pod.metadata.name) ?? 0);
+    const isBound = claims.some(({ metadata, spec }) => metadata.name === volume && spec?.volumeName !== undefined);
+    return isBound && podFailureOf(pod)?.message.includes('pod topology spread constraints') === true;
+  });
+}
+
+/** Rejects an upgrade after which a running member could not be scheduled again, because there are too few domains. */
+export function spreadRejection({ book, statefulSet, domains = new Map() }: Effective): Rejection | undefined {
+  const { spread, version } = book.spec;
+  const live = spread && requiredConstraint(statefulSet, spread.topologyKey);
+  if (live === undefined || live.minDomains !== undefined || runsPreviousRelease(book)) return undefined;
+  const used = new Set(domains.values()).size;
+  if (used >= Math.min(MIN_DOMAINS, domains.size)) return undefined;
+  const message = `Version ${version} needs ${MIN_DOMAINS} values of the node label ${live.topologyKey}, so that none holds a quorum, but the members run in ${used}. Remove spec.spread, or set the version back until a member has moved to another one.`;
+  return { reason: 'TooFewDomains', message: truncateMessage(message) };
+}
+
+function constraintsOf(statefulSet: StatefulSet | undefined): readonly Constraint[] {
+  return statefulSet?.spec?.template.spec?.topologySpreadConstraints ?? [];
+}
+
+function requiredConstraint(statefulSet: StatefulSet | undefined, key: string): Constraint | undefined {
+  return constraintsOf(statefulSet).find(
+    ({ topologyKey, whenUnsatisfiable }) => topologyKey === key && whenUnsatisfiable === 'DoNotSchedule',
+  );
 }
 
 /**
@@ -41,8 +94,31 @@ export function antiAffinityOf({ metadata, spec }: OrderBook): PodSpec['affinity
 }
 
 /** Returns the `MembersSpread` condition, or undefined for a single member. */
-export function membersSpread({ spec }: OrderBook, pods: readonly Pod[]): ConditionInput | undefined {
-  if (spec.replicas === 1) return undefined;
+export function membersSpread(observed: Effective): ConditionInput | undefined {
+  if (observed.book.spec.replicas === 1) return undefined;
+  return quorumInOneDomain(observed) ?? sharedNodes(observed.pods);
+}
+
+function quorumInOneDomain({ book, pods, lease, domains = new Map() }: Effective): ConditionInput | undefined {
+  const { spread, replicas } = book.spec;
+  if (spread === undefined) return undefined;
+  const type = 'MembersSpread';
+  const voterNames = replicas > MAX_VOTERS ? votersOf(lease) : pods.map(nameOf);
+  const voters = pods.filter((pod) => pod.spec?.nodeName !== undefined && voterNames.includes(nameOf(pod)));
+  const quorum = Math.floor(Math.min(replicas, MAX_VOTERS) / 2) + 1;
+  for (const [domain, members] of Map.groupBy(voters.map(nameOf).toSorted(), (name) => domains.get(name))) {
+    if (domain === undefined || members.length < quorum) continue;
+    const message = `Members ${members.join(', ')} are a quorum and share ${spread.topologyKey}=${domain}, so its failure stops the order book. Add nodes with another value, and move one of these members there.`;
+    return { type, status: 'False', reason: 'SharedDomain', message: truncateMessage(message) };
+  }
+  const isEnforced = (pod: Pod): boolean =>
+    pod.spec?.topologySpreadConstraints?.some(({ minDomains }) => minDomains !== undefined) === true;
+  if (voters.every((pod) => domains.has(nameOf(pod)) || isEnforced(pod))) return undefined;
+  const message = `The operator cannot read the label ${spread.topologyKey} of the members' nodes.`;
+  return { type, status: 'Unknown', reason: 'DomainsUnknown', message };
+}
+
+function sharedNodes(pods: readonly Pod[]): ConditionInput {
   const type = 'MembersSpread';
   const scheduled = pods.filter((pod) => pod.spec?.nodeName !== undefined);
   const shared = [...Map.groupBy(scheduled, (pod) => pod.spec?.nodeName)]
@@ -51,7 +127,7 @@ export function membersSpread({ spec }: OrderBook, pods: readonly Pod[]): Condit
     .toSorted();
   if (shared.length === 0)
     return { type, status: 'True', reason: 'SeparateNodes', message: 'No members share a node.' };
-  const message = `Members ${shared.join('; ')}, so one node failure stops several members. Add nodes, or set spec.spread.topologyKey to ${HOSTNAME_LABEL}.`;
+  const message = `Members ${shared.join('; ')}, so one node failure stops several members. Add nodes, and move those members.`;
   return { type, status: 'False', reason: 'SharedNode', message: truncateMessage(message) };
 }
 

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseSymbols } from '../../../../workloads/order-book/service/symbols.ts';
 import { configText } from '../settings.ts';
-import { bookWith } from '../testing/plans.ts';
+import { bookWith, leaderLease, observedWith, planned } from '../testing/plans.ts';
 import { balancesInEffect, balancesRejection } from './balances.ts';
 
 const btc = { name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.0001' };
@@ -33,6 +33,16 @@ test.each([true, false])('acceptUndatedTransfers: %s is accepted only with versi
     reason: 'InvalidBalances',
     message: expect.stringContaining('spec.balances.acceptUndatedTransfers is not supported by version 1.1.0'),
   });
+});
+
+test('enabling balances on a book that has accepted commands needs consent', () => {
+  const status = { symbols: { tickSizes: { 'BTC-EUR': '0.01' }, lotSizes: { 'BTC-EUR': '0.0001' } } };
+  const accepted = (sequence: number, consent: object = {}) => {
+    const book = { ...bookWith({ ...valid, balances: { ...valid.balances, ...consent } }), status };
+    return planned(observedWith(book, { lease: leaderLease(sequence) })).condition('Accepted');
+  };
+  expect(accepted(7)).toMatchObject({ status: 'False', message: expect.stringContaining('allowCancelOpenOrders') });
+  expect([accepted(0)?.status, accepted(7, { allowCancelOpenOrders: true })?.status]).toEqual(['True', 'True']);
 });
 
 test('what is in effect cannot change, but it can be added to', () => {

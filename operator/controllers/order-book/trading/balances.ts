@@ -3,6 +3,8 @@ import { assetsOf, balanceConfigOf } from '@sluice/api/internal/units';
 import { FieldError } from '@sluice/contract';
 import type { Rejection } from '../../framework/acceptance.ts';
 import { fieldRejection } from '../limits.ts';
+import { readReport } from '../members/members.ts';
+import type { Effective } from '../observed.ts';
 import { runsPreviousRelease } from '../previous-release.ts';
 import { withFormerSymbols } from './symbols.ts';
 
@@ -14,6 +16,16 @@ export function balancesRejection(book: OrderBook): Rejection | undefined {
     balanceConfigOf(book.spec);
     checkSymbolsInEffect(book);
   });
+}
+
+/** Rejects enabling balances, without consent, on an order book that has run without them and may have open orders. */
+export function enablingRejection({ book: { spec, status }, lease }: Effective): Rejection | undefined {
+  const isEnabling = spec.balances !== undefined && status?.balances === undefined && status?.symbols !== undefined;
+  const hasCommands = (readReport(lease)?.sequence ?? status?.sequence ?? '0') !== '0';
+  if (!isEnabling || !hasCommands || spec.balances?.allowCancelOpenOrders === true) return undefined;
+  const message =
+    'Enabling balances cancels all open orders, because they hold no funds. To confirm, set spec.balances.allowCancelOpenOrders: true.';
+  return { reason: 'InvalidBalances', message };
 }
 
 /** Returns `status.balances`. `isRunning` is true if all members run the spec. */

@@ -1,3 +1,4 @@
+import { isPreviousRelease } from '@sluice/api';
 import { backupReport, bookRequests, preRestoreBackupName } from '@sluice/contract';
 import { truncateMessage } from '../../sanitize-text.ts';
 import type { Observed } from '../observed.ts';
@@ -25,8 +26,11 @@ export function advanceRestore(
       checked,
       `The volumes reach command ${lostAfter}, but the backups do not. Accept the data loss first.`,
     );
-  if (canceledOrders > 0 && request.force !== true) {
-    const message = `The recovery target is before balances were enabled, so all ${canceledOrders} restored orders would be canceled. Choose a later target, or confirm with --force ("force":true in the annotation).`;
+  const { balances, version } = observed.book.spec;
+  const lacksConsent = balances?.allowCancelOpenOrders !== true && !isPreviousRelease(version);
+  if (canceledOrders > 0 && (request.force !== true || lacksConsent)) {
+    const consent = lacksConsent ? ' and spec.balances.allowCancelOpenOrders' : '';
+    const message = `The recovery target is before balances were enabled, so all ${canceledOrders} restored orders would be canceled. Choose a later target, or confirm with --force ("force":true in the annotation)${consent}.`;
     return refuse(checked, message);
   }
   if (request.dryRun === true) {

@@ -183,14 +183,15 @@ describe('a running book', () => {
   });
 });
 
-test('enabling balances cancels the open orders once, and the assets cannot be changed or removed later', async () => {
+test('enabling balances cancels the open orders once and only with consent, and the assets cannot be changed or removed later', async () => {
   const directory = mkdtempSync(join(gateway.folder, 'existing-'));
   const statusOf = async (id: string) => (await call('GET', `/v1/orders/${id}`, undefined, as('seller'))).body.status;
   let [unfunded, funded] = ['', ''];
   await gateway.with({ symbols, directory }, async () => {
     unfunded = (await sell('100', '1')).body.id;
   });
-  await gateway.with({ ...settings(), directory }, async () => {
+  await expect(gateway.start({ ...settings(), directory })).rejects.toThrow('would cancel 1 open orders');
+  await gateway.with({ ...settings({ balances: { assets, allowCancelOpenOrders: true } }), directory }, async () => {
     await transfer('deposit', 'seller', '1', 'BTC');
     funded = (await sell('100', '1')).body.id;
   });

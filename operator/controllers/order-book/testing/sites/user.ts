@@ -31,7 +31,10 @@ export const SYMBOLS = [
   { name: 'BTC-EUR', tickSize: '0.01', lotSize: '0.01' },
   { name: 'ETH-EUR', tickSize: '0.01', lotSize: '0.01' },
 ];
-export const BALANCES = { assets: ['BTC', 'ETH', 'EUR'].map((name) => ({ name, decimals: 4 })) };
+export const BALANCES = {
+  assets: ['BTC', 'ETH', 'EUR'].map((name) => ({ name, decimals: 4 })),
+  allowCancelOpenOrders: true,
+};
 
 /** Applies the defaults of the CRD. */
 const scratch = createModelCluster(

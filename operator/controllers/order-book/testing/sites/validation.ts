@@ -23,7 +23,7 @@ class Quantity {
   }
 }
 
-const environment = new Environment({ unlistedVariablesAreDyn: true })
+const environment = new Environment({ unlistedVariablesAreDyn: true, enableOptionalTypes: true })
   .registerType('Quantity', Quantity)
   .registerFunction('isQuantity(string): bool', (text: string) => quantityBytes(text) !== undefined)
   .registerFunction('quantity(string): Quantity', (text: string) => new Quantity(quantityBytes(text) ?? 0))
